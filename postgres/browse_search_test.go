@@ -96,7 +96,8 @@ func TestSearch(t *testing.T) {
 			return m.MessageID == "m0", nil
 		}, inbox.DeliveryID{}, 1)
 	if err != nil || len(page.Items) != 1 || page.Next.Message == 0 || searched.Until.IsZero() {
-		t.Errorf("after a message that is gone by now, the search goes on after %d: %+v, %v", page.Next.Message, searched, err)
+		t.Errorf("after a message that is gone by now, the search goes on after %d: %+v, %v",
+			page.Next.Message, searched, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	looked := 0

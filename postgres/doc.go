@@ -10,11 +10,12 @@
 //
 // The registry:
 //   - sources, handlers, settings, audit: what operators register, and who changed it
-//   - secrets, credentials, access, tokens: what is sealed or hashed
+//   - secrets, credentials, access, tokens, signin: what is sealed or hashed
 //   - snapshot, rows, subscribers: what instances have of it in memory
 //
 // What operators see and do:
-//   - browse, browse_type, browse_failed, browse_lookup: lists of messages and deliveries
+//   - browse, browse_type, browse_failed, browse_job, browse_lookup: lists of messages and deliveries
+//   - browse_search, parked: messages by what they say, and parked deliveries by their cause
 //   - browse_timeline, browse_ledger, tail, tail_read: what happened, and what happens now
 //   - operate, jobs, jobs_run: retries, replays and discards, of one delivery or many
 //   - quarantine, accept, unregistered: requests that were refused, and paths that no source has

@@ -68,8 +68,8 @@ func TestParkedCauses(t *testing.T) {
 	}
 	// What came after the lease had run out isn't why it is parked.
 	f.exec(t, `
-INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, retry_count, stale, class,
-                     response_body)
+INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, retry_count, stale,
+                     class, response_body)
 SELECT id, handler_id, source_id, now(), claim_seq + 1, gen_random_uuid(), 0, 0, true, 'status', 'late'
 FROM delivery WHERE status = 'MANUAL_REQUIRED'`)
 	if got := f.causes(t, nil, 0); !slices.Equal(got, want) {

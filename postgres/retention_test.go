@@ -302,7 +302,8 @@ func TestSweepAuditAndJobs(t *testing.T) {
 	moves, early := f.sweep(t, inbox.SweptMoves, 1), f.sweep(t, inbox.SweptJobs, 1)
 	skips, jobs := f.sweep(t, inbox.SweptSkips, 1), f.sweep(t, inbox.SweptJobs, 1)
 	if moves != 2 || early != 0 || skips != 3 || jobs != 1 {
-		t.Errorf("deleted were %d moves, %d jobs too early, %d skips and %d jobs, want 2, 0, 3 and 1", moves, early, skips, jobs)
+		t.Errorf("deleted were %d moves, %d jobs too early, %d skips and %d jobs, want 2, 0, 3 and 1",
+			moves, early, skips, jobs)
 	}
 	f.checkClean(t)
 }

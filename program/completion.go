@@ -250,7 +250,7 @@ var choicesOf = map[reflect.Type][]string{
 	reflect.TypeFor[client.DeliveryStatus](): texts(slices.DeleteFunc(inbox.Statuses(), func(s inbox.Status) bool {
 		return s == inbox.Duplicate || s == inbox.Unrouted
 	})),
-	reflect.TypeFor[client.JobFilterStatus]():                {"DONE", "DISCARDED", "UNROUTED", "DUPLICATE"}, // of a replay
+	reflect.TypeFor[client.JobFilterStatus]():                {"DONE", "DISCARDED", "UNROUTED", "DUPLICATE"}, // to replay
 	reflect.TypeFor[client.JobStatus]():                      {"running", "done", "cancelled", "failed"},
 	reflect.TypeFor[client.ListDeliveriesParamsErrorClass](): texts(errorClasses),
 	reflect.TypeFor[client.JobFilterLastErrorClass]():        append(texts(errorClasses), string(inbox.ClassUnknown)),

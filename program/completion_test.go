@@ -143,7 +143,7 @@ cd /; complete -C 'inboxd sources create x --secret-file et'`,
 		t.Run(shell, func(t *testing.T) {
 			t.Parallel()
 			program, err := exec.LookPath(shell)
-			if errors.Is(err, exec.ErrNotFound) {
+			if errors.Is(err, exec.ErrNotFound) && os.Getenv("CI") == "" {
 				t.Skip("there is no " + shell)
 			}
 			dir := t.TempDir()
