@@ -8,7 +8,7 @@ import (
 // maxPasted is the longest body that a command has in itself. A longer one comes from a file.
 const maxPasted = 64 << 10
 
-// curlCommand returns a command for a POSIX shell that sends the request. It can be pasted whatever strangers have put
+// curlCommand returns a command for sh or fish that sends the request. It can be pasted whatever strangers have put
 // into the headers and the body: see quoteShell. file has the body if that is too long to be pasted.
 func curlCommand(url string, headers []Header, body []byte, file string) string {
 	const next = " \\\n  "
@@ -56,9 +56,10 @@ const quotedLine = 1000
 
 // quoteShell returns a text between single quotation marks, over several lines if it is long. Only what can mean
 // nothing to a shell, its history or a terminal stands there as it is: a control character in what is pasted is a key
-// that is pressed. With anything else in it the text is escaped for printf %b.
+// that is pressed, and in fish a backslash hides the closing mark. With anything else in it the text is escaped for
+// printf %b.
 func quoteShell(text string) (quoted string, escaped bool) {
-	plain := func(b byte) bool { return b >= ' ' && b < 0x7f && b != '\'' && b != '!' }
+	plain := func(b byte) bool { return b >= ' ' && b < 0x7f && b != '\'' && b != '!' && b != '\\' }
 	for i := range len(text) {
 		escaped = escaped || !plain(text[i])
 	}
@@ -71,13 +72,10 @@ func quoteShell(text string) (quoted string, escaped bool) {
 			line = 0
 		}
 		before := out.Len()
-		switch b := text[i]; {
-		case !plain(b):
-			fmt.Fprintf(&out, `\0%03o`, b)
-		case b == '\\' && escaped:
-			out.WriteString(`\\`)
-		default:
+		if b := text[i]; plain(b) {
 			out.WriteByte(b)
+		} else {
+			fmt.Fprintf(&out, `\0%03o`, b)
 		}
 		line += out.Len() - before
 	}

@@ -50,7 +50,7 @@ func setForServer(setting, value string) []string {
 	return []string{psql("ALTER SYSTEM SET " + setting + " = " + value), psql("SELECT pg_reload_conf()")}
 }
 
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9_.:/@%+=-]+$`)
+var plainWord = regexp.MustCompile(`^[\w./-][\w.:/@%+=-]*$`)
 
 // name is an identifier in SQL.
 func name(identifier string) string { return `"` + strings.ReplaceAll(identifier, `"`, `""`) + `"` }
@@ -58,10 +58,10 @@ func name(identifier string) string { return `"` + strings.ReplaceAll(identifier
 // text is a string in SQL.
 func text(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-// ShellWord quotes what a shell would take apart.
+// ShellWord quotes what a shell would take apart. A backslash stands outside the marks, since fish heeds it inside.
 func ShellWord(word string) string {
 	if plainWord.MatchString(word) {
 		return word
 	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return "'" + strings.NewReplacer("'", `'\''`, `\`, `'\\'`).Replace(word) + "'"
 }

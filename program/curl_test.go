@@ -52,6 +52,7 @@ func TestDeliveryToADesk(t *testing.T) {
 		{"@/etc/hostname", "-o g", "@/etc/hostname", "@/etc/hostname"},
 		{"keys", "ä\xff", "\xff \t \xc2\x9b", "\x03touch h\r\n\x1b[201~touch i\n\x04\x00\x15\x7f\n!!\nEOF\n" + attack},
 		{"long lines", strings.Repeat("'", 100), strings.Repeat(attack, 50), strings.Repeat(attack, 400)},
+		{`ends in \`, `;touch k;\`, `a\\b\`, `{"a": "\\"}\`},
 		{"no body", "", "", ""},
 		{"large", "paid", "x", strings.Repeat("x';touch j\n", 10_000)},
 	}
@@ -59,6 +60,7 @@ func TestDeliveryToADesk(t *testing.T) {
 		{"sh"},
 		{"bash"},
 		{"zsh", "-f"},
+		{"fish", "--no-config"},
 		{"bash", "--norc", "--noprofile", "-i"}, // with its history, which looks for ! before it looks for quotation marks
 	}
 	for _, m := range messages {
@@ -78,6 +80,9 @@ func TestDeliveryToADesk(t *testing.T) {
 		})
 		delivery := found.Deliveries[0].ID
 		for _, shell := range shells {
+			if _, err := exec.LookPath(shell[0]); err != nil && os.Getenv("CI") == "" {
+				continue // a developer needn't have them all
+			}
 			command := i.command(t, 0, "deliveries", "request", delivery, "--to", desk.URL+"/a'b?c={d,e}&f=$g")
 			for line := range strings.Lines(command) {
 				if len(line) > 4000 {
