@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -35,11 +36,13 @@ func TestMain(m *testing.M) {
 // here for a database and addresses.
 func TestPages(t *testing.T) {
 	t.Parallel()
-	chromium := os.Getenv("CHROMIUM")
-	if chromium == "" {
-		chromium = "chromium"
+	// The build without windows is quicker.
+	headless, _ := exec.LookPath("chromium-headless-shell")
+	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), headless, "chromium"))
+	if err != nil {
+		missing(t, "install Chromium, or name its program in CHROMIUM")
 	}
-	for _, needed := range []string{"node", chromium} {
+	for _, needed := range []string{"node", "zsh", "fish"} { // commands of the pages are pasted into the shells
 		if _, err := exec.LookPath(needed); err != nil {
 			missing(t, needed+" isn't installed")
 		}
@@ -78,7 +81,7 @@ func TestPages(t *testing.T) {
 				t.Fatal(err)
 			}
 			cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=spec", file)
-			cmd.Env = append(os.Environ(), asInboxd+"=1",
+			cmd.Env = append(os.Environ(), asInboxd+"=1", "CHROMIUM="+chromium, "GORACE=atexit_sleep_ms=0 halt_on_error=1",
 				"INBOXD_TEST_PROGRAM="+self, "INBOXD_TEST_WORLDS="+worlds.URL)
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)

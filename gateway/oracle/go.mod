@@ -1,8 +1,8 @@
-module github.com/inboxd/inboxd/internal/openid/oracle
+module github.com/inboxd/inboxd/gateway/oracle
 
 go 1.26.0
 
-replace github.com/inboxd/inboxd => ../../..
+replace github.com/inboxd/inboxd => ../..
 
 require (
 	github.com/inboxd/inboxd v0.0.0-00010101000000-000000000000
