@@ -1775,7 +1775,7 @@ components:
           description: How many of them may come at once; 0 is as many as a second brings. By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000000"}
         access: {$ref: "#/components/schemas/Access"}
-        trial:
+        mock:
           type: boolean
           description: |
             Make up its secrets, and what else its sheet asks for, so that test events can be signed. Requests of the provider are

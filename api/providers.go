@@ -36,25 +36,25 @@ func (s *server) GetProvider(_ context.Context, request GetProviderRequestObject
 	return shown, json.Unmarshal(text, &shown)
 }
 
-// makeUp gives a new source the secrets and settings of a trial, with which test events can be signed.
+// makeUp gives a new source the secrets and settings of a mock, with which test events can be signed.
 func (s *server) makeUp(source *inbox.Source, given *NewSource) error {
 	switch {
 	case len(given.Secrets) > 0:
-		return invalid("trial", "makes the secrets up: leave secrets out")
+		return invalid("mock", "makes the secrets up: leave secrets out")
 	case !source.TakesRequests():
-		return invalid("trial", "is for sources that take requests")
+		return invalid("mock", "is for sources that take requests")
 	}
-	trial, err := s.cfg.Catalog.Trial(source.Provider, source.Variant)
+	mock, err := s.cfg.Catalog.Mock(source.Provider, source.Variant)
 	if err != nil {
 		return orInvalid(err)
 	}
-	source.Secrets = trial.Secrets
-	if given.Settings == nil && trial.Settings != nil {
-		source.Settings = trial.Settings
+	source.Secrets = mock.Secrets
+	if given.Settings == nil && mock.Settings != nil {
+		source.Settings = mock.Settings
 	}
-	if source.PublicURL == "" && trial.PublicURL != "" { // its provider signs it
+	if source.PublicURL == "" && mock.PublicURL != "" { // its provider signs it
 		own := source.URL(s.cfg.PublicURL, inbox.SourcePath(source.Name), "")
-		source.PublicURL = cmp.Or(own, trial.PublicURL)
+		source.PublicURL = cmp.Or(own, mock.PublicURL)
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 	if err := checkNewSecrets(ctx, in.Secrets); err != nil {
 		return nil, err
 	}
-	if or(in.Trial, false) {
+	if or(in.Mock, false) {
 		if err := s.makeUp(source, in); err != nil {
 			return nil, err
 		}

@@ -2023,6 +2023,10 @@ type NewSource struct {
 	// finished; 30 if left out. 0 keeps them for ever.
 	MessageDays *int `json:"message_days,omitempty" validate:"omitnil,min=0,max=36500"`
 
+	// Mock Make up its secrets, and what else its sheet asks for, so that test events can be signed. Requests of the provider are
+	// refused until the source has the provider's own secret. By default false.
+	Mock *bool `json:"mock,omitempty"`
+
 	// Name Part of its URL, /in/{name}.
 	Name string `json:"name" validate:"required,name"`
 
@@ -2061,10 +2065,6 @@ type NewSource struct {
 
 	// SilentAfter It counts as silent when no request was accepted for so long, 0s to 8760h: `inboxd_source_silent` and `/stats` tell. 0s is never. By default 0s.
 	SilentAfter *string `json:"silent_after,omitempty" validate:"omitnil,duration=0s 8760h"`
-
-	// Trial Make up its secrets, and what else its sheet asks for, so that test events can be signed. Requests of the provider are
-	// refused until the source has the provider's own secret. By default false.
-	Trial *bool `json:"trial,omitempty"`
 
 	// Variant The sheet's variant; left out for its default.
 	Variant *string `json:"variant,omitempty" validate:"omitnil,max=100"`

@@ -32,7 +32,7 @@ func BenchmarkServe(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	source, err := catalog.Trial("stripe", "")
+	source, err := catalog.Mock("stripe", "")
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func TestChallenges(t *testing.T) {
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.VariantNames() {
-			source, err := catalog.Trial(name, variant)
+			source, err := catalog.Mock(name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -72,7 +72,7 @@ func TestChallenges(t *testing.T) {
 	const basic = `Basic realm="webhooks"`
 	keys := []inbox.AccessKey{{Username: "carrier", Secret: "a password"}}
 	add(&inbox.Source{Name: "password", Provider: "none", AccessKeys: keys}, basic)
-	signed, err := catalog.Trial("github", "")
+	signed, err := catalog.Mock("github", "")
 	if err != nil {
 		t.Fatal(err)
 	}

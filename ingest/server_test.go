@@ -34,7 +34,7 @@ func TestNoSecretIsKept(t *testing.T) {
 				continue // says nothing without settings
 			}
 			t.Run(name+" "+variant, func(t *testing.T) {
-				source, err := catalog.Trial(name, variant)
+				source, err := catalog.Mock(name, variant)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -92,7 +92,7 @@ func TestNoSheetLosesAHeader(t *testing.T) {
 			if name == "hmac" {
 				continue // says nothing without settings
 			}
-			source, err := catalog.Trial(name, variant)
+			source, err := catalog.Mock(name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,14 +10,14 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// trial registers a source of the provider with made-up secrets, and returns what signs for it.
-func (i *instance) trial(t *testing.T, name, provider, variant string) *providers.Verifier {
+// mock registers a source of the provider with made-up secrets, and returns what signs for it.
+func (i *instance) mock(t *testing.T, name, provider, variant string) *providers.Verifier {
 	t.Helper()
 	catalog, err := providers.Embedded()
 	if err != nil {
 		t.Fatal(err)
 	}
-	source, err := catalog.Trial(provider, variant)
+	source, err := catalog.Mock(provider, variant)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestAnswerInTheProvidersWords(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
-	verifier := i.trial(t, "pay", "adyen", "standard")
+	verifier := i.mock(t, "pay", "adyen", "standard")
 	registerHandler(t, i, "books", newDownstream(t, nil).URL, map[string]any{"message_types": []string{"AUTHORISATION"}})
 	for _, test := range []struct{ name, id, kind string }{
 		{"delivered", "psp1", "AUTHORISATION"}, {"a duplicate", "psp1", "AUTHORISATION"}, {"of a type that nobody knows", "psp2", "SOMETHING_NEW"},
@@ -78,7 +78,7 @@ func TestUnknownKeyWaitsInQuarantine(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
-	verifier := i.trial(t, "pay", "wechatpay", "")
+	verifier := i.mock(t, "pay", "wechatpay", "")
 	signed, err := verifier.Sign(providers.Draft{Path: "/in/pay", Now: time.Now()})
 	if err != nil {
 		t.Fatal(err)

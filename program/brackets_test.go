@@ -61,7 +61,7 @@ func TestTypesWithBrackets(t *testing.T) {
 	i.call(t, http.MethodPost, "/handlers/try",
 		map[string]any{"sources": []string{"shop"}, "message_types": []string{merchant}}, &tried)
 	if tried.Matched != 2 {
-		t.Errorf("a trial finds %d messages of the type, want 2", tried.Matched)
+		t.Errorf("handlers try finds %d messages of the type, want 2", tried.Matched)
 	}
 	for filter, want := range map[string]int{merchant: 2, "half[": 1} {
 		var list client.MessageList

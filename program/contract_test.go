@@ -139,10 +139,10 @@ func TestContractOfEveryOperation(t *testing.T) {
 	w.must(t, 200, "ListProviders", "/providers", "")
 	w.must(t, 200, "GetProvider", "/providers/stripe", "")
 	w.must(t, 404, "GetProvider", "/providers/"+nobody, "")
-	w.must(t, 201, "CreateSource", "/sources", `{"name": "trial", "provider": "github", "trial": true}`)
-	w.must(t, 422, "CreateSource", "/sources", `{"name": "more", "provider": "github", "trial": true, "secrets": ["s"]}`)
-	w.must(t, 200, "TestSource", "/sources/trial/test", "")
-	w.must(t, 200, "TestSource", "/sources/trial/test",
+	w.must(t, 201, "CreateSource", "/sources", `{"name": "mock", "provider": "github", "mock": true}`)
+	w.must(t, 422, "CreateSource", "/sources", `{"name": "more", "provider": "github", "mock": true, "secrets": ["s"]}`)
+	w.must(t, 200, "TestSource", "/sources/mock/test", "")
+	w.must(t, 200, "TestSource", "/sources/mock/test",
 		`{"message_type": "push", "reason": "a test", "note": "of the contract"}`)
 	w.must(t, 404, "TestSource", "/sources/"+nobody+"/test", "")
 	w.must(t, 404, "GetSource", "/sources/"+nobody, "")

@@ -409,7 +409,7 @@ func TestEasyPostsAttempts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
-	verifier := i.trial(t, "parcels", "easypost", "")
+	verifier := i.mock(t, "parcels", "easypost", "")
 	post := func(body string) {
 		t.Helper()
 		signed, err := verifier.Sign(providers.Draft{Path: "/in/parcels", Body: []byte(body), Now: time.Now()})

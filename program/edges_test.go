@@ -418,15 +418,17 @@ func TestSignedURLBehindAProxy(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"twilio", "square", "hubspot"} {
-		trial, err := catalog.Trial(name, "")
+		mock, err := catalog.Mock(name, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		verifier, err := catalog.Configure(trial)
+		verifier, err := catalog.Configure(mock)
 		if err != nil {
 			t.Fatal(err)
 		}
-		i.call(t, http.MethodPost, "/sources", map[string]any{"name": name, "provider": name, "secrets": []string{trial.Secrets[0].Reveal()}}, nil)
+		i.call(t, http.MethodPost, "/sources", map[string]any{
+			"name": name, "provider": name, "secrets": []string{mock.Secrets[0].Reveal()},
+		}, nil)
 		for public, want := range map[string]int{proxy.URL + "/hooks": http.StatusOK, i.public: http.StatusUnauthorized} {
 			signed, err := verifier.Sign(providers.Draft{Path: "/in/" + name, URL: public + "/in/" + name, Now: time.Now()})
 			if err != nil {

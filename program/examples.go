@@ -19,7 +19,7 @@ var examples = map[string][]string{
 	"sources get":  {"inboxd sources get shop"},
 	"sources create": {
 		"inboxd sources create shop --provider stripe --secret-file secret.txt",
-		"inboxd sources create trial --provider stripe --trial    # for inboxd send",
+		"inboxd sources create mock --provider stripe --mock    # for inboxd send",
 	},
 	"sources change":         {"inboxd sources change shop --silent-after 24h"},
 	"sources delete":         {"inboxd sources delete shop"},

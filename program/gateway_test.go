@@ -638,7 +638,8 @@ func TestSendSignsEverySheet(t *testing.T) {
 				// The commands without the command line, which takes longer to set up than they take. One variant: package providers
 				// tries them all.
 				create := sourcesCreate{
-					remoteFlags: remoteFlags{apiFlags: apiFlags{i.admin}, Token: i.token}, Name: name, Provider: name, Trial: true,
+					remoteFlags: remoteFlags{apiFlags: apiFlags{i.admin}, Token: i.token},
+					Name:        name, Provider: name, Mock: true,
 					sourceFlags: sourceFlags{Variant: &p.VariantNames()[0], Configuration: settings[name]},
 				}
 				send := sendCommand{

@@ -59,6 +59,7 @@ func TestProviderOfOnesOwn(t *testing.T) {
 
 	w := newWorld(t)
 	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.ProvidersDir = folder })
+	// Scripts may have --mock by its older name.
 	i.command(t, 0, "sources", "create", "parcels", "--provider", "acme", "--trial", "--providers-dir", folder)
 	sent := local(t, 0, "send", "parcels", "--database-url", w.url, "--secret-keys", testKeys, "--providers-dir", folder, "--to", i.public)
 	if !strings.Contains(sent, "200") {

@@ -341,7 +341,7 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
-	i.command(t, 0, "sources", "create", "topic", "--provider", "aws-sns", "--trial")
+	i.command(t, 0, "sources", "create", "topic", "--provider", "aws-sns", "--mock")
 	verifier, _, err := gateway.LoadVerifier(
 		t.Context(), w.url, &gateway.SecretSettings{SecretKeys: testKeys}, &gateway.CatalogSettings{}, "topic",
 	)

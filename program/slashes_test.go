@@ -72,7 +72,7 @@ func TestSlashesTooMany(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	source, err := catalog.Trial("twilio", "")
+	source, err := catalog.Mock("twilio", "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -274,7 +274,7 @@ type sourcesCreate struct {
 	gateway.CatalogSettings
 	Name     string `arg:"" help:"Part of its URL."`
 	Provider string `required:"" placeholder:"SHEET" help:"The sheet that verifies its requests."`
-	Trial    bool   `help:"Make up its secrets, and a public URL if its provider signs that, so that inboxd send can sign; the provider itself can't."`
+	Mock     bool   `aliases:"trial" help:"${source_mock}"`
 }
 
 func (cmd *sourcesCreate) Run(ctx context.Context, c *console) error {
@@ -298,8 +298,8 @@ func (cmd *sourcesCreate) Run(ctx context.Context, c *console) error {
 	if err != nil {
 		return err
 	}
-	if cmd.Trial {
-		if settings, secrets, err = cmd.trial(settings, secrets); err != nil {
+	if cmd.Mock {
+		if settings, secrets, err = cmd.mock(settings, secrets); err != nil {
 			return err
 		}
 	}
@@ -313,10 +313,10 @@ func (cmd *sourcesCreate) Run(ctx context.Context, c *console) error {
 	return cmd.end(c, &cmd.remoteFlags, made, access)
 }
 
-// trial makes up what was not given.
-func (cmd *sourcesCreate) trial(settings *json.RawMessage, secrets []string) (*json.RawMessage, []string, error) {
+// mock makes up what was not given.
+func (cmd *sourcesCreate) mock(settings *json.RawMessage, secrets []string) (*json.RawMessage, []string, error) {
 	if len(secrets) > 0 {
-		return nil, nil, errors.New("--trial makes the secrets up: leave --secret-file and --secret-ref out")
+		return nil, nil, errors.New("--mock makes the secrets up: leave --secret-file and --secret-ref out")
 	}
 	catalog, err := cmd.Catalog()
 	if err != nil {
@@ -326,18 +326,18 @@ func (cmd *sourcesCreate) trial(settings *json.RawMessage, secrets []string) (*j
 	if cmd.Variant != nil {
 		variant = *cmd.Variant
 	}
-	trial, err := catalog.Trial(cmd.Provider, variant)
+	mock, err := catalog.Mock(cmd.Provider, variant)
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, secret := range trial.Secrets {
+	for _, secret := range mock.Secrets {
 		secrets = append(secrets, secret.Reveal())
 	}
-	if settings == nil && trial.Settings != nil {
-		settings = &trial.Settings
+	if settings == nil && mock.Settings != nil {
+		settings = &mock.Settings
 	}
-	if cmd.PublicURL == nil && trial.PublicURL != "" {
-		cmd.PublicURL = &trial.PublicURL
+	if cmd.PublicURL == nil && mock.PublicURL != "" {
+		cmd.PublicURL = &mock.PublicURL
 	}
 	return settings, secrets, nil
 }

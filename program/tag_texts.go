@@ -71,8 +71,10 @@ var tagTexts = kong.Vars{
 		"the sheet's.",
 	"source_body_limit":    "Bytes of a body; 0 is the server's default, or what its provider is known to send.",
 	"source_configuration": "What the sheet lets a source configure; no secrets.",
-	"source_from":          "Networks and addresses that its requests may come from; any is anywhere.",
-	"source_key_days":      "Days for which a message that comes again is recognised, at least as many.",
+	"source_mock": "Make up its secrets, and a public URL if its provider signs that, so that inboxd send can sign; " +
+		"the provider itself can't.",
+	"source_from":     "Networks and addresses that its requests may come from; any is anywhere.",
+	"source_key_days": "Days for which a message that comes again is recognised, at least as many.",
 	"source_message_days": "Days for which its messages are kept, those with unfinished deliveries longer; 0 " +
 		"is for ever.",
 	"source_new_path_token":  "Make a token in which its URL has to end, and print that, this once.",

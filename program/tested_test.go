@@ -47,7 +47,8 @@ WHERE o.result = 'DONE' AND m.message_type = 'charge.refunded' AND m.id = $1::te
 	// A provider that signs its URL, and secrets that are made up.
 	for _, provider := range []string{"hubspot", "github", "twilio", "discord"} {
 		var made client.Source
-		i.call(t, http.MethodPost, "/sources", map[string]any{"name": provider, "provider": provider, "trial": true}, &made)
+		i.call(t, http.MethodPost, "/sources",
+			map[string]any{"name": provider, "provider": provider, "mock": true}, &made)
 		if tested := test(provider, nil); tested.Result != client.TestStored {
 			t.Errorf("a test event of %s = %+v, want it stored", provider, tested)
 		}

@@ -52,8 +52,8 @@ func BenchmarkVerify(b *testing.B) {
 		{"RSA", "shipengine", "", 0, bareRSA},
 		{"RS256 token", "google-pubsub", "", 300, bareRSA},
 	} {
-		tr := trialOf(b, bench.provider, bench.variant)
-		r, err := tr.v.Sign(providers.Draft{Path: "/in/x", URL: tr.genuine.URL, Now: now, Body: padded(tr.genuine)})
+		mk := mockOf(b, bench.provider, bench.variant)
+		r, err := mk.v.Sign(providers.Draft{Path: "/in/x", URL: mk.genuine.URL, Now: now, Body: padded(mk.genuine)})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -73,17 +73,17 @@ func BenchmarkVerify(b *testing.B) {
 		}
 		measure("bare", bench.bare(signed))
 		measure("sheet", func() bool {
-			_, err := tr.v.Verify(r)
+			_, err := mk.v.Verify(r)
 			return err == nil
 		})
 	}
 }
 
-func trialOf(t testing.TB, provider, variant string) *trial {
+func mockOf(t testing.TB, provider, variant string) *mock {
 	t.Helper()
-	all := trials(t)
-	at := slices.IndexFunc(all, func(tr *trial) bool {
-		return tr.source.Provider == provider && (variant == "" || tr.variant.Name == variant)
+	all := mocks(t)
+	at := slices.IndexFunc(all, func(mk *mock) bool {
+		return mk.source.Provider == provider && (variant == "" || mk.variant.Name == variant)
 	})
 	if at < 0 {
 		t.Fatalf("there is no %s %s", provider, variant)

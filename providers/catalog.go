@@ -93,16 +93,16 @@ func Check(file string) error {
 		if variant.sample.body == "" {
 			continue
 		}
-		source, err := c.Trial(s.name, name)
+		source, err := c.Mock(s.name, name)
 		if err != nil {
 			return err
 		}
 		v, err := c.Configure(source)
 		if err == nil {
-			_, err = v.Sign(Draft{Path: "/in/trial", URL: "https://trial.example/in/trial", Now: time.Now()})
+			_, err = v.Sign(Draft{Path: "/in/mock", URL: "https://mock.example/in/mock", Now: time.Now()})
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: a trial of variant %q: %w", file, name, err))
+			errs = append(errs, fmt.Errorf("%s: a mock of variant %q: %w", file, name, err))
 		}
 	}
 	return errors.Join(errs...)

@@ -179,7 +179,7 @@ func TestKeysOfSamples(t *testing.T) {
 			if without[name+" "+variant.Name] != "" || variant.OrderingKey == "" && variant.BizKey == "" {
 				continue
 			}
-			source, err := catalog.Trial(name, variant.Name)
+			source, err := catalog.Mock(name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}

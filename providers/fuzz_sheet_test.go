@@ -33,7 +33,7 @@ func FuzzSheet(f *testing.F) {
 		}
 		c := &Catalog{sheets: map[string]*sheet{s.name: s}}
 		for name, variant := range s.variants {
-			source, err := c.Trial(s.name, name)
+			source, err := c.Mock(s.name, name)
 			if err != nil {
 				t.Fatal(err)
 			}

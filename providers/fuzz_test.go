@@ -20,8 +20,8 @@ import (
 	"github.com/inboxd/inboxd/providers/vector"
 )
 
-// trial is a source of one variant of a sheet.
-type trial struct {
+// mock is a source of one variant of a sheet.
+type mock struct {
 	source  *inbox.Source
 	variant providers.Variant
 	v       *providers.Verifier
@@ -29,14 +29,14 @@ type trial struct {
 	forged  *providers.Request // the same, signed with another key
 }
 
-func (tr *trial) String() string {
-	return strings.TrimSpace(tr.source.Provider + " " + tr.variant.Name)
+func (mk *mock) String() string {
+	return strings.TrimSpace(mk.source.Provider + " " + mk.variant.Name)
 }
 
-// trials are of every variant that verifies something.
-func trials(t testing.TB) []*trial {
+// mocks are of every variant that verifies something.
+func mocks(t testing.TB) []*mock {
 	t.Helper()
-	all, err := allTrials()
+	all, err := allMocks()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,16 +44,16 @@ func trials(t testing.TB) []*trial {
 }
 
 // Some keys take time to make.
-var allTrials = sync.OnceValues(func() ([]*trial, error) {
+var allMocks = sync.OnceValues(func() ([]*mock, error) {
 	catalog, err := parsed()
 	if err != nil {
 		return nil, err
 	}
-	var all []*trial
+	var all []*mock
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.Variants {
-			source, err := catalog.Trial(name, variant.Name)
+			source, err := catalog.Mock(name, variant.Name)
 			if err != nil {
 				return nil, err
 			}
@@ -63,19 +63,19 @@ var allTrials = sync.OnceValues(func() ([]*trial, error) {
 			if variant.Scheme == "none" {
 				continue
 			}
-			tr := &trial{source: source, variant: variant}
-			if tr.v, err = catalog.Configure(source); err != nil {
+			mk := &mock{source: source, variant: variant}
+			if mk.v, err = catalog.Configure(source); err != nil {
 				return nil, err
 			}
 			draft := providers.Draft{Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: now}
-			if tr.genuine, err = tr.v.Sign(draft); err != nil {
+			if mk.genuine, err = mk.v.Sign(draft); err != nil {
 				return nil, err
 			}
 			draft.Forge = true
-			if tr.forged, err = tr.v.Sign(draft); err != nil {
+			if mk.forged, err = mk.v.Sign(draft); err != nil {
 				return nil, err
 			}
-			all = append(all, tr)
+			all = append(all, mk)
 		}
 	}
 	return all, nil
@@ -83,11 +83,11 @@ var allTrials = sync.OnceValues(func() ([]*trial, error) {
 
 // FuzzForge sends what no secret of the source signed. Verify refuses it, and a handshake's answer has a bounded length and tells no secret.
 func FuzzForge(f *testing.F) {
-	all := trials(f)
-	for i, tr := range all {
-		f.Add(uint(i), http.MethodPost, "", tr.forged.RawQuery, tr.forged.Body)
-		vectors, err := vector.Read(filepath.Join("vector", "testdata", tr.source.Provider+".json"))
-		if err != nil && tr.source.Provider != "hmac" {
+	all := mocks(f)
+	for i, mk := range all {
+		f.Add(uint(i), http.MethodPost, "", mk.forged.RawQuery, mk.forged.Body)
+		vectors, err := vector.Read(filepath.Join("vector", "testdata", mk.source.Provider+".json"))
+		if err != nil && mk.source.Provider != "hmac" {
 			f.Fatal(err)
 		}
 		for _, v := range vectors {
@@ -101,27 +101,27 @@ func FuzzForge(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, which uint, method, header, query string, body []byte) {
-		tr := all[which%uint(len(all))]
-		r := *tr.forged
+		mk := all[which%uint(len(all))]
+		r := *mk.forged
 		r.Method, r.RawQuery, r.Body, r.Header = method, query, body, r.Header.Clone()
 		r.URL = "https://hooks.example.com/in/x?" + query
 		lines, _ := textproto.NewReader(bufio.NewReader(strings.NewReader(header + "\r\n\r\n"))).ReadMIMEHeader()
 		maps.Copy(r.Header, lines)
 
-		if items, err := tr.v.Verify(&r); err == nil && !neverSigned(tr.source.Provider, items) {
-			t.Fatalf("%s: Verify accepts %+v as %+v", tr, r, items)
+		if items, err := mk.v.Verify(&r); err == nil && !neverSigned(mk.source.Provider, items) {
+			t.Fatalf("%s: Verify accepts %+v as %+v", mk, r, items)
 		}
-		greeting, err := tr.v.Handshake(&r)
+		greeting, err := mk.v.Handshake(&r)
 		if err != nil || greeting == nil {
 			return
 		}
 		answer := fmt.Sprintf("%s%v", greeting.Answer.Body, greeting.Answer.Headers)
 		if len(answer) > 8192 {
-			t.Errorf("%s: a handshake's answer has %d bytes", tr, len(answer))
+			t.Errorf("%s: a handshake's answer has %d bytes", mk, len(answer))
 		}
-		for _, secret := range tr.source.Secrets {
+		for _, secret := range mk.source.Secrets {
 			if strings.Contains(answer, secret.Reveal()) {
-				t.Errorf("%s: a handshake's answer tells a secret: %s", tr, answer)
+				t.Errorf("%s: a handshake's answer tells a secret: %s", mk, answer)
 			}
 		}
 	})
@@ -130,15 +130,15 @@ func FuzzForge(f *testing.F) {
 // FuzzSpoil changes a genuine request. With another body it is refused, unless it still says the same or its vendor signs no
 // body; and the verdict is the same each time.
 func FuzzSpoil(f *testing.F) {
-	all := trials(f)
+	all := mocks(f)
 	for i := range all {
 		f.Add(uint(i), uint(0), uint(i*7), uint(1), "\x00")
 		f.Add(uint(i), uint(1), uint(i), uint(0), ",")
 		f.Add(uint(i), uint(2), uint(i), uint(1), "")
 	}
 	f.Fuzz(func(t *testing.T, which, part, at, cut uint, text string) {
-		tr := all[which%uint(len(all))]
-		r := *tr.genuine
+		mk := all[which%uint(len(all))]
+		r := *mk.genuine
 		splice := func(whole string) string {
 			from := int(at % uint(len(whole)+1))
 			return whole[:from] + text + whole[min(len(whole), from+int(cut%4)):]
@@ -154,28 +154,28 @@ func FuzzSpoil(f *testing.F) {
 			r.Header.Set(names[part-2], splice(r.Header.Get(names[part-2])))
 		}
 
-		items, err := tr.v.Verify(&r)
+		items, err := mk.v.Verify(&r)
 		for range 3 {
-			again, errAgain := tr.v.Verify(&r)
+			again, errAgain := mk.v.Verify(&r)
 			if reasonOf(err) != reasonOf(errAgain) {
-				t.Fatalf("%s: Verify %+v = %v, then %v", tr, r, err, errAgain)
+				t.Fatalf("%s: Verify %+v = %v, then %v", mk, r, err, errAgain)
 			}
-			if !strings.Contains(tr.variant.MessageID, "{fresh}") && !reflect.DeepEqual(steady(items), steady(again)) {
-				t.Fatalf("%s: Verify %+v = %+v, then %+v", tr, r, items, again)
+			if !strings.Contains(mk.variant.MessageID, "{fresh}") && !reflect.DeepEqual(steady(items), steady(again)) {
+				t.Fatalf("%s: Verify %+v = %+v, then %+v", mk, r, items, again)
 			}
 		}
-		if err != nil || part > 0 || tr.variant.Unsigned || bytes.Equal(r.Body, tr.genuine.Body) {
+		if err != nil || part > 0 || mk.variant.Unsigned || bytes.Equal(r.Body, mk.genuine.Body) {
 			return
 		}
-		if tr.source.Provider == "twilio" && bytes.Equal(withoutMarks(r.Body), withoutMarks(tr.genuine.Body)) {
+		if mk.source.Provider == "twilio" && bytes.Equal(withoutMarks(r.Body), withoutMarks(mk.genuine.Body)) {
 			return // Twilio signs the names and values of a form with nothing between them
 		}
-		want, err := tr.v.Verify(tr.genuine)
+		want, err := mk.v.Verify(mk.genuine)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !reflect.DeepEqual(tr.facts(items), tr.facts(want)) {
-			t.Fatalf("%s: Verify accepts the body %q as %+v", tr, r.Body, items)
+		if !reflect.DeepEqual(mk.facts(items), mk.facts(want)) {
+			t.Fatalf("%s: Verify accepts the body %q as %+v", mk, r.Body, items)
 		}
 	})
 }
@@ -201,7 +201,7 @@ func steady(items []providers.Item) []providers.Item {
 }
 
 // facts are what messages say that is signed, without their bytes and the ids that are made of them.
-func (tr *trial) facts(items []providers.Item) []providers.Item {
+func (mk *mock) facts(items []providers.Item) []providers.Item {
 	items = slices.Clone(items)
 	for i := range items {
 		item := &items[i]
@@ -209,7 +209,7 @@ func (tr *trial) facts(items []providers.Item) []providers.Item {
 		if item.Derived {
 			item.MessageID, item.Apart = "", ""
 		}
-		switch tr.source.Provider {
+		switch mk.source.Provider {
 		case "adyen": // signs amount, references and result
 			item.EventTime = time.Time{}
 		case "midtrans": // signs order, amount and code of a payment, not its status and time
@@ -223,32 +223,32 @@ func (tr *trial) facts(items []providers.Item) []providers.Item {
 
 // The fields of a form come in any order.
 func TestFieldOrder(t *testing.T) {
-	for _, tr := range trials(t) {
-		if tr.genuine.Header.Get("Content-Type") != "application/x-www-form-urlencoded" ||
-			tr.source.Provider == "maxio" { // signs the bytes
+	for _, mk := range mocks(t) {
+		if mk.genuine.Header.Get("Content-Type") != "application/x-www-form-urlencoded" ||
+			mk.source.Provider == "maxio" { // signs the bytes
 			continue
 		}
-		want, err := tr.v.Verify(tr.genuine)
+		want, err := mk.v.Verify(mk.genuine)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := *tr.genuine
+		r := *mk.genuine
 		fields := strings.Split(string(r.Body), "&")
 		slices.Reverse(fields)
 		r.Body = []byte(strings.Join(fields, "&"))
-		items, err := tr.v.Verify(&r)
-		if err != nil || !reflect.DeepEqual(tr.facts(items), tr.facts(want)) {
-			t.Errorf("%s: Verify with the last field first = %+v, %v, want %+v", tr, items, err, want)
+		items, err := mk.v.Verify(&r)
+		if err != nil || !reflect.DeepEqual(mk.facts(items), mk.facts(want)) {
+			t.Errorf("%s: Verify with the last field first = %+v, %v, want %+v", mk, items, err, want)
 		}
 	}
 }
 
 // What one source's provider signs is nothing to another source.
 func TestForeignSignatures(t *testing.T) {
-	for _, tr := range trials(t) {
-		for _, other := range trials(t) {
-			if _, err := other.v.Verify(tr.genuine); err == nil && other != tr {
-				t.Errorf("%s accepts what another source's %s signed", other, tr)
+	for _, mk := range mocks(t) {
+		for _, other := range mocks(t) {
+			if _, err := other.v.Verify(mk.genuine); err == nil && other != mk {
+				t.Errorf("%s accepts what another source's %s signed", other, mk)
 			}
 		}
 	}

@@ -16,15 +16,15 @@ import (
 // 11.4). What comes behind that is compared letter for letter.
 func TestSchemeInAnyCase(t *testing.T) {
 	tried := 0
-	for _, tr := range trials(t) {
-		credentials := tr.genuine.Header.Get("Authorization")
+	for _, mk := range mocks(t) {
+		credentials := mk.genuine.Header.Get("Authorization")
 		if credentials == "" {
 			continue
 		}
-		v, r := tr.v, *tr.genuine
+		v, r := mk.v, *mk.genuine
 		scheme, proof, found := strings.Cut(credentials, " ")
 		if !found { // the operator enters the whole value
-			source := *tr.source
+			source := *mk.source
 			scheme, proof = "Bearer", credentials
 			source.Secrets = []inbox.Secret{inbox.Secret("Bearer " + proof)}
 			v = configure(t, &source)
@@ -41,10 +41,10 @@ func TestSchemeInAnyCase(t *testing.T) {
 			lower + " " + proof[:len(proof)-2]:      false,
 			lower + " " + proof + " " + proof[:2]:   false,
 		} {
-			r.Header = tr.genuine.Header.Clone()
+			r.Header = mk.genuine.Header.Clone()
 			r.Header.Set("Authorization", written)
 			if _, err := v.Verify(&r); (err == nil) != want {
-				t.Errorf("%s: with %q for %q Verify = %v, want it accepted: %v", tr, written, credentials, err, want)
+				t.Errorf("%s: with %q for %q Verify = %v, want it accepted: %v", mk, written, credentials, err, want)
 			}
 		}
 		tried++
@@ -71,7 +71,7 @@ func TestChallenge(t *testing.T) {
 		{"stripe", "", "secret", ""},
 		{"gitlab", "secret-token", "secret", ""},
 	} {
-		source, err := embedded(t).Trial(tt.provider, tt.variant)
+		source, err := embedded(t).Mock(tt.provider, tt.variant)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -95,8 +95,8 @@ func TestChallenge(t *testing.T) {
 // A list in a header is the same after it was cut at its commas and joined again (RFC 9110, section 5.3).
 func TestListsCutAndJoined(t *testing.T) {
 	tried := 0
-	for _, tr := range trials(t) {
-		for name, lines := range tr.genuine.Header {
+	for _, mk := range mocks(t) {
+		for name, lines := range mk.genuine.Header {
 			if len(lines) != 1 || !strings.Contains(lines[0], ",") || !strings.Contains(name, "Signature") {
 				continue
 			}
@@ -111,18 +111,18 @@ func TestListsCutAndJoined(t *testing.T) {
 				"cut, with spaces":          {parts[0] + " ", " " + strings.Join(parts[1:], ",")},
 				"cut, and the second alone": parts[1:],
 			} {
-				r := *tr.genuine
+				r := *mk.genuine
 				r.Header = r.Header.Clone()
 				r.Header[name] = lines
-				if _, err := tr.v.Verify(&r); (err == nil) != (how != "cut, and the second alone") {
-					t.Errorf("%s: %s: with %s %q Verify = %v", tr, how, name, lines, err)
+				if _, err := mk.v.Verify(&r); (err == nil) != (how != "cut, and the second alone") {
+					t.Errorf("%s: %s: with %s %q Verify = %v", mk, how, name, lines, err)
 				}
-				r = *tr.forged
-				r.Header = tr.genuine.Header.Clone()
-				r.Header[name] = append(slices.Clone(tr.forged.Header[name]), lines...)
+				r = *mk.forged
+				r.Header = mk.genuine.Header.Clone()
+				r.Header[name] = append(slices.Clone(mk.forged.Header[name]), lines...)
 				r.Body = append(slices.Clone(r.Body), ' ')
-				if items, err := tr.v.Verify(&r); err == nil && !tr.variant.Unsigned {
-					t.Errorf("%s: %s: Verify took another body as %+v", tr, how, tr.facts(items))
+				if items, err := mk.v.Verify(&r); err == nil && !mk.variant.Unsigned {
+					t.Errorf("%s: %s: Verify took another body as %+v", mk, how, mk.facts(items))
 				}
 			}
 		}
@@ -164,19 +164,19 @@ func TestListOfTwoCut(t *testing.T) {
 
 // A proxy that repeats a header letter for letter says nothing new.
 func TestRepeatedLines(t *testing.T) {
-	for _, tr := range trials(t) {
-		want, err := tr.v.Verify(tr.genuine)
+	for _, mk := range mocks(t) {
+		want, err := mk.v.Verify(mk.genuine)
 		if err != nil {
 			t.Fatal(err)
 		}
-		repeated := *tr.genuine
+		repeated := *mk.genuine
 		repeated.Header = http.Header{}
-		for name, lines := range tr.genuine.Header {
+		for name, lines := range mk.genuine.Header {
 			repeated.Header[name] = slices.Concat(lines, lines)
 		}
-		items, err := tr.v.Verify(&repeated)
-		if err != nil || !reflect.DeepEqual(tr.facts(items), tr.facts(want)) {
-			t.Errorf("%s: Verify = %+v, %v, want %+v", tr, items, err, want)
+		items, err := mk.v.Verify(&repeated)
+		if err != nil || !reflect.DeepEqual(mk.facts(items), mk.facts(want)) {
+			t.Errorf("%s: Verify = %+v, %v, want %+v", mk, items, err, want)
 		}
 	}
 }
@@ -200,16 +200,16 @@ func TestBasicInLatin1(t *testing.T) {
 
 // The names of media types have no case (RFC 9110, section 8.3.1).
 func TestMediaTypeInAnyCase(t *testing.T) {
-	for _, tr := range trials(t) {
-		contentType := tr.genuine.Header.Get("Content-Type")
-		if tr.source.Provider == "coinbase-business" { // signs the header
+	for _, mk := range mocks(t) {
+		contentType := mk.genuine.Header.Get("Content-Type")
+		if mk.source.Provider == "coinbase-business" { // signs the header
 			continue
 		}
-		r := *tr.genuine
+		r := *mk.genuine
 		r.Header = r.Header.Clone()
 		r.Header.Set("Content-Type", strings.ToUpper(contentType))
-		if _, err := tr.v.Verify(&r); err != nil {
-			t.Errorf("%s: with %s Verify = %v", tr, r.Header["Content-Type"], err)
+		if _, err := mk.v.Verify(&r); err != nil {
+			t.Errorf("%s: with %s Verify = %v", mk, r.Header["Content-Type"], err)
 		}
 	}
 }

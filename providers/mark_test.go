@@ -14,34 +14,34 @@ const mark = "\ufeff"
 
 // A document with a byte order mark says what it says without (RFC 8259, section 8.1), and is kept with it.
 func TestByteOrderMark(t *testing.T) {
-	for _, tr := range trials(t) {
-		if !slices.Contains([]byte("{[<"), tr.genuine.Body[0]) {
+	for _, mk := range mocks(t) {
+		if !slices.Contains([]byte("{[<"), mk.genuine.Body[0]) {
 			continue
 		}
 		draft := providers.Draft{
-			Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: now, MessageID: "one", Body: tr.genuine.Body,
+			Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: now, MessageID: "one", Body: mk.genuine.Body,
 		}
-		want, err := tr.v.Sign(draft)
+		want, err := mk.v.Sign(draft)
 		if err != nil {
-			t.Fatalf("%s: %v", tr, err)
+			t.Fatalf("%s: %v", mk, err)
 		}
-		draft.Body = []byte(mark + string(tr.genuine.Body))
-		marked, err := tr.v.Sign(draft)
+		draft.Body = []byte(mark + string(mk.genuine.Body))
+		marked, err := mk.v.Sign(draft)
 		if err != nil {
-			t.Errorf("%s: Sign = %v", tr, err)
+			t.Errorf("%s: Sign = %v", mk, err)
 			continue
 		}
-		plain, _ := tr.v.Verify(want)
-		items, err := tr.v.Verify(marked)
-		if err != nil || !reflect.DeepEqual(tr.facts(items), tr.facts(plain)) {
-			t.Errorf("%s: Verify = %+v, %v, want %+v", tr, tr.facts(items), err, tr.facts(plain))
+		plain, _ := mk.v.Verify(want)
+		items, err := mk.v.Verify(marked)
+		if err != nil || !reflect.DeepEqual(mk.facts(items), mk.facts(plain)) {
+			t.Errorf("%s: Verify = %+v, %v, want %+v", mk, mk.facts(items), err, mk.facts(plain))
 			continue
 		}
 		if len(items) == 1 && bytes.Equal(plain[0].Body, want.Body) && !bytes.Equal(items[0].Body, marked.Body) {
-			t.Errorf("%s: the message's body is %.20q, want the mark, too", tr, items[0].Body)
+			t.Errorf("%s: the message's body is %.20q, want the mark, too", mk, items[0].Body)
 		}
-		if got, want := tr.v.Count(marked.Body), tr.v.Count(want.Body); got != want {
-			t.Errorf("%s: Count = %d, want %d", tr, got, want)
+		if got, want := mk.v.Count(marked.Body), mk.v.Count(want.Body); got != want {
+			t.Errorf("%s: Count = %d, want %d", mk, got, want)
 		}
 	}
 }
@@ -65,14 +65,14 @@ func TestByteOrderMarkInside(t *testing.T) {
 
 // Where only the fields of a form are signed, nobody may put a mark in front: others take it for a part of a name.
 func TestByteOrderMarkBeforeSignedFields(t *testing.T) {
-	for _, tr := range trials(t) {
-		if !slices.Contains([]string{"alipay", "braintree", "twilio form"}, tr.String()) {
+	for _, mk := range mocks(t) {
+		if !slices.Contains([]string{"alipay", "braintree", "twilio form"}, mk.String()) {
 			continue
 		}
-		r := *tr.genuine
+		r := *mk.genuine
 		r.Body = []byte(mark + string(r.Body))
-		if items, err := tr.v.Verify(&r); err == nil {
-			t.Errorf("%s: Verify = %+v, want a refusal", tr, tr.facts(items))
+		if items, err := mk.v.Verify(&r); err == nil {
+			t.Errorf("%s: Verify = %+v, want a refusal", mk, mk.facts(items))
 		}
 	}
 }

@@ -19,7 +19,7 @@ func TestOwnMessageType(t *testing.T) {
 		},
 	} {
 		t.Run(tt.provider, func(t *testing.T) {
-			source, err := embedded(t).Trial(tt.provider, tt.variant)
+			source, err := embedded(t).Mock(tt.provider, tt.variant)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -12,7 +12,7 @@ import (
 // A sender who learned whether the padding of a checksum is right could make one of his own, without the key. So
 // whatever is changed in it, the answer is the same.
 func TestPaytmPadding(t *testing.T) {
-	source, err := embedded(t).Trial("paytm", "")
+	source, err := embedded(t).Mock("paytm", "")
 	if err != nil {
 		t.Fatal(err)
 	}

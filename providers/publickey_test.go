@@ -53,18 +53,18 @@ sample: {body: '{"id": "$id"}'}
 		}
 		return r
 	}
-	secret := keys.Trial(keys.RS256)
-	genuine, forged := request(secret), request(keys.Trial(keys.RS256))
-	unknown := request("other" + strings.TrimPrefix(secret, "trial"))
+	secret := keys.Mock(keys.RS256)
+	genuine, forged := request(secret), request(keys.Mock(keys.RS256))
+	unknown := request("other" + strings.TrimPrefix(secret, "mock"))
 	nameless := request(secret)
 	nameless.Header.Del("X-Key")
 
-	block, _ := pem.Decode([]byte(strings.TrimPrefix(secret, "trial ")))
+	block, _ := pem.Decode([]byte(strings.TrimPrefix(secret, "mock ")))
 	private, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := jose.JSONWebKeySet{Keys: []jose.JSONWebKey{{KeyID: "trial", Key: private.(crypto.Signer).Public()}}}
+	set := jose.JSONWebKeySet{Keys: []jose.JSONWebKey{{KeyID: "mock", Key: private.(crypto.Signer).Public()}}}
 	serves := func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(set) }
 	fails := func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }
 
@@ -128,12 +128,15 @@ func TestPublicKeyMistakes(t *testing.T) {
 		src  inbox.Source
 		want string
 	}{
-		{"another kind of key", inbox.Source{Provider: "wise", Secrets: []inbox.Secret{inbox.Secret(keys.Trial(keys.ES256))}}, "secrets[0] is another kind of key: expected is an RSA key"},
+		{"another kind of key", inbox.Source{
+			Provider: "wise", Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.ES256))},
+		}, "secrets[0] is another kind of key: expected is an RSA key"},
 		{"a key where a certificate is expected", inbox.Source{
-			Provider: "paypal", Settings: []byte(`{"config": {"webhook_id": "1"}}`), Secrets: []inbox.Secret{inbox.Secret(keys.Trial(keys.RS256))},
+			Provider: "paypal", Settings: []byte(`{"config": {"webhook_id": "1"}}`),
+			Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.RS256))},
 		}, "secrets[0] is no certificate"},
 		{"an APIv3 key that is cut", inbox.Source{
-			Provider: "wechatpay", Secrets: []inbox.Secret{inbox.Secret(keys.Trial(keys.RS256)), "apiv3_key=0123456789"},
+			Provider: "wechatpay", Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.RS256)), "apiv3_key=0123456789"},
 		}, "apiv3_key that is not 32 characters"},
 		{"no key where none is published", inbox.Source{Provider: "wise"}, "secrets are missing"},
 	} {
@@ -145,7 +148,7 @@ func TestPublicKeyMistakes(t *testing.T) {
 
 // Alipay signs fields as a=1&b=2 with what the values say, so a value can read like another field. Neither way to divide such a text counts.
 func TestAlipayFieldInsideValue(t *testing.T) {
-	source, err := embedded(t).Trial("alipay", "")
+	source, err := embedded(t).Mock("alipay", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,7 +167,7 @@ func TestAlipayFieldInsideValue(t *testing.T) {
 
 // The confirmation of an SNS subscription is no message: an operator has to give it.
 func TestSNSConfirmation(t *testing.T) {
-	source, err := embedded(t).Trial("aws-sns", "")
+	source, err := embedded(t).Mock("aws-sns", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,7 +193,7 @@ func TestSNSConfirmation(t *testing.T) {
 // just now.
 func TestTokens(t *testing.T) {
 	for provider, header := range map[string]string{"easyship": "X-Easyship-Signature", "google-pubsub": "Authorization"} {
-		source, err := embedded(t).Trial(provider, "")
+		source, err := embedded(t).Mock(provider, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -36,7 +36,7 @@ func TestRepeatedIDs(t *testing.T) {
 		{"Adyen's correction", "adyen", adyenItem("10:00:00", "Refused"), adyenItem("10:00:01", "Approved"), true, false},
 		{"Adyen's copy", "adyen", adyenItem("10:00:00", "Approved"), adyenItem("10:00:01", "Approved"), true, true},
 	} {
-		source, err := embedded(t).Trial(tt.provider, "")
+		source, err := embedded(t).Mock(tt.provider, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -85,7 +85,7 @@ func TestSameID(t *testing.T) {
 	} {
 		t.Run(tt.provider+"/"+tt.name, func(t *testing.T) {
 			provider, variant, _ := strings.Cut(tt.provider, " ")
-			source, err := embedded(t).Trial(provider, variant)
+			source, err := embedded(t).Mock(provider, variant)
 			if err != nil {
 				t.Fatal(err)
 			}

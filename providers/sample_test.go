@@ -40,7 +40,7 @@ func TestSampleFitsItsType(t *testing.T) {
 		{"paypal", "PAYMENT.CAPTURE.REFUNDED", "resource_type", "refund"},
 		{"paypal", "PAYMENT.CAPTURE.COMPLETED", "resource_type", "capture"},
 	} {
-		source, err := catalog.Trial(test.provider, "")
+		source, err := catalog.Mock(test.provider, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -144,7 +144,7 @@ func TestSecretsInFiles(t *testing.T) {
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.VariantNames() {
-			source, err := catalog.Trial(name, variant)
+			source, err := catalog.Mock(name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -154,7 +154,7 @@ func TestSecretsInFiles(t *testing.T) {
 			if name == "hmac" {
 				source.Settings = []byte(hmacSettings)
 			}
-			r, err := configure(t, source).Sign(providers.Draft{Path: "/in/trial", URL: source.PublicURL, Now: now})
+			r, err := configure(t, source).Sign(providers.Draft{Path: "/in/mock", URL: source.PublicURL, Now: now})
 			if err != nil {
 				t.Fatal(err)
 			}

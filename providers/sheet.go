@@ -40,7 +40,7 @@ type configSpec struct {
 	named
 	required bool
 	fallback []string
-	example  string // for trials
+	example  string // for mocks
 }
 
 // identitySpec says what a message is.

@@ -74,7 +74,7 @@ func TestStrangers(t *testing.T) {
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			source, err := embedded(t).Trial(tt.provider, tt.variant)
+			source, err := embedded(t).Mock(tt.provider, tt.variant)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -111,7 +111,7 @@ func TestBlankIsNothing(t *testing.T) {
 			if name == "hmac" { // says nothing by itself
 				continue
 			}
-			source, err := catalog.Trial(name, variant.Name)
+			source, err := catalog.Mock(name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -203,7 +203,7 @@ func TestDividedElsewhere(t *testing.T) {
 			if variant.Unsigned || name == "hmac" {
 				continue
 			}
-			source, err := catalog.Trial(name, variant.Name)
+			source, err := catalog.Mock(name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -239,7 +239,7 @@ func TestDividedElsewhere(t *testing.T) {
 
 // A signature of the URL alone must not fit a body whose fields can't be read.
 func TestTwilioUnreadableForm(t *testing.T) {
-	source, err := embedded(t).Trial("twilio", "form")
+	source, err := embedded(t).Mock("twilio", "form")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -293,7 +293,7 @@ func TestHubSpotContinuedDigest(t *testing.T) {
 
 // The end of a subscription comes under the type of its events.
 func TestTwitchRevocation(t *testing.T) {
-	source, err := embedded(t).Trial("twitch", "")
+	source, err := embedded(t).Mock("twitch", "")
 	if err != nil {
 		t.Fatal(err)
 	}

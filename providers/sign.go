@@ -204,8 +204,8 @@ func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
 	return nil
 }
 
-// Trial returns a source of the provider with made-up secrets that sign as well as verify, for development and tests.
-func (c *Catalog) Trial(provider, variant string) (*inbox.Source, error) {
+// Mock returns a source of the provider with made-up secrets that sign as well as verify, for development and tests.
+func (c *Catalog) Mock(provider, variant string) (*inbox.Source, error) {
 	if variant == "" {
 		variant = c.DefaultVariant(provider)
 	}
@@ -214,7 +214,7 @@ func (c *Catalog) Trial(provider, variant string) (*inbox.Source, error) {
 		return nil, err
 	}
 	source := &inbox.Source{Provider: provider, Variant: variant}
-	if make := trialSecrets[spec.signature.scheme]; make != nil {
+	if make := mockSecrets[spec.signature.scheme]; make != nil {
 		for _, text := range make(spec.signature.key) {
 			source.Secrets = append(source.Secrets, inbox.Secret(text))
 		}
@@ -232,40 +232,48 @@ func (c *Catalog) Trial(provider, variant string) (*inbox.Source, error) {
 		source.Settings, _ = json.Marshal(map[string]any{"config": config}) // texts always fit
 	}
 	if slices.ContainsFunc(spec.signed, func(t template) bool { return t.has(func(p place) bool { return p.kind == inURL }) }) {
-		source.PublicURL = "https://trial.example/in/trial"
+		source.PublicURL = "https://mock.example/in/mock"
 	}
 	return source, nil
 }
 
-// trialSecrets make secrets for the scheme, in the form that key says.
-var trialSecrets = map[string]func(key string) []string{
-	"hmac":      trialText,
-	"digest":    trialText,
-	"token":     trialText,
+// Trial is the older name of Mock.
+//
+// Deprecated: Use Mock.
+func (c *Catalog) Trial(provider, variant string) (*inbox.Source, error) {
+	return c.Mock(provider, variant)
+}
+
+// mockSecrets make secrets for the scheme, in the form that key says.
+var mockSecrets = map[string]func(key string) []string{
+	"hmac":      mockText,
+	"digest":    mockText,
+	"token":     mockText,
 	"paytm":     func(string) []string { return []string{rand.Text()[:paytmKey]} },
-	"rsa":       trialKey(keys.RS256),
-	"wechatpay": trialKey(keys.RS256),
-	"jwt-rs256": trialKey(keys.RS256),
-	"ecdsa":     trialKey(keys.ES256),
-	"jwt-es256": trialKey(keys.ES256),
-	"ed25519":   trialKey(keys.EdDSA),
-	"jwt-hs256": trialKey(keys.HS256),
-	"app-store": func(string) []string { return []string{keys.TrialAppStore()} },
+	"rsa":       mockKey(keys.RS256),
+	"wechatpay": mockKey(keys.RS256),
+	"jwt-rs256": mockKey(keys.RS256),
+	"ecdsa":     mockKey(keys.ES256),
+	"jwt-es256": mockKey(keys.ES256),
+	"ed25519":   mockKey(keys.EdDSA),
+	"jwt-hs256": mockKey(keys.HS256),
+	"app-store": func(string) []string { return []string{keys.MockAppStore()} },
 	"paypal": func(string) []string {
-		key, root := keys.PayPal.Trial("https://api.sandbox.paypal.com/v1/notifications/certs/trial")
+		key, root := keys.PayPal.Mock("https://api.sandbox.paypal.com/v1/notifications/certs/mock")
 		return []string{key, root}
 	},
 	"sns": func(string) []string {
-		key, _ := keys.SNS.Trial("https://sns.eu-central-1.amazonaws.com/trial.pem")
+		// Stored sources have their key under this URL, and the sheet's sample names it.
+		key, _ := keys.SNS.Mock("https://sns.eu-central-1.amazonaws.com/trial.pem")
 		return []string{key}
 	},
 }
 
-func trialKey(alg keys.Algorithm) func(string) []string {
-	return func(string) []string { return []string{keys.Trial(alg)} }
+func mockKey(alg keys.Algorithm) func(string) []string {
+	return func(string) []string { return []string{keys.Mock(alg)} }
 }
 
-func trialText(key string) []string {
+func mockText(key string) []string {
 	secret := rand.Text()
 	switch key {
 	case "hex":
@@ -275,7 +283,7 @@ func trialText(key string) []string {
 	case "whsec-base64":
 		secret = "whsec_" + base64.StdEncoding.EncodeToString([]byte(secret))
 	case "userpass":
-		secret = "trial:" + secret
+		secret = "mock:" + secret
 	}
 	return []string{secret}
 }

@@ -35,8 +35,11 @@ var signers = map[string]*inbox.Source{
 	"standard-webhooks v1":  {Provider: "standard-webhooks", Secrets: []inbox.Secret{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}},
 	"standard-webhooks v1a": {Provider: "standard-webhooks", Variant: "v1a", Secrets: []inbox.Secret{whsk}},
 	"hmac":                  {Provider: "hmac", Settings: []byte(hmacSettings), Secrets: []inbox.Secret{"secret"}},
-	"shipengine":            {Provider: "shipengine", Secrets: []inbox.Secret{inbox.Secret(keys.Trial(keys.RS256))}},
-	"sendgrid":              {Provider: "sendgrid", Settings: []byte(`{"items": {"split": true}}`), Secrets: []inbox.Secret{inbox.Secret(keys.Trial(keys.ES256))}},
+	"shipengine":            {Provider: "shipengine", Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.RS256))}},
+	"sendgrid": {
+		Provider: "sendgrid", Settings: []byte(`{"items": {"split": true}}`),
+		Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.ES256))},
+	},
 }
 
 func configure(t testing.TB, src *inbox.Source) *providers.Verifier {
@@ -129,8 +132,8 @@ func TestVerifySaysWhichSecret(t *testing.T) {
 	another := map[string]inbox.Secret{
 		"standard-webhooks v1":  "whsec_" + inbox.Secret(base64.StdEncoding.EncodeToString([]byte("another secret"))),
 		"standard-webhooks v1a": "whsk_" + inbox.Secret(base64.StdEncoding.EncodeToString([]byte(strings.Repeat("SEED", 8)))),
-		"shipengine":            inbox.Secret(keys.Trial(keys.RS256)),
-		"sendgrid":              inbox.Secret(keys.Trial(keys.ES256)),
+		"shipengine":            inbox.Secret(keys.Mock(keys.RS256)),
+		"sendgrid":              inbox.Secret(keys.Mock(keys.ES256)),
 	}
 	for name, src := range signers {
 		other, ok := another[name]
@@ -156,7 +159,7 @@ func TestVerifySaysWhichSecret(t *testing.T) {
 }
 
 // Whoever tries a provider gets requests that are rightly signed, and forgeries that are refused.
-func TestTrial(t *testing.T) {
+func TestMock(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
@@ -165,7 +168,7 @@ func TestTrial(t *testing.T) {
 				continue // says nothing without settings
 			}
 			t.Run(name+" "+variant, func(t *testing.T) {
-				source, err := catalog.Trial(name, variant)
+				source, err := catalog.Mock(name, variant)
 				if err != nil {
 					t.Fatal(err)
 				}

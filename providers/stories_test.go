@@ -77,12 +77,12 @@ func TestNothingIsVerifiedWithNothing(t *testing.T) {
 			if v, _ := provider.Variant(variant); v.Scheme == "none" {
 				continue
 			}
-			trial, err := catalog.Trial(name, variant)
+			mock, err := catalog.Mock(name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, blank := range []inbox.Secret{"", "  \n"} {
-				source := *trial
+				source := *mock
 				source.Secrets = []inbox.Secret{blank}
 				if v, err := catalog.Configure(&source); err == nil {
 					t.Errorf("%s %s is configured with the secret %q: %v", name, variant, blank.Reveal(), v.Answer())

@@ -290,7 +290,7 @@ func TestUnclearIsNotSigned(t *testing.T) {
 		},
 		{"payu", "india", "&txnid=", "&udf1=other&udf1=another&txnid="},
 	} {
-		source, err := embedded(t).Trial(tt.provider, tt.variant)
+		source, err := embedded(t).Mock(tt.provider, tt.variant)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -470,7 +470,7 @@ func TestSameWords(t *testing.T) {
 		{"microsoft-graph", "a message", `{"value":[{"clientState":"$signature","changeType":"created","resourceData":{"id":"a"}}]}`, true},
 	} {
 		t.Run(tt.provider+" "+tt.name, func(t *testing.T) {
-			source, err := embedded(t).Trial(tt.provider, "")
+			source, err := embedded(t).Mock(tt.provider, "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -531,7 +531,7 @@ func TestEventTime(t *testing.T) {
 // Vendors who write the time of day where they are.
 func TestLocalTimes(t *testing.T) {
 	for provider, hour := range map[string]int{"midtrans": 8, "sslcommerz": 12, "mpesa": 15} { // of the sheets' samples
-		source, err := embedded(t).Trial(provider, "")
+		source, err := embedded(t).Mock(provider, "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -747,7 +747,7 @@ func TestSheetIDs(t *testing.T) {
 		{"quickbooks", "", `[{"id":"a"},{"id":"b"}]`, `[{"id":"a"},{"id":"c"}]`, false},
 		{"mollie", "classic", `id=tr_1234`, `id=tr_1234`, false},
 	} {
-		source, err := catalog.Trial(tt.provider, tt.variant)
+		source, err := catalog.Mock(tt.provider, tt.variant)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -117,7 +117,9 @@ func (k *Key) Verify(d *Digest, signature []byte) bool {
 }
 
 // ErrPublic is what signing fails with if the private key isn't known, or not of the algorithm.
-var ErrPublic = errors.New("signing needs the private key: make the source with --trial, or put the key first among its secrets")
+var ErrPublic = errors.New(
+	"signing needs the private key: make the source with --mock, or put the key first among its secrets",
+)
 
 // Sign signs what was written to d.
 func (k *Key) Sign(d *Digest) ([]byte, error) {

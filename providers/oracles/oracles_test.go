@@ -61,9 +61,9 @@ func verdict(ok bool, err error) error {
 // longerECDSA matches the base64 of a signature of 70 or 71 bytes (MEQ, MEU) that has more bits than these, and any that is shorter or longer than usual.
 const longerECDSA = `^.{0,95}$|^.{97,}$|^MEQ.*[^=]=?$|^MEQ.*[^AQgw]==$|^MEU.*[^=]$|^MEU.*[^AEIMQUYcgkosw048]=$`
 
-// publicKey returns the public half of a trial's private key.
+// publicKey returns the public half of a mock's private key.
 func publicKey(secret string) crypto.PublicKey {
-	block, _ := pem.Decode([]byte(strings.TrimPrefix(secret, "trial ")))
+	block, _ := pem.Decode([]byte(strings.TrimPrefix(secret, "mock ")))
 	private, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
 		panic(err)

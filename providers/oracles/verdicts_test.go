@@ -24,7 +24,7 @@ func TestVerdicts(t *testing.T) {
 	for _, o := range oracles {
 		t.Run(o.provider+" "+o.variant, func(t *testing.T) {
 			t.Parallel()
-			source, err := catalog.Trial(o.provider, o.variant)
+			source, err := catalog.Mock(o.provider, o.variant)
 			if err != nil {
 				t.Fatal(err)
 			}

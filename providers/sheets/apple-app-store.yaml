@@ -15,7 +15,7 @@ facts:
   sources: [apple/app-store-server-library-node, apple/app-store-server-library-python, developer.apple.com]
 
 secrets:
-  root_certificates_der_base64: nothing, as a rule; a root certificate to trust instead of Apple's, for trials
+  root_certificates_der_base64: nothing, as a rule; a root certificate to trust instead of Apple's, for tests
 config:
   bundle_id: {about: the app's bundle id, required: true, example: com.example.app}
   environment: {about: "Production, Sandbox, or both", default: Production}

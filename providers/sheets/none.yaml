@@ -1,6 +1,6 @@
 name: none
 about: >-
-  Verifies nothing: whoever knows the source's URL can send. Only for trials, or behind something that does
+  Verifies nothing: whoever knows the source's URL can send. Only for tests, or behind something that does
   verify. Without a message_id in the settings, equal bodies are one message.
 facts:
   vendor: any sender that doesn't sign

@@ -15,28 +15,29 @@ import (
 	"time"
 )
 
-// Trial returns the text of a new private key, for Parse. Its id is "trial", but for HS256, where the key is all of the text.
-func Trial(alg Algorithm) string {
+// Mock returns the text of a new private key, for Parse. Its id is "mock", but for HS256, where the key is all of the
+// text.
+func Mock(alg Algorithm) string {
 	if alg == HS256 {
 		return rand.Text() + rand.Text()
 	}
-	return "trial " + block("PRIVATE KEY", encode(generate(alg)))
+	return "mock " + block("PRIVATE KEY", encode(generate(alg)))
 }
 
-// Trial returns the texts of a new private key with a certificate, as one of the publisher's at the URL, and of the certificate alone, which
-// is its own root.
-func (p *Publisher) Trial(url string) (key, root string) {
+// Mock returns the texts of a new private key with a certificate, as one of the publisher's at the URL, and of the
+// certificate alone, which is its own root.
+func (p *Publisher) Mock(url string) (key, root string) {
 	private := generate(RS256)
 	root = block("CERTIFICATE", certify("messageverificationcerts.paypal.com", private, nil, private))
 	return url + " " + block("PRIVATE KEY", encode(private)) + root, root
 }
 
-// TrialAppStore returns the text of a new private key with the three certificates of a notification.
-func TrialAppStore() string {
+// MockAppStore returns the text of a new private key with the three certificates of a notification.
+func MockAppStore() string {
 	root, issuer, leaf := generate(ES256), generate(ES256), generate(ES256)
-	first := certify("Trial Root", root, nil, root)
-	second := certify("Trial Issuer", issuer, first, root, appStoreIssuer)
-	third := certify("Trial", leaf, second, issuer, appStoreLeaf)
+	first := certify("Mock Root", root, nil, root)
+	second := certify("Mock Issuer", issuer, first, root, appStoreIssuer)
+	third := certify("Mock", leaf, second, issuer, appStoreLeaf)
 	return block("PRIVATE KEY", encode(leaf)) + block("CERTIFICATE", third) + block("CERTIFICATE", second) + block("CERTIFICATE", first)
 }
 
@@ -79,3 +80,18 @@ func certify(name string, own crypto.Signer, parent []byte, signer crypto.Signer
 	der, _ := x509.CreateCertificate(rand.Reader, template, above, own.Public(), signer)
 	return der
 }
+
+// Trial is the older name of Mock.
+//
+// Deprecated: Use Mock.
+func Trial(alg Algorithm) string { return Mock(alg) }
+
+// Trial is the older name of Mock.
+//
+// Deprecated: Use Mock.
+func (p *Publisher) Trial(url string) (key, root string) { return p.Mock(url) }
+
+// TrialAppStore is the older name of MockAppStore.
+//
+// Deprecated: Use MockAppStore.
+func TrialAppStore() string { return MockAppStore() }
