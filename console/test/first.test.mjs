@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { after, test } from 'node:test'
-import { close, handler, look, narrow, open, start, until, wide } from './inboxd.mjs'
+import { close, handler, look, lookAround, narrow, open, start, until } from './inboxd.mjs'
 
 after(close)
 
@@ -131,6 +131,8 @@ test('a source is looked at, changed and deleted', async t => {
 
   await page.getByRole('button', { name: 'Change…' }).click()
   await page.getByLabel('Silent after').fill('12h')
+  await inboxd.call('PATCH', '/sources/shop', { rate_limit: 77 }) // a colleague
+  await until(async () => (await page.getByLabel('Rate limit').inputValue()) === '77')
   await page.getByLabel('Comes from').fill('127.0.0.0/8')
   const changes = page.getByRole('row')
   await changes.filter({ hasText: 'Silent after' }).filter({ hasText: 'never' }).filter({ hasText: '12h' }).waitFor()
@@ -138,7 +140,7 @@ test('a source is looked at, changed and deleted', async t => {
   await page.getByRole('button', { name: 'Save 2 changes' }).click()
   await page.getByRole('button', { name: 'Change…' }).waitFor()
   const changed = await inboxd.call('GET', '/sources/shop')
-  assert.deepEqual([changed.silent_after, changed.access.networks], ['12h', ['127.0.0.0/8']])
+  assert.deepEqual([changed.silent_after, changed.access.networks, changed.rate_limit], ['12h', ['127.0.0.0/8'], 77])
 
   await page.getByRole('button', { name: 'Replace…' }).click()
   await page.getByLabel('New secret').fill('whsec_2')
@@ -151,7 +153,7 @@ test('a source is looked at, changed and deleted', async t => {
   const url = (await page.locator('.once code').textContent()) ?? ''
   assert.equal(await fromStripe(inboxd, url.split('/in/')[1], 'whsec_2', 'evt_3'), 200)
   assert.equal(await fromStripe(inboxd, 'shop', 'whsec_2', 'evt_4'), 404)
-  await look(page, 'source')
+  await lookAround(page, 'source')
 
   await page.getByRole('button', { name: 'Ask for a password…' }).click()
   await page.getByLabel('User').fill('stripe')
@@ -163,13 +165,6 @@ test('a source is looked at, changed and deleted', async t => {
   await page.getByLabel('No token').check()
   await page.getByRole('button', { name: 'Change the URL' }).click()
   await page.getByRole('button', { name: 'Add a path token…' }).waitFor()
-
-  for (const [name, size] of Object.entries({ wide, narrow }))
-    for (const theme of /** @type {const} */ (['light', 'dark'])) {
-      const other = await open(t, inboxd, { token: admin, at: '/sources/shop', size, theme, allow })
-      await other.getByRole('heading', { name: 'Secrets' }).waitFor()
-      await look(other, `source-${name}-${theme}`)
-    }
 
   // Who may only look is offered nothing else.
   const reader = await open(t, inboxd, { token: await inboxd.token('read'), at: '/sources/shop', allow })
@@ -205,11 +200,7 @@ test('what was refused is explained, and taken in once the secret is right', asy
   await group.getByText(/No, none of/).waitFor()
   await page.locator('.fold-row').first().click()
   await page.getByText('X-Odd').waitFor()
-  for (const [name, size] of Object.entries({ wide, narrow })) {
-    await page.setViewportSize(size)
-    await look(page, 'quarantine-' + name)
-  }
-  await page.setViewportSize(wide)
+  await lookAround(page, 'quarantine')
 
   await inboxd.call('POST', '/sources/shop/secrets/rotate', { secret: 'whsec_new' })
   await group.getByRole('button', { name: 'Would they be accepted now?' }).click()

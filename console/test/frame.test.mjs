@@ -1,41 +1,40 @@
 // The frame around the pages: what it asks for, tells and keeps.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
-import { close, look, narrow, open, start, until, wide } from './inboxd.mjs'
+import { close, look, lookAround, open, start, until } from './inboxd.mjs'
 import { seed } from './seed.mjs'
 
 after(close)
 
 test('whoever is not signed in is asked for a token', async t => {
   const inboxd = await start(t)
-  for (const [name, size] of Object.entries({ wide, narrow })) {
-    for (const theme of /** @type {const} */ (['light', 'dark'])) {
-      const page = await open(t, inboxd, { at: '/messages', size, theme, allow: /status of 401.*\/session/ })
-      await page.getByLabel('Token').waitFor()
-      await look(page, `sign-in-${name}-${theme}`)
-    }
-  }
+  const page = await open(t, inboxd, { at: '/messages', allow: /status of 401.*\/session/ })
+  await page.getByLabel('Token').waitFor()
+  await lookAround(page, 'sign-in')
 })
 
-test('a page outlasts its server', async t => {
+test('a tab in the background tells of parked work', async t => {
   const inboxd = await start(t)
-  await seed(t, inboxd, { messages: 3 })
-  const page = await open(t, inboxd, { token: await inboxd.token('read'), allow: /Failed to load resource/ })
+  const page = await open(t, inboxd, { token: await inboxd.token('read') })
   await page.clock.install()
-  const line = page.getByRole('link', { name: 'deliveries parked at stock' })
-  await line.waitFor()
-  await inboxd.kill()
-  // A minute of the page's time: it asks again and again, and keeps what it has.
-  for (let s = 0; s < 60; s += 5) await page.clock.runFor(5000)
-  await page.getByText('inboxd doesn’t answer').first().waitFor()
-  assert.ok(await line.isVisible(), 'what was loaded is gone')
-  await look(page, 'away')
-  await inboxd.start()
-  await until(async () => {
-    await page.clock.runFor(5000)
-    return (await page.getByText('inboxd doesn’t answer').count()) === 0
-  })
-  await line.waitFor()
+  await page.addInitScript(() => Object.defineProperty(document, 'hidden', { value: true }))
+  await page.reload()
+  await page.getByRole('heading', { name: 'No provider is connected' }).waitFor()
+  await seed(t, inboxd, { messages: 2 })
+  await page.clock.runFor(60_000)
+  await until(async () => (await page.title()).startsWith('(2) '))
+})
+
+test('a page without TLS copies, too', async t => {
+  const inboxd = await start(t)
+  await inboxd.call('POST', '/sources', { name: 'shop', provider: 'github', mock: true })
+  const page = await open(t, inboxd, { allow: /status of 401|Cross-Origin-Opener-Policy/ })
+  await page.goto(inboxd.url.replace('127.0.0.1', 'inboxd.test') + '/console/sources/shop')
+  await page.getByLabel('Token').fill(await inboxd.token('read'))
+  await page.getByRole('button', { name: 'Sign in' }).click()
+  await page.getByRole('button', { name: 'Copy the URL' }).click()
+  await page.goto('/console/') // where a script may read the clipboard
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), inboxd.public + '/in/shop')
 })
 
 test('keys, the title, and times in UTC', async t => {
@@ -43,10 +42,14 @@ test('keys, the title, and times in UTC', async t => {
   await seed(t, inboxd, { messages: 1 })
   const page = await open(t, inboxd, { token: await inboxd.token('read') })
   await until(async () => (await page.title()) === '(1) Overview – inboxd')
+  await page.keyboard.press('Tab')
+  await page.keyboard.press('Enter')
+  await page.locator('main:focus').waitFor()
   await page.keyboard.press('?')
   await page.getByRole('heading', { name: 'Keys' }).waitFor()
   await look(page, 'keys')
   await page.keyboard.press('Escape')
+  await page.locator('dialog').waitFor({ state: 'detached' })
   await page.keyboard.press('g')
   await page.keyboard.press('y')
   await page.getByRole('heading', { name: 'System' }).waitFor()

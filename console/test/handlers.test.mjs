@@ -1,7 +1,7 @@
 // Handlers: making one, trying what it would get, changing it, and what a night needs.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
-import { close, handler, look, narrow, open, start, until, wide } from './inboxd.mjs'
+import { close, handler, look, lookAround, open, start, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
 
 after(close)
@@ -52,6 +52,8 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await settings.getByLabel('Retries').fill('5')
   await settings.getByLabel('Rate limit').fill('fast')
   await settings.getByRole('row', { name: 'Retries 36 retries 5 retries' }).waitFor()
+  await settings.getByRole('button', { name: 'Save 2 changes' }).click()
+  await settings.getByText('Rate limit must be a number').waitFor()
   await look(page, 'handler-change')
   await settings.getByLabel('Rate limit').fill('20')
   await settings.getByRole('button', { name: 'Save 2 changes' }).click()
@@ -78,13 +80,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await page.getByRole('button', { name: 'Resume…' }).waitFor()
   await page.reload()
   await page.getByText('they move house').waitFor()
-  for (const [width, size] of Object.entries({ wide, narrow })) {
-    await page.setViewportSize(size)
-    for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
-      await page.emulateMedia({ colorScheme })
-      await look(page, `handler-${width}-${colorScheme}`)
-    }
-  }
+  await lookAround(page, 'handler')
   await page.getByRole('button', { name: 'Delete…' }).click()
   await page.getByRole('button', { name: 'Delete', exact: true }).click()
   await page.getByRole('heading', { name: 'Messages reach nobody' }).waitFor()
@@ -112,12 +108,8 @@ test('the list tells how each handler does', async t => {
   await one.getByText('inboxd deliveries retry --handler flaky').waitFor()
   await one.getByRole('button', { name: 'Cancel' }).click()
   await look(one, 'handler-failing')
-  for (const [width, size] of Object.entries({ wide, narrow })) {
-    for (const theme of /** @type {const} */ (['light', 'dark'])) {
-      const page = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/handlers', size, theme })
-      await page.getByText('Breaker open').waitFor()
-      await page.getByText('Paused').waitFor()
-      await look(page, `handlers-${width}-${theme}`)
-    }
-  }
+  await one.goto('/console/handlers')
+  for (const name of [/down.*breaker open/, /tax.*paused/, /flaky.*fails/, /books.*well/])
+    await one.getByRole('row', { name }).waitFor()
+  await lookAround(one, 'handlers')
 })

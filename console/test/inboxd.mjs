@@ -22,11 +22,15 @@ const worlds = process.env.INBOXD_TEST_WORLDS ?? ''
 /** A folder that keeps a picture of each page that a test looks at. */
 const pictures = process.env.INBOXD_TEST_PICTURES
 
-/** until waits for what f returns to be true, and returns it. The test's own limit ends it. */
+/** How long a test waits for what may never happen. */
+const patience = 120_000
+
+/** until waits for what f returns to be true, and returns it. */
 export async function until(f) {
-  for (;;) {
+  for (const end = Date.now() + patience; ; ) {
     const value = await f()
     if (value) return value
+    assert.ok(Date.now() < end, `this never held: ${f}`)
     await new Promise(resolve => setTimeout(resolve, 20))
   }
 }
@@ -37,6 +41,7 @@ export class Inboxd {
   #log = ''
   /** @type {string | undefined} */
   #admin
+  #tokens = 0
 
   constructor(world, flags) {
     this.database = world.database
@@ -47,6 +52,7 @@ export class Inboxd {
       INBOXD_DATABASE_URL: world.database,
       INBOXD_LISTEN: world.listen,
       INBOXD_ADMIN_LISTEN: world.admin_listen,
+      INBOXD_ADMIN_URL: this.url,
       INBOXD_SECRET_KEYS: 'test:dGhlIHRlc3RzJyBrZXkgcHJvdGVjdHMgbm90aGluZy4=',
       INBOXD_DRAIN_DELAY: '0s'
     }
@@ -84,21 +90,14 @@ export class Inboxd {
     return stdout.trim()
   }
 
-  /** token makes one. More flags bound its scope. */
-  async token(role, ...flags) {
-    return await this.run(
-      'tokens',
-      'create',
-      `${role}-${Math.random().toString(36).slice(2, 8)}`,
-      '--role',
-      role,
-      ...flags
-    )
+  /** token makes one, for all sources and handlers unless more fields say otherwise. */
+  async token(role, more = {}) {
+    return (await this.call('POST', '/tokens', { name: `${role}-${++this.#tokens}`, role, ...more })).secret
   }
 
   /** call asks the API as an admin, and returns its answer. */
   async call(method, at, body) {
-    this.#admin ??= await this.token('admin')
+    this.#admin ??= await this.run('tokens', 'create', 'tests', '--role', 'admin')
     const answer = await fetch(this.url + '/api/v1' + at, {
       method,
       headers: { Authorization: 'Bearer ' + this.#admin, 'Content-Type': 'application/json' },
@@ -126,7 +125,8 @@ export async function start(/** @type {Test} */ t, ...flags) {
   return inboxd
 }
 
-/** handler returns a server that keeps what it gets, and answers what `answer` returns: a status, or [status, body]. */
+/** handler returns a server that keeps what it gets, and answers what `answer` returns: a status, or a list of
+ * status, body and headers. */
 export async function handler(/** @type {Test} */ t, answer = (/** @type {Received} */ _) => /** @type {any} */ (200)) {
   /** @type {Received[]} */
   const received = []
@@ -135,8 +135,8 @@ export async function handler(/** @type {Test} */ t, answer = (/** @type {Receiv
     for await (const chunk of request) body += chunk
     const one = { method: request.method ?? '', url: request.url ?? '', headers: request.headers, body }
     received.push(one)
-    const [status, text] = [await answer(one)].flat()
-    response.writeHead(status).end(text)
+    const [status, text, headers] = [await answer(one)].flat()
+    response.writeHead(status, headers).end(text)
   })
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -152,9 +152,9 @@ let launched
 /** The browser reaches this machine alone, and is shared by the tests of a file. */
 export async function launch() {
   launched ??= chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+    executablePath: process.env.CHROMIUM,
     args: [
-      '--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1',
+      '--host-resolver-rules=MAP inboxd.test 127.0.0.1, MAP * ~NOTFOUND , EXCLUDE 127.0.0.1',
       '--disable-background-networking',
       '--disable-component-update',
       '--disable-quic',
@@ -170,24 +170,30 @@ export const close = async () => await (await launched)?.close()
 
 export const wide = { width: 1440, height: 900 }
 export const narrow = { width: 390, height: 844 }
+/** screens are the ways in which a page is seen. */
+export const screens = Object.entries({ wide, narrow }).flatMap(([width, size]) =>
+  /** @type {const} */ (['light', 'dark']).map(theme => ({ name: `${width}-${theme}`, size, theme }))
+)
 
 /**
  * open signs in and returns a page. When the test ends, nothing may be in the browser's log, apart from what `allow`
- * names: a browser logs each answer of 400 and more.
+ * names: a browser logs each answer of 400 and more. With `clock` the test can move the page's time on.
  * @param {Test} t
  * @param {Inboxd} inboxd
- * @param {{ token?: string, at?: string, size?: typeof wide, theme?: 'light' | 'dark', allow?: RegExp }} options
+ * @param {{ token?: string, at?: string, size?: typeof wide, theme?: 'light' | 'dark', allow?: RegExp,
+ *   clock?: boolean }} options
  */
-export async function open(t, inboxd, { token, at = '/', size = wide, theme = 'light', allow } = {}) {
+export async function open(t, inboxd, { token, at = '/', size = wide, theme = 'light', allow, clock } = {}) {
   const context = await (await launch()).newContext({
     baseURL: inboxd.url,
     viewport: size,
     colorScheme: theme,
+    reducedMotion: 'reduce', // axe-core would measure colours halfway
     timezoneId: 'America/New_York',
     permissions: ['clipboard-read', 'clipboard-write']
   })
   inboxd.browsers.push(context)
-  context.setDefaultTimeout(60_000)
+  context.setDefaultTimeout(patience)
   if (token !== undefined) {
     const answer = await context.request.post('/api/v1/session', { headers: { Authorization: 'Bearer ' + token } })
     assert.ok(answer.ok(), `sign in: ${answer.status()} ${await answer.text()}`)
@@ -201,7 +207,9 @@ export async function open(t, inboxd, { token, at = '/', size = wide, theme = 'l
     said.push('a script ran: ' + d.message())
     void d.dismiss()
   })
+  if (clock) await page.clock.install()
   t.after(async () => {
+    await context.close()
     assert.deepEqual(
       said.filter(line => allow === undefined || !allow.test(line)),
       [],
@@ -219,13 +227,22 @@ export async function look(/** @type {Page} */ page, name) {
     await page.screenshot({ path: path.join(pictures, name + '.png'), fullPage: true })
   }
   // By the debugger, which the page's policy doesn't bind.
-  await page.evaluate(axe)
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe)
   const found = await page.evaluate(async () => {
     const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
-    const { violations } = await /** @type {any} */ (window).axe.run({ runOnly: tags })
+    const { violations } = await /** @type {any} */ (window).axe.run({ runOnly: tags, resultTypes: ['violations'] })
     return violations.map(v => `${v.id}: ${v.nodes.map(n => `${n.html} ${n.failureSummary}`).join('\n')}`)
   })
   assert.deepEqual(found, [], `${name}: axe-core found something`)
   const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)
   assert.equal(over, 0, `${name}: the page scrolls sideways`)
+}
+
+/** lookAround looks at the page as it is on each screen, and leaves it wide and light. */
+export async function lookAround(/** @type {Page} */ page, name, on = screens) {
+  for (const screen of [...on].reverse()) {
+    await page.setViewportSize(screen.size)
+    await page.emulateMedia({ colorScheme: screen.theme })
+    await look(page, `${name}-${screen.name}`)
+  }
 }

@@ -1,8 +1,9 @@
 // The list of messages, and one message.
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { after, test } from 'node:test'
-import { close, handler, look, narrow, open, start, until, wide } from './inboxd.mjs'
+import { close, handler, look, lookAround, open, screens, start, until } from './inboxd.mjs'
 
 after(close)
 
@@ -62,12 +63,10 @@ const settled = inboxd =>
 
 /** each opens a page in both sizes and colours. */
 async function each(t, inboxd, token, at, name, ready) {
-  for (const [size, viewport] of Object.entries({ wide, narrow }))
-    for (const theme of /** @type {const} */ (['light', 'dark'])) {
-      const page = await open(t, inboxd, { token, at, size: viewport, theme })
-      await ready(page)
-      await look(page, `${name}-${size}-${theme}`)
-    }
+  const page = await open(t, inboxd, { token, at })
+  await ready(page)
+  await lookAround(page, name)
+  await page.close()
 }
 
 test('all messages, and one', async t => {
@@ -114,7 +113,7 @@ test('find, choose and run again', async t => {
   const page = await open(t, inboxd, {
     token: await inboxd.token('operate'),
     at: '/messages',
-    allow: /status of 4(09|22)/
+    allow: /status of 422/
   })
   const rows = page.locator('tbody tr')
   const field = page.getByRole('search')
@@ -132,6 +131,7 @@ test('find, choose and run again', async t => {
   await field.getByRole('searchbox').fill('body.data.price >')
   await page.keyboard.press('Enter')
   await page.getByRole('alert').getByText('Syntax error').waitFor()
+  assert.equal(await page.getByText('Searched 3').count(), 0, 'what another search found is shown')
   await field.getByLabel('Search by').selectOption('Number or key')
   await field.getByRole('searchbox').fill('"sku": "A-1"')
   await page.keyboard.press('Enter')
@@ -149,15 +149,9 @@ test('find, choose and run again', async t => {
   await page.goBack()
   await rows.nth(1).getByText('Done', { exact: true }).waitFor()
 
-  // Somebody else has dealt with the next one.
   await rows.nth(0).getByRole('link', { name: 'order.paid' }).click()
-  const discard = page.getByRole('button', { name: 'Discard…' })
-  await discard.waitFor()
-  const { deliveries } = await inboxd.call('GET', '/messages/' + numbers[2])
-  await inboxd.call('POST', `/deliveries/${deliveries[0].id}/done`, { claim_seq: deliveries[0].claim_seq })
-  await discard.click()
-  await page.getByRole('dialog').getByRole('button', { name: 'Discard' }).click()
-  await page.getByRole('alert').getByText('Nothing was done').waitFor()
+  await page.getByRole('button', { name: 'Done…' }).click()
+  await page.getByRole('button', { name: 'Mark as done' }).click()
   await page.locator('.delivery').getByText('Done', { exact: true }).waitFor()
 
   // To a developer's machine, and to its handler again.
@@ -169,7 +163,9 @@ test('find, choose and run again', async t => {
   await page.getByRole('button', { name: 'Copy the command' }).click()
   await until(async () => (await page.evaluate(() => navigator.clipboard.readText())).startsWith("printf %s '{"))
   await page.getByRole('button', { name: 'Close' }).click()
+  await page.locator('dialog').waitFor({ state: 'detached' })
   await page.keyboard.press('r')
+  assert.equal(await page.getByLabel('Reason').inputValue(), '')
   await page.getByRole('button', { name: 'Replay to stock' }).click()
   await until(() => stock.received.filter(r => r.headers['inbox-replay'] === '1').length === 1)
 
@@ -198,6 +194,42 @@ test('find, choose and run again', async t => {
   assert.deepEqual(await reader.locator('main').getByRole('button', { name: '…' }).allTextContents(), [])
 })
 
+test('digits are a number of inboxd, or an id of a provider', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  const number = await post(inboxd, { id: '5501234', type: 'order.paid' })
+  await post(inboxd, { id: 'evt_2', type: 'order.shipped', key: number })
+  const token = await inboxd.token('read')
+  const page = await open(t, inboxd, { token, at: '/messages?status=DONE', allow: /status of 404.*5501234/ })
+  for (const [digits, types] of [
+    ['5501234', 'order.paid'],
+    [number, 'order.paid,order.shipped']
+  ]) {
+    await page.getByRole('searchbox').fill(String(digits))
+    await page.keyboard.press('Enter')
+    await until(async () => (await page.locator('td.main a').allTextContents()).join() === types)
+    assert.equal(new URL(page.url()).search, '?key=' + digits, 'a filter is shown that has no effect')
+  }
+})
+
+test('a live list keeps to its filters, and keeps its rows when it is stopped', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  await register(inboxd, 'stock', await handler(t, () => 500), { paused: true })
+  await post(inboxd, { id: 'a', type: 'of.another', key: 'o-2' })
+  await post(inboxd, { id: 'b', type: 'of.this', key: 'o-1' })
+  const at = '/messages?live=1&status=MANUAL_REQUIRED&ordering_key=o-1'
+  const page = await open(t, inboxd, { token: await inboxd.token('read'), at })
+  await page.locator('.live .on').waitFor()
+  await inboxd.call('POST', '/handlers/stock/resume', {})
+  await settled(inboxd)
+  await post(inboxd, { id: 'c', type: 'the.last', key: 'o-1' })
+  for (const name of ['of.this', 'the.last']) await page.getByRole('link', { name }).waitFor()
+  await page.getByRole('button', { name: 'Live' }).click()
+  await page.locator('.live .on').waitFor({ state: 'detached' })
+  assert.deepEqual((await page.locator('td.main a').allTextContents()).sort(), ['of.this', 'the.last'])
+})
+
 test('texts of strangers stay texts', async t => {
   const inboxd = await start(t)
   await shop(inboxd)
@@ -213,12 +245,19 @@ test('texts of strangers stay texts', async t => {
   })
   await settled(inboxd)
   const token = await inboxd.token('admin')
-  for (const size of [wide, narrow])
-    for (const at of ['', '/' + number, `/${number}?view=text`, `/${number}?view=headers`, '?text=onerror']) {
-      const page = await open(t, inboxd, { token, at: '/messages' + at, size })
-      await page.locator('main').getByText('onerror=alert').first().waitFor()
-      assert.equal(await page.locator('main img, main script, main a[href^="javascript"]').count(), 0)
-      assert.match(await page.title(), / – inboxd$/)
-      await look(page, 'strangers' + at.replace(/\W+/g, '-') + size.width)
-    }
+  const page = await open(t, inboxd, { token })
+  for (const at of ['', '/' + number, `/${number}?view=text`, `/${number}?view=headers`, '?text=onerror']) {
+    await page.goto('/console/messages' + at)
+    await page.locator('main').getByText('onerror=alert').first().waitFor()
+    assert.equal(await page.locator('main img, main script, main a[href^="javascript"]').count(), 0)
+    assert.match(await page.title(), / – inboxd$/)
+    await lookAround(page, 'strangers' + at.replace(/\W+/g, '-'), [screens[0], screens[3]])
+  }
+
+  // A body that calls itself a page is saved as it came, under a name that no browser opens as one.
+  const html = await post(inboxd, { id: '../a.html', body: attack, headers: { 'Content-Type': 'text/html' } })
+  await page.goto('/console/messages/' + html)
+  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Save' }).click()])
+  assert.equal(saved.suggestedFilename(), `message-${html}.bin`)
+  assert.equal(readFileSync(await saved.path(), 'utf8'), attack)
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
-import { close, look, narrow, open, start, until, wide } from './inboxd.mjs'
+import { close, lookAround, open, start, until } from './inboxd.mjs'
 import { seed } from './seed.mjs'
 
 after(close)
@@ -9,19 +9,17 @@ test('the overview and the system page say what waits for whom', async t => {
   const inboxd = await start(t)
   await seed(t, inboxd)
   const token = await inboxd.token('read')
-  for (const [name, size] of Object.entries({ wide, narrow })) {
-    for (const theme of /** @type {const} */ (['light', 'dark'])) {
-      const page = await open(t, inboxd, { token, size, theme })
-      const line = page.getByRole('link', { name: 'deliveries parked at stock' })
-      await line.waitFor()
-      // Instances tell what they have counted every few seconds.
-      await page.locator('.history rect.parked').first().waitFor()
-      await look(page, `overview-${name}-${theme}`)
-      await page.goto('/console/system')
-      await page.getByRole('heading', { name: 'Tables' }).waitFor()
-      await look(page, `system-${name}-${theme}`)
-    }
-  }
+  const page = await open(t, inboxd, { token })
+  await page.getByRole('row', { name: /12 deliveries parked at stock .*503: the stock is being moved since/ }).waitFor()
+  await page.getByRole('row', { name: /request refused at shop Signed with another secret/ }).waitFor()
+  // Instances tell what they have counted every few seconds.
+  await page.locator('.history rect.parked').first().waitFor()
+  await lookAround(page, 'overview')
+  await page.goto('/console/parked?handler=books')
+  await page.getByRole('heading', { name: 'Nothing is parked at books' }).waitFor()
+  await page.goto('/console/system')
+  await page.getByRole('heading', { name: 'Tables' }).waitFor()
+  await lookAround(page, 'system')
 })
 
 test('a drag on the chart opens the messages of that time', async t => {

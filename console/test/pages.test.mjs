@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 import { after, test } from 'node:test'
-import { close, handler, look, narrow, open, start, until, wide } from './inboxd.mjs'
+import { close, handler, lookAround, open, screens, start, until } from './inboxd.mjs'
 
 after(close)
 
@@ -57,41 +57,34 @@ async function hostile(
   await inboxd.call('POST', '/handlers/down/pause', { reason: script })
   const { items } = await inboxd.call('GET', '/deliveries?handler=down&status=MANUAL_REQUIRED')
   await inboxd.call('POST', `/deliveries/${items[0].id}/discard`, { claim_seq: items[0].claim_seq, reason: script })
-  const job = { action: 'replay', filter: { handler: 'down', status: 'DISCARDED' }, reason: script }
-  await inboxd.call('POST', '/jobs', job)
-  return { message: items[1].message ?? items[1].id.split('.')[0] }
+  await inboxd.call('POST', `/deliveries/${items[2].id}/done`, { claim_seq: items[2].claim_seq, note: script })
+  const job = { action: 'replay', filter: { handler: 'down', status: 'DISCARDED' }, reason: script, note: script }
+  const { id } = await inboxd.call('POST', '/jobs', job)
+  return ['messages/' + items[1].message, 'jobs/' + id, 'handlers/down', 'sources/strangers']
 }
 
 test('every page, as every role', async t => {
   const inboxd = await start(t)
-  const { message } = await hostile(t, inboxd)
+  const details = await hostile(t, inboxd)
   for (const role of ['admin', 'operate', 'read']) {
-    const token = await inboxd.token(role)
-    for (const [size, theme] of /** @type {const} */ ([
-      [wide, 'light'],
-      [narrow, 'dark']
-    ])) {
-      const page = await open(t, inboxd, { token, size, theme })
-      await page.locator('main h1').waitFor()
-      const links = await page.locator('nav a').evaluateAll(all => all.map(a => a.getAttribute('href') ?? ''))
-      assert.ok(links.length >= 8)
-      for (const at of [
-        ...links,
-        '/console/messages/' + message,
-        '/console/handlers/down',
-        '/console/sources/strangers'
-      ]) {
-        const name = `${role}-${size === wide ? 'wide' : 'narrow'}-${at.replace('/console/', '').replace(/\W/g, '-') || 'overview'}`
-        await t.test(name, async () => {
-          await page.goto(at)
-          await page.locator('main h1').waitFor()
-          await page.waitForLoadState('networkidle')
-          await look(page, name)
-          assert.equal(await page.evaluate(() => document.images.length), 0, 'there is an image')
-          assert.doesNotMatch(await page.locator('body').innerText(), /\u202e/, 'text is turned round')
-          assert.match(await page.title(), / – inboxd$/)
-        })
-      }
+    const page = await open(t, inboxd, {
+      token: await inboxd.token(role)
+    })
+    await page.locator('main h1').waitFor()
+    const links = await page.locator('nav a').evaluateAll(all => all.map(a => a.getAttribute('href') ?? ''))
+    assert.equal(links.length, role === 'admin' ? 10 : 8)
+    for (const at of [...links, ...details.map(path => '/console/' + path)]) {
+      const name = `${role}-${at.replace('/console/', '').replace(/\W/g, '-') || 'overview'}`
+      await t.test(name, async () => {
+        await page.goto(at, { waitUntil: 'networkidle' })
+        await page.locator('main h1').waitFor()
+        // An admin sees all that the others see.
+        await lookAround(page, name, role === 'admin' ? screens : [screens[0], screens[3]])
+        assert.equal(await page.evaluate(() => document.images.length), 0, 'there is an image')
+        assert.doesNotMatch(await page.locator('body').innerText(), /\u202e/, 'text is turned round')
+        assert.match(await page.title(), / – inboxd$/)
+      })
     }
+    await page.close()
   }
 })

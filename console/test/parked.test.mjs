@@ -2,23 +2,12 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { after, test } from 'node:test'
-import { close, handler, look, narrow, open, start, until, wide } from './inboxd.mjs'
+import { close, handler, look, lookAround, open, start, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
 
 after(close)
 
 const hostile = `<img src=x onerror=alert(1)>'; echo "$(id)" \`id\` ${'x'.repeat(300)}`
-
-/** looks at a page wide and narrow, light and dark. */
-async function looks(t, inboxd, name, options) {
-  for (const [width, size] of Object.entries({ wide, narrow })) {
-    for (const theme of /** @type {const} */ (['light', 'dark'])) {
-      const page = await open(t, inboxd, { ...options, size, theme })
-      await options.ready(page)
-      await look(page, `${name}-${width}-${theme}`)
-    }
-  }
-}
 
 test('an outage is one line, and three clicks run it again', async t => {
   const inboxd = await start(t)
@@ -43,16 +32,15 @@ test('an outage is one line, and three clicks run it again', async t => {
     async () => (await inboxd.call('GET', '/parked')).items.reduce((n, c) => n + c.deliveries.count, 0) === 13
   )
 
-  const ready = page => page.getByRole('button', { name: /Retry 3/ }).waitFor()
   const token = await inboxd.token('operate')
-  await looks(t, inboxd, 'parked', { token, at: '/parked', ready })
 
   // From any page: the menu, the cause, the dialog.
-  const page = await open(t, inboxd, { token, at: '/messages', allow: /stats.history/ })
+  const page = await open(t, inboxd, { token, at: '/messages' })
   await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Parked' }).click()
   const group = page.getByRole('region', { name: 'tax' })
   await group.getByRole('button', { name: 'Ping' }).click()
   await group.getByText('Answers 200').waitFor()
+  await lookAround(page, 'parked')
   await group.getByRole('button', { name: 'Retry 9…' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('button', { name: 'Retry 9' }).waitFor()
@@ -76,8 +64,8 @@ test('an outage is one line, and three clicks run it again', async t => {
 })
 
 /** pasted returns the words that a shell makes of a command. */
-const pasted = command =>
-  execFileSync('sh', ['-c', `inboxd() { for w; do printf '%s\\n' "$w"; done; }; ${command}`], { encoding: 'utf8' })
+const pasted = (command, shell = 'sh') =>
+  execFileSync(shell, ['-c', command.replace(/^inboxd/, `printf '%s\\n'`)], { encoding: 'utf8' })
     .trimEnd()
     .split('\n')
 
@@ -90,13 +78,24 @@ test('a command is safe to paste, whatever a type is called', async t => {
     await page.goto(`/console/jobs/${job.id}`)
     return await page.locator('.command').textContent()
   }
-  for (const type of [hostile, "it's", '-rf', '$HOME', 'a\\b', '*', '~', '!!', 'a;b', 'Zürich'])
-    assert.deepEqual(
-      pasted(await commandFor(type))
-        .join(' ')
-        .replace('--type=', '--type '),
-      `parked done --type ${type}`
-    )
+  for (const type of [
+    hostile,
+    "it's",
+    '-rf',
+    '$HOME',
+    'a\\b',
+    "a\\'; echo b #",
+    '*',
+    '~',
+    '!!',
+    'a;b',
+    '=sh',
+    'Zürich'
+  ]) {
+    const command = await commandFor(type)
+    for (const shell of ['sh', 'zsh', 'fish'])
+      assert.equal(pasted(command, shell).join(' ').replace('--type=', '--type '), `parked done --type ${type}`, shell)
+  }
   // A terminal would take these for keys that somebody pressed.
   for (const type of ['a\u0003\nid\n', 'a\u001b[200~', 'a\u202eb'])
     assert.equal(await commandFor(type), 'The command line can’t name this.')
@@ -133,9 +132,11 @@ test('a job tells what it moved and what it skipped', async t => {
   await page.getByRole('button', { name: 'Cancel…' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Cancel the job' }).click()
   await page.getByText('Cancelled').waitFor()
-  const ready = page => page.getByRole('region', { name: 'Moved' }).getByText('Discarded').first().waitFor()
-  await looks(t, inboxd, 'job', { token, at: `/jobs/${job.id}`, ready })
-  await looks(t, inboxd, 'jobs', { token, at: '/jobs', ready: page => page.getByText('Cancelled').waitFor() })
+  await page.getByRole('region', { name: 'Moved' }).getByText('Discarded').first().waitFor()
+  await lookAround(page, 'job')
+  await page.goto('/console/jobs')
+  await page.getByText('Cancelled').waitFor()
+  await lookAround(page, 'jobs')
 })
 
 test('whoever may only read is offered nothing to do', async t => {

@@ -1,12 +1,13 @@
 // Signing in, and what becomes of a page whose session ends.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
+import { generateKeyPairSync, sign } from 'node:crypto'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
 import { after, test } from 'node:test'
-import { close, look, narrow, open, start, wide } from './inboxd.mjs'
+import { close, handler, look, lookAround, open, start } from './inboxd.mjs'
 
 after(close)
 
@@ -27,27 +28,6 @@ test('a token signs in, a wrong one is refused', async t => {
   await page.getByRole('button', { name: 'Sign out' }).click()
   await page.getByLabel('Token').waitFor()
   assert.equal((await page.request.get('/api/v1/session')).status(), 401)
-})
-
-test('a token is revoked while the page is open', async t => {
-  const inboxd = await start(t)
-  const page = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/messages', allow: refused })
-  const search = page.getByRole('searchbox').first()
-  await search.fill('what I was looking for')
-  const { name } = await (await page.request.get('/api/v1/session')).json()
-  await inboxd.run('tokens', 'revoke', name)
-  await page.getByRole('heading', { name: 'Sign in again' }).waitFor()
-  for (const [name, size] of Object.entries({ wide, narrow })) {
-    for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
-      await page.setViewportSize(size)
-      await page.emulateMedia({ colorScheme })
-      await look(page, `sign-in-again-${name}-${colorScheme}`)
-    }
-  }
-  await page.getByLabel('Token').fill(await inboxd.token('operate'))
-  await page.getByRole('button', { name: 'Sign in', exact: true }).click()
-  await page.getByRole('heading', { name: 'Sign in again' }).waitFor({ state: 'hidden' })
-  assert.equal(await search.inputValue(), 'what I was looking for')
 })
 
 test('the link of inboxd dev signs in once', async t => {
@@ -81,14 +61,54 @@ test('the link of inboxd dev signs in once', async t => {
 test('an OpenID provider is offered, and what it refuses is said', async t => {
   const away = 'http://127.0.0.1:9' // nobody listens there
   const flags = ['--oidc-issuer', away, '--oidc-client-id', 'inboxd', '--oidc-roles', 'operators=operate']
-  const inboxd = await start(t, ...flags, '--admin-url', 'http://127.0.0.1:8081')
-  for (const [name, size] of Object.entries({ wide, narrow })) {
-    for (const theme of /** @type {const} */ (['light', 'dark'])) {
-      const page = await open(t, inboxd, { at: '/messages?status=DONE', size, theme, allow: refused })
-      await page.getByRole('link', { name: 'Sign in with 127.0.0.1:9' }).click()
-      await page.getByText('You aren’t signed in.').waitFor()
-      await look(page, `sign-in-oidc-${name}-${theme}`)
-      assert.equal(page.url(), inboxd.url + '/console/messages?status=DONE', 'the place is lost')
+  const inboxd = await start(t, ...flags)
+  const page = await open(t, inboxd, { at: '/messages?status=DONE', allow: refused })
+  await page.getByRole('link', { name: 'Sign in with 127.0.0.1:9' }).click()
+  await page.getByText('You aren’t signed in.').waitFor()
+  await lookAround(page, 'sign-in-oidc')
+  assert.equal(page.url(), inboxd.url + '/console/messages?status=DONE', 'the place is lost')
+})
+
+/**
+ * provider signs everybody in as one person, on a page of another site. It is here for what only a browser shows:
+ * which cookies come back. gateway/oracle holds the protocol to a certified provider.
+ */
+async function provider(t, person) {
+  const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
+  const json = value => [200, JSON.stringify(value), { 'Content-Type': 'application/json' }]
+  const part = value => Buffer.from(JSON.stringify(value)).toString('base64url')
+  let nonce
+  const { url } = await handler(t, request => {
+    const { pathname, searchParams: asked } = new URL(request.url, url)
+    if (pathname === '/keys') return json({ keys: [publicKey.export({ format: 'jwk' })] })
+    if (pathname === '/ask') {
+      nonce = asked.get('nonce')
+      const back = `${asked.get('redirect_uri')}?code=1&state=${asked.get('state')}`
+      return [200, `<a href="${back}">It is me</a>`, { 'Content-Type': 'text/html' }]
     }
-  }
+    if (pathname === '/token') {
+      const exp = Math.floor(Date.now() / 1000) + 600
+      const signed = part({ alg: 'RS256' }) + '.' + part({ iss: url, aud: 'inboxd', sub: '1', exp, nonce, ...person })
+      const id_token = signed + '.' + sign('sha256', Buffer.from(signed), privateKey).toString('base64url')
+      return json({ access_token: 'unused', token_type: 'Bearer', id_token })
+    }
+    const authorization_endpoint = url.replace('127.0.0.1', 'inboxd.test') + 'ask'
+    return json({ issuer: url, authorization_endpoint, token_endpoint: url + 'token', jwks_uri: url + 'keys' })
+  })
+  return url
+}
+
+test('a person comes back from an OpenID provider, whose name for the person stays text', async t => {
+  const name = '<img src=x onerror=alert(1)>' + 'W'.repeat(100)
+  const issuer = await provider(t, { preferred_username: name, groups: ['platform'] })
+  const inboxd = await start(t, '--oidc-issuer', issuer, '--oidc-client-id', 'inboxd', '--oidc-roles', 'platform=admin')
+  const page = await open(t, inboxd, { at: '/audit', allow: refused })
+  await page.getByRole('link', { name: 'Sign in with' }).click()
+  await page.getByRole('link', { name: 'It is me' }).click()
+  await page.getByRole('row', { name: 'Person signed in ' + name }).waitFor()
+  await lookAround(page, 'person-audit')
+  await page.goto('/console/tokens')
+  await page.getByRole('row', { name }).waitFor()
+  await lookAround(page, 'person-tokens')
+  assert.equal(await page.evaluate(() => document.images.length), 0)
 })

@@ -1,22 +1,10 @@
 // The pages Tokens and Audit.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
-import { close, look, narrow, open, start, wide } from './inboxd.mjs'
+import { close, look, lookAround, open, start } from './inboxd.mjs'
 import { seed } from './seed.mjs'
 
 after(close)
-
-/** all looks at a page in both widths and colours. */
-async function all(page, name) {
-  for (const [size, viewport] of Object.entries({ wide, narrow })) {
-    for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
-      await page.setViewportSize(viewport)
-      await page.emulateMedia({ colorScheme })
-      await look(page, `${name}-${size}-${colorScheme}`)
-    }
-  }
-  await page.setViewportSize(wide)
-}
 
 test('a token is made, used and revoked', async t => {
   const inboxd = await start(t)
@@ -33,10 +21,10 @@ test('a token is made, used and revoked', async t => {
     await page.getByLabel('Valid until').fill('2099-12-31')
   }
   await make('on-call', 'operate')
-  await all(page, 'tokens-make')
+  await lookAround(page, 'tokens-make')
   await page.getByRole('button', { name: 'Make it' }).click()
   const text = (await page.getByText(/^inboxd_/).textContent()) ?? ''
-  await all(page, 'tokens')
+  await lookAround(page, 'tokens')
   const who = await fetch(inboxd.url + '/api/v1/session', { headers: { Authorization: 'Bearer ' + text } })
   const { name, role, sources, expires_at } = await who.json()
   assert.deepEqual([name, role, sources], ['on-call', 'operate', ['shop-*', 'billing']])
@@ -68,7 +56,7 @@ test('the audit shows who changed what', async t => {
   const row = page.getByRole('row', { name: /Handler changed books/ })
   await row.getByText('expression, concurrency').click()
   await row.getByText(expression.replaceAll('"', '\\"')).waitFor()
-  await all(page, 'audit')
+  await lookAround(page, 'audit')
   await row.getByRole('link', { name: 'books' }).click()
   await page.getByRole('heading', { name: 'books' }).waitFor()
   await page.goBack()
@@ -90,7 +78,7 @@ test('the audit shows who changed what', async t => {
 
 test('what the role does not allow is not offered', async t => {
   const inboxd = await start(t)
-  for (const token of [await inboxd.token('operate'), await inboxd.token('admin', '--source', 'shop-*')]) {
+  for (const token of [await inboxd.token('operate'), await inboxd.token('admin', { sources: ['shop-*'] })]) {
     const page = await open(t, inboxd, { token, at: '/tokens' })
     await page.getByRole('heading', { name: 'No such page' }).waitFor()
     assert.equal(await page.getByRole('link', { name: 'Tokens' }).count(), 0)

@@ -9,14 +9,22 @@ export class Refused extends Error {
   }
 }
 
+const invalid = (title: string, detail: string) =>
+  new Refused({ type: 'urn:inboxd:problem:invalid', title, status: 422, detail })
+
 // object reads what somebody has typed, and fails as a call does.
 export function object(text: string): Record<string, unknown> {
   try {
     return JSON.parse(text)
   } catch (e) {
-    const title = 'The settings aren’t JSON'
-    throw new Refused({ type: 'urn:inboxd:problem:invalid', title, status: 422, detail: (e as Error).message })
+    throw invalid('The settings aren’t JSON', (e as Error).message)
   }
+}
+
+// number does the same. By itself JavaScript would send 0 for an empty field, and null for a word.
+export function number(field: string, text: string): number {
+  if (!/^-?\d*\.?\d+$/.test(text)) throw invalid(field, 'must be a number, such as 20 or 0.5.')
+  return Number(text)
 }
 
 type Verb = 'get' | 'post' | 'patch' | 'delete'
@@ -51,7 +59,9 @@ export async function call<P extends keyof paths, V extends Verb>(
   )) as Answer<Operation<P, V>>
 }
 
-// send is call for what openapi.yaml doesn't have yet.
+export const silence = 'inboxd doesn’t answer.'
+
+// send is call without types. It can show a token, and read an answer as bytes.
 export async function send(
   verb: string,
   path: string,
@@ -62,6 +72,11 @@ export async function send(
       .filter(([, v]) => v !== undefined && v !== '')
       .map(([k, v]) => [k, String(v)])
   )
+  const unanswered = (e: unknown): never => {
+    if (o.signal?.aborted === true) throw e
+    const detail = silence + (verb === 'get' ? '' : ' It may have acted: look before you try again.')
+    throw new Refused({ type: 'urn:inboxd:problem:unavailable', title: 'No answer', status: 0, detail })
+  }
   const response = await fetch('/api/v1' + path + (query.size > 0 ? '?' + query : ''), {
     method: verb.toUpperCase(),
     signal: o.signal ?? null,
@@ -70,28 +85,19 @@ export async function send(
       ...(o.body === undefined ? {} : { 'Content-Type': 'application/json' })
     },
     body: o.body === undefined ? null : JSON.stringify(o.body)
-  }).catch((e: unknown) => {
-    if (o.signal?.aborted === true) throw e
-    throw new Refused({
-      type: 'urn:inboxd:problem:unavailable',
-      title: 'No answer',
-      status: 0,
-      detail: 'inboxd doesn’t answer. It is tried again by itself.'
-    })
-  })
-  if (response.ok && o.bytes === true) return new Uint8Array(await response.arrayBuffer())
-  const text = await response.text()
-  if (response.ok) return text === '' ? undefined : JSON.parse(text)
-  let problem: Schemas['Problem'] = {
-    type: 'urn:inboxd:problem:internal',
-    title: response.statusText,
-    status: response.status
-  }
-  try {
-    problem = JSON.parse(text)
-  } catch {
-    /* a proxy's page */
-  }
+  }).catch(unanswered)
+  if (response.ok && o.bytes === true) return new Uint8Array(await response.arrayBuffer().catch(unanswered))
+  if (response.ok) return response.status === 204 ? undefined : await response.json().catch(unanswered)
+  const said = await response.json().catch(() => undefined)
+  const problem: Schemas['Problem'] =
+    typeof said?.title === 'string'
+      ? said
+      : {
+          type: 'urn:inboxd:problem:unavailable',
+          title: `Answer ${response.status}`,
+          status: response.status,
+          detail: 'A proxy answers in place of inboxd.'
+        }
   if (response.status === 401) dispatchEvent(new CustomEvent('signed-out', { detail: problem.sign_in }))
   throw new Refused(problem)
 }

@@ -1,11 +1,11 @@
 // One handler: how it does, what waits for it, and what it is set to.
-import { type ComponentChildren, type JSX, useState } from 'view'
-import { call, type Refused, type Schemas } from './api'
+import { type JSX, useState } from 'view'
+import { call, number, type Refused, type Schemas } from './api'
 import { CredentialFields, credentialsOf, Secrets } from './credentials'
-import { rate, States, type Stats, subscribed, waiting } from './handlers'
+import { Health, type Stats, subscribed, waiting } from './handlers'
 import { History as Chart, useHistory } from './history'
 import { Latest, Many } from './jobs'
-import { Ask, brief, Changes, count, go, link, Once, sentence, Time, Trouble, useGet } from './lib'
+import { Ask, brief, Changes, count, Fact, go, link, Once, rate, sentence, Time, Trouble, useGet } from './lib'
 import { type Action, Causes, Held, Ping } from './parked'
 import { Compare } from './payload'
 import type { Me } from './signin'
@@ -43,7 +43,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
       <Crumbs />
       <header class="top">
         <h1>{name}</h1>
-        <States of={h} />
+        <Health of={h} stats={s} />
         <span class="gap" />
         {me.may('operate') ? (
           <>
@@ -78,7 +78,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
       )}
       <dl class="facts">
         <Fact word="Waiting">
-          <a href={link('/messages', { handler: name, status: 'PENDING' })}>
+          <a href={link('/messages', { handler: name, status: 'PENDING,PROCESSING,FAILED,WAITING' })}>
             {s === undefined ? '–' : count(waiting(s))}
           </a>
         </Fact>
@@ -178,13 +178,6 @@ const Crumbs = (): JSX.Element => (
   <nav class="crumbs" aria-label="Where">
     <a href={link('/handlers')}>Handlers</a> /
   </nav>
-)
-
-const Fact = ({ word, children }: { word: string; children?: ComponentChildren }): JSX.Element => (
-  <div>
-    <dt>{word}</dt>
-    <dd>{children}</dd>
-  </div>
 )
 
 const takes = (p: Stats['attempt']): string =>
@@ -348,9 +341,11 @@ const choices: Record<string, Record<string, string>> = {
 }
 
 function Settings({ handler: h, me, done }: { handler: Handler; me: Me; done: () => void }): JSX.Element {
-  const [draft, edit] = useState<Record<string, string>>()
+  // Only what was typed is saved: a colleague may change something else meanwhile.
+  const [typed, edit] = useState<Record<string, string>>()
   const [error, fail] = useState<Refused>()
   const now = Object.fromEntries(settings.map(([f]) => [f, [h[f]].flat().join(' ')]))
+  const draft = typed && { ...now, ...typed }
   const show = (f: string, v: string): string => {
     const [, , , off, unit] = settings.find(s => s[0] === f)!
     if (off !== undefined && ['0', '0s', ''].includes(v)) return off
@@ -365,15 +360,15 @@ function Settings({ handler: h, me, done }: { handler: Handler; me: Me; done: ()
   const moved = h.credentials !== undefined && changes.some(c => c[0] === 'url')
   const save = async (form: FormData) => {
     const body: Record<string, unknown> = moved ? { credentials: credentialsOf(form) } : {}
-    for (const [f] of changes) {
+    for (const [f, word] of changes) {
       const v = draft![f]!.trim()
       body[f] = Array.isArray(h[f])
         ? v
             .split(/[\s,]+/)
             .filter(n => n !== '')
-            .map(Number)
+            .map(n => number(word, n))
         : typeof h[f] === 'number'
-          ? Number(v)
+          ? number(word, v)
           : v
     }
     await call('patch', '/handlers/{name}', { path: { name: h.name }, body: body as Schemas['HandlerChange'] })
@@ -385,7 +380,7 @@ function Settings({ handler: h, me, done }: { handler: Handler; me: Me; done: ()
       <header class="over">
         <h2>Settings</h2>
         {me.may('admin') && draft === undefined ? (
-          <button type="button" onClick={() => edit(now)}>
+          <button type="button" onClick={() => edit({})}>
             Change…
           </button>
         ) : null}
@@ -412,7 +407,7 @@ function Settings({ handler: h, me, done }: { handler: Handler; me: Me; done: ()
         >
           <div class="fields">
             {settings.map(([f, word, about]) => {
-              const set = (e: { currentTarget: { value: string } }) => edit({ ...draft, [f]: e.currentTarget.value })
+              const set = (e: { currentTarget: { value: string } }) => edit({ ...typed, [f]: e.currentTarget.value })
               return (
                 <label class={f === 'url' ? 'wide whole' : 'wide'} key={f}>
                   {word} <small>{about}</small>

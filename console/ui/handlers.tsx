@@ -1,33 +1,26 @@
 // All handlers: how each does, and what waits for it.
 import type { JSX } from 'view'
 import type { Schemas } from './api'
-import { count, link, Status, Trouble, useGet } from './lib'
+import { count, link, Mark, rate, Trouble, useGet } from './lib'
 import type { Me } from './signin'
 
 type Handler = Schemas['Handler']
 export type Stats = Schemas['HandlerStats']
 
-// States are the reasons why a handler gets nothing, or that it is well.
-export function States({ of: h }: { of: Handler }): JSX.Element {
+// Health says in a word how a handler does, the worst first.
+export function Health({ of: h, stats }: { of: Handler | undefined; stats: Stats | undefined }): JSX.Element | null {
+  if (h === undefined) return null
+  if (h.secret_error !== undefined) return <Mark tone="bad" word="can’t sign" about={h.secret_error} />
+  if (h.pause_reason !== undefined) return <Mark tone="bad" word="paused by inboxd" about={h.pause_reason} />
+  if (h.paused) return <Mark tone="wait" word="paused" about="Its messages wait until somebody resumes it" />
+  if (h.breaker !== undefined) return <Mark tone="bad" word="breaker open" about={h.breaker.reason} />
+  if (stats === undefined) return null
+  const all = stats.done.per_minute + stats.failed.per_minute
+  if (all === 0) return <Mark tone="quiet" word="idle" about="It was sent nothing in the last 5 minutes" />
+  const failed = stats.failed.per_minute / all
+  const [tone, word] = failed > 0.5 ? ['bad', 'fails'] : failed > 0.05 ? ['warn', 'unsteady'] : ['good', 'well']
   return (
-    <>
-      {h.secret_error === undefined ? null : (
-        <span title={h.secret_error}>
-          <Status of="MANUAL_REQUIRED" label="Secret can’t be used" />
-        </span>
-      )}
-      {h.paused ? (
-        <span title={h.pause_reason}>
-          <Status of="WAITING" label={h.pause_reason === undefined ? 'Paused' : 'Paused by inboxd'} />
-        </span>
-      ) : null}
-      {h.breaker === undefined ? null : (
-        <span title={h.breaker.reason}>
-          <Status of="FAILED" label="Breaker open" />
-        </span>
-      )}
-      {h.paused || h.breaker !== undefined || h.secret_error !== undefined ? null : <Status of="DONE" label="Active" />}
-    </>
+    <Mark tone={tone} word={word} about={`${Math.round(failed * 100)} % of attempts failed in the last 5 minutes`} />
   )
 }
 
@@ -36,9 +29,6 @@ export const waiting = (s: Stats): Schemas['Count'] => {
   const all = [pending, failed, processing, waiting]
   return { count: all.reduce((n, c) => n + c.count, 0), at_least: all.some(c => c.at_least === true) }
 }
-
-export const rate = (r: Schemas['Rate']): string =>
-  `${r.estimated === true ? '≈ ' : ''}${r.per_minute >= 10 ? count(Math.round(r.per_minute)) : r.per_minute.toFixed(1).replace('.0', '')}`
 
 export const subscribed = (h: Handler): string =>
   `${h.message_types.includes('*') ? 'all messages' : h.message_types.map(t => (t === '' ? 'no type' : t)).join(', ')} of ` +
@@ -72,7 +62,7 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
             <tr>
               <th scope="col">Handler</th>
               <th scope="col">Gets</th>
-              <th scope="col">State</th>
+              <th scope="col">Health</th>
               <th scope="col" class="number">
                 Parked
               </th>
@@ -97,8 +87,8 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
                     <small>{h.url}</small>
                   </td>
                   <td class="wrap">{subscribed(h)}</td>
-                  <td class="states">
-                    <States of={h} />
+                  <td>
+                    <Health of={h} stats={s} />
                   </td>
                   <Figure name="parked" bad={(s?.backlog.manual_required.count ?? 0) > 0}>
                     {s && count(s.backlog.manual_required)}

@@ -1,7 +1,7 @@
 // Jobs: one action on many deliveries. Who asked for it and why, how far it has come, and what it left alone.
 import { type ComponentChildren, type JSX, useEffect, useState } from 'view'
 import { call, type Refused, type Schemas } from './api'
-import { Ask, Copy, count, link, Status, Time, Trouble, useGet, useLoad } from './lib'
+import { Ask, Copy, capital, count, link, Mark, Status, Time, Trouble, useGet, useLoad } from './lib'
 import { flags, quote } from './shell'
 import type { Me } from './signin'
 
@@ -108,10 +108,7 @@ function Progress({ job, children }: { job: Job; children?: ComponentChildren })
       <progress value={job.progress} aria-label={`Job ${job.id}`} /> {Math.floor(job.progress * 100)} %{children}
     </span>
   ) : (
-    <Status
-      of={{ done: 'DONE', cancelled: 'DISCARDED', failed: 'MANUAL_REQUIRED' }[job.status]}
-      label={{ done: 'Done', cancelled: 'Cancelled', failed: 'Failed' }[job.status]}
-    />
+    <Mark tone={{ done: 'good', cancelled: 'note', failed: 'bad' }[job.status]} word={capital(job.status)} />
   )
 }
 
@@ -152,6 +149,10 @@ export function Latest({ me, at, changed }: { me: Me; at?: string; changed: () =
       (at === undefined || j.filter.handler === at) &&
       (j.status === 'running' || Date.now() - Date.parse(j.finished_at ?? '') < 60e3)
   )
+  useEffect(() => {
+    addEventListener('job-created', jobs.reload)
+    return () => removeEventListener('job-created', jobs.reload)
+  }, [])
   const far = shown.map(j => `${j.id} ${j.status} ${j.moved}`).join()
   useEffect(() => {
     work(shown.some(j => j.status === 'running'))
@@ -278,7 +279,7 @@ export function Pages({
 }
 
 export function OneJob({ id, me }: { id: string; me: Me }): JSX.Element {
-  const [busy, work] = useState(true)
+  const [busy, work] = useState(false)
   const job = useGet('/jobs/{id}', { path: { id } }, busy ? 1500 : 0)
   const j = job.data
   useEffect(() => work(j?.status === 'running'), [j?.status])
@@ -440,6 +441,7 @@ export function Many({
       ready={plan !== undefined && plan.deliveries > 0}
       onAct={async reason => {
         await call('post', '/jobs', { body: { action, filter, pace, reason } })
+        dispatchEvent(new Event('job-created'))
         done()
       }}
     >

@@ -1,6 +1,6 @@
 // What all pages share: where we are, loading, times, statuses, dialogs.
 import { type ComponentChildren, type JSX, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'view'
-import { type Asked, call, type Got, type Path, Refused, type Schemas, send } from './api'
+import { type Asked, call, type Got, type Path, Refused, type Schemas, silence } from './api'
 
 const base = '/console'
 
@@ -28,6 +28,7 @@ export function usePlace(): { path: string; query: URLSearchParams } {
         e.ctrlKey ||
         e.shiftKey ||
         a.target !== '' ||
+        a.hash !== '' ||
         !a.pathname.startsWith(base) ||
         a.origin !== location.origin
       )
@@ -60,7 +61,8 @@ export interface Loaded<T> {
   reload: () => void
 }
 
-// useLoad keeps what it has while it loads the next, so that nothing flickers, and rests while nobody looks.
+// useLoad keeps what it has while it loads the next, so that nothing flickers, and rests while nobody looks. While
+// inboxd is away it asks again by itself.
 export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, key: string, every = 0): Loaded<T> {
   const [state, set] = useState<{ data?: T; error?: Refused; busy: boolean }>({ busy: true })
   const [turn, again] = useState(0)
@@ -68,32 +70,34 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, key: strin
     const stop = new AbortController()
     const reload = () => again(n => n + 1)
     let timer = 0
-    const rest = () => {
-      if (every > 0 && !stop.signal.aborted) timer = setTimeout(() => (document.hidden ? rest() : reload()), every)
+    const rest = (ms: number) => {
+      if (ms > 0) timer = setTimeout(() => (document.hidden ? rest(ms) : reload()), ms)
     }
     set(s => ({ ...s, busy: true }))
-    load(stop.signal)
-      .then(
-        data => set({ data, busy: false }),
-        (e: unknown) => {
-          if (!stop.signal.aborted) set(s => ({ ...s, busy: false, error: e as Refused }))
-        }
-      )
-      .then(rest)
+    load(stop.signal).then(
+      data => {
+        if (stop.signal.aborted) return
+        set({ data, busy: false })
+        rest(every)
+      },
+      (error: Refused) => {
+        if (stop.signal.aborted) return
+        set(s => ({ ...s, busy: false, error }))
+        rest(error.problem.type === 'urn:inboxd:problem:unavailable' ? 3000 : every)
+      }
+    )
     addEventListener('signed-in', reload)
     return () => {
       stop.abort()
       clearTimeout(timer)
       removeEventListener('signed-in', reload)
     }
-  }, [key, turn])
+  }, [key, turn, every])
   return { ...state, reload: useCallback(() => again(n => n + 1), []) }
 }
 
 export const useGet = <P extends Path>(path: P, o: Asked<P> = {}, every = 0): Loaded<Got<P>> =>
   useLoad(async signal => await call('get', path, { ...o, signal }), path + JSON.stringify(o), every)
-export const useProposed = <T,>(path: string, query: object = {}, every = 0): Loaded<T> =>
-  useLoad(async signal => (await send('get', path, { query, signal })) as T, path + JSON.stringify(query), every)
 
 // useKeys handles keys that are pressed outside of fields.
 export function useKeys(keys: Record<string, (e: KeyboardEvent) => void>): void {
@@ -132,12 +136,15 @@ export function ago(at: string | number): string {
   return s < 0 ? `in ${Math.ceil(-n)} ${unit}` : `${Math.floor(n)} ${unit} ago`
 }
 
+// justAfter ends a span that has this time in it: the API's have microseconds, and its spans leave their end out.
+export const justAfter = (at: string): string => new Date(+new Date(at) + 1).toISOString()
+
 export function Time({ at, relative = false }: { at: string; relative?: boolean }): JSX.Element {
   const t = new Date(at)
   const [then, now] = [date.format(t), date.format(new Date())]
   const on = then === now ? '' : then.slice(-4) === now.slice(-4) ? day.format(t) : then
   return (
-    <time dateTime={at} title={`${whole.format(t)} · ${ago(at)}`}>
+    <time dateTime={at} title={`${whole.format(t)} · ${ago(at)} · ${t.toISOString()}`}>
       {relative ? ago(at) : `${on} ${clock.format(t)}`.trim()}
     </time>
   )
@@ -147,16 +154,21 @@ export const count = (c: Schemas['Count'] | number): string =>
   typeof c === 'number'
     ? c.toLocaleString('en')
     : (c.estimated === true ? '≈ ' : '') + c.count.toLocaleString('en') + (c.at_least === true ? '+' : '')
-export const bytes = (n: number): string =>
-  n < 1024 ? `${n} bytes` : n < 1048576 ? `${(n / 1024).toFixed(1)} KiB` : `${(n / 1048576).toFixed(1)} MiB`
+export const rate = (r: Schemas['Rate']): string =>
+  (r.estimated === true ? '≈ ' : '') +
+  r.per_minute.toLocaleString('en', { maximumFractionDigits: r.per_minute < 10 ? 1 : 0 })
+export function bytes(n: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(n) / 10))
+  return n < 1024 ? `${n} bytes` : `${(n / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB`
+}
 // brief shortens a duration as Go writes it, such as 1m3.217s.
 export const brief = (d: string | undefined): string =>
   d === undefined
     ? ''
     : d
         .replace(/(\d+)\.(\d)\d*/, (_, a: string, b: string) => (a.length > 1 ? a : `${a}.${b}`))
-        .replace(/(\D)/g, '$1')
-        .replace(/([a-zµ]+)$/, ' $1')
+        .replace(/[a-zµ]+/g, ' $& ')
+        .trim()
 
 // Statuses: word, tone, what it means, and a shape of its own, so that colour is never alone.
 export const statuses: Record<string, [word: string, tone: string, about: string, shape: string]> = {
@@ -189,7 +201,14 @@ export function Status({ of, label }: { of: string; label?: string }): JSX.Eleme
   )
 }
 
-const marks: Record<string, string> = { good: 'DONE', warn: 'FAILED', bad: 'MANUAL_REQUIRED', quiet: 'PENDING' }
+const marks: Record<string, string> = {
+  good: 'DONE',
+  warn: 'FAILED',
+  bad: 'MANUAL_REQUIRED',
+  wait: 'WAITING',
+  note: 'DISCARDED',
+  quiet: 'PENDING'
+}
 
 // Mark says how something does that has no status, with the same tones and shapes.
 export function Mark({ tone, word, about }: { tone: string; word: string; about?: string }): JSX.Element {
@@ -206,7 +225,7 @@ export function Mark({ tone, word, about }: { tone: string; word: string; about?
 export function Trouble({ error, retry }: { error: Refused | undefined; retry?: () => void }): JSX.Element | null {
   if (error === undefined) return null
   return (
-    <div class="trouble" role="alert">
+    <div class={error.message === silence ? 'trouble silence' : 'trouble'} role="alert">
       <b>{error.problem.title}</b> {error.problem.detail}
       {error.problem.errors?.map(f => (
         <div key={f.field}>
@@ -220,6 +239,18 @@ export function Trouble({ error, retry }: { error: Refused | undefined; retry?: 
       )}
     </div>
   )
+}
+
+// copy puts a text on the clipboard. Browsers have navigator.clipboard only for pages with TLS or of localhost.
+export async function copy(text: string): Promise<void> {
+  if (isSecureContext) return await navigator.clipboard.writeText(text)
+  const give = (e: ClipboardEvent) => {
+    e.clipboardData?.setData('text/plain', text)
+    e.preventDefault()
+  }
+  document.addEventListener('copy', give)
+  document.execCommand('copy')
+  document.removeEventListener('copy', give)
 }
 
 export function Copy({
@@ -239,7 +270,7 @@ export function Copy({
       aria-label={children === undefined ? label : undefined}
       title={label}
       onClick={() => {
-        void navigator.clipboard.writeText(typeof text === 'string' ? text : text()).then(() => {
+        void copy(typeof text === 'string' ? text : text()).then(() => {
           set(true)
           setTimeout(() => set(false), 1200)
         })
@@ -315,6 +346,14 @@ export function Ask({
     </dialog>
   )
 }
+
+// Fact is a line of a list of the class facts.
+export const Fact = ({ word, children }: { word: string; children?: ComponentChildren }): JSX.Element => (
+  <div>
+    <dt>{word}</dt>
+    <dd>{children}</dd>
+  </div>
+)
 
 // Once is a secret that is shown this once: it stands here until the page is left, and nowhere else.
 export function Once({ text, label }: { text: string; label: string }): JSX.Element {

@@ -54,7 +54,7 @@ const pages: Page[] = [
     word: 'Parked',
     key: 'p',
     icon: 'M5.2 1.5h5.6l3.7 3.7v5.6l-3.7 3.7H5.2l-3.7-3.7V5.2zM8 4.6v4.2M8 11.2v.1',
-    show: ({ me }) => <Parked me={me} />
+    show: ({ query, me }) => <Parked query={query} me={me} />
   },
   {
     path: '/handlers',
@@ -156,7 +156,11 @@ function App({ me }: { me: Me }): JSX.Element {
   const parked = stats.data?.backlog.manual_required
   const waits = parked === undefined || parked.count === 0 ? '' : count(parked)
   useEffect(() => {
-    // A tab in the background tells, too.
+    // A tab in the background tells, too, though all else rests there.
+    const timer = setInterval(() => document.hidden && stats.reload(), 60e3)
+    return () => clearInterval(timer)
+  }, [])
+  useEffect(() => {
     document.title = `${waits && `(${waits}) `}${rest || (page?.word ?? 'Start')} – inboxd`
     document.querySelector<HTMLLinkElement>('link[rel=icon]')!.href = link(waits ? '/icon-parked.svg' : '/icon.svg')
   }, [path, waits])
@@ -204,6 +208,11 @@ function App({ me }: { me: Me }): JSX.Element {
         </footer>
       </aside>
       <main id="main" tabIndex={-1}>
+        {stats.error?.problem.status === 0 ? (
+          <p class="trouble away" role="alert">
+            <b>inboxd doesn’t answer.</b> This page may be out of date, and asks again by itself.
+          </p>
+        ) : null}
         {path === '/start' || (path === '/' && none) ? (
           <Start query={query} me={me} />
         ) : path === '/' && stats.data === undefined && stats.error === undefined ? (
@@ -212,18 +221,19 @@ function App({ me }: { me: Me }): JSX.Element {
           (page?.show({ me, rest, query }) ?? <Nowhere />)
         )}
       </main>
-      {help ? <Keys close={() => explain(false)} /> : null}
+      {help ? <Keys pages={seen} close={() => explain(false)} /> : null}
     </>
   )
 }
 
-function Keys({ close }: { close: () => void }): JSX.Element {
+function Keys({ pages, close }: { pages: Page[]; close: () => void }): JSX.Element {
   const box = useRef<HTMLDialogElement>(null)
   useEffect(() => box.current?.showModal(), [])
   const keys = [
     ['/', 'find'],
     ['j k', 'next, previous'],
     ['Enter', 'open'],
+    ['x', 'choose'],
     ['l', 'live'],
     ['r', 'replay the message'],
     ['J K', 'older, newer message'],

@@ -18,7 +18,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
     message.reload()
     timeline.reload()
   }
-  const unfinished = message.data?.deliveries.some(d => !ended.includes(d.status) && d.status !== 'MANUAL_REQUIRED')
+  const unfinished = message.data?.deliveries.some(d => !ended.includes(d.status))
   useEffect(() => {
     if (unfinished !== true) return
     const timer = setInterval(() => {
@@ -44,7 +44,8 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
   }
   const near = useNeighbours(message.data?.message)
   useKeys({
-    r: () => {
+    r: e => {
+      e.preventDefault() // or the letter would stand in the dialog's field
       if (me.may('operate') && message.data !== undefined) open('replay')
     },
     K: () => {

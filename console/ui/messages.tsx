@@ -2,13 +2,14 @@
 import { type JSX, useEffect, useRef, useState } from 'view'
 import { call, Refused, type Schemas } from './api'
 import { History, useHistory } from './history'
-import { Ask, clock, count, day, go, link, Status, statuses, Time, Trouble, useGet, useKeys } from './lib'
+import { Ask, clock, count, day, go, justAfter, link, Status, statuses, Time, Trouble, useGet, useKeys } from './lib'
 import type { Me } from './signin'
 
 type Message = Schemas['Message']
 type Filter = Record<string, string | undefined>
 
-const filters = ['status', 'source', 'handler', 'message_type', 'ordering_key', 'biz_key', 'from', 'to'] as const
+const keys = ['ordering_key', 'biz_key'] as const
+const filters = ['status', 'source', 'handler', 'message_type', ...keys, 'from', 'to'] as const
 const searches = {
   key: ['Number or key', 'Number, provider’s id or key'],
   text: ['Text', 'Text in the body or a header'],
@@ -25,7 +26,9 @@ const windows: Record<string, [word: string, span: number]> = {
 export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const q = (name: string) => query.get(name) ?? undefined
   const set = (change: Filter) => {
-    const next = new URLSearchParams(query)
+    // A key is looked up among all messages, so it and the filters give way to each other.
+    const next = new URLSearchParams(change['key'] ? '' : query)
+    if (filters.some(k => k in change)) next.delete('key')
     for (const [k, v] of Object.entries(change)) v === undefined || v === '' ? next.delete(k) : next.set(k, v)
     go('/messages' + (next.size > 0 ? '?' + next : ''), true)
   }
@@ -38,9 +41,10 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
   const filter: Filter = Object.fromEntries(filters.map(k => [k, q(k)]))
   const list = useFound(filter, by, by && q(by))
   const live = q('live') === '1' && by === undefined && filter['to'] === undefined
-  const tail = useTail(live && list.found !== undefined, filter, list.found?.items[0]?.received_at)
+  const tail = useTail(live, filter, list)
+  const full = tail.fresh.length === mostLive // then some are missing between these and the list
   const seen = new Set<string>()
-  const items = [...tail.fresh, ...(list.found?.items ?? [])]
+  const items = [...tail.fresh, ...(full ? [] : (list.found?.items ?? []))]
     .filter(m => !seen.has(m.id) && seen.add(m.id))
     .map(m => asTold(m, tail.told))
 
@@ -131,7 +135,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
             onChange={e => set({ message_type: e.currentTarget.value.trim() })}
           />
         </label>
-        {(['ordering_key', 'biz_key'] as const).map(k =>
+        {keys.map(k =>
           q(k) === undefined ? null : (
             <Chip
               key={k}
@@ -245,7 +249,13 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
         </table>
       )}
       <nav class="pages" aria-label="More">
-        {list.found?.next === undefined || items.length === 0 ? null : <More list={list} by={by} />}
+        {full ? (
+          <button type="button" onClick={() => set({ live: undefined, to: justAfter(items.at(-1)!.received_at) })}>
+            Show older ones
+          </button>
+        ) : list.found?.next === undefined || items.length === 0 ? null : (
+          <More list={list} by={by} />
+        )}
         <span>
           <kbd>j</kbd> <kbd>k</kbd> choose, <kbd>Enter</kbd> open, <kbd>l</kbd> live, <kbd>?</kbd> all keys
         </span>
@@ -278,7 +288,8 @@ const short = (text: string) => (text.length > 80 ? text.slice(0, 79) + '…' : 
 
 const moment = (at: string) => {
   const t = new Date(at)
-  return (t.toDateString() === new Date().toDateString() ? '' : day.format(t) + ' ') + clock.format(t)
+  if (Number.isNaN(+t)) return at // of an address that was cut; the API says what is wrong
+  return (day.format(t) === day.format(new Date()) ? '' : day.format(t) + ' ') + clock.format(t)
 }
 const span = (from: string | undefined, to: string | undefined): string =>
   from === undefined
@@ -307,8 +318,7 @@ function Search({
       onSubmit={e => {
         e.preventDefault()
         const text = field.current!.value.trim()
-        if (kind === 'key' && /^\d{1,18}$/.test(text)) go('/messages/' + text)
-        else set({ key: undefined, text: undefined, expression: undefined, live: undefined, [kind]: text })
+        set({ key: undefined, text: undefined, expression: undefined, live: undefined, [kind]: text })
       }}
     >
       <select
@@ -377,6 +387,7 @@ export const Chip = ({ name, value, drop }: { name: string; value: string; drop:
 )
 
 interface Found {
+  key: string // what was asked for
   items: Message[]
   next?: string | undefined
   searched: number
@@ -395,41 +406,50 @@ interface List {
 }
 
 // The last list, so that Back shows it as it was, however far somebody had searched.
-let last: { key: string; found: Found } | undefined
+let last: Found | undefined
 
 // beside finds a message's neighbours in the list that it was opened from.
 export const beside = (id: string): { newer: string | undefined; older: string | undefined } | undefined => {
-  const items = last?.found.items ?? []
+  const items = last?.items ?? []
   const n = items.findIndex(m => m.id === id)
   return n < 0 ? undefined : { newer: items[n - 1]?.id, older: items[n + 1]?.id }
 }
 
 // remember puts into the last list what has become of a message.
 export function remember(m: Message): void {
-  if (last !== undefined) last.found.items = last.found.items.map(old => (old.id === m.id ? m : old))
+  if (last !== undefined) last.items = last.items.map(old => (old.id === m.id ? m : old))
+}
+
+// lookUp finds the messages of a key. Digits may be inboxd's number, or a provider's id, or both.
+async function lookUp(key: string, cursor: string | undefined, signal: AbortSignal): Promise<Schemas['MessageList']> {
+  const { items, next } = await call('get', '/lookup', { query: { key, cursor, limit: 50 }, signal })
+  const numbered =
+    cursor === undefined && /^[1-9]\d{0,17}$/.test(key)
+      ? await call('get', '/messages/{id}/head', { path: { id: key }, signal }).catch((e: unknown) => {
+          if (!(e instanceof Refused) || e.problem.status !== 404) throw e
+        })
+      : undefined
+  return { items: [numbered ?? [], items].flat().map(i => i.message), next }
 }
 
 function useFound(filter: Filter, by: By | undefined, text: string | undefined): List {
   const key = JSON.stringify([filter, by, text])
-  const [state, set] = useState<{ key: string; found?: Found; error?: Refused; busy: boolean }>({ key, busy: true })
+  const [state, set] = useState<{ found?: Found; error?: Refused; busy: boolean }>({ busy: true })
   const control = useRef(new AbortController())
   const load = async (from: Found | undefined, signal: AbortSignal) => {
-    let found = from ?? { items: [], searched: 0, failed: 0 }
+    let found = from ?? { key, items: [], searched: 0, failed: 0 }
     const before = found.items.length
     do {
       const cursor = found.next
       const page =
         by === 'key'
-          ? await call('get', '/lookup', { query: { key: text!, cursor, limit: 50 } as never, signal }).then(f => ({
-              items: f.items.map(i => i.message),
-              next: f.next,
-              searched: undefined
-            }))
+          ? await lookUp(text!, cursor, signal)
           : await call('get', '/messages', {
               query: { ...filter, ...(by && { [by]: text }), cursor, limit: 50 } as never,
               signal
             })
       found = {
+        key,
         items: [...found.items, ...page.items],
         next: page.next,
         searched: found.searched + (page.searched?.messages ?? 0),
@@ -437,22 +457,24 @@ function useFound(filter: Filter, by: By | undefined, text: string | undefined):
         failed: found.failed + (page.searched?.failed ?? 0),
         failure: found.failure ?? page.searched?.failure
       }
-      last = { key, found }
+      last = found
       history.replaceState('listed', '') // of this place in the browser's history
-      set({ key, found, busy: true })
+      set({ found, busy: true })
     } while (from !== undefined && found.items.length === before && found.next !== undefined)
-    set({ key, found, busy: false })
+    set({ found, busy: false })
   }
+  // Rows of the list before stay while this one loads, and no longer.
+  const own = (found: Found | undefined) => (found?.key === key ? found : undefined)
   const begin = (from: Found | undefined) => {
     control.current.abort()
     const { signal } = (control.current = new AbortController())
-    set(s => ({ key, busy: true, ...(s.key === key || from === undefined ? { found: s.found! } : {}) }))
+    set(s => ({ found: s.found, busy: true }))
     load(from, signal).catch((error: unknown) => {
-      if (!signal.aborted) set(s => ({ ...s, busy: false, error: error as Refused }))
+      if (!signal.aborted) set(s => ({ found: own(s.found), busy: false, error: error as Refused }))
     })
   }
   useEffect(() => {
-    if (last?.key === key && history.state === 'listed') set({ key, found: last.found, busy: false })
+    if (last?.key === key && history.state === 'listed') set({ found: last, busy: false })
     else begin(undefined)
     return () => control.current.abort()
   }, [key])
@@ -461,7 +483,7 @@ function useFound(filter: Filter, by: By | undefined, text: string | undefined):
     found: state.found,
     error: state.error,
     busy: state.busy,
-    more: () => begin(state.key === key ? state.found : undefined),
+    more: () => begin(own(state.found)),
     stop: () => {
       control.current.abort()
       set(s => ({ ...s, busy: false }))
@@ -633,6 +655,8 @@ function Picked({
   )
 }
 
+const mostLive = 200 // rows that came by themselves
+
 type Told = ReadonlyMap<string, ReadonlyMap<string, Schemas['Delivery']>> // by message and handler
 
 // asTold is a message with what the stream has told of its deliveries since.
@@ -650,29 +674,31 @@ function asTold(m: Message, told: Told): Message {
 
 // useTail follows what is stored, from a time on. It rests while the page is hidden: browsers open six connections to a
 // host, and each stream takes one.
-function useTail(
-  on: boolean,
-  filter: Filter,
-  since: string | undefined
-): { fresh: Message[]; told: Told; state: string } {
-  const [heard, set] = useState<{ fresh: Message[]; told: Told }>({ fresh: [], told: new Map() })
+function useTail(live: boolean, filter: Filter, { key, found }: List): { fresh: Message[]; told: Told; state: string } {
+  // What was heard stays when Live is switched off: people do that to read it.
+  const nothing = { key, fresh: [] as Message[], told: new Map() as Told }
+  const [kept, set] = useState(nothing)
+  const heard = kept.key === key ? kept : nothing
+  useEffect(() => set(nothing), [key])
   const [state, tell] = useState('')
-  const known = useRef(since)
-  known.current = heard.fresh[0]?.received_at ?? since
+  const shown = useRef<{ listed: Message[]; since?: string }>({ listed: [] })
+  shown.current = { listed: found?.items ?? [], since: (heard.fresh[0] ?? found?.items[0])?.received_at }
+  const on = live && found?.key === key
   useEffect(() => {
-    set({ fresh: [], told: new Map() })
     if (!on) {
       tell('')
       return
     }
     let stream: EventSource | undefined
-    let [timer, again] = [0, 0]
+    let [timer, again, over] = [0, 0, false]
     const { source, handler, status, message_type } = filter
+    // The stream has no filter for keys.
+    const fits = (m: Message) => keys.every(k => filter[k] === undefined || m[k] === filter[k])
     const open = () => {
       stream?.close()
       clearTimeout(again)
       if (document.hidden) return
-      const asked = { source, handler, status, message_type, since: known.current }
+      const asked = { source, handler, status, message_type, since: shown.current.since }
       const query = new URLSearchParams(Object.entries(asked).filter((e): e is [string, string] => e[1] !== undefined))
       stream = new EventSource('/api/v1/tail?' + query)
       stream.onopen = () => tell('on')
@@ -681,13 +707,25 @@ function useTail(
         if (stream?.readyState === EventSource.CLOSED) again = setTimeout(open, 5000) // it was refused
       }
       let [messages, deliveries]: [Message[], Array<Schemas['Delivery']>] = [[], []]
-      const flush = () => {
+      const flush = async () => {
         const [m, d] = [messages.reverse(), deliveries]
-        ;[messages, deliveries, timer] = [[], [], 0]
-        set(({ fresh, told }) => {
-          const next = new Map(told)
-          for (const one of d) next.set(one.message, new Map([...(next.get(one.message) ?? []), [one.handler, one]]))
-          return { fresh: [...m, ...fresh].slice(0, 200), told: next }
+        ;[messages, deliveries] = [[], []]
+        // A message that is parked now didn't fit such a filter when it was stored, and the stream tells it only then.
+        if (status !== undefined && d.length > 0) {
+          const query = { ...filter, limit: 50 } as never
+          m.push(...((await call('get', '/messages', { query }).catch(() => undefined))?.items ?? []))
+        }
+        if (over) return
+        timer = messages.length + deliveries.length > 0 ? setTimeout(flush, 250) : 0
+        set(before => {
+          const known = new Set([...before.fresh, ...shown.current.listed].map(x => x.id))
+          const fresh = [...m.filter(x => fits(x) && !known.has(x.id) && known.add(x.id)), ...before.fresh].slice(
+            0,
+            mostLive
+          )
+          const told = new Map([...before.told].filter(([id]) => known.has(id)))
+          for (const one of d) told.set(one.message, new Map([...(told.get(one.message) ?? []), [one.handler, one]]))
+          return { key, fresh, told }
         })
       }
       const hear = (take: (text: string) => void) => (e: MessageEvent<string>) => {
@@ -706,11 +744,12 @@ function useTail(
     open()
     document.addEventListener('visibilitychange', open)
     return () => {
+      over = true
       stream?.close()
       clearTimeout(timer)
       clearTimeout(again)
       document.removeEventListener('visibilitychange', open)
     }
-  }, [on, JSON.stringify(filter)])
+  }, [on, key])
   return { ...heard, state }
 }

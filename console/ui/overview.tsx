@@ -2,8 +2,10 @@
 import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { Findings } from './findings'
+import { Health } from './handlers'
 import { History, useHistory } from './history'
-import { brief, count, go, link, Status, Time, Trouble, useGet } from './lib'
+import { brief, count, go, link, Mark, rate, Time, Trouble, useGet } from './lib'
+import { word } from './quarantine'
 
 type Place = Schemas['ParkingPlace']
 
@@ -75,7 +77,11 @@ export function Overview(): JSX.Element {
             </>
           )}
           <h2>Waits for somebody</h2>
-          {s.parking.length === 0 ? <p class="empty">Nothing does.</p> : <Parking items={s.parking} />}
+          {s.parking.length === 0 ? (
+            <p class="empty">Nothing does.</p>
+          ) : (
+            <Parking stats={s} handlers={handlers.data?.items ?? []} />
+          )}
           <h2>Handlers</h2>
           {s.handlers.length === 0 ? (
             <p class="empty">
@@ -122,11 +128,39 @@ function Figures({ of: s }: { of: Schemas['Stats'] }): JSX.Element {
   )
 }
 
-function Parking({ items }: { items: Place[] }): JSX.Element {
+function Parking({ stats, handlers }: { stats: Schemas['Stats']; handlers: Array<Schemas['Handler']> }): JSX.Element {
+  const causes = useGet('/parked', {}, 10000).data?.items ?? []
+  const refusals = useGet('/quarantine/reasons', {}, 10000).data?.items ?? []
+  // why returns the reasons, the commonest first; none where the line itself says it.
+  const why = (p: Place): Array<string | undefined> => {
+    const h = handlers.find(h => h.name === p.handler)
+    switch (p.place) {
+      case 'parked':
+        return causes
+          .filter(c => c.handler === p.handler)
+          .map(c => [c.last_error, c.response_body?.slice(0, 120)].filter(Boolean).join(': '))
+      case 'quarantine':
+      case 'queue_held':
+        return refusals
+          .filter(r => r.source === p.source && r.held === (p.place === 'queue_held'))
+          .sort((a, b) => b.count.count - a.count.count)
+          .map(r => word(r.refused_for))
+      case 'paused':
+        return [h?.pause_reason]
+      case 'handler_secret':
+        return [h?.secret_error]
+      case 'queue_away':
+      case 'outbox_away':
+        return [[...stats.queues, ...stats.outboxes].find(x => x.source === p.source)?.problem]
+      default:
+        return []
+    }
+  }
   return (
     <table class="list parking">
       <tbody>
-        {items.map(p => {
+        {stats.parking.map(p => {
+          const [reason, ...others] = why(p)
           const [one, many, to] = places[p.place] ?? [p.place, p.place, () => link('/')]
           return (
             <tr key={[p.place, p.handler, p.source].join()}>
@@ -144,7 +178,10 @@ function Parking({ items }: { items: Place[] }): JSX.Element {
                   )}
                 </a>
               </td>
-              <td class="number">
+              <td class="reason">
+                {reason} {others.length === 0 ? null : <small>and {others.length} more</small>}
+              </td>
+              <td class="number" data-word="">
                 {p.oldest === undefined ? null : (
                   <small>
                     since <Time at={p.oldest} />
@@ -185,7 +222,7 @@ function Handlers(props: { items: Array<Schemas['HandlerStats']>; settings: Arra
                   <a href={link('/handlers/' + h.handler)}>{h.handler}</a>
                 </th>
                 <td>
-                  <Health h={h} open={props.settings.find(x => x.name === h.handler)?.breaker} />
+                  <Health of={props.settings.find(x => x.name === h.handler)} stats={h} />
                 </td>
                 <td class="number">{rate(h.done)}</td>
                 <td class="number">{rate(h.failed)}</td>
@@ -233,8 +270,8 @@ function Sources({ items }: { items: Array<Schemas['SourceStats']> }): JSX.Eleme
               <a href={link('/sources/' + x.source)}>{x.source}</a>
             </th>
             <td>
-              {x.last_accepted === undefined ? 'never' : <Time at={x.last_accepted} relative />}
-              {x.silent ? <Status of="FAILED" label="silent" /> : null}
+              {x.last_accepted === undefined ? 'never' : <Time at={x.last_accepted} relative />}{' '}
+              {x.silent ? <Mark tone="warn" word="silent" /> : null}
             </td>
             <td class="number" data-word="accepted">
               {count(x.accepted)}
@@ -246,30 +283,5 @@ function Sources({ items }: { items: Array<Schemas['SourceStats']> }): JSX.Eleme
         ))}
       </tbody>
     </table>
-  )
-}
-
-const rate = (r: Schemas['Rate']): string =>
-  (r.estimated === true ? '≈ ' : '') +
-  r.per_minute.toLocaleString('en', { maximumFractionDigits: r.per_minute < 10 ? 1 : 0 })
-
-// Health says in a word how a handler does.
-export function Health(props: { h: Schemas['HandlerStats']; open: Schemas['OpenBreaker'] | undefined }): JSX.Element {
-  const { h, open } = props
-  if (h.paused) return <Status of="WAITING" label="paused" />
-  if (open !== undefined)
-    return (
-      <span title={open.reason}>
-        <Status of="MANUAL_REQUIRED" label="breaker open" />
-      </span>
-    )
-  const all = h.done.per_minute + h.failed.per_minute
-  if (all === 0) return <Status of="PENDING" label="idle" />
-  return h.failed.per_minute > all / 2 ? (
-    <Status of="MANUAL_REQUIRED" label="fails" />
-  ) : h.failed.per_minute > all / 20 ? (
-    <Status of="FAILED" label="unsteady" />
-  ) : (
-    <Status of="DONE" label="well" />
   )
 }

@@ -2,7 +2,8 @@
 import { type JSX, useState } from 'view'
 import { call, type Refused, type Schemas } from './api'
 import { Latest, Many } from './jobs'
-import { brief, count, link, Time, Trouble, useGet } from './lib'
+import { brief, count, go, link, Time, Trouble, useGet } from './lib'
+import { Chip } from './messages'
 import type { Me } from './signin'
 
 type Cause = Schemas['ParkedCause']
@@ -13,8 +14,9 @@ const sum = (list: Cause[]): Schemas['Count'] => ({
   at_least: list.some(c => c.deliveries.at_least === true)
 })
 
-export function Parked({ me }: { me: Me }): JSX.Element {
-  const causes = useGet('/parked', {}, 5000)
+export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
+  const handler = query.get('handler') || undefined
+  const causes = useGet('/parked', { query: { handler } }, 5000)
   const handlers = useGet('/handlers', {}, 10000)
   const [ask, open] = useState<[Action, Schemas['JobFilter']]>()
   const all = causes.data?.items ?? []
@@ -27,14 +29,15 @@ export function Parked({ me }: { me: Me }): JSX.Element {
             {count(sum(all))} {sum(all).count === 1 ? 'delivery waits' : 'deliveries wait'} for you
           </p>
         )}
+        {handler === undefined ? null : <Chip name="Handler" value={handler} drop={() => go('/parked')} />}
       </header>
       <Trouble error={causes.error} retry={causes.reload} />
-      <Latest me={me} changed={causes.reload} />
+      <Latest me={me} at={handler} changed={causes.reload} />
       {causes.data === undefined ? (
         <p class="empty">{causes.error === undefined ? 'Loading…' : ''}</p>
       ) : all.length === 0 ? (
         <div class="empty">
-          <h2>Nothing is parked</h2>
+          <h2>Nothing is parked{handler === undefined ? '' : ' at ' + handler}</h2>
           <p>What no retry could deliver would wait here, with the reason.</p>
         </div>
       ) : null}

@@ -1,6 +1,6 @@
 // Bodies: as JSON whose numbers stay as they came, as text, as bytes, and against another message's.
 import { type JSX, useMemo, useState } from 'view'
-import { bytes } from './lib'
+import { bytes, copy } from './lib'
 
 interface Line {
   depth: number
@@ -96,7 +96,7 @@ export function Json({ text, onPick }: { text: string; onPick?: (path: string) =
                   onPick(path)
                   return
                 }
-                void navigator.clipboard.writeText(path)
+                void copy(path)
                 tell(path)
               }}
             >

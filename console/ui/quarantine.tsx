@@ -1,7 +1,7 @@
 // Requests that were refused: why, whether they are genuine after all, and what to do about it.
 import { Fragment, type JSX, useState } from 'view'
 import { call, type Refused, type Schemas } from './api'
-import { Ask, bytes, Copy, count, go, link, sentence, Time, Trouble, useGet, useLoad } from './lib'
+import { Ask, bytes, Copy, count, go, justAfter, link, sentence, Time, Trouble, useGet, useLoad } from './lib'
 import { Hex, Json } from './payload'
 import { Replace } from './secrets'
 import type { Me } from './signin'
@@ -177,7 +177,7 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
                 query: {
                   ...only,
                   held: r.held || undefined,
-                  to: new Date(+new Date(r.newest) + 1).toISOString(),
+                  to: justAfter(r.newest),
                   limit: 100,
                   cursor
                 }

@@ -143,7 +143,8 @@ export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
     </form>
   )
   return again ? (
-    <dialog ref={box} class="door" aria-label="Sign in again">
+    // Escape would leave a page on which nothing works, and no way to sign in.
+    <dialog ref={box} class="door" aria-label="Sign in again" onClose={e => e.currentTarget.showModal()}>
       {form}
     </dialog>
   ) : (

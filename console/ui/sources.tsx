@@ -1,12 +1,13 @@
 // Where messages come from: who is silent, who is refused, and what each source is set to.
 import { type JSX, useState } from 'view'
-import { call, object, type Refused, type Schemas } from './api'
+import { call, number, object, type Refused, type Schemas } from './api'
 import {
   Ask,
   Changes,
   Copy,
   capital,
   count,
+  Fact,
   go,
   link,
   Mark,
@@ -87,7 +88,7 @@ export function Sources({ me }: { me: Me }): JSX.Element {
           <thead>
             <tr>
               <th scope="col">Source</th>
-              <th scope="col">State</th>
+              <th scope="col">Health</th>
               <th scope="col">Last accepted</th>
               <th scope="col" class="number">
                 Accepted in 15 min
@@ -115,8 +116,10 @@ export function Sources({ me }: { me: Me }): JSX.Element {
                     <Mark tone={state[0]} word={state[1]} about={state[2]} />
                   </td>
                   <td>{t?.last_accepted === undefined ? '–' : <Time at={t.last_accepted} relative />}</td>
-                  <td class="number">{t === undefined ? '–' : count(t.accepted)}</td>
-                  <td class="number">
+                  <td class="number" data-word="accepted">
+                    {t === undefined ? '–' : count(t.accepted)}
+                  </td>
+                  <td class="number" data-word="refused">
                     {t === undefined || t.refused === 0 ? (
                       '–'
                     ) : (
@@ -453,15 +456,6 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
   )
 }
 
-function Fact({ word, children }: { word: string; children?: unknown }): JSX.Element {
-  return (
-    <div>
-      <dt>{word}</dt>
-      <dd>{children as JSX.Element}</dd>
-    </div>
-  )
-}
-
 // Tested says what became of a test event.
 export function Tested({ of: t }: { of: Schemas['SourceTested'] }): JSX.Element {
   return t.result === 'refused' ? (
@@ -547,7 +541,8 @@ function Settings({
   me: Me
   done: () => void
 }): JSX.Element {
-  const [draft, edit] = useState<Record<string, string>>()
+  // Only what was typed is saved: a colleague may change something else meanwhile.
+  const [typed, edit] = useState<Record<string, string>>()
   const [error, fail] = useState<Refused>()
   const requests = s.provider !== 'outbox' && s.queue === ''
   const now: Record<string, string> = {
@@ -557,6 +552,7 @@ function Settings({
     ...(requests ? { networks: s.access.networks.join('\n') } : {}),
     settings: JSON.stringify(s.settings, null, 2)
   }
+  const draft = typed && { ...now, ...typed }
   const word = (f: string) => settings.find(x => x[0] === f)?.[1] ?? others[f]![0]
   const show = (f: string, v: string): string => {
     const [, , , off, unit] = settings.find(x => x[0] === f) ?? []
@@ -568,7 +564,7 @@ function Settings({
         ? 'anywhere'
         : off !== undefined && ['0', '0s', ''].includes(v)
           ? off
-          : unit === undefined
+          : unit === undefined || Number.isNaN(Number(v))
             ? v
             : `${Number(v).toLocaleString('en')} ${unit}`
   }
@@ -579,19 +575,19 @@ function Settings({
       const v = text.trim()
       if (f === 'networks') body['access'] = { networks: v.split(/[\s,]+/).filter(n => n !== '') }
       else if (f === 'settings') body[f] = object(v || '{}')
-      else body[f] = f === 'enabled' ? v === 'true' : typeof s[f as keyof Source] === 'number' ? Number(v) : v
+      else body[f] = f === 'enabled' ? v === 'true' : typeof s[f as keyof Source] === 'number' ? number(word(f), v) : v
     }
     await call('patch', '/sources/{name}', { path: { name: s.name }, body: body as Schemas['SourceChange'] })
     edit(undefined)
     done()
   }
-  const set = (f: string) => (e: { currentTarget: { value: string } }) => edit({ ...draft, [f]: e.currentTarget.value })
+  const set = (f: string) => (e: { currentTarget: { value: string } }) => edit({ ...typed, [f]: e.currentTarget.value })
   return (
     <section>
       <header class="over">
         <h2>Settings</h2>
         {me.may('admin') && draft === undefined ? (
-          <button type="button" onClick={() => edit(now)}>
+          <button type="button" onClick={() => edit({})}>
             Change…
           </button>
         ) : null}

@@ -214,7 +214,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
   const taken = useGet('/sources').data?.items.map(s => s.name) ?? []
   const [typed, rename] = useState<string>()
   const [variant, choose] = useState(provider.default ?? provider.variants[0]!.name)
-  const [trial, only] = useState(false)
+  const [mock, only] = useState(false)
   let free = provider.name
   for (let n = 2; taken.includes(free); n++) free = `${provider.name}-${n}`
   const name = typed ?? free
@@ -239,7 +239,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
         provider: provider.name,
         ...(variant === '' ? {} : { variant }),
         ...(Object.keys(settings).length > 0 ? { settings } : {}),
-        ...(trial ? { trial } : { secrets: given }),
+        ...(mock ? { mock } : { secrets: given }),
         ...(provider.name === 'queue' ? { queue: d['queue']! } : {}),
         ...(d['username'] ? { credentials: { basic: { username: d['username'], password: d['password'] ?? '' } } } : {})
       }
@@ -311,7 +311,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
           </textarea>
         </label>
       ) : null}
-      {trial
+      {mock
         ? null
         : (v.config ?? []).map(c => (
             <label class="wide" key={c.name}>
@@ -319,7 +319,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
               <input name={'config.' + c.name} required={c.required} autocomplete="off" spellcheck={false} />
             </label>
           ))}
-      {trial
+      {mock
         ? null
         : secrets.map((s, i) => (
             <label class="wide" key={s.name}>
@@ -330,7 +330,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
           ))}
       {secrets.length === 0 || own ? null : (
         <label class="check">
-          <input type="checkbox" checked={trial} onChange={() => only(!trial)} /> I have none yet. Make one up, for test
+          <input type="checkbox" checked={mock} onChange={() => only(!mock)} /> I have none yet. Make one up, for test
           events only.
         </label>
       )}

@@ -1,7 +1,7 @@
 // What a handler subscribes to, tried on stored messages while one types.
 import { type JSX, useEffect, useRef, useState } from 'view'
 import { call, Refused, type Schemas } from './api'
-import { link, Status, Time, Trouble, useGet, useLoad } from './lib'
+import { link, Mark, Time, Trouble, useGet, useLoad } from './lib'
 import { Json } from './payload'
 
 export interface Subscription {
@@ -91,9 +91,9 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
 }
 
 const results = {
-  matched: ['DONE', 'gets it'],
-  unmatched: ['DISCARDED', 'doesn’t'],
-  failed: ['MANUAL_REQUIRED', 'fails']
+  matched: ['good', 'gets it'],
+  unmatched: ['note', 'doesn’t'],
+  failed: ['bad', 'fails']
 } as const
 
 // Tried asks while one types; only the latest answer counts.
@@ -140,11 +140,9 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
       ) : (
         <>
           <p role="status">
-            Of the latest {found.items.length} messages: <Status of="DONE" label={`${found.matched} it gets`} />{' '}
-            <Status of="DISCARDED" label={`${found.unmatched} it doesn’t`} />{' '}
-            {found.failed === 0 ? null : (
-              <Status of="MANUAL_REQUIRED" label={`${found.failed} on which the expression fails`} />
-            )}
+            Of the latest {found.items.length} messages: <Mark tone="good" word={`${found.matched} it gets`} />{' '}
+            <Mark tone="note" word={`${found.unmatched} it doesn’t`} />{' '}
+            {found.failed === 0 ? null : <Mark tone="bad" word={`${found.failed} on which the expression fails`} />}
           </p>
           <div class="halves">
             <div class="scrolls" tabIndex={0} role="region" aria-label="Messages">
@@ -153,7 +151,7 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
                   {found.items.map(t => (
                     <tr key={t.message} class={t === shown ? 'at' : ''}>
                       <td>
-                        <Status of={results[t.result][0]} label={results[t.result][1]} />
+                        <Mark tone={results[t.result][0]} word={results[t.result][1]} />
                       </td>
                       <td class="main">
                         <button type="button" class="plain" aria-pressed={t === shown} onClick={() => look(t.message)}>

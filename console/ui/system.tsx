@@ -1,7 +1,7 @@
 // What inboxd runs on: findings, instances, the database.
 import type { JSX } from 'view'
 import { Findings } from './findings'
-import { brief, bytes, count, day, Time, Trouble, useGet } from './lib'
+import { brief, bytes, count, day, Fact, Time, Trouble, useGet } from './lib'
 
 export function System(): JSX.Element {
   const findings = useGet('/findings', {}, 30000)
@@ -110,14 +110,5 @@ export function System(): JSX.Element {
         </>
       )}
     </>
-  )
-}
-
-function Fact({ word, children }: { word: string; children: string }): JSX.Element {
-  return (
-    <div>
-      <dt>{word}</dt>
-      <dd>{children}</dd>
-    </div>
   )
 }

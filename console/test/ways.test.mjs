@@ -1,0 +1,184 @@
+// What people come to the console for, each from its beginning to its end: as every role, on every screen.
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import { close, handler, look, open, screens, start, until } from './inboxd.mjs'
+import { post, shop } from './shop.mjs'
+
+after(close)
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const viewers = screens.flatMap(screen =>
+  ['read', 'operate', 'admin'].map(role => ({ ...screen, role, name: `${role}-${screen.name}` }))
+)
+
+/** enter opens a page with a token that has the viewer's name. */
+const enter = async (t, inboxd, { name, role, size, theme }, more = {}) =>
+  await open(t, inboxd, { token: await inboxd.token(role, { name }), size, theme, ...more })
+
+/** menu opens a page by the menu, which narrow screens fold up. */
+async function menu(/** @type {Page} */ page, name) {
+  await page.locator('main h1').waitFor()
+  const fold = page.getByRole('button', { name: 'Menu' })
+  if (await fold.isVisible()) await fold.click()
+  await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name }).click()
+}
+
+const press = (/** @type {Page} */ page, name) => page.getByRole('button', { name, exact: true }).click()
+
+const offersNothing = async (/** @type {Page} */ page) =>
+  assert.deepEqual(await page.getByRole('button', { name: /…$|Retry|Ping|Create/ }).allTextContents(), [])
+
+/** outage gives each viewer a handler of that name, with two parked deliveries. The handlers work again. */
+async function outage(t) {
+  const inboxd = await start(t)
+  let mended = false
+  const service = await handler(t, () => (mended ? 200 : [503, 'closed for the night']))
+  await shop(inboxd)
+  for (const { name } of viewers) {
+    const settings = { sources: ['shop'], message_types: [name], max_retry_count: 0 }
+    await inboxd.call('POST', '/handlers', { name, url: service.url + name, ...settings })
+    for (const n of [1, 2]) await post(inboxd, { id: name + n, type: name })
+  }
+  await until(async () => (await inboxd.call('GET', '/stats')).backlog.manual_required.count === 2 * viewers.length)
+  mended = true
+  service.received.length = 0
+  return {
+    inboxd,
+    received: ({ name }) => service.received.filter(r => r.url === '/' + name),
+    latest: async ({ name }) => (await inboxd.call('GET', '/deliveries?handler=' + name)).items[0]
+  }
+}
+
+test('from the first run to a delivered event', async t => {
+  for (const screen of screens)
+    await t.test(screen.name, async t => {
+      const inboxd = await start(t)
+      const service = await handler(t)
+      const as = role => enter(t, inboxd, { ...screen, role, name: role })
+      const others = { read: await as('read'), operate: await as('operate') }
+      for (const [role, page] of Object.entries(others)) {
+        await page.getByRole('heading', { name: 'No provider is connected' }).waitFor()
+        await offersNothing(page)
+        await look(page, `way-first-${role}-${screen.name}`)
+      }
+
+      const page = await as('admin')
+      await page.getByRole('button', { name: 'Stripe' }).click()
+      await page.getByRole('textbox', { name: 'Secret' }).fill('whsec_of_the_test_mode')
+      await look(page, `way-secret-admin-${screen.name}`)
+      await press(page, 'Create the source')
+      await page.getByLabel('URL of your service').fill(service.url)
+      await page.getByLabel('Name').fill('books')
+      await press(page, 'Create the handler')
+      await press(page, 'Send a test event')
+      await page.locator('.watch').getByText('Done').waitFor()
+      await look(page, `way-first-admin-${screen.name}`)
+      assert.equal(service.received.length, 1)
+
+      for (const page of Object.values(others)) {
+        await menu(page, 'Messages')
+        await page.getByRole('row', { name: /Done.*payment_intent.succeeded/ }).waitFor()
+      }
+    })
+})
+
+test('from an outage to a job, in three clicks', async t => {
+  const { inboxd, received } = await outage(t)
+  for (const viewer of viewers)
+    await t.test(viewer.name, async t => {
+      const page = await enter(t, inboxd, viewer)
+      await page.getByRole('link', { name: 'deliveries parked at ' + viewer.name }).click()
+      await page.getByRole('region', { name: viewer.name }).getByText('closed for the night').waitFor()
+      if (viewer.role === 'read') {
+        await offersNothing(page)
+        return await look(page, 'way-outage-' + viewer.name)
+      }
+      await press(page, 'Retry 2…')
+      await page.getByRole('heading', { name: 'Retry 2 at' }).waitFor()
+      await look(page, 'way-outage-' + viewer.name)
+      await press(page, 'Retry 2')
+      await page.getByRole('link', { name: `Retry at ${viewer.name}, answered 503` }).waitFor()
+    })
+  for (const viewer of viewers) await until(() => received(viewer).length === (viewer.role === 'read' ? 0 : 2))
+})
+
+test('a delivery that somebody else has dealt with, and its replay', async t => {
+  const { inboxd, received, latest } = await outage(t)
+  for (const viewer of viewers)
+    await t.test(viewer.name, async t => {
+      const { id, message, claim_seq } = await latest(viewer)
+      const page = await enter(t, inboxd, viewer, { at: '/messages/' + message, allow: /status of 409/ })
+      const card = page.getByRole('article')
+      await card.getByText('closed for the night').waitFor()
+      if (viewer.role === 'read') await offersNothing(page)
+      else await press(page, 'Discard…')
+
+      await inboxd.call('POST', `/deliveries/${id}/done`, { claim_seq, reason: 'booked by hand' })
+      if (viewer.role !== 'read') {
+        await press(page, 'Discard')
+        await card.getByRole('alert').getByText('Nothing was done').waitFor()
+      }
+      await card.getByText('Done', { exact: true }).waitFor()
+      await page.getByText('booked by hand').first().waitFor()
+      await look(page, 'way-dealt-with-' + viewer.name)
+      assert.equal((await latest(viewer)).status, 'DONE')
+
+      if (viewer.role === 'read') {
+        await page.keyboard.press('r')
+        return await offersNothing(page)
+      }
+      await press(page, 'Replay…')
+      await page.getByRole('checkbox', { name: viewer.name }).waitFor()
+      await look(page, 'way-replay-' + viewer.name)
+      await press(page, 'Replay to ' + viewer.name)
+      await card.getByText('replay 1').waitFor()
+      await until(() => received(viewer).length > 0)
+      assert.deepEqual(
+        received(viewer).map(r => r.headers['inbox-replay']),
+        ['1']
+      )
+    })
+})
+
+test('the server is away for a minute, and a token is revoked while the page is open', async t => {
+  const { inboxd } = await outage(t)
+  const pages = []
+  for (const viewer of viewers) {
+    const at = '/messages?handler=' + viewer.name
+    const page = await enter(t, inboxd, viewer, { at, clock: true, allow: /net::ERR_|status of 401/ })
+    await page.getByRole('row').nth(2).waitFor()
+    await page.getByRole('searchbox').fill('what I was looking for')
+    pages.push({ ...viewer, page })
+  }
+  const kept = async (/** @type {Page} */ page) => {
+    assert.equal(await page.getByRole('searchbox').inputValue(), 'what I was looking for')
+    assert.equal(await page.getByRole('row').count(), 3)
+  }
+  const away = (/** @type {Page} */ page) => page.getByRole('alert').getByText('inboxd doesn’t answer')
+
+  await inboxd.kill()
+  for (const { name, page } of pages)
+    await t.test('away: ' + name, async () => {
+      for (let s = 0; s < 60; s += 10) await page.clock.fastForward(10_000) // of the page's time
+      await away(page).waitFor()
+      await kept(page)
+      await look(page, 'way-away-' + name)
+    })
+  await inboxd.start()
+  for (const { name, role, page } of pages)
+    await t.test('back, and revoked: ' + name, async () => {
+      await away(page).waitFor({ state: 'detached' })
+      await inboxd.call('DELETE', '/tokens/' + name)
+      await page.clock.fastForward(10_000)
+      const door = page.getByRole('dialog', { name: 'Sign in again' })
+      await door.waitFor()
+      await look(page, 'way-revoked-' + name)
+      await page.keyboard.press('Escape')
+      await door.getByLabel('Token').fill(await inboxd.token(role))
+      await press(page, 'Sign in')
+      await door.waitFor({ state: 'detached' })
+      await kept(page)
+      await page.close()
+    })
+})
