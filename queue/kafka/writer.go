@@ -56,6 +56,8 @@ func (Driver) Writer(cfg queue.Config) (queue.Writer, error) {
 	var err error
 	w.client, err = configure(cfg,
 		kgo.WithHooks(w.known),
+		// Each attempt waits for its answer, so the 10 ms of the default would bound a handler to 100 a second and slot.
+		kgo.ProducerLinger(0),
 		kgo.ProducerBatchMaxBytesFn(w.known.limit),
 		// What has run into its timeout is given up, and not sent hours later when the broker is back. The client then
 		// begins a new epoch, and the broker refuses what still comes from the one before.
