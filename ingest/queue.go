@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"slices"
+	"sync"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/providers"
@@ -21,6 +24,7 @@ var errNoQuarantine = fmt.Errorf("%w: there is no quarantine", inbox.ErrUnavaila
 type queued struct {
 	request  *providers.Request
 	messages []inbox.Message
+	err      error // why the sheet finds none
 }
 
 // Take brings messages of a queue into the inbox, in their order. When it returns nil, each of them is committed: as a
@@ -36,21 +40,16 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 		return errMisconfigured
 	}
 	ctx = context.WithoutCancel(ctx) // what is half done would be done again
-	now := s.cfg.Clock()
 	readable := make([]queued, 0, len(batch))
 	var unreadable []inbox.Quarantined
-	for _, m := range batch {
-		request := &providers.Request{
-			Method: http.MethodPost, Path: inbox.SourcePath(source.Name), Header: m.Header, Body: m.Body, Now: now,
-		}
-		items, err := in.verifier.Verify(request)
-		switch reason := whyRejected(err); {
-		case err == nil:
-			readable = append(readable, queued{request, newSubmission(in.source, m.Header, items).messages})
+	for _, q := range in.read(batch, s.cfg.Clock()) {
+		switch reason := whyRejected(q.err); {
+		case q.err == nil:
+			readable = append(readable, q)
 		case reason == providers.KeyUnavailable:
-			return fmt.Errorf("%w: %w", inbox.ErrUnavailable, err)
+			return fmt.Errorf("%w: %w", inbox.ErrUnavailable, q.err)
 		default:
-			unreadable = append(unreadable, s.held(in, request, string(reason)))
+			unreadable = append(unreadable, s.held(in, q.request, string(reason)))
 		}
 	}
 	if err := s.commitQueued(ctx, in, readable); err != nil {
@@ -65,12 +64,39 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 	return nil
 }
 
+// readTogether is how many messages of a batch are worth a goroutine.
+const readTogether = 32
+
+// read has the source's sheet read a batch, on all processors: its queue and the database wait meanwhile. Messages
+// after one whose key is unavailable may be left unread.
+func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
+	all, path := make([]queued, len(batch)), inbox.SourcePath(in.source.Name)
+	for i, m := range batch {
+		all[i].request = &providers.Request{Method: http.MethodPost, Path: path, Header: m.Header, Body: m.Body, Now: now}
+	}
+	var wg sync.WaitGroup
+	for part := range slices.Chunk(all, readTogether) {
+		wg.Go(func() {
+			for i, q := range part {
+				items, err := in.verifier.Verify(q.request)
+				if part[i].err = err; err == nil {
+					part[i].messages = newSubmission(in.source, q.request.Header, items).messages
+				} else if whyRejected(err) == providers.KeyUnavailable {
+					return
+				}
+			}
+		})
+	}
+	wg.Wait()
+	return all
+}
+
 // commitQueued commits messages together. If the database refuses one, it is found by halves, and held.
 func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) error {
 	if len(batch) == 0 {
 		return nil
 	}
-	all := &submission{source: in.source}
+	all := &submission{source: in.source, messages: make([]inbox.Message, 0, len(batch))}
 	for _, q := range batch {
 		all.messages = append(all.messages, q.messages...)
 		for i := range q.messages {

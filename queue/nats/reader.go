@@ -29,12 +29,15 @@ const (
 	maxSilent = 15 * time.Second // a server that says nothing for longer has forgotten the reader
 	standTime = time.Second      // from one attempt to become the reader to the next
 	askTime   = 3 * time.Second  // for an answer from a server
+	closeTime = time.Second      // for its last one
 )
 
 var (
 	errClosed = errors.New("the reader is closed")
 	errEnded  = errors.New("the connection to the queue has ended; what wasn't settled comes again")
 )
+
+var ack = []byte("+ACK")
 
 // reader is a queue.Reader.
 //
@@ -100,6 +103,9 @@ func (r *reader) Close() {
 	r.mu.Unlock()
 	r.turn.Lock()
 	defer r.turn.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+	defer cancel()
+	_ = r.confirm(ctx) // what the server hasn't heard of comes again
 	r.feed = nil
 	if r.conn != nil {
 		r.conn.close()
@@ -145,21 +151,35 @@ func (r *reader) Settle(ctx context.Context) error {
 	if f.handed == 0 {
 		return nil
 	}
-	ack := []byte("+ACK")
-	last := f.handed - 1
-	for _, m := range f.ahead[:last] {
+	for _, m := range f.ahead[:f.handed] {
 		if err := r.conn.Publish(m.reply, ack); err != nil {
 			return err
 		}
 	}
-	// The server takes them in their order, so its answer to the last one stands for all.
-	if _, err := r.conn.RequestWithContext(ctx, f.ahead[last].reply, ack); err != nil {
+	f.settled, f.unconfirmed = f.settled[:0], true
+	for _, m := range f.ahead[:f.handed] {
+		f.settled = append(f.settled, message{reply: m.reply, sequence: m.sequence})
+	}
+	f.ahead, f.handed = slices.Delete(f.ahead, 0, f.handed), 0
+	if len(f.ahead) > 0 {
+		// The server works the acks off while the next batch is committed. If it doesn't, it soon sends no more.
+		return nil
+	}
+	return r.confirm(ctx)
+}
+
+// confirm waits until the server knows of all that is settled. It takes acks in their order, so its answer to a
+// repetition of the last one stands for all.
+func (r *reader) confirm(ctx context.Context) error {
+	f := r.feed
+	if f == nil || !f.unconfirmed {
+		return nil
+	}
+	if _, err := r.conn.RequestWithContext(ctx, f.settled[len(f.settled)-1].reply, ack); err != nil {
 		r.leave()
 		return fmt.Errorf("the server doesn't say that it knows what is stored: %w", err)
 	}
-	f.gather() // copies of them that were sent before, to be known as such
-	f.ahead = slices.Delete(f.ahead, 0, f.handed)
-	f.handed = 0
+	f.unconfirmed = false
 	return nil
 }
 
@@ -177,6 +197,9 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 	ctx, done := r.begin(ctx)
 	defer done()
 	if err := r.reach(ctx); err != nil {
+		return state, err
+	}
+	if err := r.confirm(ctx); err != nil {
 		return state, err
 	}
 	c, err := r.conn.js.PushConsumer(ctx, r.stream, r.consumer)
@@ -272,13 +295,14 @@ func (r *reader) subscribe(ctx context.Context) error {
 	}
 	f := &feed{
 		// Heartbeats come, too.
-		messages: make(chan *client.Msg, 2*maxUnsettled), heard: time.Now(),
+		messages: make(chan message, 2*maxUnsettled), heard: time.Now(),
 		// The numbers of a stream that was deleted and made again begin at 1.
 		name: r.stream + "/" + stream.CachedInfo().Created.UTC().Format(time.RFC3339Nano),
 	}
-	if f.sub, err = r.conn.ChanSubscribe(r.conn.NewInbox(), f.messages); err != nil {
+	if f.sub, err = r.conn.Subscribe(r.conn.NewInbox(), f.receive); err != nil {
 		return err
 	}
+	_ = f.sub.SetPendingLimits(-1, -1) // the consumer has the limits; it fails only if the connection has ended
 	_, err = stream.CreateOrUpdatePushConsumer(ask, jetstream.ConsumerConfig{
 		Durable: r.consumer, DeliverSubject: f.sub.Subject, FilterSubject: r.filter,
 		AckPolicy: jetstream.AckExplicitPolicy, AckWait: ackWait, MaxAckPending: maxUnsettled,
@@ -305,22 +329,27 @@ func (r *reader) subscribe(ctx context.Context) error {
 
 // feed is what the server sends to one subject.
 type feed struct {
-	messages chan *client.Msg
-	sub      *client.Subscription
-	name     string    // of the stream and its incarnation
-	ahead    []message // has come and isn't settled
-	handed   int       // how many of them Next returned last
-	flow     string    // the server wants to hear something there before it sends more; "" if it doesn't
-	heard    time.Time // of the server last
-	number   uint64    // of the delivery that came last; 0 for none. The server leaves none out
-	lost     bool      // something is missing
+	messages    chan message
+	sub         *client.Subscription
+	name        string    // of the stream and its incarnation
+	ahead       []message // has come and isn't settled
+	handed      int       // how many of them Next returned last
+	settled     []message // the last batch, of which copies may be under way
+	unconfirmed bool      // the server hasn't said yet that it knows of that batch
+	flow        string    // the server wants to hear something there before it sends more; "" if it doesn't
+	heard       time.Time // of the server last
+	number      uint64    // of the delivery that came last; 0 for none. The server leaves none out
+	lost        bool      // something is missing
 }
 
 type message struct {
 	inbox.QueueMessage
 	reply    string // where it is settled
 	sequence uint64 // in the stream
+	number   uint64 // of its delivery; 0 if that can't be read
+	again    bool   // it was delivered before
 	written  time.Time
+	flow     string // of a message of the server itself, which has no reply
 }
 
 // silence returns how long the server may still be silent.
@@ -346,30 +375,45 @@ func (f *feed) goOn(c *connection) {
 	}
 }
 
-func (f *feed) take(m *client.Msg) {
+// receive reads a message in the client's goroutine, while the batch before is committed.
+func (f *feed) receive(sent *client.Msg) {
+	var m message
+	if !strings.HasPrefix(sent.Reply, "$JS.ACK.") {
+		m.flow = cmp.Or(sent.Header.Get("Nats-Consumer-Stalled"), sent.Reply)
+	} else if at, err := sent.Metadata(); err != nil {
+		m.reply = sent.Reply
+	} else {
+		m = message{
+			QueueMessage: inbox.QueueMessage{Header: f.header(sent, at.Sequence.Stream), Body: sent.Data},
+			reply:        sent.Reply, sequence: at.Sequence.Stream, number: at.Sequence.Consumer,
+			again: at.NumDelivered > 1, written: at.Timestamp,
+		}
+	}
+	select {
+	case f.messages <- m:
+	default: // take sees that its number is missing
+	}
+}
+
+func (f *feed) take(m message) {
 	f.heard = time.Now()
-	if !strings.HasPrefix(m.Reply, "$JS.ACK.") { // of the server itself
-		f.flow = cmp.Or(m.Header.Get("Nats-Consumer-Stalled"), m.Reply, f.flow)
+	if m.reply == "" {
+		f.flow = cmp.Or(m.flow, f.flow)
 		return
 	}
-	at, err := m.Metadata()
-	if err != nil || f.number != 0 && at.Sequence.Consumer != f.number+1 {
+	if m.number == 0 || f.number != 0 && m.number != f.number+1 {
 		f.lost = true
 		return
 	}
-	f.number = at.Sequence.Consumer
-	known := func(m message) bool { return m.sequence == at.Sequence.Stream }
-	if at.NumDelivered > 1 && slices.ContainsFunc(f.ahead, known) {
-		return
+	f.number = m.number
+	same := func(other message) bool { return other.sequence == m.sequence }
+	if !m.again || !slices.ContainsFunc(f.ahead, same) && !slices.ContainsFunc(f.settled, same) {
+		f.ahead = append(f.ahead, m)
 	}
-	f.ahead = append(f.ahead, message{
-		QueueMessage: inbox.QueueMessage{Header: f.header(m, at.Sequence.Stream), Body: m.Data},
-		reply:        m.Reply, sequence: at.Sequence.Stream, written: at.Timestamp,
-	})
 }
 
 func (f *feed) header(m *client.Msg, sequence uint64) http.Header {
-	h := http.Header{}
+	h := make(http.Header, len(m.Header)+4)
 	for name, values := range m.Header {
 		for _, value := range values {
 			queue.AddHeader(h, name, value)

@@ -35,13 +35,20 @@ type reader struct {
 	dialing   chan dialed        // has the next connection once it is made; nil unless it is being made
 	stopDial  context.CancelFunc // ends that
 	channel   *amqp.Channel      // with the consumer; nil for none
-	ahead     chan amqp.Delivery // what the server has handed over, with room for all of it; closed with the consumer
-	unsettled []amqp.Delivery    // taken from ahead
+	ahead     chan delivery      // what the server has handed over, with room for all of it; closed with the consumer
+	unsettled []delivery         // taken from ahead
 	handed    int                // how many of them Next returned last
 
 	mu     sync.Mutex
 	cancel context.CancelCauseFunc // ends the call that has its turn
 	closed bool
+}
+
+// delivery is a message that the server has handed over.
+type delivery struct {
+	message inbox.QueueMessage
+	tag     uint64
+	written time.Time
 }
 
 // Reader returns a reader of the queue that the URL names.
@@ -116,7 +123,7 @@ func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) 
 	r.handed = min(n, len(r.unsettled))
 	messages := make([]inbox.QueueMessage, r.handed)
 	for i := range messages {
-		messages[i] = message(&r.unsettled[i])
+		messages[i] = r.unsettled[i].message
 	}
 	return messages, nil
 }
@@ -128,6 +135,8 @@ func message(d *amqp.Delivery) inbox.QueueMessage {
 	for name, value := range d.Headers {
 		switch value := value.(type) {
 		case nil, amqp.Table, []any: // such as x-death, which tells the way of a dead letter
+		case string:
+			queue.AddHeader(h, name, value)
 		case []byte:
 			queue.AddHeader(h, name, string(value))
 		case time.Time:
@@ -164,8 +173,8 @@ func (r *reader) Settle(ctx context.Context) error {
 		return nil
 	}
 	// It covers all before it, and nothing that was read ahead.
-	last := &r.unsettled[r.handed-1]
-	if err := r.conn.within(ctx, func() error { return last.Ack(true) }); err != nil {
+	channel, last := r.channel, r.unsettled[r.handed-1].tag
+	if err := r.conn.within(ctx, func() error { return channel.Ack(last, true) }); err != nil {
 		r.drop()
 		return r.explain(err)
 	}
@@ -186,7 +195,7 @@ func (r *reader) State(ctx context.Context) (inbox.QueueState, error) {
 	// The server counts what it hasn't handed over.
 	state := inbox.QueueState{Lag: int64(declared.Messages + len(r.ahead) + len(r.unsettled))}
 	if len(r.unsettled) > 0 {
-		state.Oldest = r.unsettled[0].Timestamp
+		state.Oldest = r.unsettled[0].written
 	}
 	return state, nil
 }
@@ -321,11 +330,11 @@ func (r *reader) subscribe() error {
 		return err
 	}
 	// amqp091-go hands over one delivery at a time, when it is asked. Without this most batches had one message.
-	ahead := make(chan amqp.Delivery, r.prefetch)
+	ahead := make(chan delivery, r.prefetch)
 	go func() {
 		defer close(ahead)
 		for d := range deliveries {
-			ahead <- d
+			ahead <- delivery{message(&d), d.DeliveryTag, d.Timestamp} // while the batch before is committed
 		}
 	}()
 	r.channel, r.ahead = channel, ahead
