@@ -161,7 +161,8 @@ ON CONFLICT (name) WHERE deleted_at IS NULL DO NOTHING`, sourceSecret)
 	_, err = conn.Exec(ctx, `
 INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, timeout, max_retry_count,
                      backoff_base, backoff_cap, paused)
-VALUES ('bench', $1, '{bench}', '{*}', '{whsec_YmVuY2htYXJrYmVuY2htYXJr}', $2, '10 s', 5, '1 s', '1 min', $3)
+VALUES ('bench', $1, '{bench,bench-queue}', '{*}', '{whsec_YmVuY2htYXJrYmVuY2htYXJr}', $2, '10 s', 5,
+        '1 s', '1 min', $3)
 ON CONFLICT (name) WHERE deleted_at IS NULL
 DO UPDATE SET url = excluded.url, concurrency = excluded.concurrency, paused = excluded.paused`,
 		handlerURL, concurrency, paused)

@@ -256,7 +256,7 @@ func (cmd *listsCommand) measureAll(
 		fmt.Sprintf("/lookup?key=order+%d", middle/3), fmt.Sprintf("/messages/%d", middle),
 		fmt.Sprintf("/messages/%d/timeline", middle),
 		"/parked", "/deliveries?last_error_class=status&last_response_status=500", "/deliveries?last_error_class=tls",
-		"/stats", "/stats?minutes=60", "/stats/history", "/system", "/findings")
+		"/stats", "/stats?minutes=60", "/stats/history", "/quarantine/reasons", "/system", "/findings")
 	for _, path := range paths {
 		more, err := cmd.measureList(ctx, base, path, token)
 		if err != nil {

@@ -16,11 +16,12 @@ type queueCommand struct {
 	database
 	To          []string `required:"" sep:"none" placeholder:"URL" help:"${bench_queue_to}"`
 	From        []string `required:"" sep:"none" placeholder:"URL" help:"${bench_queue_from}"`
-	Messages    int      `default:"20000" help:"Messages that go to each queue and come back from it."`
+	Messages    int      `default:"50000" help:"Messages that go to each queue and come back from it."`
 	Size        int      `default:"1000" help:"Bytes of a body."`
 	Concurrency int      `default:"64" help:"The handler's concurrency, for HTTP and for queues."`
 	Connections int      `default:"128" help:"Connections over which HTTP brings as many messages."`
 	Rounds      int      `default:"5" help:"Rounds; the medians count."`
+	CPUProfile  string   `placeholder:"FILE" help:"Write a CPU profile of the gateway that read last."`
 }
 
 // Validate refuses what can't be measured.
@@ -28,8 +29,9 @@ func (cmd *queueCommand) Validate() error {
 	if len(cmd.To) != len(cmd.From) {
 		return errors.New("give each queue as --to, where a handler writes, and as --from, where a source reads")
 	}
-	if cmd.Messages < cmd.Connections || cmd.Rounds < 1 || cmd.Size < minBody || cmd.Concurrency < 1 {
-		return fmt.Errorf("give a message for each connection, 1 round, a concurrency of 1 and %d bytes", minBody)
+	if cmd.Messages < max(cmd.Connections, 1000) || cmd.Rounds < 1 || cmd.Size < minBody || cmd.Concurrency < 1 {
+		return fmt.Errorf(
+			"give at least 1000 messages and one for each connection, 1 round, a concurrency of 1 and %d bytes", minBody)
 	}
 	return nil
 }
@@ -92,11 +94,10 @@ func (cmd *queueCommand) write(ctx context.Context, conn *pgx.Conn, databaseURL,
 	if err := fillBacklog(ctx, databaseURL, cmd.Messages, cmd.Size); err != nil {
 		return 0, err
 	}
-	return cmd.time(ctx, conn, databaseURL, "processor",
-		`SELECT EXISTS (SELECT FROM outcome)`, `SELECT NOT EXISTS (SELECT FROM delivery)`)
+	return cmd.time(ctx, conn, databaseURL, "processor", "outcome", `SELECT NOT EXISTS (SELECT FROM delivery)`)
 }
 
-// read takes in what write has left in the queue, with nobody subscribed.
+// read takes in what write has left in the queue. As over HTTP, each message gets a delivery that waits.
 func (cmd *queueCommand) read(ctx context.Context, conn *pgx.Conn, databaseURL, from string) (float64, error) {
 	if err := errors.Join(emptyTables(ctx, conn), register(ctx, conn, "http://127.0.0.1:9/", 10, true)); err != nil {
 		return 0, err
@@ -105,26 +106,36 @@ func (cmd *queueCommand) read(ctx context.Context, conn *pgx.Conn, databaseURL, 
 	if err != nil {
 		return 0, fmt.Errorf("register the queue: %w", err)
 	}
-	rate, err := cmd.time(ctx, conn, databaseURL, "ingest", `SELECT EXISTS (SELECT FROM inbox_key)`,
-		fmt.Sprintf(`SELECT count(*) = %d FROM inbox_key`, cmd.Messages))
+	var before int
+	if err := conn.QueryRow(ctx, `SELECT last_value FROM inbox_message_id`).Scan(&before); err != nil {
+		return 0, fmt.Errorf("read the last number of a message: %w", err)
+	}
+	// The rows are counted only once enough numbers are drawn: each count takes milliseconds from what is measured.
+	rate, err := cmd.time(ctx, conn, databaseURL, "ingest", "inbox_key", fmt.Sprintf(`
+SELECT CASE WHEN last_value < %d THEN false ELSE (SELECT count(*) >= %d FROM inbox_key) END FROM inbox_message_id`,
+		before+cmd.Messages, cmd.Messages))
 	_, deleteErr := conn.Exec(ctx, `UPDATE source SET deleted_at = now(), enabled = false WHERE name = 'bench-queue'`)
 	return rate, errors.Join(err, deleteErr)
 }
 
-// time runs a gateway, and returns how many messages a second there were from the first to the last.
+// time runs a gateway, and returns how many messages a second came into the table after the first ones.
 func (cmd *queueCommand) time(
-	ctx context.Context, conn *pgx.Conn, databaseURL, role, begun, done string,
+	ctx context.Context, conn *pgx.Conn, databaseURL, role, table, done string,
 ) (float64, error) {
-	gateway, err := startChild(ctx, "bench", "gateway", "--database-url="+databaseURL, "--roles="+role)
+	gateway, err := startChild(ctx,
+		"bench", "gateway", "--database-url="+databaseURL, "--roles="+role, "--cpu-profile="+cmd.CPUProfile)
 	if err != nil {
 		return 0, err
 	}
-	err = awaitRow(ctx, conn, begun)
-	started := time.Now()
+	err = awaitRow(ctx, conn, `SELECT EXISTS (SELECT FROM `+table+`)`)
+	started, first := time.Now(), 0
+	if err == nil {
+		err = conn.QueryRow(ctx, `SELECT count(*) FROM `+table).Scan(&first)
+	}
 	if err == nil {
 		err = awaitRow(ctx, conn, done)
 	}
 	took := time.Since(started)
 	_, stopErr := gateway.stop()
-	return float64(cmd.Messages) / took.Seconds(), errors.Join(err, stopErr)
+	return float64(cmd.Messages-first) / took.Seconds(), errors.Join(err, stopErr)
 }
