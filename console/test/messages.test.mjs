@@ -212,6 +212,23 @@ test('digits are a number of inboxd, or an id of a provider', async t => {
   }
 })
 
+test('a time is typed in the zone of the reader', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  await post(inboxd, { id: 'evt_1', body: order(1) })
+  const page = await open(t, inboxd, { token: await inboxd.token('read'), at: '/messages?text=sku' })
+  await page.getByText('Searched 1 message').waitFor()
+  await page.getByRole('button', { name: 'Choose a time' }).click()
+  await page.getByLabel('From', { exact: true }).fill('2020-01-01T08:00')
+  await page.getByLabel('To', { exact: true }).fill('2020-07-01T08:00')
+  await page.getByText('Searched 0 messages').waitFor()
+  const { searchParams: asked } = new URL(page.url())
+  assert.deepEqual([asked.get('from'), asked.get('to')], ['2020-01-01T13:00:00.000Z', '2020-07-01T12:00:00.000Z'])
+  await page.reload()
+  await until(async () => (await page.getByLabel('To', { exact: true }).inputValue()) === '2020-07-01T08:00')
+  await lookAround(page, 'messages-time')
+})
+
 test('a live list keeps to its filters, and keeps its rows when it is stopped', async t => {
   const inboxd = await start(t)
   await shop(inboxd)

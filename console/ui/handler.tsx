@@ -181,7 +181,7 @@ const Crumbs = (): JSX.Element => (
 )
 
 const takes = (p: Stats['attempt']): string =>
-  p === undefined || p.sample === 0 ? '–' : `${brief(p.p50)}; 1 of 20 over ${brief(p.p95)}`
+  p === undefined || p.sample === 0 ? '–' : `${brief(p.p50)}, p95 ${brief(p.p95)}`
 
 function Failures({ name }: { name: string }): JSX.Element {
   const list = useGet('/attempts', { query: { handler: name, limit: 10 } }, 10000)

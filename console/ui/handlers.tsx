@@ -90,12 +90,14 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
                   <td>
                     <Health of={h} stats={s} />
                   </td>
-                  <Figure name="parked" bad={(s?.backlog.manual_required.count ?? 0) > 0}>
+                  <td class={s?.backlog.manual_required.count ? 'number bad' : 'number'} data-word="parked">
                     {s && count(s.backlog.manual_required)}
-                  </Figure>
-                  <Figure name="waiting">{s && count(waiting(s))}</Figure>
-                  <Figure name="done a minute">{s && rate(s.done)}</Figure>
-                  <Figure name="failed a minute">{s && rate(s.failed)}</Figure>
+                  </td>
+                  <td class="number" data-word="waiting">
+                    {s && count(waiting(s))}
+                  </td>
+                  <td class="number">{s && rate(s.done)}</td>
+                  <td class="number">{s && rate(s.failed)}</td>
                 </tr>
               )
             })}
@@ -103,15 +105,5 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
         </table>
       )}
     </>
-  )
-}
-
-// A Figure says on narrow screens what it is, since there is no head.
-function Figure({ name, bad = false, children }: { name: string; bad?: boolean; children?: string | undefined }) {
-  return (
-    <td class="number figure">
-      <span class={bad ? 'bad' : ''}>{children ?? '–'}</span>
-      <small aria-hidden="true"> {name}</small>
-    </td>
   )
 }

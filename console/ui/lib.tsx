@@ -162,13 +162,13 @@ export function bytes(n: number): string {
   return n < 1024 ? `${n} bytes` : `${(n / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB`
 }
 // brief shortens a duration as Go writes it, such as 1m3.217s.
-export const brief = (d: string | undefined): string =>
-  d === undefined
-    ? ''
-    : d
-        .replace(/(\d+)\.(\d)\d*/, (_, a: string, b: string) => (a.length > 1 ? a : `${a}.${b}`))
-        .replace(/[a-zµ]+/g, ' $& ')
-        .trim()
+export const brief = (d = ''): string =>
+  [...d.matchAll(/([\d.]+)(\D+)/g)]
+    .slice(0, 2)
+    .map(
+      ([, n, unit], i) => `${+n! < 10 && i === 0 ? +(+n!).toFixed(1) : Math.floor(+n!)} ${unit === 'm' ? 'min' : unit}`
+    )
+    .join(' ')
 
 // Statuses: word, tone, what it means, and a shape of its own, so that colour is never alone.
 export const statuses: Record<string, [word: string, tone: string, about: string, shape: string]> = {

@@ -271,9 +271,9 @@ function Theme(): JSX.Element {
   }, [theme])
   return (
     <select aria-label="Colours" value={theme} onChange={e => set(e.currentTarget.value)}>
-      <option value="auto">as the system</option>
-      <option value="light">light</option>
-      <option value="dark">dark</option>
+      <option value="auto">System colours</option>
+      <option value="light">Light</option>
+      <option value="dark">Dark</option>
     </select>
   )
 }
@@ -288,7 +288,7 @@ function Times(): JSX.Element {
         location.reload()
       }}
     >
-      <option value="local">local time</option>
+      <option value="local">Local time</option>
       <option>UTC</option>
     </select>
   )

@@ -2,7 +2,22 @@
 import { type JSX, useEffect, useRef, useState } from 'view'
 import { call, Refused, type Schemas } from './api'
 import { History, useHistory } from './history'
-import { Ask, clock, count, day, go, justAfter, link, Status, statuses, Time, Trouble, useGet, useKeys } from './lib'
+import {
+  Ask,
+  clock,
+  count,
+  day,
+  go,
+  inUTC,
+  justAfter,
+  link,
+  Status,
+  statuses,
+  Time,
+  Trouble,
+  useGet,
+  useKeys
+} from './lib'
 import type { Me } from './signin'
 
 type Message = Schemas['Message']
@@ -17,10 +32,10 @@ const searches = {
 } as const
 type By = keyof typeof searches
 const windows: Record<string, [word: string, span: number]> = {
-  '1h': ['Last hour', 3600e3],
-  '6h': ['Last 6 hours', 21600e3],
-  '24h': ['Last 24 hours', 86400e3],
-  '7d': ['Last 7 days', 604800e3]
+  '1h': ['Chart: 1 hour', 3600e3],
+  '6h': ['Chart: 6 hours', 21600e3],
+  '24h': ['Chart: 24 hours', 86400e3],
+  '7d': ['Chart: 7 days', 604800e3]
 }
 
 export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
@@ -145,15 +160,21 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
             />
           )
         )}
-        {q('from') === undefined && q('to') === undefined ? null : (
-          <Chip name="Received" value={span(q('from'), q('to'))} drop={() => set({ from: undefined, to: undefined })} />
+        {q('from') === undefined && q('to') === undefined ? (
+          <button type="button" onClick={() => set({ from: new Date(Date.now() - within[1]).toISOString() })}>
+            Choose a time
+          </button>
+        ) : (
+          <>
+            <Bound name="From" at={q('from')} set={from => set({ from })} />
+            <Bound name="To" at={q('to')} set={to => set({ to })} />
+          </>
         )}
         {any ? (
           <button type="button" class="plain" onClick={() => go('/messages', true)}>
             Clear
           </button>
         ) : null}
-        <span class="gap" />
         <select aria-label="Chart" value={q('last') ?? '1h'} onChange={e => set({ last: e.currentTarget.value })}>
           {Object.entries(windows).map(([v, w]) => (
             <option key={v} value={v}>
@@ -288,15 +309,31 @@ const short = (text: string) => (text.length > 80 ? text.slice(0, 79) + '…' : 
 
 const moment = (at: string) => {
   const t = new Date(at)
-  if (Number.isNaN(+t)) return at // of an address that was cut; the API says what is wrong
   return (day.format(t) === day.format(new Date()) ? '' : day.format(t) + ' ') + clock.format(t)
 }
-const span = (from: string | undefined, to: string | undefined): string =>
-  from === undefined
-    ? `before ${moment(to!)}`
-    : to === undefined
-      ? `since ${moment(from)}`
-      : `${moment(from)} to ${moment(to)}`
+
+// Bound is one end of the time of a list, in the zone in which times are shown.
+function Bound({ name, at, set }: { name: string; at?: string; set: (at?: string) => void }): JSX.Element {
+  const field = useRef<HTMLInputElement>(null)
+  useEffect(() => {
+    if (field.current === document.activeElement) return // a date that is half typed stays
+    const t = new Date(at ?? '')
+    const offset = inUTC ? 0 : t.getTimezoneOffset()
+    field.current!.valueAsNumber = (Math.floor(+t / 60e3) - offset) * 60e3
+  }, [at])
+  return (
+    <label class={at === undefined ? 'choice' : 'choice on'}>
+      <span>{name}</span>
+      <input
+        ref={field}
+        type="datetime-local"
+        onChange={({ currentTarget: { value, validity } }) => {
+          if (validity.valid) set(new Date(value + (inUTC ? 'Z' : '')).toJSON() ?? undefined)
+        }}
+      />
+    </label>
+  )
+}
 
 // Search has one field, and asks where to look: a key has an index, what is in a message has none.
 function Search({

@@ -64,7 +64,7 @@ export function Sources({ me }: { me: Me }): JSX.Element {
         <p>Where messages come from</p>
         <span class="gap" />
         {me.may('admin') ? (
-          <a class="button" href={link('/start')}>
+          <a class="button primary" href={link('/start')}>
             Connect a provider
           </a>
         ) : null}

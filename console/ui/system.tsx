@@ -93,10 +93,14 @@ export function System(): JSX.Element {
               {large.map(t => (
                 <tr key={t.name}>
                   <th scope="row">{t.name}</th>
-                  <td class="number">{count(t.rows)}</td>
-                  <td class="number">{bytes(t.bytes)}</td>
+                  <td class="number" data-word="rows">
+                    {count(t.rows)}
+                  </td>
+                  <td class="number" data-word="">
+                    {bytes(t.bytes)}
+                  </td>
                   <td class="number">{t.partitions.length === 0 ? '–' : t.partitions.length}</td>
-                  <td>{t.until === undefined ? '' : day.format(new Date(t.until))}</td>
+                  <td data-word={t.until && 'until'}>{t.until === undefined ? '' : day.format(new Date(t.until))}</td>
                 </tr>
               ))}
             </tbody>
