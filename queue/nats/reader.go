@@ -29,7 +29,6 @@ const (
 	maxSilent = 15 * time.Second // a server that says nothing for longer has forgotten the reader
 	standTime = time.Second      // from one attempt to become the reader to the next
 	askTime   = 3 * time.Second  // for an answer from a server
-	closeTime = time.Second      // for its last one
 )
 
 var (
@@ -103,7 +102,7 @@ func (r *reader) Close() {
 	r.mu.Unlock()
 	r.turn.Lock()
 	defer r.turn.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), askTime)
 	defer cancel()
 	_ = r.confirm(ctx) // what the server hasn't heard of comes again
 	r.feed = nil
