@@ -168,7 +168,7 @@ test('a source is looked at, changed and deleted', async t => {
 
   // Who may only look is offered nothing else.
   const reader = await open(t, inboxd, { token: await inboxd.token('read'), at: '/sources/shop', allow })
-  await reader.getByRole('heading', { name: 'Secrets' }).waitFor()
+  await reader.getByRole('heading', { name: 'Secrets', exact: true }).waitFor()
   assert.equal(await reader.getByRole('button', { name: /…$/ }).count(), 0)
 
   await page.getByRole('button', { name: 'Delete…' }).click()

@@ -46,13 +46,13 @@ test('keys, the title, and times in UTC', async t => {
   await page.keyboard.press('Enter')
   await page.locator('main:focus').waitFor()
   await page.keyboard.press('?')
-  await page.getByRole('heading', { name: 'Keys' }).waitFor()
+  await page.getByRole('heading', { name: 'Keys', exact: true }).waitFor()
   await look(page, 'keys')
   await page.keyboard.press('Escape')
   await page.locator('dialog').waitFor({ state: 'detached' })
   await page.keyboard.press('g')
   await page.keyboard.press('y')
-  await page.getByRole('heading', { name: 'System' }).waitFor()
+  await page.getByRole('heading', { name: 'System', exact: true }).waitFor()
   const loaded = page.waitForEvent('load') // the choice loads the page again
   await page.getByLabel('Times').selectOption('UTC')
   await loaded

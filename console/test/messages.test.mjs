@@ -190,7 +190,7 @@ test('find, choose and run again', async t => {
   // Who only reads is offered nothing else.
   const reader = await open(t, inboxd, { token: await inboxd.token('read'), at: '/messages/' + numbers[0] })
   await reader.getByText('closed for the night').waitFor({ state: 'detached' })
-  await reader.getByRole('heading', { name: 'Deliveries' }).waitFor()
+  await reader.getByRole('heading', { name: 'Deliveries', exact: true }).waitFor()
   assert.deepEqual(await reader.locator('main').getByRole('button', { name: '…' }).allTextContents(), [])
 })
 

@@ -18,7 +18,7 @@ test('the overview and the system page say what waits for whom', async t => {
   await page.goto('/console/parked?handler=books')
   await page.getByRole('heading', { name: 'Nothing is parked at books' }).waitFor()
   await page.goto('/console/system')
-  await page.getByRole('heading', { name: 'Tables' }).waitFor()
+  await page.getByRole('heading', { name: 'Tables', exact: true }).waitFor()
   await lookAround(page, 'system')
 })
 
@@ -34,5 +34,5 @@ test('a drag on the chart opens the messages of that time', async t => {
   await page.mouse.move(box.x + box.width - 1, box.y + 20)
   await page.mouse.up()
   await until(() => page.url().includes('/console/messages?from='))
-  await page.getByRole('heading', { name: 'Messages' }).waitFor()
+  await page.getByRole('heading', { name: 'Messages', exact: true }).waitFor()
 })

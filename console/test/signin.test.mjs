@@ -23,7 +23,7 @@ test('a token signs in, a wrong one is refused', async t => {
   await look(page, 'sign-in-refused')
   await page.getByLabel('Token').fill(token)
   await page.getByRole('button', { name: 'Sign in' }).click()
-  await page.getByRole('heading', { name: 'Messages' }).waitFor()
+  await page.getByRole('heading', { name: 'Messages', exact: true }).waitFor()
   assert.equal(await page.evaluate(() => document.cookie), '', 'a script can read the session')
   await page.getByRole('button', { name: 'Sign out' }).click()
   await page.getByLabel('Token').waitFor()

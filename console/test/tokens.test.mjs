@@ -58,7 +58,7 @@ test('the audit shows who changed what', async t => {
   await row.getByText(expression.replaceAll('"', '\\"')).waitFor()
   await lookAround(page, 'audit')
   await row.getByRole('link', { name: 'books' }).click()
-  await page.getByRole('heading', { name: 'books' }).waitFor()
+  await page.getByRole('heading', { name: 'books', exact: true }).waitFor()
   await page.goBack()
 
   await page.getByLabel('What').selectOption('Source created')
