@@ -283,7 +283,7 @@ func mockText(key string) []string {
 	case "whsec-base64":
 		secret = "whsec_" + base64.StdEncoding.EncodeToString([]byte(secret))
 	case "userpass":
-		secret = "mock:" + secret
+		secret = "trial:" + secret // the user that such sources have always had
 	}
 	return []string{secret}
 }
