@@ -68,7 +68,8 @@ func (g *gateway) start(t *testing.T, more ...string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan int, 1)
 	args := append([]string{
-		"serve", "--database-url", g.database, "--listen", "127.0.0.1:0", "--admin-listen", strings.TrimPrefix(g.url, "http://"),
+		"serve", "--database-url", g.database, "--listen", "127.0.0.1:0",
+		"--admin-listen", strings.TrimPrefix(g.url, "http://"),
 		"--drain-delay", "0s", "--admin-url", g.url, "--oidc-issuer", g.provider.url, "--oidc-client-id", "inboxd",
 		"--oidc-client-secret", "a secret",
 	}, more...)
@@ -176,7 +177,8 @@ func (b *browser) who(t *testing.T) *client.Identity {
 		t.Fatalf("%s: %v", text, err)
 	}
 	if who.Name == "" {
-		if !strings.Contains(text, `"sign_in":"`+strings.TrimPrefix(b.g.provider.url, "http://")) && !strings.Contains(text, "none") {
+		if !strings.Contains(text, `"sign_in":"`+strings.TrimPrefix(b.g.provider.url, "http://")) &&
+			!strings.Contains(text, "none") {
 			t.Errorf("the answer doesn't say where to sign in: %s", text)
 		}
 		return nil
@@ -192,8 +194,10 @@ func TestSignIn(t *testing.T) {
 		t.Fatalf("refused for %s: %s", why, g.log.String())
 	}
 	who := ada.who(t)
-	if who.Name != "ada@example.com" || who.Role != client.RoleOperate || !slices.Equal(who.Sources, []string{"payments-*"}) ||
-		!slices.Equal(who.Handlers, []string{"payments-*"}) || who.ExpiresAt == nil || time.Until(*who.ExpiresAt) > 12*time.Hour {
+	if who.Name != "ada@example.com" || who.Role != client.RoleOperate ||
+		!slices.Equal(who.Sources, []string{"payments-*"}) ||
+		!slices.Equal(who.Handlers, []string{"payments-*"}) ||
+		who.ExpiresAt == nil || time.Until(*who.ExpiresAt) > 12*time.Hour {
 		t.Errorf("signed in as %+v", who)
 	}
 	if why := eve.signIn(t, "eve"); why != "" {
@@ -217,7 +221,8 @@ func TestSignIn(t *testing.T) {
 	if who := ada.who(t); who != nil {
 		t.Errorf("after the end: %+v", who)
 	}
-	if list := g.run(t, "tokens", "list"); !strings.Contains(list, "ada@example.com") || !strings.Contains(list, "revoked") {
+	if list := g.run(t, "tokens", "list"); !strings.Contains(list, "ada@example.com") ||
+		!strings.Contains(list, "revoked") {
 		t.Errorf("the list is %s", list)
 	}
 	old := ada.Jar
