@@ -11,10 +11,13 @@ import (
 // or later. A commit is on disk before it is reported: without that, a crash of PostgreSQL loses what was
 // acknowledged. "local" and "remote_write" wait for the disk, and for standbys as somebody has chosen. The session
 // hears warnings: see unconfirmed. And its statements wait for each other's rows, where a stricter isolation fails.
+// No statement is compiled: one whose cost PostgreSQL overrates, as it does with many partitions or under keepPlans,
+// would take a hundred times as long for it.
 const sessionSettings = `
 SELECT set_config('synchronous_commit', CASE commits WHEN 'off' THEN 'on' ELSE commits END, false),
        set_config('client_min_messages', 'warning', false),
-       set_config('default_transaction_isolation', 'read committed', false)
+       set_config('default_transaction_isolation', 'read committed', false),
+       set_config('jit', 'off', false)
 FROM current_setting('synchronous_commit') AS commits`
 
 // settleSession is called once for each connection.

@@ -267,3 +267,17 @@ func TestRepeatedAfterACancelledWait(t *testing.T) {
 		}
 	}
 }
+
+// TestNothingIsCompiled: inboxd's statements run without JIT in a database that has it on.
+func TestNothingIsCompiled(t *testing.T) {
+	t.Parallel()
+	db := pgtest.New(t)
+	f := fixtureAt(t, db.URL)
+	f.exec(t, `ALTER DATABASE `+db.Name+` SET jit = on`)
+	f.exec(t, `ALTER TABLE inbox_key ADD jit boolean DEFAULT current_setting('jit')::boolean`)
+	f.reopen(t, db.URL)
+	f.insert(t, f.message("one"))
+	if n := f.value(t, `SELECT count(*) FROM inbox_key WHERE NOT jit`); n != 1 {
+		t.Error("the message was stored by a session that compiles its statements")
+	}
+}

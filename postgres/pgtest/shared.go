@@ -21,6 +21,7 @@ var settings = map[string]string{
 	"autovacuum":       "off", // it would go round through hundreds of databases that are gone in seconds
 	"fsync":            "off",
 	"full_page_writes": "off",
+	"jit":              "off", // for the tests' own queries, as for inboxd's
 	"max_connections":  "300",
 	"shared_buffers":   "64MB",
 }
