@@ -19,6 +19,41 @@ func run(t *testing.T, words ...string) (status int, stdout, stderr string) {
 	return status, out.String(), complaints.String()
 }
 
+// parserFor returns what Run reads these words with.
+func parserFor(t *testing.T, words ...string) *kong.Kong {
+	t.Helper()
+	k, err := newParser(t.Context(), &console{out: io.Discard, err: io.Discard}, func(int) {}, onlyNamed(words))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return k
+}
+
+// TestOneCommandIsRead: a command is read without the others, and has the page that it has among them.
+func TestOneCommandIsRead(t *testing.T) {
+	t.Parallel()
+	pages := func(node *kong.Node) string {
+		var text strings.Builder
+		for _, command := range append(leaves(node), node) {
+			if err := writeHelp(&text, command); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return text.String()
+	}
+	for _, command := range visible(parserFor(t).Model.Node) {
+		if command.Name == "help" {
+			continue
+		}
+		read := parserFor(t, command.Name).Model.Children
+		if len(read) != 1 {
+			t.Errorf("%d commands are read for %s, want 1", len(read), command.Name)
+		} else if got, want := pages(read[0]), pages(command); got != want {
+			t.Errorf("alone, %s has the pages\n%s\nwant\n%s", command.Name, got, want)
+		}
+	}
+}
+
 func TestHelp(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -79,15 +114,8 @@ var inExample = regexp.MustCompile(`inboxd ([^)#]*)`)
 // TestExamples holds each example to the command that it is for. Each command has one.
 func TestExamples(t *testing.T) {
 	t.Parallel()
-	parser := func() *kong.Kong {
-		k, err := newParser(t.Context(), &console{out: io.Discard, err: io.Discard}, func(int) {})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return k
-	}
 	known := 0
-	for _, command := range leaves(parser().Model.Node) {
+	for _, command := range leaves(parserFor(t).Model.Node) {
 		lines := examplesOf(command)
 		if len(lines) == 0 {
 			t.Errorf("%s has no example", commandLineOf(command))
@@ -104,7 +132,7 @@ func TestExamples(t *testing.T) {
 					words = append(words, "--"+flag.Name+"=x")
 				}
 			}
-			parsed, err := parser().Parse(words)
+			parsed, err := parserFor(t, words...).Parse(words)
 			if err != nil {
 				t.Errorf("%s: %v", line, err)
 			} else if commandLineOf(selected(parsed)) != commandLineOf(command) {

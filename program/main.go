@@ -10,6 +10,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ type commands struct {
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions map[string]HandlerFunc) int {
 	status := -1
 	c := &console{out: stdout, err: stderr, functions: functions}
-	parser, err := newParser(ctx, c, func(code int) { status = code })
+	parser, err := newParser(ctx, c, func(code int) { status = code }, onlyNamed(args))
 	if err != nil {
 		fmt.Fprintln(stderr, "inboxd:", err)
 		return 2
@@ -115,8 +116,8 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 }
 
 // newParser returns what reads command lines. exit is called once a flag has done all, as --help does.
-func newParser(ctx context.Context, c *console, exit func(status int)) (*kong.Kong, error) {
-	return kong.New(&commands{}, withTexts,
+func newParser(ctx context.Context, c *console, exit func(status int), only kong.Option) (*kong.Kong, error) {
+	return kong.New(&commands{}, only, withTexts,
 		kong.Name("inboxd"),
 		kong.Description("An inbox for webhooks: verified, committed, then answered; delivered until done."),
 		kong.DefaultEnvars("INBOXD"),
@@ -131,6 +132,31 @@ func newParser(ctx context.Context, c *console, exit func(status int)) (*kong.Ko
 		kong.Bind(c),
 		kong.Bind(&bench.Program{Out: c.out, Err: c.err, Parse: parseCommand, Config: defaultConfig}),
 	)
+}
+
+// onlyNamed leaves out all commands but the one that the arguments begin with: to read the flags of all takes longer
+// than most commands do. Help and completion tell of the others, and so does the answer to an unknown word.
+func onlyNamed(args []string) kong.Option {
+	all := kong.IgnoreFields()
+	if len(args) == 0 || args[0] == "help" || args[0] == "complete" {
+		return all
+	}
+	var others []string
+	known := false
+	for field := range reflect.TypeFor[commands]().Fields() {
+		if _, isCommand := field.Tag.Lookup("cmd"); !isCommand {
+			continue
+		}
+		if args[0] == cmp.Or(field.Tag.Get("name"), strings.ToLower(field.Name)) {
+			known = true
+		} else {
+			others = append(others, field.Name)
+		}
+	}
+	if !known {
+		return all
+	}
+	return kong.IgnoreFields(`^commands\.(` + strings.Join(others, "|") + `)$`)
 }
 
 // parseCommand gives the flags of commands the values that the arguments have, and returns the command that they name.
