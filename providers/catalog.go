@@ -24,7 +24,7 @@ var sheets embed.FS
 
 // Catalog is a set of sheets.
 type Catalog struct {
-	sheets map[string]*sheet
+	sheets map[string]func() *sheet
 	remote *keys.Remote
 }
 
@@ -55,8 +55,39 @@ func Embedded() (*Catalog, error) {
 	return &Catalog{sheets: c.sheets}, nil
 }
 
-// embedded reads them once: a sheet never changes.
-var embedded = sync.OnceValues(func() (*Catalog, error) { return load(sheets, "sheets") })
+// embedded reads each sheet once, when it is first asked for: most processes need few of them.
+var embedded = sync.OnceValues(func() (*Catalog, error) {
+	files, err := sheets.ReadDir("sheets")
+	c := &Catalog{sheets: map[string]func() *sheet{}}
+	for _, file := range files {
+		c.sheets[strings.TrimSuffix(file.Name(), ".yaml")] = sync.OnceValue(func() *sheet {
+			s, err := readSheet(sheets, "sheets/"+file.Name())
+			if err != nil {
+				panic(err) // they are part of the program, and its tests read them all
+			}
+			return s
+		})
+	}
+	return c, err
+})
+
+// catalogOf returns a Catalog of sheets that have been read.
+func catalogOf(read ...*sheet) *Catalog {
+	c := &Catalog{sheets: map[string]func() *sheet{}}
+	for _, s := range read {
+		c.sheets[s.name] = func() *sheet { return s }
+	}
+	return c
+}
+
+// sheet returns a provider's, if there is one.
+func (c *Catalog) sheet(provider string) (*sheet, bool) {
+	get, ok := c.sheets[provider]
+	if !ok {
+		return nil, false
+	}
+	return get(), true
+}
 
 // Load returns the embedded sheets and those of a folder, NAME.yaml each; one of the same name takes the place of an
 // embedded one. The folder "" has none. The error holds every mistake, with file, line and key.
@@ -87,7 +118,7 @@ func Check(file string) error {
 	if err != nil {
 		return err
 	}
-	c := &Catalog{sheets: map[string]*sheet{s.name: s}}
+	c := catalogOf(s)
 	var errs []error
 	for name, variant := range s.variants {
 		if variant.sample.body == "" {
@@ -114,27 +145,31 @@ func load(fsys fs.FS, dir string) (*Catalog, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list sheets: %w", err)
 	}
-	c := &Catalog{sheets: map[string]*sheet{}}
+	var read []*sheet
 	var errs []error
 	for _, file := range files {
 		if path.Ext(file.Name()) != ".yaml" {
 			continue
 		}
-		text, err := fs.ReadFile(fsys, path.Join(dir, file.Name()))
-		if err != nil {
-			return nil, fmt.Errorf("read sheet: %w", err)
-		}
-		s, err := parseSheet(file.Name(), text)
+		s, err := readSheet(fsys, path.Join(dir, file.Name()))
 		if err != nil {
 			errs = append(errs, err)
 			continue
 		}
-		c.sheets[s.name] = s
+		read = append(read, s)
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
-	return c, nil
+	return catalogOf(read...), nil
+}
+
+func readSheet(fsys fs.FS, file string) (*sheet, error) {
+	text, err := fs.ReadFile(fsys, file)
+	if err != nil {
+		return nil, fmt.Errorf("read sheet: %w", err)
+	}
+	return parseSheet(path.Base(file), text)
 }
 
 // parseSheet reads one sheet.
@@ -229,7 +264,7 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 // DefaultVariant returns the name of the variant with which a new source has to be stored that names none. It is ""
 // where a stored source without a name has the same variant.
 func (c *Catalog) DefaultVariant(provider string) string {
-	s, ok := c.sheets[provider]
+	s, ok := c.sheet(provider)
 	if !ok || s.unnamed == "" {
 		return ""
 	}
@@ -248,7 +283,7 @@ func (c *Catalog) SignatureHeader(src *inbox.Source) string {
 
 // variant returns a provider's sheet and what it says of the variant; "" is that of a stored source that names none.
 func (c *Catalog) variant(provider, name string) (*sheet, spec, error) {
-	s, ok := c.sheets[provider]
+	s, ok := c.sheet(provider)
 	if !ok {
 		return nil, spec{}, &inbox.InvalidError{Field: "provider", Detail: fmt.Sprintf("%q is unknown; known are %s", provider, strings.Join(c.Names(), ", "))}
 	}

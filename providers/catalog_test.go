@@ -102,7 +102,8 @@ func TestFacts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, s := range catalog.sheets {
+	for name, get := range catalog.sheets {
+		s := get()
 		if f := s.facts; f.Vendor == "" || f.Category == "" || f.Sure == "" {
 			t.Errorf("%s: facts lacks vendor, category or sure", name)
 		}
@@ -115,7 +116,8 @@ func TestDeadlines(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, s := range catalog.sheets {
+	for name, get := range catalog.sheets {
+		s := get()
 		text, _, _ := strings.Cut(s.facts.Timeout, " ")
 		waits, err := time.ParseDuration(text)
 		if err != nil || waits > 15*time.Second {

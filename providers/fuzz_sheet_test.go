@@ -31,7 +31,7 @@ func FuzzSheet(f *testing.F) {
 		if err != nil {
 			return
 		}
-		c := &Catalog{sheets: map[string]*sheet{s.name: s}}
+		c := catalogOf(s)
 		for name, variant := range s.variants {
 			source, err := c.Mock(s.name, name)
 			if err != nil {

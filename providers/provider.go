@@ -67,7 +67,7 @@ func (f *Facts) members(r *reader) map[string]func(node) {
 
 // Provider returns what people read of a sheet, or false if there is none of that name.
 func (c *Catalog) Provider(name string) (*Provider, bool) {
-	s, ok := c.sheets[name]
+	s, ok := c.sheet(name)
 	if !ok {
 		return nil, false
 	}
