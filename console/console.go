@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"path"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -35,7 +36,18 @@ type file struct {
 
 // New returns what answers all below Path.
 func New() http.Handler {
-	files := make(map[string]*file)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		f := files()[strings.TrimPrefix(r.URL.Path, Path)]
+		if f == nil {
+			f = files()["index.html"] // the page itself knows its paths
+		}
+		f.serve(w, r)
+	})
+}
+
+// files are compressed when the first one is asked for, so that no start waits for it.
+var files = sync.OnceValue(func() map[string]*file {
+	byName := make(map[string]*file)
 	entries, err := dist.ReadDir("dist")
 	if err != nil {
 		panic(err) // the files are part of the program
@@ -45,16 +57,10 @@ func New() http.Handler {
 		if err != nil {
 			panic(err)
 		}
-		files[entry.Name()] = newFile(entry.Name(), plain)
+		byName[entry.Name()] = newFile(entry.Name(), plain)
 	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		f := files[strings.TrimPrefix(r.URL.Path, Path)]
-		if f == nil {
-			f = files["index.html"] // the page itself knows its paths
-		}
-		f.serve(w, r)
-	})
-}
+	return byName
+})
 
 func newFile(name string, plain []byte) *file {
 	var small bytes.Buffer
