@@ -22,28 +22,32 @@ type process struct {
 
 // processes reads the process table: /proc where there is one, since a slim container has no ps, else ps.
 func processes() ([]process, error) {
-	stats, err := filepath.Glob("/proc/[0-9]*/stat")
-	if err != nil || len(stats) == 0 {
+	folders, _ := filepath.Glob("/proc/[0-9]*") // the pattern is a valid one
+	var list []process
+	for _, folder := range folders {
+		if p, ok := readStat(folder + "/stat"); ok { // else it has ended since
+			list = append(list, p)
+		}
+	}
+	if len(list) == 0 {
 		return psProcesses()
 	}
-	var list []process
-	for _, path := range stats {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			continue // it has ended since
-		}
-		// "pid (name) state ppid …", proc(5): the name may hold spaces and brackets, so look from its end.
-		head, tail, ok := cutLast(string(text), ")")
-		fields := strings.Fields(tail)
-		if !ok || len(fields) < 2 {
-			continue
-		}
-		p := process{state: fields[0][0]}
-		p.pid, _ = strconv.Atoi(strings.TrimSpace(strings.SplitN(head, "(", 2)[0]))
-		p.ppid, _ = strconv.Atoi(fields[1])
-		list = append(list, p)
-	}
 	return list, nil
+}
+
+// readStat reads a process's file in /proc.
+func readStat(path string) (p process, ok bool) {
+	text, err := os.ReadFile(path)
+	// "pid (name) state ppid …", proc(5): the name may hold spaces and brackets, so look from its end.
+	head, tail, found := cutLast(string(text), ") ")
+	fields := strings.SplitN(tail, " ", 3)
+	if err != nil || !found || len(fields) < 3 {
+		return p, false
+	}
+	p.state = tail[0]
+	p.pid, _ = strconv.Atoi(strings.SplitN(head, " ", 2)[0])
+	p.ppid, _ = strconv.Atoi(fields[1])
+	return p, true
 }
 
 func cutLast(s, sep string) (before, after string, found bool) {
@@ -78,6 +82,9 @@ func psProcesses() ([]process, error) {
 func alive(pid int) bool {
 	if err := syscall.Kill(pid, 0); errors.Is(err, syscall.ESRCH) {
 		return false
+	}
+	if p, ok := readStat(fmt.Sprintf("/proc/%d/stat", pid)); ok {
+		return p.state != 'Z'
 	}
 	list, err := processes()
 	if err != nil {
