@@ -42,6 +42,7 @@ type Reader interface {
 	// read; called again, it tries again. If ctx ends, it returns context's error, unless the queue can't be read.
 	Next(ctx context.Context, n int) ([]inbox.QueueMessage, error)
 	// Settle tells the queue that all that Next returned last is stored. After an error they may come again.
+	// ctx needs a deadline, since the answer may be lost.
 	Settle(ctx context.Context) error
 	// Hold tells the queue that they aren't stored yet, as often as it wants to hear it, so that it gives them to
 	// nobody else. They are never given back: brokers count that, and drop a message that comes back too often.

@@ -258,7 +258,7 @@ func TestCluster(t *testing.T) {
 	defer cancel()
 	// try repeats what fails while the servers agree on who leads.
 	try := func(call func(context.Context) error) {
-		for ctx.Err() == nil {
+		for again := time.Tick(20 * time.Millisecond); ctx.Err() == nil; <-again {
 			ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 			err := call(ctx)
 			cancel()
@@ -304,7 +304,10 @@ func TestCluster(t *testing.T) {
 					stop()
 				}
 				mu.Unlock()
+				// A server that stops takes its answer with it. As in inboxd, the wait for it has an end.
+				ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 				_ = r.Settle(ctx) // else they come again
+				cancel()
 			}
 		})
 	}
