@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"regexp/syntax"
 	"slices"
 	"strings"
 	"syscall"
@@ -33,7 +34,6 @@ var (
 	quotedWord = regexp.MustCompile(`'[^']*'|\S+`)
 	inCode     = regexp.MustCompile("`inboxd ([^`]+)`")
 	nameInCode = regexp.MustCompile("`([a-zA-Z][\\w./]*)`")
-	codeWord   = regexp.MustCompile(`\w+`)
 	// directModule is a module that the code imports itself, without its host and version.
 	directModule = regexp.MustCompile(`(?m)^\t(?:github\.com/)?(\S+?)(?:/v\d+)? v\S+$`)
 )
@@ -118,9 +118,10 @@ func designPages(t *testing.T) []string {
 func TestDesignNamesWhatThereIs(t *testing.T) {
 	t.Parallel()
 	code := make(map[string]bool)
+	endsWord := func(r rune) bool { return !syntax.IsWordChar(r) }
 	err := filepath.WalkDir("..", func(path string, file fs.DirEntry, err error) error {
 		if err == nil && slices.Contains([]string{".go", ".sql", ".yaml"}, filepath.Ext(path)) {
-			for _, word := range codeWord.FindAllString(string(readFile(t, path)), -1) {
+			for word := range strings.FieldsFuncSeq(string(readFile(t, path)), endsWord) {
 				code[word] = true
 			}
 		}
