@@ -2,9 +2,6 @@
 # Few linters, each for a mistake that we would otherwise look for by hand.
 version: "2"
 
-run:
-  timeout: 15m # a first run on a slow machine reads every dependency
-
 issues: # show all; by default only the first few that are alike are shown
   max-issues-per-linter: 0
   max-same-issues: 0
