@@ -12,7 +12,7 @@ import (
 // acknowledged. "local" and "remote_write" wait for the disk, and for standbys as somebody has chosen. The session
 // hears warnings: see unconfirmed. And its statements wait for each other's rows, where a stricter isolation fails.
 // No statement is compiled: one whose cost PostgreSQL overrates, as it does with many partitions or under keepPlans,
-// would take a hundred times as long for it.
+// would take far longer to compile than to run.
 const sessionSettings = `
 SELECT set_config('synchronous_commit', CASE commits WHEN 'off' THEN 'on' ELSE commits END, false),
        set_config('client_min_messages', 'warning', false),
