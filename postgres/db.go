@@ -69,11 +69,9 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	if size == 1 { // a command's or a probe's, which gains nothing by plans that are kept
 		cfg.ConnConfig.DefaultQueryExecMode = planned
 	}
-	named := cfg.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement
 	cfg.BeforeConnect = db.chooseMode
-	cfg.AfterRelease = func(conn *pgx.Conn) bool {
-		return !named || !isUnnamed(conn) || sessionKind(db.sessions.Load()) != sessionsOwn
-	}
+	// Not AfterRelease, with which a connection comes back too late for the next statement of whoever had it.
+	cfg.PrepareConn = db.fitsSessions
 	cfg.ConnConfig.OnNotice = unconfirmed
 	cfg.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
 		markUnnamed(conn)

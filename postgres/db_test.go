@@ -49,6 +49,27 @@ func TestFailover(t *testing.T) {
 	}
 }
 
+// TestOneConnectionIsEnough: statements that follow each other go on when the database takes no new connections.
+func TestOneConnectionIsEnough(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	if err := db.Ready(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	f.exec(t, `UPDATE pg_database SET datallowconn = false WHERE datname = current_database()`)
+	defer f.exec(t, `UPDATE pg_database SET datallowconn = true WHERE datname = current_database()`)
+	for n := range 100 {
+		if err := db.Ready(t.Context()); err != nil {
+			t.Fatalf("statement %d: %v", n, err)
+		}
+	}
+}
+
 func TestConnectTimeout(t *testing.T) {
 	t.Parallel()
 	for url, want := range map[string]time.Duration{

@@ -71,7 +71,7 @@ func (h *Hints) listen(ctx context.Context, heard func()) {
 	if err != nil {
 		return
 	}
-	if sessionKind(h.db.sessions.Load()) == sessionsShared {
+	if h.db.pooled() {
 		conn.Release()
 		return // the session that listens would be somebody else's by the next statement
 	}

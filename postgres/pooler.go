@@ -9,8 +9,8 @@ import (
 
 // sessionKind is whether a connection has a session of PostgreSQL to itself. A pooler in transaction mode gives each
 // transaction any session: statements that one has prepared are missing in the next, or are there already. So behind
-// such a pooler each statement is sent whole and planned anew. Without one, only the first connection does so, which
-// finds out and gives way to another after its first turn.
+// such a pooler each statement is sent whole and planned anew. The first connection finds out before it is used, and
+// then gives way to one that does so.
 type sessionKind int32
 
 const (
@@ -26,7 +26,7 @@ const flushThis = `
 
 // chooseMode is called before each connection is made.
 func (db *DB) chooseMode(_ context.Context, cfg *pgx.ConnConfig) error {
-	if sessionKind(db.sessions.Load()) != sessionsOwn && cfg.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement {
+	if db.pooled() && cfg.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement {
 		cfg.DefaultQueryExecMode = planned
 	}
 	if name := db.announced.Load(); name != nil && cfg.RuntimeParams["application_name"] == sessionName {
@@ -34,6 +34,14 @@ func (db *DB) chooseMode(_ context.Context, cfg *pgx.ConnConfig) error {
 	}
 	return nil
 }
+
+// fitsSessions is asked before each use of a connection.
+func (db *DB) fitsSessions(_ context.Context, conn *pgx.Conn) (bool, error) {
+	return !db.pooled() || isUnnamed(conn), nil
+}
+
+// pooled reports whether sessions are known to be shared.
+func (db *DB) pooled() bool { return sessionKind(db.sessions.Load()) == sessionsShared }
 
 // learnSessions finds out, at the first connection, whether sessions are shared.
 func (db *DB) learnSessions(ctx context.Context, conn *pgx.Conn) error {
