@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-//go:generate go tool -modfile=../tools/go.mod esbuild ui/index.html ui/icon.svg ui/icon-parked.svg ui/style.css ui/main.tsx --bundle --minify --target=chrome123,firefox120,safari17.5 --loader:.html=copy --loader:.svg=copy --log-level=warning --outdir=dist
+//go:generate go run -modfile=../tools/go.mod github.com/evanw/esbuild/cmd/esbuild ui/index.html ui/icon.svg ui/icon-parked.svg ui/style.css ui/main.tsx --bundle --minify --target=chrome123,firefox120,safari17.5 --loader:.html=copy --loader:.svg=copy --log-level=warning --outdir=dist
 
 //go:embed dist
 var dist embed.FS

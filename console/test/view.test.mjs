@@ -11,12 +11,16 @@ const policy =
   "default-src 'none'; script-src 'self'; style-src 'self'; require-trusted-types-for 'script'; trusted-types 'none'"
 const html = '<!doctype html><html lang="en"><title>view</title><body><script src="/test.js"></script>'
 
+/** bundle runs esbuild as CI has compiled it for go generate, whatever the tests are compiled with. */
+function bundle(/** @type {string} */ tsconfig) {
+  const esbuild = ['run', '-race=false', '-modfile=../tools/go.mod', 'github.com/evanw/esbuild/cmd/esbuild']
+  const args = ['test/view.test.tsx', '--bundle', '--log-level=warning', '--tsconfig=' + tsconfig]
+  return execFileSync('go', [...esbuild, ...args], { env: { ...process.env, CGO_ENABLED: '0' } })
+}
+
 for (const preact of [false, true]) {
   test(`the view layer${preact ? ', with Preact in its place' : ''}`, async t => {
-    const script = execFileSync('go', [
-      ...['tool', '-modfile=../tools/go.mod', 'esbuild', 'test/view.test.tsx', '--bundle', '--log-level=warning'],
-      `--tsconfig=${preact ? 'test/preact.json' : 'ui/tsconfig.json'}`
-    ])
+    const script = bundle(preact ? 'test/preact.json' : 'ui/tsconfig.json')
     const page = await (await launch()).newPage()
     t.after(() => page.close())
     /** @type {string[]} */
