@@ -98,7 +98,8 @@ test('the list tells how each handler does', async t => {
   for (let n = 0; n < 3; n++) await post(inboxd, { id: `m${n}`, type: 'invoice.paid' })
   await until(async () => (await inboxd.call('GET', '/handlers/down')).breaker !== undefined)
   const flaky = await handler(t, () => [500, 'come back later'])
-  await register('flaky', { url: flaky.url })
+  // The dialog counts once, and would miss a delivery that is just being tried again.
+  await register('flaky', { url: flaky.url, backoff_base: '1h' })
   await post(inboxd, { id: 'again', type: 'invoice.paid' })
   await until(() => flaky.received.length > 0)
   const one = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/handlers/flaky' })
