@@ -484,7 +484,9 @@ func (l *load) missing(t *testing.T, w *world) []string {
 // metric reads one value from /metrics; a series that isn't there is 0.
 func (i *instance) metric(t *testing.T, series string) float64 {
 	t.Helper()
-	response, err := http.Get(i.admin + "/metrics")
+	request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, i.admin+"/metrics", nil)
+	request.Header.Set("Accept-Encoding", "identity") // tests ask again and again, and gzip would be most of the work
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}

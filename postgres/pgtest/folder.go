@@ -108,7 +108,7 @@ resume() { # process
 		[ "$parent" = "$1" ] && kill -CONT "$child"
 	done
 }
-while kill -0 "$1" 2>/dev/null; do sleep 0.2 || exit; done
+while kill -0 "$1" 2>/dev/null; do sleep 1 || exit; done
 for file in "$folder"/*/data/postmaster.pid; do
 	[ -f "$file" ] || continue
 	pid=$(head -n 1 "$file")
