@@ -129,7 +129,8 @@ func newGateway(t *testing.T) *gateway {
 			}
 			return verified, err
 		},
-		Catalog: catalog, Logger: zerolog.New(&log), Version: "v1.2.3", Tries: api.NewTries(1000, time.Hour),
+		Catalog: catalog, Logger: zerolog.New(&log), Version: "v1.2.3",
+		Guesses: api.NewGuessLimit(1000, time.Hour),
 	})
 	server := httptest.NewServer(g.handler)
 	t.Cleanup(func() {

@@ -11,11 +11,11 @@ func Needs() (roles map[string]inbox.Role, scoped map[string]bool) {
 	return roles, scoped
 }
 
-// Remembered is how many addresses a limiter of tries keeps in mind.
-func (t *Tries) Remembered() int {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return len(t.addresses.young) + len(t.addresses.old)
+// Remembered is how many addresses the limit keeps in mind.
+func (l *GuessLimit) Remembered() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.addresses.young) + len(l.addresses.old)
 }
 
 // TailReader is a tailReader.

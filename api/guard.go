@@ -19,7 +19,7 @@ import (
 type guard struct {
 	tokens   TokenFinder
 	sessions SessionStore // nil takes bearers only
-	tries    *Tries
+	guesses  *GuessLimit
 	log      zerolog.Logger
 	people   *People // nil: none
 	secure   bool    // browsers are to send the cookie over TLS alone
@@ -103,7 +103,7 @@ func (g *guard) protect(next http.Handler) http.Handler {
 			writeError(w, r, g.log, forbidden("The request comes from a page of another site."))
 			return
 		}
-		wait, end := g.tries.begin(clientAddress(r), shown.hash)
+		wait, end := g.guesses.begin(clientAddress(r), shown.hash)
 		if end == nil {
 			w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(wait.Seconds()))))
 			writeError(w, r, g.log, &apiError{
@@ -119,7 +119,7 @@ func (g *guard) protect(next http.Handler) http.Handler {
 			w.Header().Set("WWW-Authenticate", `Bearer realm="inboxd", error="invalid_token"`)
 			err = g.unauthorized("The token is unknown, revoked or expired.")
 			if shown.session {
-				// Else a page that stays open would use up the tries of its address.
+				// Else a page that stays open would use up the guesses of its address.
 				w.Header().Set("Set-Cookie", cookie("", -time.Second, g.secure))
 				err = g.unauthorized("The session has ended. Sign in again.")
 			}

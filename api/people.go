@@ -66,7 +66,7 @@ const (
 	refusedState    = "state"    // no sign-in of this browser, or an old one
 	refusedProvider = "provider" // the provider refuses or is away, or says what isn't right
 	refusedGroups   = "groups"   // none of the person's groups has a role
-	refusedTries    = "tries"
+	refusedGuesses  = "tries"
 	refusedDatabase = "database"
 )
 
@@ -100,9 +100,9 @@ func (s *server) finishSignIn(w http.ResponseWriter, r *http.Request) {
 		kept = c.Value
 	}
 	s.keepAttempt(w, "", -time.Second)
-	_, end := s.cfg.Tries.begin(clientAddress(r), sha256.Sum256([]byte(kept)))
+	_, end := s.cfg.Guesses.begin(clientAddress(r), sha256.Sum256([]byte(kept)))
 	if end == nil {
-		s.refuseSignIn(w, r, refusedTries, errors.New("too many tries from this address"))
+		s.refuseSignIn(w, r, refusedGuesses, errors.New("too many tries from this address"))
 		return
 	}
 	person, err := s.cfg.People.Provider.Finish(r.Context(), kept, r.URL.Query())
@@ -132,7 +132,7 @@ func (s *server) finishSignIn(w http.ResponseWriter, r *http.Request) {
 		s.refuseSignIn(w, r, refusedDatabase, err)
 		return
 	}
-	s.cfg.Tries.know(session.Hash)
+	s.cfg.Guesses.know(session.Hash)
 	s.cfg.Logger.Info().Str("token", token.Name).Str("role", string(token.Role)).Msg("a person signed in")
 	w.Header().Add("Set-Cookie", cookie(value, sessionLife, s.cfg.Secure))
 	http.Redirect(w, r, consolePath, http.StatusSeeOther)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/x509"
@@ -51,8 +52,12 @@ type Config struct {
 	PublicURL string
 	// Expressions checks those of handlers, and tries them.
 	Expressions Expressions
-	// Tries limits failed tries; nil takes a limit of its own.
-	Tries *Tries
+	// Guesses limits requests with unknown tokens; nil takes a limit of its own.
+	Guesses *GuessLimit
+	// Tries is the earlier name of Guesses.
+	//
+	// Deprecated: Use Guesses.
+	Tries *GuessLimit
 	// Instance names the one that answers, as claims and the leader's lease do.
 	Instance string
 	// Draining is closed when the instance stops; streams end then. nil never is.
@@ -165,15 +170,13 @@ type server struct {
 // New returns the operators' API: all operations of openapi.yaml under /api/v1, the contract itself at
 // /openapi.yaml, and as a page for people at /docs.
 func New(c Config) http.Handler {
-	if c.Tries == nil {
-		c.Tries = DefaultTries()
-	}
+	c.Guesses = cmp.Or(c.Guesses, c.Tries, DefaultGuessLimit())
 	s := &server{cfg: c, sessions: c.Store, searches: make(chan struct{}, maxSearches), reader: tailReader{store: c.Store}}
 	if c.ReadOnly {
 		s.sessions = &memory{sessions: make(map[[sha256.Size]byte]kept)}
 	}
 	guard := &guard{
-		tokens: c.Store, sessions: s.sessions, tries: c.Tries, log: c.Logger, people: c.People, secure: c.Secure,
+		tokens: c.Store, sessions: s.sessions, guesses: c.Guesses, log: c.Logger, people: c.People, secure: c.Secure,
 	}
 	if c.URL != "" {
 		// Some proxies change the header Host, with which browsers' requests are compared.

@@ -62,7 +62,7 @@ func (s *server) CreateSession(ctx context.Context, _ CreateSessionRequestObject
 	if err := s.sessions.CreateSession(ctx, session); err != nil {
 		return nil, err
 	}
-	s.cfg.Tries.know(session.Hash)
+	s.cfg.Guesses.know(session.Hash)
 	answer := CreateSession201JSONResponse{Body: s.identity(ctx)}
 	answer.Headers.SetCookie = new(cookie(value, sessionLife, s.cfg.Secure))
 	if end := time.Now().Add(sessionLife).UTC(); answer.Body.ExpiresAt == nil || end.Before(*answer.Body.ExpiresAt) {

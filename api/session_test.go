@@ -183,9 +183,9 @@ func TestLink(t *testing.T) {
 	link("late", -time.Second).refused(t, api.ProblemUnauthorized, "POST", "/api/v1/session", "")
 }
 
-// TestSessionTries: a page that is left open after its session's end takes no tries from its address, and who signs in
-// isn't held up by a neighbour's.
-func TestSessionTries(t *testing.T) {
+// TestSessionGuesses: a page that is left open after its session's end takes no guesses from its address, and who signs
+// in isn't held up by a neighbour's. The limit is given by its earlier names, which keep working.
+func TestSessionGuesses(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
 	handler := api.New(api.Config{Store: g.DB, Logger: zerolog.Nop(), Tries: api.NewTries(2, time.Hour), Secure: true})

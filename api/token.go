@@ -47,8 +47,8 @@ func because(by inbox.Actor, why *Reason) inbox.Actor {
 
 // RequireToken lets requests pass that bring a valid token as bearer. It asks the store each time, so a
 // token that was revoked or has expired ends at once.
-func RequireToken(store TokenFinder, tries *Tries, log zerolog.Logger) func(http.Handler) http.Handler {
-	return (&guard{tokens: store, tries: tries, log: log}).protect
+func RequireToken(store TokenFinder, guesses *GuessLimit, log zerolog.Logger) func(http.Handler) http.Handler {
+	return (&guard{tokens: store, guesses: guesses, log: log}).protect
 }
 
 // RequireEverything lets requests pass whose token, which RequireToken has found, is for all sources and handlers.

@@ -192,13 +192,14 @@ func TestExpiredToken(t *testing.T) {
 	}
 }
 
-// TestTries: who comes with too many unknown tokens waits, without a look at the database; others don't, nor does a
+// TestGuesses: who comes with too many unknown tokens waits, without a look at the database; others don't, nor does a
 // token from the same address that was valid before.
-func TestTries(t *testing.T) {
+func TestGuesses(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
-	tries := api.NewTries(3, time.Hour)
-	guarded := api.RequireToken(g.DB, tries, zerolog.Nop())(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) }))
+	guesses := api.NewGuessLimit(3, time.Hour)
+	pass := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) })
+	guarded := api.RequireToken(g.DB, guesses, zerolog.Nop())(pass)
 	try := func(address, token string) *httptest.ResponseRecorder {
 		request := httptest.NewRequestWithContext(t.Context(), "GET", "/", nil)
 		request.RemoteAddr = address
@@ -261,18 +262,18 @@ func TestTries(t *testing.T) {
 	}
 }
 
-// TestTriesForget: whoever has many addresses fills no memory with them.
-func TestTriesForget(t *testing.T) {
+// TestGuessesForget: whoever has many addresses fills no memory with them.
+func TestGuessesForget(t *testing.T) {
 	t.Parallel()
-	tries := api.NewTries(1, time.Hour)
-	guarded := api.RequireToken(noTokens{}, tries, zerolog.Nop())(http.NotFoundHandler())
+	guesses := api.NewGuessLimit(1, time.Hour)
+	guarded := api.RequireToken(noTokens{}, guesses, zerolog.Nop())(http.NotFoundHandler())
 	for i := range 25_000 {
 		request := httptest.NewRequestWithContext(t.Context(), "GET", "/", nil)
 		request.RemoteAddr = fmt.Sprintf("10.%d.%d.%d:1", i>>16, i>>8&255, i&255)
 		request.Header.Set("Authorization", "Bearer inboxd_guess")
 		guarded.ServeHTTP(httptest.NewRecorder(), request)
 	}
-	if n := tries.Remembered(); n < 10_000 || n > 20_000 {
+	if n := guesses.Remembered(); n < 10_000 || n > 20_000 {
 		t.Errorf("%d addresses are remembered, want 10,000 to 20,000", n)
 	}
 }
@@ -307,7 +308,7 @@ func TestDatabaseHangsUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(db.Close)
-	guarded := api.RequireToken(db, api.NewTries(10, time.Hour), zerolog.Nop())(http.NotFoundHandler())
+	guarded := api.RequireToken(db, api.NewGuessLimit(10, time.Hour), zerolog.Nop())(http.NotFoundHandler())
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 	request.Header.Set("Authorization", "Bearer any")
 	answer := httptest.NewRecorder()

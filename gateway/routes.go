@@ -43,11 +43,11 @@ func (g *Gateway) publicRoutes() []route {
 // adminRoutes is all that the operators' listener answers, written as publicRoutes is. What lasts ends when draining is
 // closed.
 func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
-	tries := api.DefaultTries()
+	guesses := api.DefaultGuessLimit()
 	metrics := promhttp.HandlerFor(g.registry, promhttp.HandlerOpts{})
 	if !g.admin.local() {
 		// They tell of every handler.
-		metrics = api.RequireToken(g.adminDB, tries, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(metrics))
+		metrics = api.RequireToken(g.adminDB, guesses, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(metrics))
 	}
 	routes := []route{
 		{toRead, "/healthz", alive},                    // as at the public listener
@@ -57,7 +57,7 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 	if !g.has("admin") {
 		return routes
 	}
-	server := g.api(tries, draining)
+	server := g.api(guesses, draining)
 	home := http.RedirectHandler(console.Path, http.StatusFound)
 	return append(routes, []route{
 		{"", "/api/v1/*", server},                   // inboxd's commands and operators' programs, for everything
@@ -90,7 +90,7 @@ func mux(routes []route) *chi.Mux {
 }
 
 // api is the operators' API with its documentation.
-func (g *Gateway) api(tries *api.Tries, draining <-chan struct{}) http.Handler {
+func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Handler {
 	recheck := &ingest.Recheck{
 		Store: g.adminDB, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.committed,
 		Failures: g.failures, PublicURL: g.cfg.Settings.PublicURL,
@@ -106,7 +106,7 @@ func (g *Gateway) api(tries *api.Tries, draining <-chan struct{}) http.Handler {
 		Catalog: g.catalog, Test: g.test, ReadOnly: g.cfg.Settings.ReadOnly,
 		URL: g.cfg.Settings.AdminURL, People: g.people,
 		Secure:   g.admin.certificate != nil || strings.HasPrefix(g.cfg.Settings.AdminURL, "https:"),
-		Instance: g.owner, Tries: tries, Draining: draining,
+		Instance: g.owner, Guesses: guesses, Draining: draining,
 	})
 }
 

@@ -13,17 +13,17 @@ import (
 // What an address may get wrong, unless Config says something else: a few in a row, as of somebody who pastes the
 // wrong token, then one every two seconds.
 const (
-	triesBurst    = 20
-	triesInterval = 2 * time.Second
+	guessBurst    = 20
+	guessInterval = 2 * time.Second
 )
 
 // remembered is how many addresses, and how many valid tokens, are kept in mind at least; it is never more than
 // twice as many.
 const remembered = 10_000
 
-// Tries limits how often an address may come with an unknown token. A token that was valid lately is never held
+// GuessLimit limits how often an address may come with an unknown token. A token that was valid lately is never held
 // up, so that nobody behind the same proxy as a guesser is locked out.
-type Tries struct {
+type GuessLimit struct {
 	burst    int
 	interval time.Duration
 
@@ -32,59 +32,74 @@ type Tries struct {
 	valid     recent[[32]byte, struct{}] // hashes of tokens
 }
 
-// NewTries returns a limit of so many failures at once, and then one each interval. Each address counts for
+// NewGuessLimit returns a limit of so many failures at once, and then one each interval. Each address counts for
 // itself.
-func NewTries(burst int, interval time.Duration) *Tries {
-	return &Tries{burst: burst, interval: interval}
+func NewGuessLimit(burst int, interval time.Duration) *GuessLimit {
+	return &GuessLimit{burst: burst, interval: interval}
 }
 
-// DefaultTries returns the limit that is good for everybody.
-func DefaultTries() *Tries { return NewTries(triesBurst, triesInterval) }
+// DefaultGuessLimit returns the limit that is good for everybody.
+func DefaultGuessLimit() *GuessLimit { return NewGuessLimit(guessBurst, guessInterval) }
+
+// Tries is the earlier name of GuessLimit.
+//
+// Deprecated: Use GuessLimit.
+type Tries = GuessLimit
+
+// NewTries is the earlier name of NewGuessLimit.
+//
+// Deprecated: Use NewGuessLimit.
+func NewTries(burst int, interval time.Duration) *GuessLimit { return NewGuessLimit(burst, interval) }
+
+// DefaultTries is the earlier name of DefaultGuessLimit.
+//
+// Deprecated: Use DefaultGuessLimit.
+func DefaultTries() *GuessLimit { return DefaultGuessLimit() }
 
 // begin is called before a token is looked up. It returns how long to wait instead, or what to call with how
 // the look-up ended.
-func (t *Tries) begin(address netip.Prefix, hash [32]byte) (wait time.Duration, end func(valid, failed bool)) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if _, ok := t.valid.get(hash); ok {
+func (l *GuessLimit) begin(address netip.Prefix, hash [32]byte) (wait time.Duration, end func(valid, failed bool)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if _, ok := l.valid.get(hash); ok {
 		return 0, func(valid, failed bool) {
 			if failed {
-				t.mu.Lock()
-				defer t.mu.Unlock()
-				t.valid.drop(hash)
+				l.mu.Lock()
+				defer l.mu.Unlock()
+				l.valid.drop(hash)
 			}
 		}
 	}
-	limiter, ok := t.addresses.get(address)
+	limiter, ok := l.addresses.get(address)
 	if !ok {
-		limiter = rate.NewLimiter(rate.Every(t.interval), t.burst)
-		t.addresses.put(address, limiter)
+		limiter = rate.NewLimiter(rate.Every(l.interval), l.burst)
+		l.addresses.put(address, limiter)
 	}
-	// The try counts before it is made, so that many at once are as few as many in a row.
+	// The guess counts before it is made, so that many at once are as few as many in a row.
 	now := time.Now()
-	try := limiter.ReserveN(now, 1)
-	if wait := try.DelayFrom(now); wait > 0 {
-		try.CancelAt(now)
+	guess := limiter.ReserveN(now, 1)
+	if wait := guess.DelayFrom(now); wait > 0 {
+		guess.CancelAt(now)
 		return wait, nil
 	}
 	return 0, func(valid, failed bool) {
 		if !failed {
-			try.CancelAt(now)
+			guess.CancelAt(now)
 		}
 		if valid {
-			t.know(hash)
+			l.know(hash)
 		}
 	}
 }
 
 // know lets what is valid pass, whatever else comes from its address.
-func (t *Tries) know(hash [32]byte) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.valid.put(hash, struct{}{})
+func (l *GuessLimit) know(hash [32]byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.valid.put(hash, struct{}{})
 }
 
-// clientAddress is whom a try is counted for: an IPv4 address, or the network of an IPv6 address, of which
+// clientAddress is whom a guess is counted for: an IPv4 address, or the network of an IPv6 address, of which
 // everybody has as many as they like. Forwarding headers are whatever the client writes, so they don't count.
 func clientAddress(r *http.Request) netip.Prefix {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
