@@ -58,8 +58,8 @@ type Jobs struct {
 // jobWork is what is selected of a job and not acted on yet.
 type jobWork struct {
 	inbox.JobSelection
-	cursor int64 // of the job where the selection begins; if it is another one, the selection is void
-	most   int   // messages of a page; fewer after one that failed
+	cursor   int64 // of the job where the selection begins; if it is another one, the selection is void
+	pageSize int   // in messages; smaller after a page that failed
 }
 
 // NewJobs makes a Jobs.
@@ -159,7 +159,7 @@ func (j *Jobs) page(ctx context.Context, job *inbox.Job) (acted bool, err error)
 		if err != nil {
 			return false, err
 		}
-		work = &jobWork{JobSelection: selection, cursor: job.Cursor, most: jobPage}
+		work = &jobWork{JobSelection: selection, cursor: job.Cursor, pageSize: jobPage}
 		j.working[job.ID] = work
 	}
 	n, err := j.fitting(ctx, job, work)
@@ -188,7 +188,7 @@ func (j *Jobs) page(ctx context.Context, job *inbox.Job) (acted bool, err error)
 		}
 		if n > 1 {
 			// The message that is refused is found by halves; so is a size that the database manages in time.
-			work.most = n / 2
+			work.pageSize = n / 2
 			j.working[job.ID] = work
 			if errors.Is(err, inbox.ErrRefused) {
 				return true, nil
@@ -197,7 +197,7 @@ func (j *Jobs) page(ctx context.Context, job *inbox.Job) (acted bool, err error)
 		return false, err
 	}
 	j.done(job, page, moved)
-	work.Messages, work.cursor, work.most = work.Messages[n:], page.Cursor, min(2*work.most, jobPage)
+	work.Messages, work.cursor, work.pageSize = work.Messages[n:], page.Cursor, min(2*work.pageSize, jobPage)
 	if len(work.Messages) == 0 {
 		delete(j.working, job.ID)
 	}
@@ -252,7 +252,7 @@ func (j *Jobs) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (int,
 		}
 	}
 	n := 0
-	for i, m := range work.Messages[:min(work.most, len(work.Messages))] {
+	for i, m := range work.Messages[:min(work.pageSize, len(work.Messages))] {
 		for _, item := range m.Items {
 			if left, limited := room[item.HandlerID]; limited && left <= 0 {
 				return i, nil
@@ -265,5 +265,5 @@ func (j *Jobs) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (int,
 			return i + 1, nil
 		}
 	}
-	return min(work.most, len(work.Messages)), nil
+	return min(work.pageSize, len(work.Messages)), nil
 }
