@@ -4,25 +4,34 @@ info:
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    Sources, handlers, messages and deliveries of one inboxd.
+    Manages the sources, handlers, messages and deliveries of an inboxd installation.
 
-    Every operation takes a bearer token (`inboxd tokens create`), whose role must be the operation's `x-role` or a
-    higher one: read, operate, admin. A token may be limited to some sources and handlers: a message belongs to its
-    source, a delivery to its source and its handler. Operations with `x-scoped` answer such a token as if there were
-    nothing else; the others refuse it. An error is `application/problem+json` (RFC 9457); its `type` is stable, so
-    programs decide by it.
+    A source receives webhooks from a provider, such as Stripe. A sheet is the YAML file that describes how a provider
+    signs and identifies its webhooks. inboxd stores each event as a message. A handler is a URL, queue or function
+    that subscribes to messages. A delivery is one message on its way to one handler, and an attempt is one try to send
+    it. A delivery that inboxd has stopped retrying is parked (status MANUAL_REQUIRED) until an operator acts on it.
 
-    Browsers exchange the token for a cookie, by `POST /session`. A request with a bearer isn't asked for a cookie.
+    Every operation requires a bearer token (`inboxd tokens create`). The token's role must be at least the operation's
+    `x-role`. From lowest to highest, the roles are read, operate and admin. A token can be limited to some sources and
+    handlers. A message belongs to its source; a delivery belongs to its source and its handler. Operations with
+    `x-scoped` show a limited token only what belongs to its sources and handlers. All other operations refuse a
+    limited token.
 
-    Lists are key-set pages, newest first. `next` is the cursor of the following page; without it the list has ended. A
-    filter that no index serves scans a bounded number of rows per page, so a page may hold fewer items than `limit`,
-    even none, and still have a `next`. There are no totals.
+    Browsers exchange the token for a cookie with `POST /session`. A request with a bearer token needs no cookie.
 
-    A source's secret that seems to be a placeholder or another key is accepted, with a warning in the answer. With the
-    header `Prefer: handling=strict` (RFC 7240) it is refused with 422, so that a client can ask a person first.
+    Errors have the content type `application/problem+json` (RFC 9457). Their `type` is stable, so programs should
+    check that field.
 
-    Durations are written as Go writes them: `500ms`, `30s`, `1h30m`. Times are RFC 3339. In a change, an omitted field
-    is unchanged. No field of a request may be null. Every answer has the program's version in the header
+    Lists use cursor pagination, newest first. `next` is the cursor of the following page, and is absent on the last
+    page. A filter without an index scans a limited number of rows per page. A page can therefore have fewer items than
+    `limit`, or none, and still have a `next`. Lists have no total count.
+
+    If a source's secret looks like a placeholder or another kind of key, it is accepted and the response contains a
+    warning. With the header `Prefer: handling=strict` (RFC 7240) the request is refused with 422 instead, so that a
+    client can ask the user to confirm.
+
+    Durations use Go's format: `500ms`, `30s`, `1h30m`. Times use RFC 3339. In an update, an omitted field stays
+    unchanged. Request fields must not be null. Every response has the version of inboxd in the header
     `Inboxd-Version`.
 servers:
   - url: /api/v1
@@ -30,15 +39,15 @@ security:
   - token: []
   - session: []
 tags:
-  - {name: sources, description: "Where messages come in: POST /in/{source}."}
-  - {name: handlers, description: The URLs that receive the messages they subscribe to.}
-  - {name: messages, description: Events as they were stored.}
-  - {name: deliveries, description: Messages on their way to a handler.}
-  - {name: jobs, description: One action on all deliveries that match a filter.}
-  - {name: quarantine, description: "Refused requests, kept for a limited time."}
-  - {name: tokens, description: Who may use this API.}
+  - {name: sources, description: "Sources receive webhooks at POST /in/{source}."}
+  - {name: handlers, description: Handlers receive the messages that they subscribe to.}
+  - {name: messages, description: Messages are the stored events.}
+  - {name: deliveries, description: A delivery is one message on its way to one handler.}
+  - {name: jobs, description: A job applies one action to all deliveries that match a filter.}
+  - {name: quarantine, description: The quarantine stores refused requests for a limited time.}
+  - {name: tokens, description: Tokens grant access to this API.}
   - {name: session, description: "Browser sessions, and the caller's identity."}
-  - {name: audit, description: "What operators did, and why."}
+  - {name: audit, description: "The audit log records what operators did, and why."}
   - {name: system, description: "Health, statistics and versions."}
 
 paths:
@@ -48,7 +57,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [sources]
-      summary: All sources, by name
+      summary: List all sources, sorted by name
       responses:
         "200": {description: The sources., content: {application/json: {schema: {$ref: "#/components/schemas/SourceList"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -58,7 +67,7 @@ paths:
       x-scoped: true
       tags: [sources]
       summary: Register a source
-      description: It accepts webhooks on every instance within a second.
+      description: Every instance accepts webhooks for the new source within a second.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewSource"}}}
@@ -73,7 +82,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [sources]
-      summary: One source
+      summary: Get a source
       responses:
         "200": {description: The source., content: {application/json: {schema: {$ref: "#/components/schemas/Source"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -88,7 +97,9 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/SourceChange"}}}
       responses:
-        "200": {description: The source as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Source"}}}}
+        "200":
+          description: The updated source.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Source"}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: DeleteSource
@@ -96,7 +107,7 @@ paths:
       x-scoped: true
       tags: [sources]
       summary: Delete a source
-      description: Its messages stay and are still delivered; its name is free again.
+      description: The source's messages are kept and still delivered. Its name can be used again.
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Problem"}
@@ -109,7 +120,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [sources]
-      summary: A source's secrets, without their values
+      summary: List a source's secrets, without their values
       description: Expired secrets are omitted.
       responses:
         "200": {description: The secrets., content: {application/json: {schema: {$ref: "#/components/schemas/SecretList"}}}}
@@ -120,7 +131,7 @@ paths:
       x-scoped: true
       tags: [sources]
       summary: Add a secret to a source
-      description: Every instance accepts it within a second. The other secrets stay valid.
+      description: Every instance accepts the new secret within a second. The source's other secrets stay valid.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewSecret"}}}
@@ -137,14 +148,16 @@ paths:
       tags: [sources]
       summary: Rotate a source's secret
       description: |
-        The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-        here before the provider signs with it. If the source already has this secret, it is kept and the others
-        expire.
+        The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+        `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+        secret, it is kept and the other secrets expire.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/SecretRotation"}}}
       responses:
-        "200": {description: "The secrets as they are now, the new one first.", content: {application/json: {schema: {$ref: "#/components/schemas/SecretList"}}}}
+        "200":
+          description: The current secrets, the new secret first.
+          content: {application/json: {schema: {$ref: "#/components/schemas/SecretList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /sources/{name}/secrets/{secret}:
     parameters:
@@ -156,7 +169,7 @@ paths:
       x-scoped: true
       tags: [sources]
       summary: Retire a secret of a source immediately
-      description: 409 if no other secret without an expiry is left.
+      description: Returns 409 if this is the last secret that has no expiry time.
       responses:
         "204": {description: Retired.}
         default: {$ref: "#/components/responses/Problem"}
@@ -169,13 +182,15 @@ paths:
       x-role: operate
       x-scoped: true
       tags: [sources]
-      summary: Send a source a test event
+      summary: Send a test event to a source
       description: |
-        inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-        is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-        from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+        inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+        The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+        instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+        is `inboxd-test`.
 
-        409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+        Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+        doesn't receive webhooks.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/SourceTest"}}}
@@ -193,15 +208,18 @@ paths:
       x-role: read
       x-scoped: true
       tags: [sources]
-      summary: Parked tasks of a service's outbox, the oldest first
+      summary: List the parked tasks of a service's outbox, oldest first
       description: |
-        Events that the inbox refused for their content, or whose relay never reported back. They are read from the
-        service's database: 503 while that is unreachable, 409 if the source has no outbox.
+        A task is an event in a service's outbox table. It is parked if inboxd refused its content, or if the instance
+        that relayed it never reported a result. Tasks are read from the service's database. Returns 503 while that
+        database is unreachable, and 409 if the source has no outbox.
       parameters:
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/TaskList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/TaskList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /sources/{name}/tasks/{id}/retry:
     parameters:
@@ -212,15 +230,15 @@ paths:
       x-role: operate
       x-scoped: true
       tags: [sources]
-      summary: Relay a parked task again
+      summary: Retry a parked outbox task
       description: |
-        It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-        404 if it isn't parked.
+        The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+        before this call. Returns 404 if the task isn't parked.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
       responses:
-        "204": {description: It is relayed soon.}
+        "204": {description: The task will be relayed shortly.}
         default: {$ref: "#/components/responses/Problem"}
   /sources/{name}/tasks/{id}/discard:
     parameters:
@@ -231,8 +249,8 @@ paths:
       x-role: operate
       x-scoped: true
       tags: [sources]
-      summary: Delete a parked task; its event is never sent
-      description: 404 if it isn't parked.
+      summary: Delete a parked outbox task without sending its event
+      description: Returns 404 if the task isn't parked.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
@@ -245,15 +263,16 @@ paths:
       operationId: ListUnregistered
       x-role: read
       tags: [sources]
-      summary: Requested paths that match no source
+      summary: List requested paths that match no source
       description: |
-        Helps to find a mistyped URL at a provider. Every 5 seconds the instances add up their 404 responses. They keep
-        the 200 likeliest paths, each until it has had no request for 14 days. No client can displace the paths of
-        others. Possible path tokens are shown as `***`, and queries are omitted. A path that now belongs to a source
-        isn't listed.
+        Use this list to find a URL that was mistyped at a provider. The instances record their 404 responses every 5
+        seconds. inboxd keeps the 200 paths that most likely came from a provider, each for 14 days after its last
+        request. A client that requests many paths can't push out the paths of other clients. Segments that could be
+        path tokens are shown as `***`, and query strings are omitted. A path that now belongs to a source isn't
+        listed.
       responses:
         "200":
-          description: The paths, those that look most like a provider's first.
+          description: The paths, sorted by how likely it is that a provider requested them.
           content: {application/json: {schema: {$ref: "#/components/schemas/UnregisteredList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /providers:
@@ -262,8 +281,10 @@ paths:
       x-role: read
       x-scoped: true
       tags: [sources]
-      summary: All providers, by name
-      description: These are the sheets that this instance has. `GET /providers/{name}` has the details of one.
+      summary: List all providers, sorted by name
+      description: |
+        Lists the providers for which this instance has a sheet (a provider definition). `GET /providers/{name}`
+        returns the details of a provider.
       responses:
         "200": {description: The providers., content: {application/json: {schema: {$ref: "#/components/schemas/ProviderList"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -275,7 +296,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [sources]
-      summary: A provider's secrets, settings and notes
+      summary: Get a provider's required secrets, settings and notes
       responses:
         "200": {description: The provider., content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -286,7 +307,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [handlers]
-      summary: All handlers, by name
+      summary: List all handlers, sorted by name
       responses:
         "200": {description: The handlers., content: {application/json: {schema: {$ref: "#/components/schemas/HandlerList"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -297,8 +318,8 @@ paths:
       tags: [handlers]
       summary: Register a handler
       description: |
-        It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-        stored messages that match it, create a replay job with the filter `missed`.
+        The handler receives every message that matches its subscription and arrives after this response. To count or
+        deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewHandler"}}}
@@ -315,14 +336,15 @@ paths:
       tags: [handlers]
       summary: Test a subscription on stored messages
       description: |
-        Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-        and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+        Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+        handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+        expression returns 422 with the position of the error.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Subscription"}}}
       responses:
         "200":
-          description: The results, the latest message first.
+          description: The results, newest message first.
           content: {application/json: {schema: {$ref: "#/components/schemas/TriedSubscription"}}}
         default: {$ref: "#/components/responses/Problem"}
   /handlers/{name}:
@@ -333,7 +355,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [handlers]
-      summary: One handler
+      summary: Get a handler
       responses:
         "200": {description: The handler., content: {application/json: {schema: {$ref: "#/components/schemas/Handler"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -344,13 +366,15 @@ paths:
       tags: [handlers]
       summary: Change, pause or resume a handler
       description: |
-        Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-        that they were created with.
+        Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+        `max_retry_count` that they were created with.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/HandlerChange"}}}
       responses:
-        "200": {description: The handler as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Handler"}}}}
+        "200":
+          description: The updated handler.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Handler"}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: DeleteHandler
@@ -358,7 +382,7 @@ paths:
       x-scoped: true
       tags: [handlers]
       summary: Delete a handler
-      description: Its unfinished deliveries end as DISCARDED soon after; its name is free again.
+      description: The handler's unfinished deliveries become DISCARDED shortly afterwards. Its name can be used again.
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Problem"}
@@ -372,13 +396,15 @@ paths:
       tags: [handlers]
       summary: Pause a handler
       description: |
-        Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-        accepted, and add to its backlog. Pausing a paused handler changes nothing.
+        Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+        the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
       responses:
-        "200": {description: The handler as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Handler"}}}}
+        "200":
+          description: The updated handler.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Handler"}}}
         default: {$ref: "#/components/responses/Problem"}
   /handlers/{name}/resume:
     parameters:
@@ -390,13 +416,15 @@ paths:
       tags: [handlers]
       summary: Resume a handler
       description: |
-        The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-        due; a retry job sends them now.
+        The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+        next retry time. To send them immediately, create a retry job.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
       responses:
-        "200": {description: The handler as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Handler"}}}}
+        "200":
+          description: The updated handler.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Handler"}}}
         default: {$ref: "#/components/responses/Problem"}
   /handlers/{name}/blocked:
     parameters:
@@ -406,16 +434,19 @@ paths:
       x-role: read
       x-scoped: true
       tags: [handlers]
-      summary: Ordering keys that a failed delivery blocks
+      summary: List the ordering keys that are blocked by a failed delivery
       description: |
-        For a handler with `ordering: key`, by source and key. A key whose delivery is FAILED continues when a retry
-        succeeds. A key whose delivery is MANUAL_REQUIRED waits until an operator retries it, marks it as delivered or
-        discards it. A page may be short, even empty, and still have a `next`.
+        Applies to a handler with `ordering: key`. The list is sorted by source and key. A key that is blocked by a
+        FAILED delivery continues when a retry succeeds. A key that is blocked by a MANUAL_REQUIRED delivery waits
+        until an operator retries that delivery, marks it as delivered or discards it. A page can be short or empty and
+        still have a `next`.
       parameters:
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/BlockedKeyList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/BlockedKeyList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /handlers/{name}/secrets:
     parameters:
@@ -425,7 +456,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [handlers]
-      summary: A handler's signing secrets, without their values
+      summary: List a handler's signing secrets, without their values
       description: Expired secrets are omitted.
       responses:
         "200": {description: The secrets., content: {application/json: {schema: {$ref: "#/components/schemas/SecretList"}}}}
@@ -440,14 +471,14 @@ paths:
       tags: [handlers]
       summary: Rotate a handler's signing secret
       description: |
-        During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-        any time. With an overlap of `0s` only the new one signs.
+        For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+        can switch at any time. With an overlap of `0s`, only the new secret is used.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/HandlerSecretRotation"}}}
       responses:
         "200":
-          description: The current secrets, the new one first. A generated secret is shown once.
+          description: The current secrets, the new secret first. A generated secret is shown only once.
           content: {application/json: {schema: {$ref: "#/components/schemas/RotatedSecret"}}}
         default: {$ref: "#/components/responses/Problem"}
   /handlers/{name}/secrets/{secret}:
@@ -460,7 +491,7 @@ paths:
       x-scoped: true
       tags: [handlers]
       summary: Retire a signing secret of a handler immediately
-      description: 409 if no other secret without an expiry is left.
+      description: Returns 409 if this is the last secret that has no expiry time.
       responses:
         "204": {description: Retired.}
         default: {$ref: "#/components/responses/Problem"}
@@ -472,12 +503,13 @@ paths:
       x-role: operate
       x-scoped: true
       tags: [handlers]
-      summary: Send a handler a test delivery now
+      summary: Send a test delivery to a handler
       description: |
-        One POST of `{"type":"inboxd.ping"}` to the handler's URL, signed and under the egress rules as every delivery
-        is, from the instance that answers this call. The header `inbox-test: 1` says that it is a test; `webhook-id`
-        is `msg_0`, which no message has. Nothing is stored or retried. A paused handler is pinged too. It takes at
-        most the handler's timeout or 30 s, whichever is shorter. The response is always 200, and `ok` has the result.
+        The instance that serves this call sends one POST with the body `{"type":"inboxd.ping"}` to the handler's URL.
+        Like every delivery, the request is signed and subject to the egress rules. The header `inbox-test: 1` marks it
+        as a test, and `webhook-id` is `msg_0`, an id that no message has. Nothing is stored or retried. A paused
+        handler can be pinged too. The call takes at most the handler's timeout or 30 s, whichever is shorter. The
+        response status is 200 even if the ping fails; `ok` contains the result.
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Ping"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -488,33 +520,33 @@ paths:
       x-role: read
       x-scoped: true
       tags: [messages]
-      summary: Messages, newest first
+      summary: List messages, newest first
       description: |
-        `expression` and `text` search in headers and bodies. These have no index, so a page scans at most 50,000
-        messages or 64 MiB, for about a second. `searched` reports how far it got, and `next` continues from there.
-        Other filters apply first, so a status, a key or a time range makes a search shorter. An instance runs two
-        searches at a time; others wait.
+        `expression` and `text` search headers and bodies, which have no index. One page therefore scans at most 50,000
+        messages or 64 MiB, for about a second. `searched` reports how far the scan got, and `next` continues from
+        there. The other filters are applied first, so a status, a key or a time range makes a search faster. An
+        instance runs two searches at a time; further searches wait.
       parameters:
         - name: status
           in: query
           description: |
-            The message's status, or several separated by commas; with `handler`, the status of its delivery to that
-            handler.
+            Filter by message status. Separate several statuses with commas. With `handler`, the filter applies to the
+            status of the message's delivery to that handler.
           explode: false
           schema: {$ref: "#/components/schemas/Statuses"}
           x-oapi-codegen-extra-tags: {validate: "omitnil,statuses"}
         - name: expression
           in: query
           description: |
-            In [CEL](https://cel.dev), as handlers have it, such as `body.data.object.amount > 1000`. A message on which it
-            fails isn't found.
+            Filter by a [CEL](https://cel.dev) expression, with the same syntax as a handler's `expression`, such as
+            `body.data.object.amount > 1000`. Messages on which the expression fails are omitted.
           schema: {type: string, minLength: 1, maxLength: 1000}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
         - name: text
           in: query
           description: |
-            Occurs in the body or in a header, in any case, however JSON or a form escapes it. White space beside
-            punctuation doesn't count. Headers that are shown as `***` aren't searched.
+            Search for this text in the body and the headers. The search ignores case, JSON and form escaping, and
+            white space next to punctuation. Headers that are shown as `***` aren't searched.
           schema: {type: string, minLength: 1, maxLength: 200}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=200"}
         - {$ref: "#/components/parameters/SourceFilter"}
@@ -527,13 +559,15 @@ paths:
         - {$ref: "#/components/parameters/To"}
         - name: order
           in: query
-          description: "`asc` has the oldest first."
+          description: The sort order. `asc` lists the oldest messages first.
           schema: {type: string, enum: [desc, asc], x-enum-varnames: [NewestFirst, OldestFirst], default: desc}
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=desc asc"}
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/MessageList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/MessageList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /messages/{id}:
     parameters:
@@ -543,7 +577,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [messages]
-      summary: One message, with its headers, body and deliveries
+      summary: Get a message with its headers, body and deliveries
       responses:
         "200": {description: The message., content: {application/json: {schema: {$ref: "#/components/schemas/MessageDetail"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -555,7 +589,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [messages]
-      summary: One message without its body, which may be long
+      summary: Get a message without its body
       responses:
         "200": {description: The message., content: {application/json: {schema: {$ref: "#/components/schemas/MessageHead"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -567,13 +601,18 @@ paths:
       x-role: read
       x-scoped: true
       tags: [messages]
-      summary: The body alone, byte for byte as it came
-      description: Always a file to save, whatever type the provider gave it, so no browser shows or runs it.
+      summary: Download a message's body, exactly as it was received
+      description: |
+        The body is always served as a download, regardless of the provider's content type, so that a browser doesn't
+        render or execute it.
       responses:
         "200":
-          description: The bytes.
+          description: The raw body.
           headers:
-            Content-Disposition: {required: true, description: "With a name for the file, such as `message-1042.json`.", schema: {type: string}}
+            Content-Disposition:
+              required: true
+              description: Contains a file name, such as `message-1042.json`.
+              schema: {type: string}
           content: {application/octet-stream: {schema: {type: string, format: binary}}}
         default: {$ref: "#/components/responses/Problem"}
   /messages/{id}/timeline:
@@ -584,10 +623,11 @@ paths:
       x-role: read
       x-scoped: true
       tags: [messages]
-      summary: What happened to a message, in order of time
+      summary: Get a message's history, in chronological order
       description: |
-        Built from the message, the latest 1000 rows of each ledger, and the current sources and handlers. A successful
-        attempt is the event `done`. A failed attempt began `duration` before its event.
+        The timeline is built from the message, the current sources and handlers, and the message's latest attempts,
+        outcomes and audit entries (up to 1000 of each). A successful attempt appears as the event `done`. The event of
+        a failed attempt has the time at which the attempt ended; subtract `duration` to get its start.
       responses:
         "200": {description: The timeline., content: {application/json: {schema: {$ref: "#/components/schemas/Timeline"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -601,14 +641,16 @@ paths:
       tags: [messages]
       summary: Deliver a message again
       description: |
-        To the handlers of its finished deliveries, or to those of them that are named. A message that is
-        UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-        a delivery to a named handler isn't finished, or when there is nothing to replay.
+        Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+        to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+        the delivery to a named handler hasn't finished, or if there is nothing to replay.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/Replay"}}}
       responses:
-        "200": {description: "The new deliveries; with `dry_run`, those that there would be.", content: {application/json: {schema: {$ref: "#/components/schemas/Replayed"}}}}
+        "200":
+          description: The new deliveries. With `dry_run`, the deliveries that would be created.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Replayed"}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /parked:
@@ -617,17 +659,17 @@ paths:
       x-role: read
       x-scoped: true
       tags: [deliveries]
-      summary: Why deliveries are parked, by handler and cause
+      summary: Count parked deliveries by handler and cause
       description: |
-        A cause is a handler, an error class and a response status: those of the latest attempt of each delivery. With
-        `last_error_class` and `last_response_status` a list or a job selects exactly these deliveries. The latest
-        50,000 parked deliveries are counted, and each handler has its share. A count that reached this limit has
-        `at_least`.
+        Groups parked deliveries by handler, and by the error class and response status of their latest attempt. To
+        select exactly the deliveries of one group in a list or a job, filter by `handler`, `last_error_class` and
+        `last_response_status`. At most the latest 50,000 parked deliveries are counted, and this limit is divided
+        among the handlers. A count that reached the limit has `at_least`.
       parameters:
         - {$ref: "#/components/parameters/HandlerFilter"}
       responses:
         "200":
-          description: The causes, by handler, the most frequent first.
+          description: The causes, sorted by handler, most frequent first.
           content: {application/json: {schema: {$ref: "#/components/schemas/ParkedCauseList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /deliveries:
@@ -636,8 +678,8 @@ paths:
       x-role: read
       x-scoped: true
       tags: [deliveries]
-      summary: Deliveries, newest message first
-      description: A message that reached no handler (UNROUTED, DUPLICATE) has none; find it among the messages.
+      summary: List deliveries, newest message first
+      description: An UNROUTED or DUPLICATE message has no deliveries. Use `GET /messages` to find it.
       parameters:
         - name: status
           in: query
@@ -654,39 +696,44 @@ paths:
         - name: response_status
           in: query
           description: |
-            A failed attempt of the delivery got this response status, and had `error_class` if that is given. A status
-            below 300 matches the response that finished the delivery.
+            Select deliveries that had a failed attempt with this HTTP status. If `error_class` is set, the same
+            attempt must have that class. A status below 300 matches the response that completed the delivery.
           schema: {type: integer, minimum: 100, maximum: 599}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=100,max=599"}
         - name: last_error_class
           in: query
           description: |
-            The error class of the latest attempt of a FAILED or MANUAL_REQUIRED delivery. `unknown`: an earlier
-            release recorded it.
+            Select FAILED or MANUAL_REQUIRED deliveries whose latest attempt has this error class. `unknown` matches
+            attempts that an earlier release recorded without a class.
           schema: {type: string, enum: [status, timeout, connection, tls, refused, redirect, request, token, late, function, result, unroutable, lease_expired, unknown]}
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired unknown"}
         - name: last_response_status
           in: query
-          description: The response status of the latest attempt of such a delivery; 0 if there was no response.
+          description: |
+            Select FAILED or MANUAL_REQUIRED deliveries whose latest attempt got this HTTP status. 0 matches attempts
+            without a response.
           schema: {type: integer, minimum: 0, maximum: 599}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=599"}
         - name: job
           in: query
           description: |
-            The number of a job. Lists the deliveries that it moved, or with `skipped` those that it skipped.
+            Select the deliveries that the job with this id acted on. With `skipped`, select the deliveries that the
+            job skipped.
           schema: {type: string, examples: ["12"]}
         - name: skipped
           in: query
           description: |
-            With `job`. Lists the deliveries whose status had changed before the job reached them, or that the database
-            rejected.
+            Requires `job`. Select the deliveries that the job skipped, because their status had changed before the job
+            reached them or because the database rejected the change.
           schema: {type: boolean}
         - {$ref: "#/components/parameters/From"}
         - {$ref: "#/components/parameters/To"}
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/DeliveryList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeliveryList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /deliveries/{id}:
     parameters:
@@ -696,7 +743,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [deliveries]
-      summary: One delivery, with its attempts and outcomes
+      summary: Get a delivery with its attempts and outcomes
       responses:
         "200": {description: The delivery., content: {application/json: {schema: {$ref: "#/components/schemas/DeliveryDetail"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -708,15 +755,17 @@ paths:
       x-role: operate
       x-scoped: true
       tags: [deliveries]
-      summary: A delivery's request, to send to a developer's machine
+      summary: Get a delivery as an HTTP request, to send it to a development machine
       description: |
-        The signature is new, and valid for five minutes. The handler's credentials are omitted, and so are headers of
-        the provider that are shown as `***`, such as its signature. The body is that of the message. 409 when the
-        handler is deleted or has a secret that can't be used.
+        The request has a new signature, which is valid for five minutes. Its body is the message's body. The handler's
+        credentials are omitted. Provider headers that the API shows as `***`, such as the provider's signature, are
+        omitted too. Returns 409 if the handler was deleted or if one of its secrets can't be used.
       parameters:
         - name: to
           in: query
-          description: Where `curl` sends it. By default `http://localhost:3000`, with the path that the handler's URL has.
+          description: |
+            The URL to which the `curl` command sends the request. The default is `http://localhost:3000`, followed by
+            the path of the handler's URL.
           schema: {type: string, maxLength: 2000}
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2000,token_url"}
       responses:
@@ -732,13 +781,16 @@ paths:
       tags: [deliveries]
       summary: Retry a parked or failed delivery now
       description: |
-        It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-        /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+        The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+        time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+        its `claim_seq` has changed.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ParkedAction"}}}
       responses:
-        "200": {description: The delivery as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Delivery"}}}}
+        "200":
+          description: The updated delivery.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Delivery"}}}
         default: {$ref: "#/components/responses/Problem"}
   /deliveries/{id}/discard:
     parameters:
@@ -749,12 +801,14 @@ paths:
       x-scoped: true
       tags: [deliveries]
       summary: Discard a parked delivery
-      description: It ends as DISCARDED; a replay can still run it again.
+      description: The delivery becomes DISCARDED. It can still be replayed later.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ParkedAction"}}}
       responses:
-        "200": {description: The delivery as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Delivery"}}}}
+        "200":
+          description: The updated delivery.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Delivery"}}}
         default: {$ref: "#/components/responses/Problem"}
   /deliveries/{id}/done:
     parameters:
@@ -765,12 +819,14 @@ paths:
       x-scoped: true
       tags: [deliveries]
       summary: Mark a parked delivery as delivered
-      description: Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+      description: Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ParkedAction"}}}
       responses:
-        "200": {description: The delivery as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Delivery"}}}}
+        "200":
+          description: The updated delivery.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Delivery"}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /jobs:
@@ -779,7 +835,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [jobs]
-      summary: Jobs, the latest first
+      summary: List jobs, newest first
       description: A token that is limited to some sources or handlers sees only the jobs that it has created.
       parameters:
         - name: status
@@ -790,7 +846,9 @@ paths:
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/JobList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobList"}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: CreateJob
@@ -799,22 +857,25 @@ paths:
       tags: [jobs]
       summary: Act on all deliveries that match a filter
       description: |
-        A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-        finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-        message and works in small transactions on the leader; if that instance dies, the next leader continues.
+        A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+        that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+        leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+        leader continues the job.
 
-        Retries and replays are added to a handler only while fewer deliveries are due there than half its
-        `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-        handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-        matching deliveries.
+        To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+        deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+        retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+        response counts the matching deliveries.
 
-        After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-        failed and parked deliveries now. The job's `outcome` reports what became of them.
+        After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+        handler's failed and parked deliveries. The job's `outcome` reports their results.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewJob"}}}
       responses:
-        "200": {description: "`dry_run`: what the job would do.", content: {application/json: {schema: {$ref: "#/components/schemas/JobPlan"}}}}
+        "200":
+          description: With `dry_run`, what the job would do.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobPlan"}}}
         "201": {description: The job., content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /jobs/{id}:
@@ -825,7 +886,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [jobs]
-      summary: One job, with its progress and outcome
+      summary: Get a job with its progress and outcome
       responses:
         "200": {description: The job., content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -838,12 +899,14 @@ paths:
       x-scoped: true
       tags: [jobs]
       summary: Cancel a job
-      description: This doesn't undo what the job has done. 409 if it isn't running any more.
+      description: Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
       responses:
-        "200": {description: The job as it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}}
+        "200":
+          description: The updated job.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /quarantine:
@@ -852,31 +915,36 @@ paths:
       x-role: read
       x-scoped: true
       tags: [quarantine]
-      summary: Refused requests, the newest first
+      summary: List refused requests, newest first
       description: |
-        Requests that a source refused for their signature, time or content, or that PostgreSQL refused for a value.
-        The settings limit how many are kept, and for how long. Only part of a flood is kept;
-        `inboxd_quarantine_left_out_total` counts the rest.
+        Lists requests that a source refused because of their signature, timestamp or content, and requests with a
+        value that PostgreSQL rejected. The server's settings limit how many requests are kept, and for how long.
+        During a flood of refused requests only some are kept; `inboxd_quarantine_left_out_total` counts the rest.
 
-        Two kinds were answered with 2xx: `needs_confirmation`, a subscription that an operator has to confirm at the
-        provider, and `different_body`, a request that has the id of a stored message and a different body.
+        Two kinds of requests in the list got a 2xx response. `needs_confirmation` is a subscription request that an
+        operator must confirm at the provider. `different_body` is a request with the id of a stored message but a
+        different body.
       parameters:
         - {$ref: "#/components/parameters/SourceFilter"}
         - name: refused_for
           in: query
-          description: "The reason, as `inboxd_requests_rejected_total` has it, such as `signature_mismatch`."
+          description: |
+            Filter by the reason for the refusal, such as `signature_mismatch`. The values are the reasons of the
+            metric `inboxd_requests_rejected_total`.
           schema: {type: string, maxLength: 100}
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=100"}
         - name: held
           in: query
-          description: With `true` only messages from a queue.
+          description: If true, select only messages that came from a message queue.
           schema: {type: boolean}
         - {$ref: "#/components/parameters/From"}
         - {$ref: "#/components/parameters/To"}
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/QuarantineList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/QuarantineList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /quarantine/reasons:
     get:
@@ -884,15 +952,15 @@ paths:
       x-role: read
       x-scoped: true
       tags: [quarantine]
-      summary: How many requests were refused, by source and reason
+      summary: Count refused requests by source and reason
       description: |
-        Counts what is in quarantine. Each source has its share of the rows that are looked at, the newest first; a
-        count that reached this limit has `at_least`.
+        Counts the requests in quarantine, newest first. The number of rows that are scanned is limited, and the limit
+        is divided among the sources. A count that reached the limit has `at_least`.
       parameters:
         - {$ref: "#/components/parameters/SourceFilter"}
       responses:
         "200":
-          description: The 500 most frequent, the most frequent first.
+          description: The 500 largest groups, largest first.
           content: {application/json: {schema: {$ref: "#/components/schemas/RefusalReasonList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /quarantine/verify:
@@ -903,21 +971,23 @@ paths:
       tags: [quarantine]
       summary: Verify refused requests again
       description: |
-        Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-        passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-        provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-        matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-        and `refused_for` shows which would still be refused.
+        Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+        the time at which each request arrived. A request that passes is stored with its original arrival time,
+        delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+        meantime, it is a duplicate. Requests that fail stay in the quarantine.
 
-        A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-        names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-        and a hash.
+        One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+        With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+
+        A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+        unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+        new `message_id` is the provider's id, followed by `~` and a hash.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/QuarantineVerification"}}}
       responses:
         "200":
-          description: The result of each request.
+          description: The result for each request.
           content: {application/json: {schema: {$ref: "#/components/schemas/VerifiedList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /quarantine/{id}:
@@ -928,8 +998,8 @@ paths:
       x-role: read
       x-scoped: true
       tags: [quarantine]
-      summary: One refused request, with its headers and body
-      description: Credentials, signatures and the values of the query are shown as `***`.
+      summary: Get a refused request with its headers and body
+      description: Credentials, signatures and the values of query parameters are shown as `***`.
       responses:
         "200": {description: The request., content: {application/json: {schema: {$ref: "#/components/schemas/QuarantinedDetail"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -949,8 +1019,10 @@ paths:
       x-role: read
       x-scoped: true
       tags: [deliveries]
-      summary: Failed attempts, the latest first
-      description: Also expired leases, and attempts that were reported after their claim was lost.
+      summary: List failed attempts, newest first
+      description: |
+        Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
+        claim on the delivery.
       parameters:
         - {$ref: "#/components/parameters/SourceFilter"}
         - {$ref: "#/components/parameters/HandlerFilter"}
@@ -962,7 +1034,9 @@ paths:
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/AttemptList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/AttemptList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /outcomes:
     get:
@@ -970,8 +1044,9 @@ paths:
       x-role: read
       x-scoped: true
       tags: [deliveries]
-      summary: Outcomes of deliveries, the latest first
-      description: A message that reached no handler (UNROUTED, DUPLICATE) has one without a delivery.
+      summary: List the outcomes of deliveries, newest first
+      description: |
+        An outcome records how a delivery finished. An UNROUTED or DUPLICATE message has an outcome without a delivery.
       parameters:
         - name: result
           in: query
@@ -986,7 +1061,9 @@ paths:
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/OutcomeList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/OutcomeList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /lookup:
     get:
@@ -994,8 +1071,8 @@ paths:
       x-role: read
       x-scoped: true
       tags: [messages]
-      summary: Messages and deliveries with a key, newest first
-      description: The messages of every source whose `biz_key`, `ordering_key` or `message_id` is the key, with their deliveries.
+      summary: Find messages and their deliveries by key, newest first
+      description: Searches all sources for messages whose `biz_key`, `ordering_key` or `message_id` equals the key.
       parameters:
         - name: key
           in: query
@@ -1006,7 +1083,9 @@ paths:
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/FoundList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FoundList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /tail:
     get:
@@ -1016,36 +1095,42 @@ paths:
       tags: [messages]
       summary: Stream messages and deliveries
       description: |
-        Server-sent events. `message` is a message that was stored. `delivery` is a delivery that failed, was parked or
-        finished. The data of each is one JSON object, a `Message` or a `Delivery`. Filters apply to what the event
-        shows: a message that is sent as PENDING isn't sent again when it is DONE, but its delivery is.
+        A stream of server-sent events. A `message` event reports a stored message. A `delivery` event reports a
+        delivery that failed, was parked or finished. The event's data is one JSON object, a `Message` or a `Delivery`.
+        Filters apply to the data of each event. A message is sent only once: if it was sent as PENDING, its completion
+        appears only as a `delivery` event.
 
-        Each event has an id. `Last-Event-ID` resumes the stream after it, with the same filters, on any instance, for
-        as long as the rows are kept. Nothing is lost, whenever it was committed, and nothing is sent twice. Ids are
-        also sent without an event: when the stream begins, when it has caught up, and then about every 15 s.
+        Each event has an id. Send it as `Last-Event-ID`, with the same filters, to resume the stream after that event.
+        This works on any instance, for as long as the rows are retained. No event is lost or repeated, regardless of
+        when its transaction committed. The stream also sends an id without an event when it starts, when it has caught
+        up, and then about every 15 s.
 
-        Events arrive within about a second, in commit order. Among those of the same moment, messages come first, then
-        failures, then finished deliveries. A delivery whose status has changed since it failed is sent as FAILED, even
-        if it was parked. For a message that comes out of quarantine only the deliveries are sent.
+        Events arrive within about a second, in commit order. Among simultaneous events, messages come first, then
+        failures, then finished deliveries. If a delivery's status has changed since it failed, the failure is sent
+        with the status FAILED, even if the delivery was parked. For a message that is recovered from the quarantine,
+        only its deliveries are sent.
 
         The stream ends when the instance stops, when the token is no longer valid, or when the client stops reading.
-        Resume it then. An instance serves at most 100 streams, and 20 for a token that is limited to some sources or
-        handlers. Beyond that it answers 503.
+        The client should then resume it. An instance serves at most 100 streams, and at most 20 for a token that is
+        limited to some sources or handlers. Further requests get 503.
       parameters:
         - name: Last-Event-ID
           in: header
-          description: The id of the last event that was read; it continues the same stream with the same filters, anything else is a 400.
+          description: |
+            The id of the last event that the client received. The request must have the same filters as the original
+            stream; otherwise it gets 400.
           schema: {type: string}
         - name: since
           in: query
           description: |
-            Start with the events since this time; by default with those from now on. Last-Event-ID takes precedence.
+            Start with the events since this time. Without it, the stream starts with new events. Last-Event-ID takes
+            precedence.
           schema: {type: string, format: date-time}
         - name: status
           in: query
           description: |
-            Of the message or the delivery, or several separated by commas; with `handler`, a message's delivery to
-            that handler.
+            Filter by the status of the message or delivery. Separate several statuses with commas. With `handler`, a
+            message is filtered by the status of its delivery to that handler.
           explode: false
           schema: {$ref: "#/components/schemas/Statuses"}
           x-oapi-codegen-extra-tags: {validate: "omitnil,statuses"}
@@ -1061,26 +1146,27 @@ paths:
       x-role: read
       x-scoped: true
       tags: [system]
-      summary: Rates, backlog, latency and parked deliveries
+      summary: Get rates, backlog, latency and parked deliveries
       description: |
-        No query scans a whole table, so it stays fast with many rows. A count that reached its limit has `at_least`,
-        and one from PostgreSQL's statistics or a sample has `estimated`. All other counts are exact.
+        This operation scans no table completely, so it stays fast on a large database. A count that reached its limit
+        has `at_least`. A count that is based on PostgreSQL's statistics or on a sample has `estimated`. All other
+        counts are exact.
       parameters:
         - name: minutes
           in: query
-          description: The window for rates and latencies, in minutes.
+          description: The time window for rates and latencies, in minutes.
           schema: {type: integer, minimum: 1, maximum: 60, default: 5}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=60"}
         - name: top
           in: query
           description: |
-            Limits `handlers` and `sources` to this many entries each, the busiest first: handlers by backlog and then by
-            attempts, sources by requests. The totals still cover all.
+            The maximum number of entries in `handlers` and in `sources`, busiest first. Handlers are ranked by backlog
+            and then by attempts; sources are ranked by requests. The totals still include all handlers and sources.
           schema: {type: integer, minimum: 1, maximum: 1000}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
         - name: only_handler
           in: query
-          description: Limits `handlers` to the one with this name. The totals still cover all.
+          description: Return only the handler with this name in `handlers`. The totals still include all handlers.
           schema: {type: string}
       responses:
         "200": {description: The statistics., content: {application/json: {schema: {$ref: "#/components/schemas/Stats"}}}}
@@ -1091,24 +1177,27 @@ paths:
       x-role: read
       x-scoped: true
       tags: [system]
-      summary: Counts of requests and attempts over time
+      summary: Get counts of requests and attempts over time
       description: |
-        Instances count by minute, source and handler, so it stays fast with many messages. The history covers 14 days.
-        An instance stores its counts every 5 s, so one that is killed loses its last counts.
+        Instances keep counters per minute, source and handler, so this operation stays fast with many messages. The
+        history covers 14 days. An instance saves its counters every 5 s; if it is killed, its unsaved counts are lost.
       parameters:
         - {$ref: "#/components/parameters/SourceFilter"}
         - {$ref: "#/components/parameters/HandlerFilter"}
         - name: from
           in: query
-          description: The beginning; by default an hour before the end. The first step may begin earlier.
+          description: |
+            The start of the time range. The default is one hour before `to`. The first step can start earlier.
           schema: {type: string, format: date-time}
         - name: to
           in: query
-          description: The end; by default now.
+          description: The end of the time range. The default is now.
           schema: {type: string, format: date-time}
         - name: step
           in: query
-          description: How long a step is, in whole minutes, such as 5m. By default it gives 60 steps or fewer, and one more if the first begins earlier.
+          description: |
+            The length of one step, in whole minutes, such as 5m. The default divides the time range into at most 60
+            steps, plus one if the first step starts before `from`.
           schema: {type: string}
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=1m 24h"}
       responses:
@@ -1120,22 +1209,27 @@ paths:
       x-role: read
       x-scoped: true
       tags: [system]
-      summary: Problems, and how to fix them
+      summary: List problems and how to fix them
       description: |
-        Checks the database, its settings and rights, the schema, secrets, clocks, listeners, sources, handlers and
-        outboxes, as `inboxd doctor` does. It answers quickly, however many messages there are. A check that can't run
-        is a finding, too. A token that is limited to some sources or handlers sees only their findings.
+        Runs the same checks as `inboxd doctor`: the database, its settings and privileges, the schema, secrets,
+        clocks, listeners, sources, handlers and outboxes. The response time doesn't depend on the number of messages.
+        A check that can't run is reported as a finding too. A token that is limited to some sources or handlers sees
+        only the findings for those sources and handlers.
       responses:
-        "200": {description: "The findings, the worst first.", content: {application/json: {schema: {$ref: "#/components/schemas/FindingList"}}}}
+        "200":
+          description: The findings, most severe first.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FindingList"}}}
         default: {$ref: "#/components/responses/Problem"}
   /system:
     get:
       operationId: GetSystem
       x-role: read
       tags: [system]
-      summary: Versions, leader, instances, partitions, and the oldest snapshot
+      summary: Get versions, leader, instances, partitions and the oldest database snapshot
       responses:
-        "200": {description: The system., content: {application/json: {schema: {$ref: "#/components/schemas/System"}}}}
+        "200":
+          description: The system information.
+          content: {application/json: {schema: {$ref: "#/components/schemas/System"}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /tokens:
@@ -1143,8 +1237,8 @@ paths:
       operationId: ListTokens
       x-role: admin
       tags: [tokens]
-      summary: All tokens, oldest first
-      description: Includes revoked and expired tokens. Their values are never shown again.
+      summary: List all tokens, oldest first
+      description: Includes revoked and expired tokens. Token values are not returned.
       responses:
         "200": {description: The tokens., content: {application/json: {schema: {$ref: "#/components/schemas/TokenList"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1154,8 +1248,12 @@ paths:
       tags: [tokens]
       summary: Create a token
       description: |
-        `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-        deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+        The role `read` can view everything except secrets and the audit log.
+
+        The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+        quarantined requests; send test events to sources; and pause, resume and ping handlers.
+
+        The role `admin` can also change sources, handlers and tokens, and read the audit log.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewToken"}}}
@@ -1172,7 +1270,9 @@ paths:
       x-role: admin
       tags: [tokens]
       summary: Revoke a token
-      description: It is refused from now on. Its name stays taken, so that the audit's entries mean one token.
+      description: |
+        The token is refused from now on. Its name can't be reused, so that each name in the audit log identifies one
+        token.
       responses:
         "204": {description: Revoked.}
         default: {$ref: "#/components/responses/Problem"}
@@ -1183,7 +1283,7 @@ paths:
       x-role: read
       x-scoped: true
       tags: [session]
-      summary: The caller's identity and permissions
+      summary: Get the caller's identity and permissions
       description: Describes the request's token, whether it was sent as a bearer token or a cookie.
       responses:
         "200":
@@ -1197,14 +1297,15 @@ paths:
       tags: [session]
       summary: Sign in
       description: |
-        Send the token as bearer. The answer sets a cookie that stands for the token for 12 hours, on every instance,
-        and that no script can read. It ends immediately when the token does. From pages of other sites the cookie
-        changes nothing. A new session needs the token again; a cookie can't create one.
+        Send the token as a bearer token. The response sets a session cookie that replaces the token for 12 hours, on
+        every instance. Scripts can't read the cookie. The session ends immediately when the token expires or is
+        revoked. Cross-site requests can't use the cookie to make changes. Creating a session always requires the
+        token; a cookie is not enough.
       responses:
         "201":
-          description: The same as `GET /session` returns.
+          description: The caller's identity, as returned by `GET /session`.
           headers:
-            Set-Cookie: {description: The session., schema: {type: string}}
+            Set-Cookie: {description: The session cookie., schema: {type: string}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Identity"}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
@@ -1218,7 +1319,7 @@ paths:
         "204":
           description: Signed out.
           headers:
-            Set-Cookie: {description: The browser forgets the session., schema: {type: string}}
+            Set-Cookie: {description: Deletes the session cookie in the browser., schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
 
   /audit:
@@ -1227,43 +1328,46 @@ paths:
       x-role: admin
       x-scoped: true
       tags: [audit]
-      summary: Who changed what, and why; the latest first
+      summary: List audit log entries, newest first
       description: |
-        Each change of a source, handler, token, delivery or job wrote its entry in its own transaction, and nothing changes an
-        entry. `message`, `object` and `job` are indexed; with the other filters a page looks at 10,000 entries at most.
+        Each change to a source, handler, token, delivery or job writes an entry in the same transaction. Entries can't
+        be modified. The filters `message`, `object` and `job` use an index. With the other filters, one page scans at
+        most 10,000 entries.
       parameters:
         - name: actor
           in: query
-          description: The name of the token, or the user of a local command.
+          description: Filter by token name, or by the user who ran a local command.
           schema: {type: string, maxLength: 200}
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=200"}
         - name: action
           in: query
-          description: Such as `source.change`.
+          description: Filter by action, such as `source.change`.
           schema: {type: string, maxLength: 100}
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=100"}
         - name: object
           in: query
-          description: The name of a source, handler or token, or the id of a delivery or job.
+          description: Filter by the name of a source, handler or token, or by the id of a delivery or job.
           schema: {type: string, maxLength: 200}
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=200"}
         - {$ref: "#/components/parameters/MessageFilter"}
         - name: job
           in: query
-          description: The number of a job.
+          description: Filter by job id.
           schema: {type: string, examples: ["12"]}
         - name: from
           in: query
-          description: At this time or later.
+          description: Select entries written at or after this time.
           schema: {type: string, format: date-time}
         - name: to
           in: query
-          description: Before this time.
+          description: Select entries written before this time.
           schema: {type: string, format: date-time}
         - {$ref: "#/components/parameters/Cursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/AuditList"}}}}
+        "200":
+          description: One page of results.
+          content: {application/json: {schema: {$ref: "#/components/schemas/AuditList"}}}
         default: {$ref: "#/components/responses/Problem"}
 
 components:
@@ -1282,7 +1386,7 @@ components:
       name: name
       in: path
       required: true
-      description: Its name.
+      description: The name of the source, handler, provider or token.
       schema: {type: string, examples: [shop]}
     SecretID:
       name: secret
@@ -1294,13 +1398,13 @@ components:
       name: id
       in: path
       required: true
-      description: The message's number.
+      description: The message's number, which inboxd assigned (the message's `id`).
       schema: {type: string, examples: ["1042"]}
     DeliveryID:
       name: id
       in: path
       required: true
-      description: "`{message}.{handler}`, as lists show it."
+      description: The delivery's id, in the form `{message}.{handler}`, as returned in lists.
       schema: {type: string, examples: ["1042.3"]}
     JobNumber:
       name: id
@@ -1312,7 +1416,7 @@ components:
       name: id
       in: path
       required: true
-      description: The request's number.
+      description: The number of the quarantined request (its `id`).
       schema: {type: string, examples: ["1043"]}
     TaskNumber:
       name: id
@@ -1323,22 +1427,23 @@ components:
     SourceFilter:
       name: source
       in: query
-      description: Name of a source; of a deleted one if no other has the name.
+      description: Filter by source name. If no current source has this name, a deleted source with this name matches.
       schema: {type: string}
     HandlerFilter:
       name: handler
       in: query
-      description: Name of a handler; of a deleted one if no other has the name.
+      description: |
+        Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
       schema: {type: string}
     MessageTypeFilter:
       name: message_type
       in: query
-      description: A message type, or a glob of types as handlers have them, such as `payment_intent.*`.
+      description: Filter by message type. Globs work as in a handler's `message_types`, such as `payment_intent.*`.
       schema: {type: string}
     MessageIDFilter:
       name: message_id
       in: query
-      description: The provider's id of the event.
+      description: The id that the provider gave the event.
       schema: {type: string}
     BizKeyFilter:
       name: biz_key
@@ -1353,62 +1458,67 @@ components:
     ErrorClassFilter:
       name: error_class
       in: query
-      description: An attempt of the delivery failed with this error class.
+      description: Select deliveries that had a failed attempt with this error class.
       schema: {type: string, enum: [status, timeout, connection, tls, refused, redirect, request, token, late, function, result, unroutable, lease_expired]}
       x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired"}
     From:
       name: from
       in: query
-      description: Received at or after this time.
+      description: Select items that were received at or after this time.
       schema: {type: string, format: date-time}
     To:
       name: to
       in: query
-      description: Received before this time.
+      description: Select items that were received before this time.
       schema: {type: string, format: date-time}
     MessageFilter:
       name: message
       in: query
-      description: The message's number.
+      description: Filter by message number (the message's `id`).
       schema: {type: string}
     ResponseStatusFilter:
       name: response_status
       in: query
-      description: The handler's response status.
+      description: Filter by the HTTP status of the handler's response.
       schema: {type: integer, minimum: 100, maximum: 599}
       x-oapi-codegen-extra-tags: {validate: "omitnil,min=100,max=599"}
     FinishedFrom:
       name: from
       in: query
-      description: Finished at or after this time.
+      description: Select items that finished at or after this time.
       schema: {type: string, format: date-time}
     FinishedTo:
       name: to
       in: query
-      description: Finished before this time.
+      description: Select items that finished before this time.
       schema: {type: string, format: date-time}
     Cursor:
       name: cursor
       in: query
-      description: The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+      description: |
+        The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+        otherwise the request gets 400.
       schema: {type: string}
     Limit:
       name: limit
       in: query
-      description: Maximum items per page.
+      description: The maximum number of items per page.
       schema: {type: integer, minimum: 1, maximum: 500, default: 50}
       x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=500"}
 
   responses:
     Problem:
       description: |
-        What went wrong. 400: the request can't be read. 401: no valid token. 403: the token may not do this. 404: not
-        found. 409: the name is taken, or the delivery or job has changed. 413, 415: the body is too large, or isn't
-        JSON. 422: a value isn't allowed. 429: too many unknown tokens came from the address; wait as long as
-        Retry-After says. 503: the database is unreachable, or all streams are taken; try again.
+        An error. 400: the request is malformed. 401: the token is missing or invalid. 403: the token lacks permission.
+        404: not found. 409: the name is already in use, or the delivery or job has changed. 413: the body is too
+        large. 415: the body isn't JSON. 422: a value is invalid. 429: the client's address sent too many unknown
+        tokens; wait for the time in Retry-After. 503: the database is unreachable, or the limit of streams is reached;
+        try again.
       headers:
-        WWW-Authenticate: {description: "With 401, as RFC 6750 has it.", schema: {type: string}}
-        Retry-After: {description: "With 429 and 503: after how many seconds to try again.", schema: {type: integer}}
+        WWW-Authenticate: {description: "Sent with 401, as defined in RFC 6750.", schema: {type: string}}
+        Retry-After:
+          description: Sent with 429 and 503. The number of seconds to wait before trying again.
+          schema: {type: integer}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   schemas:
@@ -1418,7 +1528,7 @@ components:
       properties:
         type:
           type: string
-          description: Stable; programs decide by it.
+          description: The kind of error. The values are stable, so programs should check this field.
           enum:
             - "urn:inboxd:problem:bad-request"
             - "urn:inboxd:problem:unauthorized"
@@ -1440,14 +1550,16 @@ components:
         detail: {type: string}
         errors:
           type: array
-          description: The fields that are wrong.
+          description: The invalid fields.
           items: {$ref: "#/components/schemas/FieldError"}
         confirmable:
           type: boolean
-          description: "With 422: the request would succeed without `Prefer: handling=strict`."
+          description: "Sent with 422. True if the request would succeed without `Prefer: handling=strict`."
         sign_in:
           type: string
-          description: "With 401: the host of the OpenID provider. People sign in with it at `/sign-in` of this server."
+          description: |
+            Sent with 401. The host of the OpenID provider. Users sign in with that provider at `/sign-in` on this
+            server.
     FieldError:
       type: object
       required: [field, detail]
@@ -1461,7 +1573,7 @@ components:
     Statuses:
       type: array
       minItems: 1
-      x-go-type: Status # with commas, so that programs which give one still compile
+      x-go-type: Status # comma-separated, so that programs that pass one status still compile
       items: {$ref: "#/components/schemas/Status"}
     DeliveryStatus:
       type: string
@@ -1474,13 +1586,22 @@ components:
       properties:
         name: {type: string}
         role: {$ref: "#/components/schemas/Role"}
-        sources: {type: array, description: Globs of names., items: {type: string}}
-        handlers: {type: array, description: Globs of names., items: {type: string}}
+        sources:
+          type: array
+          description: Glob patterns for the names of the sources that the token can access.
+          items: {type: string}
+        handlers:
+          type: array
+          description: Glob patterns for the names of the handlers that the token can access.
+          items: {type: string}
         created_at: {type: string, format: date-time}
         expires_at: {type: string, format: date-time}
         revoked_at: {type: string, format: date-time}
-        valid: {type: boolean, description: Neither revoked nor expired.}
-        person: {type: boolean, description: A person who has signed in with the OpenID provider. Absent for a token.}
+        valid: {type: boolean, description: True if the token is neither revoked nor expired.}
+        person:
+          type: boolean
+          description: |
+            True if this entry represents a user who signed in with the OpenID provider. Absent for an ordinary token.
     TokenList:
       type: object
       required: [items]
@@ -1495,7 +1616,7 @@ components:
         name:
           type: string
           pattern: "^[A-Za-z0-9][A-Za-z0-9._@-]{0,62}$"
-          description: The name of its user or program. A name can be used only once.
+          description: The name of the user or program that will use the token. A name can't be reused.
           x-oapi-codegen-extra-tags: {validate: "required,token_name"}
         role:
           allOf:
@@ -1504,20 +1625,22 @@ components:
         expires_at:
           type: string
           format: date-time
-          description: When it expires. By default it doesn't.
+          description: When the token expires. If omitted, it never expires.
           x-go-type: Time
         sources:
           type: array
           minItems: 1
           maxItems: 100
-          description: Globs of the names of the sources that it is for, as Go's path.Match reads them. By default `["*"]`.
+          description: |
+            Glob patterns (Go's path.Match syntax) for the names of the sources that the token can access.
+            By default `["*"]`.
           items: {type: string, minLength: 1, maxLength: 100}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,min=1,max=100,glob"}
         handlers:
           type: array
           minItems: 1
           maxItems: 100
-          description: Globs of the names of the handlers that it is for. By default `["*"]`.
+          description: Glob patterns for the names of the handlers that the token can access. By default `["*"]`.
           items: {type: string, minLength: 1, maxLength: 100}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,min=1,max=100,glob"}
     CreatedToken:
@@ -1532,7 +1655,7 @@ components:
           description: The bearer token. It is shown only once.
     Role:
       type: string
-      description: What a token may do; each includes those before it.
+      description: The token's permissions. Each role includes the permissions of the roles listed before it.
       enum: [read, operate, admin]
       x-enum-varnames: [RoleRead, RoleOperate, RoleAdmin]
     Source:
@@ -1542,74 +1665,117 @@ components:
         name: {type: string}
         provider: {type: string}
         variant: {type: string}
-        queue: {type: string, description: The message queue that it reads; empty if it accepts requests.}
+        queue:
+          type: string
+          description: The URL of the message queue that the source reads. Empty if the source accepts HTTP requests.
         credentials: {$ref: "#/components/schemas/ShownCredentials"}
         settings: {type: object, additionalProperties: true, x-go-type: json.RawMessage}
-        secret_count: {type: integer, description: How many secrets it has; they are never shown.}
+        secret_count:
+          type: integer
+          description: The number of secrets that the source has. Their values are never shown.
         secret_error:
           type: string
           description: |
-            Why its secrets can't be used on the instance that answers, such as a key or a file that is missing. Until
-            that is fixed nothing is verified, and requests are answered 503.
+            Why the instance that served this request can't use the source's secrets, such as a missing encryption key
+            or file. Until this is fixed, the source verifies nothing and responds with 503.
         secret_warning:
           type: string
-          description: Which of its secrets or passwords seem to be something else, such as a placeholder. They still verify.
-        body_limit: {type: integer, format: int64, description: "Bytes; 0: the server's default, or more if the provider is known to send more."}
+          description: |
+            Names the secrets or passwords that look wrong, such as a placeholder. They are still used for
+            verification.
+        body_limit:
+          type: integer
+          format: int64
+          description: |
+            The maximum body size in bytes. 0 uses the server's default, or a higher limit if the provider is known to
+            send larger bodies.
         enabled: {type: boolean}
-        public_url: {type: string, description: "What its provider calls; empty: the server's public URL and /in/{name}.", x-go-name: PublicURL}
+        public_url:
+          type: string
+          description: The URL that the provider calls. If empty, it is the server's public URL followed by /in/{name}.
+          x-go-name: PublicURL
         url:
           type: string
           description: |
-            What to enter at its provider. `***` stands for a path token. If no public URL is set, it is the address of the
-            public listener, which providers may not reach. Missing where that isn't known, and for outboxes.
+            The webhook URL to enter at the provider. `***` stands for the path token. If no public URL is set, this is
+            the address of the public listener, which providers may be unable to reach. Absent if that address is
+            unknown, and for outbox sources.
           x-go-name: URL
         warnings:
           type: array
           items: {type: string}
-          description: How its messages can be forged or missed with its sheet and settings, and what to do about it.
+          description: |
+            Ways in which the source's sheet and settings allow messages to be forged or missed, and how to prevent
+            that.
         queue_state: {$ref: "#/components/schemas/QueueState"}
         refusing: {$ref: "#/components/schemas/Refusal"}
         health: {$ref: "#/components/schemas/Health"}
-        ignore_unrouted: {type: array, items: {type: string}, description: Message types that it leaves without a handler on purpose.}
-        answer_deadline: {type: string, description: "0s: the sheet's."}
-        rate_limit: {type: number, format: double, description: "Requests per second; 0: no limit."}
-        rate_burst: {type: integer, description: 0 is one second's worth of requests.}
-        silent_after: {type: string, description: "0s: never."}
-        message_days: {type: integer, description: Days to keep messages; 0 is forever.}
-        outcome_days: {type: integer, description: Days to keep outcomes and attempts.}
-        key_days: {type: integer, description: Days for which duplicates are recognised.}
+        ignore_unrouted:
+          type: array
+          items: {type: string}
+          description: Message types that intentionally have no handler.
+        answer_deadline:
+          type: string
+          description: The deadline for responding to the provider. 0s uses the default from the provider's sheet.
+        rate_limit:
+          type: number
+          format: double
+          description: The maximum number of requests per second. 0 means no limit.
+        rate_burst:
+          type: integer
+          description: The burst size of the rate limit. 0 allows one second's worth of requests.
+        silent_after:
+          type: string
+          description: The source is reported as silent if it accepts no request for this long. 0s disables the check.
+        message_days: {type: integer, description: The number of days to keep messages. 0 keeps them forever.}
+        outcome_days: {type: integer, description: The number of days to keep outcomes and attempts.}
+        key_days: {type: integer, description: The number of days for which duplicates are detected.}
         access: {$ref: "#/components/schemas/ShownAccess"}
         created_at: {type: string, format: date-time}
         updated_at: {type: string, format: date-time}
     QueueState:
       type: object
-      description: The state of a source's queue, as last measured by the instance that reads it.
+      description: The state of a source's queue, as last measured by the instance that reads the queue.
       required: [lag, held]
       properties:
-        at: {type: string, format: date-time, description: When it was measured; absent if it never was.}
-        lag: {type: integer, format: int64, description: Messages that are not stored yet.}
+        at:
+          type: string
+          format: date-time
+          description: When the queue was last measured. Absent if it was never measured.
+        lag:
+          type: integer
+          format: int64
+          description: The number of messages in the queue that inboxd hasn't stored yet.
         oldest:
           type: string
           format: date-time
-          description: When the oldest of them was written, if the queue reports that.
-        held: {type: integer, format: int64, description: "Messages that can't be read and wait in quarantine."}
-        problem: {type: string, description: Why nothing is read.}
+          description: When the oldest message that isn't stored yet was written, if the queue reports that time.
+        held:
+          type: integer
+          format: int64
+          description: The number of messages from the queue that inboxd couldn't read and has quarantined.
+        problem: {type: string, description: Why inboxd isn't reading the queue.}
         skipped:
           type: integer
           format: int64
           description: |
-            Messages that the queue removed before they were read, in the last 7 days; absent if there are none. It
-            counts positions, so it is an upper bound.
-        skipped_at: {type: string, format: date-time, description: When the latest of them were found missing.}
+            The number of messages that the queue removed before inboxd read them, in the last 7 days. Absent if there
+            are none. It is computed from positions in the queue, so it is an upper bound.
+        skipped_at: {type: string, format: date-time, description: When inboxd last detected skipped messages.}
     Refusal:
       type: object
-      description: The latest request, if it was refused and the source hasn't been changed since. `GET /quarantine/{id}` has all of it.
+      description: |
+        The source's latest request. Present only if that request was refused and the source hasn't been changed since.
+        `GET /quarantine/{id}` returns the full request.
       required: [request, refused_for, at, advice]
       properties:
-        request: {type: string, description: Its id in quarantine.}
-        refused_for: {type: string, description: "The reason, as `inboxd_requests_rejected_total` has it."}
+        request: {type: string, description: The request's id in the quarantine.}
+        refused_for:
+          type: string
+          description: |
+            Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
         at: {type: string, format: date-time}
-        advice: {type: string, description: What to check first.}
+        advice: {type: string, description: Advice on what to check first.}
     SourceList:
       type: object
       required: [items]
@@ -1623,12 +1789,12 @@ components:
         message_type:
           type: string
           maxLength: 200
-          description: The sample's type; by default the sheet's.
+          description: The message type of the sample event. The default comes from the provider's sheet.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=200,message_type"}
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log.
+          description: The reason for the action. It is recorded in the audit log.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -1640,15 +1806,18 @@ components:
       required: [result, messages, response_status, response_body]
       properties:
         result: {type: string, enum: [stored, duplicate, refused], x-enum-varnames: [TestStored, TestDuplicate, TestRefused]}
-        messages: {type: array, items: {type: string}, description: The numbers of its messages.}
-        refused_for: {type: string, description: "The reason, as `inboxd_requests_rejected_total` has it."}
-        advice: {type: string, description: What to check first if it was refused.}
+        messages: {type: array, items: {type: string}, description: The numbers of the messages in the request.}
+        refused_for:
+          type: string
+          description: |
+            Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
+        advice: {type: string, description: "If the request was refused, advice on what to check first."}
         remarks:
           type: array
           items: {type: string}
-          description: Why the id, the type, a key or the time of a message isn't what the event has.
-        response_status: {type: integer, description: What the provider would have been answered.}
-        response_body: {type: string, description: The first KB of that answer.}
+          description: Explains why a message's id, type, key or time differs from the value in the event.
+        response_status: {type: integer, description: The HTTP status that the provider would have received.}
+        response_body: {type: string, description: The first KB of the response that the provider would have received.}
     ProviderList:
       type: object
       required: [items]
@@ -1656,61 +1825,88 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/ProviderEntry"}}
         url_prefix:
           type: string
-          description: What the URL of a new source begins with; its name follows. Missing where that isn't known.
+          description: |
+            The URL of a new source is this prefix followed by the source's name. Absent if the prefix is unknown.
           x-go-name: URLPrefix
     ProviderEntry:
       type: object
       required: [name, vendor, category]
       properties:
-        name: {type: string, description: What a source names as its `provider`.}
+        name: {type: string, description: The value to use in a source's `provider` field.}
         vendor: {type: string, description: The vendor's full name.}
-        category: {type: string, description: "payment, subscription, logistics, platform or generic."}
+        category: {type: string, description: "One of payment, subscription, logistics, platform or generic."}
     Provider:
       type: object
       required: [name, about, variants, facts]
       properties:
         name: {type: string}
-        about: {type: string, description: What an operator has to do.}
-        default: {type: string, description: The variant of a new source that names none. Without it a source has to name one.}
-        unnamed: {type: string, description: "The variant of an older source that names none, if it is another one."}
+        about: {type: string, description: Setup instructions for the operator.}
+        default:
+          type: string
+          description: The default variant for new sources. If absent, a new source must specify a variant.
+        unnamed:
+          type: string
+          description: The variant used by older sources that specify none, if it differs from `default`.
         variants: {type: array, items: {$ref: "#/components/schemas/ProviderVariant"}}
         facts: {$ref: "#/components/schemas/ProviderFacts"}
     ProviderVariant:
       type: object
-      description: One way in which a vendor signs. The places of ids and keys are templates, as a sheet has them.
+      description: |
+        One of the ways in which a vendor signs its webhooks. The fields for ids and keys are templates that locate the
+        value in a request, in the syntax of sheets.
       required: [name, scheme, message_id, body_unsigned, answer]
       properties:
-        name: {type: string, description: Empty if there is one way only.}
+        name: {type: string, description: The variant's name. Empty if the provider has only one variant.}
         scheme: {type: string}
         secrets:
           type: array
-          description: "The first is given as it is, another one as `name=secret`."
+          description: |
+            The secrets that the variant uses. Pass the first secret as a plain value, and further secrets as
+            `name=secret`.
           items: {$ref: "#/components/schemas/ProviderField"}
-        config: {type: array, description: "What a source sets in its settings, under `config`.", items: {$ref: "#/components/schemas/ProviderField"}}
+        config:
+          type: array
+          description: The values that a source sets under `config` in its `settings`.
+          items: {$ref: "#/components/schemas/ProviderField"}
         message_id: {type: string}
         message_type: {type: string}
         ordering_key: {type: string}
-        biz_key: {type: string, description: What the sheet suggests.}
-        biz_key_types: {type: array, items: {type: string}, description: "Message types that come once, as far as the sheet knows."}
-        duplicate: {type: string, description: What another body under the same id is; absent if it is a duplicate.}
-        body_limit: {type: integer, format: int64, description: "Bytes of the largest body, if some are known to be large."}
+        biz_key: {type: string, description: The business key that the sheet suggests.}
+        biz_key_types:
+          type: array
+          items: {type: string}
+          description: Message types that are known to occur only once for each business key.
+        duplicate:
+          type: string
+          description: |
+            How a request with a known id but a different body is treated. Absent if it is treated as a duplicate.
+        body_limit:
+          type: integer
+          format: int64
+          description: The maximum body size in bytes, if the provider is known to send large bodies.
         body_unsigned:
           type: boolean
-          description: Anyone who knows the secret, or has seen a request, can send any body.
+          description: |
+            True if the body isn't signed. Anyone who knows the secret, or has seen one request, can then send any
+            body.
         tolerance:
           type: string
-          description: How far a request's time may be off, such as `5m0s` or `off`; absent if none is signed.
-        answer: {type: string, description: Status and body for what is stored.}
+          description: |
+            How far a request's timestamp may differ from the server's clock, such as `5m0s` or `off`. Absent if the
+            provider signs no timestamp.
+        answer: {type: string, description: The status and body of the response to a request that was stored.}
         warnings:
           type: array
           items: {type: string}
-          description: How messages can be forged or missed, and what to do about it.
+          description: Ways in which messages can be forged or missed, and how to prevent that.
         replaced_by:
           type: string
-          description: The variant that new sources should use instead. A source that names this one gets this one.
+          description: |
+            The variant that new sources should use instead. A source that specifies the replaced variant still uses
+            it.
     ProviderField:
       type: object
-      description: Something that an operator enters.
+      description: A secret or setting that the operator provides.
       required: [name, about, required]
       properties:
         name: {type: string}
@@ -1723,29 +1919,39 @@ components:
       properties:
         vendor: {type: string, description: The vendor's full name.}
         category: {type: string}
-        sure: {type: string, description: "How far the sheet was checked against the vendor's libraries and documents: verified, partly or unverified."}
-        timeout: {type: string, description: How long the vendor waits for an answer.}
+        sure:
+          type: string
+          description: |
+            How thoroughly the sheet was checked against the vendor's libraries and documentation: verified, partly or
+            unverified.
+        timeout: {type: string, description: How long the vendor waits for a response.}
         retries: {type: string, description: The vendor's retry schedule.}
         pitfalls: {type: array, items: {type: string}}
-        sources: {type: array, items: {type: string}, description: Where the facts come from.}
+        sources: {type: array, items: {type: string}, description: The references on which these notes are based.}
     UnregisteredPath:
       type: object
       required: [path, reason, requests, first_at, last_at, likely, method, client, user_agent]
       properties:
-        path: {type: string, description: "Escaped, as in a URL."}
+        path: {type: string, description: "The requested path, URL-escaped."}
         reason:
           type: string
           description: |
-            As `inboxd_requests_rejected_total` has it: `unknown_source`, `source_disabled`, or `path_token` if the source's
-            path token is missing or wrong.
+            Why the request got 404: `unknown_source`, `source_disabled`, or `path_token` if the source's path token
+            was missing or wrong. The metric `inboxd_requests_rejected_total` uses the same values.
         requests: {type: integer, format: int64}
         first_at: {type: string, format: date-time}
         last_at: {type: string, format: date-time}
-        likely: {type: boolean, description: "Its requests look like webhooks, or a source has a similar name."}
-        meant: {type: string, description: "The source that was probably meant, if one has a similar name."}
-        method: {type: string, description: Of the latest request.}
-        client: {type: string, description: "The address that the latest request came from; empty if that isn't known."}
-        user_agent: {type: string, description: "The User-Agent of the latest request, which its sender chooses."}
+        likely:
+          type: boolean
+          description: True if the requests look like webhooks, or if a source has a similar name.
+        meant:
+          type: string
+          description: The source that the sender probably meant, if a source has a similar name.
+        method: {type: string, description: The HTTP method of the latest request.}
+        client: {type: string, description: The client address of the latest request. Empty if it is unknown.}
+        user_agent:
+          type: string
+          description: The User-Agent header of the latest request. The sender can set it to any value.
     UnregisteredList:
       type: object
       required: [items]
@@ -1760,24 +1966,28 @@ components:
         name:
           type: string
           pattern: "^[a-z0-9][a-z0-9_-]{0,62}$"
-          description: Part of its URL, /in/{name}.
+          description: The source's name. It becomes part of the webhook URL, /in/{name}.
           x-oapi-codegen-extra-tags: {validate: "required,name"}
         provider:
           type: string
           maxLength: 100
           description: |
-            The sheet that verifies its requests. `outbox`, which is no sheet, is for events of your own services: the
-            first of `secrets` is the URL of the service's database, in PostgreSQL, MySQL or MariaDB, and `settings`
-            may have `schema`, `batch` and `keep`. It needs a token for all sources and handlers.
+            The provider whose sheet verifies the source's requests.
+
+            The special value `outbox` reads events from the outbox table of one of your own services. The first entry
+            in `secrets` is then the URL of the service's database (PostgreSQL, MySQL or MariaDB), and `settings` can
+            contain `schema`, `batch` and `keep`. Creating an outbox source requires a token for all sources and
+            handlers.
           examples: [stripe]
           x-oapi-codegen-extra-tags: {validate: "required,max=100"}
         queue:
           type: string
           maxLength: 2048
           description: |
-            The message queue that it reads instead of taking requests, such as `amqps://host/vhost?queue=orders`. It
-            has no password: that is in `credentials`. The sheet reads a message as it reads a request; `queue` is the
-            one for messages as the broker has them. It needs a token for all sources and handlers.
+            The URL of a message queue to read instead of accepting HTTP requests, such as
+            `amqps://host/vhost?queue=orders`. Put the password in `credentials`, not in the URL. The provider's sheet
+            processes each queue message like a request. Use the provider `queue` for plain broker messages. Setting
+            this field requires a token for all sources and handlers.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048"}
         credentials:
           allOf:
@@ -1786,17 +1996,17 @@ components:
         variant:
           type: string
           maxLength: 100
-          description: The sheet's variant; left out for its default.
+          description: The variant of the provider's sheet. Omit it to use the provider's default.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=100"}
         settings:
           type: object
           additionalProperties: true
-          description: What the sheet lets a source configure, and `biz_key`, which any source may have.
+          description: The settings that the provider's sheet defines, and `biz_key`, which every source can set.
           x-go-type: json.RawMessage
           x-oapi-codegen-extra-tags: {validate: "omitnil,object"}
         secrets:
           type: array
-          description: A request may be signed with any of them.
+          description: The secrets for verifying requests. A request may be signed with any of them.
           maxItems: 20
           items: {type: string, maxLength: 16384, writeOnly: true}
           x-oapi-codegen-extra-tags: {validate: "omitempty,max=20,dive,max=16384"}
@@ -1805,64 +2015,66 @@ components:
           format: int64
           minimum: 0
           maximum: 104857600
-          description: "Bytes of a request's body; 0: the server's default, or more if the provider is known to send more. By default 0."
+          description: |
+            The maximum size of a request body in bytes. 0 uses the server's default, or a higher limit if the provider
+            is known to send larger bodies. By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=104857600"}
         enabled:
           type: boolean
-          description: A source that isn't enabled answers 404. By default true.
+          description: A disabled source responds with 404. By default true.
         public_url:
           type: string
           maxLength: 2048
           description: |
-            What its provider calls, exactly, but for a path token and a query. Some providers sign it. Left out or empty, it is the
-            server's public URL and /in/{name}.
+            The exact URL that the provider calls, without the path token and the query string. Some providers include
+            this URL in the signature. If omitted or empty, it is the server's public URL followed by /in/{name}.
           x-go-name: PublicURL
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,public_url"}
         answer_deadline:
           type: string
           description: |
-            The deadline for the response, 0s to 1m. A request whose commit takes longer gets a 503, and is a duplicate
-            if it was committed and comes again. Set it a little below the provider's timeout. 0s uses the sheet's. By
-            default 0s.
+            The deadline for responding to the provider, from 0s to 1m. If the commit takes longer, the request gets
+            503. If the commit still succeeds, the provider's retry is detected as a duplicate. Set the deadline
+            slightly below the provider's timeout. 0s uses the value from the provider's sheet. By default 0s.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 1m"}
         silent_after:
           type: string
           description: |
-            The source counts as silent if it accepts no request for this long, 0s to 8760h. `inboxd_source_silent` and
-            `/stats` report that. 0s is never. By default 0s.
+            The source is reported as silent if it accepts no request for this long, from 0s to 8760h. The metric
+            `inboxd_source_silent` and `/stats` show this. 0s disables the check. By default 0s.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 8760h"}
         ignore_unrouted:
           type: array
           maxItems: 1000
           description: |
-            Message types, or globs as in a handler's `message_types`, that it leaves without a handler on purpose. Unrouted
-            messages of other types are a finding. The list replaces the previous one.
+            Message types that intentionally have no handler. Globs work as in a handler's `message_types`. Unrouted
+            messages of all other types are reported as a finding. The list replaces the previous list.
           items: {type: string, maxLength: 1024}
-          x-go-type-skip-optional-pointer: false # a client says with an empty list that there are none
+          x-go-type-skip-optional-pointer: false # so that a client can send an empty list
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=1000,dive,max=1024,message_type"}
         message_days:
           type: integer
           minimum: 0
           maximum: 36500
           description: |
-            Days to keep its messages, with headers and body, after the day on which they arrived. Messages with
-            unfinished deliveries stay longer. 30 if omitted; 0 is forever.
+            The number of days to keep messages, with their headers and bodies, after the day on which they arrived.
+            Messages with unfinished deliveries are kept longer. 0 keeps messages forever. If omitted, the value is 30.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=36500"}
         outcome_days:
           type: integer
           minimum: 0
           maximum: 36500
           description: |
-            Days to keep outcomes and attempts, at least `message_days`. If omitted, the greater of 30 and
-            `message_days`.
+            The number of days to keep outcomes and attempts. It must be at least `message_days`. If omitted, the value
+            is the greater of 30 and `message_days`.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=36500"}
         key_days:
           type: integer
           minimum: 0
           maximum: 36500
           description: |
-            Days for which duplicate messages and business keys are recognised, at least `outcome_days`. If omitted,
-            the greater of 45 and `outcome_days`.
+            The number of days for which duplicate messages and business keys are detected. It must be at least
+            `outcome_days`. If omitted, the value is the greater of 45 and `outcome_days`.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=36500"}
         rate_limit:
           type: number
@@ -1870,21 +2082,21 @@ components:
           minimum: 0
           maximum: 1000000
           description: |
-            Maximum requests per second and instance; more get a 503 with Retry-After. Only verified requests count, so
-            others can't use up the limit. 0 is no limit. By default 0.
+            The maximum number of requests per second, per instance. Further requests get 503 with Retry-After. Only
+            verified requests count, so forged requests can't use up the limit. 0 means no limit. By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000000"}
         rate_burst:
           type: integer
           minimum: 0
           maximum: 1000000
-          description: The burst size of the rate limit; 0 is one second's worth of requests. By default 0.
+          description: The burst size of the rate limit. 0 allows one second's worth of requests. By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000000"}
         access: {$ref: "#/components/schemas/Access"}
         mock:
           type: boolean
           description: |
-            Generate its secrets, and what else its sheet asks for, so that test events can be signed. Requests of the
-            provider are refused until the source has the provider's own secret. By default false.
+            Generate the source's secrets and required settings, so that inboxd can sign test events. The provider's
+            real requests are refused until you add the provider's secret. By default false.
     SourceChange:
       type: object
       examples: [{enabled: false}]
@@ -1903,11 +2115,14 @@ components:
           allOf:
             - {$ref: "#/components/schemas/Credentials"}
           description: |
-            They replace all previous credentials; {} removes them. A change of the queue needs them, if there are any.
+            Replaces all previous credentials; {} removes them. If the source has credentials, they must be sent again
+            when `queue` changes.
         variant:
           type: string
           maxLength: 100
-          description: An empty text keeps the variant. With another provider, it selects that provider's default.
+          description: |
+            An empty string keeps the current variant. If `provider` changes too, it selects the new provider's default
+            variant.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=100"}
         settings:
           type: object
@@ -1933,28 +2148,28 @@ components:
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,public_url"}
         answer_deadline:
           type: string
-          description: 0s to 1m.
+          description: The deadline for responding to the provider, from 0s to 1m.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 1m"}
         silent_after:
           type: string
-          description: 0s to 8760h.
+          description: The source is reported as silent if it accepts no request for this long, from 0s to 8760h.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 8760h"}
         ignore_unrouted:
           type: array
           maxItems: 1000
           description: |
-            Message types, or globs as in a handler's `message_types`, that it leaves without a handler on purpose. Unrouted
-            messages of other types are a finding. The list replaces the previous one.
+            Message types that intentionally have no handler. Globs work as in a handler's `message_types`. Unrouted
+            messages of all other types are reported as a finding. The list replaces the previous list.
           items: {type: string, maxLength: 1024}
-          x-go-type-skip-optional-pointer: false # a client says with an empty list that there are none
+          x-go-type-skip-optional-pointer: false # so that a client can send an empty list
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=1000,dive,max=1024,message_type"}
         message_days:
           type: integer
           minimum: 0
           maximum: 36500
           description: |
-            Within an hour the leader begins to remove what is older. If it is more than `outcome_days` and `key_days`,
-            and these are omitted, they grow with it.
+            The number of days to keep messages. inboxd starts to remove older messages within an hour. If
+            `outcome_days` and `key_days` are omitted and lower than this value, they are raised to match it.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=36500"}
         outcome_days:
           type: integer
@@ -1983,59 +2198,70 @@ components:
       type: object
       additionalProperties: false
       description: |
-        Who may send to the source, beside what its sheet verifies; all conditions that are set must be met. It is for
-        providers that sign nothing, and for more certainty with those that do. In a change, omitted fields are
-        unchanged. Token and password are stored encrypted, and never shown; each may be env:NAME or file:/path
-        instead.
+        Access restrictions that apply in addition to the provider's signature. A request must meet all conditions that
+        are set. Use them for providers that don't sign requests, or as extra protection. In an update, omitted fields
+        are unchanged. The path token and the password are stored encrypted and never shown. Each of them can also be a
+        reference, env:NAME or file:/path.
       properties:
         networks:
           type: array
           maxItems: 500
-          description: Networks and addresses that requests may come from, others are answered 403; empty for anywhere. Behind a proxy it needs the setting --trusted-proxies.
+          description: |
+            The networks and addresses from which requests are allowed. Other requests get 403. An empty list allows
+            all addresses. Behind a proxy, this requires the setting --trusted-proxies.
           items: {type: string, maxLength: 64}
-          x-go-type-skip-optional-pointer: false # a client says with an empty list that there are none
+          x-go-type-skip-optional-pointer: false # so that a client can send an empty list
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500,dive,max=64,network"}
         path_token:
           type: string
           writeOnly: true
           maxLength: 16384
-          description: The provider calls /in/{name}/{path_token}, and all else is answered 404. 16 to 256 letters, digits and . _ ~ -, or empty for none.
+          description: |
+            A secret segment of the URL. The provider must call /in/{name}/{path_token}; other requests get 404. Use 16
+            to 256 letters, digits and the characters . _ ~ -. An empty string removes the token.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=16384"}
         username:
           type: string
           maxLength: 256
-          description: Of basic auth; goes with password. Without a colon; empty for none.
+          description: |
+            The username for basic authentication. It requires `password` and must not contain a colon. An empty string
+            turns basic authentication off.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=256"}
         password:
           type: string
           writeOnly: true
           minLength: 1
           maxLength: 16384
-          description: Of basic auth; goes with username. Without it requests are answered 401.
+          description: The password for basic authentication. It requires `username`. Requests without it get 401.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=16384"}
         overlap:
           type: string
-          description: How long a token or password that is replaced stays valid, 0s to 720h. By default 24h.
+          description: How long a replaced path token or password stays valid, from 0s to 720h. By default 24h.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 720h"}
     ShownAccess:
       type: object
-      description: Who may send, without any secret.
+      description: The source's access restrictions, without their secrets.
       required: [networks, path_token]
       properties:
-        networks: {type: array, items: {type: string}, description: Empty for anywhere.}
-        path_token: {type: boolean, description: Whether the source's URL ends in one.}
-        username: {type: string, description: Of basic auth; absent if it isn't asked for.}
+        networks:
+          type: array
+          items: {type: string}
+          description: The allowed networks. An empty list allows all addresses.
+        path_token: {type: boolean, description: True if the source's URL ends in a path token.}
+        username:
+          type: string
+          description: The username for basic authentication. Absent if basic authentication isn't required.
         replaced_until:
           type: string
           format: date-time
-          description: When the last replaced token or password expires.
+          description: When the last replaced path token or password expires.
 
     Task:
       type: object
       required: [id, message_id, message_type, created_at, retry_count, last_error, body_size]
       properties:
-        id: {type: string, description: Its number in the outbox.}
-        message_id: {type: string, description: "What its message's `message_id` will be."}
+        id: {type: string, description: The task's number in the outbox.}
+        message_id: {type: string, description: The `message_id` that the task's message will have.}
         message_type: {type: string}
         biz_key: {type: string}
         ordering_key: {type: string}
@@ -2048,16 +2274,25 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Task"}}
-        next: {type: string, description: Cursor of the next page; absent on the last page.}
+        next: {type: string, description: The cursor of the next page. Absent on the last page.}
     Secret:
       type: object
       required: [id, kind, added_at]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [sealed, plain, env, file], description: "How it is stored; `plain` is of a build before sealing, `inboxd secrets rekey` seals it."}
+        kind:
+          type: string
+          enum: [sealed, plain, env, file]
+          description: |
+            How the secret is stored. `sealed` means encrypted. `plain` is an unencrypted secret from an older build;
+            `inboxd secrets rekey` encrypts it.
         added_at: {type: string, format: date-time}
-        not_after: {type: string, format: date-time, description: When it expires; absent if it doesn't.}
-        warning: {type: string, description: "What a source's secret seems to be instead, such as a placeholder. It still verifies."}
+        not_after: {type: string, format: date-time, description: When the secret expires. Absent if it never expires.}
+        warning:
+          type: string
+          description: |
+            Why a source's secret looks wrong, such as that it looks like a placeholder. It is still used for
+            verification.
     SecretList:
       type: object
       required: [items]
@@ -2074,12 +2309,12 @@ components:
           writeOnly: true
           minLength: 1
           maxLength: 16384
-          description: The secret, or env:NAME or file:/path.
+          description: "The secret, or a reference to it: env:NAME or file:/path."
           x-oapi-codegen-extra-tags: {validate: "required,min=1,max=16384"}
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log.
+          description: The reason for the action. It is recorded in the audit log.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -2097,16 +2332,16 @@ components:
           writeOnly: true
           minLength: 1
           maxLength: 16384
-          description: The new secret, or env:NAME or file:/path.
+          description: "The new secret, or a reference to it: env:NAME or file:/path."
           x-oapi-codegen-extra-tags: {validate: "required,min=1,max=16384"}
         overlap:
           type: string
-          description: How long the old secrets stay valid, 0s to 720h. By default 24h.
+          description: How long the old secrets stay valid, from 0s to 720h. By default 24h.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 720h"}
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log.
+          description: The reason for the action. It is recorded in the audit log.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -2123,16 +2358,18 @@ components:
           writeOnly: true
           minLength: 1
           maxLength: 16384
-          description: whsec_ and a key in base64, or env:NAME or file:/path. If omitted, one is generated.
+          description: |
+            The new secret (whsec_ followed by a base64 key), or a reference to it: env:NAME or file:/path. If omitted,
+            inboxd generates a secret.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=16384"}
         overlap:
           type: string
-          description: How long the old secrets stay valid, 0s to 720h. By default 24h.
+          description: How long the old secrets stay valid, from 0s to 720h. By default 24h.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 720h"}
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log.
+          description: The reason for the action. It is recorded in the audit log.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -2150,14 +2387,15 @@ components:
       type: object
       additionalProperties: false
       description: |
-        Credentials that inboxd sends to the handler in addition to the signature. At most one of `bearer`, `basic`,
-        `oauth2` and a header Authorization. Each secret and each PEM may be env:NAME or file:/path instead, if the
-        setting --credential-refs allows it; every instance looks it up. They are stored encrypted.
+        Credentials that inboxd sends to the handler in addition to the signature. Set at most one of `bearer`,
+        `basic`, `oauth2` and an Authorization header. Each secret and each PEM value can be a reference, env:NAME or
+        file:/path, if the setting --credential-refs allows it. Every instance resolves references itself. Credentials
+        are stored encrypted.
       properties:
         headers:
           type: array
           maxItems: 20
-          description: Set on every request, in place of what the provider sent by these names.
+          description: Headers to set on every request. They replace the provider's headers of the same names.
           items: {$ref: "#/components/schemas/CredentialHeader"}
           x-oapi-codegen-extra-tags: {validate: "omitempty,max=20,dive"}
         bearer:
@@ -2165,7 +2403,7 @@ components:
           writeOnly: true
           minLength: 1
           maxLength: 16384
-          description: A token, RFC 6750.
+          description: A bearer token (RFC 6750).
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=16384"}
         basic: {$ref: "#/components/schemas/BasicCredential"}
         oauth2:
@@ -2182,14 +2420,14 @@ components:
         name:
           type: string
           maxLength: 256
-          description: None that inboxd or the connection sets itself.
+          description: The header's name. Headers that inboxd or the HTTP connection sets are not allowed.
           x-oapi-codegen-extra-tags: {validate: "required,max=256"}
         value:
           type: string
           writeOnly: true
           minLength: 1
           maxLength: 16384
-          description: Its value.
+          description: The header's value.
           x-oapi-codegen-extra-tags: {validate: "required,min=1,max=16384"}
     BasicCredential:
       type: object
@@ -2199,21 +2437,22 @@ components:
         username:
           type: string
           maxLength: 1024
-          description: Without a colon.
+          description: The username. It must not contain a colon.
           x-oapi-codegen-extra-tags: {validate: "required,max=1024"}
         password:
           type: string
           writeOnly: true
           maxLength: 16384
-          description: May be empty.
+          description: The password. It can be empty.
           x-oapi-codegen-extra-tags: {validate: "required,max=16384"}
     OAuth2Credential:
       type: object
       required: [token_url, client_id, client_secret]
       additionalProperties: false
       description: |
-        A bearer token by the client credentials grant, RFC 6749 section 4.4. It is cached until it expires; after a
-        401 from the handler it is discarded once. The token endpoint is under the egress rules, as the handler is.
+        inboxd gets a bearer token with the client credentials grant (RFC 6749, section 4.4) and caches it until it
+        expires. If the handler responds with 401, inboxd discards the cached token once and fetches a new token. The
+        egress rules apply to the token endpoint as they do to the handler.
       properties:
         token_url:
           type: string
@@ -2235,7 +2474,7 @@ components:
         client_in:
           type: string
           enum: [header, body]
-          description: Where the token endpoint takes client_id and client_secret. By default header.
+          description: Where to send client_id and client_secret in the token request. By default header.
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=header body"}
         scopes:
           type: array
@@ -2245,7 +2484,7 @@ components:
         params:
           type: object
           maxProperties: 20
-          description: What else the token endpoint wants, such as audience.
+          description: Additional parameters for the token request, such as audience.
           additionalProperties: {type: string, maxLength: 2048}
           x-oapi-codegen-extra-tags: {validate: "omitempty,max=20,dive,keys,required,max=256,endkeys,max=2048"}
         ca:
@@ -2254,13 +2493,13 @@ components:
           minLength: 1
           maxLength: 16384
           description: |
-            Certificates in PEM; one of them must have signed that of the token endpoint. By default the system's are
-            used.
+            CA certificates, in PEM, for verifying the token endpoint's certificate. If omitted, the system's CA
+            certificates are used.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=16384"}
     TLSCredential:
       type: object
       additionalProperties: false
-      description: Needs a URL with https.
+      description: TLS settings. They require an https URL.
       properties:
         certificate:
           type: string
@@ -2274,7 +2513,7 @@ components:
           writeOnly: true
           minLength: 1
           maxLength: 16384
-          description: The certificate's key, in PEM.
+          description: The private key of the client certificate, in PEM.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=16384"}
         ca:
           type: string
@@ -2282,14 +2521,16 @@ components:
           minLength: 1
           maxLength: 16384
           description: |
-            Certificates in PEM; one of them must have signed the handler's. By default the system's are used.
+            CA certificates, in PEM, for verifying the handler's certificate. If omitted, the system's CA certificates
+            are used.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=16384"}
     ShownCredentials:
       type: object
       description: |
-        The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` says why.
+        The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` then
+        contains the reason.
       properties:
-        headers: {type: array, items: {type: string}, description: Their names.}
+        headers: {type: array, items: {type: string}, description: The names of the configured headers.}
         bearer: {type: boolean}
         basic: {$ref: "#/components/schemas/ShownBasic"}
         oauth2:
@@ -2311,7 +2552,10 @@ components:
         client_id: {type: string, x-go-name: ClientID}
         client_in: {type: string, x-go-type: string}
         scopes: {type: array, items: {type: string}}
-        params: {type: array, items: {type: string}, description: Their names.}
+        params:
+          type: array
+          items: {type: string}
+          description: The names of the additional token request parameters.
         own_ca: {type: boolean}
     ShownTLS:
       type: object
@@ -2319,7 +2563,7 @@ components:
       properties:
         subject:
           type: string
-          description: Of the client certificate; absent if there is none, or it can't be found.
+          description: The subject of the client certificate. Absent if no certificate is set or if it can't be loaded.
         not_after: {type: string, format: date-time, description: When the client certificate expires.}
         own_ca: {type: boolean}
 
@@ -2332,23 +2576,30 @@ components:
         url: {type: string}
         sources: {type: array, items: {type: string}}
         message_types: {type: array, items: {type: string}}
-        expression: {type: string, description: "A further condition on messages, in CEL."}
-        secret_count: {type: integer, description: How many secrets sign what it is sent; they are never shown.}
+        expression: {type: string, description: "An additional filter on messages, in CEL."}
+        secret_count:
+          type: integer
+          description: The number of secrets that sign the handler's deliveries. Their values are never shown.
         secret_error:
           type: string
           description: |
-            Why its secrets or credentials can't be used on the instance that answers. Until that is fixed nothing is
-            sent.
+            Why the instance that served this request can't use the handler's secrets or credentials. Until this is
+            fixed, nothing is sent to the handler.
         credentials: {$ref: "#/components/schemas/ShownCredentials"}
         concurrency: {type: integer}
-        rate_limit: {type: number, format: double, description: "Attempts per second; 0: no limit."}
+        rate_limit:
+          type: number
+          format: double
+          description: The maximum number of attempts per second. 0 means no limit.
         timeout: {type: string}
         max_retry_count: {type: integer}
         backoff_base: {type: string}
         backoff_cap: {type: string}
         backoff_factor: {type: number, format: double}
         backoff_jitter: {type: number, format: double}
-        max_age: {type: string, description: "0s: the age doesn't matter."}
+        max_age:
+          type: string
+          description: A message older than this is parked instead of retried. 0s means no limit.
         permanent_statuses: {type: array, items: {type: integer}}
         default_content_type: {type: string}
         late: {type: string, enum: [ignore, mark, hold]}
@@ -2362,30 +2613,36 @@ components:
         paused: {type: boolean}
         pause_reason:
           type: string
-          description: Why inboxd itself has paused it, such as an answer 410. Absent if an operator did.
+          description: |
+            Why inboxd paused the handler automatically, such as a 410 response. Absent if an operator paused it.
         created_at: {type: string, format: date-time}
         updated_at: {type: string, format: date-time}
     OpenBreaker:
       type: object
       required: [opened_at, reason]
-      description: Present while the breaker is open at an instance. The first successful trial closes it.
+      description: |
+        Present while the handler's circuit breaker is open on any instance. The first successful trial attempt closes
+        the breaker.
       properties:
         opened_at: {type: string, format: date-time}
-        reason: {type: string, description: How the latest attempt failed.}
+        reason: {type: string, description: The error of the latest attempt.}
     BlockedKey:
       type: object
       required: [source, ordering_key, delivery, claim_seq, status, received_at, waiting]
       properties:
         source: {type: string}
         ordering_key: {type: string}
-        delivery: {type: string, description: What the others wait for.}
+        delivery: {type: string, description: The id of the delivery that blocks the key.}
         claim_seq:
           type: integer
           format: int64
-          description: The fence of its latest claim. An action on the delivery must repeat it.
+          description: The sequence number of the delivery's latest claim. Pass it with any action on the delivery.
         status: {type: string, enum: [FAILED, MANUAL_REQUIRED]}
-        received_at: {type: string, format: date-time, description: When its message came.}
-        next_retry_time: {type: string, format: date-time, description: Of one that is FAILED.}
+        received_at: {type: string, format: date-time, description: When the blocking delivery's message was received.}
+        next_retry_time:
+          type: string
+          format: date-time
+          description: When the next attempt is due, if the blocking delivery is FAILED.
         last_error: {type: string}
         waiting: {$ref: "#/components/schemas/Count"}
     BlockedKeyList:
@@ -2403,7 +2660,7 @@ components:
           x-go-name: Handler
         secret:
           type: string
-          description: The Standard Webhooks secret that signs what the handler is sent. It is shown only once.
+          description: The Standard Webhooks secret that signs the handler's deliveries. It is shown only once.
     HandlerList:
       type: object
       required: [items]
@@ -2423,8 +2680,15 @@ components:
           type: string
           maxLength: 2048
           description: |
-            http or https, with a host and without user and password; 422 if the egress rules could never allow it. Or func:NAME, a function of the program that inboxd is
-            built into. Or a message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`, whose password is in `credentials`.
+            Where to deliver messages. There are three forms.
+
+            An http or https URL, with a host and without a user or password. A URL that the egress rules can never
+            allow gets 422.
+
+            func:NAME, for a function in a program that embeds inboxd.
+
+            A message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`. Put its password in
+            `credentials`.
           x-oapi-codegen-extra-tags: {validate: "required,max=2048,handler_url"}
         credentials: {$ref: "#/components/schemas/Credentials"}
         sources:
@@ -2432,8 +2696,9 @@ components:
           minItems: 1
           maxItems: 100
           description: |
-            Names of the sources that it subscribes to; `*` is every one that is registered. `inboxd` is the source of
-            inboxd's own notices, such as that a delivery was parked: JSON with a `text` for people.
+            The names of the sources that the handler subscribes to. `*` matches every registered source. The built-in
+            source `inboxd` carries inboxd's own notices, for example when a delivery is parked. A notice is JSON with
+            a human-readable `text` field.
           items: {type: string, minLength: 1, maxLength: 63}
           x-oapi-codegen-extra-tags: {validate: "required,min=1,max=100,dive,required,max=63"}
         message_types:
@@ -2441,24 +2706,25 @@ components:
           minItems: 1
           maxItems: 100
           description: |
-            Message types. Each is a type itself, letter for letter, or a glob as Go's path.Match reads it; square brackets are plain text, too.
-            `*` is every type, an empty text a message without one. By default `["*"]`.
+            The message types that the handler subscribes to. Each entry matches as an exact type or as a glob (Go's
+            path.Match syntax), so a type with square brackets needs no escaping. `*` matches every type. An empty
+            string matches messages without a type. By default `["*"]`.
           items: {type: string, maxLength: 512}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,max=512,message_type"}
         expression:
           type: string
           maxLength: 1000
           description: |
-            A further condition on messages, in CEL, such as `body.amount >= 10000`. It sees `source`, `message_type`,
-            `message_id`, `biz_key`, `ordering_key`, `headers` and the JSON in `body`. If it fails on a message, the
-            handler doesn't get it, and the message's timeline says why. Headers that the API shows as `***` aren't
-            there.
+            An additional filter on messages, in CEL, such as `body.amount >= 10000`. The expression can use `source`,
+            `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers` and the JSON in `body`. Headers that the
+            API shows as `***` are not available. If the expression fails on a message, the handler doesn't receive
+            that message, and the message's timeline shows the error.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=1000"}
         concurrency:
           type: integer
           minimum: 1
           maximum: 1000
-          description: "Concurrency: the maximum number of requests in flight per instance. By default 10."
+          description: The maximum number of requests in flight, per instance. By default 10.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
         rate_limit:
           type: number
@@ -2466,106 +2732,117 @@ components:
           minimum: 0
           maximum: 100000
           description: |
-            Maximum attempts per second of all instances together, such as 0.5 or 200. 0 is no limit. By default 0.
+            The maximum number of attempts per second across all instances, such as 0.5 or 200. 0 means no limit.
+            By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=100000"}
         timeout:
           type: string
-          description: Timeout of one attempt, 1s to 10m. By default 30s.
+          description: The timeout of one attempt, from 1s to 10m. By default 30s.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=1s 10m"}
         max_retry_count:
           type: integer
           minimum: 0
           maximum: 100
           description: |
-            Retries after the first attempt. Then the delivery is parked: 27 hours after the first attempt, unless this or a `backoff_…` is set. By default 36.
+            The number of retries after the first attempt. When all have failed, the delivery is parked. With the
+            default retry and backoff settings, this happens 27 hours after the first attempt. By default 36.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=100"}
         backoff_base:
           type: string
-          description: "Initial backoff: the delay after the first failure, 1ms to 24h. By default 5s."
+          description: The delay after the first failure, from 1ms to 24h. By default 5s.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=1ms 24h"}
         backoff_cap:
           type: string
-          description: Maximum backoff, 1ms to 168h, at least backoff_base. By default 1h.
+          description: |
+            The maximum delay between attempts, from 1ms to 168h. It must be at least `backoff_base`. By default 1h.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=1ms 168h"}
         backoff_factor:
           type: number
           format: double
           minimum: 1
           maximum: 10
-          description: "Backoff factor: multiplies the delay after each failure. By default 2."
+          description: The factor by which the delay grows after each failure. By default 2.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=10"}
         backoff_jitter:
           type: number
           format: double
           minimum: 0
           maximum: 1
-          description: |
-            Jitter: the largest random fraction that is added to a delay, so that retries spread out. By default 0.1.
+          description: The largest random fraction that is added to a delay, to spread out retries. By default 0.1.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1"}
         max_age:
           type: string
           description: |
-            Maximum age: an older message is parked instead of retried, 0s to 8760h; 0s is no limit. By default 0s.
+            A message older than this is parked instead of retried, from 0s to 8760h. 0s means no limit. By default 0s.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 8760h"}
         permanent_statuses:
           type: array
           maxItems: 100
-          description: "Permanent statuses: responses that park the delivery without a retry. By default none."
+          description: HTTP statuses that park the delivery without a retry. By default none.
           items: {type: integer, minimum: 300, maximum: 599}
           x-oapi-codegen-extra-tags: {validate: "omitempty,max=100,dive,min=300,max=599"}
         default_content_type:
           type: string
           maxLength: 255
           description: |
-            The Content-Type of a body that came without one. If this is empty, JSON is sent as `application/json`.
-            It has no effect on a queue.
+            The Content-Type to send for a message that arrived without one. If this is empty, a JSON body is sent as
+            `application/json`. It has no effect on a queue handler.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=255,content_type"}
         late:
           type: string
           enum: [ignore, mark, hold]
           description: |
-            A message is late if the handler has accepted one of the same source and ordering key whose event time is
-            later. `mark` sends it with the header `inbox-late`; `hold` parks it with the error class `late`, and sends
-            it with the header if it is retried. By default ignore.
+            What to do with a late message. A message is late if the handler has already accepted a message with the
+            same source and ordering key and a later event time. `mark` sends the late message with the header
+            `inbox-late`. `hold` parks it with the error class `late`, and adds that header if an operator retries it.
+            By default ignore.
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=ignore mark hold"}
         ordering:
           type: string
           enum: [none, key]
           description: |
-            With `key` the handler gets the messages of a source and ordering key one by one, in the order of their receipt; other keys go on
-            meanwhile. A change is for messages that come from then on. By default none.
+            With `key`, the handler receives messages with the same source and ordering key one at a time, in the order
+            in which inboxd received them. Different keys are delivered concurrently. A change applies only to messages
+            that arrive afterwards. By default none.
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=none key"}
         when_parked:
           type: string
           enum: [block, skip]
           description: |
-            With `ordering: key`, what happens to the later messages of a key when one is parked: `block` keeps them until it is retried, done or
-            discarded, `skip` goes on without it. By default block.
+            With `ordering: key`, what happens to a key's later messages when a delivery is parked. With `block`, they
+            wait until the parked delivery is retried, marked as delivered or discarded. With `skip`, they are
+            delivered without waiting. By default block.
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=block skip"}
         breaker_failures:
           type: integer
           minimum: 0
           maximum: 1000
           description: |
-            The breaker opens after this many failures; 0 is never. Messages then wait and keep their retries, and one
-            trial is sent after each `breaker_pause` or when an operator retries. Responses that blame the message
-            (400, 409, 413, 415, 422) don't count as failures. Each instance opens its own breaker, and the first
-            successful trial closes all of them. Deliveries that had failed because of the handler are then retried
-            immediately, unless they have used half of their retries. By default 0.
+            The number of failures that opens the circuit breaker. 0 disables the breaker.
+
+            While the breaker is open, deliveries wait without using up their retries. One trial attempt is sent after
+            each `breaker_pause`, or when an operator retries a delivery. Statuses that indicate a problem with the
+            message (400, 409, 413, 415, 422) don't count as failures.
+
+            Each instance opens its own breaker, and the first successful trial closes the breakers of all instances.
+            Deliveries that failed because of the handler are then retried immediately, unless they have used half of
+            their retries. By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000"}
         breaker_attempts:
           type: integer
           minimum: 0
           maximum: 1000
           description: |
-            Count the failures among this many attempts. Less than `breaker_failures`, such as 0, means in a row. By
-            default 0.
+            The number of recent attempts in which `breaker_failures` is counted. With a value below
+            `breaker_failures`, such as 0, the failures must be consecutive. By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000"}
         breaker_pause:
           type: string
-          description: How long an open breaker waits before each trial, 1s to 1h. By default 30s.
+          description: How long an open circuit breaker waits before each trial attempt, from 1s to 1h. By default 30s.
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=1s 1h"}
-        paused: {type: boolean, description: Nothing is delivered; the backlog is kept. By default false.}
+        paused:
+          type: boolean
+          description: If true, nothing is delivered and messages wait in the backlog. By default false.
     HandlerChange:
       type: object
       examples: [{concurrency: 20, timeout: 10s}]
@@ -2579,7 +2856,8 @@ components:
           allOf:
             - {$ref: "#/components/schemas/Credentials"}
           description: |
-            They replace all previous credentials; {} removes them. A change of the URL needs them, if there are any.
+            Replaces all previous credentials; {} removes them. If the handler has credentials, they must be sent again
+            when `url` changes.
         sources:
           type: array
           minItems: 1
@@ -2595,7 +2873,7 @@ components:
         expression:
           type: string
           maxLength: 1000
-          description: An empty string removes it.
+          description: An additional filter on messages, in CEL. An empty string removes the filter.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=1000"}
         concurrency:
           type: integer
@@ -2646,8 +2924,8 @@ components:
           type: string
           maxLength: 255
           description: |
-            The Content-Type of a body that came without one. If this is empty, JSON is sent as `application/json`.
-            It has no effect on a queue.
+            The Content-Type to send for a message that arrived without one. If this is empty, a JSON body is sent as
+            `application/json`. It has no effect on a queue handler.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=255,content_type"}
         late:
           type: string
@@ -2679,20 +2957,20 @@ components:
       type: object
       examples: [{sources: [shop], message_types: ["payment_intent.*"], expression: "body.data.object.amount >= 10000"}]
       additionalProperties: false
-      description: As a handler has it.
+      description: A subscription to test. Its filters work like the handler fields of the same names.
       properties:
         sources:
           type: array
           minItems: 1
           maxItems: 100
-          description: By default `["*"]`.
+          description: The names of the sources to subscribe to. By default `["*"]`.
           items: {type: string, minLength: 1, maxLength: 63}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,required,max=63"}
         message_types:
           type: array
           minItems: 1
           maxItems: 100
-          description: By default `["*"]`.
+          description: The message types to subscribe to. By default `["*"]`.
           items: {type: string, maxLength: 512}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,max=512,message_type"}
         expression:
@@ -2703,62 +2981,71 @@ components:
           type: integer
           minimum: 1
           maximum: 200
-          description: How many messages to test. By default 50.
+          description: The number of messages to test. By default 50.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=200"}
     TriedSubscription:
       type: object
       required: [matched, unmatched, failed, items]
       properties:
-        matched: {type: integer, description: How many of the messages the handler would get.}
+        matched: {type: integer, description: The number of messages that the handler would receive.}
         unmatched: {type: integer}
-        failed: {type: integer, description: "On how many the expression fails, so that the handler wouldn't get them."}
+        failed:
+          type: integer
+          description: The number of messages on which the expression failed. The handler wouldn't receive them.
         items: {type: array, items: {$ref: "#/components/schemas/TriedMessage"}}
     TriedMessage:
       type: object
       required: [message, received_at, source, message_type, result]
       properties:
-        message: {type: string, description: Its number.}
+        message: {type: string, description: "The message's number, which inboxd assigned."}
         received_at: {type: string, format: date-time}
         source: {type: string}
         message_type: {type: string}
         result: {type: string, enum: [matched, unmatched, failed]}
-        reason: {type: string, description: Why the handler wouldn't get it.}
+        reason: {type: string, description: Why the handler wouldn't receive the message.}
 
     Message:
       type: object
       required: [id, received_at, source, message_id, message_type, content_type, body_size, status, discarded]
       properties:
-        id: {type: string, description: Its number.}
+        id: {type: string, description: "The message's number, which inboxd assigned."}
         received_at: {type: string, format: date-time}
         source: {type: string}
-        message_id: {type: string, description: The provider's id of the event.}
-        message_type: {type: string, description: Empty where the provider sends none.}
-        event_time: {type: string, format: date-time, description: When the provider says that it happened.}
+        message_id: {type: string, description: The id that the provider gave the event.}
+        message_type: {type: string, description: The type of the event. Empty if the provider sends no type.}
+        event_time:
+          type: string
+          format: date-time
+          description: When the event happened, according to the provider.
         biz_key: {type: string}
         ordering_key: {type: string}
         content_type: {type: string}
-        body_size: {type: integer, description: Bytes.}
+        body_size: {type: integer, description: The size of the body in bytes.}
         status:
           allOf:
             - {$ref: "#/components/schemas/Status"}
           description: |
-            The first of MANUAL_REQUIRED, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED that any of its deliveries
-            has; UNROUTED or DUPLICATE if it has none. A token for some handlers sees the status of their deliveries, and
-            DONE if the message has none of them.
+            The combined status of the message's deliveries. It is the first status in this list that any delivery has:
+            MANUAL_REQUIRED, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED. A message without deliveries is
+            UNROUTED or DUPLICATE. For a token that is limited to some handlers, only the deliveries to those handlers
+            count, and the status is DONE if there are none.
         discarded:
           type: boolean
-          description: A delivery was discarded. With the status DONE, only some of the handlers got the message.
+          description: |
+            True if any delivery was discarded. If the status is DONE, only some of the handlers received the message.
         test:
           type: boolean
           x-go-type-skip-optional-pointer: true
           description: |
-            Its `User-Agent` is `inboxd-test`, as that of test events and of `inboxd send`. Left out otherwise. Any sender
-            can set this header, so it proves nothing.
-        duplicate_of: {type: string, description: "The message that had the business key when this one came."}
+            True if the `User-Agent` is `inboxd-test`, as for test events and `inboxd send`. Absent otherwise. Any
+            sender can set this header, so don't rely on it for security.
+        duplicate_of:
+          type: string
+          description: The number of the earlier message that already had the same business key.
         deliveries:
           type: array
-          x-go-type-skip-optional-pointer: false # so that values of Go can be compared
-          description: Its status at each handler, read together with `status`.
+          x-go-type-skip-optional-pointer: false # keeps the Go struct comparable
+          description: The delivery status for each handler. It is read at the same moment as `status`.
           items: {$ref: "#/components/schemas/HandlerStatus"}
     HandlerStatus:
       type: object
@@ -2770,7 +3057,8 @@ components:
           type: integer
           x-go-type-skip-optional-pointer: true
           description: |
-            The handler's last response. Absent if it gave none, and while the next attempt is pending or in flight.
+            The HTTP status of the handler's last response. Absent if there was no response, and while the next attempt
+            is pending or in flight.
     MessageList:
       type: object
       required: [items]
@@ -2781,15 +3069,19 @@ components:
     Searched:
       type: object
       required: [messages, failed]
-      description: How far a page of a search has scanned.
+      description: The progress of a search within this page.
       properties:
-        messages: {type: integer, description: How many messages were scanned.}
+        messages: {type: integer, description: The number of messages that were scanned.}
         until:
           type: string
           format: date-time
-          description: When the last of them was received. `next` continues from there; without it nothing is left.
-        failed: {type: integer, description: On how many of them the expression failed.}
-        failure: {type: string, description: "Why it failed on the first of these, such as `no such key: amount`."}
+          description: |
+            When the last scanned message was received. `next` continues from there. If `next` is absent, the search is
+            complete.
+        failed: {type: integer, description: The number of scanned messages on which the expression failed.}
+        failure:
+          type: string
+          description: "The error of the first failed evaluation, such as `no such key: amount`."
     MessageDetail:
       type: object
       required: [message, id_derived, headers, body, deliveries]
@@ -2798,26 +3090,29 @@ components:
         id_derived:
           type: boolean
           description: |
-            The provider sent no id that could be used: message_id was derived from the request, by the provider's
-            sheet.
+            True if the provider sent no usable id. `message_id` was then derived from the request, as the provider's
+            sheet specifies.
         different_from:
           type: string
-          description: The message that had the id first, with another body. That is why message_id has a suffix.
+          description: |
+            The number of an earlier message with the same provider id but a different body. If this is set,
+            `message_id` has a suffix.
         headers:
           type: array
-          description: Those that were kept, in the order in which they came. Bytes that are not UTF-8 are replaced.
+          description: |
+            The stored headers, in the order in which they were received. Bytes that are not valid UTF-8 are replaced.
           items: {$ref: "#/components/schemas/Header"}
-        body: {type: string, format: byte, description: "The exact bytes, as base64."}
+        body: {type: string, format: byte, description: "The exact body, in base64."}
         decoded_body:
           type: string
           format: byte
           x-go-type-skip-optional-pointer: false
-          description: "Of a body that is compressed or JSON in UTF-16: what inboxd reads, in base64."
+          description: The decoded body, in base64. Present if the body is compressed or is JSON in UTF-16.
         deliveries: {type: array, items: {$ref: "#/components/schemas/Delivery"}}
     MessageHead:
       type: object
       required: [message, id_derived, headers, deliveries]
-      description: What `MessageDetail` has, but for the body.
+      description: The fields of `MessageDetail`, without the body.
       properties:
         message: {$ref: "#/components/schemas/Message"}
         id_derived: {type: boolean}
@@ -2834,22 +3129,32 @@ components:
       type: object
       required: [id, source, received_at, refused_for, client, method, body_size, held]
       properties:
-        id: {type: string, description: Its number; its first message has the same if it is stored after all.}
+        id:
+          type: string
+          description: The request's number. If the request is stored later, its first message gets the same number.
         source: {type: string}
         received_at: {type: string, format: date-time}
-        refused_for: {type: string, description: "The reason, as `inboxd_requests_rejected_total` has it."}
-        detail: {type: string, description: "What is wrong with its body or its id, such as which item has no id."}
-        client: {type: string, description: The address it came from.}
+        refused_for:
+          type: string
+          description: |
+            Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
+        detail:
+          type: string
+          description: What is wrong with the request's body or id, such as which item has no id.
+        client: {type: string, description: The client's address.}
         method: {type: string}
         body_size: {type: integer}
         held:
           type: boolean
           description: |
-            It came from a message queue, so it is not sent again. It stays until an operator verifies or deletes it.
+            True if this came from a message queue, which will not send it again. It stays in the quarantine until an
+            operator verifies or deletes it.
         different_from:
           type: array
-          x-go-type-skip-optional-pointer: false # so that values of Go can be compared
-          description: "Of `different_body`: the messages that have its ids, and other bodies."
+          x-go-type-skip-optional-pointer: false # keeps the Go struct comparable
+          description: |
+            For the reason `different_body`, the numbers of the stored messages that have the same ids but different
+            bodies.
           items: {type: string}
     QuarantineList:
       type: object
@@ -2862,13 +3167,16 @@ components:
       required: [source, refused_for, held, count, oldest, newest, latest, advice]
       properties:
         source: {type: string}
-        refused_for: {type: string, description: "The reason, as `inboxd_requests_rejected_total` has it."}
-        held: {type: boolean, description: "They came from a message queue, so they are not sent again."}
+        refused_for:
+          type: string
+          description: |
+            Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
+        held: {type: boolean, description: "True if these came from a message queue, which will not send them again."}
         count: {$ref: "#/components/schemas/Count"}
-        oldest: {type: string, format: date-time, description: The oldest of those that were counted.}
+        oldest: {type: string, format: date-time, description: When the oldest counted request was received.}
         newest: {type: string, format: date-time}
         latest: {type: string, description: The number of the newest request.}
-        advice: {type: string, description: What to check first.}
+        advice: {type: string, description: Advice on what to check first.}
     RefusalReasonList:
       type: object
       required: [items]
@@ -2879,36 +3187,44 @@ components:
       required: [request, query, headers, body]
       properties:
         request: {$ref: "#/components/schemas/Quarantined"}
-        query: {type: string, description: "The names of its parameters; values are `***`."}
+        query: {type: string, description: The query string. Its values are shown as `***`.}
         headers: {type: array, items: {$ref: "#/components/schemas/Header"}}
-        body: {type: string, format: byte, description: "The exact bytes, in base64."}
+        body: {type: string, format: byte, description: "The exact body, in base64."}
         decoded_body:
           type: string
           format: byte
           x-go-type-skip-optional-pointer: false
-          description: "Of a body that is compressed or JSON in UTF-16: what inboxd reads, in base64."
+          description: The decoded body, in base64. Present if the body is compressed or is JSON in UTF-16.
     QuarantineFilter:
       type: object
       additionalProperties: false
-      description: All given conditions must match.
+      description: Selects quarantined requests. All given conditions must match.
       properties:
         ids:
           type: array
           minItems: 1
           maxItems: 500
-          description: Numbers of requests.
+          description: The numbers of the requests.
           items: {type: string, maxLength: 20}
           x-go-name: IDs
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=500,dive,max=20"}
-        source: {type: string, description: Name of a source.}
+        source: {type: string, description: The name of a source.}
         refused_for:
           type: string
           maxLength: 100
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=100"}
-        held: {type: boolean, description: With `true` only messages from a queue.}
-        from: {type: string, format: date-time, description: Received at or after this time., x-go-type: Time}
-        to: {type: string, format: date-time, description: Received before this time., x-go-type: Time}
-        all: {type: boolean, description: Everything; instead of all other fields.}
+        held: {type: boolean, description: "If true, select only messages that came from a message queue."}
+        from:
+          type: string
+          format: date-time
+          description: Select items that were received at or after this time.
+          x-go-type: Time
+        to:
+          type: string
+          format: date-time
+          description: Select items that were received before this time.
+          x-go-type: Time
+        all: {type: boolean, description: Select all quarantined requests. Use this instead of the other fields.}
     QuarantineVerification:
       type: object
       examples: [{filter: {source: shop, refused_for: signature_mismatch}, dry_run: true}]
@@ -2918,18 +3234,18 @@ components:
         filter:
           $ref: "#/components/schemas/QuarantineFilter"
           x-oapi-codegen-extra-tags: {validate: "required"}
-        dry_run: {type: boolean, description: Change nothing. By default false.}
-        cursor: {type: string, description: The `next` of the answer before.}
+        dry_run: {type: boolean, description: Report the results without changing anything. By default false.}
+        cursor: {type: string, description: The `next` value of the previous response.}
         limit:
           type: integer
           minimum: 1
           maximum: 500
-          description: Maximum requests to verify. By default 50.
+          description: The maximum number of requests to verify. By default 50.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=500"}
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log.
+          description: The reason for the action. It is recorded in the audit log.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -2941,16 +3257,21 @@ components:
       required: [request, genuine, duplicate]
       properties:
         request: {$ref: "#/components/schemas/Quarantined"}
-        genuine: {type: boolean, description: "It has left the quarantine, or would without `dry_run`."}
+        genuine:
+          type: boolean
+          description: True if the request passed verification. It has left the quarantine, unless `dry_run` was set.
         refused_for:
           type: string
           description: |
-            Why it stays. Beside the reasons of before: `source_deleted`, `source_disabled`, `misconfigured`;
-            `credentials_not_kept`, if there was no key to seal them with; `handshake`, which brings no message;
-            `gone`, if another request has verified or deleted it in the meantime.
-        messages: {type: array, items: {type: string}, description: The numbers of its messages.}
-        duplicate: {type: boolean, description: All its messages were already stored.}
-        detail: {type: string, description: What is wrong with its body or its id now.}
+            Why the request was not accepted. In addition to the usual refusal reasons, this can be `source_deleted`,
+            `source_disabled`, `misconfigured`, `credentials_not_kept` (the request's credentials weren't stored,
+            because there was no encryption key), `handshake` (the request contains no message), or `gone` (another
+            call has already verified or deleted the request).
+        messages: {type: array, items: {type: string}, description: The numbers of the messages in the request.}
+        duplicate: {type: boolean, description: True if all messages in the request were already stored.}
+        detail:
+          type: string
+          description: What is wrong with the request's body or id, according to this verification.
     VerifiedList:
       type: object
       required: [items]
@@ -2966,14 +3287,16 @@ components:
           type: array
           minItems: 1
           maxItems: 100
-          description: Names of handlers; by default all.
+          description: The names of the handlers to replay to. If omitted, all handlers are included.
           items: {type: string, minLength: 1}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,required"}
-        dry_run: {type: boolean, description: "Change nothing, and return the deliveries that would be created."}
+        dry_run:
+          type: boolean
+          description: Return the deliveries that would be created, without changing anything.
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log.
+          description: The reason for the action. It is recorded in the audit log.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -2991,7 +3314,7 @@ components:
       required: [id, message, handler, source, message_id, message_type, received_at, status, retry_count, max_retry_count, claim_seq, replay_no]
       properties:
         id: {type: string}
-        message: {type: string, description: The message's number.}
+        message: {type: string, description: "The message's number, which inboxd assigned (the message's `id`)."}
         handler: {type: string}
         source: {type: string}
         message_id: {type: string}
@@ -3004,17 +3327,28 @@ components:
             - {$ref: "#/components/schemas/DeliveryStatus"}
         retry_count: {type: integer}
         max_retry_count: {type: integer}
-        next_retry_time: {type: string, format: date-time, description: "PENDING, FAILED: when the next attempt is due."}
-        claim_seq: {type: integer, format: int64, description: The fence. It grows with each claim; actions repeat it.}
+        next_retry_time:
+          type: string
+          format: date-time
+          description: When the next attempt is due. Set for PENDING and FAILED.
+        claim_seq:
+          type: integer
+          format: int64
+          description: |
+            A sequence number that increases each time an instance claims the delivery. Pass it with any action on the
+            delivery.
         claimed_at: {type: string, format: date-time}
         lease_until: {type: string, format: date-time}
-        owner: {type: string, description: "PROCESSING: the instance that holds the claim."}
+        owner: {type: string, description: The instance that is processing the delivery. Set for PROCESSING.}
         replay_no: {type: integer}
         last_error: {type: string}
-        last_error_class: {type: string, description: "FAILED, MANUAL_REQUIRED: how the latest attempt failed."}
+        last_error_class:
+          type: string
+          description: The error class of the latest attempt. Set for FAILED and MANUAL_REQUIRED.
         last_response_status:
           type: integer
-          description: "FAILED, MANUAL_REQUIRED: its answer. Absent if there was none."
+          description: |
+            The HTTP status of the latest attempt. Set for FAILED and MANUAL_REQUIRED. Absent if there was no response.
         finished_at: {type: string, format: date-time}
         response_status: {type: integer}
         duration: {type: string, description: The duration of the last attempt.}
@@ -3024,10 +3358,14 @@ components:
       properties:
         url: {type: string}
         headers: {type: array, items: {$ref: "#/components/schemas/Header"}}
-        curl: {type: string, description: "A command for a POSIX shell that sends it, whatever the message holds."}
+        curl:
+          type: string
+          description: A POSIX shell command that sends the request. It is quoted safely for any message content.
         body_file:
           type: string
-          description: The command reads the body from this file, since it is too long to be pasted. `GET /messages/{id}/body` has it.
+          description: |
+            Set if the body is too long to include in the command. The command then reads the body from this file.
+            Download the file with `GET /messages/{id}/body`.
     DeliveryList:
       type: object
       required: [items]
@@ -3039,15 +3377,26 @@ components:
       required: [handler, last_error_class, last_response_status, deliveries, oldest, newest, example, last_error, message_types]
       properties:
         handler: {type: string}
-        last_error_class: {type: string, description: "How the latest attempt of each failed; `unknown` if an earlier release recorded it."}
-        last_response_status: {type: integer, description: 0 without an answer.}
+        last_error_class:
+          type: string
+          description: |
+            The error class of each delivery's latest attempt. `unknown` if an earlier release recorded the attempt
+            without a class.
+        last_response_status:
+          type: integer
+          description: The HTTP status of each delivery's latest attempt. 0 if there was no response.
         deliveries: {$ref: "#/components/schemas/Count"}
-        oldest: {type: string, format: date-time, description: When the oldest message that was counted was received.}
+        oldest: {type: string, format: date-time, description: When the oldest counted message was received.}
         newest: {type: string, format: date-time}
-        example: {type: string, description: The delivery of the newest message.}
-        last_error: {type: string, description: The error of the example.}
-        response_body: {type: string, description: The beginning of what the handler answered to the example.}
-        message_types: {type: array, items: {type: string}, description: The types of the latest 20 deliveries.}
+        example:
+          type: string
+          description: The id of an example delivery, which has the newest message of the group.
+        last_error: {type: string, description: The error of the example delivery.}
+        response_body: {type: string, description: The beginning of the handler's response to the example delivery.}
+        message_types:
+          type: array
+          items: {type: string}
+          description: The message types of the latest 20 deliveries.
     ParkedCauseList:
       type: object
       required: [items]
@@ -3061,11 +3410,11 @@ components:
         delivery: {$ref: "#/components/schemas/Delivery"}
         attempts:
           type: array
-          description: The failed attempts, oldest first; at most the latest 1000.
+          description: The failed attempts, oldest first. At most the latest 1000 are returned.
           items: {$ref: "#/components/schemas/Attempt"}
         outcomes:
           type: array
-          description: One for each time that it ended, oldest first.
+          description: One outcome for each time that the delivery finished, oldest first.
           items: {$ref: "#/components/schemas/Outcome"}
     Attempt:
       type: object
@@ -3074,14 +3423,18 @@ components:
         finished_at: {type: string, format: date-time}
         claim_seq: {type: integer, format: int64}
         replay_no: {type: integer}
-        retry_count: {type: integer, description: Before the attempt.}
-        stale: {type: boolean, description: It was reported after its claim was lost.}
+        retry_count: {type: integer, description: The delivery's retry count before this attempt.}
+        stale:
+          type: boolean
+          description: True if the instance reported the result after it had lost its claim on the delivery.
         response_status: {type: integer}
         duration: {type: string}
-        class: {type: string, description: "The kind of failure, such as status, timeout or lease_expired."}
+        class: {type: string, description: "The error class, such as status, timeout or lease_expired."}
         error: {type: string}
         owner: {type: string}
-        response_body: {type: string, description: The first KB of the answer. Bytes that are not UTF-8 are replaced.}
+        response_body:
+          type: string
+          description: The first KB of the handler's response. Bytes that are not valid UTF-8 are replaced.
     Outcome:
       type: object
       required: [finished_at, result, replay_no, claim_seq, attempts, max_retry_count]
@@ -3092,20 +3445,24 @@ components:
             - {$ref: "#/components/schemas/DeliveryStatus"}
         replay_no: {type: integer}
         claim_seq: {type: integer, format: int64}
-        attempts: {type: integer, description: "Since ingest, the replay or the last retry by an operator."}
+        attempts:
+          type: integer
+          description: The number of attempts since the message was received, replayed, or last retried by an operator.
         max_retry_count: {type: integer}
         response_status: {type: integer}
         duration: {type: string}
         last_error: {type: string}
         late_after:
           type: string
-          description: A message that happened later and that the handler had accepted before.
+          description: |
+            Set if the message was late. The number of a message with a later event time that the handler had already
+            accepted.
     AttemptEntry:
       type: object
       required: [delivery, message, handler, source, attempt]
       properties:
         delivery: {type: string}
-        message: {type: string, description: The message's number.}
+        message: {type: string, description: "The message's number, which inboxd assigned (the message's `id`)."}
         handler: {type: string}
         source: {type: string}
         attempt: {$ref: "#/components/schemas/Attempt"}
@@ -3120,29 +3477,35 @@ components:
       required: [message, source, received_at, finished_at, result, replay_no, claim_seq, attempts, max_retry_count]
       properties:
         delivery: {type: string}
-        message: {type: string, description: The message's number.}
+        message: {type: string, description: "The message's number, which inboxd assigned (the message's `id`)."}
         handler: {type: string}
         source: {type: string}
         received_at: {type: string, format: date-time}
         claimed_at:
           type: string
           format: date-time
-          description: Of the claim that ended it; absent if an operator did.
+          description: When the final attempt was claimed. Absent if an operator finished the delivery.
         finished_at: {type: string, format: date-time}
         result:
           allOf:
             - {$ref: "#/components/schemas/Status"}
-        duplicate_of: {type: string, description: "The message that had the business key when this one came."}
+        duplicate_of:
+          type: string
+          description: The number of the earlier message that already had the same business key.
         replay_no: {type: integer}
         claim_seq: {type: integer, format: int64}
-        attempts: {type: integer, description: "Since ingest, the replay or the last retry by an operator."}
+        attempts:
+          type: integer
+          description: The number of attempts since the message was received, replayed, or last retried by an operator.
         max_retry_count: {type: integer}
         response_status: {type: integer}
         duration: {type: string}
         last_error: {type: string}
         late_after:
           type: string
-          description: A message that happened later and that the handler had accepted before.
+          description: |
+            Set if the message was late. The number of a message with a later event time that the handler had already
+            accepted.
     OutcomeList:
       type: object
       required: [items]
@@ -3167,22 +3530,26 @@ components:
       properties:
         id: {type: string}
         at: {type: string, format: date-time}
-        actor: {type: string, description: "The token's name, or the user of a local command."}
+        actor: {type: string, description: "The name of the token, or the user who ran a local command."}
         action: {type: string}
-        object: {type: string, description: "The name of a source, handler or token, or the id of a delivery or job."}
-        message: {type: string, description: The message's number.}
-        job: {type: string, description: "The job that did it, or that was created or cancelled."}
+        object:
+          type: string
+          description: Filter by the name of a source, handler or token, or by the id of a delivery or job.
+        message: {type: string, description: "The message's number, which inboxd assigned (the message's `id`)."}
+        job:
+          type: string
+          description: The id of the job that performed the action, or that was created or cancelled.
         reason: {type: string}
         note: {type: string}
         before:
           type: object
-          description: Secrets are masked.
+          description: The object before the change. Secrets are masked.
           x-go-type: json.RawMessage
           x-go-type-skip-optional-pointer: true
           x-omitempty: true
         after:
           type: object
-          description: Secrets are masked; one that is another than before is marked.
+          description: The object after the change. Secrets are masked, and changed secrets are marked.
           x-go-type: json.RawMessage
           x-go-type-skip-optional-pointer: true
           x-omitempty: true
@@ -3200,7 +3567,9 @@ components:
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
         not_routed:
           type: array
-          description: The handlers that have no delivery of it, and why; by what they subscribe to now.
+          description: |
+            The handlers that have no delivery of the message, with reasons. The reasons are based on the handlers'
+            current subscriptions.
           items: {$ref: "#/components/schemas/NotRouted"}
     NotRouted:
       type: object
@@ -3212,31 +3581,38 @@ components:
       type: object
       required: [at, kind]
       properties:
-        at: {type: string, format: date-time, description: May be in the future for `due` and `lease_ends`.}
+        at:
+          type: string
+          format: date-time
+          description: The time of the event. It can be in the future for `due` and `lease_ends`.
         kind:
           type: string
           enum: [received, quarantined, different, verified, stored, unrouted, duplicate, routed, undecided, replayed,
                  claimed, failed, stale, parked, done, discarded, acted, due, lease_ends]
         delivery: {type: string}
         handler: {type: string}
-        detail: {type: string, description: "For people; with `acted` the action, as the audit has it."}
-        actor: {type: string, description: "`acted`: the token's name, or the user of a local command."}
+        detail:
+          type: string
+          description: A human-readable description. For `acted`, the name of the action in the audit log.
+        actor: {type: string, description: "For `acted`, the name of the token, or the user who ran a local command."}
         reason: {type: string}
         note: {type: string}
-        job: {type: string, description: "`acted`: the job that did it, if it was one."}
+        job: {type: string, description: "For `acted`, the id of the job that performed the action, if any."}
         claim_seq: {type: integer, format: int64}
         replay_no: {type: integer}
         response_status: {type: integer}
         duration: {type: string}
         class: {type: string}
         owner: {type: string}
-        response_body: {type: string, description: The first KB of the answer. Bytes that are not UTF-8 are replaced.}
+        response_body:
+          type: string
+          description: The first KB of the handler's response. Bytes that are not valid UTF-8 are replaced.
     Stats:
       type: object
       required: [at, window, received, attempts, failed, ended, unfinished, backlog, handlers, sources, outboxes, queues, parking]
       properties:
         at: {type: string, format: date-time}
-        window: {type: string, description: The window for rates and latencies.}
+        window: {type: string, description: The time window for rates and latencies.}
         received: {$ref: "#/components/schemas/Rate"}
         attempts: {$ref: "#/components/schemas/Rate"}
         failed: {$ref: "#/components/schemas/Rate"}
@@ -3244,32 +3620,51 @@ components:
         unfinished: {$ref: "#/components/schemas/Count"}
         backlog: {$ref: "#/components/schemas/Backlog"}
         handlers: {type: array, items: {$ref: "#/components/schemas/HandlerStats"}}
-        sources: {type: array, description: Those that are enabled., items: {$ref: "#/components/schemas/SourceStats"}}
-        more_handlers: {type: integer, x-go-type-skip-optional-pointer: true, description: How many handlers `top` left out.}
-        more_sources: {type: integer, x-go-type-skip-optional-pointer: true, description: How many sources `top` left out.}
-        outboxes: {type: array, description: Of the sources that are enabled., items: {$ref: "#/components/schemas/OutboxStats"}}
-        queues: {type: array, description: That enabled sources read., items: {$ref: "#/components/schemas/QueueStats"}}
+        sources:
+          type: array
+          description: Statistics for each enabled source.
+          items: {$ref: "#/components/schemas/SourceStats"}
+        more_handlers:
+          type: integer
+          x-go-type-skip-optional-pointer: true
+          description: The number of handlers that were omitted because of `top`.
+        more_sources:
+          type: integer
+          x-go-type-skip-optional-pointer: true
+          description: The number of sources that were omitted because of `top`.
+        outboxes:
+          type: array
+          description: Statistics for the outbox of each enabled outbox source.
+          items: {$ref: "#/components/schemas/OutboxStats"}
+        queues:
+          type: array
+          description: Statistics for each queue that an enabled source reads.
+          items: {$ref: "#/components/schemas/QueueStats"}
         parking:
           type: array
-          description: Everything that needs attention, by place. Empty places are omitted.
+          description: |
+            Everything that needs an operator's attention, grouped by the place where it waits. Empty places are
+            omitted.
           items: {$ref: "#/components/schemas/ParkingPlace"}
     History:
       type: object
       required: [from, to, step, items]
       properties:
-        from: {type: string, format: date-time, description: The beginning of the first step.}
+        from: {type: string, format: date-time, description: The start of the first step.}
         to: {type: string, format: date-time}
         step: {type: string, examples: [1m]}
         items:
           type: array
-          description: The oldest first. Steps without anything are omitted.
+          description: The steps, oldest first. Steps without activity are omitted.
           items: {$ref: "#/components/schemas/HistoryStep"}
     HistoryStep:
       type: object
-      description: Each count is of the step in which something happened, so a message may come in one and be done in the next.
+      description: |
+        The counts for one time interval. Each event is counted when it happens, so a message can be accepted in one
+        step and delivered in the next.
       required: [at, accepted, refused, done, failed, parked]
       properties:
-        at: {type: string, format: date-time, description: Its beginning.}
+        at: {type: string, format: date-time, description: The start of the step.}
         accepted: {type: integer, format: int64, description: Requests that sources have accepted.}
         refused: {type: integer, format: int64, description: Requests that sources have refused.}
         done: {type: integer, format: int64, description: Deliveries that handlers have accepted.}
@@ -3280,17 +3675,19 @@ components:
       required: [per_minute]
       properties:
         per_minute: {type: number, format: double}
-        estimated: {type: boolean, description: The rate is estimated from the latest ten thousand rows.}
+        estimated: {type: boolean, description: "True if the rate is estimated from the latest 10,000 rows."}
     Count:
       type: object
       required: [count]
       properties:
         count: {type: integer, format: int64}
-        at_least: {type: boolean, description: "Counting reached its limit, so there may be more."}
-        estimated: {type: boolean, description: Estimated from PostgreSQL's statistics.}
+        at_least:
+          type: boolean
+          description: True if counting stopped at its limit, so the real count may be higher.
+        estimated: {type: boolean, description: True if the count is estimated from PostgreSQL's statistics.}
     Backlog:
       type: object
-      description: "The backlog: all unfinished deliveries, by status. `unfinished` in `Stats` is its total."
+      description: All unfinished deliveries, counted by status. The total is `unfinished` in `Stats`.
       required: [pending, failed, processing, waiting, manual_required]
       properties:
         pending: {$ref: "#/components/schemas/Count"}
@@ -3300,52 +3697,80 @@ components:
         manual_required: {$ref: "#/components/schemas/Count"}
     SourceStats:
       type: object
-      description: Requests of the last 15 minutes, whatever the window, as the instances count them every 5 seconds.
+      description: |
+        A source's requests in the last 15 minutes, regardless of the requested window. Instances update these counts
+        every 5 seconds.
       required: [source, accepted, refused, silent]
       properties:
         source: {type: string}
-        accepted: {type: integer, format: int64, description: "Stored, or recognised as duplicates."}
-        refused: {type: integer, format: int64, description: "For their signature, time or content; see `/quarantine`."}
-        last_accepted: {type: string, format: date-time, description: Absent if none ever was.}
-        silent: {type: boolean, description: No request was accepted for longer than its `silent_after`.}
+        accepted: {type: integer, format: int64, description: Requests that were stored or detected as duplicates.}
+        refused:
+          type: integer
+          format: int64
+          description: Requests that were refused because of their signature, timestamp or content. See `/quarantine`.
+        last_accepted:
+          type: string
+          format: date-time
+          description: When the source last accepted a request. Absent if it has never accepted a request.
+        silent:
+          type: boolean
+          description: True if the source has accepted no request for longer than its `silent_after`.
     OutboxStats:
       type: object
-      description: The outbox of a service, as the instance that relays it counts every 5 seconds.
+      description: The state of a service's outbox. The instance that relays the outbox measures it every 5 seconds.
       required: [source, pending, parked]
       properties:
         source: {type: string}
-        counted_at: {type: string, format: date-time, description: Absent if it was never measured.}
+        counted_at:
+          type: string
+          format: date-time
+          description: The time of the last measurement. Absent if there was none.
         pending: {$ref: "#/components/schemas/Count"}
-        oldest_due: {type: string, format: date-time, description: When the longest due task became due.}
+        oldest_due:
+          type: string
+          format: date-time
+          description: The due time of the task that has been due the longest.
         parked: {$ref: "#/components/schemas/Count"}
-        oldest_parked: {type: string, format: date-time, description: When the oldest task that is parked was written.}
-        problem: {type: string, description: Why the relay waits for the service's database.}
+        oldest_parked: {type: string, format: date-time, description: When the oldest parked task was written.}
+        problem: {type: string, description: Why the relay can't use the service's database.}
     QueueStats:
       type: object
-      description: A queue that a source reads, as the instance that reads it counts every 5 seconds.
+      description: The state of a source's queue. The instance that reads the queue measures it every 5 seconds.
       required: [source, lag, held]
       properties:
         source: {type: string}
-        counted_at: {type: string, format: date-time, description: Absent if it was never measured.}
-        lag: {type: integer, format: int64, description: Messages that are not stored yet.}
+        counted_at:
+          type: string
+          format: date-time
+          description: The time of the last measurement. Absent if there was none.
+        lag:
+          type: integer
+          format: int64
+          description: The number of messages in the queue that inboxd hasn't stored yet.
         oldest:
           type: string
           format: date-time
-          description: When the oldest of them was written, if the queue reports that.
-        held: {type: integer, format: int64, description: "Messages that can't be read and wait in quarantine."}
-        problem: {type: string, description: Why nothing is read.}
+          description: When the oldest message that isn't stored yet was written, if the queue reports that time.
+        held:
+          type: integer
+          format: int64
+          description: The number of messages from the queue that inboxd couldn't read and has quarantined.
+        problem: {type: string, description: Why inboxd isn't reading the queue.}
     HandlerStats:
       type: object
       required: [handler, paused, deleted, backlog, done, discarded, failed]
       properties:
         handler: {type: string}
         paused: {type: boolean}
-        deleted: {type: boolean, description: "The handler was deleted, and its backlog is about to be discarded."}
+        deleted: {type: boolean, description: True if the handler was deleted. Its backlog will be discarded shortly.}
         backlog: {$ref: "#/components/schemas/Backlog"}
-        oldest_due: {type: string, format: date-time, description: When the longest due delivery became due.}
-        oldest_parked: {type: string, format: date-time, description: When the oldest message that is parked was received.}
+        oldest_due:
+          type: string
+          format: date-time
+          description: The due time of the delivery that has been due the longest.
+        oldest_parked: {type: string, format: date-time, description: When the oldest parked message was received.}
         breaker: {$ref: "#/components/schemas/OpenBreaker"}
-        waited: {type: string, description: How long the longest due delivery has been due.}
+        waited: {type: string, description: How long the oldest due delivery has been waiting since it became due.}
         done: {$ref: "#/components/schemas/Rate"}
         discarded: {$ref: "#/components/schemas/Rate"}
         failed: {$ref: "#/components/schemas/Rate"}
@@ -3354,8 +3779,8 @@ components:
     Percentiles:
       type: object
       description: |
-        Of a sample, the latest ten thousand outcomes of the window at most. `end_to_end` is from received to done,
-        without replays; `attempt` is how long the attempts took that succeeded.
+        Latency percentiles, computed from at most the latest 10,000 outcomes in the window. `end_to_end` is the time
+        from receipt to successful delivery, excluding replays. `attempt` is the duration of successful attempts.
       required: [sample, p50, p95, p99]
       properties:
         sample: {type: integer}
@@ -3369,26 +3794,51 @@ components:
         place:
           type: string
           description: |
-            `parked`: deliveries that are MANUAL_REQUIRED. `blocked`: ordering keys that one of them blocks. `paused`:
-            at a paused handler. `handler_secret`: can't be signed. `handler_deleted`, `lease_expired`: the leader has
-            not processed them yet. `unrouted`: messages that no handler subscribed to. `quarantine`: requests that
-            were refused. `queue_held`: messages of a queue that can't be read; they are in quarantine, too, and not
-            counted there. `queue_away`: a queue that isn't read now. `outbox_parked`: tasks of a service's outbox.
-            `outbox_away`: its database can't be used. `source_disabled`, `source_secret`: requests are answered 404 or
-            503 and leave no row; `inboxd_requests_rejected_total` counts them. What inboxd fetches waits where it is.
+            Where the items wait.
+
+            `parked`: deliveries with the status MANUAL_REQUIRED.
+
+            `blocked`: ordering keys that a parked delivery blocks.
+
+            `paused`: deliveries to a paused handler.
+
+            `handler_secret`: deliveries that can't be signed.
+
+            `handler_deleted`: deliveries to a deleted handler that the leader hasn't discarded yet.
+
+            `lease_expired`: deliveries with an expired lease that the leader hasn't recovered yet.
+
+            `unrouted`: messages that no handler subscribed to.
+
+            `quarantine`: refused requests.
+
+            `queue_held`: quarantined queue messages. They aren't counted under `quarantine`.
+
+            `queue_away`: a queue that inboxd isn't reading.
+
+            `outbox_parked`: parked tasks in a service's outbox.
+
+            `outbox_away`: an outbox whose database can't be used.
+
+            `source_disabled`: a disabled source, which responds with 404.
+
+            `source_secret`: a source whose secrets can't be used, which responds with 503.
+
+            In the last two cases, requests are not stored, and `inboxd_requests_rejected_total` counts them. Messages
+            in the source's queue or outbox stay there.
           enum: [parked, blocked, paused, handler_secret, handler_deleted, lease_expired, unrouted, quarantine, queue_held, queue_away, outbox_parked,
                  outbox_away, source_disabled, source_secret]
         handler: {type: string}
         source: {type: string}
         count: {$ref: "#/components/schemas/Count"}
-        oldest: {type: string, format: date-time, description: The oldest of those that were counted.}
-        find: {type: array, description: Where this API lists it., items: {type: string}}
+        oldest: {type: string, format: date-time, description: The time of the oldest counted item.}
+        find: {type: array, description: The API requests that list these items., items: {type: string}}
     FindingList:
       type: object
       required: [instance, version, items]
       properties:
-        instance: {type: string, description: The instance that answers.}
-        version: {type: string, description: Of that instance.}
+        instance: {type: string, description: The instance that served this request.}
+        version: {type: string, description: The version of the instance that served this request.}
         items:
           type: array
           items: {$ref: "#/components/schemas/Finding"}
@@ -3402,36 +3852,46 @@ components:
           enum: [error, warning, note]
           x-enum-varnames: [SeverityError, SeverityWarning, SeverityNote]
           description: |
-            `error`: messages are refused, lost or held up now. `warning`: they may be. `note`: it works, and may be
-            intended.
-        kind: {type: string, description: "Such as `handler_failing`, for programs. There will be more."}
-        source: {type: string, description: "Its name, if it is a source's."}
-        handler: {type: string, description: "Its name, if it is a handler's."}
-        problem: {type: string, description: What is wrong.}
-        effect: {type: string, description: What it leads to.}
+            `error`: messages are being refused, lost or delayed now. `warning`: this can happen later. `note`:
+            everything works, and the condition may be intended.
+        kind:
+          type: string
+          description: A machine-readable code, such as `handler_failing`. Later releases can add codes.
+        source: {type: string, description: "The name of the source, if the finding concerns a source."}
+        handler: {type: string, description: "The name of the handler, if the finding concerns a handler."}
+        problem: {type: string, description: A description of the problem.}
+        effect: {type: string, description: The consequences of the problem.}
         commands:
           type: array
           items: {type: string}
           description: |
-            Shell commands that fix it, in order; empty if that takes more than commands. A word in capitals is a
-            placeholder.
+            Shell commands that fix the problem, in order. Empty if commands alone can't fix it. Words in capital
+            letters are placeholders.
         actions:
           type: array
           items: {$ref: "#/components/schemas/FindingAction"}
-          description: The commands that need no input, as requests to this API, and alternatives to them.
+          description: API requests that are equivalent to the commands that need no input, and alternative fixes.
     FindingAction:
       type: object
       required: [label, operation, method, path, command]
       properties:
-        label: {type: string, description: "For a button, such as `Retry all`."}
-        operation: {type: string, description: "Its operationId, which says what the answer is and which role it takes."}
+        label: {type: string, description: "A button label, such as `Retry all`."}
+        operation:
+          type: string
+          description: The operationId of the request. It determines the response type and the required role.
         method: {type: string}
-        path: {type: string, description: "Below the API's root, such as `/jobs`."}
-        body: {type: object, additionalProperties: true, description: The JSON to send., x-go-type-skip-optional-pointer: true}
-        command: {type: string, description: The same in a shell.}
+        path: {type: string, description: "The path relative to the API's root, such as `/jobs`."}
+        body:
+          type: object
+          additionalProperties: true
+          description: The JSON body to send.
+          x-go-type-skip-optional-pointer: true
+        command: {type: string, description: The equivalent shell command.}
     Health:
       type: object
-      description: Whether a source or a handler works. The CLI, the console, the metrics and the notices all show this.
+      description: |
+        Whether a source or a handler works. The CLI, the console, the metrics and the notices all report this same
+        state.
       required: [state, findings]
       properties:
         state:
@@ -3439,56 +3899,80 @@ components:
           enum: [healthy, degraded, failing, paused, idle, unknown]
           x-enum-varnames: [HealthHealthy, HealthDegraded, HealthFailing, HealthPaused, HealthIdle, HealthUnknown]
           description: |
-            `failing`: its messages don't get through. `degraded`: it works, but some messages are late, failed, parked or
-            unrouted. `paused`: an operator has paused or disabled it. `idle`: nothing is owed, and no message has got through
-            lately. `unknown`: it couldn't be measured lately.
-        since: {type: string, format: date-time, description: When it entered this state.}
-        findings: {type: array, items: {$ref: "#/components/schemas/Finding"}, description: The reasons; the worst first.}
+            `failing`: messages are not getting through. `degraded`: messages get through, but some are delayed,
+            failed, parked or unrouted. `paused`: an operator has paused the handler or disabled the source. `idle`:
+            there is no backlog and no recent traffic. `unknown`: there is no recent measurement.
+        since: {type: string, format: date-time, description: When the source or handler entered this state.}
+        findings:
+          type: array
+          items: {$ref: "#/components/schemas/Finding"}
+          description: The reasons for the state, most severe first.
     Identity:
       type: object
       required: [name, role, sources, handlers, read_only, version]
       properties:
-        name: {type: string, description: "The token's name, as the audit has it."}
+        name: {type: string, description: "The token's name, as it appears in the audit log."}
         role: {$ref: "#/components/schemas/Role"}
-        sources: {type: array, items: {type: string}, description: Globs of the names that the token is for.}
-        handlers: {type: array, items: {type: string}, description: The same of handlers.}
-        expires_at: {type: string, format: date-time, description: "When the session or the token ends, whichever is first; absent: never."}
-        read_only: {type: boolean, description: The instance refuses all changes.}
-        version: {type: string, description: Of the instance.}
+        sources:
+          type: array
+          items: {type: string}
+          description: Glob patterns for the names of the sources that the token can access.
+        handlers:
+          type: array
+          items: {type: string}
+          description: Glob patterns for the names of the handlers that the token can access.
+        expires_at:
+          type: string
+          format: date-time
+          description: When the session or the token expires, whichever comes first. Absent if neither expires.
+        read_only: {type: boolean, description: True if the instance refuses all changes.}
+        version: {type: string, description: The version of the instance that served this request.}
     System:
       type: object
       required: [at, version, instance, postgresql, durability, schema, leader, instances, tables]
       properties:
         at: {type: string, format: date-time}
-        version: {type: string, description: Of the instance that answers.}
-        instance: {type: string, description: The instance that answers.}
+        version: {type: string, description: The version of the instance that served this request.}
+        instance: {type: string, description: The instance that served this request.}
         postgresql: {type: string}
         durability:
           type: object
-          description: PostgreSQL's settings that decide what a crash loses of what was acknowledged.
+          description: The PostgreSQL settings that determine whether a crash can lose acknowledged messages.
           required: [synchronous_commit, fsync, full_page_writes, risks]
           properties:
-            synchronous_commit: {type: string, description: "As inboxd's commits have it: never off, whatever the server says."}
+            synchronous_commit:
+              type: string
+              description: The value that inboxd's commits use. It is never off, regardless of the server's setting.
             fsync: {type: boolean}
             full_page_writes: {type: boolean}
-            risks: {type: array, items: {type: string}, description: "What may be lost, and the setting that keeps it; empty if all is well."}
+            risks:
+              type: array
+              items: {type: string}
+              description: Each risk of data loss, with the setting that prevents it. Empty if there are no risks.
         schema:
           type: object
           required: [applied, known]
           properties:
-            applied: {type: integer, format: int64, description: The database's latest migration.}
-            known: {type: integer, format: int64, description: The latest that the instance knows.}
+            applied:
+              type: integer
+              format: int64
+              description: The latest migration that was applied to the database.
+            known: {type: integer, format: int64, description: The latest migration that this instance knows.}
         leader:
           type: object
           required: [leading, owner, term]
           properties:
-            leading: {type: boolean, description: False if there is no leader now; `owner` is then the last one.}
+            leading:
+              type: boolean
+              description: False if there is currently no leader. `owner` is then the previous leader.
             owner: {type: string}
             term: {type: integer, format: int64}
             expires_at: {type: string, format: date-time}
         instances:
           type: array
-          description: Those that lead or hold claims at this moment. Others leave no trace in the database.
+          description: |
+            The instances that are currently the leader or are processing deliveries. Other instances are not visible
+            in the database.
           items: {$ref: "#/components/schemas/Instance"}
         tables: {type: array, items: {$ref: "#/components/schemas/Table"}}
         oldest_snapshot: {$ref: "#/components/schemas/Holder"}
@@ -3505,18 +3989,24 @@ components:
       properties:
         name: {type: string}
         rows: {$ref: "#/components/schemas/Count"}
-        bytes: {type: integer, format: int64, description: With indexes.}
-        until: {type: string, format: date-time, description: Where its partitions end.}
+        bytes: {type: integer, format: int64, description: "The table's size, including its indexes."}
+        until:
+          type: string
+          format: date-time
+          description: The end of the time range that the table's partitions cover.
         partitions:
           type: array
-          description: By time; none where the table has none.
+          description: The partitions, in chronological order. Empty if the table isn't partitioned.
           items: {$ref: "#/components/schemas/Partition"}
     Partition:
       type: object
       required: [name, rows, bytes]
       properties:
         name: {type: string}
-        default: {type: boolean, description: inboxd makes no default partition; this one was created by hand.}
+        default:
+          type: boolean
+          description: |
+            True for a default partition. inboxd never creates a default partition, so it was created manually.
         from: {type: string, format: date-time}
         to: {type: string, format: date-time}
         rows: {$ref: "#/components/schemas/Count"}
@@ -3524,69 +4014,77 @@ components:
     Holder:
       type: object
       description: |
-        The holder of the oldest snapshot, which keeps VACUUM from removing rows that were deleted since. Absent if
-        there is none.
+        The session, prepared transaction or replication slot with the oldest PostgreSQL snapshot. VACUUM can't remove
+        rows that were deleted after that snapshot was taken. Absent if there is no such snapshot.
       required: [kind, name, transactions]
       properties:
         kind: {type: string, enum: [session, prepared transaction, replication slot]}
         name: {type: string}
-        transactions: {type: integer, format: int64, description: How many were begun since.}
-        open: {type: string, description: How long it has been open.}
+        transactions:
+          type: integer
+          format: int64
+          description: The number of transactions that have started since the snapshot was taken.
+        open: {type: string, description: How long the transaction has been open.}
     JobStatus:
       type: string
       enum: [running, done, cancelled, failed]
       x-enum-varnames: [JobRunning, JobDone, JobCancelled, JobFailed]
     JobFilter:
       type: object
-      description: The same filters as in the lists. It must have more than a status, or set `all`.
+      description: |
+        Selects the deliveries for a job, with the same filters as the list operations. Set at least one filter other
+        than `status`, or set `all`.
       additionalProperties: false
       properties:
         all:
           type: boolean
-          description: Select everything with the status. Required if no other filter is given.
+          description: Select everything that has the given status. Required if no other filter is set.
         status:
           type: string
           description: |
-            For a replay, DONE and DISCARDED select deliveries. UNROUTED and DUPLICATE select messages, which go to the
-            handlers that subscribe to them now. The other actions select MANUAL_REQUIRED, which may be omitted; see
-            also `failed`.
+            For a replay, DONE and DISCARDED select deliveries. UNROUTED and DUPLICATE select messages, which are sent
+            to the handlers that subscribe to them now. For the other actions, the status must be MANUAL_REQUIRED or
+            omitted. See also `failed`.
           enum: [MANUAL_REQUIRED, DONE, DISCARDED, DUPLICATE, UNROUTED]
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=MANUAL_REQUIRED DONE DISCARDED DUPLICATE UNROUTED"}
         failed:
           type: boolean
-          description: For a retry. Also select FAILED deliveries, which are then sent now instead of when they are due.
+          description: |
+            Only for a retry. Also select FAILED deliveries, and send them immediately instead of at their next retry
+            time.
         missed:
           type: boolean
           description: |
-            For a replay with `to_handler`, instead of a status. Select the stored messages that this handler
-            subscribes to and has never had, such as those from before it was created. DUPLICATE messages are omitted.
-            A dry run counts for 3 s at most.
+            Only for a replay with `to_handler`. Use this instead of a status. It selects the stored messages that
+            match the handler's subscription but never had a delivery to the handler, such as messages from before the
+            handler was created. DUPLICATE messages are omitted. A dry run counts for at most 3 s.
         source:
           type: string
           minLength: 1
-          description: Name of a source; of a deleted one if no other has the name.
+          description: |
+            Filter by source name. If no current source has this name, a deleted source with this name matches.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1"}
         handler:
           type: string
           minLength: 1
-          description: Name of a handler.
+          description: Filter by handler name.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1"}
         message_type:
           type: string
           minLength: 1
-          description: A message type, or a glob of types, such as `payment_intent.*`.
+          description: Filter by message type or by a glob of types, such as `payment_intent.*`.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1"}
         messages:
           type: array
           minItems: 1
           maxItems: 500
-          description: Numbers of messages. Unknown numbers are ignored.
+          description: The numbers of the messages to select. Unknown numbers are ignored.
           items: {type: string, examples: ["1042"]}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=500"}
         message_id:
           type: string
           minLength: 1
-          description: The provider's id of the event.
+          description: The id that the provider gave the event.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1"}
         biz_key:
           type: string
@@ -3598,7 +4096,7 @@ components:
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1"}
         error_class:
           type: string
-          description: An attempt of the delivery failed with this error class.
+          description: Select deliveries that had a failed attempt with this error class.
           enum: [status, timeout, connection, tls, refused, redirect, request, token, late, function, result, unroutable, lease_expired]
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired"}
         response_status:
@@ -3606,14 +4104,14 @@ components:
           minimum: 100
           maximum: 599
           description: |
-            A failed attempt of the delivery got this response status, and had `error_class` if that is given. A status
-            below 300 matches the response that finished the delivery.
+            Select deliveries that had a failed attempt with this HTTP status. If `error_class` is set, the same
+            attempt must have that class. A status below 300 matches the response that completed the delivery.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=100,max=599"}
         last_error_class:
           type: string
           description: |
-            For parked or failed deliveries: the error class of the latest attempt, as `/parked` shows it. `unknown`:
-            an earlier release recorded it.
+            Select parked or failed deliveries whose latest attempt has this error class, as `/parked` shows it.
+            `unknown` matches attempts that an earlier release recorded without a class.
           enum: [status, timeout, connection, tls, refused, redirect, request, token, late, function, result, unroutable, lease_expired, unknown]
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired unknown"}
         last_response_status:
@@ -3621,10 +4119,19 @@ components:
           minimum: 0
           maximum: 599
           description: |
-            For parked or failed deliveries: the response status of the latest attempt; 0 if there was no response.
+            Select parked or failed deliveries whose latest attempt got this HTTP status. 0 matches attempts without a
+            response.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=599"}
-        from: {type: string, format: date-time, x-go-type: Time, description: Received at or after this time.}
-        to: {type: string, format: date-time, x-go-type: Time, description: Received before this time.}
+        from:
+          type: string
+          format: date-time
+          x-go-type: Time
+          description: Select items that were received at or after this time.
+        to:
+          type: string
+          format: date-time
+          x-go-type: Time
+          description: Select items that were received before this time.
     NewJob:
       type: object
       examples: [{action: retry, filter: {handler: books}, pace: 50, dry_run: true, reason: the handler is fixed}]
@@ -3634,8 +4141,8 @@ components:
         action:
           type: string
           description: |
-            `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. With the filter's `failed`,
-            `retry` also acts on FAILED ones. `replay` sends finished deliveries again.
+            `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
+            `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
           enum: [retry, done, discard, replay]
           x-oapi-codegen-extra-tags: {validate: "required,oneof=retry done discard replay"}
         filter:
@@ -3644,24 +4151,25 @@ components:
           type: string
           minLength: 1
           description: |
-            For a replay, the only handler that gets the messages; by default each handler that had them. If the filter
-            names a different handler, even a deleted one, `to_handler` gets that handler's messages, except those it
-            has had.
+            For a replay, send the messages only to this handler. If omitted, each message is sent to the handlers that
+            it was delivered to before. If the filter names a different handler, even a deleted handler, `to_handler`
+            receives that handler's messages, except for messages that it already had.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1"}
         pace:
           type: integer
           minimum: 0
           maximum: 100000
-          description: Maximum deliveries per second; 0 is no limit. By default 0.
+          description: The maximum number of deliveries per second. 0 means no limit. By default 0.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=100000"}
         dry_run:
           type: boolean
-          description: Only count what would change. By default false.
+          description: Count the deliveries that would change, without changing anything. By default false.
         reason:
           type: string
           maxLength: 500
           description: |
-            Recorded in the audit log of each delivery; with discard and done also in the outcome's last_error.
+            The reason for the action. It is recorded in the audit log for each delivery. For discard and done, it is
+            also recorded in the outcome's `last_error`.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -3678,78 +4186,102 @@ components:
         to_handler: {type: string}
         pace: {type: integer}
         status: {$ref: "#/components/schemas/JobStatus"}
-        error: {type: string, description: "Why it failed, or what it skipped because the database refused it."}
+        error:
+          type: string
+          description: Why the job failed, or which deliveries it skipped because the database rejected the change.
         created_at: {type: string, format: date-time}
         finished_at: {type: string, format: date-time}
-        by: {type: string, description: The token's name.}
+        by: {type: string, description: The name of the token that created the job.}
         reason: {type: string}
         note: {type: string}
-        selected: {type: integer, format: int64, description: Deliveries selected so far.}
+        selected: {type: integer, format: int64, description: The number of deliveries selected so far.}
         moved: {type: integer, format: int64}
         skipped:
           type: integer
           format: int64
-          description: Deliveries whose status had changed before the job reached them.
+          description: The number of deliveries whose status had changed before the job reached them.
         progress:
           type: number
           format: double
-          description: From 0 to 1, estimated from the job's position among the message numbers.
+          description: The job's progress from 0 to 1, estimated from its position in the range of message numbers.
         outcome: {$ref: "#/components/schemas/JobOutcome"}
     JobOutcome:
       type: object
       description: |
-        What became of the deliveries that a retry or replay has moved. The status `done` only says that the job has
-        queued them. Each one is in one of the counts from `delivered` to `uncounted`, which add up to `moved`.
+        The results of the deliveries that a retry or replay job has queued. The job status `done` means only that the
+        job has queued them all. Each delivery is in exactly one of the counts from `delivered` to `uncounted`, and
+        these counts add up to `moved`.
 
-        A request counts about 10,000 deliveries, and the next request to the same instance continues. So a larger job
-        has `uncounted` deliveries at first, and its counts can be as old as `counted_at`.
+        One request counts about 10,000 deliveries, and the next request to the same instance continues counting. A
+        larger job therefore has `uncounted` deliveries at first, and its counts can be as old as `counted_at`.
       required: [delivered, failed, parked, pending, held, marked_done, discarded, expired, uncounted,
                  first_attempt_failed, problems]
       properties:
-        delivered: {type: integer, format: int64, description: The handler accepted them.}
-        failed: {type: integer, format: int64, description: "They failed again, and will be retried."}
-        parked: {type: integer, format: int64, description: "They failed again, and are parked."}
-        pending: {type: integer, format: int64, description: "Queued, or in their first attempt."}
+        delivered: {type: integer, format: int64, description: Deliveries that the handler accepted.}
+        failed: {type: integer, format: int64, description: Deliveries that failed again and will be retried.}
+        parked: {type: integer, format: int64, description: Deliveries that failed again and are parked.}
+        pending: {type: integer, format: int64, description: Deliveries that are queued or in their first attempt.}
         held:
           type: integer
           format: int64
-          description: Not attempted, because of a paused handler, an open breaker or a failure of their ordering key.
-        marked_done: {type: integer, format: int64, description: An operator has marked them as delivered.}
-        discarded: {type: integer, format: int64, description: "An operator discarded them, or deleted their handler."}
-        expired: {type: integer, format: int64, description: "Retention has removed their records."}
-        uncounted: {type: integer, format: int64, description: Not counted yet. Read the job again.}
+          description: |
+            Deliveries that haven't been attempted, because the handler is paused, its circuit breaker is open, or a
+            failed delivery blocks their ordering key.
+        marked_done: {type: integer, format: int64, description: Deliveries that an operator marked as delivered.}
+        discarded:
+          type: integer
+          format: int64
+          description: Deliveries that were discarded by an operator or because their handler was deleted.
+        expired:
+          type: integer
+          format: int64
+          description: Deliveries whose records were removed at the end of the retention period.
+        uncounted:
+          type: integer
+          format: int64
+          description: Deliveries that haven't been counted yet. Get the job again to continue counting.
         first_attempt_failed:
           type: integer
           format: int64
-          description: How many failed in their first attempt after the job, even if they were delivered later.
-        counted_at: {type: string, format: date-time, description: The time of the oldest count that can still change.}
+          description: |
+            The number of deliveries whose first attempt after the job failed, even if they were delivered later.
+        counted_at:
+          type: string
+          format: date-time
+          description: When the oldest count that can still change was taken.
         problems:
           type: array
-          description: The failed, parked and held deliveries, by handler and cause. The 20 largest groups.
+          description: |
+            The failed, parked and held deliveries, grouped by handler and cause. Only the 20 largest groups are
+            returned.
           items: {$ref: "#/components/schemas/JobProblem"}
     JobProblem:
       type: object
       required: [obstacle, handler, deliveries, example]
       properties:
-        obstacle: {type: string, description: "`failed`, `parked`, or one of those of `Hold`."}
+        obstacle: {type: string, description: "`failed`, `parked`, or one of the `obstacle` values of `Hold`."}
         handler: {type: string}
         deliveries: {type: integer, format: int64}
-        example: {type: string, description: The id of the newest of these deliveries.}
-        error: {type: string, description: "The error of the example's latest attempt, or of the failure that holds it."}
-        response_status: {type: integer, description: Absent if there was no response.}
-        response_body: {type: string, description: The first KB of the response to the example.}
+        example: {type: string, description: "The id of an example delivery, the newest in the group."}
+        error:
+          type: string
+          description: The error of the example delivery's latest attempt, or the failure that blocks it.
+        response_status:
+          type: integer
+          description: The HTTP status of the handler's response. Absent if there was no response.
+        response_body: {type: string, description: The first KB of the handler's response to the example delivery.}
     Hold:
       type: object
-      description: What keeps a delivery from its next attempt. Absent if nothing does.
+      description: The obstacle that blocks a delivery's next attempt. Absent if the delivery isn't blocked.
       required: [obstacle]
       properties:
         obstacle:
           type: string
           description: |
-            `paused`: the handler is paused. `ordering_key`: an earlier message of its key is failed or parked.
-            `breaker`: the handler's breaker is open. A retry or replay starts a trial within about a second, and the
-            breaker is reported again once that has failed.
-        error: {type: string, description: The failure behind it.}
+            `paused`: the handler is paused. `ordering_key`: an earlier message with the same ordering key has failed
+            or is parked. `breaker`: the handler's circuit breaker is open. A retry or replay starts a trial attempt
+            within about a second, and `breaker` is reported again only after that trial has failed.
+        error: {type: string, description: The failure that caused the obstacle.}
     JobList:
       type: object
       required: [items]
@@ -3760,17 +4292,21 @@ components:
       type: object
       required: [deliveries, groups]
       properties:
-        deliveries: {type: integer, description: How many would be moved.}
+        deliveries: {type: integer, description: The number of deliveries that the job would act on.}
         at_least:
           type: boolean
-          description: "Counting reached its limit, 100,000 deliveries or 15 s: there may be more, also in each group."
+          description: |
+            True if counting stopped at its limit of 100,000 deliveries or 15 s. The real total and the count of each
+            group may be higher.
         groups:
           type: array
-          description: By handler and message type, the largest first, at most 1000.
+          description: The counts by handler and message type, largest first. At most 1000 groups are returned.
           items: {$ref: "#/components/schemas/JobGroup"}
         instead:
           type: array
-          description: If none would be moved, the unfinished deliveries that match the filter, whatever their status.
+          description: |
+            Set if the job would act on no deliveries. Counts the unfinished deliveries that match the rest of the
+            filter, by status.
           items: {$ref: "#/components/schemas/Unfinished"}
     Unfinished:
       type: object
@@ -3778,8 +4314,14 @@ components:
       properties:
         status: {$ref: "#/components/schemas/DeliveryStatus"}
         deliveries: {type: integer}
-        at_least: {type: boolean, description: "Counting stopped at 10,000 deliveries or 15 s: there may be more."}
-        next_retry_time: {type: string, format: date-time, description: "PENDING, FAILED: when the first of them is due."}
+        at_least:
+          type: boolean
+          description: |
+            True if counting stopped at its limit of 10,000 deliveries or 15 s. The real count may be higher.
+        next_retry_time:
+          type: string
+          format: date-time
+          description: When the first of these deliveries is due. Set for PENDING and FAILED.
     JobGroup:
       type: object
       required: [handler, message_type, deliveries]
@@ -3796,13 +4338,17 @@ components:
         claim_seq:
           type: integer
           format: int64
-          description: The delivery's current `claim_seq`. The action fails if there was another attempt since.
+          description: |
+            The delivery's current `claim_seq`. The action fails if there has been another attempt since you read this
+            value.
           x-go-type-skip-optional-pointer: false
           x-oapi-codegen-extra-tags: {validate: "required"}
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log; with discard and done also in the outcome's last_error.
+          description: |
+            The reason for the action. It is recorded in the audit log. For discard and done, it is also recorded in
+            the outcome's `last_error`.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
@@ -3813,12 +4359,18 @@ components:
       type: object
       required: [ok, duration, class, error, response_body]
       properties:
-        ok: {type: boolean, description: The handler answered 2xx., x-go-name: OK}
-        response_status: {type: integer, description: Absent if there was no answer.}
+        ok: {type: boolean, description: True if the handler responded with 2xx., x-go-name: OK}
+        response_status:
+          type: integer
+          description: The HTTP status of the handler's response. Absent if there was no response.
         duration: {type: string}
-        class: {type: string, description: "The kind of failure, as of attempts; empty if there was none."}
+        class:
+          type: string
+          description: The error class, with the same values as for attempts. Empty if the ping succeeded.
         error: {type: string}
-        response_body: {type: string, description: The first KB of the answer. Bytes that are not UTF-8 are replaced.}
+        response_body:
+          type: string
+          description: The first KB of the handler's response. Bytes that are not valid UTF-8 are replaced.
     Reason:
       type: object
       examples: [{reason: the handler is fixed}]
@@ -3827,7 +4379,7 @@ components:
         reason:
           type: string
           maxLength: 500
-          description: Recorded in the audit log.
+          description: The reason for the action. It is recorded in the audit log.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
         note:
           type: string
