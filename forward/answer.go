@@ -12,7 +12,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// judge reads an answer and puts into r what it means. token is what the handler was shown, "" for none.
+// judge reads the handler's answer and sets the verdict, error and retry delay in r. token is the OAuth 2 token that
+// was sent with the request, or "".
 func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *http.Response, r *inbox.Result) {
 	r.ResponseStatus = resp.StatusCode
 	newToken := p.shows.tokens.answered(token, resp.StatusCode)
@@ -40,12 +41,12 @@ func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *ht
 		r.Error = inbox.ErrorText(r.Error + ": " + string(p.shows.mask([]byte(reason), token)))
 	}
 	if newToken {
-		r.Verdict = inbox.VerdictRetry // even if 401 is permanent: it may be the token alone
+		r.Verdict = inbox.VerdictRetry // even if 401 is a permanent status: the token may be the only problem
 		r.Error += "; the next attempt gets a new token"
 	}
 }
 
-// judgeFailure puts into r what an answer means that isn't a success. said is its inbox-result.
+// judgeFailure fills in r for an answer that is not a success. resultHeader is the value of its inbox-result header.
 func judgeFailure(h *inbox.Handler, said string, resp *http.Response, now time.Time, r *inbox.Result) {
 	r.Class, r.Error = inbox.ClassStatus, "answered "+strconv.Itoa(resp.StatusCode)
 	switch said {
@@ -57,7 +58,7 @@ func judgeFailure(h *inbox.Handler, said string, resp *http.Response, now time.T
 		r.Class = inbox.ClassResult
 		r.Error += ", inbox-result " + said
 		return
-	default: // a slip must not lose the message
+	default: // retry, so that a typo in the header doesn't lose the message
 		r.Class = inbox.ClassResult
 		r.Error += " with an inbox-result other than done, retry and permanent"
 		return
@@ -78,13 +79,13 @@ func judgeFailure(h *inbox.Handler, said string, resp *http.Response, now time.T
 	}
 }
 
-// retryAfter returns how long a Retry-After asks to wait, seconds or a date, RFC 9110 section 10.2.3; 0 if
-// it is neither, or over.
+// retryAfter parses a Retry-After value, either seconds or a date (RFC 9110 section 10.2.3), and returns the delay. It
+// returns 0 if the value is invalid or the date is in the past.
 func retryAfter(value string, now time.Time) time.Duration {
 	if value != "" && strings.Trim(value, "0123456789") == "" {
 		seconds, err := strconv.ParseInt(value, 10, 64)
 		if err != nil || seconds > int64(math.MaxInt64/time.Second) {
-			// More than fits: as long as can be.
+			// The value overflows a Duration, so use the maximum.
 			return math.MaxInt64
 		}
 		return time.Duration(seconds) * time.Second
@@ -96,11 +97,11 @@ func retryAfter(value string, now time.Time) time.Duration {
 	return max(at.Sub(now), 0)
 }
 
-// drain reads an answer's body, so that its connection can be used again: up to keep bytes, which it returns,
-// and some more. It gives up when the exchange's time is over.
+// drain reads an answer's body so that the connection can be reused. It returns the first keep bytes and discards up
+// to drainLimit more. It stops early when the request's context ends.
 func drain(resp *http.Response, keep int) []byte {
 	if resp.Body == http.NoBody || resp.StatusCode == http.StatusSwitchingProtocols {
-		// After 101 the body is the connection itself, and reading it heeds no context.
+		// After a 101 the body is the connection itself, and reading it would ignore the context.
 		return nil
 	}
 	var kept []byte

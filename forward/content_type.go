@@ -8,9 +8,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// setContentType names the type of a body that came without one, since many frameworks refuse or ignore such a body.
-// The handler's default wins. Without one, a JSON object or array is application/json; a bare number or string may as
-// well be plain text. An empty body has no type.
+// setContentType sets Content-Type for a message that arrived without one, because many frameworks reject or ignore a
+// body without a type. It uses the handler's default type if there is one. Otherwise a JSON object or array gets
+// application/json. A bare number or string gets no type, because it could be plain text. An empty body gets no type.
 func setContentType(header http.Header, h *inbox.Handler, body []byte) {
 	start := bytes.TrimLeft(body, " \t\r\n")
 	switch {

@@ -13,13 +13,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// showing is how a handler's credentials are shown to it. The zero value shows none.
+// auth contains a handler's credentials in the form in which they are sent. The zero value sends no credentials.
 type showing struct {
 	authorization string
 	headers       []fixedHeader
-	tls           *tls.Config // nil for that of all handlers
-	tokens        *tokens     // nil unless authorization is a token
-	words         []string    // the secrets as they go over the wire, for mask
+	tls           *tls.Config // nil means the default TLS settings
+	tokens        *tokens     // nil unless the handler uses OAuth 2
+	words         []string    // the secrets as they are sent, which mask hides in answers
 }
 
 // fixedHeader is a header whose value is the same on every request.
@@ -28,7 +28,8 @@ type fixedHeader struct {
 	values []string
 }
 
-// newShowing compiles the credentials of a handler whose URL has the scheme. Its errors are *inbox.InvalidError.
+// newAuth validates and prepares a handler's credentials. scheme is the scheme of the handler's URL. All errors are of
+// type *inbox.InvalidError.
 func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 	if c.Empty() {
 		return s, nil
@@ -40,7 +41,7 @@ func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 		name := textproto.CanonicalMIMEHeaderKey(h.Name)
 		switch {
 		case !validName(h.Name):
-			return s, &inbox.InvalidError{Field: field + ".name", Detail: "is no name of a header"}
+			return s, &inbox.InvalidError{Field: field + ".name", Detail: "is not a valid header name"}
 		case isReserved(name) || looksReserved(name) || strings.HasPrefix(name, "Webhook-"):
 			return s, &inbox.InvalidError{
 				Field:  field + ".name",
@@ -59,7 +60,7 @@ func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 		s.headers = append(s.headers, fixedHeader{name, []string{h.Value.Reveal()}})
 		s.words = append(s.words, h.Value.Reveal())
 		if _, rest, ok := strings.Cut(h.Value.Reveal(), " "); ok {
-			s.words = append(s.words, rest) // without the scheme, as in ApiKey …
+			s.words = append(s.words, rest) // the key without its scheme, as in "ApiKey <key>"
 		}
 	}
 	if c.Bearer != "" {
@@ -72,11 +73,11 @@ func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 	}
 	if c.Basic != nil {
 		kinds++
-		// RFC 7617 section 2: the first colon ends the name.
+		// RFC 7617 section 2: the first colon ends the username.
 		if c.Basic.Username == "" || strings.Contains(c.Basic.Username, ":") {
 			return s, &inbox.InvalidError{
 				Field:  "credentials.basic.username",
-				Detail: "must not be empty, nor have a colon",
+				Detail: "must not be empty or contain a colon",
 			}
 		}
 		encoded := base64.StdEncoding.EncodeToString([]byte(c.Basic.Username + ":" + c.Basic.Password.Reveal()))
@@ -93,12 +94,12 @@ func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 	if kinds > 1 {
 		return s, &inbox.InvalidError{
 			Field:  "credentials",
-			Detail: "must have at most one of bearer, basic, oauth2 and a header Authorization",
+			Detail: "must have at most one of bearer, basic, oauth2 and an Authorization header",
 		}
 	}
 	if c.TLS != nil {
 		if scheme != "https" {
-			return s, &inbox.InvalidError{Field: "credentials.tls", Detail: "needs a URL with https"}
+			return s, &inbox.InvalidError{Field: "credentials.tls", Detail: "requires an https URL"}
 		}
 		if s.tls, err = c.TLS.Config(); err != nil {
 			return s, err
@@ -112,13 +113,13 @@ func checkValue(field string, value inbox.Secret) error {
 	if value.Blank() || strings.TrimSpace(text) != text || !validValue(text) {
 		return &inbox.InvalidError{
 			Field:  field,
-			Detail: "must be the value of a header: not empty, no control characters, no space around it",
+			Detail: "must be a valid header value: not empty, no control characters, no leading or trailing spaces",
 		}
 	}
 	return nil
 }
 
-// Certificate returns the client certificate; nil if there is none or it can't be read.
+// Certificate returns the parsed client certificate, or nil if it is missing or invalid.
 func Certificate(c *inbox.TLSCredential) *x509.Certificate {
 	if c == nil {
 		return nil
@@ -134,7 +135,7 @@ func Certificate(c *inbox.TLSCredential) *x509.Certificate {
 	return leaf
 }
 
-// apply adds the credentials to a request's headers, in place of what the provider sent by these names.
+// apply adds the credentials to a request's headers. They replace any headers of the same names from the provider.
 func (s *showing) apply(header http.Header, authorization string) {
 	for _, h := range s.headers {
 		header[h.name] = h.values

@@ -7,15 +7,15 @@ import (
 
 const headerContentEncoding = "Content-Encoding"
 
-// contentCodings are those of IANA's HTTP Content Coding Registry.
+// contentCodings lists the codings in IANA's HTTP Content Coding Registry.
 var contentCodings = []string{
 	"aes128gcm", "br", "compress", "dcb", "dcz", "deflate", "exi", "gzip", "identity", "pack200-gzip", "x-compress",
 	"x-gzip", "zstd",
 }
 
-// addEncoding adds the Content-Encoding of a queue's message. AMQP clients put a character set there ("UTF-8",
-// "binary", Spring's "gzip:UTF-8"), and HTTP servers answer 415 to a coding that they don't know. So only HTTP's
-// codings stay in the header, and the producer's value is passed on beside it.
+// addEncoding adds the Content-Encoding of a message from a queue. AMQP clients put a character set in that field
+// ("UTF-8", "binary", Spring's "gzip:UTF-8"), and HTTP servers answer 415 to an unknown coding. So the header keeps
+// only valid HTTP codings. If anything was removed, the original value is sent as Inbox-Original-Content-Encoding.
 func (f *fields) addEncoding(value string) {
 	words := strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(",: \t", r) })
 	codings := slices.DeleteFunc(slices.Clone(words), func(word string) bool {

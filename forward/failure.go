@@ -16,15 +16,15 @@ import (
 	"github.com/inboxd/inboxd/internal/egress"
 )
 
-// progress is how far a request has come.
+// progress tracks how far a request got, so that its failure can be explained.
 type progress struct {
 	hooks     httptrace.ClientTrace
-	connected atomic.Bool           // there was a connection, so the request may have been sent
-	answered  atomic.Bool           // the first byte of an answer came
-	handshake atomic.Pointer[error] // what a TLS handshake failed with
+	connected atomic.Bool           // a connection was established, so the request may have been sent
+	answered  atomic.Bool           // the first byte of an answer arrived
+	handshake atomic.Pointer[error] // the error of a failed TLS handshake
 }
 
-// trace returns what has to be told of a request to a URL with the scheme.
+// trace returns the hooks that update x during a request. scheme is the scheme of the request's URL.
 func (x *progress) trace(scheme string) *httptrace.ClientTrace {
 	x.hooks.GotConn = func(httptrace.GotConnInfo) { x.connected.Store(true) }
 	x.hooks.GotFirstResponseByte = func() { x.answered.Store(true) }
@@ -38,14 +38,15 @@ func (x *progress) trace(scheme string) *httptrace.ClientTrace {
 	return &x.hooks
 }
 
-// failed puts into r why a request got no answer. limited is its context, under the processor's ctx.
+// failed fills in r for a request that got no answer. ctx is the processor's context, and limited is the request's
+// context, which is derived from it.
 func (x *progress) failed(ctx, limited context.Context, err error, timeout time.Duration, r *inbox.Result) {
 	switch {
 	case ctx.Err() != nil && !x.connected.Load():
 		r.Verdict = inbox.VerdictRelease
 	case ctx.Err() != nil:
 		r.Class = inbox.ClassConnection
-		r.Error = "stopped while waiting for the answer; the handler may have got the message"
+		r.Error = "stopped while waiting for the answer; the handler may have received the message"
 	case errors.Is(context.Cause(limited), errTimeout):
 		r.Class, r.Error = inbox.ClassTimeout, fmt.Sprintf("no answer within %v", timeout)
 		if !x.connected.Load() {
@@ -58,8 +59,8 @@ func (x *progress) failed(ctx, limited context.Context, err error, timeout time.
 	}
 }
 
-// explain says why there was no answer. The text is put together from what is known to be harmless: an error of
-// net/http may quote what came back, and that may be the URL or the message.
+// explain classifies and describes an error that prevented an answer. It builds the text only from parts that are
+// known to be safe. An error from net/http may quote the server's response, which may contain the URL or the message.
 func (x *progress) explain(err error) (inbox.Class, string) {
 	if class, text, ok := explainDial(err); ok {
 		return class, text
@@ -67,7 +68,7 @@ func (x *progress) explain(err error) (inbox.Class, string) {
 	if failed := x.handshake.Load(); failed != nil {
 		op, network := errors.AsType[*net.OpError](*failed)
 		if network && strings.HasSuffix(op.Op, " error") {
-			// "remote error" and "local error" are crypto/tls's for an alert received and sent.
+			// crypto/tls uses "remote error" and "local error" for TLS alerts, which are not network errors.
 			network = false
 		}
 		if timeout, ok := errors.AsType[net.Error](*failed); ok && timeout.Timeout() {
@@ -85,12 +86,12 @@ func (x *progress) explain(err error) (inbox.Class, string) {
 	case !x.connected.Load():
 		return inbox.ClassConnection, "no connection"
 	case x.answered.Load():
-		return inbox.ClassConnection, "the answer broke off, or is no HTTP"
+		return inbox.ClassConnection, "the answer was incomplete or not valid HTTP"
 	}
 	return inbox.ClassConnection, "the connection was closed before an answer"
 }
 
-// explainDial says why the dialer made no connection.
+// explainDial describes an error from the egress policy or the proxy. It reports false for any other error.
 func explainDial(err error) (inbox.Class, string, bool) {
 	if denied, ok := errors.AsType[*egress.DeniedError](err); ok {
 		return inbox.ClassRefused, denied.Error(), true
@@ -101,7 +102,7 @@ func explainDial(err error) (inbox.Class, string, bool) {
 	return "", "", false
 }
 
-// explainNetwork says what went wrong between the resolver and the socket.
+// explainNetwork describes a dial, DNS or socket error. It reports false for any other error.
 func explainNetwork(err error) (inbox.Class, string, bool) {
 	if class, text, ok := explainDial(err); ok {
 		return class, text, true
@@ -119,7 +120,7 @@ func explainNetwork(err error) (inbox.Class, string, bool) {
 	return "", "", false
 }
 
-// innermost returns the last error of a chain.
+// innermost returns the last error in a chain of wrapped errors.
 func innermost(err error) error {
 	for {
 		inner := errors.Unwrap(err)

@@ -1,5 +1,6 @@
-// Package forward makes attempts: it brings a claimed message to its handler, and says what came of it. A handler's URL
-// says of which kind it is. Each kind is a target with a row in New.
+// Package forward makes delivery attempts: it sends a claimed message to its handler and returns the result. The
+// scheme of the handler's URL selects the kind of handler: an HTTP server, a Go function or a message queue. Each kind
+// implements target and is registered in New.
 package forward
 
 import (
@@ -18,34 +19,35 @@ import (
 
 // target makes the attempts for handlers of one kind. It is safe for concurrent use.
 type target interface {
-	// forward makes one attempt, as Forwarder.Forward says.
+	// forward makes one attempt. See Forwarder.Forward.
 	forward(ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message) inbox.Result
-	// ping makes one attempt of a message that is not stored.
+	// ping tests the handler without a stored message. See Forwarder.Ping.
 	ping(ctx context.Context, h *inbox.Handler) inbox.Result
-	// check returns why nothing could be brought to the handler, or nil. The error shows none of its secrets.
+	// check returns an error if the handler's settings are unusable. The error contains no secrets.
 	check(h *inbox.Handler) error
 	// serves reports whether this program can make attempts for the handler.
 	serves(h *inbox.Handler) bool
 }
 
-// Config is what a Forwarder is made of. The zero value is ready for use.
+// Config configures a Forwarder. The zero value is ready for use.
 type Config struct {
-	// Dial connects to handlers, by default under egress.Policy{}. A proxy is Dial's business; the environment's
-	// is never used, since it would connect to what the dialer refuses.
+	// Dial connects to handlers. The default enforces egress.Policy{}. Dial is also responsible for any proxy. Proxy
+	// environment variables are ignored, because such a proxy could reach addresses that Dial refuses.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
-	RootCAs *x509.CertPool // who may sign a handler's certificate; nil takes the system's
-	Version string         // of inboxd, for User-Agent: inboxd/{Version}; default "dev"
+	RootCAs *x509.CertPool // trusted CAs for handlers' certificates; nil means the system's CAs
+	Version string         // inboxd's version, sent as User-Agent: inboxd/{Version}; default "dev"
 
-	// Clock is what handlers' clocks are taken to agree with, for webhook-timestamp and the times in their answers; nil
-	// is Go's.
+	// Clock returns the time for the webhook-timestamp header and for interpreting times in handlers' answers. Nil means
+	// time.Now.
 	Clock func() time.Time
 
-	// NetHTTP sends to handlers without TLS by the client of net/http, too, and not by internal/http1.
+	// NetHTTP selects the net/http client instead of internal/http1 for handlers without TLS. Handlers with TLS always
+	// use net/http.
 	NetHTTP bool
 
-	Functions map[string]Function     // that handlers may be, by name
-	Queues    map[string]queue.Driver // to which handlers may lead, by the scheme of their URLs
+	Functions map[string]Function     // handler functions, by name
+	Queues    map[string]queue.Driver // queue drivers, by the scheme of a handler's URL
 	Instance  string                  // this instance's name, unique among the instances
 	Logger    zerolog.Logger
 }
@@ -56,7 +58,7 @@ type Forwarder struct {
 	targets map[string]target // by the scheme of a handler's URL
 }
 
-// New makes a Forwarder.
+// New returns a Forwarder.
 func New(cfg Config) *Forwarder {
 	if cfg.Dial == nil {
 		cfg.Dial = egress.New(egress.Policy{}).DialContext
@@ -81,7 +83,8 @@ func New(cfg Config) *Forwarder {
 	return f
 }
 
-// target returns what makes the handler's attempts. That for HTTP says what is wrong with a URL that nobody knows.
+// target returns the target for the handler's URL scheme. An unknown scheme goes to the HTTP target, which reports the
+// URL as invalid.
 func (f *Forwarder) target(h *inbox.Handler) target {
 	scheme, _, _ := strings.Cut(h.URL, ":")
 	if t, ok := f.targets[scheme]; ok {
@@ -90,30 +93,33 @@ func (f *Forwarder) target(h *inbox.Handler) target {
 	return f.http
 }
 
-// Forward makes one attempt of the claimed delivery of m, which takes at most h.Timeout. source is the name of the
-// message's source. The result is VerdictRelease if ctx ended before the handler could have got anything.
+// Forward makes one attempt to deliver m, which takes at most h.Timeout. source is the name of the message's source.
+// The verdict is VerdictRelease if ctx ended before the handler could have received anything.
 //
-// Result.Error never holds a secret or a part of the message.
+// Result.Error never contains a secret or any part of the message.
 func (f *Forwarder) Forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
 	return f.target(h).forward(ctx, h, source, c, m)
 }
 
-// Ping makes one attempt of a message that is not stored, under the rules of Forward. The handler can tell that it is a
-// test. Result.ResponseBody has the first 1024 bytes of a success, too.
+// Ping sends a test message, which is not stored, in the same way as Forward. The message is marked as a test.
+// Result.ResponseBody contains the first 1024 bytes of the answer, even for a success. For a queue, Ping only checks
+// that the queue exists. A function can't be pinged.
 func (f *Forwarder) Ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	return f.target(h).ping(ctx, h)
 }
 
-// Check returns why nothing could be sent to the handler with the URL, secrets and credentials that it has, or nil.
-// The error shows none of them.
+// Check returns an error if the handler's URL, secrets or credentials are unusable. The error contains none of these
+// values.
 func (f *Forwarder) Check(h *inbox.Handler) error { return f.target(h).check(h) }
 
-// Serves reports whether this program can make the handler's attempts: a function may be built into others only.
+// Serves reports whether this instance can make attempts for the handler now. It can't if the handler is a function
+// that this program doesn't have, or a queue that currently accepts no messages.
 func (f *Forwarder) Serves(h *inbox.Handler) bool { return f.target(h).serves(h) }
 
-// Problems says of each handler for which this instance claims nothing, since its queue takes nothing, why that is so.
+// Problems returns one line for each handler whose deliveries wait because its queue accepts no messages. The line
+// names the handler and the cause.
 func (f *Forwarder) Problems() (lines []string) {
 	for _, t := range f.targets {
 		if queues, ok := t.(*queueTarget); ok {
@@ -123,12 +129,13 @@ func (f *Forwarder) Problems() (lines []string) {
 	return lines
 }
 
-// QueueToken returns what gets tokens for a queue that a source reads, and nil if the credentials have no OAuth 2.
+// QueueToken returns a function that gets OAuth 2 tokens for the queue of a source. It returns nil if the credentials
+// don't use OAuth 2.
 func (f *Forwarder) QueueToken(c *inbox.Credentials) (func(context.Context) (string, error), error) {
 	return f.http.queueToken(c)
 }
 
-// Close closes the connections to handlers that are not in use, and all those to queues. The Forwarder stays usable.
+// Close closes idle HTTP connections and all connections to queues. The Forwarder remains usable.
 func (f *Forwarder) Close() {
 	f.http.close()
 	for _, t := range f.targets {

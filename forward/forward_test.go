@@ -751,6 +751,7 @@ func TestForwardKeepAlive(t *testing.T) {
 }
 
 func TestForwardNoConnection(t *testing.T) {
+	const badURL = "the handler's URL must be an http or https URL with a host"
 	t.Parallel()
 	free, err := loopback.Free()
 	if err != nil {
@@ -783,10 +784,10 @@ func TestForwardNoConnection(t *testing.T) {
 		{"a long error", "http://a.test/", func(context.Context, string, string) (net.Conn, error) {
 			return nil, &net.OpError{Op: "dial", Err: errors.New(long)}
 		}, inbox.ClassConnection, "dial: " + strings.Repeat("日", 339)},
-		{"no URL", "QUERY", nil, inbox.ClassRequest, "the handler's URL is not http or https with a host"},
-		{"another scheme", "ftp://QUERY/", nil, inbox.ClassRequest, "the handler's URL is not http or https with a host"},
-		{"no host", "http://:80/QUERY", nil, inbox.ClassRequest, "the handler's URL is not http or https with a host"},
-		{"control character", "http://a/\nQUERY", nil, inbox.ClassRequest, "the handler's URL is not http or https with a host"},
+		{"no URL", "QUERY", nil, inbox.ClassRequest, badURL},
+		{"another scheme", "ftp://QUERY/", nil, inbox.ClassRequest, badURL},
+		{"no host", "http://:80/QUERY", nil, inbox.ClassRequest, badURL},
+		{"control character", "http://a/\nQUERY", nil, inbox.ClassRequest, badURL},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

@@ -10,14 +10,15 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Function does what a handler does, inside this program. What it returns is kept as the attempt's error, so it must
-// hold neither secrets nor payload. It may record the delivery as done by itself, by this very result.
+// Function is a handler that runs inside this program. The error that it returns is stored with the attempt, so it
+// must contain no secrets and no payload. The function may record the delivery as done itself, by storing the result
+// that is passed as done.
 type Function func(ctx context.Context, source string, done inbox.Result, m *inbox.Message) error
 
-// functionTarget calls the functions that handlers are.
+// functionTarget makes attempts for handlers that are Go functions.
 type functionTarget struct{ cfg Config }
 
-func (t *functionTarget) check(*inbox.Handler) error { return nil } // nothing is sent
+func (t *functionTarget) check(*inbox.Handler) error { return nil } // a function has no settings to check
 
 func (t *functionTarget) serves(h *inbox.Handler) bool { return t.function(h) != nil }
 
@@ -29,7 +30,7 @@ func (t *functionTarget) function(h *inbox.Handler) Function {
 func (t *functionTarget) ping(context.Context, *inbox.Handler) inbox.Result {
 	return inbox.Result{
 		Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest,
-		Error: "the handler is a function, which takes no test delivery",
+		Error: "the handler is a function, which can't receive a test delivery",
 	}
 }
 
@@ -63,7 +64,8 @@ func (t *functionTarget) forward(
 	return result
 }
 
-// call keeps a panic of the function from ending the program. Its text may hold anything, so it isn't told.
+// call calls the function and recovers from a panic. The panic value is not reported, because it may contain secrets
+// or payload.
 func (t *functionTarget) call(
 	ctx context.Context, function Function, source string, done inbox.Result, m *inbox.Message,
 ) (err error) {
@@ -71,7 +73,7 @@ func (t *functionTarget) call(
 		if recover() != nil {
 			t.cfg.Logger.Error().Stringer("delivery", done.DeliveryID).Bytes("stack", debug.Stack()).
 				Msg("a handler's function panicked")
-			err = errors.New("the function panicked; the log has where")
+			err = errors.New("the function panicked; see the log for the stack trace")
 		}
 	}()
 	if err := function(ctx, source, done, m); err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The headers that inboxd sets itself, in the form that http.Header has them.
+// The headers that inboxd sets itself, in the canonical form of http.Header.
 const (
 	headerWebhookID        = "Webhook-Id"
 	headerWebhookTimestamp = "Webhook-Timestamp"
@@ -35,42 +35,43 @@ const (
 	ownPrefix      = "Inbox-"
 	originalPrefix = "Inbox-Original-"
 
-	ownHeaders = 16 // at most so many in one request
+	ownHeaders = 16 // the maximum number of inboxd's own headers in a request
 )
 
-// passedAs says under which name a provider's header is passed on; "" drops it. Names that begin with Inbox- get
-// originalPrefix, what inbox.IsDroppedHeader tells of is left out, and the rest is passed on as it is.
+// renamedHeaders maps the name of a provider's header to the name under which it is forwarded. An empty name drops the
+// header. Of the headers not listed here, those that start with Inbox- get originalPrefix, those that match
+// inbox.IsDroppedHeader are dropped, and all others are forwarded unchanged.
 var passedAs = map[string]string{
-	// The connection has its own. An event of an outbox may have been written with them.
+	// The outgoing connection sets these itself. An outbox event may have been stored with them.
 	"Host": "", "Http2-Settings": "",
 
-	headerTraceparent: "", headerTracestate: "", // inboxd goes on with them
+	headerTraceparent: "", headerTracestate: "", // inboxd continues the trace and sets these itself
 	"User-Agent": originalPrefix + "User-Agent",
 
-	// A provider may speak Standard Webhooks too. A handler that checks the provider's signature finds
-	// its three headers here.
+	// The provider may also use Standard Webhooks. A handler that verifies the provider's signature finds the provider's
+	// three headers under these names.
 	headerWebhookID:        originalPrefix + headerWebhookID,
 	headerWebhookTimestamp: originalPrefix + headerWebhookTimestamp,
 	headerWebhookSignature: originalPrefix + headerWebhookSignature,
 
-	// By these names, spelled so, http.Transport takes a POST for one that it may send twice on its own.
-	// One attempt is one request.
+	// If a POST has one of these headers in canonical spelling, http.Transport may resend it automatically. Lowercase
+	// names prevent that, so that one attempt is exactly one request.
 	"Idempotency-Key": "idempotency-key", "X-Idempotency-Key": "x-idempotency-key",
 }
 
-// isReserved reports whether inboxd or the connection decides on a header.
+// isReserved reports whether a header is controlled by inboxd or by the connection.
 func isReserved(name string) bool {
 	_, renamed := passedAs[name]
 	return renamed || inbox.IsConnectionHeader(name) || strings.HasPrefix(name, ownPrefix)
 }
 
-// fields builds an http.Header with one allocation for all single values.
+// headerBuilder builds an http.Header. All headers with a single value share one allocation.
 type fields struct {
 	header http.Header
 	values []string
 }
 
-// add adds a value, unless http.Transport would refuse the request for it.
+// add adds a header value. It skips a value that would make http.Transport reject the request.
 func (f *fields) add(name, value string) {
 	if value = strings.Trim(value, " \t"); !validValue(value) {
 		return
@@ -84,20 +85,20 @@ func (f *fields) add(name, value string) {
 	f.header[name] = f.values[n-1 : n : n]
 }
 
-// addOwn is add for a value that may be absent.
+// addNonEmpty is like add, but skips an empty value.
 func (f *fields) addOwn(name, value string) {
 	if value != "" {
 		f.add(name, value)
 	}
 }
 
-// header returns the headers of one attempt at now.
+// header returns the headers of one attempt, signed with the timestamp now.
 func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Message, now time.Time) http.Header {
 	n := bytes.Count(m.Headers, []byte{'\n'}) + ownHeaders
 	f := fields{header: make(http.Header, n), values: make([]string, 0, n)}
 	traceparent, tracestate := f.addProvider(m.Headers)
 
-	// All generated values share one string.
+	// All generated values are slices of one string, to save allocations.
 	buf := make([]byte, 0, 192+64*len(p.signers))
 	buf = strconv.AppendInt(append(buf, "msg_"...), c.Message, 10)
 	id := len(buf)
@@ -143,7 +144,8 @@ func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Mess
 	return f.header
 }
 
-// ProviderHeader returns the headers that a message came with, as handlers get them, and its Content-Type.
+// ProviderHeader returns the headers that a message arrived with, including Content-Type, in the form in which
+// handlers receive them.
 func ProviderHeader(m *inbox.Message) http.Header {
 	f := fields{header: make(http.Header)}
 	f.addProvider(m.Headers)
@@ -151,7 +153,8 @@ func ProviderHeader(m *inbox.Message) http.Header {
 	return f.header
 }
 
-// addProvider adds the provider's headers, escaped where HTTP can't carry them, and returns its trace context apart.
+// addProvider adds the provider's headers, and escapes characters that HTTP doesn't allow. It returns the trace
+// context headers instead of adding them.
 func (f *fields) addProvider(headers inbox.Headers) (traceparent, tracestate []string) {
 	var connection []string
 	for name, value := range headers.All() {
@@ -170,7 +173,7 @@ func (f *fields) addProvider(headers inbox.Headers) (traceparent, tracestate []s
 			tracestate = append(tracestate, value)
 			continue
 		}
-		if looksReserved(name) || inbox.IsDroppedHeader(name) { // older messages may have such
+		if looksReserved(name) || inbox.IsDroppedHeader(name) { // older stored messages may have such headers
 			continue
 		}
 		if to, ok := passedAs[name]; ok {
@@ -185,15 +188,15 @@ func (f *fields) addProvider(headers inbox.Headers) (traceparent, tracestate []s
 	if headers.IsTombstone() {
 		f.add(headerTombstone, "1")
 	}
-	// RFC 9110 section 7.6.1: what Connection names is for this hop as well.
+	// RFC 9110 section 7.6.1: headers that are listed in Connection are hop-by-hop and must not be forwarded.
 	for _, name := range connection {
 		delete(f.header, textproto.CanonicalMIMEHeaderKey(strings.Trim(name, " \t")))
 	}
 	return traceparent, tracestate
 }
 
-// looksReserved reports whether a header is no reserved one and yet becomes one at a handler behind CGI, WSGI
-// or the like, to which Inbox_Fence and Inbox-Fence are both HTTP_INBOX_FENCE.
+// looksReserved reports whether a header name would be mistaken for a reserved name by a handler behind CGI, WSGI or a
+// similar interface. There, Inbox_Fence and Inbox-Fence both become HTTP_INBOX_FENCE.
 func looksReserved(name string) bool {
 	odd := func(r rune) bool {
 		return r != '-' && (r < '0' || r > '9') && (r < 'A' || r > 'Z') && (r < 'a' || r > 'z')
@@ -209,14 +212,14 @@ func looksReserved(name string) bool {
 	}, name)))
 }
 
-// appendTraceparent appends a W3C traceparent (https://www.w3.org/TR/trace-context/#traceparent-header)
-// with a new span id. It keeps the trace id and the sampled flag of what was received, if that is one
-// valid header; else it begins a trace, as sampled: a tracer that follows its parent, which is the
-// default of OpenTelemetry, would record nothing otherwise.
+// appendTraceparent appends a W3C traceparent (https://www.w3.org/TR/trace-context/#traceparent-header) with a new
+// span id. If received is exactly one valid header, its trace id and sampled flag are kept. Otherwise a new trace
+// starts, marked as sampled. Without that flag, a tracer that follows its parent's decision (OpenTelemetry's default)
+// would record nothing.
 func appendTraceparent(dst []byte, received []string) (_ []byte, kept bool) {
 	var random [24]byte
 	for i := 0; i < len(random); i += 8 {
-		// Never all zero, which would be invalid.
+		// Set one bit, because an id of all zeros is invalid.
 		binary.BigEndian.PutUint64(random[i:], rand.Uint64()|1)
 	}
 	dst = append(dst, "00-"...)
@@ -224,7 +227,8 @@ func appendTraceparent(dst []byte, received []string) (_ []byte, kept bool) {
 	if len(received) == 1 && validTraceparent(received[0]) {
 		kept = true
 		dst = append(dst, received[0][3:35]...)
-		// The hexadecimal digit's lowest bit is that of its character in 0-9, and the opposite in a-f.
+		// The sampled flag is the lowest bit of this hex digit. For 0-9 it equals the lowest bit of the ASCII code, and for
+		// a-f it is the inverse.
 		digit := received[0][54]
 		if flags = digit & 1; digit >= 'a' {
 			flags ^= 1
@@ -237,8 +241,8 @@ func appendTraceparent(dst []byte, received []string) (_ []byte, kept bool) {
 	return append(dst, '-', '0', '0'+flags), kept
 }
 
-// validTraceparent reports whether s is a traceparent of version 00, or of a later one that begins like
-// it, as the specification asks for.
+// validTraceparent reports whether s is a valid traceparent of version 00. As the specification requires, it also
+// accepts a later version that starts with the same fields.
 func validTraceparent(s string) bool {
 	const length = len("00-") + 32 + len("-") + 16 + len("-00")
 	if len(s) < length || s[2] != '-' || s[35] != '-' || s[52] != '-' {
@@ -256,11 +260,11 @@ func validTraceparent(s string) bool {
 	return len(s) == length || version != "00" && s[length] == '-'
 }
 
-// validName reports whether name is a token, RFC 9110 section 5.6.2.
+// validName reports whether name is a valid header name: a token as defined in RFC 9110 section 5.6.2.
 func validName(name string) bool { return inbox.HTTPHeaderName(name) == name }
 
-// validValue reports whether http.Transport sends the value: it has no control character but tab, RFC
-// 9110 section 5.5. Bytes from 0x80 on are fine, UTF-8 or not.
+// validValue reports whether http.Transport accepts a header value: it must contain no control character except tab
+// (RFC 9110 section 5.5). Bytes from 0x80 up are allowed, even if they are not valid UTF-8.
 func validValue(value string) bool {
 	for i := range len(value) {
 		if c := value[i]; c < ' ' && c != '\t' || c == 0x7f {

@@ -15,33 +15,34 @@ import (
 	"github.com/inboxd/inboxd/internal/http1"
 )
 
-// The bounds of an attempt.
+// Limits of an attempt.
 const (
-	keptAnswer  = 1024             // bytes of a failed attempt's answer that are kept
-	drainLimit  = 64 << 10         // bytes of an answer that are read so that its connection can be used again
-	answerTime  = time.Second      // what an answer's body may take once its headers are there
-	headerLimit = 64 << 10         // bytes of an answer's headers
-	tlsTime     = 10 * time.Second // a TLS handshake
+	keptAnswer  = 1024             // bytes of a failed attempt's answer that are stored
+	drainLimit  = 64 << 10         // bytes of an answer that are discarded so that the connection can be reused
+	answerTime  = time.Second      // time to read an answer's body after its headers have arrived
+	headerLimit = 64 << 10         // maximum size of an answer's headers, in bytes
+	tlsTime     = 10 * time.Second // time limit of a TLS handshake
 
-	// Shorter than the 5 s after which Node and uvicorn close an idle connection: a request that is sent
-	// just then fails, and a POST can't be sent again without knowing whether it was read.
+	// idleTimeout is shorter than the 5 s after which Node and uvicorn close an idle connection. A request that is sent
+	// at that moment fails, and a POST can't be resent safely because the server may have read it.
 	idleTime = 4 * time.Second
 
-	// Connections to a host. What is in use has no limit here: a handler's concurrency, at most 1000, is one.
+	// maxIdle is the maximum number of idle connections per host. Connections in use are limited only by the handler's
+	// concurrency, which is at most 1000.
 	maxIdle = 1000
 )
 
-// httpTarget sends messages over HTTP. Its connections are kept for some seconds. Handlers with https have their own:
-// over HTTP/2 requests share what a connection may carry, and one that reads nothing would use it up for all behind the
-// same gateway.
+// httpTarget sends messages over HTTP and keeps idle connections open for a few seconds. Each https handler has its
+// own connections. HTTP/2 requests share their connection's flow control window, so a handler that stops reading would
+// otherwise block all handlers behind the same gateway.
 type httpTarget struct {
 	cfg       Config
 	userAgent string
-	plain     transport       // of handlers without TLS
-	transport *http.Transport // of token endpoints
+	plain     transport       // shared by all handlers without TLS
+	transport *http.Transport // for requests to token endpoints
 
 	mu       sync.RWMutex
-	prepared map[int64]*prepared // by handler; guarded by mu
+	prepared map[int64]*prepared // by handler id; guarded by mu
 }
 
 func newHTTPTarget(cfg Config) *httpTarget {
@@ -53,7 +54,7 @@ func newHTTPTarget(cfg Config) *httpTarget {
 	return t
 }
 
-// newTransport returns a transport with what own says beyond the settings of all handlers.
+// newTransport returns a transport with the common settings, and with the CAs and client certificates of own.
 func (t *httpTarget) newTransport(own *tls.Config) *http.Transport {
 	roots := own.RootCAs
 	if roots == nil {
@@ -68,16 +69,16 @@ func (t *httpTarget) newTransport(own *tls.Config) *http.Transport {
 			ClientSessionCache: tls.NewLRUClientSessionCache(16),
 		},
 		TLSHandshakeTimeout: tlsTime,
-		// Neither ask for gzip nor unpack it: an answer is kept as it came.
+		// Don't request or decompress gzip, so that an answer is stored as it arrived.
 		DisableCompression:     true,
 		MaxIdleConnsPerHost:    maxIdle,
 		IdleConnTimeout:        idleTime,
 		MaxResponseHeaderBytes: headerLimit,
-		WriteBufferSize:        16 << 10, // most messages go out in one write
-		ForceAttemptHTTP2:      true,     // an own DialContext would turn it off
+		WriteBufferSize:        16 << 10, // most messages fit into one write
+		ForceAttemptHTTP2:      true,     // a custom DialContext would otherwise disable HTTP/2
 		HTTP2: &http.HTTP2Config{
-			// A timeout ends a request and leaves its HTTP/2 connection in use; without pings every
-			// request would go to a connection that is dead.
+			// A timeout cancels the request but keeps its HTTP/2 connection in the pool. Without pings, all later requests
+			// would go to that connection even if it is dead.
 			SendPingTimeout: 15 * time.Second,
 			PingTimeout:     5 * time.Second,
 		},
@@ -98,29 +99,29 @@ func (t *httpTarget) serves(*inbox.Handler) bool { return true }
 
 func (t *httpTarget) check(h *inbox.Handler) error { return newPrepared(h).err }
 
-// forward makes one POST of the exact body to h.URL, with the headers that docs/handlers.md lists and h.Credentials. It
-// follows no redirect, and never sends again what the handler may have got. What came of it:
-//   - the answer's header inbox-result, done, retry or permanent, decides whatever the status is;
-//   - an answer 2xx is VerdictDone as soon as its headers are there, whatever becomes of its body;
-//   - one of h.PermanentStatuses is VerdictPermanent;
-//   - 410 sets Gone: the handler wants no more messages (Standard Webhooks, "Delivery success and failure");
-//   - 429 and 503 with a Retry-After (RFC 9110 section 10.2.3) are VerdictRetry after that time but not
-//     more than h.Backoff.Cap, and never sooner than the backoff would be;
-//   - what is tried again is so at the answer's inbox-retry-at (RFC 3339), if that is to come, but within 7 days;
-//   - any other answer, none, and a handler whose URL, secrets or credentials are not usable, or whose token
-//     endpoint gives no token, are VerdictRetry after the backoff; so is the first 401 to a token;
-//   - VerdictRelease, if ctx ended before there was a connection, so that nothing was sent. Once there is
-//     one, an end of ctx makes it a failed attempt, since the handler may have got the message.
+// forward sends one POST to h.URL with the unchanged body, h.Credentials and the headers listed in docs/handlers.md.
+// It doesn't follow redirects, and never resends a request that the handler may have received. The result follows
+// these rules:
+//   - The answer's inbox-result header (done, retry or permanent) overrides the status.
+//   - A 2xx is VerdictDone as soon as its headers arrive, even if reading the body fails.
+//   - A status in h.PermanentStatuses is VerdictPermanent.
+//   - A 410 sets Gone: the handler wants no more messages (Standard Webhooks, "Delivery success and failure").
+//   - A 429 or 503 with Retry-After (RFC 9110 section 10.2.3) is VerdictRetry after that delay. The delay is capped at
+//     h.Backoff.Cap and is never shorter than the normal backoff.
+//   - A future time in the answer's inbox-retry-at header (RFC 3339) sets the time of a retry, at most 7 days ahead.
+//   - Any other answer, or no answer, is VerdictRetry after the backoff. The same applies if the handler's URL,
+//     secrets or credentials are unusable, if the token endpoint returns no token, and to the first 401 for a token.
+//   - If ctx ends before there is a connection, nothing was sent, and the verdict is VerdictRelease. If ctx ends
+//     later, the attempt counts as failed, because the handler may have received the message.
 //
-// Result.Error never holds more of the URL than its host, nor a part of the answer but its inbox-reason and
-// what redirectTarget shows.
-// Result.ResponseBody is what could be read of a failure's first 1024 bytes within a second, with the handler's
-// credentials masked.
+// Result.Error contains no part of the URL except the host. From the answer it contains only the status, the
+// inbox-reason header and the output of redirectTarget. After a failure, Result.ResponseBody contains up to 1024 bytes
+// of the answer, read for at most a second, with the handler's credentials masked.
 //
-// A header value with a control character in it can't be sent, and is left out, inboxd's own included (a
-// biz_key with a line feed). Values are sent as the bytes they are, in UTF-8 where they are text.
-// A provider's header that has a name of inboxd's own (webhook-id, webhook-timestamp, webhook-signature,
-// user-agent, inbox-*) is sent as inbox-original-{name}.
+// A header value with a control character can't be sent and is omitted. This includes inboxd's own headers, such as a
+// biz_key with a line feed. Values are sent as raw bytes, and text is UTF-8. A provider's header with a name that
+// inboxd uses itself (webhook-id, webhook-timestamp, webhook-signature, user-agent, inbox-*) is sent as
+// inbox-original-{name}.
 func (t *httpTarget) forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
@@ -131,19 +132,19 @@ func (t *httpTarget) forward(
 	} else {
 		t.exchange(ctx, h, p, source, m, started, &r)
 	}
-	if r.Verdict == inbox.VerdictRetry && r.Delay == 0 { // else the handler has said when
+	if r.Verdict == inbox.VerdictRetry && r.Delay == 0 { // unless the handler has asked for a specific delay
 		r.Delay = h.Backoff.Jittered(c.RetryCount)
 	}
 	r.Duration = time.Since(started)
 	return r
 }
 
-// errTimeout ends an attempt that has lasted for its handler's timeout, or whose answer's body has lasted
-// for answerTime.
-var errTimeout = errors.New("the attempt's time is over")
+// errTimeout is the cause with which an attempt is canceled when it exceeds the handler's timeout, or when reading the
+// answer's body exceeds bodyTimeout.
+var errTimeout = errors.New("the attempt timed out")
 
-// exchange sends the message of r's claim and puts into r what came of it. ctx is the processor's: it ends when no
-// attempt is wanted any more.
+// exchange sends the message and stores the outcome in r. ctx is the processor's context, which ends when the drain
+// time of a shutdown is over.
 func (t *httpTarget) exchange(
 	ctx context.Context, h *inbox.Handler, p *prepared, source string, m *inbox.Message, started time.Time,
 	r *inbox.Result,
@@ -177,14 +178,14 @@ func (t *httpTarget) exchange(
 	t.judge(h, p, token, resp, r)
 }
 
-// setBody gives a request its body. It must be one of the types that net/http knows to be in memory: for others it
-// writes the headers on their own first, which costs a system call and a packet.
+// setBody sets the request's body. It uses a reader type that net/http recognizes as in-memory. For other types
+// net/http writes the headers separately, which costs an extra system call and packet.
 func setBody(req *http.Request, body []byte) {
 	if len(body) == 0 {
 		return
 	}
 	req.ContentLength = int64(len(body))
-	// Asked for again only when nothing of the request was written, because a kept connection was closed.
+	// The transport calls GetBody only if a reused connection was closed before any of the request was written.
 	req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
 	req.Body, _ = req.GetBody()
 }

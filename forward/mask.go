@@ -8,13 +8,14 @@ import (
 	"strings"
 )
 
-// shortestWord is what mask looks for: less than this is found by chance.
+// minSecretLength is the length of the shortest secret that mask hides. Shorter strings would match by chance.
 const shortestWord = 6
 
 var maskedWord = []byte("***")
 
-// mask hides the credentials in an answer that is kept: a handler's error page may repeat the request, as JSON, HTML
-// or part of a URL. A part of one at the end, where the answer was cut off, is hidden too.
+// mask replaces the credentials with *** in an answer that will be stored. A handler's error page may echo the
+// request, escaped as JSON, HTML or part of a URL. mask also hides the start of a secret at the end of a truncated
+// answer.
 func (s *showing) mask(answer []byte, token string) []byte {
 	words := s.words
 	if token != "" {
@@ -30,7 +31,7 @@ func (s *showing) mask(answer []byte, token string) []byte {
 
 func maskWord(answer []byte, word string) []byte {
 	var masked []byte
-	rest := 0 // what of the answer is not in masked yet
+	rest := 0 // start of the part of answer that is not yet copied to masked
 	for i := 0; i < len(answer); {
 		n := spelledWord(answer[i:], word)
 		if n == 0 {
@@ -47,8 +48,8 @@ func maskWord(answer []byte, word string) []byte {
 	return append(masked, answer[rest:]...)
 }
 
-// spelledWord returns how many bytes at the beginning of the text are the word, or as much of it as there is before
-// the text ends; 0 if they aren't.
+// matchSecret returns the length of the secret, possibly escaped, at the start of text, or 0 if it isn't there. If
+// text ends after at least minSecretLength bytes of the secret, the rest of text counts as a match.
 func spelledWord(text []byte, word string) int {
 	at := 0
 	for i := range len(word) {
@@ -64,8 +65,8 @@ func spelledWord(text []byte, word string) int {
 	return at
 }
 
-// spelledByte returns how many bytes at the beginning of the text are the byte, which JSON, HTML and URLs write in
-// other ways unless it is a letter or digit; cut, if the text ends before that can be told.
+// matchByte returns the length of b at the start of text, or 0 if it isn't there. Unless b is a letter or digit, it
+// may be escaped as in JSON, HTML or a URL. cut reports that text ends before the match can be decided.
 func spelledByte(text []byte, b byte) (n int, cut bool) {
 	if len(text) == 0 {
 		return 0, true
@@ -92,5 +93,5 @@ func spelledByte(text []byte, b byte) (n int, cut bool) {
 	return 0, cut
 }
 
-// htmlNames has what html.EscapeString writes as a number.
+// htmlNames has the named entities for the characters that html.EscapeString writes as numeric entities.
 var htmlNames = map[byte]string{'"': "&quot;", '\'': "&apos;"}

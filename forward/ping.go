@@ -6,10 +6,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// pingMessage is the number of the message that a ping sends: messages are numbered from 1.
+// pingMessage is the message number of a ping. Stored messages are numbered from 1.
 const pingMessage = 0
 
-// pingBody is what a ping sends, with the header inbox-test: 1.
+// pingBody is the body of a ping. A ping also has the header inbox-test: 1.
 const pingBody = `{"type":"inboxd.ping"}`
 
 func (t *httpTarget) ping(ctx context.Context, h *inbox.Handler) inbox.Result {

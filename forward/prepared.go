@@ -13,39 +13,39 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-const maxPrepared = 4096 // handlers
+const maxPrepared = 4096 // the maximum number of handlers in the cache
 
-// transport is what a handler's requests go through.
+// transport sends a handler's requests.
 type transport interface {
 	http.RoundTripper
 	CloseIdleConnections()
 }
 
-// prepared is what the attempts of a handler have in common.
+// prepared caches everything that is the same for all attempts at one handler.
 type prepared struct {
-	url     string         // what it was made of,
-	secrets []inbox.Secret // as the handler has it
-	faulty  bool           // whether it had a SecretFault
+	url     string         // the handler's URL when this entry was built; see fits
+	secrets []inbox.Secret // the handler's secrets at that time
+	faulty  bool           // whether the handler had a SecretFault at that time
 
 	credentials *inbox.Credentials
 
-	request       http.Request // what each request is a copy of
-	authorization string       // what doesn't change of it; "" if there is none
+	request       http.Request // the template that each request is copied from
+	authorization string       // the fixed Authorization header; "" if there is none
 	shows         showing
-	transport     transport // set by prepare, as is that of the tokens
-	own           bool      // the transport is this handler's alone
+	transport     transport // set by prepare
+	own           bool      // no other handler shares the transport
 	signers       []*signer
-	err           error // why nothing can be sent to the handler
+	err           error // set if the handler's settings are unusable
 }
 
-var errURL = errors.New("the handler's URL is not http or https with a host")
+var errURL = errors.New("the handler's URL must be an http or https URL with a host")
 
 func (p *prepared) fits(h *inbox.Handler) bool {
 	return p != nil && p.url == h.URL && p.faulty == (h.SecretFault != "") && slices.Equal(p.secrets, h.Secrets) &&
 		p.credentials.Equal(h.Credentials)
 }
 
-// close closes the connections that are not in use and are this handler's alone.
+// close closes the idle connections that only this handler uses.
 func (p *prepared) close() {
 	if p.own {
 		p.transport.CloseIdleConnections()
@@ -55,7 +55,7 @@ func (p *prepared) close() {
 	}
 }
 
-// authorize returns the value of Authorization for an attempt, and the token in it; "" for none.
+// authorize returns the Authorization header for an attempt and the OAuth 2 token in it. Either may be "".
 func (p *prepared) authorize(ctx context.Context) (token, authorization string, err error) {
 	if p.shows.tokens == nil {
 		return "", p.authorization, nil
@@ -63,8 +63,8 @@ func (p *prepared) authorize(ctx context.Context) (token, authorization string, 
 	return p.shows.tokens.get(ctx)
 }
 
-// prepare returns the handler's prepared, made anew when its URL, secrets or credentials have changed. It fails if
-// they are not usable, with an error that shows none of them.
+// prepare returns the cached entry for the handler, and rebuilds it if the URL, secrets or credentials have changed.
+// It fails if they are unusable; the error contains none of these values.
 func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	t.mu.RLock()
 	p := t.prepared[h.ID]
@@ -75,7 +75,7 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if p = t.prepared[h.ID]; p.fits(h) {
-		return p, p.err // made meanwhile, perhaps with a token already
+		return p, p.err // another goroutine built it in the meantime, and it may already have a token
 	}
 	if p != nil {
 		p.close()
@@ -89,7 +89,7 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 		tokens.client = t.tokenClient(tokens.roots)
 	}
 	if len(t.prepared) >= maxPrepared {
-		// Handlers come and go; those that are still there are soon prepared again.
+		// Clear the cache to get rid of deleted handlers. The others are rebuilt at their next attempt.
 		for _, p := range t.prepared {
 			p.close()
 		}
@@ -126,6 +126,6 @@ func newPrepared(h *inbox.Handler) *prepared {
 	if p.shows, p.err = newShowing(h.Credentials, u.Scheme); p.err == nil && p.shows.authorization != "" {
 		p.authorization = p.shows.authorization
 	}
-	p.shows.words = append(p.shows.words, inbox.URLSecrets(h.URL, nil)...) // error pages repeat the URL
+	p.shows.words = append(p.shows.words, inbox.URLSecrets(h.URL, nil)...) // error pages echo the URL
 	return p
 }

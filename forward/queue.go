@@ -16,27 +16,27 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// queueTarget writes messages to the queues of one system.
+// queueTarget writes messages to the queues of one kind of broker, such as Kafka.
 type queueTarget struct {
 	cfg    Config
 	driver queue.Driver
-	http   *httpTarget // has what gets tokens
+	http   *httpTarget // used to get OAuth 2 tokens
 
 	mu      sync.Mutex
-	writers map[int64]*queueWriter // by handler; guarded by mu
+	writers map[int64]*queueWriter // by handler id; guarded by mu
 }
 
-// queueWriter is a handler's queue, as the handler was set when it was opened.
+// queueWriter is an open writer for a handler's queue, with the handler's settings at the time it was opened.
 type queueWriter struct {
 	handler inbox.Handler
 	signers prepared
 	writer  queue.Writer
-	idle    *time.Timer            // closes it when nothing was written for long, such as to a deleted handler
-	away    atomic.Pointer[string] // why it takes nothing now, nil if it does; a check finds out
+	idle    *time.Timer            // closes the writer when it is unused, as after the handler is deleted
+	away    atomic.Pointer[string] // why the queue accepts no messages; nil while it accepts them
 	closed  atomic.Bool
 }
 
-// idleQueue outlasts any attempt.
+// writerIdleTimeout is how long an unused writer stays open. It is longer than any attempt.
 const idleQueue = 15 * time.Minute
 
 func (w *queueWriter) fits(h *inbox.Handler) bool {
@@ -49,10 +49,11 @@ func (w *queueWriter) close() {
 	w.writer.Close()
 }
 
-// awayPause is the time between two looks at whether a queue takes messages again.
+// probeInterval is the time between checks of whether an unavailable queue accepts messages again.
 const awayPause = time.Second
 
-// wait keeps deliveries from being claimed until the queue takes messages again: they would only fail.
+// suspend stops the claiming of the handler's deliveries until the queue accepts messages again, because every attempt
+// would fail.
 func (w *queueWriter) wait(why string) {
 	if w.away.Swap(&why) == nil {
 		time.AfterFunc(awayPause, w.look)
@@ -69,7 +70,7 @@ func (w *queueWriter) look() {
 	w.away.Store(nil)
 }
 
-// open returns the handler's writer, made anew when its URL, secrets or credentials have changed.
+// open returns the handler's writer, and recreates it if the URL, secrets or credentials have changed.
 func (t *queueTarget) open(h *inbox.Handler) (*queueWriter, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -82,7 +83,7 @@ func (t *queueTarget) open(h *inbox.Handler) (*queueWriter, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Attempts may be under way with the one before: its timer closes it.
+	// Attempts may still be using the previous writer, so leave it to its idle timer to close it.
 	t.writers[h.ID], w.idle = w, time.AfterFunc(idleQueue, func() { t.drop(h.ID, w) })
 	return w, nil
 }
@@ -115,7 +116,7 @@ func (t *queueTarget) newWriter(h *inbox.Handler) (*queueWriter, error) {
 		return nil, &inbox.InvalidError{Field: "url", Detail: err.Error()}
 	}
 	if h.Credentials != nil && len(h.Credentials.Headers) > 0 {
-		return nil, &inbox.InvalidError{Field: "credentials.headers", Detail: "are for handlers that take requests"}
+		return nil, &inbox.InvalidError{Field: "credentials.headers", Detail: "are only for HTTP handlers"}
 	}
 	w := &queueWriter{handler: *h}
 	if w.signers.signers, err = newSigners(h.Secrets); err != nil {
@@ -158,7 +159,7 @@ func (t *queueTarget) problems() (lines []string) {
 	return lines
 }
 
-// ping asks whether what the URL names is there. It writes nothing, since consumers know no test messages.
+// ping checks that the queue in the URL exists. It writes nothing, because consumers don't expect test messages.
 func (t *queueTarget) ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	started := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, h.Timeout)
@@ -176,7 +177,7 @@ func (t *queueTarget) ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	return r
 }
 
-// forward writes the message with the headers that handlers over HTTP get, and waits until the queue has confirmed it.
+// forward writes the message with the same headers that HTTP handlers get, and waits for the broker's confirmation.
 func (t *queueTarget) forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
@@ -210,12 +211,13 @@ func (t *queueTarget) forward(
 	return r
 }
 
-// original returns what the producer of a message wrote; nil for a webhook, whose header names have no spelling.
+// original returns the headers and properties as the message's producer wrote them. It returns nil if there is nothing
+// to preserve, as for a webhook, whose header names are stored in canonical form.
 func original(headers inbox.Headers) *inbox.QueueOriginal {
 	if o := headers.Original(); o != nil {
 		return o
 	}
-	// An outbox's headers are stored in their producer's spelling.
+	// An outbox event's header names are stored with the producer's capitalization.
 	var o inbox.QueueOriginal
 	spelled := false
 	for name, value := range headers.All() {
@@ -231,8 +233,8 @@ func original(headers inbox.Headers) *inbox.QueueOriginal {
 	return &o
 }
 
-// deliveryName returns a queue.Outgoing's Delivery. Two installations agree on one only if both store the same event
-// under the same number, in the same microsecond.
+// deliveryName returns the value of queue.Outgoing.Delivery. Two installations of inboxd produce the same value only
+// if both stored the same event under the same number in the same microsecond.
 func deliveryName(source string, c inbox.Claim, m *inbox.Message) string {
 	of := sha256.Sum256(fmt.Appendf(
 		nil, "%d %d %d %s %s", c.Handler, c.ReplayNo, m.ReceivedAt.UnixMicro(), source, m.MessageID,
@@ -240,12 +242,12 @@ func deliveryName(source string, c inbox.Claim, m *inbox.Message) string {
 	return fmt.Sprintf("msg_%d/%x", c.Message, of[:8])
 }
 
-// failedWrite says what an error of a queue means for a delivery.
+// failedWrite converts an error from a queue into the result of the attempt.
 func failedWrite(ctx context.Context, r inbox.Result, err error) inbox.Result {
 	r.Verdict, r.Class, r.Error = inbox.VerdictRetry, inbox.ClassConnection, inbox.ErrorText(err.Error())
 	switch {
 	case errors.Is(err, queue.ErrNotSent):
-		r.Uncounted = true // by no fault of the message
+		r.Uncounted = true // the message is not to blame, so this doesn't use up a retry
 	case errors.Is(err, queue.ErrRefused):
 		r.Verdict, r.Class = inbox.VerdictPermanent, inbox.ClassRequest
 	case errors.Is(err, queue.ErrUnroutable):

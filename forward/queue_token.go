@@ -11,22 +11,22 @@ import (
 )
 
 const (
-	unknownTokenLife = 5 * time.Minute // assumed if neither the endpoint nor the token says when it expires
-	tokenRetry       = 2 * time.Second // between two attempts to renew a token that is still valid
+	unknownTokenLife = 5 * time.Minute // assumed if neither the endpoint nor the token states an expiry
+	tokenRetry       = 2 * time.Second // the interval between attempts to renew a token that is still valid
 )
 
-// queueTokens renews a broker's token after two thirds of its lifetime. An HTTP handler's token is replaced when it
-// is refused, but a broker ends the connection then.
+// queueTokens renews a broker's token after two thirds of its lifetime. For an HTTP handler it is enough to replace a
+// token when it is rejected, but a broker closes the connection at that point.
 type queueTokens struct {
 	source *tokens
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	token   string
 	renewAt time.Time
 	expires time.Time
 }
 
-// get returns a token that hasn't expired. It answers from memory unless a renewal is due.
+// get returns a token that hasn't expired. It returns the cached token unless a renewal is due.
 func (q *queueTokens) get(ctx context.Context) (string, error) {
 	q.mu.Lock()
 	token, now := q.token, time.Now()
@@ -60,7 +60,8 @@ func (q *queueTokens) get(ctx context.Context) (string, error) {
 	return q.token, nil
 }
 
-// lifetime returns how long a new token lasts: by the optional expires_in, or by its claim exp if that is sooner.
+// lifetime returns how long a new token is valid: the endpoint's optional expires_in, or the token's exp claim if that
+// is sooner.
 func (q *queueTokens) lifetime(token string) time.Duration {
 	var life time.Duration
 	q.source.mu.Lock()
@@ -73,7 +74,7 @@ func (q *queueTokens) lifetime(token string) time.Duration {
 			Exp float64 `json:"exp"`
 		}
 		payload, _ := base64.RawURLEncoding.DecodeString(parts[1])
-		_ = json.Unmarshal(payload, &claims) // it need not be a JWT
+		_ = json.Unmarshal(payload, &claims) // the token may not be a JWT
 		if left := time.Until(time.Unix(int64(claims.Exp), 0)); left > 0 && (life == 0 || left < life) {
 			life = left
 		}

@@ -6,9 +6,10 @@ import (
 	"strings"
 )
 
-// redirectTarget returns the Location of a redirect as it may be shown, or "". User, query and fragment become ***.
-// A path may be a secret too, as that of a chat's incoming webhook is, and a redirect often repeats it. So a segment
-// is shown only if it is short and has no more than two digits and capitals, as words and versions do.
+// redirectTarget returns the Location of a redirect in a form that is safe to show, or "" if there is none. The user,
+// query and fragment become ***. The path can also be a secret, as in a chat service's webhook URL, and a redirect
+// often repeats it. So a path segment is shown only if it looks like a word or a version: it is short and has at most
+// two digits or capital letters.
 func redirectTarget(resp *http.Response) string {
 	if resp.StatusCode < 300 || resp.StatusCode > 399 {
 		return ""

@@ -6,8 +6,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Request returns the headers with which a handler of any kind would get the claimed message now, without its
-// credentials. It fails if a secret can't be used, with an error that doesn't show it.
+// Request returns the headers that the handler would receive with the claimed message now, without the handler's
+// credentials. It works for every kind of handler. It fails if a secret is unusable; the error doesn't contain the
+// secret.
 func (f *Forwarder) Request(h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message) (http.Header, error) {
 	if h.SecretFault != "" {
 		return nil, errSecretFault

@@ -12,13 +12,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// signer signs with one secret of a handler, as Standard Webhooks has it:
+// signer signs messages with one of a handler's secrets, as specified by Standard Webhooks:
 // https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
 type signer struct {
-	macs sync.Pool // of *mac, so that the key's two hash blocks are computed once
+	macs sync.Pool // of *mac; reuse avoids hashing the key's two blocks for every message
 }
 
-// mac is a keyed hash and the room for its sum.
+// mac is a keyed hash with a buffer for its sum.
 type mac struct {
 	hash.Hash
 	sum [sha256.Size]byte
@@ -28,13 +28,13 @@ type mac struct {
 const secretPrefix = "whsec_"
 
 var errSecretFault = errors.New(
-	"a secret of the handler can't be opened or found; the API says why as its secret_error",
+	"a secret of the handler can't be decrypted or found; see the handler's secret_error in the API",
 )
 
-var errSecret = errors.New("a secret of the handler is not whsec_ and a key in base64")
+var errSecret = errors.New("a secret of the handler is not whsec_ followed by a base64 key")
 
-// newSigner decodes the secret: "whsec_" and the key in base64, padded. It fails on anything else, an
-// empty key included, with an error that doesn't show the secret.
+// newSigner decodes a secret, which is "whsec_" followed by the key in padded base64. It fails for any other format
+// and for an empty key. The error doesn't contain the secret.
 func newSigner(secret inbox.Secret) (*signer, error) {
 	encoded, ok := strings.CutPrefix(secret.Reveal(), secretPrefix)
 	key, err := base64.StdEncoding.DecodeString(encoded)
@@ -46,7 +46,7 @@ func newSigner(secret inbox.Secret) (*signer, error) {
 	return s, nil
 }
 
-// newSigners returns one for each secret; a handler must have one.
+// newSigners returns a signer for each secret. It fails if there are no secrets.
 func newSigners(secrets []inbox.Secret) (signers []*signer, err error) {
 	if len(secrets) == 0 {
 		return nil, errSecret
@@ -60,10 +60,10 @@ func newSigners(secrets []inbox.Secret) (signers []*signer, err error) {
 	return signers, nil
 }
 
-// sign appends the value of webhook-signature to dst: for each signer "v1," and the base64 of
-// HMAC-SHA256 over head and body; a space between two. head is "{webhook-id}.{webhook-timestamp}.", in
-// which the id has no full stop, so that it can be read in one way only. A receiver takes the message if
-// any signature is right; thus a secret can be rotated.
+// sign appends the value of webhook-signature to dst. For each signer it writes "v1," and the base64 of the
+// HMAC-SHA256 of head and body, with spaces between the signatures. head is "{webhook-id}.{webhook-timestamp}.", which
+// is unambiguous because the id contains no period. A receiver accepts the message if any signature is valid, which
+// allows secrets to be rotated.
 func sign(dst []byte, signers []*signer, head, body []byte) []byte {
 	for i, s := range signers {
 		if i > 0 {
@@ -71,7 +71,7 @@ func sign(dst []byte, signers []*signer, head, body []byte) []byte {
 		}
 		m := s.macs.Get().(*mac)
 		m.Reset()
-		// A hash's Write never fails, says its documentation.
+		// A hash's Write is documented to never fail.
 		_, _ = m.Write(head)
 		_, _ = m.Write(body)
 		dst = append(dst, "v1,"...)

@@ -19,24 +19,24 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// tokenTime bounds one request to a token endpoint.
+// tokenTimeout is the time limit of one request to a token endpoint.
 const tokenTime = 10 * time.Second
 
-// tokens gets a handler's bearer tokens, OAuth 2.0 client credentials, and keeps the latest until it ends. One is
-// fetched at a time: who comes meanwhile waits for the result and shares it.
+// tokenSource gets a handler's bearer tokens with the OAuth 2.0 client credentials grant, and caches the latest token
+// until it expires. Only one fetch runs at a time. Concurrent callers wait for it and share its result.
 type tokens struct {
 	config clientcredentials.Config
-	host   string         // of the token endpoint
-	roots  *x509.CertPool // who may sign its certificate; nil for those of all handlers
+	host   string         // the token endpoint's host
+	roots  *x509.CertPool // trusted CAs for the token endpoint; nil means the default CAs
 	client *http.Client   // set by prepare
-	turn   chan struct{}  // holds one element while somebody fetches
+	turn   chan struct{}  // a semaphore; contains one element while a fetch runs
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	token   *oauth2.Token
-	fault   error // of the latest fetch that came to an end
-	ended   int   // how many did
-	forgot  bool  // the handler refused a token, and none was fetched since
-	suspect bool  // the token took the place of a refused one, and the handler hasn't taken it yet
+	fault   error // the error of the latest completed fetch
+	ended   int   // the number of completed fetches
+	forgot  bool  // the handler rejected a token, and no new token has been fetched yet
+	suspect bool  // the token replaced a rejected one, and the handler hasn't accepted it yet
 }
 
 func newTokens(c *inbox.OAuth2Credential) (*tokens, error) {
@@ -55,7 +55,7 @@ func newTokens(c *inbox.OAuth2Credential) (*tokens, error) {
 	t := &tokens{
 		config: clientcredentials.Config{
 			ClientID: c.ClientID, ClientSecret: c.ClientSecret.Reveal(), TokenURL: c.TokenURL, Scopes: c.Scopes,
-			EndpointParams: url.Values{}, AuthStyle: oauth2.AuthStyleInHeader, // to find out would take a second request
+			EndpointParams: url.Values{}, AuthStyle: oauth2.AuthStyleInHeader, // auto-detection would cost a second request
 		},
 		turn: make(chan struct{}, 1),
 	}
@@ -68,7 +68,7 @@ func newTokens(c *inbox.OAuth2Credential) (*tokens, error) {
 	for name, value := range c.Params {
 		switch name {
 		case "grant_type", "client_id", "client_secret", "scope":
-			return nil, &inbox.InvalidError{Field: "credentials.oauth2.params", Detail: "must not have " + name}
+			return nil, &inbox.InvalidError{Field: "credentials.oauth2.params", Detail: "must not contain " + name}
 		}
 		t.config.EndpointParams.Set(name, value.Reveal())
 	}
@@ -81,7 +81,8 @@ func newTokens(c *inbox.OAuth2Credential) (*tokens, error) {
 	return t, nil
 }
 
-// tokenClient returns what asks a token endpoint, by whose certificates it is trusted; nil takes those of all handlers.
+// tokenClient returns an HTTP client for a token endpoint. It trusts the CAs in roots, or the default CAs if roots is
+// nil.
 func (t *httpTarget) tokenClient(roots *x509.CertPool) *http.Client {
 	client := &http.Client{Transport: t.transport, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse
@@ -92,7 +93,7 @@ func (t *httpTarget) tokenClient(roots *x509.CertPool) *http.Client {
 	return client
 }
 
-// queueToken returns what a queue is shown as its token, and nil if the credentials have no OAuth 2.
+// queueToken returns a function that gets tokens for a broker, or nil if the credentials don't use OAuth 2.
 func (t *httpTarget) queueToken(c *inbox.Credentials) (func(context.Context) (string, error), error) {
 	if c == nil || c.OAuth2 == nil {
 		return nil, nil
@@ -105,7 +106,7 @@ func (t *httpTarget) queueToken(c *inbox.Credentials) (func(context.Context) (st
 	return (&queueTokens{source: tokens}).get, nil
 }
 
-// get returns a token that hasn't ended, and the value of Authorization with it.
+// get returns a token that hasn't expired, and the Authorization header for it.
 func (t *tokens) get(ctx context.Context) (token, authorization string, err error) {
 	known, ended, _ := t.current()
 	if known == nil {
@@ -123,8 +124,8 @@ func (t *tokens) get(ctx context.Context) (token, authorization string, err erro
 	return known.AccessToken, known.Type() + " " + known.AccessToken, nil
 }
 
-// current returns the token, nil if there is none or it has ended, how many fetches have come to an end, and how the
-// latest of them failed.
+// current returns the cached token and the number of completed fetches. If there is no valid token, it returns nil and
+// the error of the latest fetch.
 func (t *tokens) current() (token *oauth2.Token, ended int, failed error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -134,7 +135,8 @@ func (t *tokens) current() (token *oauth2.Token, ended int, failed error) {
 	return nil, t.ended, t.fault
 }
 
-// fetch asks for a token, unless somebody did since the caller began to wait. It runs in the caller's turn.
+// fetch requests a token, unless another fetch has completed while the caller waited. seen is the number of completed
+// fetches before the wait. The caller must have acquired t.fetching.
 func (t *tokens) fetch(ctx context.Context, seen int) (*oauth2.Token, error) {
 	token, ended, failed := t.current()
 	if token != nil {
@@ -147,7 +149,7 @@ func (t *tokens) fetch(ctx context.Context, seen int) (*oauth2.Token, error) {
 	defer cancel()
 	token, err := t.config.Token(context.WithValue(limited, oauth2.HTTPClient, t.client))
 	if ctx.Err() != nil && err != nil {
-		return nil, context.Cause(ctx) // says nothing to those who wait
+		return nil, context.Cause(ctx) // only this caller gave up, so don't share the error with waiting callers
 	}
 	if err == nil && (!validValue(token.AccessToken) || !validName(token.Type())) {
 		err = errTokenForm
@@ -162,10 +164,10 @@ func (t *tokens) fetch(ctx context.Context, seen int) (*oauth2.Token, error) {
 	return token, nil
 }
 
-var errTokenForm = errors.New("the token can't stand in a header")
+var errTokenForm = errors.New("the token is not a valid header value")
 
-// answered takes in the status of an answer to a token, and reports whether another attempt with a new one may help.
-// There may be no tokens.
+// answered processes the status with which the handler answered a request with the token. It reports whether a retry
+// with a new token may help. t may be nil.
 func (t *tokens) answered(token string, status int) (newToken bool) {
 	switch {
 	case t == nil:
@@ -177,13 +179,13 @@ func (t *tokens) answered(token string, status int) (newToken bool) {
 	return false
 }
 
-// refused forgets a token that the handler answered 401 to. It reports false if a new one would be as useless: the
-// token took the place of one that was refused, and was never taken.
+// refused discards a token to which the handler answered 401. It reports false, and keeps the token, if a new one is
+// unlikely to help: the token already replaced a rejected one and has never been accepted.
 func (t *tokens) refused(token string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.token == nil || t.token.AccessToken != token {
-		return true // somebody else forgot it
+		return true // another attempt has already discarded it
 	}
 	if t.suspect {
 		return false
@@ -192,7 +194,7 @@ func (t *tokens) refused(token string) bool {
 	return true
 }
 
-// taken notes that the handler didn't answer 401.
+// accepted notes that the handler answered the token with a status other than 401.
 func (t *tokens) taken(token string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -201,7 +203,7 @@ func (t *tokens) taken(token string) {
 	}
 }
 
-// failed puts into r why nothing was sent: there was no token.
+// failed fills in r for an attempt that sent nothing because no token was available.
 func (t *tokens) failed(ctx context.Context, err error, timeout time.Duration, r *inbox.Result) {
 	switch {
 	case ctx.Err() != nil:
@@ -215,20 +217,20 @@ func (t *tokens) failed(ctx context.Context, err error, timeout time.Duration, r
 	}
 }
 
-// explain says why there is no token, without a word of what the endpoint said beyond its error code and where it
-// redirects to: an answer may hold anything.
+// explain describes why no token was obtained. Of the endpoint's answer it includes only the status, the error code
+// and the redirect target, because the rest may contain secrets.
 func (t *tokens) explain(err error) (inbox.Class, string) {
 	class, text := inbox.ClassToken, "the answer can't be used"
 	var timeout net.Error
 	if answer, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
-		text = "it answered no token"
+		text = "the answer contains no token"
 		if answer.Response != nil && (answer.Response.StatusCode < 200 || answer.Response.StatusCode > 299) {
 			text = fmt.Sprintf("it answered %d", answer.Response.StatusCode)
 			if to := redirectTarget(answer.Response); to != "" {
 				text += "; redirects are not followed; its Location is " + to
 			}
 		}
-		// RFC 6749 section 5.2 has six of them, all like invalid_client.
+		// RFC 6749 section 5.2 defines six error codes, which all look like invalid_client.
 		code := answer.ErrorCode
 		if code != "" && len(code) <= 40 && strings.Trim(code, "abcdefghijklmnopqrstuvwxyz_") == "" {
 			text += " " + code

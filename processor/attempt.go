@@ -9,18 +9,18 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// batch is what one claim statement returned, or what was claimed as it was stored.
+// batch is a set of claims that one statement created: a claim statement, or the insert of the messages (see Express).
 type batch struct {
 	claims    []inbox.Claim
 	snapshot  *inbox.Snapshot
-	states    map[int64]*handlerState // of the handlers among the claims
-	claimedAt time.Time               // Go's clock, from before the claim: the leases are at least this old
-	now       time.Time               // the database's clock
+	states    map[int64]*handlerState // by id, for the handlers that have claims in the batch
+	claimedAt time.Time               // local time just before the claim; no lease started earlier
+	now       time.Time               // the database's time of the claim
 	late      map[inbox.DeliveryID]inbox.Overtaken
-	terms     map[int64]int // of the breakers, by handler; nil if none of them has one
+	terms     map[int64]int // each handler's breaker epoch at the claim; nil if no handler has a breaker
 }
 
-// add takes in that the batch has claims of a handler.
+// add notes that the batch contains claims for the handler.
 func (b *batch) add(handler int64, state *handlerState) {
 	b.states[handler] = state
 	if b.snapshot.Handler(handler).Breaker.Failures > 0 {
@@ -31,7 +31,7 @@ func (b *batch) add(handler int64, state *handlerState) {
 	}
 }
 
-// read reads the messages of a committed claim, and dispatches them.
+// read loads the messages of a committed batch of claims and dispatches them.
 func (p *Processor) read(work context.Context, b *batch) {
 	ctx, cancel := context.WithTimeout(work, ClaimTimeout)
 	messages, err := p.cfg.Store.Messages(ctx, b.claims)
@@ -52,13 +52,14 @@ func (p *Processor) read(work context.Context, b *batch) {
 }
 
 func (p *Processor) release(b *batch, err error) {
-	p.cfg.Logger.Warn().Err(err).Int("claims", len(b.claims)).Msg("releasing claims whose messages can't be read")
+	p.cfg.Logger.Warn().Err(err).Int("claims", len(b.claims)).
+		Msg("can't load claimed messages; releasing the claims")
 	for _, c := range b.claims {
 		p.finish(b, inbox.Result{Claim: c, Verdict: inbox.VerdictRelease})
 	}
 }
 
-// dispatch lets each delivery wait for its turn at its handler, or begins with it.
+// dispatch queues each delivery for a slot of its handler, and starts attempts in the free slots.
 func (p *Processor) dispatch(work context.Context, b *batch, messages map[int64]*inbox.Message) {
 	ctx, cancel := context.WithTimeout(work, ClaimTimeout)
 	err := p.lookForLate(ctx, b, messages)
@@ -78,14 +79,14 @@ func (p *Processor) dispatch(work context.Context, b *batch, messages map[int64]
 	}
 }
 
-// serve attempts one delivery after the other, until none waits for its turn at the handler.
+// serve occupies one slot of a handler. It attempts queued deliveries one after another until the queue is empty.
 func (p *Processor) serve(work context.Context, state *handlerState, t turn) {
 	for ok := true; ok; t, ok = state.line.another(t.batch.snapshot.Handler(t.claim.Handler).Concurrency) {
 		p.finish(t.batch, p.attempt(work, t.batch, t.claim, t.message))
 	}
 }
 
-// lookForLate finds out which of the batch's claims are late. It asks nothing if no handler wants to know.
+// findLate stores in b.late which claims are late. It skips the query if none of the handlers detects late arrivals.
 func (p *Processor) lookForLate(ctx context.Context, b *batch, messages map[int64]*inbox.Message) (err error) {
 	var (
 		claims []inbox.Claim
@@ -102,16 +103,18 @@ func (p *Processor) lookForLate(ctx context.Context, b *batch, messages map[int6
 	return err
 }
 
-// attempt has the carrier make one attempt of a delivery, or releases it.
+// attempt makes one attempt of a delivery through the Carrier. If the message must not be sent now, the result
+// releases or parks the delivery instead.
 func (p *Processor) attempt(work context.Context, b *batch, c inbox.Claim, m *inbox.Message) inbox.Result {
 	handler := b.snapshot.Handler(c.Handler)
 	if m == nil {
 		return inbox.Result{
-			Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest, Error: "the message's row is gone",
+			Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest,
+			Error: "the message no longer exists in the database",
 		}
 	}
-	// The claim must still hold when the attempt ends, or another processor would take the delivery while
-	// this one is at the handler.
+	// The lease must last until the attempt ends. Otherwise another processor could claim the delivery while the handler
+	// is still processing it.
 	if work.Err() != nil || handler.Lease()-time.Since(b.claimedAt) < handler.Timeout || p.mustWait(b, c.Handler) {
 		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
 	}
@@ -123,7 +126,7 @@ func (p *Processor) attempt(work context.Context, b *batch, c inbox.Claim, m *in
 			p.cfg.Metrics.late.WithLabelValues(handler.Name, "held").Inc()
 			return inbox.Result{
 				Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassLate,
-				Error: fmt.Sprintf("not sent: message %d happened later, and was delivered before", late.By),
+				Error: fmt.Sprintf("not sent: message %d is a newer event and was already delivered", late.By),
 			}
 		}
 		p.cfg.Metrics.late.WithLabelValues(handler.Name, "marked").Inc()
@@ -148,13 +151,14 @@ func (p *Processor) attempt(work context.Context, b *batch, c inbox.Claim, m *in
 	return result
 }
 
-// holdsBack reports whether a handler wants a late delivery parked. A replay, like the retry of what was parked for it,
-// is an operator's wish to have it sent.
+// parksLate reports whether a late delivery must be parked instead of sent. It is always sent if an operator asked for
+// that, either by a replay or by retrying a delivery that was parked as late.
 func holdsBack(h *inbox.Handler, late inbox.Overtaken, c inbox.Claim) bool {
 	return h.Late == inbox.LateHold && !late.Held && c.ReplayNo == 0
 }
 
-// mustWait reports whether a handler was paused, or its breaker opened, while a delivery waited for its turn.
+// mustWait reports whether the handler was paused, was found gone or had its breaker opened while the delivery waited
+// for a slot.
 func (p *Processor) mustWait(b *batch, handler int64) bool {
 	h := p.cfg.Snapshots.Current().Handler(handler)
 	if h != nil && (h.Paused || b.states[handler].departure.isGone(h)) {
@@ -164,7 +168,7 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 	return has && b.states[handler].breaker.opened(term)
 }
 
-// limitAge parks what would be tried again when it is too old for its handler.
+// limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
 func (b *batch) limitAge(r *inbox.Result) {
 	most := b.snapshot.Handler(r.Handler).MaxAge
 	if most > 0 && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > most {
@@ -172,7 +176,7 @@ func (b *batch) limitAge(r *inbox.Result) {
 	}
 }
 
-// finish hands a result to the recorder and frees its slot.
+// finish passes a result to the recorder. It wakes the claim loop if the handler has capacity for more claims.
 func (p *Processor) finish(b *batch, r inbox.Result) {
 	state := b.states[r.Handler]
 	if term, ok := b.terms[r.Handler]; ok && state.breaker.finished(term, &r) {

@@ -9,53 +9,54 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// BreakerStore is where the instances share what they know of handlers that fail.
+// BreakerStore shares the state of circuit breakers between instances.
 type BreakerStore interface {
-	// ReportBreakers stores which breakers are open at an instance, all of them, and returns those that may close,
-	// since a handler has answered another instance.
+	// ReportBreakers replaces the stored list of the instance's open breakers. It returns the ids of the handlers whose
+	// breakers may close, because another instance has reached the handler successfully.
 	ReportBreakers(ctx context.Context, owner string, open []inbox.OpenBreaker) (closed []int64, err error)
-	// AllowTrials returns which of the handlers the instance may try now. For the pause that is given for each, no
-	// other may.
+	// AllowTrials returns the handlers at which this instance may make a trial attempt now. No other instance gets a
+	// trial at such a handler until its pause is over. pauses is keyed by handler id.
 	AllowTrials(ctx context.Context, pauses map[int64]time.Duration) (handlers []int64, err error)
 }
 
-// HasteStore sends what failed at a handler before it is due.
+// HasteStore moves the retries of a handler's failed deliveries forward to now.
 type HasteStore interface {
-	// Hasten looks at the next deliveries that wait for a handler, after a place in the order in which they are due,
-	// and makes up to most of them due that failed by the handler's fault. Answers of these statuses are their
-	// messages'. It returns the place to go on from, the zero Place at the end.
+	// Hasten scans the handler's waiting deliveries in due order, starting after the given position. It makes a delivery
+	// due now if the handler was to blame for its failure, and changes no more deliveries than the limit most. messages
+	// lists the HTTP statuses that blame the message instead. Hasten returns the position to continue from, or the zero
+	// Place at the end.
 	Hasten(
 		ctx context.Context, handler int64, after inbox.Place, messages []int, most int,
 	) (next inbox.Place, err error)
 }
 
-// breaker keeps deliveries from a handler that fails: they wait instead of using up their retries. While it is open
-// there is one trial at a time, a pause after the last, by one of the instances; the first that the handler answers
-// closes it for all.
+// breaker is a circuit breaker. It stops deliveries to a failing handler, so that they wait instead of using up their
+// retries. While it is open, one instance at a time makes a single trial attempt, with a pause between trials. The
+// first trial in which the handler doesn't fail closes the breaker on all instances.
 //
 // The zero breaker is closed.
 type breaker struct {
-	mu       sync.Mutex // guards the rest
+	mu       sync.Mutex // guards all other fields
 	settings inbox.Breaker
-	recent   []bool // whether each of the latest attempts failed: a ring
-	next     int    // where in recent the next one goes
-	failures int    // in recent
+	recent   []bool // ring buffer of the latest attempts; true means failed
+	next     int    // index in recent for the next attempt
+	failures int    // number of failures in recent
 
 	open     bool
-	reason   string    // how the latest attempt failed
-	trialAt  time.Time // not before it
-	tryUntil time.Time // when it is another instance's turn; zero if it isn't this one's
+	reason   string    // error of the latest failed attempt
+	trialAt  time.Time // earliest time of the next trial
+	tryUntil time.Time // this instance may start a trial until then; zero if it has no permission
 	trying   bool
 
-	requested     time.Time // the latest request for a trial that was taken up
-	requestFailed bool      // its trial has failed
+	requested     time.Time // time of the latest trial request from an operator that was accepted
+	requestFailed bool      // the requested trial has failed
 
-	// term grows with each change and trial. An attempt that began in another one, perhaps minutes ago, says nothing
-	// about the handler now.
+	// epoch increases with each state change and each trial. An attempt from an earlier epoch may have started minutes
+	// ago, so its result doesn't affect the breaker.
 	term int
 }
 
-// slots returns how many of a handler's free slots may be used.
+// slots returns how many of the handler's free slots the breaker allows to be used.
 func (b *breaker) slots(free int, settings inbox.Breaker) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -72,7 +73,7 @@ func (b *breaker) slots(free int, settings inbox.Breaker) int {
 	return 1
 }
 
-// waits reports whether the breaker is open and its pause over, so that it may ask for a trial.
+// trialDue reports whether the breaker is open and its pause is over, so that the instance should ask for a trial.
 func (b *breaker) waits() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -80,32 +81,32 @@ func (b *breaker) waits() bool {
 	return b.open && !b.trying && !now.Before(b.trialAt) && !now.Before(b.tryUntil)
 }
 
-// allow gives the instance its turn.
+// allow permits this instance to start a trial within the next pause.
 func (b *breaker) allow() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.tryUntil = time.Now().Add(b.settings.Pause)
 }
 
-// claimed takes in that there are claims, and returns the term for their results.
+// claimed notes that deliveries were claimed. It returns the epoch to pass to finished with their results.
 func (b *breaker) claimed() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.open && !time.Now().Before(b.tryUntil) {
-		return b.term - 1 // it opened while they were being claimed, so they are no trials
+		return b.term - 1 // the breaker opened during the claim, so these deliveries are not trials
 	}
 	b.trying = b.open
 	return b.term
 }
 
-// opened reports whether the breaker has opened since that term.
+// opened reports whether the breaker has opened since the given epoch.
 func (b *breaker) opened(term int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.open && term != b.term
 }
 
-// reset begins a term without attempts.
+// reset starts a new epoch and clears the history of attempts.
 func (b *breaker) reset(open bool) {
 	b.open, b.trying, b.tryUntil = open, false, time.Time{}
 	b.recent, b.next, b.failures = make([]bool, max(b.settings.Failures, b.settings.Attempts)), 0, 0
@@ -118,15 +119,15 @@ func (b *breaker) close() {
 	b.reset(false)
 }
 
-// finished takes in the result of a claim of that term, marks it if it was a trial that failed, and reports whether the
-// breaker opened or closed.
+// finished updates the breaker with the result of a claim from the given epoch. If the result is a failed trial, it is
+// marked so that it doesn't count as a retry. finished reports whether the breaker opened or closed.
 func (b *breaker) finished(term int, r *inbox.Result) (changed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	failed, known := blames(r)
 	switch {
 	case term != b.term:
-		if failed && !b.open { // the handler has answered since the attempt began
+		if failed && !b.open { // the handler has recovered since the attempt began, so retry immediately
 			r.Delay = 0
 		}
 		return false
@@ -156,24 +157,24 @@ func (b *breaker) finished(term int, r *inbox.Result) (changed bool) {
 	return true
 }
 
-// fail begins the pause before the next trial.
+// fail opens the breaker and starts the pause before the next trial.
 func (b *breaker) fail(r *inbox.Result) {
 	b.reset(true)
 	b.reason, b.trialAt = r.Error, time.Now().Add(b.settings.Pause)
 }
 
-// isOpen returns how the latest attempt failed while the breaker is open.
+// isOpen reports whether the breaker is open. If it is, reason is the error of the latest failed attempt.
 func (b *breaker) isOpen() (reason string, open bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.reason, b.open
 }
 
-// messageStatuses are answers that say that a message is wrong, not that the handler is.
+// messageStatuses are the HTTP statuses that blame the message, not the handler.
 var messageStatuses = []int{400, 409, 413, 415, 422}
 
-// blames reports whether a result says that the handler has a problem, rather than one message; known is false if it
-// says nothing about the handler, since nothing was sent.
+// blamesHandler reports whether a result shows a problem with the handler rather than with one message. known is false
+// if nothing was sent, so that the result says nothing about the handler.
 func blames(r *inbox.Result) (failed, known bool) {
 	switch {
 	case r.Verdict == inbox.VerdictRelease,
@@ -185,33 +186,33 @@ func blames(r *inbox.Result) (failed, known bool) {
 	return !slices.Contains(messageStatuses, r.ResponseStatus), true
 }
 
-// logBreaker says that a breaker opened or closed with a result.
+// logBreaker logs that the result opened or closed a breaker.
 func (p *Processor) logBreaker(handler string, r *inbox.Result) {
 	if failed, _ := blames(r); failed {
 		p.cfg.Logger.Warn().Str("handler", handler).Str("class", string(r.Class)).
 			Int("response_status", r.ResponseStatus).
-			Msg("a breaker opened: the handler's messages wait, but for a trial now and then")
+			Msg("a breaker opened: deliveries to the handler wait, except for periodic trials")
 		return
 	}
 	p.cfg.Logger.Info().Str("handler", handler).Msg("a breaker closed")
 }
 
 const (
-	breakersEvery  = time.Second      // while one is open
-	breakersRepeat = 10 * time.Second // while none is
+	breakersEvery  = time.Second      // report interval while a breaker is open
+	breakersRepeat = 10 * time.Second // report interval while all breakers are closed
 
-	hastenMost = 5000 // deliveries of a handler each time
+	hastenMost = 5000 // deliveries per handler that one call of Hasten makes due
 )
 
-// reportBreakers tells operators and the other instances which breakers are open, until ctx is done. What is told then
-// stays for a while: after a restart the handler may still be failing.
+// reportBreakers periodically stores which breakers are open, for operators and other instances, until ctx is done.
+// The last report is not removed at shutdown, because the handler may still be failing after a restart.
 func (p *Processor) reportBreakers(ctx context.Context) {
 	ticker := time.NewTicker(breakersEvery)
 	defer ticker.Stop()
 	var (
 		told   []int64
 		toldAt time.Time
-		mended = make(map[int64]inbox.Place) // handlers that answered here, and how far their failures are on their way
+		mended = make(map[int64]inbox.Place) // by handler whose breaker has closed: where Hasten continues
 	)
 	for {
 		select {
@@ -232,7 +233,7 @@ func (p *Processor) reportBreakers(ctx context.Context) {
 		cancel()
 		if err != nil {
 			if ctx.Err() == nil {
-				p.cfg.Logger.Warn().Err(err).Msg("open breakers are not shown")
+				p.cfg.Logger.Warn().Err(err).Msg("can't store which breakers are open; retrying")
 			}
 			continue
 		}
@@ -263,7 +264,8 @@ func (p *Processor) reportBreakers(ctx context.Context) {
 	}
 }
 
-// hasten makes due what had failed at a handler, and reports whether it could.
+// hasten makes a handler's failed deliveries due now. It returns the position to continue from and whether it
+// succeeded.
 func (p *Processor) hasten(ctx context.Context, handler int64, after inbox.Place, most int) (inbox.Place, bool) {
 	if p.cfg.Haste == nil {
 		return inbox.Place{}, true
@@ -273,7 +275,8 @@ func (p *Processor) hasten(ctx context.Context, handler int64, after inbox.Place
 	next, err := p.cfg.Haste.Hasten(ctx, handler, after, messageStatuses, most)
 	if err != nil {
 		if ctx.Err() == nil {
-			p.cfg.Logger.Warn().Err(err).Int64("handler_id", handler).Msg("what failed at a handler waits until it is due")
+			p.cfg.Logger.Warn().Err(err).Int64("handler_id", handler).
+				Msg("can't retry the handler's failed deliveries early; they keep their retry times")
 		}
 		return next, false
 	}
@@ -281,17 +284,17 @@ func (p *Processor) hasten(ctx context.Context, handler int64, after inbox.Place
 	return next, true
 }
 
-// closeBreaker closes one whose handler has answered another instance.
+// closeBreaker closes a handler's breaker after another instance has reached the handler successfully.
 func (p *Processor) closeBreaker(handler int64) {
 	p.mu.Lock()
 	state := p.handlers[handler]
 	p.mu.Unlock()
 	state.breaker.close()
-	p.cfg.Logger.Info().Int64("handler_id", handler).Msg("a breaker closed: the handler has answered another instance")
+	p.cfg.Logger.Info().Int64("handler_id", handler).Msg("a breaker closed: another instance has reached the handler")
 	p.Wake()
 }
 
-// askForTrials asks for those that are due.
+// askForTrials asks the store for permission to make the trials that are due.
 func (p *Processor) askForTrials(ctx context.Context) {
 	pauses := make(map[int64]time.Duration)
 	p.mu.Lock()
@@ -309,12 +312,12 @@ func (p *Processor) askForTrials(ctx context.Context) {
 	allowed, err := p.cfg.Breakers.AllowTrials(timeout, pauses)
 	if err != nil {
 		if ctx.Err() == nil {
-			p.cfg.Logger.Warn().Err(err).Msg("handlers whose breaker is open wait for their trial")
+			p.cfg.Logger.Warn().Err(err).Msg("can't schedule trials for open breakers; retrying")
 		}
 		return
 	}
 	for _, id := range allowed {
-		p.hasten(ctx, id, inbox.Place{}, 1) // perhaps nothing is due for a long time
+		p.hasten(ctx, id, inbox.Place{}, 1) // a trial needs a due delivery, and the next retry may be far off
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -324,7 +327,8 @@ func (p *Processor) askForTrials(ctx context.Context) {
 	p.Wake()
 }
 
-// openBreakers returns the breakers that are open, and whether any handler has one. It sets their metric.
+// openBreakers returns the open breakers, and whether any handler has a breaker at all. It also updates the breaker
+// gauge.
 func (p *Processor) openBreakers() (open []inbox.OpenBreaker, some bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

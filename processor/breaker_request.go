@@ -5,15 +5,16 @@ import (
 	"time"
 )
 
-// TrialRequestStore is a BreakerStore that also knows of operators' retries. A retry at a handler whose breaker is
-// open requests a trial, so that it doesn't wait for the end of the pause.
+// TrialRequestStore is an optional extension of BreakerStore. When an operator retries a delivery while the handler's
+// breaker is open, the store keeps a request for a trial, so that the retry doesn't wait for the end of the pause.
 type TrialRequestStore interface {
-	// TrialRequests returns when a trial of the instance's open breakers was requested, by handler. It first removes
-	// the requests whose trial has failed.
+	// TrialRequests returns the time of each trial request for the instance's open breakers, by handler id. It first
+	// deletes the requests in failed, whose trials have failed.
 	TrialRequests(ctx context.Context, owner string, failed map[int64]time.Time) (map[int64]time.Time, error)
 }
 
-// request allows a trial now, once for each request. A trial in flight began too early to answer it.
+// request allows one immediate trial for each request. While a trial is in flight the request stays pending, because
+// that trial started before the operator asked.
 func (b *breaker) request(at time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -22,7 +23,7 @@ func (b *breaker) request(at time.Time) {
 	}
 }
 
-// failedRequests returns the requests whose trial has failed, by handler.
+// failedRequests returns the times of the requests whose trials have failed, by handler id.
 func (p *Processor) failedRequests() map[int64]time.Time {
 	failed := make(map[int64]time.Time)
 	p.mu.Lock()
@@ -38,7 +39,7 @@ func (p *Processor) failedRequests() map[int64]time.Time {
 	return failed
 }
 
-// serveTrialRequests starts the trials that operators have requested, and reports those that failed.
+// serveTrialRequests starts the trials that operators have requested, and reports failed trials to the store.
 func (p *Processor) serveTrialRequests(ctx context.Context) {
 	store, ok := p.cfg.Breakers.(TrialRequestStore)
 	if !ok {
@@ -48,7 +49,7 @@ func (p *Processor) serveTrialRequests(ctx context.Context) {
 	defer cancel()
 	requests, err := store.TrialRequests(timeout, p.cfg.Owner, p.failedRequests())
 	if err != nil && ctx.Err() == nil {
-		p.cfg.Logger.Warn().Err(err).Msg("a retry at a handler whose breaker is open waits for the next trial")
+		p.cfg.Logger.Warn().Err(err).Msg("can't read trial requests; operators' retries wait for the next regular trial")
 	}
 	if len(requests) == 0 {
 		return

@@ -8,21 +8,21 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The times of the claim loop.
+// Intervals of the claim loop.
 const (
-	claimInterval = 2 * time.Millisecond // at least so long from one claim to the next, so that claims take batches
+	claimInterval = 2 * time.Millisecond // minimum time between claims, so that each claim gets a batch
 
-	// slotsInterval is how long a handler's first free slot waits at most, when more is ready. Half of them are worth a
-	// claim at once.
+	// slotsInterval is the longest time that a handler's free slot stays unused while deliveries are ready. When half of
+	// the handler's capacity is free, the loop claims immediately.
 	slotsInterval = 10 * time.Millisecond
 
-	pollMin = 250 * time.Millisecond // between looks when nothing was ready
+	pollMin = 250 * time.Millisecond // the shortest poll interval while nothing is ready
 )
 
-// ClaimTimeout is how long the statement of a claim may run.
+// ClaimTimeout is the time limit of a claim statement.
 const ClaimTimeout = 5 * time.Second
 
-// claimLoop claims until ctx is done, and starts the attempts in work.
+// claimLoop claims deliveries until ctx is done. The attempts that it starts run under workCtx.
 func (p *Processor) claimLoop(ctx, work context.Context) {
 	poll := pollMin
 	timer := time.NewTimer(0)
@@ -55,7 +55,7 @@ func (p *Processor) claimLoop(ctx, work context.Context) {
 		default:
 			poll = min(poll*2, p.cfg.PollMax)
 		}
-		// A claim a millisecond would take a row or two each; a short rest lets them add up.
+		// Back-to-back claims would get only one or two rows each. A short pause lets deliveries accumulate.
 		if rest := claimInterval - time.Since(started); rest > 0 {
 			select {
 			case <-ctx.Done():
@@ -67,7 +67,8 @@ func (p *Processor) claimLoop(ctx, work context.Context) {
 	}
 }
 
-// claim claims once, and has what it got read and sent. claimed says that something was ready, more that others may be.
+// claim runs one claim statement and starts loading and sending the claimed messages. claimed reports whether it
+// claimed any delivery. more reports whether further deliveries may be ready.
 func (p *Processor) claim(ctx, work context.Context) (claimed, more bool) {
 	snapshot, started := p.cfg.Snapshots.Current(), time.Now()
 	wants, more := p.wants(work, snapshot, started)
@@ -77,8 +78,8 @@ func (p *Processor) claim(ctx, work context.Context) (claimed, more bool) {
 	}
 	claims, now, err := p.take(ctx, wants)
 	if err != nil {
-		p.round.skips = 0 // the next claim releases what this one may have taken
-		p.cfg.Logger.Warn().Err(err).Msg("claiming")
+		p.round.skips = 0 // don't skip the next claim: it releases any rows that this one committed
+		p.cfg.Logger.Warn().Err(err).Msg("can't claim deliveries; retrying")
 		return false, false
 	}
 	p.cfg.Metrics.claimTurn.SetToCurrentTime()
@@ -96,8 +97,8 @@ func (p *Processor) claim(ctx, work context.Context) (claimed, more bool) {
 	return true, more
 }
 
-// wants returns what to claim: as much for each handler as it has room for. more says that some handlers have to be
-// looked at again at once.
+// wants returns how many deliveries to claim for each handler, according to its free capacity. more reports whether
+// some handlers need to be checked again without waiting for the next poll.
 func (p *Processor) wants(
 	work context.Context, snapshot *inbox.Snapshot, now time.Time,
 ) (wants []inbox.Want, more bool) {
@@ -132,7 +133,8 @@ func (p *Processor) wants(
 	return wants, more
 }
 
-// state returns what is known of a handler. It is the claim loop's: others read p.handlers under p.mu.
+// state returns a handler's state, and creates it if necessary. Only the claim loop may call it. As the only writer of
+// p.handlers, the loop reads the map without the lock; other goroutines must lock p.mu.
 func (p *Processor) state(handler int64) *handlerState {
 	state := p.handlers[handler]
 	if state == nil {
@@ -144,14 +146,16 @@ func (p *Processor) state(handler int64) *handlerState {
 	return state
 }
 
-// take runs the statement. A stop doesn't cut it short: what it may have committed would be held until the leases end.
+// runClaim runs the claim statement. A shutdown doesn't cancel it, because a canceled statement may still commit, and
+// its deliveries would then be blocked until their leases expire.
 func (p *Processor) take(ctx context.Context, wants []inbox.Want) ([]inbox.Claim, time.Time, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ClaimTimeout)
 	defer cancel()
 	return p.cfg.Store.Claim(ctx, p.cfg.Owner, newToken(), wants)
 }
 
-// share tells each handler's state what was found for it, and reports whether there may be more for one.
+// distribute updates each handler's state with the claims that it got. It reports whether any handler may have more
+// ready deliveries.
 func (p *Processor) share(b *batch, wants []inbox.Want) (more bool) {
 	found := make(map[int64][]inbox.Claim, len(wants))
 	for _, c := range b.claims {
@@ -171,7 +175,7 @@ func (p *Processor) share(b *batch, wants []inbox.Want) (more bool) {
 }
 
 func newToken() (token inbox.Token) {
-	_, _ = rand.Read(token[:]) // never fails, says its documentation
+	_, _ = rand.Read(token[:]) // documented to never fail
 	token[6], token[8] = token[6]&0x0f|0x40, token[8]&0x3f|0x80
 	return token
 }

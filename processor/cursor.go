@@ -6,28 +6,28 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The bounds of a cursor.
+// Time limits of a cursor.
 const (
-	// grace is how long a commit may take and still be seen by the next look from the floor: a row carries
-	// the time its transaction began.
+	// commitGrace is how long a transaction may take to commit and still be seen by the next scan from the floor. The
+	// margin is needed because a row's due time is the start time of its transaction.
 	grace        = 10 * time.Second
 	floorEvery   = 500 * time.Millisecond
-	fullPassEach = 30 * time.Second // what took longer than the grace, replays, a new primary's clock
+	fullPassEach = 30 * time.Second // a full scan finds slower commits, replays, and rows of a new primary's clock
 )
 
-// cursor says from where on a handler's deliveries are looked at. The index of ready deliveries keeps an
-// entry of each that was claimed until VACUUM comes by; a claim that starts at its head walks through all of
-// them. So claims start at the last one claimed while there is a backlog, and otherwise at a floor
-// below which nothing was ready when somebody last looked.
+// cursor chooses the due time at which the scan for a handler's ready deliveries starts. The index of ready deliveries
+// keeps a dead entry for each claimed delivery until VACUUM removes it, and a scan from the start of the index has to
+// skip all dead entries. So while there is a backlog, a scan starts at the last claimed delivery. Otherwise it starts
+// at the floor, a time before which an earlier scan found nothing ready.
 //
-// The zero cursor has looked at nothing yet.
+// The zero cursor starts with a full scan.
 type cursor struct {
-	floor time.Time // nothing is ready before it; the database's clock; zero is −∞
+	floor time.Time // nothing is ready before this database time; zero means no lower bound
 	last  time.Time // due time of the last delivery claimed; zero while there is no backlog
 
-	floorAt time.Time // when the floor was last looked from, Go's clock
-	fullAt  time.Time // when everything was last looked at
-	pass    pass      // the look under way
+	floorAt time.Time // local time of the last scan that updated the floor
+	fullAt  time.Time // local time of the last full scan
+	pass    pass      // the kind of scan in progress
 }
 
 type pass int
@@ -38,7 +38,7 @@ const (
 	passFull
 )
 
-// next returns the bound of the next look; zero is −∞.
+// next returns the lower bound of the next scan. The zero time means no bound.
 func (c *cursor) next(now time.Time) time.Time {
 	switch {
 	case c.fullAt.IsZero() || now.Sub(c.fullAt) >= fullPassEach:
@@ -52,8 +52,9 @@ func (c *cursor) next(now time.Time) time.Time {
 	return c.last
 }
 
-// claimed takes in what a look for at most free deliveries found, in the order of their due times, and
-// reports whether there may be more. dbNow is the database's time of the look, at is Go's.
+// claimed updates the cursor after a scan that asked for up to free deliveries. found is ordered by due time. dbNow
+// and at are the time of the scan on the database's clock and on the local clock. It reports whether more deliveries
+// may be ready.
 func (c *cursor) claimed(found []inbox.Claim, free int, dbNow, at time.Time) (more bool) {
 	if c.pass != passCursor {
 		c.floor = dbNow.Add(-grace)

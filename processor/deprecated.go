@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/leader" //nolint:depguard // these names have moved there
 )
 
-// This file keeps the names that moved to other packages. Relays, RelaysConfig and NewRelays can't be kept: they are
-// in relay, which imports this package.
+// This file keeps the old names of declarations that moved to other packages. Relays, RelaysConfig and NewRelays can't
+// be kept: they moved to relay, which imports this package.
 
 // Forwarder has moved.
 //
@@ -146,12 +146,12 @@ func Certificate(c *inbox.TLSCredential) *x509.Certificate { return forward.Cert
 // Deprecated: Use forward.ProviderHeader.
 func ProviderHeader(m *inbox.Message) http.Header { return forward.ProviderHeader(m) }
 
-// Check returns why nothing could be sent to an HTTP handler, or nil.
+// Check returns an error if the HTTP handler's URL, secrets or credentials are unusable.
 //
 // Deprecated: Use forward.Forwarder.Check.
 func Check(h *inbox.Handler) error { return forward.New(forward.Config{}).Check(h) }
 
-// Functions is the Carrier for handlers that are functions; the others are carried by Next.
+// Functions is a Carrier that calls handler functions. It passes deliveries for all other handlers to Next.
 //
 // Deprecated: Set forward.Config.Functions.
 type Functions struct {
@@ -160,7 +160,7 @@ type Functions struct {
 	Logger zerolog.Logger
 }
 
-// Serves reports whether this program has the handler's function, if the handler is one.
+// Serves reports false if the handler is a function that this program doesn't have, and true otherwise.
 func (f *Functions) Serves(h *inbox.Handler) bool {
 	name, ok := h.Function()
 	return !ok || f.Named[name] != nil
@@ -176,7 +176,7 @@ func (f *Functions) Forward(
 	return forward.New(forward.Config{Functions: f.Named, Logger: f.Logger}).Forward(ctx, h, source, c, m)
 }
 
-// Inbox takes the events of outboxes.
+// Inbox stores the events of outboxes.
 //
 // Deprecated: Use relay.Inbox.
 type Inbox interface {
@@ -190,7 +190,7 @@ type OutboxStates interface {
 	SaveOutboxState(ctx context.Context, sourceID int64, state inbox.OutboxState) error
 }
 
-// TaskStore is one outbox.
+// TaskStore gives access to the tasks of one outbox.
 //
 // Deprecated: Use relay.Store.
 type TaskStore interface {

@@ -7,30 +7,32 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// express is what one handler gets of a batch of messages that are being stored.
+// reservation is the capacity that one handler has reserved for a batch of messages that is being stored.
 type express struct {
 	state    *handlerState
 	hold     *inbox.Hold
-	reserved int // slots
+	reserved int // the number of deliveries
 }
 
-// openExpress lets Express begin attempts in work, or ends that.
+// openExpress enables or disables Express. Attempts that Express starts run under workCtx.
 func (p *Processor) openExpress(work context.Context, open bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.work, p.open = work, open
 }
 
-// Express claims deliveries of messages that are about to be stored by this instance, as far as their handlers have
-// room for them. That saves the claim, and reading what is still in memory. What it returns has to be called once, with
-// what was stored, or with nil if nothing was or nobody knows: then claims that were stored after all run out, as those
-// of a processor that is gone.
+// Express arranges for deliveries to be claimed by the same statement that stores their messages, up to each handler's
+// free capacity. This saves a claim statement and a read of messages that are still in memory.
+//
+// The caller must call the returned function exactly once, with the result of the insert. It passes nil if the insert
+// failed or its outcome is unknown. If the claims were committed anyway, their leases expire, as if this instance had
+// crashed.
 func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) (stored func([]inbox.Stored)) {
 	started, token := time.Now(), newToken()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	taken := p.reserve(snapshot, messages, token)
-	if !p.open { // Run may be waiting for the attempts, and a WaitGroup that is waited for must not begin anew
+	if !p.open { // Run may already be in attempts.Wait, and calling Add at that point would be a race
 		return func([]inbox.Stored) {}
 	}
 	work := p.work
@@ -40,7 +42,7 @@ func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) 
 		b := &batch{snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started}
 		read := b.addStored(messages, stored, taken, token)
 		for _, e := range taken {
-			if e.reserved > 0 { // duplicates, and what wasn't stored
+			if e.reserved > 0 { // unused: the message was a duplicate or was not stored
 				e.state.line.inHand.Add(int64(-e.reserved))
 			}
 		}
@@ -51,8 +53,8 @@ func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) 
 	}
 }
 
-// reserve marks the routes whose deliveries are to be claimed as they are stored, and takes a slot for each. It returns
-// what each handler got.
+// reserve marks the routes whose deliveries the insert should claim, and reserves capacity for each. It returns the
+// reservations by handler id.
 func (p *Processor) reserve(
 	snapshot *inbox.Snapshot, messages []inbox.Message, token inbox.Token,
 ) map[int64]*express {
@@ -75,7 +77,7 @@ func (p *Processor) reserve(
 	return taken
 }
 
-// addStored adds the claims that were made as messages were stored. It returns their messages, by number.
+// addStored adds the claims that the insert created to the batch. It returns their messages by message number.
 func (b *batch) addStored(
 	messages []inbox.Message, stored []inbox.Stored, taken map[int64]*express, token inbox.Token,
 ) map[int64]*inbox.Message {
@@ -103,11 +105,12 @@ func (b *batch) addStored(
 	return claimed
 }
 
-// mayExpress returns an express without a state if a handler's deliveries have to be claimed.
+// newReservation returns an empty reservation for a handler. Its state is nil if the handler's deliveries must go
+// through the claim loop.
 func (p *Processor) mayExpress(h *inbox.Handler, token inbox.Token) *express {
 	state := p.handlers[h.ID]
 	if !p.open || state == nil || h.Paused || state.departure.isGone(h) || h.RateLimit > 0 || !p.cfg.Serves(h) ||
-		h.Breaker.Failures > 0 && state.breaker.slots(2, h.Breaker) < 2 { // one would be a trial
+		h.Breaker.Failures > 0 && state.breaker.slots(2, h.Breaker) < 2 { // an open breaker allows at most one slot
 		return &express{}
 	}
 	return &express{state: state, hold: &inbox.Hold{Owner: p.cfg.Owner, Token: token, Lease: h.Lease()}}

@@ -6,12 +6,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Permanent marks an error of a handler's function that no retry can cure: the delivery is parked at once. Programs
-// know it by this name, too; program.Permanent does the same.
+// Permanent marks an error from a handler function as one that a retry can't fix. The delivery is parked immediately.
+// It is equivalent to program.Permanent.
 func Permanent(err error) error { return &inbox.PermanentError{Err: err} }
 
-// RetryAfter marks an error of a handler's function that says when to try again: after so long, at most 7 days,
-// whatever the handler's backoff is. Programs know it by this name, too; program.RetryAfter does the same.
+// RetryAfter marks an error from a handler function with the delay before the next attempt. The delay overrides the
+// handler's backoff and is capped at 7 days. It is equivalent to program.RetryAfter.
 func RetryAfter(after time.Duration, err error) error {
 	return &inbox.RetryError{Err: err, After: after}
 }

@@ -10,37 +10,40 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// GoneStore pauses handlers that want no more messages.
+// GoneStore pauses handlers that answer 410 Gone to say that they want no more messages.
 type GoneStore interface {
-	// PauseGone pauses a handler for a reason, and tells operators, unless it was changed since it was read or took a
-	// message, by any instance, within so long. It reports whether the handler has to be left alone.
+	// PauseGone pauses the handler with the given reason and notifies operators. It does nothing if the handler has been
+	// modified since h was read, or has accepted a message from any instance within the given duration. It reports
+	// whether the caller must stop sending to the handler.
 	PauseGone(ctx context.Context, h *inbox.Handler, within time.Duration, reason string) (gone bool, err error)
 }
 
-// lately is how long a message that a handler took speaks for it when it answers 410.
+// goneWindow is how recent a successful delivery must be to keep a handler's first 410 from pausing it.
 const lately = 24 * time.Hour
 
-// departure finds out whether a handler that answers 410 is gone. Standard Webhooks has the sender stop then; but
-// some applications answer so for one message whose order they have deleted. So a handler that has lately taken
-// messages is asked again, and is gone when it has taken none until then. If it is asked about the same message alone,
-// that one is parked: a quiet hour must not stop what comes after it.
+// goneDetector decides whether a handler that answers 410 is gone for good. Standard Webhooks tells the sender to stop
+// after a 410. But some applications answer 410 for a single message, such as one about a deleted order. So a handler
+// with a recent success is tried again, and counts as gone only if it has accepted no message since the first 410.
+//
+// If only one message ever got the 410, that message is parked and the handler is not paused. Otherwise one bad
+// message in a quiet hour would block all later messages.
 type departure struct {
-	first atomic.Pointer[farewell] // nil if there was none since it took a message
-	left  atomic.Int64             // when the handler that is gone was last changed; 0 for none
+	first atomic.Pointer[farewell] // the first 410 since the last success; nil if there is none
+	left  atomic.Int64             // the handler's UpdatedAt when it was found gone; 0 if it wasn't
 }
 
-// farewell is a 410.
+// goneAnswer records a 410 answer.
 type farewell struct {
 	at      time.Time
 	message int64
-	others  atomic.Bool // other messages were answered so, too
+	others  atomic.Bool // other messages also got a 410
 }
 
-// isGone reports whether the handler, as it was last changed, gets nothing more.
+// isGone reports whether this version of the handler was found gone. Any change to the handler resets that.
 func (d *departure) isGone(h *inbox.Handler) bool { return d.left.Load() == h.UpdatedAt.UnixNano() }
 
-// heed takes in a result. One that found the handler gone costs no retry: the message waits until somebody resumes
-// the handler.
+// detectGone updates the detector with a result, and pauses the handler if it is gone. An attempt at a gone handler
+// doesn't count as a retry: the message waits until an operator resumes the handler.
 func (p *Processor) heed(h *inbox.Handler, d *departure, r *inbox.Result) {
 	if r.Verdict == inbox.VerdictDone && d.first.Load() != nil {
 		d.first.Store(nil)
@@ -58,7 +61,7 @@ func (p *Processor) heed(h *inbox.Handler, d *departure, r *inbox.Result) {
 			first.others.Store(true)
 		}
 		if within = time.Since(first.at); within < h.Backoff.Base {
-			return // others that were under way
+			return // this attempt was probably already in flight at the first 410
 		}
 		if !first.others.Load() {
 			r.Verdict = inbox.VerdictPermanent
@@ -67,13 +70,13 @@ func (p *Processor) heed(h *inbox.Handler, d *departure, r *inbox.Result) {
 	} else if !d.first.CompareAndSwap(nil, &farewell{at: time.Now(), message: r.Message}) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), recordTimeout) // a stop must not lose it
+	ctx, cancel := context.WithTimeout(context.Background(), recordTimeout) // a shutdown must not cancel it
 	defer cancel()
 	reason := fmt.Sprintf("it answered %d to message %s", http.StatusGone, inbox.FormatMessage(r.Message))
 	gone, err := p.cfg.Gone.PauseGone(ctx, h, within, reason)
 	if err != nil {
-		d.first.Store(nil) // nothing is known of it yet
-		p.cfg.Logger.Warn().Str("handler", h.Name).Err(err).Msg("a handler that is gone can't be paused")
+		d.first.Store(nil) // undecided, so start over at the next 410
+		p.cfg.Logger.Warn().Str("handler", h.Name).Err(err).Msg("can't pause a handler that answered 410")
 	}
 	if gone {
 		d.left.Store(h.UpdatedAt.UnixNano())

@@ -8,25 +8,26 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// line is where claimed deliveries wait for one of a handler's slots. A claim costs about as much for one delivery as
-// for many, so a handler that is quick gets more than it has slots for: as many as it finishes in a moment.
+// slotQueue queues a handler's claimed deliveries until one of its slots is free. A claim statement costs about the
+// same for one delivery as for many. So for a fast handler the processor prefetches: beyond the slots, it claims as
+// many deliveries as the handler finishes in prefetchWindow.
 type line struct {
-	inHand     atomic.Int64 // claims that are not yet with the recorder
-	limit      atomic.Int64 // of inHand
-	results    atomic.Int64 // since countedAt
-	moreReady  atomic.Bool  // than was claimed
-	wakeAtHalf atomic.Bool  // the claim loop wants to know when inHand is down to half of its limit
+	inHand     atomic.Int64 // claims whose results have not been passed to the recorder yet
+	limit      atomic.Int64 // maximum of outstanding: slots plus prefetch
+	results    atomic.Int64 // results since countedAt
+	moreReady  atomic.Bool  // more deliveries may be ready than were claimed
+	wakeAtHalf atomic.Bool  // wake the claim loop when outstanding drops to half of limit
 
-	// The claim loop's.
+	// Only the claim loop accesses these two fields.
 	countedAt time.Time
-	ahead     int // how many may be in hand beyond the slots
+	ahead     int // claims allowed in addition to the slots
 
 	mu      sync.Mutex
 	waiting []turn
-	busy    int // attempts under way
+	busy    int // attempts in flight
 }
 
-// turn is a claimed delivery whose message is at hand.
+// queuedDelivery is a claimed delivery whose message has been loaded.
 type turn struct {
 	batch   *batch
 	claim   inbox.Claim
@@ -34,11 +35,11 @@ type turn struct {
 }
 
 const (
-	aheadTime = 50 * time.Millisecond // what a handler does in it may be claimed ahead
+	aheadTime = 50 * time.Millisecond // prefetch as many deliveries as the handler finishes in this time
 	aheadMost = 500
 )
 
-// room returns how many deliveries may be claimed now for a handler with so many slots.
+// capacity returns how many more deliveries may be claimed now for a handler with the given number of slots.
 func (l *line) room(slots int, now time.Time) int {
 	if elapsed := now.Sub(l.countedAt); elapsed >= aheadTime {
 		l.ahead = min(aheadMost, int(float64(l.results.Swap(0))*aheadTime.Seconds()/elapsed.Seconds()))
@@ -49,7 +50,7 @@ func (l *line) room(slots int, now time.Time) int {
 	return int(limit - l.inHand.Load())
 }
 
-// claimed takes in that there are n claims more, and whether others are ready.
+// claimed adds n claims. more says whether further deliveries may be ready.
 func (l *line) claimed(n int, more bool) {
 	l.inHand.Add(int64(n))
 	l.moreReady.Store(more)
@@ -58,15 +59,15 @@ func (l *line) claimed(n int, more bool) {
 	}
 }
 
-// full takes in that there was no room, so others may be ready. It reports whether there is some by now: then nobody
-// wakes the claim loop.
+// full notes that the handler had no capacity, so ready deliveries may be waiting. It reports whether capacity has
+// become free in the meantime. In that case the claim loop must check again, because no result will wake it.
 func (l *line) full() (roomNow bool) {
 	l.claimed(0, true)
 	return l.inHand.Load() < l.limit.Load()
 }
 
-// reserve makes room for one more without the claim loop. Half of it stays with those that have waited longer, if there
-// are any.
+// reserve takes capacity for one delivery that Express claims, and reports whether there was any. If older deliveries
+// are waiting in the database, half of the capacity is kept for them.
 func (l *line) reserve() bool {
 	limit := l.limit.Load()
 	if l.moreReady.Load() {
@@ -79,8 +80,9 @@ func (l *line) reserve() bool {
 	return false
 }
 
-// finished takes in that a claim is with the recorder. If the claim loop should look for more, it returns when: at once
-// if half of the room is free, and a little later if this is the first of it.
+// finished notes that a claim's result was passed to the recorder. If ok is true, the claim loop should be woken after
+// the returned delay: immediately when half of the capacity is free, or after slotsInterval when the first slot is
+// free.
 func (l *line) finished() (soon time.Duration, ok bool) {
 	l.results.Add(1)
 	inHand, limit := l.inHand.Add(-1), l.limit.Load()
@@ -100,7 +102,7 @@ func (l *line) join(t turn) {
 	l.waiting = append(l.waiting, t)
 }
 
-// begin takes a slot for the first that waits, if there are both.
+// acquireSlot takes a free slot for the first queued delivery. ok is false if no slot is free or the queue is empty.
 func (l *line) begin(slots int) (t turn, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -111,7 +113,8 @@ func (l *line) begin(slots int) (t turn, ok bool) {
 	return l.first(), true
 }
 
-// another gives the slot of an attempt that has ended to the first that waits, or frees it.
+// passSlot passes the slot of a finished attempt to the first queued delivery. It frees the slot instead if the queue
+// is empty or the number of slots was lowered.
 func (l *line) another(slots int) (t turn, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -2,7 +2,7 @@ package processor
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// Metrics is what Processors count.
+// Metrics contains the Prometheus metrics of one or more Processors.
 type Metrics struct {
 	transitions    *prometheus.CounterVec
 	attempts       *prometheus.CounterVec
@@ -18,47 +18,50 @@ type Metrics struct {
 
 var latencyBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60, 300}
 
-// NewMetrics registers metrics under names that begin with the prefix. by is the label that says for whom an attempt
-// was.
+// NewMetrics registers the metrics with names that start with prefix. by is the name of the label that identifies the
+// handler, such as "handler" or "source".
 func NewMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 	m := &Metrics{
 		transitions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "_transitions_total",
-			Help: "Deliveries, or tasks of an outbox, that came to a status by this instance.",
+			Help: "Deliveries or outbox tasks that this instance moved to each status.",
 		}, []string{"status"}),
 		attempts: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "_attempts_total", Help: "Attempts by " + by + " and class of failure; ok is a success.",
+			Name: prefix + "_attempts_total",
+			Help: "Attempts by " + by + " and failure class. The class ok counts successes.",
 		}, []string{by, "class"}),
 		attemptSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "_attempt_seconds", Help: "How long attempts took.", Buckets: latencyBuckets,
+			Name: prefix + "_attempt_seconds", Help: "Duration of attempts.", Buckets: latencyBuckets,
 		}),
 		claimLatency: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "_claim_seconds", Help: "How long claim statements took.",
+			Name: prefix + "_claim_seconds", Help: "Duration of claim statements.",
 			Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5},
 		}),
 		claimTurn: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: prefix + "_claim_turn_timestamp_seconds",
-			Help: "When this instance last looked for something ready and had an answer, as Unix time.",
+			Help: "Unix time of this instance's last successful poll for ready deliveries or outbox tasks.",
 		}),
 		wait: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "_delivery_wait_seconds", Help: "From receipt to the start of the first attempt.",
+			Name:    prefix + "_delivery_wait_seconds",
+			Help:    "Time from receiving a message to the start of its first attempt.",
 			Buckets: latencyBuckets,
 		}),
 		endToEnd: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "_end_to_end_seconds", Help: "From receipt to the success, retries included.",
+			Name:    prefix + "_end_to_end_seconds",
+			Help:    "Time from receiving a message to its successful delivery, including retries.",
 			Buckets: latencyBuckets,
 		}),
 		stale: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: prefix + "_stale_writebacks_total",
-			Help: "Results that came after their claim was lost, and changed nothing.",
+			Help: "Results that were ignored because their claim had been lost.",
 		}),
 		late: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "_late_total",
-			Help: "Late arrivals, where they are looked for: marked ones once for each attempt, and held ones.",
+			Help: "Late messages by action: marked (sent with inbox-late, counted per attempt) or held (parked).",
 		}, []string{by, "action"}),
 		breakers: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: prefix + "_breaker_open",
-			Help: "1 while this instance's breaker for it is open, 0 while it is closed.",
+			Help: "1 while the handler's circuit breaker is open on this instance, otherwise 0.",
 		}, []string{by}),
 	}
 	r.MustRegister(m.transitions, m.attempts, m.attemptSeconds, m.claimLatency, m.claimTurn,

@@ -7,23 +7,25 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// PaceStore gives out the attempts of handlers with a rate limit, to all instances.
+// PaceStore enforces handlers' rate limits across all instances. An instance asks for a number of attempts, and the
+// store grants as many as the limit allows.
 type PaceStore interface {
 	Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, error)
 }
 
-// paceEvery is how often an instance asks for attempts, while it gets fewer than it wants.
+// grantInterval is the minimum time between an instance's requests while it is granted fewer attempts than it asks
+// for.
 const paceEvery = 100 * time.Millisecond
 
-// pace is what an instance may still attempt at a handler with a rate limit.
+// rateBudget tracks the granted attempts that this instance has left for a handler with a rate limit.
 type pace struct {
 	left   int
-	wanted int // when it last asked
+	wanted int // the number of attempts in the latest request
 	askAt  time.Time
 }
 
-// claimed takes in how many attempts were used; more says that others may be ready. What isn't needed is left to other
-// instances but for one, so that an idle one need not ask.
+// claimed subtracts n used attempts. If no more deliveries are ready, the unused attempts are dropped. One is kept, so
+// that an idle instance can deliver the next message without asking first.
 func (p *pace) claimed(n int, more bool) {
 	p.left -= n
 	if !more {
@@ -31,20 +33,20 @@ func (p *pace) claimed(n int, more bool) {
 	}
 }
 
-// ask returns how many attempts to ask for, 0 for none.
+// ask returns how many attempts to request now, or 0 if no request is needed or allowed yet.
 func (p *pace) ask(free int, rate float64, backlog bool) int {
 	if p.left > 0 || time.Now().Before(p.askAt) {
 		return 0
 	}
-	p.wanted = 1 // perhaps nothing is ready
+	p.wanted = 1 // without a backlog, there may be nothing to deliver
 	if backlog {
 		p.wanted = max(free, int(rate*paceEvery.Seconds()))
 	}
 	return p.wanted
 }
 
-// keepPace returns how many of its free slots a handler with a rate limit may use now. It never waits for more: it adds
-// to what is asked, and the answer wakes the claim loop.
+// applyRateLimit returns how many free slots a handler with a rate limit may use now. It never blocks. If the budget
+// is used up, it appends a request to asks, and the reply wakes the claim loop.
 func (p *Processor) keepPace(
 	h *inbox.Handler, state *handlerState, free int, asks []inbox.PaceAsk,
 ) (int, []inbox.PaceAsk) {
@@ -56,7 +58,7 @@ func (p *Processor) keepPace(
 	return min(free, state.pace.left), asks
 }
 
-// takePaces takes in the answer to what was asked, if it has come.
+// receiveGrants applies the reply to the latest request, if it has arrived.
 func (p *Processor) takePaces() {
 	select {
 	case given := <-p.given:
@@ -86,7 +88,7 @@ func (p *Processor) lookUpPaces(ctx context.Context, asks []inbox.PaceAsk) {
 	defer cancel()
 	given, err := p.cfg.Paces.Pace(ctx, asks)
 	if err != nil {
-		p.cfg.Logger.Warn().Err(err).Msg("handlers with a rate limit wait")
+		p.cfg.Logger.Warn().Err(err).Msg("can't check rate limits; deliveries to handlers with a rate limit wait")
 		for _, a := range asks {
 			given = append(given, inbox.Pace{HandlerID: a.HandlerID, Next: pollMin})
 		}

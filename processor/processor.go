@@ -1,6 +1,6 @@
-// Package processor moves deliveries through their states: it claims what is ready in short transactions, has a Carrier
-// bring it to the handlers once the claim is committed, and records the results in batches. The tasks of a service's
-// outbox go the same way, see package relay.
+// Package processor moves deliveries through their states. It claims ready deliveries in short transactions. After a
+// claim is committed, a Carrier sends the message to the handler. The results are recorded in batches. Package relay
+// uses the same processor for the tasks of a service's outbox.
 package processor
 
 import (
@@ -15,37 +15,38 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Store is what the processor needs of the database.
+// Store is the database access that the processor needs.
 type Store interface {
-	// Claim takes ready deliveries, the longest due first, and returns the database's time.
+	// Claim claims ready deliveries, in the order of their due times. It also returns the database's current time.
 	Claim(ctx context.Context, owner string, token inbox.Token, wants []inbox.Want) ([]inbox.Claim, time.Time, error)
-	// Messages reads the messages of claims, by number.
+	// Messages loads the messages of the claims. The map's key is the message number.
 	Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error)
-	// Record writes results back, each under its claim. It may be repeated.
+	// Record stores results. A result takes effect only if its claim is still valid. Record is safe to retry.
 	Record(ctx context.Context, owner string, results []inbox.Result) ([]inbox.Recorded, error)
 }
 
-// LateStore knows what handlers have taken that look for late arrivals.
+// LateStore detects late arrivals. A message is late if the handler has already received a newer event with the same
+// ordering key.
 type LateStore interface {
-	// Overtaken returns which of the claims are late; events are theirs, one each.
+	// Overtaken returns the claims that are late. events[i] describes the message of claims[i].
 	Overtaken(
 		ctx context.Context, claims []inbox.Claim, events []inbox.InOrder,
 	) (map[inbox.DeliveryID]inbox.Overtaken, error)
 }
 
-// Snapshots gives the current sources and handlers.
+// Snapshots provides the current sources and handlers.
 type Snapshots interface {
 	Current() *inbox.Snapshot
 }
 
-// Carrier brings a claimed message to where it belongs.
+// Carrier sends a claimed message to its handler.
 type Carrier interface {
-	// Forward makes one attempt of the claimed delivery of m, which came from the named source. It has h.Timeout for
-	// it, and returns VerdictRelease if ctx ended before anything was done. It is called from many goroutines.
+	// Forward makes one attempt to deliver m, which came from the named source. The attempt may take up to h.Timeout.
+	// Forward returns VerdictRelease if ctx ended before anything was sent. It must be safe for concurrent use.
 	Forward(ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message) inbox.Result
 }
 
-// Config is what a Processor is made of. The first five must be set.
+// Config configures a Processor. Store, Snapshots, Carrier, Owner and Metrics are required.
 type Config struct {
 	Store     Store
 	Snapshots Snapshots
@@ -54,53 +55,54 @@ type Config struct {
 	Metrics   *Metrics // may be shared by Processors
 	Logger    zerolog.Logger
 
-	// Serves says which handlers this instance can claim deliveries for now; nil for all.
+	// Serves reports whether this instance can currently claim deliveries for a handler. Nil means every handler.
 	Serves func(*inbox.Handler) bool
 
-	Late      LateStore     // needed if a handler may look for late arrivals
-	Breakers  BreakerStore  // needed if a handler may have a breaker
-	Haste     HasteStore    // nil leaves what failed until it is due when a breaker closes
-	Paces     PaceStore     // needed if a handler may have a rate limit
-	Gone      GoneStore     // nil lets a handler's 410 be any failure
-	Results   ResultStore   // nil counts them for the metrics alone
-	Due       DueStore      // nil polls thousands of idle handlers by claims
-	Recorders int           // statements that record at once; default 2
-	Drain     time.Duration // what attempts under way may still take after Run's ctx is done; default 20 s
-	PollMax   time.Duration // what looks back off to while nothing is ready; default 1 s, at least 250 ms
+	Late      LateStore     // required if any handler detects late arrivals
+	Breakers  BreakerStore  // required if any handler has a circuit breaker
+	Haste     HasteStore    // if nil, failed deliveries keep their retry time when a breaker closes
+	Paces     PaceStore     // required if any handler has a rate limit
+	Gone      GoneStore     // if nil, a 410 from a handler is treated like any other failure
+	Results   ResultStore   // if nil, results are counted only in the metrics
+	Due       DueStore      // if nil, an idle instance polls by running claims for every handler
+	Recorders int           // concurrent statements that record results; default 2
+	Drain     time.Duration // how long attempts in flight may continue after Run's ctx ends; default 20 s
+	PollMax   time.Duration // the longest poll interval while nothing is ready; default 1 s, at least 250 ms
 }
 
-// Processor claims, has the attempts made, and records.
+// Processor claims deliveries, passes them to the Carrier and records the results.
 type Processor struct {
 	cfg      Config
-	wake     chan struct{} // holds one: "look for work now"
+	wake     chan struct{} // capacity 1; tells the claim loop to poll immediately
 	recorder *recorder
 
-	mu       sync.Mutex              // held by the claim loop when it adds a handler, and by others that read them
-	handlers map[int64]*handlerState // the claim loop adds them
+	mu       sync.Mutex              // guards workCtx, expressOpen and handlers; see state for an exception
+	handlers map[int64]*handlerState // by handler id; only the claim loop adds entries
 	attempts sync.WaitGroup
-	work     context.Context // of attempts that Express begins
-	open     bool            // it may begin some
+	work     context.Context // the context of attempts that Express starts
+	open     bool            // whether Express may start attempts
 
-	// The claim loop's.
-	given  chan []inbox.Pace // holds the answer to the latest look-up of attempts
-	asking bool              // one is under way
+	// Only the claim loop accesses the following fields, except that fetchGrants sends to the channel.
+	given  chan []inbox.Pace // capacity 1; the reply to the latest request for rate limit grants
+	asking bool              // a request for grants is in flight
 	round  round
 }
 
-// handlerState is what an instance knows of one handler.
+// handlerState is this instance's in-memory state for one handler.
 type handlerState struct {
 	cursor    cursor
 	line      line
-	breaker   breaker // not asked if the handler has none
-	pace      pace    // not asked if the handler has no rate limit
+	breaker   breaker // unused if the handler has no breaker
+	pace      pace    // unused if the handler has no rate limit
 	departure departure
 
-	// readable is how many messages can be read at once in time: large ones come slowly from a slow disk. It grows with
-	// each batch that was; 0 is no limit.
+	// readLimit caps the number of claims, so that their messages can be loaded within ClaimTimeout even if they are
+	// large and the disk is slow. A load that times out sets it to half of the outstanding claims. Every other load
+	// raises it by one. Zero means no limit.
 	readable atomic.Int64
 }
 
-// slots returns how many attempts may be under way at once.
+// slots returns the number of concurrent attempts to claim deliveries for.
 func (s *handlerState) slots(h *inbox.Handler) int {
 	if readable := int(s.readable.Load()); readable > 0 {
 		return min(h.Concurrency, readable)
@@ -108,7 +110,7 @@ func (s *handlerState) slots(h *inbox.Handler) int {
 	return h.Concurrency
 }
 
-// New makes a Processor.
+// New returns a Processor. Call Run to start it.
 func New(cfg Config) *Processor {
 	cfg.PollMax = cmp.Or(cfg.PollMax, time.Second)
 	cfg.Drain = cmp.Or(cfg.Drain, 20*time.Second)
@@ -124,7 +126,7 @@ func New(cfg Config) *Processor {
 	return p
 }
 
-// Wake makes the processor look for work now. It never waits.
+// Wake makes the processor poll for ready deliveries immediately. It never blocks.
 func (p *Processor) Wake() {
 	select {
 	case p.wake <- struct{}{}:
@@ -132,10 +134,10 @@ func (p *Processor) Wake() {
 	}
 }
 
-// Run works until ctx is done. Then it claims no more, gives the attempts under way their drain time,
-// releases what was not sent, and returns once all that happened is recorded.
+// Run processes deliveries until ctx is done. Then it stops claiming, waits up to Config.Drain for attempts in flight,
+// and releases the claims that were not sent. It returns after all results are recorded.
 func (p *Processor) Run(ctx context.Context) error {
-	// Attempts outlive ctx by the drain time, recording outlives the attempts.
+	// Attempts may continue for the drain time after ctx ends. Recording continues until after the last attempt.
 	work, cancelWork := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancelWork()
 	var recording sync.WaitGroup
@@ -147,7 +149,7 @@ func (p *Processor) Run(ctx context.Context) error {
 		var told sync.WaitGroup
 		told.Go(func() { p.recorder.tally.run(counting) })
 		defer told.Wait()
-		defer stopCounting() // once all is recorded
+		defer stopCounting() // runs after all results are recorded
 	}
 
 	if p.cfg.Breakers != nil {
@@ -165,7 +167,8 @@ func (p *Processor) Run(ctx context.Context) error {
 	timer.Stop()
 
 	p.recorder.close()
-	// The database may be away; what can't be recorded by then is taken back when its lease runs out.
+	// The database may be unreachable, so limit the wait. A claim whose result is not recorded in time is reclaimed when
+	// its lease expires.
 	timer = time.AfterFunc(recordTimeout, stopRecording)
 	recording.Wait()
 	timer.Stop()

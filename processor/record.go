@@ -10,24 +10,24 @@ import (
 )
 
 const (
-	maxUnrecorded = 2000 // results that wait; beyond it attempts keep their slots, so that claims stop
+	maxUnrecorded = 2000 // buffered results; when the buffer is full, attempts block and claiming stops
 	recordBatch   = 500
 
-	// At least so long from one statement of a worker to the next, so that results add up. Those that others wait for
-	// set out at once.
+	// recordInterval is the minimum time between two statements of a worker, so that results accumulate. A result with an
+	// ordering key ends the wait, because the next delivery of that key depends on it.
 	recordInterval = 50 * time.Millisecond
 
-	recordTimeout = 15 * time.Second // of one statement, and of the last ones at shutdown
+	recordTimeout = 15 * time.Second // limits one statement, and also the final flush at shutdown
 	recordPause   = 100 * time.Millisecond
 	recordPauseTo = time.Second
 )
 
-// recorder writes results back in batches that grow by themselves while a statement runs.
+// recorder stores results in batches. Results that arrive while a statement runs form the next batch.
 type recorder struct {
 	cfg     Config
-	results chan inbox.Result // closed by close, once nobody puts any more
-	urgent  chan struct{}     // holds one: somebody waits for a result to be recorded
-	stepped func()            // called after lanes may have moved on
+	results chan inbox.Result // closed by close, after the last put
+	urgent  chan struct{}     // capacity 1; signals a result that another delivery waits for
+	stepped func()            // called after a delivery with an ordering key has ended
 	tally   tally
 }
 
@@ -38,7 +38,7 @@ func newRecorder(cfg Config) *recorder {
 	}
 }
 
-// put hands a result over; it waits while too many are not recorded.
+// put queues a result for recording. It blocks while the buffer is full.
 func (r *recorder) put(result inbox.Result) {
 	r.results <- result
 	if result.OrderingKey != "" {
@@ -54,7 +54,8 @@ func (r *recorder) close() {
 	close(r.urgent)
 }
 
-// run records until close was called and all is written, or ctx is done.
+// run records results until close has been called and the buffer is empty. After ctx is done, failed statements are no
+// longer retried.
 func (r *recorder) run(ctx context.Context) {
 	var wg sync.WaitGroup
 	for range r.cfg.Recorders {
@@ -91,8 +92,8 @@ func (r *recorder) gather(first inbox.Result) []inbox.Result {
 	return batch
 }
 
-// record writes a batch, again and again while the database is away: what a handler has done must not be
-// done twice because a statement failed.
+// record stores a batch, and retries while the database is unreachable. A lost result would make the handler receive
+// the message again.
 func (r *recorder) record(ctx context.Context, batch []inbox.Result) {
 	pause := recordPause
 	for {
@@ -110,14 +111,14 @@ func (r *recorder) record(ctx context.Context, batch []inbox.Result) {
 				return
 			}
 			r.cfg.Logger.Error().Err(err).Stringer("delivery", batch[0].DeliveryID).
-				Msg("a result can't be recorded; its claim runs out")
+				Msg("the database refused a result; the delivery is retried when its lease expires")
 			return
 		}
-		r.cfg.Logger.Warn().Err(err).Int("results", len(batch)).Msg("recording; trying again")
+		r.cfg.Logger.Warn().Err(err).Int("results", len(batch)).Msg("can't record results; retrying")
 		select {
 		case <-ctx.Done():
 			r.cfg.Logger.Error().Int("results", len(batch)).
-				Msg("stopped before all results were recorded; their claims run out")
+				Msg("stopped before all results were recorded; those deliveries are retried when their leases expire")
 			return
 		case <-time.After(pause):
 			pause = min(pause*2, recordPauseTo)

@@ -5,28 +5,30 @@ import (
 	"slices"
 )
 
-// mostQuiet is how many handlers for which nothing waits one claim looks at. Of thousands each claim takes a part
-// in turn, or it would take longer than what it is for.
+// maxIdlePerClaim is the maximum number of idle handlers that one claim statement checks. With thousands of handlers,
+// successive claims check one part each. Otherwise checking idle handlers would dominate the time of a claim.
 const mostQuiet = 512
 
-// mostSkips is how many polls in a row may do without a round.
+// maxSkippedRounds is the maximum number of consecutive polls that may skip their round.
 const mostSkips = 60
 
-// DueStore spares an idle instance the claims for thousands of handlers.
+// DueStore lets an idle instance with thousands of handlers poll with one cheap query instead of many claims.
 type DueStore interface {
-	// DueHandlers returns the handlers that have a delivery that is due. Handlers without deliveries cost nothing.
+	// DueHandlers returns the ids of the handlers that have a due delivery. Its cost doesn't grow with the number of
+	// handlers that have no deliveries.
 	DueHandlers(ctx context.Context) ([]int64, error)
 }
 
-// round is one look at all handlers, in several claims if there are many. It is the claim loop's alone.
+// round tracks one pass over all handlers, which takes several claims if there are many handlers. Only the claim loop
+// accesses it.
 type round struct {
-	next int // the first of the next part
-	left int // how many are still to be looked at
+	next int // index of the first handler of the next part
+	left int // handlers still to check in this round
 
-	skips int // how many more polls may do without a round
+	skips int // polls that may still skip their round
 }
 
-// skipRound reports whether a poll needs no round, because there are many handlers and nothing is due for any.
+// skipRound reports whether a poll can skip its round, because there are many handlers and none has a due delivery.
 func (p *Processor) skipRound(ctx context.Context) bool {
 	snapshot := p.cfg.Snapshots.Current()
 	if p.cfg.Due == nil || p.round.left > 0 || len(snapshot.Handlers) <= mostQuiet {
@@ -38,14 +40,15 @@ func (p *Processor) skipRound(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
-	due, err := p.cfg.Due.DueHandlers(ctx) // after an error the claim reports what is wrong
+	due, err := p.cfg.Due.DueHandlers(ctx) // on an error the round runs, and its claim logs the problem
 	return err == nil && !slices.ContainsFunc(due, func(id int64) bool {
 		h := snapshot.Handler(id)
 		return h != nil && !h.Paused
 	})
 }
 
-// part returns which handlers, by their place in the snapshot, are looked at whether anything waits for them or not.
+// part advances the round. The returned function reports whether the next claim checks the handler at index i of the
+// snapshot even if that handler is idle.
 func (r *round) part(handlers int) (in func(i int) bool) {
 	if handlers <= mostQuiet {
 		r.next, r.left = 0, 0
@@ -56,7 +59,7 @@ func (r *round) part(handlers int) (in func(i int) bool) {
 	return func(i int) bool { return (i-from+handlers)%handlers < mostQuiet }
 }
 
-// quiet reports whether nothing was ready for the handler when it was last looked at, and nothing of it is under way.
+// idle reports whether the last scan found no backlog for the handler and the handler has no outstanding claims.
 func (s *handlerState) quiet() bool {
 	return !s.cursor.fullAt.IsZero() && s.cursor.last.IsZero() && s.line.inHand.Load() == 0
 }

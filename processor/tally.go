@@ -9,26 +9,27 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ResultStore adds up what became of the attempts of all instances.
+// ResultStore sums the counts of attempt results from all instances.
 type ResultStore interface {
 	CountResults(ctx context.Context, results []inbox.Results) error
 }
 
 const (
-	tallyPace    = 5 * time.Second // how often an instance tells what it has counted
+	tallyPace    = 5 * time.Second // how often an instance writes its counts to the store
 	tallyTimeout = 5 * time.Second
 )
 
-// tally counts recorded results until the store has them. A killed instance has not told its last ones.
+// resultCounter counts recorded results in memory and periodically writes the counts to the store. If the instance is
+// killed, the counts since the last write are lost.
 type tally struct {
 	store ResultStore
 
 	mu     sync.Mutex
-	counts map[[2]int64]*inbox.Results // by source and handler
-	recent map[int64][]byte            // by handler, as in inbox.Activity
+	counts map[[2]int64]*inbox.Results // by source id and handler id
+	recent map[int64][]byte            // by handler id, in the format of inbox.Activity
 }
 
-// add counts a batch.
+// add counts the results of a recorded batch.
 func (t *tally) add(batch []inbox.Result, recorded []inbox.Recorded) {
 	if t.store == nil {
 		return
@@ -52,10 +53,10 @@ func (t *tally) add(batch []inbox.Result, recorded []inbox.Recorded) {
 	}
 }
 
-// letterOf returns how an attempt is noted in the handler's recent results.
+// resultLetter returns the letter that represents an attempt in the handler's recent results.
 func letterOf(r *inbox.Result, status inbox.Status) string {
 	answered := r.Class == inbox.ClassResult || r.Class == inbox.ClassFunction || r.Class == inbox.ClassUnroutable ||
-		r.Class == inbox.ClassStatus && r.ResponseStatus <= http.StatusNotImplemented // proxies answer from 502 up
+		r.Class == inbox.ClassStatus && r.ResponseStatus <= http.StatusNotImplemented // 502 and up may be a proxy's
 	switch {
 	case status == inbox.Done:
 		return inbox.AttemptDone
@@ -67,7 +68,7 @@ func letterOf(r *inbox.Result, status inbox.Status) string {
 	return inbox.AttemptFailed
 }
 
-// note appends to a handler's recent results; the mutex is held.
+// appendRecent appends letters to a handler's recent results. The caller must lock t.mu.
 func (t *tally) note(handler int64, results string) {
 	if t.recent == nil {
 		t.recent = make(map[int64][]byte)
@@ -76,7 +77,7 @@ func (t *tally) note(handler int64, results string) {
 	t.recent[handler] = recent[max(len(recent)-inbox.RecentAttempts, 0):]
 }
 
-// of returns a count; the mutex is held.
+// entry returns the counts for a source and handler, and creates them if necessary. The caller must lock t.mu.
 func (t *tally) of(source, handler int64) *inbox.Results {
 	key := [2]int64{source, handler}
 	n := t.counts[key]
@@ -87,7 +88,7 @@ func (t *tally) of(source, handler int64) *inbox.Results {
 	return n
 }
 
-// run tells the store until ctx is done, and then the rest.
+// run flushes the counts periodically, and one last time when ctx is done.
 func (t *tally) run(ctx context.Context) {
 	ticker := time.NewTicker(tallyPace)
 	defer ticker.Stop()
@@ -101,7 +102,7 @@ func (t *tally) run(ctx context.Context) {
 	}
 }
 
-// flush leaves for the next time what the store doesn't take.
+// flush writes the counts to the store. If that fails, it keeps them for the next flush.
 func (t *tally) flush(ctx context.Context) {
 	t.mu.Lock()
 	counts := make([]inbox.Results, 0, len(t.counts))
