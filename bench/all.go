@@ -12,15 +12,15 @@ import (
 
 type allCommand struct {
 	database
-	Short bool   `help:"Take a minute or two. The figures then say that everything runs, not how fast it is."`
-	River string `placeholder:"COMMAND" help:"${bench_all_river}"`
+	Short bool   `help:"Run short versions, which take a minute or two in total. The results only show that the benchmarks work, not how fast inboxd is."`
+	River string `placeholder:"COMMAND" help:"Command that benchmarks the River job queue, for comparison with the delivery rate: 'go -C bench/river run .' in inboxd's source tree."`
 }
 
-// allBenches are command lines of `inboxd bench`.
+// allBenches lists the command lines that `inboxd bench all` runs.
 var allBenches = []struct {
 	args  string
-	short string // in addition, or instead, if it has to be short
-	after bool   // it goes on in the database of the one before, whose rows it needs too
+	short string // arguments that --short appends; they override args
+	after bool   // reuses the previous benchmark's database, because it needs the same rows
 }{
 	{args: "ingest --compare", short: "--messages=500 --connections=8 --rounds=1"},
 	{args: "ingest --compare --commit-delay=3ms", short: "--messages=200 --connections=8 --rounds=1"},
@@ -35,7 +35,7 @@ var allBenches = []struct {
 	{args: "idle", short: "--rows=2000 --settle=2s --duration=5s", after: true},
 }
 
-// Run runs all benchmarks on one server. One that fails doesn't keep the next ones from running.
+// Run runs all benchmarks on one PostgreSQL server. It continues after a benchmark fails.
 func (cmd *allCommand) Run(ctx context.Context, p *Program) error {
 	serverURL, stop, err := cmd.open(ctx, p.Err)
 	if err != nil {
@@ -91,17 +91,17 @@ func (p *Program) parse(args []string) (benchmark, error) {
 	}
 	bench, ok := command.(benchmark)
 	if !ok {
-		return nil, fmt.Errorf("%s measures nothing", args[0])
+		return nil, fmt.Errorf("%s is not a benchmark", args[0])
 	}
 	return bench, nil
 }
 
-// anotherDatabase makes an empty database on the server of a URL, and returns its URL and what removes it. What is left
-// of one by that name is removed before.
+// anotherDatabase creates an empty database on the server, and returns its URL and a function that drops it. An
+// existing database with that name is dropped first.
 func anotherDatabase(ctx context.Context, serverURL, name string) (databaseURL string, drop func() error, err error) {
 	to, err := url.Parse(serverURL)
 	if err != nil || to.Scheme == "" {
-		return "", nil, errors.New("--database-url has to be a URL, such as postgres://user@host/database")
+		return "", nil, errors.New("--database-url must be a URL, such as postgres://user@host/database")
 	}
 	to.Path = "/" + name
 	quoted := pgx.Identifier{name}.Sanitize()
@@ -114,7 +114,7 @@ func anotherDatabase(ctx context.Context, serverURL, name string) (databaseURL s
 		defer conn.Close(context.WithoutCancel(ctx))
 		for _, statement := range statements {
 			if _, err := conn.Exec(ctx, statement); err != nil {
-				return fmt.Errorf("make or remove a database for the benchmark: %w", err)
+				return fmt.Errorf("create or drop a database for the benchmark: %w", err)
 			}
 		}
 		return nil

@@ -1,5 +1,5 @@
-// Package bench measures inboxd: the commands of `inboxd bench`. Load generator, gateway and sink are processes of
-// their own, so that each can be accounted for and none shares the other's scheduler.
+// Package bench implements the commands of `inboxd bench`. The load generator, the gateway and the sink run as
+// separate processes, so that each has its own CPU accounting and its own Go scheduler.
 package bench
 
 import (
@@ -29,21 +29,21 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// Command holds the benchmarks and, hidden, the processes that they start.
+// Command contains the benchmarks, and hidden commands for the child processes that they start.
 type Command struct {
-	All allCommand `cmd:"" help:"Run them all, and print one table."`
+	All allCommand `cmd:"" help:"Run all benchmarks that need only PostgreSQL, and print the results in one table."`
 
-	Ingest   ingestCommand   `cmd:"" help:"Signed requests over loopback until they are committed."`
-	Deliver  deliverCommand  `cmd:"" help:"Drain a backlog to a local sink over signed HTTP."`
-	E2E      e2eCommand      `cmd:"" name:"e2e" help:"${bench_e2e}"`
-	Outbox   outboxCommand   `cmd:"" help:"${bench_outbox}"`
-	Lists    listsCommand    `cmd:"" help:"Read every list of the operators' API beside many rows."`
-	Queue    queueCommand    `cmd:"" help:"${bench_queue}"`
-	Order    orderCommand    `cmd:"" help:"${bench_order}"`
-	Replay   replayCommand   `cmd:"" help:"${bench_replay}"`
-	Growth   growthCommand   `cmd:"" help:"${bench_growth}"`
-	Snapshot snapshotCommand `cmd:"" help:"${bench_snapshot}"`
-	Idle     idleCommand     `cmd:"" help:"What an instance with nothing to do costs beside ten million messages."`
+	Ingest   ingestCommand   `cmd:"" help:"Measure how fast inboxd verifies and stores signed webhooks sent over loopback."`
+	Deliver  deliverCommand  `cmd:"" help:"Measure how fast inboxd delivers a backlog of messages to a local HTTP handler."`
+	E2E      e2eCommand      `cmd:"" name:"e2e" help:"Measure the whole path from webhook to finished delivery: the maximum throughput, and the latency at half that rate."`
+	Outbox   outboxCommand   `cmd:"" help:"Measure the cost of writing an event to a service's outbox table, and how fast inboxd imports such events compared with delivering them."`
+	Lists    listsCommand    `cmd:"" help:"Measure the response time of every list in the operators' API on a large database."`
+	Queue    queueCommand    `cmd:"" help:"Measure throughput to and from message queues, compared with HTTP. The queues must be empty and must accept connections without credentials."`
+	Order    orderCommand    `cmd:"" help:"Measure ordered delivery with a large backlog on a few ordering keys, with failures, and check that the order is kept."`
+	Replay   replayCommand   `cmd:"" help:"Measure the latency of new messages with and without a bulk retry running for the same handler."`
+	Growth   growthCommand   `cmd:"" help:"Compare the throughput with ten million finished deliveries in the database to the throughput with empty tables."`
+	Snapshot snapshotCommand `cmd:"" help:"Measure how much throughput drops when a transaction keeps a PostgreSQL snapshot open for ten minutes."`
+	Idle     idleCommand     `cmd:"" help:"Measure the resource usage of an idle instance with ten million stored messages."`
 
 	Load    loadCommand    `cmd:"" hidden:""`
 	Gateway gatewayCommand `cmd:"" hidden:""`
@@ -52,34 +52,34 @@ type Command struct {
 	Processor processorCommand `cmd:"" hidden:""`
 }
 
-// Program is what the benchmarks need of the program that they are in.
+// Program provides what the benchmarks need from the command line that hosts them.
 type Program struct {
 	Out io.Writer // results
-	Err io.Writer // logs and complaints
+	Err io.Writer // logs and errors
 
-	// Parse gives the flags of commands the values that the arguments have, and returns the command that they name.
+	// Parse parses args into commands, and returns the selected command.
 	Parse func(commands any, args []string) (command any, err error)
-	// Config returns what a gateway with the default settings is made of.
+	// Config returns a gateway configuration with the default settings.
 	Config func(databaseURL string) gateway.Config
 }
 
-// actor is who the audit says has changed something.
+// actor identifies the benchmarks in the audit log.
 var actor = inbox.Actor{Name: "inboxd bench"}
 
-// database is the database of a benchmark.
+// database has the flags that all benchmarks share.
 type database struct {
-	DatabaseURL string        `type:"url" placeholder:"URL" help:"${bench_database_url}"`
-	CommitDelay time.Duration `help:"${bench_commit_delay}"`
-	HugePages   bool          `help:"${bench_huge_pages}"`
-	JSON        bool          `help:"Print the figures as one JSON object."`
+	DatabaseURL string        `type:"url" placeholder:"URL" help:"URL of an empty PostgreSQL database for the benchmark. By default, a temporary PostgreSQL server is started and removed afterwards."`
+	CommitDelay time.Duration `help:"Add this delay to each commit of the temporary PostgreSQL server, to simulate a cloud disk."`
+	HugePages   bool          `help:"Use huge pages for the shared buffers of the temporary PostgreSQL server. Requires Linux and root."`
+	JSON        bool          `help:"Print the results as JSON."`
 }
 
-// open returns the URL of the database, and what closes it.
+// open returns the database URL, and a function that stops the temporary server if one was started.
 func (b *database) open(ctx context.Context, log io.Writer) (url string, stop func(), err error) {
 	if b.DatabaseURL != "" {
 		if b.CommitDelay > 0 || b.HugePages {
 			return "", nil, errors.New(
-				"--commit-delay and --huge-pages are for the private cluster; leave out --database-url",
+				"--commit-delay and --huge-pages apply only to the temporary PostgreSQL server; omit --database-url",
 			)
 		}
 		cfg, err := dsn.ParsePostgreSQL(b.DatabaseURL)
@@ -96,7 +96,7 @@ func (b *database) open(ctx context.Context, log io.Writer) (url string, stop fu
 	if err != nil {
 		return "", nil, err
 	}
-	buffers := max(memory()/4, 128) // a quarter is what PostgreSQL's documentation begins with
+	buffers := max(memory()/4, 128) // PostgreSQL's documentation recommends a quarter as a starting point
 	if b.HugePages {
 		takeBack, err := allowHugePages(buffers)
 		if err != nil {
@@ -112,13 +112,13 @@ func (b *database) open(ctx context.Context, log io.Writer) (url string, stop fu
 		}()
 	}
 	settings := map[string]string{
-		// A server that has run for a while: it uses its WAL files again, and no checkpoint falls into one run alone.
+		// Behave like a long-running server: WAL files are reused, and no checkpoint distorts a single run.
 		"max_wal_size": "8GB", "min_wal_size": "4GB", "checkpoint_timeout": "30min",
 		"shared_buffers": fmt.Sprintf("%dMB", buffers), "jit": "off",
-		// Its log is a file that SQL can read, see readPlans.
+		// Log to a file that SQL can read; see readPlans.
 		"logging_collector": "on", "log_destination": "csvlog", "log_rotation_size": "0", "log_rotation_age": "0",
 	}
-	// MkdirTemp's folder is closed to the user that PostgreSQL drops to.
+	// PostgreSQL may run as another user, who can't enter the directory that MkdirTemp created.
 	if err := os.Chmod(dir, 0o755); err != nil {
 		return "", nil, err
 	}
@@ -139,8 +139,9 @@ func (b *database) open(ctx context.Context, log io.Writer) (url string, stop fu
 	return url, stop, nil
 }
 
-// allowHugePages lets the kernel make huge pages for so many MB of shared buffers, and what PostgreSQL shares beside
-// them, when PostgreSQL asks for them. They are gone with it. If the kernel finds no room, PostgreSQL does without.
+// allowHugePages lets the kernel allocate huge pages on demand for buffers MB of shared buffers, plus PostgreSQL's
+// other shared memory. The pages are freed when PostgreSQL exits. If the kernel can't allocate them, PostgreSQL uses
+// normal pages.
 func allowHugePages(buffers int) (takeBack func(log io.Writer), err error) {
 	const file = "/proc/sys/vm/nr_overcommit_hugepages" // https://docs.kernel.org/admin-guide/mm/hugetlbpage.html
 	before, err := os.ReadFile(file)
@@ -148,11 +149,11 @@ func allowHugePages(buffers int) (takeBack func(log io.Writer), err error) {
 		err = os.WriteFile(file, fmt.Append(nil, buffers*11/10), 0) // more than enough: a page has at least 2 MB
 	}
 	if err != nil {
-		return nil, fmt.Errorf("--huge-pages takes Linux and root: %w", err)
+		return nil, fmt.Errorf("--huge-pages requires Linux and root: %w", err)
 	}
 	return func(log io.Writer) {
 		if err := os.WriteFile(file, before, 0); err != nil {
-			fmt.Fprintln(log, "inboxd: set the number of huge pages back:", err)
+			fmt.Fprintln(log, "inboxd: restore the number of huge pages:", err)
 		}
 	}, nil
 }
@@ -160,7 +161,7 @@ func allowHugePages(buffers int) (takeBack func(log io.Writer), err error) {
 // sourceSecret signs the benchmarks' requests. It protects nothing.
 const sourceSecret = "whsec_bench"
 
-// register makes the benchmarks' source, and a handler that takes everything from it.
+// register creates the benchmarks' source, and a handler that subscribes to all of its messages.
 func register(ctx context.Context, conn *pgx.Conn, handlerURL string, concurrency int, paused bool) error {
 	_, err := conn.Exec(ctx, `
 INSERT INTO source (name, provider, secrets) VALUES ('bench', 'stripe', ARRAY [$1])
@@ -182,7 +183,7 @@ DO UPDATE SET url = excluded.url, concurrency = excluded.concurrency, paused = e
 	return nil
 }
 
-// setDefaults sets what holds for connections to the database that are made from now on; DEFAULT takes it back.
+// setDefaults sets parameters for new connections to the database. The value DEFAULT resets them.
 func setDefaults(ctx context.Context, conn *pgx.Conn, value string, settings ...string) error {
 	database := pgx.Identifier{conn.Config().Database}.Sanitize()
 	for _, name := range settings {
@@ -205,7 +206,7 @@ func emptyTables(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// child is a process of this program.
+// child is a child process that runs this binary.
 type child struct {
 	cmd    *exec.Cmd
 	stdout *bufio.Reader // nil if its output goes elsewhere
@@ -226,7 +227,7 @@ func startChild(ctx context.Context, args ...string) (*child, error) {
 	return c, c.start()
 }
 
-// startChildTo is startChild for one whose output goes elsewhere.
+// startChildTo is like startChild, but redirects the child's standard output to a file.
 func startChildTo(ctx context.Context, output *os.File, args ...string) (*child, error) {
 	c, err := newChild(ctx, args...)
 	if err != nil {
@@ -259,30 +260,30 @@ func (c *child) start() error {
 func (c *child) line() (string, error) {
 	line, err := c.stdout.ReadString('\n')
 	if err != nil {
-		return "", fmt.Errorf("the child ended early: %w: %s", errors.Join(err, c.cmd.Wait()), c.stderr.String())
+		return "", fmt.Errorf("the child process exited early: %w: %s", errors.Join(err, c.cmd.Wait()), c.stderr.String())
 	}
 	return strings.TrimSpace(line), nil
 }
 
-// cpu returns the CPU time that the process has taken so far. It knows only Linux; elsewhere it returns 0.
+// cpu returns the CPU time that the process has used so far. It returns 0 on systems other than Linux.
 func (c *child) cpu() time.Duration {
 	_, _, cpu := processStat(c.cmd.Process.Pid)
 	return cpu
 }
 
-// stop ends the process in order and returns the CPU time that it took.
+// stop shuts the process down gracefully, and returns the CPU time that it used.
 func (c *child) stop() (time.Duration, error) {
 	_ = c.cmd.Process.Signal(syscall.SIGTERM)
 	if c.stdout != nil {
 		_, _ = io.Copy(io.Discard, c.stdout)
 	}
 	if err := c.cmd.Wait(); err != nil {
-		return 0, fmt.Errorf("stop the child: %w: %s", err, c.stderr.String())
+		return 0, fmt.Errorf("stop the child process: %w: %s", err, c.stderr.String())
 	}
 	return c.cmd.ProcessState.SystemTime() + c.cmd.ProcessState.UserTime(), nil
 }
 
-// readJSON reads the child's one line of JSON and waits for its end.
+// readJSON reads one line of JSON from the child, and then stops it.
 func (c *child) readJSON(v any) error {
 	line, err := c.line()
 	if err != nil {
@@ -295,8 +296,8 @@ func (c *child) readJSON(v any) error {
 	return err
 }
 
-// postmasterOf returns the first process of the PostgreSQL server that conn leads to, 0 if that is on another machine,
-// or not on Linux.
+// postmasterOf returns the PID of the postmaster of conn's server. It returns 0 if the server is remote or the system
+// is not Linux.
 func postmasterOf(ctx context.Context, conn *pgx.Conn) int {
 	var backend int
 	if runtime.GOOS != "linux" || conn.QueryRow(ctx, `SELECT pg_backend_pid()`).Scan(&backend) != nil {
@@ -309,8 +310,8 @@ func postmasterOf(ctx context.Context, conn *pgx.Conn) int {
 	return postmaster
 }
 
-// serverCPU returns the CPU time of all processes of the PostgreSQL server that conn leads to, those that
-// have ended included. It knows only Linux and servers on this machine; elsewhere it returns 0.
+// serverCPU returns the CPU time of all processes of conn's server, including those that have exited. It returns 0 if
+// the server is remote or the system is not Linux.
 func serverCPU(ctx context.Context, conn *pgx.Conn) time.Duration {
 	postmaster := postmasterOf(ctx, conn)
 	if postmaster == 0 {
@@ -329,7 +330,7 @@ func serverCPU(ctx context.Context, conn *pgx.Conn) time.Duration {
 				total += cpu
 			}
 		}
-		// A backend that ended meanwhile is missing, or counted twice.
+		// Repeat if a backend exited during the scan, because it may be missing or counted twice.
 		if _, _, again := processStat(postmaster); again == ended {
 			return total
 		}
@@ -340,7 +341,7 @@ func serverCPU(ctx context.Context, conn *pgx.Conn) time.Duration {
 // /proc/pid/stat, fields 2, 4 and 14 to 17). All are zero if there is no such process.
 func processStat(pid int) (name string, parent int, cpu time.Duration) {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	before, rest, _ := bytes.Cut(text, []byte(") ")) // the name may hold anything but ends here
+	before, rest, _ := bytes.Cut(text, []byte(") ")) // the name may contain spaces, and ends here
 	fields := strings.Fields(string(rest))
 	if len(fields) < 15 {
 		return "", 0, 0
@@ -355,7 +356,7 @@ func processStat(pid int) (name string, parent int, cpu time.Duration) {
 	return name, parent, cpu
 }
 
-// processMemory returns a process's resident memory in MB (proc(5), /proc/pid/status), 0 if there is no telling.
+// processMemory returns a process's resident memory in MB (proc(5), /proc/pid/status), or 0 if it is unknown.
 func processMemory(pid int) float64 {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	return kibibytes(text, "VmRSS:") * 1024 / 1e6

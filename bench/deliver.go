@@ -24,21 +24,21 @@ import (
 
 type deliverCommand struct {
 	database
-	Messages    int `default:"50000" help:"The backlog."`
-	Size        int `default:"1500" help:"Bytes of a body."`
-	Concurrency int `default:"64" help:"The handler's concurrency."`
-	Rounds      int `default:"5" help:"Rounds; the medians count."`
+	Messages    int `default:"50000" help:"Number of messages in the backlog."`
+	Size        int `default:"1500" help:"Size of each message body in bytes."`
+	Concurrency int `default:"64" help:"Maximum number of concurrent requests to the handler."`
+	Rounds      int `default:"5" help:"Number of rounds. The median of the rounds is reported."`
 
-	River      string `placeholder:"COMMAND" help:"${bench_deliver_river}"`
-	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the last gateway."`
+	River      string `placeholder:"COMMAND" help:"Command that benchmarks the River job queue, run in each round for comparison: 'go -C bench/river run .' in inboxd's source tree."`
+	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last round to this file."`
 }
 
-// deliverRun is what a round came to. CPU time is in seconds for 1000 deliveries.
+// deliverRun is the result of one round. CPU times are in seconds per 1000 deliveries.
 type deliverRun struct {
 	rate, gatewayCPU, postgresCPU float64
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *deliverCommand) Validate() error {
 	if cmd.Messages < 1 || cmd.Rounds < 1 || cmd.Size < minBody || cmd.Concurrency < 1 {
 		return fmt.Errorf("give at least 1 message, 1 round, a concurrency of 1 and %d bytes", minBody)
@@ -78,7 +78,7 @@ func (cmd *deliverCommand) measure(
 	})
 }
 
-// runRiver has River work off as many jobs that do nothing.
+// runRiver measures River with as many no-op jobs as there are messages.
 func (cmd *deliverCommand) runRiver(ctx context.Context, databaseURL string) (figure, error) {
 	args := append(strings.Fields(cmd.River), "--database-url", databaseURL, "--jobs", strconv.Itoa(cmd.Messages))
 	var complaints bytes.Buffer
@@ -90,13 +90,13 @@ func (cmd *deliverCommand) runRiver(ctx context.Context, databaseURL string) (fi
 	}
 	var report struct{ Runs []figure }
 	if err := json.Unmarshal(text, &report); err != nil || len(report.Runs) == 0 {
-		return figure{}, fmt.Errorf("run River: it printed %q, which has no figure: %w", text, err)
+		return figure{}, fmt.Errorf("run River: its output %q contains no result: %w", text, err)
 	}
 	return measured(report.Runs[0].Name, report.Runs[0].Value, report.Runs[0].Unit), nil
 }
 
-// runOnce makes the backlog, starts sink and gateway, and measures from the first request at the sink to the
-// last delivery's record. There must be no unfinished delivery.
+// runOnce creates the backlog and starts the sink and the gateway. It measures from the sink's first request until the
+// last delivery is recorded. The database must have no unfinished deliveries when it is called.
 func (cmd *deliverCommand) runOnce(ctx context.Context, conn *pgx.Conn, databaseURL string) (deliverRun, error) {
 	sink, err := startChild(ctx, "bench", "sink", fmt.Sprintf("--messages=%d", cmd.Messages))
 	if err != nil {
@@ -129,7 +129,7 @@ func (cmd *deliverCommand) runOnce(ctx context.Context, conn *pgx.Conn, database
 	}
 	took := time.Since(report.First)
 	gatewayCPU, stopErr := gateway.stop()
-	_, sinkErr := sink.stop() // not before: a message whose answer was lost comes again
+	_, sinkErr := sink.stop() // stopped last, because a message whose response was lost is sent again
 	if err := errors.Join(err, stopErr, sinkErr); err != nil {
 		return deliverRun{}, err
 	}
@@ -194,7 +194,7 @@ func fillBacklog(ctx context.Context, databaseURL string, messages, size int) er
 	return nil
 }
 
-// answer has a handler answer at a free port of this machine, until the server is closed.
+// answer serves handle on a free loopback port until the server is closed.
 func answer(handle http.HandlerFunc) (server *http.Server, address string, err error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -205,7 +205,7 @@ func answer(handle http.HandlerFunc) (server *http.Server, address string, err e
 	return server, listener.Addr().String(), nil
 }
 
-// sinkCommand is a handler that reads what it gets, answers 200 and says when it has had enough.
+// sinkCommand is a handler that reads each request and responds with 200. It prints a report after Messages requests.
 type sinkCommand struct {
 	Messages int64 `required:""`
 	Times    bool
@@ -213,7 +213,8 @@ type sinkCommand struct {
 
 type sinkReport struct {
 	First time.Time `json:"first"`
-	// Arrived is when each message was first there, in µs since 1970, by the number at the end of its id; with Times.
+	// Arrived is each message's first arrival in Unix microseconds, indexed by the number at the end of its ID. It is set
+	// only with --times.
 	Arrived []int64 `json:"arrived,omitempty"`
 }
 

@@ -13,27 +13,27 @@ import (
 
 type e2eCommand struct {
 	database
-	Connections int `default:"128" help:"Connections, each with one request under way."`
-	Messages    int `default:"40000" help:"Messages of a run."`
-	Size        int `default:"1500" help:"Bytes of a body."`
-	Concurrency int `default:"64" help:"The handler's concurrency."`
-	Rounds      int `default:"5" help:"Rounds, each as fast as it goes and then at half that rate; the medians count."`
+	Connections int `default:"128" help:"Number of client connections. Each has one request in flight."`
+	Messages    int `default:"40000" help:"Number of messages sent in each run."`
+	Size        int `default:"1500" help:"Size of each message body in bytes."`
+	Concurrency int `default:"64" help:"Maximum number of concurrent requests to the handler."`
+	Rounds      int `default:"5" help:"Number of rounds. Each runs at full speed and then at half that rate. The median of the rounds is reported."`
 
-	CPUProfile string `placeholder:"FILE" help:"${bench_e2e_cpuprofile}"`
+	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last full-speed run to this file."`
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *e2eCommand) Validate() error {
 	if cmd.Connections < 1 || cmd.Messages < cmd.Connections || cmd.Rounds < 1 || cmd.Size < minBody ||
 		cmd.Concurrency < 1 {
 		return fmt.Errorf(
-			"give at least 1 connection, a message for each, 1 round, a concurrency of 1 and %d bytes", minBody,
+			"give at least 1 connection, 1 message per connection, 1 round, a concurrency of 1 and %d bytes", minBody,
 		)
 	}
 	return nil
 }
 
-// Run measures the way from a provider's request to the end of the delivery.
+// Run measures the path from a provider's request to the end of the delivery.
 func (cmd *e2eCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
 func (cmd *e2eCommand) measure(
@@ -59,16 +59,16 @@ func (cmd *e2eCommand) measure(
 	})
 }
 
-// e2eRun is what a run came to. CPU time is in seconds for 1000 messages, from the first that is measured; memory is
-// the most that was resident, in MB.
+// e2eRun is the result of one run. CPU times are in seconds per 1000 messages, excluding the warm-up. memory is the
+// peak resident memory in MB.
 type e2eRun struct {
 	rate, gatewayCPU, postgresCPU, memory float64
 
 	waits quantiles // from the provider's 200 until the message is at the handler
 }
 
-// runOnce measures from the first request to the last delivery's record, so what piles up in between counts. A rate of
-// 0 is as fast as it goes.
+// runOnce measures from the first request until the last delivery is recorded, so any backlog counts. A rate of 0
+// means full speed.
 func (cmd *e2eCommand) runOnce(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, rate int, profile string,
 ) (run e2eRun, err error) {

@@ -20,13 +20,13 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// figure is one thing that a benchmark has measured. Its name says what, without the rest of the table.
+// figure is one result of a benchmark. Its name must be understandable without the rest of the table.
 type figure struct {
 	Name  string   `json:"name"`
 	Value float64  `json:"value"`
 	Unit  string   `json:"unit"` // empty for a ratio
-	Bar   *float64 `json:"bar"`  // null if nothing is asked of it
-	OK    bool     `json:"ok"`   // false if it misses its bar, which is no failure of the benchmark
+	Bar   *float64 `json:"bar"`  // the target value; null if there is none
+	OK    bool     `json:"ok"`   // false if it misses the target; the benchmark still succeeds
 
 	floor bool // the bar is a minimum
 }
@@ -48,7 +48,7 @@ func (f figure) atMost(bar float64) figure {
 	return f
 }
 
-// with is the same figure with another value.
+// with returns a copy of the figure with another value.
 func (f figure) with(value float64) figure {
 	f.Value = value
 	switch {
@@ -60,8 +60,8 @@ func (f figure) with(value float64) figure {
 	return f.atMost(*f.Bar)
 }
 
-// rounds measures so often and returns the median of each figure, ratios included: what shares a round shares the
-// machine's mood.
+// rounds calls once count times and returns the median of each figure. Ratios are calculated within a round, because
+// the machine's speed varies between rounds.
 func rounds(count int, log io.Writer, once func() ([]figure, error)) ([]figure, error) {
 	var figures []figure
 	values := make(map[string][]float64)
@@ -83,7 +83,7 @@ func rounds(count int, log io.Writer, once func() ([]figure, error)) ([]figure, 
 	return figures, nil
 }
 
-// number has three digits or more that count.
+// number formats a value with at least three significant digits.
 func number(value float64) string {
 	switch {
 	case value == float64(int64(value)) || value >= 100:
@@ -96,7 +96,7 @@ func number(value float64) string {
 	return strconv.FormatFloat(value, 'f', 3, 64)
 }
 
-// printFigures writes a table, or with asJSON one object. There, machine is left out.
+// printFigures writes a table, or one JSON object if asJSON is set. The JSON output omits machine.
 func printFigures(out io.Writer, asJSON bool, machine string, figures []figure) error {
 	if asJSON {
 		return json.NewEncoder(out).Encode(map[string][]figure{"runs": figures})
@@ -120,7 +120,7 @@ func printFigures(out io.Writer, asJSON bool, machine string, figures []figure) 
 	return table.Flush()
 }
 
-// benchmark is a command that measures. An error may come with figures: then something else was wrong.
+// benchmark is a command that measures something. It may return both figures and an error, such as a failed check.
 type benchmark interface {
 	// measure gets an empty database with inboxd's schema and a connection to it.
 	measure(ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer) ([]figure, error)
@@ -145,7 +145,7 @@ func (b *database) run(ctx context.Context, p *Program, bench benchmark) error {
 	return errors.Join(printFigures(p.Out, b.JSON, machine, figures), err)
 }
 
-// measureOn makes the database ready for the benchmark and runs it.
+// measureOn prepares the database and runs the benchmark.
 func measureOn(ctx context.Context, databaseURL string, bench benchmark, log io.Writer) ([]figure, error) {
 	if err := bench.prepare(ctx, databaseURL); err != nil {
 		return nil, err
@@ -158,7 +158,7 @@ func measureOn(ctx context.Context, databaseURL string, bench benchmark, log io.
 	return bench.measure(ctx, conn, databaseURL, log)
 }
 
-// prepare brings the schema up to date, and makes commits slow if asked for.
+// prepare migrates the schema and applies --commit-delay.
 func (b *database) prepare(ctx context.Context, databaseURL string) error {
 	if err := postgres.Migrate(ctx, databaseURL); err != nil || b.CommitDelay == 0 {
 		return err
@@ -174,7 +174,7 @@ func (b *database) prepare(ctx context.Context, databaseURL string) error {
 	)
 }
 
-// describe says on what the figures were measured, in one line.
+// describe returns one line that describes the machine and the PostgreSQL server.
 func describe(ctx context.Context, databaseURL string) (string, error) {
 	conn, err := pgx.Connect(ctx, databaseURL)
 	if err != nil {
@@ -187,9 +187,9 @@ SELECT current_setting('server_version'), string_agg(name || ' ' || current_sett
 FROM unnest(ARRAY ['fsync', 'synchronous_commit', 'max_wal_size', 'shared_buffers'])
      WITH ORDINALITY AS s (name, no)`).Scan(&version, &settings)
 	if err != nil {
-		return "", fmt.Errorf("ask for PostgreSQL's settings: %w", err)
+		return "", fmt.Errorf("read PostgreSQL's settings: %w", err)
 	}
-	// Another machine has no such file here.
+	// The file doesn't exist if the server is remote.
 	if pages, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", postmasterOf(ctx, conn))); err == nil {
 		if bytes.Contains(pages, []byte("/anon_hugepage")) {
 			settings += ", in huge pages"
@@ -200,7 +200,7 @@ FROM unnest(ARRAY ['fsync', 'synchronous_commit', 'max_wal_size', 'shared_buffer
 	var commits []float64
 	for range 100 {
 		started := time.Now()
-		// The least that a commit has to flush.
+		// This is the smallest transaction that has to flush the WAL.
 		if _, err := conn.Exec(ctx, `SELECT pg_logical_emit_message(true, 'inboxd bench', '')`); err != nil {
 			return "", fmt.Errorf("measure a commit: %w", err)
 		}
@@ -211,7 +211,7 @@ FROM unnest(ARRAY ['fsync', 'synchronous_commit', 'max_wal_size', 'shared_buffer
 		version, settings, number(median(commits))), nil
 }
 
-// memory returns the machine's memory in MiB (proc(5), /proc/meminfo), 0 if there is no telling.
+// memory returns the machine's memory in MiB (proc(5), /proc/meminfo), or 0 if it is unknown.
 func memory() int {
 	text, _ := os.ReadFile("/proc/meminfo")
 	return int(kibibytes(text, "MemTotal:") / 1024)

@@ -55,7 +55,7 @@ func TestFigures(t *testing.T) {
 func TestAllBenches(t *testing.T) {
 	t.Parallel()
 	p := &Program{Parse: func(commands any, args []string) (any, error) {
-		parser, err := kong.New(commands, kong.Vars(Texts))
+		parser, err := kong.New(commands)
 		if err != nil {
 			return nil, err
 		}

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	fillBatch = 50_000 // messages that one statement makes
+	fillBatch = 50_000 // messages inserted per statement
 	fillSize  = 300    // bytes of a body
 )
 
-// The rows go over seven days. Of 1000 messages 1 is UNROUTED, 5 PENDING, 1 FAILED, 1 parked, and one of 100,000 was
-// discarded; the others are DONE. One of 20 has failed once. Handlers and sources take turns, a business key has three
-// messages, and so has an ordering key.
+// fillStatements generate messages that span seven days. Of every 1000 messages, 1 is UNROUTED, 5 are PENDING, 1 is
+// FAILED and 1 is parked. One in 100,000 is DISCARDED, and the rest are DONE. One in 20 has a failed attempt. Handlers
+// and sources are assigned round-robin. Each business key and each ordering key has three messages.
 var fillStatements = []string{
 	`
 INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, event_time, biz_key,
@@ -62,8 +62,8 @@ FROM inbox_message, (SELECT array_agg(id ORDER BY id) AS ids FROM handler) AS h
 WHERE id BETWEEN @first AND @last AND id % 20 = 6`,
 }
 
-// fillMessages makes the rows inside the database, over two connections; if it has them from an earlier benchmark, they
-// stay. A part of them is of the source "bench".
+// fillMessages generates the rows inside the database, over two connections. It reuses the rows of an earlier
+// benchmark if they exist. Some of the rows belong to the source "bench".
 func fillMessages(ctx context.Context, databaseURL string, rows int, log io.Writer) error {
 	started := time.Now()
 	conn, err := pgx.Connect(ctx, databaseURL)
@@ -112,7 +112,7 @@ FROM generate_series(1, 4) AS n ON CONFLICT (name) WHERE deleted_at IS NULL DO N
 			args := pgx.NamedArgs{"first": first, "last": min(first+fillBatch-1, rows), "rows": rows, "size": fillSize}
 			for _, statement := range fillStatements {
 				if _, err := conn.Exec(groupCtx, statement, args); err != nil {
-					return fmt.Errorf("fill from %d on: %w", first, err)
+					return fmt.Errorf("insert messages from number %d: %w", first, err)
 				}
 			}
 			if (first-1)%(20*fillBatch) == 0 {
@@ -128,7 +128,7 @@ FROM generate_series(1, 4) AS n ON CONFLICT (name) WHERE deleted_at IS NULL DO N
 		`SELECT setval('inbox_message_id', (SELECT max(id) FROM inbox_message))`, `VACUUM ANALYZE`, `CHECKPOINT`,
 	} {
 		if _, err := conn.Exec(ctx, statement); err != nil {
-			return fmt.Errorf("settle the tables: %w", err)
+			return fmt.Errorf("vacuum and checkpoint the tables: %w", err)
 		}
 	}
 	fmt.Fprintf(log, "filled with %d messages in %s\n", rows, time.Since(started).Round(time.Second))

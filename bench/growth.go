@@ -11,12 +11,12 @@ import (
 
 type growthCommand struct {
 	database
-	Rows     int `default:"10000000" help:"Finished deliveries in the tables."`
-	Messages int `default:"60000" help:"Messages of a round, each once beside these rows and once without."`
-	Rounds   int `default:"5" help:"Rounds, of which the medians count."`
+	Rows     int `default:"10000000" help:"Number of finished deliveries in the large database."`
+	Messages int `default:"60000" help:"Number of messages per round, sent once to the large database and once to an empty one."`
+	Rounds   int `default:"5" help:"Number of rounds. The median of the rounds is reported."`
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *growthCommand) Validate() error {
 	if cmd.Rows < 1000 || cmd.Messages < growthTurns*growthConnections || cmd.Rounds < 1 {
 		return fmt.Errorf("give at least 1000 rows, %d messages and 1 round", growthTurns*growthConnections)
@@ -31,13 +31,13 @@ const (
 	growthConnections = 128
 	growthConcurrency = 64
 	growthSize        = 1500 // bytes of a body
-	growthTurns       = 4    // so many runs, in each database, is a round
+	growthTurns       = 4    // runs per database in one round
 )
 
 func (cmd *growthCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) (figures []figure, err error) {
-	// Two databases of one server, so that one round can have both.
+	// Use two databases on one server, so that each round can measure both.
 	emptyURL, drop, err := anotherDatabase(ctx, databaseURL, "inboxd_bench_empty")
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func (cmd *growthCommand) measure(
 	once := func() ([]figure, error) {
 		var in, inEmpty, out, outEmpty mean
 		for turn := range growthTurns {
-			// The machine's speed drifts, so the two take turns at going first.
+			// The machine's speed drifts, so the two databases alternate in going first.
 			for i := range 2 {
 				var err error
 				if (turn+i)%2 == 0 {
@@ -91,9 +91,9 @@ func (cmd *growthCommand) measure(
 			measured("growth: answer beside many rows while the handler is down, p99", down.p99, "ms").atMost(1000),
 		}, err
 	}
-	// One round that doesn't count: after a checkpoint each page of an index goes whole into the WAL with its first
-	// change, and the unique index of ten million keys has many. That is over within a minute, and the next checkpoint
-	// half an hour away.
+	// Run one warm-up round. After a checkpoint, the first change to each index page writes the whole page to the WAL,
+	// and the unique index of ten million keys has many pages. The effect ends within a minute, and the next checkpoint
+	// is half an hour later.
 	if _, err := once(); err != nil {
 		return nil, fmt.Errorf("warm up: %w", err)
 	}
@@ -111,7 +111,7 @@ func (m *mean) add(rate, postgresCPU float64) {
 
 func (m *mean) rate() float64 { return m.runs / m.time }
 
-// runOnce takes messages in, and delivers others, beside what is finished in a database.
+// runOnce measures ingest and then delivery in one database.
 func (cmd *growthCommand) runOnce(ctx context.Context, conn *pgx.Conn, databaseURL string, in, out *mean) error {
 	if err := register(ctx, conn, "http://127.0.0.1:9/", growthConcurrency, true); err != nil {
 		return err
@@ -122,7 +122,7 @@ func (cmd *growthCommand) runOnce(ctx context.Context, conn *pgx.Conn, databaseU
 		return err
 	}
 	in.add(taken.rate, taken.postgresCPU)
-	// Not by deleting: what is dead would be in the way of the next.
+	// Use TRUNCATE, because the dead rows of a DELETE would slow down the next run.
 	if _, err := conn.Exec(ctx, `TRUNCATE delivery`); err != nil {
 		return err
 	}
@@ -132,8 +132,8 @@ func (cmd *growthCommand) runOnce(ctx context.Context, conn *pgx.Conn, databaseU
 	return err
 }
 
-// takeInWhileDown takes messages in while their handler refuses every connection. A provider that waits too long for
-// its answers may give the subscription up.
+// takeInWhileDown measures ingest while the handler refuses all connections. Response times matter then, because a
+// provider may disable an endpoint that responds slowly.
 func (cmd *growthCommand) takeInWhileDown(
 	ctx context.Context, conn *pgx.Conn, databaseURL string,
 ) (in ingestRun, err error) {

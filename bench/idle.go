@@ -12,13 +12,13 @@ import (
 
 type idleCommand struct {
 	database
-	Rows     int           `default:"10000000" help:"Old messages in the tables."`
-	Handlers int           `help:"Handlers to register beside the five that have deliveries."`
-	Settle   time.Duration `default:"30s" help:"How long it may run before it is measured."`
-	Duration time.Duration `default:"2m" help:"How long it is measured."`
+	Rows     int           `default:"10000000" help:"Number of old messages in the database."`
+	Handlers int           `help:"Number of idle handlers to register in addition to the five that have deliveries."`
+	Settle   time.Duration `default:"30s" help:"How long the instance runs before the measurement starts."`
+	Duration time.Duration `default:"2m" help:"Duration of the measurement."`
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *idleCommand) Validate() error {
 	if cmd.Rows < 1000 || cmd.Settle < 0 || cmd.Duration < time.Second {
 		return errors.New("give at least 1000 rows and a duration of 1 second")
@@ -26,7 +26,7 @@ func (cmd *idleCommand) Validate() error {
 	return nil
 }
 
-// Run measures what an instance with all roles and nothing to do costs.
+// Run measures the resource usage of an idle instance that has all roles.
 func (cmd *idleCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
 func (cmd *idleCommand) measure(
@@ -38,7 +38,7 @@ func (cmd *idleCommand) measure(
 	if err := addIdleHandlers(ctx, conn, cmd.Handlers); err != nil {
 		return nil, err
 	}
-	if _, err := conn.Exec(ctx, `TRUNCATE delivery`); err != nil { // what isn't finished would be something to do
+	if _, err := conn.Exec(ctx, `TRUNCATE delivery`); err != nil { // unfinished deliveries would create work
 		return nil, err
 	}
 	gateway, address, err := startGateway(ctx, databaseURL, "ingest,processor,admin")
@@ -70,7 +70,7 @@ func (cmd *idleCommand) measure(
 		measured("idle: gateway memory", processMemory(pid), "MB"),
 	}
 	if counts, err := logsCSV(ctx, conn); err != nil || !counts {
-		fmt.Fprintln(log, "statements aren't counted: this server writes no log as CSV")
+		fmt.Fprintln(log, "statements aren't counted: this PostgreSQL server doesn't write a CSV log")
 		return figures, err
 	}
 	count, err := cmd.statements(ctx, conn)
@@ -80,8 +80,8 @@ func (cmd *idleCommand) measure(
 	return append(figures, measured("idle: statements, BEGIN and COMMIT included", count, "1/s").atMost(20)), nil
 }
 
-// statements counts what the server is told in a second. That is done afterwards, since writing the log costs a third
-// as much again.
+// statements counts the SQL statements per second. It runs after the CPU measurement, because logging statements adds
+// about a third to the cost.
 func (cmd *idleCommand) statements(ctx context.Context, conn *pgx.Conn) (perSecond float64, err error) {
 	if err := logStatements(ctx, conn, "'all'"); err != nil {
 		return 0, err

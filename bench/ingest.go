@@ -29,24 +29,24 @@ import (
 
 type ingestCommand struct {
 	database
-	Connections int  `default:"128" help:"Connections, each with one request under way."`
-	Messages    int  `default:"30000" help:"Messages of a run."`
-	Size        int  `default:"1500" help:"Bytes of a body."`
-	Rounds      int  `default:"5" help:"Rounds; each runs everything once, and the medians count."`
-	Flushers    int  `default:"2" help:"Commits under way at once in the group commit."`
-	Compare     bool `help:"${bench_ingest_compare}"`
+	Connections int  `default:"128" help:"Number of client connections. Each has one request in flight."`
+	Messages    int  `default:"30000" help:"Number of messages sent in each run."`
+	Size        int  `default:"1500" help:"Size of each message body in bytes."`
+	Rounds      int  `default:"5" help:"Number of rounds. Each runs every variant once. The median of the rounds is reported."`
+	Flushers    int  `default:"2" help:"Maximum number of concurrent transactions that store batches of messages."`
+	Compare     bool `help:"Compare batched commits with one transaction per request (with pools of 10 and 64 connections) and with no database at all."`
 
-	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the last group-commit gateway."`
+	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last run with batched commits to this file."`
 }
 
-// ingestRun is what one kind of run came to in a round. CPU time is in seconds for 1000 messages.
+// ingestRun is the result of one variant in one round. CPU times are in seconds per 1000 messages.
 type ingestRun struct {
 	rate, p50, p99          float64
 	gatewayCPU, postgresCPU float64
 }
 
-// The kinds of run. A transaction for each request is the same statement with one row: as many flushers as
-// the pool has connections, each committing what it took.
+// ingestKinds are the variants that --compare adds. One transaction per request uses the same statement with a batch
+// size of 1, and one flusher per connection of the pool.
 var ingestKinds = []struct {
 	name  string
 	flags []string
@@ -56,28 +56,28 @@ var ingestKinds = []struct {
 	{"no database", []string{"--null"}},
 }
 
-// slowCommit is from when on commits are slow, as those of a cloud disk are.
+// slowCommit is the commit delay from which commits count as slow, like those of a cloud disk.
 const slowCommit = 3 * time.Millisecond
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *ingestCommand) Validate() error {
 	if cmd.Connections < 1 || cmd.Messages < cmd.Connections || cmd.Rounds < 1 || cmd.Size < minBody {
-		return fmt.Errorf("give at least 1 connection, a message for each, 1 round and %d bytes", minBody)
+		return fmt.Errorf("give at least 1 connection, 1 message per connection, 1 round and %d bytes", minBody)
 	}
 	return nil
 }
 
-// Run measures how many messages are taken in.
+// Run measures the ingest rate.
 func (cmd *ingestCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
 func (cmd *ingestCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) ([]figure, error) {
-	// Nobody listens there and no processor runs: the messages are routed and stay.
+	// The handler's URL is unused and no processor runs, so the messages are routed but not delivered.
 	if err := register(ctx, conn, "http://127.0.0.1:9/", 10, true); err != nil {
 		return nil, err
 	}
-	// One run that doesn't count: the server's memory and WAL files are there afterwards.
+	// A warm-up run allocates the server's memory and WAL files.
 	if _, err := cmd.runOnce(ctx, conn, databaseURL, nil); err != nil {
 		return nil, fmt.Errorf("warm up: %w", err)
 	}
@@ -130,7 +130,7 @@ func (cmd *ingestCommand) measure(
 	})
 }
 
-// runOnce starts a gateway and a load generator, and measures one against the other.
+// runOnce starts a gateway and a load generator, and measures the gateway under that load.
 func (cmd *ingestCommand) runOnce(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, flags []string,
 ) (ingestRun, error) {
@@ -164,7 +164,7 @@ func (cmd *ingestCommand) runOnce(
 	}, nil
 }
 
-// gatewayCommand is a gateway for a benchmark: the real one, with the store left out if asked.
+// gatewayCommand runs the real gateway for a benchmark. With --null, it stores nothing.
 type gatewayCommand struct {
 	gateway.DatabaseSettings
 	Roles     []string `default:"ingest"`
@@ -175,7 +175,7 @@ type gatewayCommand struct {
 	CPUProfile string
 }
 
-// nullStore commits nothing and says that it did.
+// nullStore reports success without storing anything.
 type nullStore struct{ ids atomic.Int64 }
 
 func (s *nullStore) Insert(_ context.Context, _ int64, batch []inbox.Message) ([]inbox.Stored, error) {
@@ -216,26 +216,26 @@ func (cmd *gatewayCommand) Run(ctx context.Context, p *Program) error {
 	return g.Run(ctx)
 }
 
-// loadCommand is the load generator: signed requests, made before the clock starts, over connections that each
-// have one under way.
+// loadCommand is the load generator. It signs all requests before the measurement starts. Each connection has one
+// request in flight.
 type loadCommand struct {
 	gateway.DatabaseSettings
 	To          string `required:""`
 	Connections int    `required:""`
 	Messages    int    `required:""`
 	Size        int    `required:""`
-	Rate        int    // messages a second; 0 is as many as the connections carry
+	Rate        int    // messages per second; 0 means full speed
 	Times       bool
 }
 
-// loadVerifier returns what signs the messages of the benchmarks' source.
+// loadVerifier returns the verifier of the benchmarks' source, which also signs its messages.
 func loadVerifier(ctx context.Context, databaseURL string) (*providers.Verifier, error) {
 	verifier, _, err := gateway.LoadVerifier(
 		ctx, databaseURL, &gateway.SecretSettings{}, &gateway.CatalogSettings{}, "bench")
 	return verifier, err
 }
 
-// startWarmLoad starts the load generator, and returns when its unmeasured messages are through.
+// startWarmLoad starts the load generator, and returns when it has sent its warm-up messages.
 func startWarmLoad(ctx context.Context, args ...string) (*child, error) {
 	load, err := startChild(ctx, append([]string{"bench", "load"}, args...)...)
 	if err != nil {
@@ -248,7 +248,7 @@ func startWarmLoad(ctx context.Context, args ...string) (*child, error) {
 // loadReport follows the line that startWarmLoad waits for.
 type loadReport struct {
 	Started time.Time `json:"started"`
-	// when the answer to each message was read, in µs since 1970; with Times
+	// Answered is the time of each response in Unix microseconds. It is set only with --times.
 	Answered []int64 `json:"answered,omitempty"`
 
 	Rate float64 `json:"rate_per_s"`
@@ -296,17 +296,17 @@ func (cmd *loadCommand) Run(ctx context.Context, p *Program) error {
 	return json.NewEncoder(p.Out).Encode(report)
 }
 
-// warmUp returns how many messages come, unmeasured, before those of a run: connections, pools and caches fill.
+// warmUp returns the number of unmeasured messages that precede a run, to fill connection pools and caches.
 func warmUp(messages int) int { return min(2000, messages/10) }
 
-// minBody is what newBody needs for all but the padding.
+// minBody is the size of a body from newBody without padding.
 const minBody = 200
 
-// newID makes a message's id. Like those of most providers it follows no order, and it is spelled as those of
-// fillMessages, so that each meets another page of the unique key.
+// newID returns a random message ID, as most providers use. It has the same format as the IDs from fillMessages, so
+// that inserts spread over all pages of the unique index.
 func newID() string { return fmt.Sprintf("evt_%016x%016x", rand.Uint64(), rand.Uint64()) }
 
-// newBody makes a body of the size, as a payment provider would send it.
+// newBody returns a body of size bytes that resembles a payment provider's event.
 func newBody(id string, size int) []byte {
 	head := `{"id":"` + id + `","object":"event","type":"payment_intent.succeeded","created":1790000000,` +
 		`"livemode":false,"data":{"object":{"id":"pi_1","description":"`
@@ -314,7 +314,7 @@ func newBody(id string, size int) []byte {
 	return []byte(head + strings.Repeat("x", max(0, size-len(head)-len(tail))) + tail)
 }
 
-// rawRequest signs a body and writes the request as it goes over the wire.
+// rawRequest signs a body and returns the request in HTTP/1.1 wire format.
 func rawRequest(verifier *providers.Verifier, host string, body []byte) ([]byte, error) {
 	signed, err := verifier.Sign(providers.Draft{Path: "/in/bench", Body: body, Now: time.Now()})
 	if err != nil {
@@ -333,12 +333,11 @@ func rawRequest(verifier *providers.Verifier, host string, body []byte) ([]byte,
 	return raw.Bytes(), nil
 }
 
-// shot is when a request was sent, or was due if there is a rate, and when its answer was read.
+// shot records when a request was sent, or scheduled if there is a rate, and when its response was read.
 type shot struct{ at, answered time.Time }
 
-// shoot sends the requests over so many connections, at a rate if that isn't 0. Whoever is patient sends
-// again what was answered 503: while a gateway opens all its database connections at once, on a busy machine,
-// some may take too long.
+// shoot sends the requests over the given number of connections. A rate of 0 means full speed. If patient is set, it
+// retries after a 503. That can happen on a busy machine while a gateway opens all its database connections.
 func shoot(
 	ctx context.Context, host string, connections int, requests [][]byte, rate int, patient bool,
 ) ([]shot, error) {
@@ -381,7 +380,7 @@ func shoot(
 					}
 				}
 				if err != nil || status != 200 {
-					errs[i] = errors.Join(err, fmt.Errorf("request %d was answered %d", n, status))
+					errs[i] = errors.Join(err, fmt.Errorf("request %d got status %d", n, status))
 					return
 				}
 				shots[n] = shot{at, time.Now()}
@@ -392,15 +391,15 @@ func shoot(
 	return shots, errors.Join(errs...)
 }
 
-// readAnswer reads an HTTP/1.1 answer with a Content-Length and returns its status. It does no more than
-// that: what the generator spends is missing to the gateway beside it.
+// readAnswer reads an HTTP/1.1 response with a Content-Length and returns its status. It is minimal, because the load
+// generator competes with the gateway for CPU time.
 func readAnswer(r *bufio.Reader) (status int, err error) {
 	line, err := r.ReadSlice('\n')
 	if err != nil {
 		return 0, err
 	}
 	if len(line) < len("HTTP/1.1 200") {
-		return 0, fmt.Errorf("no HTTP answer: %q", line)
+		return 0, fmt.Errorf("not an HTTP response: %q", line)
 	}
 	if status, err = strconv.Atoi(string(line[9:12])); err != nil {
 		return 0, err

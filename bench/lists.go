@@ -22,23 +22,23 @@ import (
 
 type listsCommand struct {
 	database
-	Rows     int `default:"10000000" help:"Messages to fill the database with."`
-	Handlers int `help:"Handlers to register beside the five that have deliveries."`
-	Rounds   int `default:"5" help:"How often each page is read."`
-	Plans    int `help:"Log the plans of so many requests, the slowest first."`
+	Rows     int `default:"10000000" help:"Number of messages to generate in the database."`
+	Handlers int `help:"Number of idle handlers to register in addition to the five that have deliveries."`
+	Rounds   int `default:"5" help:"Number of times that each page of a list is requested."`
+	Plans    int `help:"Log the SQL query plans for this many of the slowest requests."`
 }
 
-// listsRun is what became of one request, over all rounds.
+// listsRun is the result of one request over all rounds.
 type listsRun struct {
 	name         string
 	median, most float64 // milliseconds
-	items        int     // -1 for what is no list
-	next         bool    // the list goes on
+	items        int     // -1 if the response is not a list
+	next         bool    // the list has another page
 
-	path string // of the request, with its cursor; empty for what is none of the API's
+	path string // request path with its cursor; empty if it is not an API request
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *listsCommand) Validate() error {
 	if cmd.Rows < 1000 || cmd.Rounds < 1 {
 		return errors.New("give at least 1000 rows and 1 round")
@@ -107,7 +107,7 @@ func (cmd *listsCommand) measure(
 // overviewPaths are what the console's overview loads.
 var overviewPaths = []string{"/stats?top=8", "/findings", "/stats/history"}
 
-// listsFigures are the slowest of each kind.
+// listsFigures returns the slowest result of each kind.
 func listsFigures(runs []listsRun) []figure {
 	var ready, scrape, page, request, search, overview float64
 	for _, run := range runs {
@@ -137,8 +137,8 @@ func listsFigures(runs []listsRun) []figure {
 	}
 }
 
-// startGateway starts a gateway and returns the address of its public listener, or of the operators' if it takes no
-// webhooks.
+// startGateway starts a gateway and returns the address of its public listener. Without the role ingest, it returns
+// that of the operators' listener.
 func startGateway(ctx context.Context, databaseURL, roles string) (gateway *child, address string, err error) {
 	if gateway, err = startChild(ctx, "bench", "gateway", "--database-url="+databaseURL, "--roles="+roles); err != nil {
 		return nil, "", err
@@ -147,7 +147,7 @@ func startGateway(ctx context.Context, databaseURL, roles string) (gateway *chil
 	return gateway, address, err
 }
 
-// awaitReady waits until the gateway says that it is ready.
+// awaitReady waits until the gateway reports that it is ready.
 func awaitReady(ctx context.Context, address string) error {
 	for {
 		if _, _, err := getTimed(ctx, "http://"+address+"/readyz", ""); err == nil {
@@ -163,7 +163,7 @@ func awaitReady(ctx context.Context, address string) error {
 
 func logLists(log io.Writer, runs []listsRun) error {
 	table := tabwriter.NewWriter(log, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintf(table, "median ms\tmax ms\titems\tgoes on\t  \t\n")
+	fmt.Fprintf(table, "median ms\tmax ms\titems\thas more\t  \t\n")
 	for _, run := range runs {
 		items, next := "-", ""
 		if run.items >= 0 {
@@ -188,8 +188,9 @@ const (
 	nameScrapeAtWork = "/metrics, delivering and leading"
 )
 
-// measureAtWork starts a gateway that also claims, delivers and leads, and reads its metrics until the leader has
-// counted the backlogs: neither may wait for anything that grows with the rows. Nobody listens where the handlers are.
+// measureAtWork starts a gateway that also delivers and leads, and scrapes its metrics until the leader has counted
+// the backlogs. Neither readiness nor scrapes may get slower with the number of rows. The handlers' URLs are
+// unreachable.
 func measureAtWork(ctx context.Context, databaseURL string) (runs []listsRun, err error) {
 	began := time.Now()
 	gateway, address, err := startGateway(ctx, databaseURL, "processor,admin")
@@ -223,8 +224,8 @@ func measureAtWork(ctx context.Context, databaseURL string) (runs []listsRun, er
 	}, nil
 }
 
-// measureAll waits until the gateway is ready and reads everything, and then the lists that heed scopes with a token
-// for some sources and handlers.
+// measureAll waits until the gateway is ready, and then measures all lists. It repeats the lists that scopes affect
+// with the scoped token some.
 func (cmd *listsCommand) measureAll(
 	ctx context.Context, address, token, some string, began time.Time,
 ) ([]listsRun, error) {
@@ -288,7 +289,7 @@ func (cmd *listsCommand) measureAll(
 			return nil, err
 		}
 		for _, run := range more {
-			run.name, run.path = run.name+" (for some)", "" // its plan would be that of the other token
+			run.name, run.path = run.name+" (scoped token)", "" // explain would use the unscoped token, and get another plan
 			runs = append(runs, run)
 		}
 	}
@@ -296,10 +297,10 @@ func (cmd *listsCommand) measureAll(
 	return append(runs, run), err
 }
 
-// depths are the pages that are measured: the first, and further ones by the cursor.
+// depths are the page numbers that are measured.
 var depths = []int{1, 10}
 
-// measureList reads a list at each depth that it has; what is no list has one.
+// measureList measures a list at each of the depths that it reaches. A response that is not a list is measured once.
 func (cmd *listsCommand) measureList(ctx context.Context, base, path, token string) (runs []listsRun, err error) {
 	next := "/api/v1" + path
 	for page := 1; page <= slices.Max(depths); page++ {
@@ -357,7 +358,7 @@ func (cmd *listsCommand) measureOne(
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// getTimed reads an address to its end.
+// getTimed fetches a URL, and returns the time it took and the body.
 func getTimed(ctx context.Context, address, token string) (took time.Duration, text []byte, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {

@@ -21,15 +21,16 @@ import (
 
 type orderCommand struct {
 	database
-	Backlog   int           `default:"1000000" help:"Deliveries that wait."`
-	Keys      int           `default:"10" help:"Ordering keys that they are of."`
-	Failures  int           `default:"20" help:"Percent of the attempts that fail."`
-	Instances int           `default:"2" help:"Processors side by side."`
-	Kills     int           `default:"2" help:"${bench_order_kills}"`
-	Duration  time.Duration `default:"1m" help:"${bench_order_duration}"`
+	Backlog   int           `default:"1000000" help:"Number of deliveries in the backlog."`
+	Keys      int           `default:"10" help:"Number of distinct ordering keys in the backlog."`
+	Failures  int           `default:"20" help:"Percentage of delivery attempts that fail."`
+	Instances int           `default:"2" help:"Number of processes that deliver concurrently."`
+	Kills     int           `default:"2" help:"Number of delivering processes to kill and replace, one at a time, during the first half of the run."`
+	Duration  time.Duration `default:"1m" help:"Duration of the run. Deliveries that a killed process had claimed are retried after 16 seconds."`
 }
 
-// orderBacklog makes deliveries that wait in lanes without a head: numbers follow each other, and keys take turns.
+// orderBacklog inserts deliveries that wait in lanes without a head. Their numbers are consecutive, and their keys are
+// assigned round-robin.
 const orderBacklog = `
 WITH message AS (
     INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, ordering_key, content_type,
@@ -48,25 +49,25 @@ WITH message AS (
 INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, max_retry_count, status, ordering_key)
 SELECT m.id, h.id, m.source_id, m.received_at, 'infinity', 100, 'WAITING', ordering_key FROM message AS m, handler AS h`
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *orderCommand) Validate() error {
 	if cmd.Keys < 1 || cmd.Backlog < cmd.Keys || cmd.Failures < 0 || cmd.Failures > 90 || cmd.Instances < 1 ||
 		cmd.Kills < 0 || cmd.Duration < time.Second {
 		return errors.New(
-			"give at least 1 key, a delivery for each, 1 instance, 1 second, and up to 90 percent of failures",
+			"give at least 1 key, 1 delivery per key, 1 instance and 1 second, and at most 90 percent failures",
 		)
 	}
 	return nil
 }
 
-// Run measures claims beside a backlog that has an order. A delivery out of order is a failure.
+// Run measures claims with a backlog of ordered deliveries. It fails if a delivery is out of order.
 func (cmd *orderCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
 func (cmd *orderCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, _ io.Writer,
 ) ([]figure, error) {
 	if err := cmd.fill(ctx, conn); err != nil {
-		return nil, fmt.Errorf("make the backlog: %w", err)
+		return nil, fmt.Errorf("create the backlog: %w", err)
 	}
 	return cmd.deliver(ctx, conn, databaseURL)
 }
@@ -84,7 +85,7 @@ func (cmd *orderCommand) fill(ctx context.Context, conn *pgx.Conn) error {
 	return err
 }
 
-// deliver has processors deliver beside a leader, and looks whether each message is its key's next.
+// deliver runs processors and a leader, and checks that each attempt is for the next message of its key.
 func (cmd *orderCommand) deliver(ctx context.Context, conn *pgx.Conn, databaseURL string) ([]figure, error) {
 	db, err := postgres.Open(ctx, databaseURL, 2)
 	if err != nil {
@@ -103,7 +104,7 @@ func (cmd *orderCommand) deliver(ctx context.Context, conn *pgx.Conn, databaseUR
 		return nil, err
 	}
 	watch := newOrderWatch(cmd.Keys, first)
-	// One pipe for all, so that what comes out has the order in which it happened.
+	// All processors share one pipe, so that their reports arrive in the order of the attempts.
 	reports, reported, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -119,7 +120,7 @@ func (cmd *orderCommand) deliver(ctx context.Context, conn *pgx.Conn, databaseUR
 		RefusedRatio: 1,
 	})
 	group.Go(func() error { return leader.Run(working) })
-	// What the machine alone does to a statement.
+	// Measure a no-op statement as the baseline for this machine.
 	var nothing []time.Duration
 	group.Go(func() error {
 		for working.Err() == nil {
@@ -138,7 +139,7 @@ func (cmd *orderCommand) deliver(ctx context.Context, conn *pgx.Conn, databaseUR
 		return nil, err
 	}
 	if len(watch.claims) == 0 {
-		return nil, errors.New("nothing was delivered in so short a time")
+		return nil, errors.New("nothing was delivered: increase --duration")
 	}
 	claims := quantilesOf(watch.claims)
 	figures := []figure{
@@ -156,8 +157,7 @@ func (cmd *orderCommand) deliver(ctx context.Context, conn *pgx.Conn, databaseUR
 	return figures, err
 }
 
-// runProcessors has processors deliver for the time that is measured. In its first half some are killed, and others
-// take their place.
+// runProcessors runs the processors for the measured duration. During the first half, it kills and replaces some.
 func (cmd *orderCommand) runProcessors(ctx context.Context, databaseURL string, reports *os.File) (err error) {
 	start := func() (*child, error) {
 		return startChildTo(
@@ -196,13 +196,13 @@ func (cmd *orderCommand) runProcessors(ctx context.Context, databaseURL string, 
 	return wait(ctx, cmd.Duration-time.Duration(cmd.Kills)*between)
 }
 
-// orderWatch looks at attempts of messages of so many keys that take turns.
+// orderWatch checks the order of attempts. It relies on keys being assigned round-robin.
 type orderWatch struct {
 	next   []int64 // by key: the message that is due
 	claims []time.Duration
 
 	delivered, failed, wrong int
-	again                    int // taken before: a claim was lost before it could be recorded
+	again                    int // redelivered, because a claim was lost before its result was recorded
 }
 
 func newOrderWatch(keys int, first int64) *orderWatch {
@@ -215,14 +215,14 @@ func newOrderWatch(keys int, first int64) *orderWatch {
 
 func (w *orderWatch) due(message int64) *int64 { return &w.next[message%int64(len(w.next))] }
 
-// read takes in reports until nobody writes any more.
+// read processes reports until all writers have closed the pipe.
 func (w *orderWatch) read(reports io.Reader) error {
 	for lines := json.NewDecoder(reports); ; {
 		var r attemptReport
 		if err := lines.Decode(&r); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
-			return fmt.Errorf("read what the processors report: %w", err)
+			return fmt.Errorf("read the processors' reports: %w", err)
 		}
 		w.claims = append(w.claims, r.Claims...)
 		switch due := w.due(r.Message); {

@@ -14,15 +14,15 @@ import (
 
 type outboxCommand struct {
 	database
-	Transactions int `default:"3000" help:"Transactions of each kind in a round."`
-	Messages     int `default:"50000" help:"${bench_outbox_messages}"`
-	Size         int `default:"1500" help:"Bytes of a body."`
-	Keys         int `default:"1000" help:"Ordering keys of the ordered backlog."`
-	Rounds       int `default:"5" help:"Rounds; the medians count."`
-	Batch        int `default:"256" help:"The source's batch."`
+	Transactions int `default:"3000" help:"Number of transactions of each kind per round."`
+	Messages     int `default:"50000" help:"Number of events in the outbox backlog, and of deliveries in the run that it is compared with."`
+	Size         int `default:"1500" help:"Size of each message body in bytes."`
+	Keys         int `default:"1000" help:"Number of distinct ordering keys in the run with ordered events."`
+	Rounds       int `default:"5" help:"Number of rounds. The median of the rounds is reported."`
+	Batch        int `default:"256" help:"Maximum number of events that inboxd reads from the outbox in one batch."`
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *outboxCommand) Validate() error {
 	if cmd.Transactions < 1 || cmd.Messages < 1 || cmd.Rounds < 1 || cmd.Size < minBody || cmd.Keys < 1 {
 		return fmt.Errorf("give at least 1 transaction, 1 message, 1 key, 1 round and %d bytes", minBody)
@@ -42,10 +42,10 @@ func (cmd *outboxCommand) measure(
 	return rounds(cmd.Rounds, log, func() ([]figure, error) { return cmd.runOnce(ctx, conn, databaseURL) })
 }
 
-// service is the schema of the service whose outbox it is.
+// service is the database schema of the simulated service.
 const service = outbox.In("bench_service")
 
-// prepareService makes the service's tables beside inboxd's, and its source.
+// prepareService creates the service's tables in inboxd's database, and registers its outbox as a source.
 func (cmd *outboxCommand) prepareService(ctx context.Context, conn *pgx.Conn, databaseURL string) error {
 	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 		if err := service.Migrate(ctx, tx); err != nil {
@@ -94,7 +94,7 @@ func (cmd *outboxCommand) runOnce(ctx context.Context, conn *pgx.Conn, databaseU
 	), err
 }
 
-// write measures transactions that change a row, alone and with something more, in turn.
+// write measures a transaction that updates one row, alone and with each kind of extra statement. The kinds alternate.
 func (cmd *outboxCommand) write(ctx context.Context, conn *pgx.Conn) ([]figure, error) {
 	if err := cmd.empty(ctx, conn); err != nil {
 		return nil, err
@@ -146,8 +146,8 @@ func (cmd *outboxCommand) empty(ctx context.Context, conn *pgx.Conn) error {
 	return errors.Join(err, emptyTables(ctx, conn))
 }
 
-// relay makes a backlog, starts a gateway and returns how many tasks a second it relays, from the first message in the
-// inbox to the last task's end. A paused handler subscribes to them, so they get their deliveries.
+// relay creates a backlog, starts a gateway and returns the tasks relayed per second. It measures from the first
+// stored message until the last task is removed. A paused handler subscribes, so that deliveries are created too.
 func (cmd *outboxCommand) relay(ctx context.Context, conn *pgx.Conn, databaseURL, key string) (float64, error) {
 	if err := cmd.empty(ctx, conn); err != nil {
 		return 0, err
@@ -163,7 +163,7 @@ SELECT 'account.changed', %s, convert_to(rpad(n::text, %d, '.'), 'UTF8') FROM ge
 		`UPDATE source SET enabled = true WHERE name = 'bench_outbox'`, `CHECKPOINT`,
 	} {
 		if _, err := conn.Exec(ctx, statement); err != nil {
-			return 0, fmt.Errorf("make a backlog: %w", err)
+			return 0, fmt.Errorf("create the backlog: %w", err)
 		}
 	}
 	gateway, err := startChild(ctx, "bench", "gateway", "--database-url="+databaseURL, "--roles=ingest")
@@ -173,7 +173,7 @@ SELECT 'account.changed', %s, convert_to(rpad(n::text, %d, '.'), 'UTF8') FROM ge
 	err = awaitRow(ctx, conn, `SELECT EXISTS (SELECT FROM inbox_key)`)
 	started := time.Now()
 	for _, done := range []string{
-		// The last is among the last to go. To look for any each time would walk through all that are gone.
+		// Poll for the last task first. Polling for any task would scan all the deleted rows each time.
 		`SELECT NOT EXISTS (SELECT FROM bench_service.outbox_task
                    WHERE id = (SELECT last_value FROM bench_service.outbox_task_id_seq))`,
 		`SELECT NOT EXISTS (SELECT FROM bench_service.outbox_task)`,

@@ -16,9 +16,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// explain reads the slowest pages once more through a gateway whose statements auto_explain logs, and prints for each
-// the plan of the statement that took longest. The figures are measured before, without it. The private cluster writes
-// the log that this needs.
+// explain requests the slowest pages again with auto_explain enabled, and prints the plan of each page's slowest
+// statement. The figures are measured earlier, without auto_explain. It needs a CSV log, which the temporary server
+// writes.
 func (cmd *listsCommand) explain(
 	ctx context.Context, out io.Writer, databaseURL, token string, runs []listsRun,
 ) (err error) {
@@ -33,7 +33,7 @@ func (cmd *listsCommand) explain(
 	}
 	defer conn.Close(context.WithoutCancel(ctx))
 	if logged, err := logsCSV(ctx, conn); err != nil || !logged {
-		fmt.Fprintln(out, "no plans: this server writes no log as CSV")
+		fmt.Fprintln(out, "no plans: this PostgreSQL server doesn't write a CSV log")
 		return err
 	}
 	if err := errors.Join(
@@ -61,8 +61,7 @@ func (cmd *listsCommand) explain(
 		return err
 	}
 	for n := range len(runs) + 1 {
-		// Everything goes into the log in the order in which it ends, so these statements part one request from the
-		// next.
+		// Statements are logged in the order in which they finish, so these markers separate the requests.
 		if _, err := marker.Exec(ctx, markerText(n), pgx.QueryExecModeSimpleProtocol); err != nil {
 			return fmt.Errorf("mark the log: %w", err)
 		}
@@ -84,13 +83,13 @@ func (cmd *listsCommand) explain(
 	return nil
 }
 
-// logsCSV reports whether the server writes a log that SQL can read, as the private cluster does.
+// logsCSV reports whether the server writes a CSV log that SQL can read, as the temporary server does.
 func logsCSV(ctx context.Context, conn *pgx.Conn) (logs bool, err error) {
 	err = conn.QueryRow(ctx, `SELECT pg_current_logfile('csvlog') IS NOT NULL`).Scan(&logs)
 	return logs, err
 }
 
-// logSize returns how long the log is, in bytes.
+// logSize returns the size of the log in bytes.
 func logSize(ctx context.Context, conn *pgx.Conn) (size int64, err error) {
 	err = conn.QueryRow(ctx, `SELECT size FROM pg_stat_file(pg_current_logfile('csvlog'))`).Scan(&size)
 	return size, err
@@ -106,7 +105,7 @@ func logStatements(ctx context.Context, conn *pgx.Conn, which string) error {
 	return nil
 }
 
-// countStatements counts those in the log from a place on.
+// countStatements counts the statements in the log after the byte offset from.
 func countStatements(ctx context.Context, conn *pgx.Conn, from int64) (count int, err error) {
 	var text string
 	if err := conn.QueryRow(
@@ -143,15 +142,15 @@ func readPlans(ctx context.Context, conn *pgx.Conn, requests int) ([]string, err
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-time.After(50 * time.Millisecond): // its writer is a process of its own
+		case <-time.After(50 * time.Millisecond): // a separate process writes the log
 		}
 	}
 }
 
-// longArray is a constant of many numbers, which says nothing in a plan.
+// longArray matches a long array constant, which only clutters a plan.
 var longArray = regexp.MustCompile(`'\{([^']{20})[^']{20,}\}'`)
 
-// shortPlan leaves out the statement's text and what is in long arrays.
+// shortPlan removes the statement's text and shortens long arrays.
 func shortPlan(plan string) string {
 	lines := strings.Split(longArray.ReplaceAllString(plan, "'{$1…}'"), "\n")
 	first := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "  (cost=") })

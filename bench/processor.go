@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/processor"
 )
 
-// processorCommand delivers to nobody. It reports each attempt, and is made to be killed.
+// processorCommand runs a processor that only reports each attempt, without sending it. The benchmark may kill it.
 type processorCommand struct {
 	gateway.DatabaseSettings
 	Failures int // percent
@@ -27,11 +27,11 @@ type processorCommand struct {
 type attemptReport struct {
 	Message int64
 	Failed  bool            `json:",omitempty"`
-	Claims  []time.Duration `json:",omitempty"` // what the claims since the last report took
+	Claims  []time.Duration `json:",omitempty"` // durations of the claims since the last report
 }
 
-// mostClaims keeps a report within what a pipe takes at once, 4096 bytes (pipe(7), PIPE_BUF), so that those of several
-// processes don't mix.
+// mostClaims keeps a report within 4096 bytes (pipe(7), PIPE_BUF). Such writes are atomic, so the reports of several
+// processes don't interleave.
 const mostClaims = 200
 
 func (cmd *processorCommand) Run(ctx context.Context, p *Program) error {
@@ -53,7 +53,7 @@ func (cmd *processorCommand) Run(ctx context.Context, p *Program) error {
 	}).Run(ctx)
 }
 
-// attemptReporter is the store, of which it measures the claims, and a carrier that fails now and then.
+// attemptReporter is both a store that times claims and a carrier that fails at random.
 type attemptReporter struct {
 	*postgres.DB
 	failures int // percent
@@ -85,11 +85,11 @@ func (r *attemptReporter) Forward(
 	report := attemptReport{Message: m.ID, Failed: rand.IntN(100) < r.failures, Claims: r.claims}
 	r.claims = r.claims[:0]
 	if err := r.out.Encode(report); err != nil {
-		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease} // nobody listens any more
+		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease} // the reader has closed the pipe
 	}
 	if report.Failed {
 		return inbox.Result{
-			Claim: c, Verdict: inbox.VerdictRetry, Class: inbox.ClassStatus, Error: "a benchmark's failure",
+			Claim: c, Verdict: inbox.VerdictRetry, Class: inbox.ClassStatus, Error: "simulated failure",
 		}
 	}
 	return inbox.Result{Claim: c, Verdict: inbox.VerdictDone}

@@ -14,20 +14,20 @@ import (
 
 type queueCommand struct {
 	database
-	To          []string `required:"" sep:"none" placeholder:"URL" help:"${bench_queue_to}"`
-	From        []string `required:"" sep:"none" placeholder:"URL" help:"${bench_queue_from}"`
-	Messages    int      `default:"50000" help:"Messages that go to each queue and come back from it."`
-	Size        int      `default:"1000" help:"Bytes of a body."`
-	Concurrency int      `default:"64" help:"The handler's concurrency, for HTTP and for queues."`
-	Connections int      `default:"128" help:"Connections over which HTTP brings as many messages."`
-	Rounds      int      `default:"5" help:"Rounds; the medians count."`
-	CPUProfile  string   `placeholder:"FILE" help:"Write a CPU profile of the gateway that read last."`
+	To          []string `required:"" sep:"none" placeholder:"URL" help:"URL of a queue to write to, as for a handler, such as amqp://127.0.0.1/?routing_key=bench. Repeat the flag for several queues."`
+	From        []string `required:"" sep:"none" placeholder:"URL" help:"URL for reading the queue of --to, as for a source, such as amqp://127.0.0.1/?queue=bench. Give one for each --to."`
+	Messages    int      `default:"50000" help:"Number of messages to write to each queue and read back."`
+	Size        int      `default:"1000" help:"Size of each message body in bytes."`
+	Concurrency int      `default:"64" help:"Maximum number of concurrent deliveries, for both HTTP and queues."`
+	Connections int      `default:"128" help:"Number of client connections in the HTTP run that is used for comparison."`
+	Rounds      int      `default:"5" help:"Number of rounds. The median of the rounds is reported."`
+	CPUProfile  string   `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last run that reads a queue to this file."`
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *queueCommand) Validate() error {
 	if len(cmd.To) != len(cmd.From) {
-		return errors.New("give each queue as --to, where a handler writes, and as --from, where a source reads")
+		return errors.New("give each queue twice: as --to for writing and as --from for reading")
 	}
 	if cmd.Messages < max(cmd.Connections, 1000) || cmd.Rounds < 1 || cmd.Size < minBody || cmd.Concurrency < 1 {
 		return fmt.Errorf(
@@ -36,7 +36,7 @@ func (cmd *queueCommand) Validate() error {
 	return nil
 }
 
-// Run measures how fast messages go to queues and come from them, beside HTTP.
+// Run measures the throughput to and from queues, compared with HTTP.
 func (cmd *queueCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
 func (cmd *queueCommand) measure(
@@ -54,11 +54,11 @@ func (cmd *queueCommand) measure(
 			err = emptyTables(ctx, conn)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("in by HTTP: %w", err)
+			return nil, fmt.Errorf("receive over HTTP: %w", err)
 		}
 		delivered, err := out.runOnce(ctx, conn, databaseURL)
 		if err != nil {
-			return nil, fmt.Errorf("out by HTTP: %w", err)
+			return nil, fmt.Errorf("deliver over HTTP: %w", err)
 		}
 		figures := []figure{
 			measured("in by HTTP", taken.rate, "messages/s"), measured("out by HTTP", delivered.rate, "messages/s"),
@@ -70,11 +70,11 @@ func (cmd *queueCommand) measure(
 			}
 			written, err := cmd.write(ctx, conn, databaseURL, cmd.To[i])
 			if err != nil {
-				return nil, fmt.Errorf("out to %s: %w", address.Scheme, err)
+				return nil, fmt.Errorf("write to %s: %w", address.Scheme, err)
 			}
 			read, err := cmd.read(ctx, conn, databaseURL, cmd.From[i])
 			if err != nil {
-				return nil, fmt.Errorf("in from %s: %w", address.Scheme, err)
+				return nil, fmt.Errorf("read from %s: %w", address.Scheme, err)
 			}
 			figures = append(figures,
 				measured("out to "+address.Scheme, written, "messages/s"),
@@ -86,7 +86,7 @@ func (cmd *queueCommand) measure(
 	})
 }
 
-// write delivers a backlog to a queue, and returns how many messages a second.
+// write delivers a backlog to a queue, and returns the messages per second.
 func (cmd *queueCommand) write(ctx context.Context, conn *pgx.Conn, databaseURL, to string) (float64, error) {
 	if err := errors.Join(emptyTables(ctx, conn), register(ctx, conn, to, cmd.Concurrency, false)); err != nil {
 		return 0, err
@@ -97,7 +97,7 @@ func (cmd *queueCommand) write(ctx context.Context, conn *pgx.Conn, databaseURL,
 	return cmd.time(ctx, conn, databaseURL, "processor", "outcome", `SELECT NOT EXISTS (SELECT FROM delivery)`)
 }
 
-// read takes in what write has left in the queue. As over HTTP, each message gets a delivery that waits.
+// read ingests the messages that write left in the queue. As in the HTTP run, each message gets a pending delivery.
 func (cmd *queueCommand) read(ctx context.Context, conn *pgx.Conn, databaseURL, from string) (float64, error) {
 	if err := errors.Join(emptyTables(ctx, conn), register(ctx, conn, "http://127.0.0.1:9/", 10, true)); err != nil {
 		return 0, err
@@ -110,9 +110,9 @@ INSERT INTO source (name, provider, queue, created_at) VALUES ('bench-queue', 'q
 	}
 	var before int
 	if err := conn.QueryRow(ctx, `SELECT last_value FROM inbox_message_id`).Scan(&before); err != nil {
-		return 0, fmt.Errorf("read the last number of a message: %w", err)
+		return 0, fmt.Errorf("read the latest message number: %w", err)
 	}
-	// The rows are counted only once enough numbers are drawn: each count takes milliseconds from what is measured.
+	// Count the rows only after the sequence has advanced far enough, because each count costs milliseconds.
 	rate, err := cmd.time(ctx, conn, databaseURL, "ingest", "inbox_key", fmt.Sprintf(`
 SELECT CASE WHEN last_value < %d THEN false ELSE (SELECT count(*) >= %d FROM inbox_key) END FROM inbox_message_id`,
 		before+cmd.Messages, cmd.Messages))
@@ -120,7 +120,7 @@ SELECT CASE WHEN last_value < %d THEN false ELSE (SELECT count(*) >= %d FROM inb
 	return rate, errors.Join(err, deleteErr)
 }
 
-// time runs a gateway, and returns how many messages a second came into the table after the first ones.
+// time runs a gateway, and returns the rows added to the table per second, measured from the first rows.
 func (cmd *queueCommand) time(
 	ctx context.Context, conn *pgx.Conn, databaseURL, role, table, done string,
 ) (float64, error) {

@@ -20,20 +20,20 @@ import (
 
 type replayCommand struct {
 	database
-	Parked      int           `default:"50000" help:"${bench_replay_parked}"`
-	Rate        int           `default:"100" help:"Live messages per second."`
-	Pace        int           `help:"Of the job, deliveries per second; 0 is no limit."`
-	Duration    time.Duration `default:"5s" help:"How long live messages are measured at a time."`
-	Work        time.Duration `default:"5ms" help:"How long the handler takes."`
-	Concurrency int           `default:"20" help:"The handler's concurrency."`
-	Size        int           `default:"1500" help:"Bytes of a body."`
-	Rounds      int           `default:"6" help:"Rounds; each measures without the job and beside it."`
+	Parked      int           `default:"50000" help:"Number of parked deliveries for the bulk job to retry. They belong to the handler that also receives the new messages."`
+	Rate        int           `default:"100" help:"New messages sent per second."`
+	Pace        int           `help:"Limit the bulk job to this many deliveries per second; 0 means no limit."`
+	Duration    time.Duration `default:"5s" help:"Duration of each latency measurement."`
+	Work        time.Duration `default:"5ms" help:"Time that the handler takes for each message."`
+	Concurrency int           `default:"20" help:"Maximum number of concurrent requests to the handler."`
+	Size        int           `default:"1500" help:"Size of each message body in bytes."`
+	Rounds      int           `default:"6" help:"Number of rounds. Each measures once without the bulk job and once with it."`
 }
 
 // quantiles are of durations, in milliseconds.
 type quantiles struct{ p50, p95, p99 float64 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *replayCommand) Validate() error {
 	if cmd.Parked < 1 || cmd.Rate < 1 || cmd.Rounds < 1 || cmd.Size < minBody || cmd.Concurrency < 1 ||
 		cmd.Duration <= 0 {
@@ -43,11 +43,11 @@ func (cmd *replayCommand) Validate() error {
 	return nil
 }
 
-// Run measures how much later live messages come beside a job.
+// Run measures how much a bulk job delays new messages.
 func (cmd *replayCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
-// measure parks deliveries, starts a gateway, and measures live messages without and beside a job that retries what is
-// parked, in turn: so both share the machine's mood.
+// measure parks deliveries, starts a gateway, and measures the latency of new messages with and without a job that
+// retries the parked ones. The two cases alternate, so that changes in the machine's speed affect both.
 func (cmd *replayCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) (figures []figure, err error) {
@@ -80,7 +80,7 @@ func (cmd *replayCommand) measure(
 		return nil, err
 	}
 	live := liveLoad{to: "http://" + address, rate: cmd.Rate, size: cmd.Size, verifier: verifier, sink: sink}
-	// Unmeasured: connections, pools and caches fill.
+	// Warm up connection pools and caches.
 	if _, err := live.run(ctx, min(cmd.Duration, 2*time.Second)); err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (cmd *replayCommand) measure(
 		}
 		moved, seconds = moved+float64(ended.Moved), seconds+took
 		alone, beside = append(alone, without...), append(beside, with...)
-		fmt.Fprintf(log, "round %d  p95 %.1f ms alone, %.1f ms beside a job of %.0f/s\n", round+1,
+		fmt.Fprintf(log, "round %d  p95 %.1f ms alone, %.1f ms with a job of %.0f/s\n", round+1,
 			quantilesOf(without).p95, quantilesOf(with).p95, float64(ended.Moved)/took)
 	}
 	without, with := quantilesOf(alone), quantilesOf(beside)
@@ -126,7 +126,7 @@ func (cmd *replayCommand) measure(
 	}, nil
 }
 
-// park leaves messages at the handler, parked.
+// park creates parked deliveries for the handler.
 func (cmd *replayCommand) park(ctx context.Context, conn *pgx.Conn, databaseURL, handlerURL string) error {
 	if err := emptyTables(ctx, conn); err != nil {
 		return err
@@ -145,7 +145,7 @@ func (cmd *replayCommand) park(ctx context.Context, conn *pgx.Conn, databaseURL,
 	return nil
 }
 
-// startRetry makes a job that retries what is parked.
+// startRetry creates a job that retries the parked deliveries.
 func startRetry(ctx context.Context, db *postgres.DB, pace int) (*inbox.Job, error) {
 	handler, err := db.HandlerNamed(ctx, "bench")
 	if err != nil {
@@ -166,7 +166,7 @@ func quantilesOf(latencies []time.Duration) quantiles {
 	return quantiles{at(.5), at(.95), at(.99)}
 }
 
-// liveLoad sends messages at a rate, whether the last ones are answered or not.
+// liveLoad sends messages at a fixed rate, without waiting for responses.
 type liveLoad struct {
 	to         string
 	rate, size int
@@ -230,23 +230,23 @@ func (l liveLoad) send(ctx context.Context, id string) error {
 		return err
 	}
 	defer answer.Body.Close()
-	if _, err := io.Copy(io.Discard, answer.Body); err != nil { // so that the connection serves again
+	if _, err := io.Copy(io.Discard, answer.Body); err != nil { // so that the connection can be reused
 		return err
 	}
 	if answer.StatusCode/100 != 2 {
-		return fmt.Errorf("a live message was answered %d", answer.StatusCode)
+		return fmt.Errorf("a live message got status %d", answer.StatusCode)
 	}
 	return nil
 }
 
-// replaySink is a handler that takes its time, and knows when each message was first there.
+// replaySink is a slow handler that records when each message first arrived.
 type replaySink struct {
 	server  *http.Server
 	address string
 
 	mu      sync.Mutex
 	arrived map[string]time.Time
-	more    chan struct{} // closed and made anew when something arrives
+	more    chan struct{} // closed and replaced when a message arrives
 }
 
 func startReplaySink(work time.Duration) (*replaySink, error) {
@@ -267,7 +267,7 @@ func startReplaySink(work time.Duration) (*replaySink, error) {
 	return s, err
 }
 
-// await returns when the message arrived, which it may not have done yet.
+// await waits for the message and returns its arrival time.
 func (s *replaySink) await(ctx context.Context, id string) (time.Time, error) {
 	for {
 		s.mu.Lock()

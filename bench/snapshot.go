@@ -20,33 +20,33 @@ import (
 
 type snapshotCommand struct {
 	database
-	Duration    time.Duration `default:"10m" help:"${bench_snapshot_duration}"`
-	Connections int           `default:"64" help:"${bench_snapshot_connections}"`
-	UnderWay    int           `default:"1000" help:"${bench_snapshot_under_way}"`
-	Size        int           `default:"1500" help:"Bytes of a body."`
+	Duration    time.Duration `default:"10m" help:"How long the snapshot stays open. The last tenth of this time is compared with the first."`
+	Connections int           `default:"64" help:"Number of client connections, and also the maximum number of concurrent requests to the handler."`
+	UnderWay    int           `default:"1000" help:"Maximum number of messages that have been sent but have not yet reached the handler."`
+	Size        int           `default:"1500" help:"Size of each message body in bytes."`
 }
 
-// Validate refuses what can't be measured.
+// Validate rejects flag values that can't be measured.
 func (cmd *snapshotCommand) Validate() error {
 	if cmd.Duration < 5*time.Second || cmd.Connections < 1 || cmd.UnderWay < 1 || cmd.Size < minBody {
-		return fmt.Errorf("give at least 5 seconds, 1 connection, 1 message under way and %d bytes", minBody)
+		return fmt.Errorf("give at least 5 seconds, 1 connection, 1 message in flight and %d bytes", minBody)
 	}
 	return nil
 }
 
-// Run measures whether a snapshot that somebody holds makes inboxd slower, since PostgreSQL keeps all dead rows for it.
+// Run measures whether a long-lived snapshot slows inboxd down. PostgreSQL keeps all dead rows while it is open.
 func (cmd *snapshotCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
 const (
-	snapshotTurns = 20   // of each database in the last tenth
-	snapshotRate  = 4000 // messages per second, about: so many are in the other database
+	snapshotTurns = 20   // runs per database in the last tenth
+	snapshotRate  = 4000 // estimated messages per second; sizes the other database
 )
 
 func (cmd *snapshotCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) (figures []figure, err error) {
-	// A snapshot keeps the dead rows of its own database only. The other one has about as many messages as this one
-	// gets.
+	// A snapshot keeps dead rows only in its own database. The other database is filled with about as many messages as
+	// this one will receive.
 	freeURL, drop, err := anotherDatabase(ctx, databaseURL, "inboxd_bench_free")
 	if err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func (cmd *snapshotCommand) measure(
 	defer holder.Close(context.WithoutCancel(ctx))
 	for _, statement := range []string{`BEGIN ISOLATION LEVEL REPEATABLE READ`, `SELECT count(*) FROM delivery`} {
 		if _, err := holder.Exec(ctx, statement); err != nil {
-			return nil, fmt.Errorf("hold a snapshot: %w", err)
+			return nil, fmt.Errorf("open a snapshot: %w", err)
 		}
 	}
 	for n := range 9 {
@@ -113,7 +113,7 @@ func (cmd *snapshotCommand) measure(
 			return nil, err
 		}
 	}
-	fmt.Fprintf(log, "tenth 10: %s\nin turn with it, without a snapshot: %s\n", last, without)
+	fmt.Fprintf(log, "tenth 10: %s\nalternating with it, without a snapshot: %s\n", last, without)
 	return []figure{
 		measured("snapshot: first tenth", first.rate(), "messages/s"),
 		measured("snapshot: last tenth", last.rate(), "messages/s"),
@@ -136,8 +136,8 @@ func metric(text []byte, name string) (value float64) {
 	return value
 }
 
-// flow is a handler, the sender of its messages, and the gateways between them: one more message goes out when one has
-// arrived. So as many flow as go through, and no backlog grows.
+// flow is a sender, a handler and the gateways between them. It sends a new message whenever one arrives, so it runs
+// at the maximum rate without building a backlog.
 type flow struct {
 	connections, size int
 	conn              *pgx.Conn
@@ -145,11 +145,11 @@ type flow struct {
 	ingest, admin     string // addresses
 	gateways          []*child
 	handler           *http.Server
-	room              chan struct{} // holds one for each message that may be sent
+	room              chan struct{} // has one element for each message that may be sent
 	arrived           atomic.Int64
 }
 
-// flowed is what went through in one run or several.
+// flowed sums the results of one or more runs.
 type flowed struct {
 	messages          float64
 	took, postgresCPU time.Duration
@@ -176,7 +176,7 @@ func (cmd *snapshotCommand) startFlow(
 		f.arrived.Add(1)
 		select {
 		case f.room <- struct{}{}:
-		default: // it was there before
+		default: // a duplicate
 		}
 	})
 	if err != nil {
@@ -194,7 +194,7 @@ func (cmd *snapshotCommand) startFlow(
 	if f.verifier, err = loadVerifier(ctx, databaseURL); err != nil {
 		return nil, err
 	}
-	// Apart, so that each delivery has to be claimed: an instance that does both claims most of them as it stores them.
+	// Separate instances force a claim for each delivery. A single instance claims most deliveries as it stores them.
 	for roles, address := range map[string]*string{"ingest": &f.ingest, "processor,admin": &f.admin} {
 		gateway, at, err := startGateway(ctx, databaseURL, roles)
 		if gateway != nil {
@@ -218,7 +218,7 @@ func (f *flow) stop() {
 	_ = f.handler.Close()
 }
 
-// run sends for a while, waits until all has arrived, and adds what went through to the sum.
+// run sends for the duration, waits until all messages have arrived, and adds the results to sum.
 func (f *flow) run(ctx context.Context, duration time.Duration, sum *flowed) error {
 	claims, claiming, err := f.claims(ctx)
 	if err != nil {
@@ -254,7 +254,7 @@ func (f *flow) claims(ctx context.Context) (count, seconds float64, err error) {
 	return metric(text, "inboxd_claim_seconds_count"), metric(text, "inboxd_claim_seconds_sum"), err
 }
 
-// feed sends over one connection while there is room, until it is over.
+// feed sends messages over one connection whenever there is room, until over is closed.
 func (f *flow) feed(ctx context.Context, over <-chan struct{}) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", f.ingest)
 	if err != nil {
@@ -277,7 +277,7 @@ func (f *flow) feed(ctx context.Context, over <-chan struct{}) error {
 				status, err = readAnswer(reader)
 			}
 			if err != nil || status != http.StatusOK && status != http.StatusServiceUnavailable {
-				return errors.Join(err, fmt.Errorf("a message was answered %d", status))
+				return errors.Join(err, fmt.Errorf("a message got status %d", status))
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// checker refuses sources that no request could be verified for, and handlers that nothing could be sent to.
+// checker rejects sources whose requests could never be verified, and handlers that could never be delivered to.
 type checker struct {
 	catalog   *providers.Catalog
 	db        *postgres.DB
@@ -47,7 +47,7 @@ func (c checker) checkTokenHost(shown *inbox.Credentials) error {
 	}
 	u, err := url.Parse(shown.OAuth2.TokenURL)
 	if err != nil {
-		return nil // others say so
+		return nil // other validation reports an invalid URL
 	}
 	if err := c.dialer.CheckHost(u.Hostname()); err != nil {
 		return &inbox.InvalidError{Field: "credentials.oauth2.token_url", Detail: err.Error()}
@@ -84,7 +84,7 @@ func (c checker) CheckSource(s *inbox.Source) error {
 		return err
 	}
 	if s.Provider == inbox.ProviderQueue {
-		return &inbox.InvalidError{Field: "queue", Detail: "is missing: the URL of the queue that the source reads"}
+		return &inbox.InvalidError{Field: "queue", Detail: "is missing: give the URL of the queue to read"}
 	}
 	return ingest.CheckAccess(resolved)
 }

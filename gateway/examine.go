@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// examine finds what needs attention, as this instance sees it.
+// examine returns the findings of inboxd doctor, from this instance's point of view.
 func (g *Gateway) examine(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 	settings := &g.cfg.Settings
 	known := settings.PublicURL != "" || len(settings.TrustedProxies) > 0
@@ -22,7 +22,7 @@ func (g *Gateway) examine(ctx context.Context, within *inbox.Reach) []inbox.Find
 	}, within)
 }
 
-// instanceView is the database, with sources and handlers as this instance sees them.
+// instanceView wraps the database, and returns sources and handlers as this instance sees them.
 type instanceView struct {
 	*postgres.DB
 	gateway *Gateway
@@ -37,8 +37,8 @@ func (c instanceView) Sources(ctx context.Context) ([]*inbox.Source, error) {
 
 func (g *Gateway) checker() checker { return checker{g.catalog, g.adminDB, g.dialer, g.forwarder} }
 
-// Handlers returns those of the snapshot, which the leader judges, too. Reading thousands of them and opening their
-// secrets would take longer than the whole examination.
+// Handlers returns the handlers in the snapshot, which the leader also uses. Reading thousands of handlers and
+// decrypting their secrets would take longer than all other checks together.
 func (c instanceView) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	if handlers := c.gateway.snapshots.Current().Handlers; len(handlers) > 0 {
 		return handlers, nil
@@ -46,8 +46,8 @@ func (c instanceView) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	return c.DB.Handlers(ctx) // the snapshot may not be loaded yet
 }
 
-// withFaults marks the sources whose requests this instance couldn't verify. A file that holds a secret may have
-// another text by now, and a sheet may be missing.
+// withFaults sets SecretFault on the sources whose requests this instance can't verify. For example, a secret file may
+// have changed, or a sheet may be missing.
 func (g *Gateway) withFaults(sources []*inbox.Source) []*inbox.Source {
 	sources = slices.Clone(sources)
 	for i, s := range sources {
@@ -69,7 +69,7 @@ func (g *Gateway) judge(sources []*inbox.Source, handlers []*inbox.Handler, vita
 	}
 }
 
-// assessAll is for the leader.
+// assessAll returns the health of all sources and handlers. The leader calls it.
 func (g *Gateway) assessAll(snapshot *inbox.Snapshot, vitals *inbox.Vitals) []inbox.Assessment {
 	return g.judge(snapshot.Sources, snapshot.Handlers, vitals).Assess(nil)
 }
@@ -88,7 +88,7 @@ func (g *Gateway) sourceHealth(ctx context.Context, sources []*inbox.Source) ([]
 	return g.judge(sources, g.snapshots.Current().Handlers, vitals).Assess(these), nil
 }
 
-// handlerHealth returns the health of each of the handlers, by the deliveries of the sources within reach.
+// handlerHealth returns the health of each handler. It counts only deliveries from the sources in within.
 func (g *Gateway) handlerHealth(
 	ctx context.Context, handlers []*inbox.Handler, within *inbox.Reach,
 ) ([]inbox.Assessment, error) {

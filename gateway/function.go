@@ -12,11 +12,11 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// Function is a handler inside the program, as program.HandlerFunc describes it.
+// Function is an in-process handler. See program.HandlerFunc.
 type Function func(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error
 
-// functions fits the program's functions to the forwarder, if this instance delivers. Each has connections of its own:
-// one that hangs holds them, and must not keep what comes in from being stored.
+// functions adapts the in-process handlers for the forwarder, if this instance has the role processor. Each function
+// gets its own connection pool, so that a hanging function can't block the storing of messages.
 func (g *Gateway) functions(ctx context.Context) (map[string]forward.Function, error) {
 	if !g.has("processor") {
 		return nil, nil

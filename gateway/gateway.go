@@ -1,4 +1,4 @@
-// Package gateway is one running instance of inboxd: its settings, how its parts fit together, its routes, its health.
+// Package gateway assembles one running instance of inboxd: its settings, components, routes and health checks.
 package gateway
 
 import (
@@ -22,29 +22,28 @@ import (
 	"github.com/inboxd/inboxd/relay"
 )
 
-// Config is what a gateway is made of.
+// Config configures a Gateway.
 type Config struct {
 	DatabaseURL string
 	Settings    Settings
 	Version     string // of inboxd
 	Log         zerolog.Logger
-	Store       ingest.Store // nil means the database; a benchmark leaves it out
+	Store       ingest.Store // nil means the database; benchmarks replace it
 	Functions   map[string]Function
 }
 
-// Gateway is one instance of inboxd. Everything it needs is made by New, so that a test can run
-// several in one process.
+// Gateway is one instance of inboxd. It uses no global state, so a test can run several in one process.
 type Gateway struct {
 	cfg      Config
 	owner    string // the instance's name, unique among the instances
 	registry *prometheus.Registry
 
-	opened  []func()                          // each closes something; in the order of opening
+	opened  []func()                          // close functions, in the order of opening
 	parts   []func(ctx context.Context) error // run until the gateway stops
-	senders []func(ctx context.Context) error // the same, of those that give messages to ingest
+	senders []func(ctx context.Context) error // like parts, for the components that pass messages to ingest
 
-	db        *postgres.DB // of ingest and processor
-	adminDB   *postgres.DB // of the API and jobs
+	db        *postgres.DB // for ingest and processor
+	adminDB   *postgres.DB // for the API and jobs
 	leaderDB  *postgres.DB
 	snapshots *postgres.Snapshots
 	hints     *postgres.Hints
@@ -58,14 +57,14 @@ type Gateway struct {
 
 	processor *processor.Processor // nil without the role processor
 	ingest    *ingest.Server       // nil without the role ingest
-	relays    *relay.Relays        // of services' outboxes; nil without the role ingest
+	relays    *relay.Relays        // for outboxes and queues; nil without the role ingest
 	public    *listener            // nil without the role ingest
 	admin     *listener
 	people    *api.People // nil without an OpenID provider
 }
 
-// New opens the listeners and makes the parts. It doesn't wait for the database: while that is away
-// the gateway runs, answers 503 and says that it is not ready.
+// New opens the listeners and creates the components. It doesn't wait for the database. While the database is
+// unreachable, the gateway responds with 503 and reports that it is not ready.
 func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 	if err := cfg.Settings.Check(); err != nil {
 		return nil, err
@@ -81,7 +80,7 @@ func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 	}()
 	g.registry.MustRegister(
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	// Each uses what those before it have opened.
+	// The order matters: each step uses the components of earlier steps.
 	for _, open := range []func(context.Context) error{
 		g.openCatalog, g.openDatabase, g.openHealth, g.openForwarder, g.openProcessor, g.openLeader,
 		g.openIngest, g.openRelays, g.openPublic, g.openAdmin,
@@ -95,10 +94,10 @@ func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 
 func (g *Gateway) has(role string) bool { return slices.Contains(g.cfg.Settings.Roles, role) }
 
-// Metrics returns what is shown at /metrics.
+// Metrics returns the registry that is served at /metrics.
 func (g *Gateway) Metrics() *prometheus.Registry { return g.registry }
 
-// Close gives back what New opened, the last first. Run does so at its end.
+// Close releases the resources that New opened, in reverse order. Run calls it before returning.
 func (g *Gateway) Close() {
 	for _, close := range slices.Backward(g.opened) {
 		close()
@@ -106,8 +105,8 @@ func (g *Gateway) Close() {
 	g.opened = nil
 }
 
-// Run serves until ctx is done, and then stops in order: not ready, requests finished, what they queued
-// committed; attempts finished and recorded; connections closed.
+// Run serves until ctx is done, and then shuts down in order. It fails the readiness probe, finishes open requests,
+// commits their messages, finishes and records attempts in flight, and closes the connections.
 func (g *Gateway) Run(ctx context.Context) error {
 	defer g.Close()
 	if err := g.snapshots.Refresh(ctx); err != nil {
@@ -127,7 +126,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 	return err
 }
 
-// takeIn runs ingest and those that give it messages. They wait for its commits, so it stops after them.
+// takeIn runs ingest and the components that pass messages to it. They wait for its commits, so ingest stops last.
 func (g *Gateway) takeIn(ctx context.Context) error {
 	committing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
@@ -142,7 +141,7 @@ func (g *Gateway) takeIn(ctx context.Context) error {
 	return errors.Join(err, committers.Wait())
 }
 
-// committed tells the processors that there is work: this instance's at once, the others' by a hint.
+// committed wakes the processors: this instance's directly, and other instances' with a hint through the database.
 func (g *Gateway) committed() {
 	if g.processor != nil {
 		g.processor.Wake()

@@ -13,7 +13,7 @@ import (
 func newConfig(t *testing.T, databaseURL string) Config {
 	t.Helper()
 	cfg := Config{DatabaseURL: databaseURL}
-	parser, err := kong.New(&cfg.Settings, kong.Vars(Texts))
+	parser, err := kong.New(&cfg.Settings)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// health answers the probes of load balancers and of those who restart processes.
+// health serves the readiness probes of load balancers and process supervisors.
 type health struct {
 	db        *postgres.DB
 	snapshots *postgres.Snapshots
@@ -22,18 +22,18 @@ type health struct {
 
 	log zerolog.Logger
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	draining bool
-	checked  time.Time // when the last answer came, which serves for readyCache
+	checked  time.Time // time of the last check, whose result is cached for readyCache
 	err      error
-	newer    string // what to do about a schema that a newer release has made; "" if it is ours
+	newer    string // advice if a newer release has migrated the schema; otherwise ""
 }
 
-// readyCache bounds what probes cost the database.
+// readyCache limits the load that probes put on the database.
 const (
 	readyCache   = 250 * time.Millisecond
 	readyTimeout = time.Second
-	readyEvery   = 5 * time.Second // is looked at for the metric, whether anybody probes or not
+	readyEvery   = 5 * time.Second // how often the metric is updated, even without probes
 )
 
 var errDraining = errors.New("draining")
@@ -45,7 +45,7 @@ func (h *health) drain() {
 	h.metric.Set(0)
 }
 
-// watch keeps the metric, which a scrape only reads, until ctx is done.
+// watch updates the readiness metric until ctx is done, so that a scrape never queries the database.
 func (h *health) watch(ctx context.Context) error {
 	ticker := time.NewTicker(readyEvery)
 	defer ticker.Stop()
@@ -61,13 +61,13 @@ func (h *health) watch(ctx context.Context) error {
 	}
 }
 
-// lookAtSchema sees whether a newer release has migrated the database, which may happen at any time.
+// lookAtSchema checks whether a newer release has migrated the database, which may happen at any time.
 func (h *health) lookAtSchema(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	schema, err := h.db.Schema(ctx)
 	if err != nil {
-		return // readiness tells
+		return // the readiness check reports database errors
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -79,7 +79,7 @@ func (h *health) lookAtSchema(ctx context.Context) {
 	}
 }
 
-// notes are lines for operators about the database.
+// notes returns warnings about the database for operators.
 func (h *health) notes() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -89,15 +89,15 @@ func (h *health) notes() []string {
 	return []string{h.newer}
 }
 
-// alive answers that the process works.
+// alive is the liveness probe. It always responds with 200.
 var alive = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
 
-// probe answers whether the instance is ready. notes are lines for operators about what waits all the same.
-// Without notes the probe is public, and doesn't say what is wrong with the database.
+// probe returns a readiness probe. notes returns warnings that are appended for operators. If notes is nil, the probe
+// is public and omits the details of database errors.
 func (h *health) probe(notes func() []string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := h.ready(r.Context()); err != nil {
-			text := "the database is away, read-only or not migrated"
+			text := "the database is unreachable, read-only or not migrated"
 			if errors.Is(err, errDraining) {
 				text = err.Error()
 			} else if notes != nil {
@@ -115,7 +115,7 @@ func (h *health) probe(notes func() []string) http.Handler {
 	})
 }
 
-// ready asks the database at most every readyCache.
+// ready checks the database, and caches the result for readyCache.
 func (h *health) ready(ctx context.Context) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -123,12 +123,12 @@ func (h *health) ready(ctx context.Context) error {
 		return errDraining
 	}
 	if time.Since(h.checked) > readyCache {
-		// Whoever hangs up while he waits must not bring others the answer that it isn't ready.
+		// The result is shared, so one client's disconnect must not cancel the check.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readyTimeout)
 		defer cancel()
 		h.err = h.db.Ready(ctx)
 		if h.err == nil && h.snapshots.Current().Version == 0 {
-			h.err = h.snapshots.Refresh(ctx) // its error says why there is no snapshot
+			h.err = h.snapshots.Refresh(ctx) // its error explains why there is no snapshot
 		}
 		h.checked = time.Now()
 		h.metric.Set(0)

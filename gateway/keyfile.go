@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// ReadKeys returns the keys in a file that make has made, or an operator.
+// ReadKeys returns the keys in a file that was written by MakeKeys or by an operator.
 func ReadKeys(path string) (string, error) {
 	kept, err := os.ReadFile(path)
 	if err != nil {
@@ -23,7 +23,8 @@ func ReadKeys(path string) (string, error) {
 	return text, nil
 }
 
-// MakeKeys writes a new key to a file unless it is there. Of several instances that do so at once, one makes it.
+// MakeKeys writes a new key to path, unless the file exists. If several instances call it concurrently, exactly one
+// creates the file.
 func MakeKeys(path, id string) error {
 	if _, err := os.Stat(path); !errors.Is(err, os.ErrNotExist) {
 		return err
@@ -32,7 +33,7 @@ func MakeKeys(path, id string) error {
 	if err != nil {
 		return err
 	}
-	written, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*") // for its owner alone
+	written, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*") // with mode 0600
 	if err != nil {
 		return err
 	}

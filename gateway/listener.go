@@ -11,7 +11,7 @@ import (
 	"github.com/inboxd/inboxd/internal/httpserver"
 )
 
-// listener takes connections, over TLS if it has a certificate.
+// listener accepts connections. It uses TLS if it has a certificate.
 type listener struct {
 	net.Listener
 	certificate *tls.Config
@@ -66,7 +66,7 @@ func (g *Gateway) serve(ctx context.Context, l *listener, handler http.Handler) 
 	})
 }
 
-// PublicURL returns the URL of the public listener as this machine reaches it; "" without one.
+// PublicURL returns the local URL of the public listener, or "" if the instance has none.
 func (g *Gateway) PublicURL() string {
 	if g.public == nil {
 		return ""
@@ -74,10 +74,10 @@ func (g *Gateway) PublicURL() string {
 	return g.public.url()
 }
 
-// AdminURL returns the same of the operators' listener.
+// AdminURL returns the local URL of the operators' listener.
 func (g *Gateway) AdminURL() string { return g.admin.url() }
 
-// url is how a program on this machine reaches the listener.
+// url returns the URL at which a program on this machine reaches the listener.
 func (l *listener) url() string {
 	scheme, address := "http", l.Addr().String()
 	if l.certificate != nil {
@@ -89,7 +89,7 @@ func (l *listener) url() string {
 	return scheme + "://" + address
 }
 
-// local reports whether only programs on this machine reach the listener.
+// local reports whether the listener is bound to a loopback address.
 func (l *listener) local() bool {
 	tcp, ok := l.Addr().(*net.TCPAddr)
 	return ok && tcp.IP.IsLoopback()

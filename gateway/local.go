@@ -15,16 +15,16 @@ var proxyHeaders = []string{
 	"Forwarded", "Via", "X-Real-Ip", "X-Client-Ip", "True-Client-Ip", "Cf-Connecting-Ip", "X-Original-Forwarded-For",
 }
 
-// isDirect reports whether a program on this machine has sent the request itself. A proxy on this machine has a
-// loopback address, too, and so has inboxd when a handler's URL leads here.
+// isDirect reports whether a program on this machine sent the request directly. A loopback address is not enough: a
+// local proxy has one too, and so does inboxd itself if a handler's URL points here.
 func (g *Gateway) isDirect(r *http.Request) bool {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	switch {
 	case err != nil || !peer.Addr().Unmap().IsLoopback():
 		return false
-	case r.Method != http.MethodGet && r.Method != http.MethodHead: // handlers and token endpoints get POST
+	case r.Method != http.MethodGet && r.Method != http.MethodHead: // inboxd POSTs to handlers and token endpoints
 		return false
-	case !r.ProtoAtLeast(1, 1): // as nginx forwards requests unless it is told otherwise, without any header
+	case !r.ProtoAtLeast(1, 1): // by default, nginx proxies with HTTP/1.0 and adds no header
 		return false
 	}
 	for name := range r.Header {
@@ -43,12 +43,12 @@ func (g *Gateway) isOwnHost(host string) bool {
 	if err == nil && address.IsLoopback() || strings.EqualFold(called.Hostname(), "localhost") {
 		return true
 	}
-	// Another name of this machine comes with the listener's port.
+	// Any other name of this machine must come with the listener's port.
 	_, port, _ := net.SplitHostPort(g.admin.Addr().String())
 	return called.Port() == port
 }
 
-// openToDirect answers direct requests with open, and all others with guarded.
+// openToDirect serves direct requests with open, and all other requests with guarded.
 func (g *Gateway) openToDirect(open, guarded http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if g.isDirect(r) {
@@ -59,8 +59,8 @@ func (g *Gateway) openToDirect(open, guarded http.Handler) http.Handler {
 	})
 }
 
-// detailedIfAllowed answers requests that guard lets pass with detailed, and all others with brief. A probe must get
-// its status whatever is wrong with its token, or with the database that knows the tokens.
+// detailedIfAllowed serves requests that pass guard with detailed, and all other requests with brief. A probe must get
+// its status even if its token is invalid or the database that stores tokens is down.
 func detailedIfAllowed(guard func(http.Handler) http.Handler, detailed, brief http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answers := brief
@@ -74,7 +74,7 @@ func detailedIfAllowed(guard func(http.Handler) http.Handler, detailed, brief ht
 	})
 }
 
-// discarded is an answer that nobody gets.
+// discarded is an http.ResponseWriter that discards the response.
 type discarded struct{}
 
 func (discarded) Header() http.Header            { return http.Header{} }

@@ -22,16 +22,16 @@ import (
 )
 
 const (
-	// adminConnections are apart from those of ingest and processor: a slow list can't hold up a commit.
+	// adminConnections is the size of the API's own pool, which keeps a slow list from delaying a commit.
 	adminConnections = 4
-	// leaderConnections are the same ones each time: a connection's first look at tables of many partitions costs ten
-	// times as much as the next.
+	// leaderConnections is the size of the leader's own pool. Reusing connections matters: a connection's first query on
+	// a table with many partitions costs ten times as much as later ones.
 	leaderConnections = 2
-	// upkeepConnections are for what the leader does in its own time: retention with the archive, and VACUUM.
+	// upkeepConnections is the size of the pool for the leader's slow tasks: retention, archiving and VACUUM.
 	upkeepConnections = 2
 )
 
-// openCatalog reads the sheets, and makes what fetches the keys that vendors publish.
+// openCatalog loads the sheets, and sets up the fetching of vendors' public keys.
 func (g *Gateway) openCatalog(context.Context) (err error) {
 	if g.catalog, err = g.cfg.Settings.Catalog(); err != nil {
 		return err
@@ -43,7 +43,7 @@ func (g *Gateway) openCatalog(context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	// Sheets name the hosts of vendors' keys, so the list of where handlers may be has nothing to say of them.
+	// The hosts of vendors' keys come from the sheets, so the allowlist for handlers doesn't apply to them.
 	policy.Allow = egress.Rules{}
 	published := keys.NewRemote(keys.RemoteConfig{
 		Dial: egress.New(policy).DialContext,
@@ -56,7 +56,7 @@ func (g *Gateway) openCatalog(context.Context) (err error) {
 	return nil
 }
 
-// connect opens connections to the database, apart from all others.
+// connect opens a separate connection pool.
 func (g *Gateway) connect(ctx context.Context, connections int, options ...postgres.Option) (*postgres.DB, error) {
 	if g.db != nil {
 		options = append(options, postgres.Beside(g.db))
@@ -91,15 +91,17 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 		return err
 	}
 	g.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
-		Name: "inboxd_partitions_missing_total", Help: "Rows that met no partition, so that their writer made the day.",
+		Name: "inboxd_partitions_missing_total",
+		Help: "Rows written for a day that had no partition yet, so that the writer had to create it.",
 	}, func() float64 { return float64(g.db.MissedPartitions()) }), prometheus.NewCounterFunc(prometheus.CounterOpts{
-		Name: "inboxd_notices_lost_total", Help: "Messages of inboxd's own source that could not be stored.",
+		Name: "inboxd_notices_lost_total",
+		Help: "Notices (messages that inboxd itself generates, with the source inboxd) that could not be stored.",
 	}, func() float64 { return float64(g.db.LostNotices() + g.leaderDB.LostNotices()) }))
 	return nil
 }
 
-// openHealth gives it a connection of its own: while slow lists have all of the API's, the instance still takes
-// messages, so it must say so.
+// openHealth gives the health check its own connection. The instance still accepts messages while slow lists occupy
+// the API's pool, so it must still report that it is ready.
 func (g *Gateway) openHealth(ctx context.Context) error {
 	var options []postgres.Option
 	if g.cfg.Settings.ReadOnly {
@@ -110,14 +112,14 @@ func (g *Gateway) openHealth(ctx context.Context) error {
 		return err
 	}
 	g.health = &health{db: db, snapshots: g.snapshots, log: g.cfg.Log, metric: prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "inboxd_ready", Help: "1 while this instance is ready, as /readyz says; looked at every 5 s.",
+		Name: "inboxd_ready", Help: "1 if this instance is ready, as reported by /readyz; otherwise 0. Updated every 5 s.",
 	})}
 	g.registry.MustRegister(g.health.metric)
 	g.parts = append(g.parts, g.health.watch)
 	return nil
 }
 
-// openForwarder makes what carries deliveries to handlers, whatever kind these are of.
+// openForwarder creates the forwarder, which sends deliveries to handlers of all kinds.
 func (g *Gateway) openForwarder(ctx context.Context) error {
 	policy, err := g.cfg.Settings.egress()
 	if err != nil {
@@ -151,7 +153,7 @@ func (g *Gateway) openProcessor(context.Context) error {
 	return nil
 }
 
-// openLeader makes what one of the instances with a processor does for all.
+// openLeader creates the maintenance tasks that one instance with the role processor runs for all instances.
 func (g *Gateway) openLeader(ctx context.Context) error {
 	if !g.has("processor") {
 		return nil
@@ -224,7 +226,7 @@ func (g *Gateway) openIngest(context.Context) error {
 	return nil
 }
 
-// openRelays makes what fetches the messages of sources whose providers don't send them.
+// openRelays creates the relays, which fetch messages from outboxes and queues.
 func (g *Gateway) openRelays(context.Context) error {
 	if !g.has("ingest") {
 		return nil

@@ -16,33 +16,33 @@ import (
 	"github.com/inboxd/inboxd/internal/openid"
 )
 
-// OIDCSettings say who signs people in, and what they may do.
+// OIDCSettings configure sign-in with OpenID Connect, and the roles of signed-in users.
 type OIDCSettings struct {
-	OIDCIssuer       string   `type:"url" name:"oidc-issuer" placeholder:"URL" help:"${oidc_issuer}"`
-	OIDCClientID     string   `name:"oidc-client-id" placeholder:"ID" help:"As which inboxd is registered there."`
-	OIDCClientSecret string   `type:"value" name:"oidc-client-secret" placeholder:"SECRET" help:"${oidc_client_secret}"`
-	OIDCRoles        []string `name:"oidc-roles" placeholder:"GROUP=ROLE,…" help:"${oidc_roles}"`
-	OIDCClaim        string   `name:"oidc-claim" default:"groups" placeholder:"NAME" help:"${oidc_claim}"`
-	OIDCScopes       []string `name:"oidc-scopes" default:"profile,email" placeholder:"SCOPE,…" help:"${oidc_scopes}"`
+	OIDCIssuer       string   `type:"url" name:"oidc-issuer" placeholder:"URL" help:"Issuer URL of the OpenID Connect provider with which users sign in to the web console."`
+	OIDCClientID     string   `name:"oidc-client-id" placeholder:"ID" help:"Client ID under which inboxd is registered at the OpenID Connect provider."`
+	OIDCClientSecret string   `type:"value" name:"oidc-client-secret" placeholder:"SECRET" help:"OpenID Connect client secret, or a reference to it as env:NAME or file:/path. Omit it for a public client. Prefer the environment variable to the flag."`
+	OIDCRoles        []string `name:"oidc-roles" placeholder:"GROUP=ROLE,…" help:"Roles of signed-in users by group: GROUP=admin, GROUP=operate or GROUP=read. Append :GLOB to limit a role to matching sources and handlers, such as payments=operate:payments-*. The first entry that matches one of the user's groups applies."`
+	OIDCClaim        string   `name:"oidc-claim" default:"groups" placeholder:"NAME" help:"OpenID Connect claim that contains the groups for --oidc-roles, as a string or a list of strings. Use dots for nested claims. The claim email counts only if the address is verified."`
+	OIDCScopes       []string `name:"oidc-scopes" default:"profile,email" placeholder:"SCOPE,…" help:"OpenID Connect scopes to request in addition to openid. Some providers return groups only with the scope groups."`
 }
 
-// check returns every mistake.
+// check returns all errors in the settings.
 func (f *OIDCSettings) check(adminURL string) error {
 	if f.OIDCIssuer == "" {
 		if f.OIDCClientID != "" || f.OIDCClientSecret != "" || len(f.OIDCRoles) > 0 {
-			return errors.New("--oidc-issuer is missing, and the other settings of --oidc- need it")
+			return errors.New("--oidc-issuer is missing: the other --oidc-* settings require it")
 		}
 		return nil
 	}
 	var errs []error
 	if !trusty(f.OIDCIssuer) {
-		errs = append(errs, fmt.Errorf("--oidc-issuer: %q is no https URL", f.OIDCIssuer))
+		errs = append(errs, fmt.Errorf("--oidc-issuer: %q is not an https URL", f.OIDCIssuer))
 	}
 	if f.OIDCClientID == "" {
 		errs = append(errs, errors.New("--oidc-client-id is missing"))
 	}
 	if adminURL == "" {
-		errs = append(errs, errors.New("--admin-url is missing: the provider sends people back there"))
+		errs = append(errs, errors.New("--admin-url is missing: the OpenID provider redirects users there after sign-in"))
 	}
 	if len(f.OIDCRoles) == 0 {
 		errs = append(errs, errors.New("--oidc-roles is empty, so nobody could sign in"))
@@ -52,7 +52,7 @@ func (f *OIDCSettings) check(adminURL string) error {
 	return errors.Join(append(errs, err, err2)...)
 }
 
-// trusty reports whether nobody on the way could answer for the URL's server.
+// trusty reports whether text is an https URL or a loopback http URL, so that the server can't be impersonated.
 func trusty(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
@@ -74,7 +74,8 @@ func (f *OIDCSettings) clientSecret() (string, error) {
 	return secret.Reveal(), nil
 }
 
-// grants reads GROUP=ROLE, GROUP=ROLE:GLOB|GLOB, which is of sources and handlers, and GROUP=ROLE:SOURCES:HANDLERS.
+// grants parses GROUP=ROLE, GROUP=ROLE:GLOBS and GROUP=ROLE:SOURCES:HANDLERS. Globs are separated by |. In the second
+// form, they apply to both sources and handlers.
 func (f *OIDCSettings) grants() (grants []api.Grant, err error) {
 	var errs []error
 	for _, text := range f.OIDCRoles {
@@ -82,7 +83,7 @@ func (f *OIDCSettings) grants() (grants []api.Grant, err error) {
 		parts := strings.Split(text[i+1:], ":")
 		g := api.Grant{Group: text[:max(i, 0)], Role: inbox.Role(parts[0]), Scope: inbox.Everything()}
 		if g.Group == "" || len(parts) > 3 || !slices.Contains(inbox.Roles(), g.Role) {
-			errs = append(errs, fmt.Errorf("--oidc-roles: %q is not GROUP=ROLE or GROUP=ROLE:GLOB, with a role of %s",
+			errs = append(errs, fmt.Errorf("--oidc-roles: %q is not GROUP=ROLE or GROUP=ROLE:GLOB, where ROLE is one of %s",
 				text, "read, operate, admin"))
 			continue
 		}
@@ -98,11 +99,11 @@ func (f *OIDCSettings) grants() (grants []api.Grant, err error) {
 	return grants, errors.Join(errs...)
 }
 
-// providerTimeout bounds each request to the OpenID provider: somebody waits for it.
+// providerTimeout limits each request to the OpenID provider, because a user is waiting for it.
 const providerTimeout = 10 * time.Second
 
-// people returns nil without an OpenID provider. Its URL comes from whoever starts inboxd, and is often private. So the
-// lists for handlers don't bind it, but it is reached the same way, by the proxy if there is one.
+// people returns the sign-in configuration, or nil if there is no OpenID provider. The issuer URL is set by the
+// operator and is often private, so the egress lists for handlers don't apply to it. The egress proxy does.
 func (f *Settings) people() (*api.People, error) {
 	if f.OIDCIssuer == "" {
 		return nil, nil

@@ -10,9 +10,10 @@ import (
 )
 
 var (
-	// plainPrefix needs no escaping in a URL, a cookie or a page.
+	// plainPrefix matches a path prefix that needs no escaping in a URL, a cookie or HTML.
 	plainPrefix = regexp.MustCompile(`^(/[\w.~-]+)+$`)
-	// ownPrefix begins a path of the operators' listener, so a request wouldn't show whether a proxy has removed it.
+	// ownPrefix matches prefixes that collide with the routes of the operators' listener. With such a prefix, inboxd
+	// couldn't tell whether a proxy has stripped it.
 	ownPrefix = regexp.MustCompile(`^/(api$|(api/v1|console|docs|healthz|metrics|openapi\.yaml|readyz|sign-in)(/|$))`)
 )
 
@@ -22,18 +23,18 @@ func checkAdminURL(text string) error {
 	switch {
 	case err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" ||
 		u.Scheme+"://"+u.Host+u.Path != text:
-		return fmt.Errorf("--admin-url: %q is not http:// or https:// with a host and at most a path after it", text)
+		return fmt.Errorf("--admin-url: %q must consist of http:// or https://, a host and an optional path", text)
 	case strings.HasSuffix(u.Path, "/"):
 		return fmt.Errorf("--admin-url: %q ends in a slash; remove it", text)
 	case u.Path != "" && (!plainPrefix.MatchString(u.Path) || path.Clean(u.Path) != u.Path):
-		return fmt.Errorf("--admin-url: the path %q must be like /ops/inboxd, of letters, digits and - _ . ~", u.Path)
+		return fmt.Errorf("--admin-url: the path %q must be like /ops/inboxd, with only letters, digits and - _ . ~", u.Path)
 	case ownPrefix.MatchString(u.Path):
-		return fmt.Errorf("--admin-url: inboxd uses the path %s itself; leave it out, or choose another prefix", u.Path)
+		return fmt.Errorf("--admin-url: inboxd uses the path %s itself; omit it, or choose another prefix", u.Path)
 	}
 	return nil
 }
 
-// adminPrefix returns the path below which a proxy serves the operators' listener; "" for none.
+// adminPrefix returns the path prefix under which a proxy serves the operators' listener, or "".
 func (g *Gateway) adminPrefix() string {
 	u, err := url.Parse(g.cfg.Settings.AdminURL)
 	if err != nil {

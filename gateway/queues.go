@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/queue/rabbit"
 )
 
-// queues has the driver of each system of message queues, by the schemes of its URLs.
+// queues maps the scheme of a queue URL to its driver.
 var queues = map[string]queue.Driver{
 	"amqp":      rabbit.Driver{},
 	"amqps":     rabbit.Driver{},
@@ -32,8 +32,8 @@ type ownedReader interface {
 	SetOwner(name string)
 }
 
-// setOwner names the source to a reader that records it. The name stays when the source is deleted and created again,
-// and differs from that of another installation's source.
+// setOwner passes the source's identity to a reader that records it. The identity stays the same if the source is
+// deleted and recreated, and differs between installations.
 func setOwner(reader queue.Reader, s *inbox.Source, db *postgres.DB) error {
 	owned, ok := reader.(ownedReader)
 	if !ok {
@@ -49,7 +49,7 @@ func setOwner(reader queue.Reader, s *inbox.Source, db *postgres.DB) error {
 	return nil
 }
 
-// openQueue opens what reads a source's queue. cfg has how to reach it.
+// openQueue opens a reader for a source's queue. cfg provides the connection options.
 func openQueue(s *inbox.Source, forwarder *forward.Forwarder, cfg queue.Config) (queue.Reader, error) {
 	if s.SecretFault != "" {
 		return nil, errors.New(s.SecretFault)
@@ -62,7 +62,7 @@ func openQueue(s *inbox.Source, forwarder *forward.Forwarder, cfg queue.Config) 
 	if driver == nil {
 		return nil, &inbox.InvalidError{
 			Field:  "queue",
-			Detail: "must begin with one of " + strings.Join(slices.Sorted(maps.Keys(queues)), ", ") + ", and ://",
+			Detail: "must begin with one of " + strings.Join(slices.Sorted(maps.Keys(queues)), ", ") + ", followed by ://",
 		}
 	}
 	cfg.Credentials = s.Credentials

@@ -8,7 +8,7 @@ import (
 // jumpsEvery is how often an instance checks whether the database's sequences have jumped after a recovery.
 const jumpsEvery = 5 * time.Second
 
-// reportJumps logs these jumps and sends their notices, until ctx is done. One of the instances reports each.
+// reportJumps logs these jumps and sends notices about them, until ctx is done. Only one instance reports each jump.
 func (g *Gateway) reportJumps(ctx context.Context) error {
 	ticker := time.NewTicker(jumpsEvery)
 	defer ticker.Stop()
@@ -19,7 +19,7 @@ func (g *Gateway) reportJumps(ctx context.Context) error {
 		case <-ticker.C:
 		}
 		timeout, cancel := context.WithTimeout(ctx, jumpsEvery)
-		// Without a current snapshot the notice would miss its handlers. Readiness reports a database that fails.
+		// The notice needs a current snapshot to be routed to its handlers. The readiness check reports database errors.
 		if g.snapshots.Refresh(timeout) == nil {
 			notices, err := g.db.ReportJumps(timeout)
 			if err != nil && ctx.Err() == nil {

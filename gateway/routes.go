@@ -17,34 +17,34 @@ import (
 	"github.com/inboxd/inboxd/outbox/tasks"
 )
 
-// route is what a listener answers at a path.
+// route is one path of a listener.
 type route struct {
-	methods string // all if empty; then who answers knows which there are
+	methods string // empty means all methods; the handler then checks the method itself
 	path    string
 	answers http.Handler
 }
 
 const (
 	toRead = "GET HEAD"
-	others = "" // all paths that no other route has
+	others = "" // matches all paths that have no route of their own
 )
 
-// publicRoutes is all that the public listener answers. Beside each route stands who calls it, and why.
+// publicRoutes lists all routes of the public listener. Each comment names the route's callers and their purpose.
 func (g *Gateway) publicRoutes() []route {
 	return []route{
-		{"", "/in/{source}", g.ingest},                    // providers, to bring messages
+		{"", "/in/{source}", g.ingest},                    // providers, to send webhooks
 		{"", "/in/{source}/{token}", g.ingest},            // the same, for a source whose URL ends in a token
-		{toRead, "/healthz", alive},                       // what restarts processes, to see whether this one works
-		{toRead, "/readyz", g.health.probe(nil)},          // load balancers, to see whether it can take requests
-		{"", others, http.HandlerFunc(g.ingest.NotFound)}, // providers with a wrong URL; operators are told of them
+		{toRead, "/healthz", alive},                       // process supervisors, to check that the process is alive
+		{toRead, "/readyz", g.health.probe(nil)},          // load balancers, to check that it can accept requests
+		{"", others, http.HandlerFunc(g.ingest.NotFound)}, // providers with a wrong URL, which is reported to operators
 	}
 }
 
-// adminRoutes is all that the operators' listener answers, written as publicRoutes is. What lasts ends when draining is
-// closed.
+// adminRoutes lists all routes of the operators' listener, in the style of publicRoutes. Streaming responses end when
+// draining is closed.
 func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 	guesses := api.DefaultGuessLimit()
-	// Metrics and the details of readiness name the sources and handlers of every team.
+	// Metrics and readiness details need an unscoped token, because they name every team's sources and handlers.
 	guard := func(next http.Handler) http.Handler {
 		return api.RequireToken(g.adminDB, guesses, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(next))
 	}
@@ -55,8 +55,8 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 	}
 	ready := g.openToDirect(detailed, detailedIfAllowed(guard, detailed, g.health.probe(nil)))
 	routes := []route{
-		{toRead, "/healthz", alive}, // as at the public listener
-		{toRead, "/readyz", ready},  // the same, and operators, to see what waits
+		{toRead, "/healthz", alive}, // as on the public listener
+		{toRead, "/readyz", ready},  // as on the public listener; operators also see warnings
 		{"", "/metrics", metrics},   // Prometheus, for alerts and dashboards
 	}
 	if !g.has("admin") {
@@ -65,19 +65,19 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 	server := g.api(guesses, draining)
 	home, pages := console.Home(g.adminPrefix()), console.Below(g.adminPrefix())
 	return append(routes, []route{
-		{"", "/api/v1/*", server},           // inboxd's commands and operators' programs, for everything
-		{"", "/openapi.yaml", server},       // generators of clients, for what the API has
-		{"", "/docs", server},               // people who write such programs, for the same as a page
-		{toRead, "/", home},                 // people with a browser
-		{toRead, "/console", home},          // the same, if they leave out the slash
-		{toRead, console.Path + "*", pages}, // the same, for the operators' pages
-		{toRead, api.SignInPath, server},    // the same, to sign in with an OpenID provider
-		{toRead, api.CallbackPath, server},  // an OpenID provider sends them back here
-		{"", others, server},                // people with a wrong URL, who are told of /docs
+		{"", "/api/v1/*", server},           // inboxd's commands and operators' programs
+		{"", "/openapi.yaml", server},       // client generators
+		{"", "/docs", server},               // developers, to read the API reference
+		{toRead, "/", home},                 // browsers
+		{toRead, "/console", home},          // browsers, if the trailing slash is omitted
+		{toRead, console.Path + "*", pages}, // browsers, to load the console
+		{toRead, api.SignInPath, server},    // browsers, to sign in with an OpenID provider
+		{toRead, api.CallbackPath, server},  // browsers, redirected back by the OpenID provider
+		{"", others, server},                // users with a wrong URL, who are pointed to /docs
 	}...)
 }
 
-// mux answers by the routes.
+// mux returns a router for the routes.
 func mux(routes []route) *chi.Mux {
 	r := chi.NewRouter()
 	for _, one := range routes {
@@ -95,7 +95,7 @@ func mux(routes []route) *chi.Mux {
 	return r
 }
 
-// api is the operators' API with its documentation.
+// api returns the handler for the operators' API and its documentation.
 func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Handler {
 	recheck := &ingest.Recheck{
 		Store: g.adminDB, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.committed,
@@ -117,8 +117,7 @@ func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Ha
 	})
 }
 
-// waiting says what an operator may want to do although this instance is ready, and which outboxes and queues it waits
-// for.
+// waiting returns the warnings of a ready instance: a newer schema, and problems with outboxes and queues.
 func (g *Gateway) waiting() (lines []string) {
 	if g.relays != nil {
 		lines = g.relays.Problems()
@@ -128,7 +127,7 @@ func (g *Gateway) waiting() (lines []string) {
 	return append(g.health.notes(), lines...)
 }
 
-// changed makes a change of a source or handler effective in this instance at once.
+// changed applies a change to a source or handler in this instance immediately.
 func (g *Gateway) changed(ctx context.Context) {
 	if err := g.snapshots.Refresh(ctx); err != nil {
 		g.cfg.Log.Warn().Err(err).Msg("the change is not loaded yet")
@@ -148,11 +147,11 @@ func (g *Gateway) ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	return g.forwarder.Ping(ctx, g.adminDB.ResolveHandler(h))
 }
 
-// test takes in a test event of a source. It goes into this instance and nowhere else.
+// test ingests a test event for a source. The event is passed directly to this instance, not over the network.
 func (g *Gateway) test(ctx context.Context, source, messageType string) (inbox.Tested, error) {
 	if g.ingest == nil {
 		return inbox.Tested{}, &inbox.ConflictError{
-			Detail: "This instance takes no webhooks: ask one that has the role ingest.",
+			Detail: "This instance doesn't accept webhooks. Use an instance that has the role ingest.",
 		}
 	}
 	return g.ingest.Test(ctx, source, messageType)

@@ -7,7 +7,7 @@ import (
 
 var _ api.SecretAdvisor = checker{}
 
-// SecretWarnings returns the source's secrets that work but seem to be something else, such as placeholders.
+// SecretWarnings returns warnings about secrets that are usable but look like mistakes, such as placeholders.
 func (c checker) SecretWarnings(s *inbox.Source) []*inbox.InvalidError {
 	if s.Kind() == inbox.SourceOutbox { // its secret is a database's URL
 		return nil

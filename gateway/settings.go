@@ -28,17 +28,17 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// DatabaseSettings is how a command reaches the database.
+// DatabaseSettings locate the database.
 type DatabaseSettings struct {
-	DatabaseURL string `type:"url" required:"" placeholder:"URL" help:"PostgreSQL, as postgres://user@host/database."`
+	DatabaseURL string `type:"url" required:"" placeholder:"URL" help:"URL of inboxd's PostgreSQL database, such as postgres://user@host/database."`
 }
 
-// ArchiveSettings is where messages go that are past their days.
+// ArchiveSettings locate the archive, which stores messages after their retention period.
 type ArchiveSettings struct {
-	Archive string `type:"url" placeholder:"URL" help:"${archive}"`
+	Archive string `type:"url" placeholder:"URL" help:"Archive to which messages are copied when their retention period ends: file:///folder or s3://bucket/prefix?endpoint=https://…&region=…. S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."`
 }
 
-// OpenArchive returns nil if there is none.
+// OpenArchive opens the archive. It returns nil if none is configured.
 func (f *ArchiveSettings) OpenArchive() (*archive.Archive, error) {
 	if f.Archive == "" {
 		return nil, nil
@@ -50,13 +50,13 @@ func (f *ArchiveSettings) OpenArchive() (*archive.Archive, error) {
 	return a, nil
 }
 
-// SecretSettings is what secrets in the database are sealed and opened with.
+// SecretSettings provide the keys that encrypt secrets in the database.
 type SecretSettings struct {
-	SecretKeys     string `type:"value" placeholder:"ID:KEY,…" help:"${secret_keys}"`
-	SecretKeysFile string `placeholder:"F" help:"${secret_keys_file}"`
+	SecretKeys     string `type:"value" placeholder:"ID:KEY,…" help:"Keys that encrypt secrets in the database. The first key encrypts; all keys decrypt. Without a key, secrets can't be stored. Generate one with inboxd secrets key. Prefer the environment variable to the flag."`
+	SecretKeysFile string `placeholder:"F" help:"File with encryption keys, used in addition to --secret-keys. If the file is missing and --secret-keys is empty, inboxd serve creates it with a new key. Back it up: stored secrets can't be read without it."`
 }
 
-// keys returns the keys of both.
+// keys returns the keys from the flag and from the file.
 func (f *SecretSettings) keys() (*seal.Keyring, error) {
 	text := f.SecretKeys
 	if f.SecretKeysFile != "" {
@@ -73,10 +73,10 @@ func (f *SecretSettings) keys() (*seal.Keyring, error) {
 	return keys, nil
 }
 
-// sealing reports whether there is a key.
+// sealing reports whether an encryption key is configured.
 func (f *SecretSettings) sealing() bool { return f.SecretKeys != "" || f.SecretKeysFile != "" }
 
-// Secrets returns what the database is opened with.
+// Secrets returns the keys and the reference resolver to open the database with.
 func (f *SecretSettings) Secrets() (postgres.Secrets, error) {
 	keys, err := f.keys()
 	if err != nil {
@@ -85,17 +85,17 @@ func (f *SecretSettings) Secrets() (postgres.Secrets, error) {
 	return postgres.Secrets{Keys: keys, Lookup: lookupSecret}, nil
 }
 
-// MaxSecretFile is the most bytes that a file of a secret may have.
+// MaxSecretFile is the maximum size of a secret file in bytes.
 const MaxSecretFile = 16 << 10
 
-// lookupSecret returns what env:NAME or file:/path stands for; of a file without the line end after it. Its
-// errors name the reference and never what was found.
+// lookupSecret resolves env:NAME or file:/path. It strips a file's trailing newline. Its errors name the reference,
+// but never the value.
 func lookupSecret(reference string) (inbox.Secret, error) {
 	var text string
 	if name, ok := strings.CutPrefix(reference, "env:"); ok {
 		if strings.HasPrefix(name, "INBOXD_") {
-			// These are inboxd's own: whoever may register a source must not make it compute with them.
-			return "", fmt.Errorf("the secret %s is a setting of inboxd", reference)
+			// A user who may register sources must not be able to use inboxd's own settings as secrets.
+			return "", fmt.Errorf("the secret %s is not allowed, because INBOXD_ variables are inboxd's own settings", reference)
 		}
 		if text, ok = os.LookupEnv(name); !ok {
 			return "", fmt.Errorf("the secret %s is not set", reference)
@@ -109,7 +109,7 @@ func lookupSecret(reference string) (inbox.Secret, error) {
 		if err != nil {
 			return "", fmt.Errorf("the secret %s can't be read: %w", reference, errors.Unwrap(err))
 		}
-		// Files that the kernel makes up have the size 0, such as /proc/self/environ, which has inboxd's own settings.
+		// Size 0 also excludes the kernel's virtual files, such as /proc/self/environ, which contains inboxd's settings.
 		if !info.Mode().IsRegular() || info.Size() == 0 || info.Size() > MaxSecretFile {
 			return "", fmt.Errorf("the secret %s is not a file of 1 to %d bytes", reference, MaxSecretFile)
 		}
@@ -125,66 +125,66 @@ func lookupSecret(reference string) (inbox.Secret, error) {
 	return "", fmt.Errorf("the secret %s is empty", reference)
 }
 
-// CatalogSettings say which providers there are.
+// CatalogSettings locate additional provider sheets.
 type CatalogSettings struct {
-	ProvidersDir string `placeholder:"DIR" help:"${providers_dir}"`
+	ProvidersDir string `placeholder:"DIR" help:"Directory with your own provider definitions (sheets), one YAML file per provider. A file overrides the built-in provider of the same name. All instances need the same files."`
 }
 
-// Catalog returns them.
+// Catalog loads the built-in sheets and those in ProvidersDir.
 func (f *CatalogSettings) Catalog() (*providers.Catalog, error) {
 	return providers.Load(f.ProvidersDir)
 }
 
-// Settings are the gateway's settings, from which docs/settings.md is made; Check reports every mistake at once.
+// Settings are the gateway's settings. docs/settings.md is generated from their struct tags.
 type Settings struct {
 	SecretSettings
-	Roles    []string `default:"ingest,processor,admin" placeholder:"ROLE,…" help:"${roles}"`
-	ReadOnly bool     `help:"${read_only}"`
-	LogLevel string   `default:"info" enum:"debug,info,warn,error" placeholder:"LEVEL" help:"debug, info, warn or error."`
+	Roles    []string `default:"ingest,processor,admin" placeholder:"ROLE,…" help:"Roles of this instance: ingest receives messages, processor delivers them, and admin serves the operators' API."`
+	ReadOnly bool     `help:"Serve only the operators' API, and refuse all changes. Use it for an instance that connects to a PostgreSQL hot standby."`
+	LogLevel string   `default:"info" enum:"debug,info,warn,error" placeholder:"LEVEL" help:"Minimum level of log messages: debug, info, warn or error."`
 
-	Listen       string `group:"Listeners" default:"127.0.0.1:8080" placeholder:"HOST:PORT" help:"${listen}"`
-	AdminListen  string `group:"Listeners" default:"127.0.0.1:8081" placeholder:"HOST:PORT" help:"${admin_listen}"`
-	PublicURL    string `type:"url" group:"Listeners" placeholder:"URL" help:"${public_url}"`
-	AdminURL     string `type:"url" group:"Listeners" placeholder:"URL" help:"${admin_url}"`
-	TLSCert      string `group:"Listeners" placeholder:"FILE" help:"Certificate of the public listener; with --tls-key."`
-	TLSKey       string `group:"Listeners" placeholder:"FILE" help:"The certificate's private key."`
-	AdminTLSCert string `group:"Listeners" placeholder:"FILE" help:"${admin_tls_cert}"`
-	AdminTLSKey  string `group:"Listeners" placeholder:"FILE" help:"The certificate's private key."`
+	Listen       string `group:"Listeners" default:"127.0.0.1:8080" placeholder:"HOST:PORT" help:"Address of the public listener, which receives webhooks at /in/{source} and serves /healthz and /readyz."`
+	AdminListen  string `group:"Listeners" default:"127.0.0.1:8081" placeholder:"HOST:PORT" help:"Address of the operators' listener, which serves the web console, /api/v1, /docs, /openapi.yaml, /metrics and health checks. /metrics requires a token unless the address is loopback and the request doesn't come through a proxy."`
+	PublicURL    string `type:"url" group:"Listeners" placeholder:"URL" help:"Base URL that providers call, such as https://hooks.example.com/base. A source's URL is this URL followed by /in/{source}. Some providers sign it. inboxd never derives it from the Host or X-Forwarded-* headers."`
+	AdminURL     string `type:"url" group:"Listeners" placeholder:"URL" help:"URL at which browsers reach the operators' listener, such as https://inboxd.example.com or https://ops.example.com/inboxd. With https, the console's session cookie is sent only over TLS."`
+	TLSCert      string `group:"Listeners" placeholder:"FILE" help:"TLS certificate file for the public listener. Requires --tls-key."`
+	TLSKey       string `group:"Listeners" placeholder:"FILE" help:"Private key file for --tls-cert."`
+	AdminTLSCert string `group:"Listeners" placeholder:"FILE" help:"TLS certificate file for the operators' listener. Requires --admin-tls-key."`
+	AdminTLSKey  string `group:"Listeners" placeholder:"FILE" help:"Private key file for --admin-tls-cert."`
 
-	TrustedProxies []string `group:"Listeners" placeholder:"CIDR,…" help:"${trusted_proxies}"`
+	TrustedProxies []string `group:"Listeners" placeholder:"CIDR,…" help:"Networks of the proxies in front of the public listener. For requests from these networks, the client is the right-most address in X-Forwarded-For or Forwarded that is not a proxy. If both headers name a client, they must agree. Other senders' headers are ignored."`
 
 	CatalogSettings `group:"Requests"`
-	Connections     int           `group:"Requests" default:"16" help:"${connections}"`
-	Flushers        int           `group:"Requests" default:"2" help:"${flushers}"`
-	BatchRows       int           `group:"Requests" default:"256" help:"Maximum messages per commit."`
-	BodyLimit       int64         `group:"Requests" default:"1048576" placeholder:"BYTES" help:"${body_limit}"`
-	IntakeBytes     int64         `group:"Requests" default:"67108864" placeholder:"BYTES" help:"${intake_bytes}"`
-	IntakeCount     int           `group:"Requests" default:"4096" help:"Maximum queued requests; more get a 503."`
-	CommitTimeout   time.Duration `group:"Requests" default:"5s" help:"${commit_timeout}"`
+	Connections     int           `group:"Requests" default:"16" help:"Size of the database connection pool for storing and delivering messages. The API, maintenance tasks and health checks use up to 10 more connections."`
+	Flushers        int           `group:"Requests" default:"2" help:"Maximum number of concurrent transactions that store incoming messages. While one is running, the next starts only when at least as many messages are waiting."`
+	BatchRows       int           `group:"Requests" default:"256" help:"Maximum number of incoming messages stored in one transaction."`
+	BodyLimit       int64         `group:"Requests" default:"1048576" placeholder:"BYTES" help:"Maximum size of a request body. Larger bodies get a 413. A source's own limit, or a larger size that its provider is known to send, takes precedence."`
+	IntakeBytes     int64         `group:"Requests" default:"67108864" placeholder:"BYTES" help:"Maximum total size of all requests that have not been answered yet. At the limit, stalled uploads are dropped, and a new request waits up to 2s before it gets a 503."`
+	IntakeCount     int           `group:"Requests" default:"4096" help:"Maximum number of requests waiting to be stored. Further requests get a 503."`
+	CommitTimeout   time.Duration `group:"Requests" default:"5s" help:"How long a request waits for its database commit before it gets a 503. A source's --answer-deadline can shorten this."`
 
-	DrainDelay time.Duration `group:"Shutdown" default:"3s" help:"${drain_delay}"`
-	Drain      time.Duration `group:"Shutdown" default:"20s" help:"How long attempts in flight may take after SIGTERM."`
+	DrainDelay time.Duration `group:"Shutdown" default:"3s" help:"How long the server keeps accepting requests after SIGTERM. /readyz already fails during this time, so that load balancers can react."`
+	Drain      time.Duration `group:"Shutdown" default:"20s" help:"How long to wait for delivery attempts in flight after SIGTERM."`
 
-	QuarantineCount int           `group:"Refused requests" default:"1000" help:"${quarantine_count}"`
-	QuarantineBytes int64         `group:"Refused requests" default:"16777216" placeholder:"BYTES" help:"${kept_bytes}"`
-	QuarantineAge   time.Duration `group:"Refused requests" default:"168h" help:"How long refused requests are kept."`
-	RefusedRatio    float64       `group:"Refused requests" default:"0.2" help:"${refused_ratio}"`
+	QuarantineCount int           `group:"Refused requests" default:"1000" help:"Maximum number of refused requests kept per source for inspection; 0 keeps none."`
+	QuarantineBytes int64         `group:"Refused requests" default:"16777216" placeholder:"BYTES" help:"Maximum total size of the refused requests kept per source."`
+	QuarantineAge   time.Duration `group:"Refused requests" default:"168h" help:"How long refused requests are kept for inspection."`
+	RefusedRatio    float64       `group:"Refused requests" default:"0.2" help:"Fraction of a source's requests that must be refused to set the metric inboxd_source_refusing; 1 means all requests."`
 
 	OIDCSettings `group:"Sign-in with OpenID Connect"`
 
 	ArchiveSettings `group:"Retention"`
-	AuditDays       int `group:"Retention" default:"730" help:"Days to keep the audit log; 0 is forever."`
-	JobDays         int `group:"Retention" default:"90" help:"${job_days}"`
+	AuditDays       int `group:"Retention" default:"730" help:"Number of days to keep the audit log; 0 keeps it forever."`
+	JobDays         int `group:"Retention" default:"90" help:"Number of days to keep finished bulk jobs; 0 keeps them forever."`
 
-	EgressAllow []string `group:"Requests to handlers" placeholder:"CIDR|NAME,…" help:"${egress_allow}"`
-	EgressDeny  []string `group:"Requests to handlers" placeholder:"CIDR|NAME,…" help:"${egress_deny}"`
-	EgressProxy string   `type:"url" group:"Requests to handlers" placeholder:"URL" help:"${egress_proxy}"`
+	EgressAllow []string `group:"Requests to handlers" placeholder:"CIDR|NAME,…" help:"Allow handlers only at these networks, IP addresses and host names, such as *.example.com. If empty, all destinations that are not denied are allowed."`
+	EgressDeny  []string `group:"Requests to handlers" placeholder:"CIDR|NAME,…" help:"Networks and host names at which handlers are forbidden. The value private means loopback and all private networks. Link-local and cloud metadata addresses are forbidden as well. Takes precedence over --egress-allow."`
+	EgressProxy string   `type:"url" group:"Requests to handlers" placeholder:"URL" help:"HTTP CONNECT proxy for requests to handlers: http:// or https://[user:password@]host:port. inboxd still resolves and checks host names itself. If the URL contains a password, prefer the environment variable."`
 
-	CredentialRefs []string `group:"Requests to handlers" placeholder:"GLOB,…" help:"${credential_refs}"`
-	NetHTTP        bool     `name:"net-http" group:"Requests to handlers" help:"${net_http}"`
+	CredentialRefs []string `group:"Requests to handlers" placeholder:"GLOB,…" help:"Files and environment variables that handlers' credentials may refer to, such as file:/run/secrets/handlers/* or env:HANDLER_*. If empty, no references are allowed. Anyone who can create a handler can read these values."`
+	NetHTTP        bool     `name:"net-http" group:"Requests to handlers" help:"Use Go's standard HTTP client for http:// handlers too, instead of inboxd's own client, which uses less CPU. Try this if other programs can reach such a handler but inboxd can't."`
 }
 
-// Check returns every mistake in the settings, with what would be right.
+// Check validates the settings, and returns all errors together.
 func (f *Settings) Check() error {
 	var errs []error
 	wrong := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
@@ -193,7 +193,7 @@ func (f *Settings) Check() error {
 	}
 	for _, role := range f.Roles {
 		if !slices.Contains([]string{"ingest", "processor", "admin"}, role) {
-			wrong("--roles: %q is none of ingest, processor, admin", role)
+			wrong("--roles: %q is not one of ingest, processor, admin", role)
 		}
 	}
 	for flag, address := range map[string]string{"listen": f.Listen, "admin-listen": f.AdminListen} {
@@ -218,10 +218,10 @@ func (f *Settings) Check() error {
 		errs = append(errs, err)
 	}
 	if (f.TLSCert == "") != (f.TLSKey == "") {
-		wrong("--tls-cert and --tls-key go together")
+		wrong("--tls-cert and --tls-key must be set together")
 	}
 	if (f.AdminTLSCert == "") != (f.AdminTLSKey == "") {
-		wrong("--admin-tls-cert and --admin-tls-key go together")
+		wrong("--admin-tls-cert and --admin-tls-key must be set together")
 	}
 	for flag, n := range map[string]int64{
 		"connections": int64(f.Connections), "flushers": int64(f.Flushers), "batch-rows": int64(f.BatchRows),
@@ -234,11 +234,11 @@ func (f *Settings) Check() error {
 		}
 	}
 	if f.Connections < f.Flushers+MinConnections {
-		wrong("--connections: %d are too few for %d flushers; at least %d",
+		wrong("--connections: %d is too few for %d flushers; use at least %d",
 			f.Connections, f.Flushers, f.Flushers+MinConnections)
 	}
 	if f.IntakeBytes < f.BodyLimit {
-		wrong("--intake-bytes must hold at least one body of --body-limit")
+		wrong("--intake-bytes must be at least --body-limit")
 	}
 	if f.RefusedRatio <= 0 || f.RefusedRatio > 1 {
 		wrong("--refused-ratio must be above 0 and at most 1")
@@ -247,7 +247,7 @@ func (f *Settings) Check() error {
 		wrong("--quarantine-count must not be negative; 0 keeps nothing")
 	}
 	if f.AuditDays < 0 || f.JobDays < 0 {
-		wrong("--audit-days and --job-days must not be negative; 0 is for ever")
+		wrong("--audit-days and --job-days must not be negative; 0 means forever")
 	}
 	if f.DrainDelay < 0 {
 		wrong("--drain-delay must not be negative")
@@ -276,11 +276,11 @@ func (f *Settings) trustedProxies() ([]netip.Prefix, error) {
 	return proxies, nil
 }
 
-// MinConnections is what an instance needs besides its flushers': a claim, the reading of messages, two
-// recorders, the snapshot, the listener.
+// MinConnections is the number of connections that an instance needs in addition to one per flusher. It needs one each
+// for claiming, reading messages, refreshing the snapshot and LISTEN, and two for recording results.
 const MinConnections = 6
 
-// Secrets adds what credentials may refer to.
+// Secrets is like SecretSettings.Secrets, and also resolves the references that CredentialRefs allows.
 func (f *Settings) Secrets() (postgres.Secrets, error) {
 	secrets, err := f.SecretSettings.Secrets()
 	errs := []error{err}
@@ -291,14 +291,14 @@ func (f *Settings) Secrets() (postgres.Secrets, error) {
 	}
 	secrets.LookupCredential = func(reference string) (inbox.Secret, error) {
 		if !mayRefer(f.CredentialRefs, reference) {
-			return "", fmt.Errorf("the credential %s is not among --credential-refs", reference)
+			return "", fmt.Errorf("the credential %s is not allowed by --credential-refs", reference)
 		}
 		return lookupSecret(reference)
 	}
 	return secrets, errors.Join(errs...)
 }
 
-// mayRefer reports whether one of the globs has the reference. A path that isn't clean would lead out of a folder.
+// mayRefer reports whether a glob matches the reference. It rejects unclean paths, which could escape a directory.
 func mayRefer(globs []string, reference string) bool {
 	if file, ok := strings.CutPrefix(reference, "file:"); ok && filepath.Clean(file) != file {
 		return false
@@ -306,7 +306,7 @@ func mayRefer(globs []string, reference string) bool {
 	return slices.ContainsFunc(globs, func(glob string) bool { return inbox.Match(glob, reference) })
 }
 
-// egress returns the rules for what handlers may be.
+// egress returns the policy for outgoing connections to handlers.
 func (f *Settings) egress() (policy egress.Policy, err error) {
 	var errs []error
 	if policy.Allow, err = egress.ParseRules(f.EgressAllow); err != nil {
@@ -323,7 +323,7 @@ func (f *Settings) egress() (policy egress.Policy, err error) {
 	return policy, errors.Join(errs...)
 }
 
-// loadTLS reads a certificate; without one it returns nil, for plain HTTP.
+// loadTLS loads a certificate. If cert is empty, it returns nil, which means plain HTTP.
 func loadTLS(cert, key string) (*tls.Config, error) {
 	if cert == "" {
 		return nil, nil
@@ -335,7 +335,7 @@ func loadTLS(cert, key string) (*tls.Config, error) {
 	return &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12}, nil
 }
 
-// Logger returns one that writes what the log level lets through.
+// Logger returns a logger that writes to w at the configured level.
 func (f *Settings) Logger(w io.Writer) zerolog.Logger {
 	level, err := zerolog.ParseLevel(f.LogLevel)
 	if err != nil {
@@ -344,14 +344,14 @@ func (f *Settings) Logger(w io.Writer) zerolog.Logger {
 	return zerolog.New(zerolog.SyncWriter(jsontext.Escaping(w))).Level(level).With().Timestamp().Logger()
 }
 
-// newOwner names this instance: a person can tell where it runs, and no two are the same.
+// newOwner returns a unique name for this instance. The name shows the host and the process ID.
 func newOwner() string {
 	var random [4]byte
 	_, _ = rand.Read(random[:])
 	return fmt.Sprintf("%s-%d-%s", Hostname(), os.Getpid(), hex.EncodeToString(random[:]))
 }
 
-// Hostname names this machine: the instances on it announce their public listeners under the name.
+// Hostname returns this machine's name. Instances register their public listeners under it.
 func Hostname() string {
 	if host, err := os.Hostname(); err == nil {
 		return host

@@ -32,7 +32,7 @@ func LoadVerifier(
 		return nil, nil, fmt.Errorf("there is no source %q: %w", source, inbox.ErrNotFound)
 	}
 	if way := found.OtherWay(); way != "" {
-		return nil, nil, fmt.Errorf("the source %q takes no requests: %s", source, way)
+		return nil, nil, fmt.Errorf("the source %q doesn't accept HTTP requests: %s", source, way)
 	}
 	if found.SecretFault != "" {
 		return nil, nil, errors.New(found.SecretFault)

@@ -6,18 +6,18 @@ import (
 	"github.com/inboxd/inboxd/doctor"
 )
 
-// warnOfSecrets says what an operator should do about secrets, if anything.
+// warnOfSecrets logs a missing encryption key, and secrets that are unencrypted or unusable.
 func (g *Gateway) warnOfSecrets(ctx context.Context) {
 	if !g.cfg.Settings.sealing() {
-		g.cfg.Log.Warn().Msg("there is no key to seal secrets with, so none can be stored; " +
-			"`inboxd secrets key` makes one for INBOXD_SECRET_KEYS")
+		g.cfg.Log.Warn().Msg("no encryption key is configured, so secrets can't be stored; " +
+			"`inboxd secrets key` generates one for INBOXD_SECRET_KEYS")
 	}
 	snapshot := g.snapshots.Current()
 	if snapshot.Version == 0 {
-		return // the database is away or not migrated, as was said already; don't wait for it again
+		return // the database is unreachable or not migrated, which Run has already logged
 	}
 	if plain, err := g.db.PlainSecrets(ctx); err == nil && plain > 0 {
-		g.cfg.Log.Warn().Int("secrets", plain).Msg("secrets are stored as they were given; `inboxd secrets rekey` seals them")
+		g.cfg.Log.Warn().Int("secrets", plain).Msg("secrets are stored unencrypted; `inboxd secrets rekey` encrypts them")
 	}
 	for _, h := range snapshot.Handlers {
 		if h.SecretFault != "" {
@@ -33,7 +33,7 @@ func (g *Gateway) warnOfSecrets(ctx context.Context) {
 	}
 }
 
-// warnOfDatabase says which settings and privileges of PostgreSQL put messages at risk.
+// warnOfDatabase logs the PostgreSQL settings and privileges that put messages at risk.
 func (g *Gateway) warnOfDatabase(ctx context.Context) {
 	if g.snapshots.Current().Version == 0 {
 		return // as in warnOfSecrets

@@ -20,26 +20,27 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// archiveCommand works on archive and database directly: whoever has their credentials could do the same.
+// archiveCommand accesses the archive and the database directly. It needs no API token, because their credentials
+// already give full access.
 type archiveCommand struct {
-	List    archiveList    `cmd:"" help:"List the archived days."`
-	Restore archiveRestore `cmd:"" help:"Restore archived messages to the database temporarily."`
-	Replay  archiveReplay  `cmd:"" help:"Restore archived messages and replay them."`
+	List    archiveList    `cmd:"" help:"List the days for which the archive contains messages."`
+	Restore archiveRestore `cmd:"" help:"Copy archived messages back into the database for a limited time."`
+	Replay  archiveReplay  `cmd:"" help:"Restore archived messages and deliver them again."`
 }
 
-// openArchive returns the archive, which must be given.
+// openArchive opens the archive. It is an error if none is configured.
 func openArchive(settings *gateway.ArchiveSettings) (*archive.Archive, error) {
 	a, err := settings.OpenArchive()
 	if err == nil && a == nil {
-		err = errors.New("say where the archive is: --archive or INBOXD_ARCHIVE, as inboxd serve has it")
+		err = errors.New("no archive is configured: set --archive or INBOXD_ARCHIVE to the value that inboxd serve uses")
 	}
 	return a, err
 }
 
 type archiveList struct {
 	gateway.ArchiveSettings
-	Day  string `arg:"" optional:"" placeholder:"DAY" help:"Only this day, such as 2026-01-31, or month, such as 2026-01."`
-	JSON bool   `help:"Print one JSON document."`
+	Day  string `arg:"" optional:"" placeholder:"DAY" help:"List only this day, such as 2026-01-31, or this month, such as 2026-01."`
+	JSON bool   `help:"Print the result as JSON."`
 }
 
 func (cmd *archiveList) Run(ctx context.Context, c *console) error {
@@ -67,29 +68,29 @@ func (cmd *archiveList) Run(ctx context.Context, c *console) error {
 	return table.Flush()
 }
 
-// archiveChoice is which messages of a day are taken from the archive.
+// archiveChoice selects messages of one day in the archive.
 type archiveChoice struct {
 	gateway.DatabaseSettings
 	gateway.ArchiveSettings
-	Day     string   `arg:"" placeholder:"DAY" help:"The day of receipt in UTC, such as 2026-01-31."`
-	Source  string   `placeholder:"NAME" help:"Only messages of this source."`
-	Message []string `placeholder:"ID" help:"Only these messages, by number or by the provider's id."`
-	Days    int      `default:"7" help:"Days to keep the restored messages."`
+	Day     string   `arg:"" placeholder:"DAY" help:"Day on which the messages were received, in UTC, such as 2026-01-31."`
+	Source  string   `placeholder:"NAME" help:"Restore only messages of this source."`
+	Message []string `placeholder:"ID" help:"Restore only these messages, given by inboxd's message number or by the provider's ID."`
+	Days    int      `default:"7" help:"Number of days to keep the restored messages in the database."`
 }
 
-// restoreBatch bounds what is held in memory, in messages and bytes.
+// These limit the messages and bytes that a restore buffers in memory.
 const (
 	restoreBatch = 200
 	restoreBytes = 16 << 20
 )
 
-// restore puts them back and returns the numbers of those that were chosen.
+// restore copies the selected messages into the database and returns their numbers.
 func (cmd *archiveChoice) restore(ctx context.Context, out io.Writer, db *postgres.DB) (chosen []int64, err error) {
 	if _, err := time.Parse(time.DateOnly, cmd.Day); err != nil {
-		return nil, fmt.Errorf("%q is no day such as 2026-01-31", cmd.Day)
+		return nil, fmt.Errorf("%q is not a date: use the form 2026-01-31", cmd.Day)
 	}
 	if cmd.Days < 1 {
-		return nil, errors.New("--days must be 1 at least")
+		return nil, errors.New("--days must be 1 or more")
 	}
 	place, err := openArchive(&cmd.ArchiveSettings)
 	if err != nil {
@@ -136,9 +137,10 @@ func (cmd *archiveChoice) restore(ctx context.Context, out io.Writer, db *postgr
 		return nil, err
 	}
 	if len(chosen) == 0 {
-		return nil, fmt.Errorf("the archive has no such message of %s", cmd.Day)
+		return nil, fmt.Errorf("the archive has no matching message for %s", cmd.Day)
 	}
-	_, err = fmt.Fprintf(out, "restored %d of %d messages; the others were there, or have come again since\n", restored, len(chosen))
+	_, err = fmt.Fprintf(out, "restored %d of %d messages; the rest were already stored or have been received again\n",
+		restored, len(chosen))
 	return chosen, err
 }
 
@@ -168,18 +170,18 @@ func (cmd *archiveRestore) Run(ctx context.Context, c *console) error {
 
 type archiveReplay struct {
 	archiveChoice
-	ToHandler string `placeholder:"NAME" help:"Only to this handler; by default to those that had them."`
-	Pace      int    `placeholder:"N" help:"Maximum deliveries per second; 0 is no limit."`
+	ToHandler string `placeholder:"NAME" help:"Deliver only to this handler. By default, each message goes to the handlers that received it before."`
+	Pace      int    `placeholder:"N" help:"Maximum deliveries per second; 0 means no limit."`
 	waitFlags
 }
 
 func (cmd *archiveReplay) Run(ctx context.Context, c *console) error {
-	db, err := postgres.Open(ctx, cmd.DatabaseURL, 2) // a job is made over two connections
+	db, err := postgres.Open(ctx, cmd.DatabaseURL, 2) // creating a job takes two connections
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	day, _ := time.Parse(time.DateOnly, cmd.Day) // restore says if it is none
+	day, _ := time.Parse(time.DateOnly, cmd.Day) // restore reports an invalid date
 	job := &inbox.Job{Action: inbox.JobReplay, Pace: cmd.Pace, Filter: inbox.Filter{Status: inbox.Done, From: day, To: day.AddDate(0, 0, 1)}}
 	if cmd.ToHandler != "" {
 		if job.ToHandler, err = db.HandlerNamed(ctx, cmd.ToHandler); err != nil {

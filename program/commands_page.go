@@ -13,17 +13,17 @@ import (
 //go:generate sh -c "go run ../cmd/inboxd help --markdown >../docs/commands.md"
 //go:generate sh -c "go run ../cmd/inboxd help serve --markdown >../docs/settings.md"
 
-// exitStatuses are those of all commands.
+// exitStatuses lists the exit statuses that all commands share.
 var exitStatuses = []struct {
 	status  int
 	meaning string
 }{
-	{0, "done"},
-	{1, "failed, or a check found something"},
-	{exitUsage, "the command line or a value is wrong"},
-	{exitNotFound, "not found"},
+	{0, "success"},
+	{1, "the command failed, or a check found a problem"},
+	{exitUsage, "the command line or a value is invalid"},
+	{exitNotFound, "the named object was not found"},
 	{exitConflict, "conflict, such as a name that is taken"},
-	{exitRefused, "the token was refused"},
+	{exitRefused, "the API token was refused"},
 }
 
 // manyCommands is how many commands have a flag that the page explains before them all.
@@ -184,9 +184,9 @@ func writeSettingsPage(w io.Writer, serve *kong.Node) error {
 
 # Settings
 
-The settings of ` + "`inboxd serve`" + `. Each is a flag and a variable of the environment; the flag wins. A wrong one
-ends the start, and every mistake is named at once. A list has commas between its items. A duration is written such as
-` + "`1m30s`" + `.
+These are the settings of ` + "`inboxd serve`" + `. Each is available as a flag and as an environment variable; the flag
+takes precedence. If settings are invalid, the server lists all errors and does not start. Separate the items of a list
+with commas. Write durations like ` + "`1m30s`" + `.
 `)
 	for _, group := range flagGroups(serve) {
 		title := group.title
@@ -196,7 +196,7 @@ ends the start, and every mistake is named at once. A list has commas between it
 		case "Flags":
 			title = "General"
 		}
-		fmt.Fprintf(&page, "\n## %s\n\n| flag | environment | default | |\n|---|---|---|---|\n", title)
+		fmt.Fprintf(&page, "\n## %s\n\n| flag | environment | default | description |\n|---|---|---|---|\n", title)
 		for _, flag := range group.flags {
 			value := defaultOf(serve, flag)
 			if flag.IsBool() {

@@ -15,10 +15,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// completionCommand prints what makes a shell complete inboxd's command line. The script asks inboxd itself for the
-// words, so it needs no renewal with a new version.
+// completionCommand prints a shell completion script. The script asks the inboxd binary for candidates, so it stays
+// valid after an upgrade.
 type completionCommand struct {
-	Shell string `arg:"" enum:"bash,zsh,fish" help:"bash, zsh or fish."`
+	Shell string `arg:"" enum:"bash,zsh,fish" help:"Shell for which to print the script: bash, zsh or fish."`
 }
 
 func (cmd *completionCommand) Run(c *console) error {
@@ -26,10 +26,11 @@ func (cmd *completionCommand) Run(c *console) error {
 	return err
 }
 
-// completionScripts call "inboxd complete -- WORD…" with the words up to the cursor, the last of which may be empty, and get
-// lines of a word, a tab and its help. Where there are none, files are completed.
+// completionScripts call "inboxd complete -- WORD…" with the words up to the cursor; the last word may be empty. Each
+// output line is a candidate, a tab and its help text. Without candidates, the scripts complete file names.
 var completionScripts = map[string]string{
-	"bash": `# To have it now: source <(inboxd completion bash). To keep it: write it to ~/.local/share/bash-completion/completions/inboxd
+	"bash": `# To enable in the current shell: source <(inboxd completion bash)
+# To install permanently, save this script as ~/.local/share/bash-completion/completions/inboxd
 _inboxd() {
     local line
     COMPREPLY=()
@@ -40,7 +41,8 @@ _inboxd() {
 complete -o default -F _inboxd inboxd
 `,
 	"zsh": `#compdef inboxd
-# To have it now: source <(inboxd completion zsh). To keep it: write it to _inboxd in a directory of $fpath.
+# To enable in the current shell: source <(inboxd completion zsh)
+# To install permanently, save this script as _inboxd in a directory of $fpath.
 _inboxd() {
     local -a found
     local line
@@ -59,7 +61,8 @@ else
     compdef _inboxd inboxd
 fi
 `,
-	"fish": `# To have it now: inboxd completion fish | source. To keep it: write it to ~/.config/fish/completions/inboxd.fish
+	"fish": `# To enable in the current shell: inboxd completion fish | source
+# To install permanently, save this script as ~/.config/fish/completions/inboxd.fish
 function __inboxd_complete
     set -l words (commandline -opc)
     set -l found ($words[1] complete -- $words[2..-1] (commandline -ct) 2>/dev/null)
@@ -77,7 +80,7 @@ type completeCommand struct {
 	Words []string `arg:"" optional:""`
 }
 
-// completionPatience is how long somebody who has pressed a key waits for names. Tests wait longer.
+// completionPatience limits how long completion waits for names from the server. Tests raise it.
 var completionPatience = 2 * time.Second
 
 func (cmd *completeCommand) Run(ctx context.Context, k *kong.Kong, c *console) error {
@@ -93,7 +96,7 @@ func (cmd *completeCommand) Run(ctx context.Context, k *kong.Kong, c *console) e
 
 type completion struct{ text, help string }
 
-// nameOf says of what a value is the name: of a source, a handler or a provider; "" if of none.
+// nameOf returns the kind of object that a flag or argument names: "source", "handler", "provider", or "".
 func nameOf(node *kong.Node, v *kong.Value) string {
 	name := v.Name
 	if v.Flag == nil && name == "name" && node.Name != "create" {
@@ -109,13 +112,13 @@ func nameOf(node *kong.Node, v *kong.Value) string {
 	return ""
 }
 
-// complete returns what the last of the words can be.
+// complete returns the candidates for the last word.
 func complete(ctx context.Context, node *kong.Node, words []string) []completion {
 	if len(words) == 0 {
 		words = []string{""}
 	}
 	last := words[len(words)-1]
-	var of *kong.Flag // whose value comes next
+	var of *kong.Flag // the flag whose value comes next
 	arguments, flags := 0, true
 	given := make(map[string]string) // values of flags
 	values := func(v *kong.Value) (found []completion) {
@@ -130,7 +133,7 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 	}
 	for _, word := range words[:len(words)-1] {
 		switch {
-		case of != nil && word == "=": // bash makes it a word of its own
+		case of != nil && word == "=": // bash passes = as a separate word
 		case of != nil:
 			given[of.Name], of = word, nil
 		case flags && word == "--":
@@ -181,7 +184,7 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 	return startingWith(last, "", found)
 }
 
-// settingOf returns what a flag will be: as given, from the environment, or its default.
+// settingOf returns the effective value of a flag: from the command line, else the environment, else its default.
 func settingOf(node *kong.Node, name string, given map[string]string) string {
 	flag := findFlag(node, "--"+name)
 	if text, ok := given[name]; ok || flag == nil {
@@ -195,7 +198,7 @@ func settingOf(node *kong.Node, name string, given map[string]string) string {
 	return flag.Default
 }
 
-// listed returns what stands before the last item of a flag that takes several.
+// listed returns the part of a list flag's value before its last item.
 func listed(flag *kong.Flag, value string) string {
 	if !flag.IsSlice() {
 		return ""
@@ -232,7 +235,7 @@ func findChild(node *kong.Node, name string) *kong.Node {
 	return node.Children[i]
 }
 
-// choices returns the values that a flag or argument can have, if they are few.
+// choices returns the allowed values of a flag or argument, or nil if it is not an enum.
 func choices(v *kong.Value) []string {
 	if v.Enum != "" {
 		return v.EnumSlice()
@@ -244,7 +247,7 @@ func choices(v *kong.Value) []string {
 	return choicesOf[t]
 }
 
-// choicesOf are the values of types of the API.
+// choicesOf lists the values of the API's enum types.
 var choicesOf = map[reflect.Type][]string{
 	reflect.TypeFor[client.Status](): texts(inbox.Statuses()),
 	reflect.TypeFor[client.DeliveryStatus](): texts(slices.DeleteFunc(inbox.Statuses(), func(s inbox.Status) bool {

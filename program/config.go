@@ -10,14 +10,15 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// fromEnvironment are the flags that INBOXD_{FLAG} stands for in any command. serve takes all of its flags from there.
+// fromEnvironment lists the flags that any command reads from INBOXD_{FLAG}. Only serve reads all of its flags from
+// the environment.
 var fromEnvironment = []string{
 	"database-url", "secret-keys", "secret-keys-file", "providers-dir", "api", "token", "listen", "admin-listen",
 	"log-level", "archive",
 }
 
-// keepSettings takes the variables of all other flags away: one that happens to be set, such as INBOXD_SOURCE, must
-// not filter a list, and INBOXD_RESET must not forget data.
+// keepSettings removes the environment variables of all other flags. A variable that happens to be set must have no
+// effect: INBOXD_SOURCE must not filter a list, and INBOXD_RESET must not delete data.
 func keepSettings(k *kong.Kong) error {
 	return kong.Visit(k.Model, func(node kong.Visitable, next kong.Next) error {
 		if command, ok := node.(*kong.Node); ok && command.Name != "serve" {
@@ -31,10 +32,10 @@ func keepSettings(k *kong.Kong) error {
 	})
 }
 
-// defaultConfig is what a gateway is made of that was given no settings: then those of their tags hold.
+// defaultConfig returns a gateway configuration with the default settings from the struct tags.
 func defaultConfig(databaseURL string) gateway.Config {
 	cfg := gateway.Config{DatabaseURL: databaseURL, Version: buildVersion()}
-	parser, err := kong.New(&cfg.Settings, withTexts)
+	parser, err := kong.New(&cfg.Settings)
 	if err == nil {
 		_, err = parser.Parse(nil)
 	}
@@ -44,8 +45,8 @@ func defaultConfig(databaseURL string) gateway.Config {
 	return cfg
 }
 
-// tuneGC lets the heap grow to five times what lives in it, some 20 MB, before it is collected: at
-// saturation a sixth of the gateway's CPU went into collections. GOGC, if set, is obeyed.
+// tuneGC lets the heap grow to five times its live size (about 20 MB) before a collection. With Go's default,
+// collections took a sixth of the gateway's CPU time at full load. GOGC takes precedence if it is set.
 func tuneGC() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(400)

@@ -16,8 +16,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// keyboard returns standard input if a person sits at a terminal and can answer a question, and otherwise nil. Some CI
-// systems give their jobs a terminal at which nobody sits.
+// keyboard returns standard input if the session is interactive, and nil otherwise. It also checks the variable CI,
+// because some CI systems give their jobs an unattended terminal.
 func keyboard(stdout, stderr io.Writer) io.Reader {
 	for _, stream := range []any{os.Stdin, stdout, stderr} {
 		// Not isTerminal: /dev/null is a character device, too.
@@ -31,8 +31,8 @@ func keyboard(stdout, stderr io.Writer) io.Reader {
 	return os.Stdin
 }
 
-// connectForSecrets is connect for a command that sends a source's secrets. It asks a person before a secret is stored
-// that seems to be something else, such as a placeholder. Scripts are never asked.
+// connectForSecrets is like connect, for commands that send a source's secrets. In an interactive session, the client
+// asks for confirmation if a value doesn't look like a secret, such as a placeholder. It never prompts a script.
 func (f *remoteFlags) connectForSecrets(c *console) (*client.Client, error) {
 	api, err := f.connect()
 	if c.keyboard == nil {
@@ -44,8 +44,8 @@ func (f *remoteFlags) connectForSecrets(c *console) (*client.Client, error) {
 	return api, err
 }
 
-// confirmingClient asks the API to be strict. If that alone is why a request is refused, it asks the person, and then
-// repeats the request without the preference.
+// confirmingClient asks the API for strict validation. If only strict validation rejects a request, the client prompts
+// the user, and on confirmation repeats the request without it.
 type confirmingClient struct {
 	next    client.HttpRequestDoer
 	console *console
@@ -64,7 +64,7 @@ func (d *confirmingClient) Do(request *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(io.LimitReader(response.Body, 1<<20))
 	_ = response.Body.Close()
 	if err != nil {
-		return nil, fmt.Errorf("read the answer: %w", err)
+		return nil, fmt.Errorf("read the response: %w", err)
 	}
 	response.Body = io.NopCloser(bytes.NewReader(body))
 	var problem client.Problem
@@ -85,7 +85,7 @@ func (d *confirmingClient) Do(request *http.Request) (*http.Response, error) {
 	return d.next.Do(request)
 }
 
-// confirm asks a question. The end of the input and an interrupt mean no.
+// confirm asks a yes/no question. End of input and an interrupt count as no.
 func (c *console) confirm(ctx context.Context, question string) bool {
 	fmt.Fprintf(c.err, "%s [y/N] ", question)
 	typed := make(chan string, 1)
@@ -101,7 +101,7 @@ func (c *console) confirm(ctx context.Context, question string) bool {
 	}
 }
 
-// warn prints a warning of the API, unless a person has just seen it and agreed.
+// warn prints a warning from the API, unless the user has just confirmed it.
 func (c *console) warn(text string) {
 	if !c.confirmed {
 		fmt.Fprintf(c.err, "warning: %s\n", foreign(text))

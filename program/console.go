@@ -9,19 +9,19 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// console is where commands print.
+// console holds the streams of a command, and the state that all commands share.
 type console struct {
 	out io.Writer // results
-	err io.Writer // logs and complaints
+	err io.Writer // logs, warnings and errors
 
 	functions map[string]HandlerFunc
 	times     timeFlags
 
-	keyboard  io.Reader // where a person answers questions; nil until one may be asked
-	confirmed bool      // a person has seen a warning and agreed
+	keyboard  io.Reader // answers to prompts; nil until a command needs to prompt
+	confirmed bool      // the user has confirmed a warning
 }
 
-// exitError ends the program with a status and no further word.
+// exitError makes the program exit with this status, without printing an error.
 type exitError int
 
 func (e exitError) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
@@ -35,7 +35,7 @@ func isTerminal(w io.Writer) bool {
 	return err == nil && info.Mode()&os.ModeCharDevice != 0
 }
 
-// commandLine is the actor of commands that work on the database.
+// commandLine returns the audit log's actor for commands that access the database directly.
 func commandLine() inbox.Actor {
 	name := "command line"
 	if u, err := user.Current(); err == nil {

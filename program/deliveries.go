@@ -18,15 +18,15 @@ import (
 type deliveriesCommand struct {
 	List    deliveriesList    `cmd:"" help:"List deliveries, newest message first."`
 	Get     deliveriesGet     `cmd:"" help:"Show a delivery with its failed attempts."`
-	Request deliveriesRequest `cmd:"" help:"Print a curl command that sends a signed delivery to your own machine."`
-	Retry   deliveriesRetry   `cmd:"" help:"Retry failed and parked deliveries now, by id or by filter."`
+	Request deliveriesRequest `cmd:"" help:"Print a curl command that sends a signed copy of a delivery to your own machine, for debugging a handler."`
+	Retry   deliveriesRetry   `cmd:"" help:"Retry failed and parked deliveries immediately. Select them by ID or with filter flags."`
 }
 
-// deliveryFilter is what deliveries are chosen by, beside their status.
+// deliveryFilter selects deliveries by everything except their status.
 type deliveryFilter struct {
 	filterFlags
-	ErrorClass     *client.ListDeliveriesParamsErrorClass `placeholder:"CLASS" help:"Any attempt had this error class."`
-	ResponseStatus *int                                   `placeholder:"N" help:"Any attempt got this status."`
+	ErrorClass     *client.ListDeliveriesParamsErrorClass `placeholder:"CLASS" help:"Select deliveries with any attempt that failed with this class of error."`
+	ResponseStatus *int                                   `placeholder:"N" help:"Select deliveries with any attempt that received this HTTP status code."`
 }
 
 func collectDeliveries(
@@ -39,7 +39,7 @@ func collectDeliveries(
 	})
 }
 
-// jobFilter is the filter as jobs take it.
+// jobFilter converts the flags to the filter of a job.
 func (f *deliveryFilter) jobFilter() client.JobFilter {
 	return client.JobFilter{
 		Source: f.Source, Handler: f.Handler, MessageType: f.Type, MessageID: f.MessageID, BizKey: f.BizKey, OrderingKey: f.OrderingKey,
@@ -47,12 +47,12 @@ func (f *deliveryFilter) jobFilter() client.JobFilter {
 	}
 }
 
-// failedFilter also chooses by a cause, as parkedCauses shows it.
+// failedFilter also selects by the cause of the last failure, as parkedCauses shows it.
 type failedFilter struct {
 	deliveryFilter
-	LastErrorClass *client.JobFilterLastErrorClass `placeholder:"CLASS" help:"Error class of the last attempt."`
+	LastErrorClass *client.JobFilterLastErrorClass `placeholder:"CLASS" help:"Select deliveries whose last attempt failed with this class of error."`
 
-	LastResponseStatus *int `placeholder:"N" help:"Response status of the last attempt; 0 is no response."`
+	LastResponseStatus *int `placeholder:"N" help:"Select deliveries whose last attempt received this HTTP status code; 0 means no response."`
 }
 
 func (f *failedFilter) jobFilter() client.JobFilter {
@@ -61,7 +61,7 @@ func (f *failedFilter) jobFilter() client.JobFilter {
 	return filter
 }
 
-// params is the filter as the list takes it.
+// params converts the flags to the parameters of a list request.
 func (f *failedFilter) params() client.ListDeliveriesParams {
 	return client.ListDeliveriesParams{
 		Source: f.Source, Handler: f.Handler, MessageType: f.Type, MessageID: f.MessageID, BizKey: f.BizKey,
@@ -75,9 +75,9 @@ type deliveriesList struct {
 	remoteFlags
 	pageFlags
 	failedFilter
-	Status  *client.DeliveryStatus `placeholder:"S" help:"With this status; parked is MANUAL_REQUIRED."`
-	Job     *string                `placeholder:"N" help:"Only deliveries that this job has moved."`
-	Skipped *bool                  `help:"With --job: the deliveries that it skipped instead."`
+	Status  *client.DeliveryStatus `placeholder:"S" help:"Filter by delivery status; parked means MANUAL_REQUIRED."`
+	Job     *string                `placeholder:"N" help:"List only the deliveries that the job with this number has acted on."`
+	Skipped *bool                  `help:"With --job, list the deliveries that the job skipped instead."`
 }
 
 func (cmd *deliveriesList) Run(ctx context.Context, c *console) error {
@@ -104,8 +104,8 @@ func deliveryTable(w io.Writer, deliveries []client.Delivery) {
 
 type deliveriesRequest struct {
 	remoteFlags
-	ID string  `arg:"" help:"The delivery's id, such as 83.6."`
-	To *string `placeholder:"URL" help:"Where to send it; by default http://localhost:3000 and the handler's path."`
+	ID string  `arg:"" help:"ID of the delivery, such as 83.6, as inboxd deliveries list shows it."`
+	To *string `placeholder:"URL" help:"URL that the curl command calls. The default is http://localhost:3000 with the path of the handler's URL."`
 }
 
 func (cmd *deliveriesRequest) Run(ctx context.Context, c *console) error {
@@ -127,7 +127,7 @@ func (cmd *deliveriesRequest) Run(ctx context.Context, c *console) error {
 
 type deliveriesGet struct {
 	remoteFlags
-	ID string `arg:"" help:"The delivery's id, such as 83.6."`
+	ID string `arg:"" help:"ID of the delivery, such as 83.6, as inboxd deliveries list shows it."`
 }
 
 func (cmd *deliveriesGet) Run(ctx context.Context, c *console) error {
@@ -149,18 +149,18 @@ func (cmd *deliveriesGet) Run(ctx context.Context, c *console) error {
 	})
 }
 
-// deliveriesRetry takes what is FAILED as well as what is parked, so that nobody has to know at night which it is.
+// deliveriesRetry accepts both FAILED and parked deliveries, so that the operator doesn't need to know the status.
 type deliveriesRetry struct {
 	remoteFlags
-	ID string `arg:"" optional:"" help:"${delivery_id}"`
+	ID string `arg:"" optional:"" help:"A delivery's ID, a message's number or the provider's message ID. Omit it to select deliveries with filter flags."`
 	failedFilter
 	jobFlags
 	waitFlags
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
-	Note   *string `placeholder:"TEXT" help:"A longer note for the audit log."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
+	Note   *string `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *deliveriesRetry) Validate() error {
 	many := !reflect.DeepEqual(cmd.jobFilter(), client.JobFilter{}) || !reflect.DeepEqual(cmd.jobFlags, jobFlags{})
 	if many == (cmd.ID != "") {
@@ -192,7 +192,7 @@ func (cmd *deliveriesRetry) Run(ctx context.Context, c *console) error {
 		action := client.ParkedAction{ClaimSeq: d.ClaimSeq, Reason: cmd.Reason, Note: cmd.Note}
 		now, err := client.Read[client.Delivery](api.RetryDelivery(ctx, d.ID, action))
 		if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusConflict {
-			continue // its regular retry has just begun
+			continue // its scheduled retry has just started
 		}
 		if err != nil {
 			return err
@@ -221,7 +221,7 @@ func (cmd *deliveriesRetry) Run(ctx context.Context, c *console) error {
 	return exitError(exitConflict)
 }
 
-// deliveriesOf returns the deliveries of a message, or the one that the id is of.
+// deliveriesOf returns the delivery with this ID or, if id names a message, all deliveries of that message.
 func deliveriesOf(ctx context.Context, api *client.Client, id string) ([]client.Delivery, error) {
 	if _, err := inbox.ParseDelivery(id); err == nil {
 		found, err := client.Read[client.DeliveryDetail](api.GetDelivery(ctx, id))
@@ -233,7 +233,7 @@ func deliveriesOf(ctx context.Context, api *client.Client, id string) ([]client.
 	return found.Deliveries, err
 }
 
-// attemptDetail says in a line what came of an attempt, how long it took, and what the handler answered.
+// attemptDetail formats an attempt's result, duration and response body as one line.
 func attemptDetail(result string, duration *string, body string) foreign {
 	if duration != nil {
 		result += " in " + *duration

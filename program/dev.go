@@ -27,14 +27,14 @@ import (
 )
 
 type devCommand struct {
-	DatabaseURL string `type:"url" placeholder:"URL" help:"Your own PostgreSQL; by default a private one runs in --dir."`
-	Dir         string `default:".inboxd" help:"Where the private PostgreSQL and the operators' token are kept."`
-	Listen      string `default:"127.0.0.1:8080" help:"Public listener; if it is taken, a free port."`
-	AdminListen string `default:"127.0.0.1:8081" help:"Operators' listener; if it is taken, a free port."`
-	Existing    bool   `help:"Use your database even if it has sources that inboxd dev didn't create."`
-	Once        bool   `help:"Exit after the demonstration; exit status 0 only if every step passed."`
-	Reset       bool   `help:"Delete the private PostgreSQL's data first."`
-	LogLevel    string `default:"warn" enum:"debug,info,warn,error" help:"debug, info, warn or error."`
+	DatabaseURL string `type:"url" placeholder:"URL" help:"URL of your own PostgreSQL database. By default, inboxd starts a private server in --dir."`
+	Dir         string `default:".inboxd" help:"Directory for the private PostgreSQL server's data, the API token and the encryption key."`
+	Listen      string `default:"127.0.0.1:8080" help:"Address on which to receive webhooks. If it is in use, inboxd picks a free port."`
+	AdminListen string `default:"127.0.0.1:8081" help:"Address of the operators' API and the web console. If it is in use, inboxd picks a free port."`
+	Existing    bool   `help:"Use the database of --database-url even if it contains sources that inboxd dev didn't create."`
+	Once        bool   `help:"Exit after the demo. The exit status is 0 only if every step passed."`
+	Reset       bool   `help:"Delete the data of the private PostgreSQL server before starting."`
+	LogLevel    string `default:"warn" enum:"debug,info,warn,error" help:"Minimum level of log messages: debug, info, warn or error."`
 }
 
 // The demonstration's source and handler.
@@ -96,7 +96,7 @@ func (cmd *devCommand) Run(ctx context.Context, c *console) (err error) {
 		return err
 	}
 
-	// The demonstration's end, with --once, ends the rest as Ctrl-C does.
+	// With --once, the end of the demonstration stops the gateway, like Ctrl-C.
 	running, end := context.WithCancel(ctx)
 	defer end()
 	group, running := errgroup.WithContext(running)
@@ -113,7 +113,7 @@ func (cmd *devCommand) Run(ctx context.Context, c *console) (err error) {
 			}
 			link, err := d.link(running, databaseURL)
 			if err != nil {
-				d.say("the console asks for the token: " + err.Error())
+				d.say("can't create a sign-in link, so sign in to the console with the token: " + err.Error())
 			}
 			d.invite(link, cmd.shownURL(databaseURL), filepath.Join(cmd.Dir, secretKeyFile))
 		}
@@ -122,7 +122,8 @@ func (cmd *devCommand) Run(ctx context.Context, c *console) (err error) {
 	return group.Wait()
 }
 
-// shownURL returns the database's URL as a word for a shell, or a variable if it has a password of the user's.
+// shownURL returns the database URL, quoted for a shell. If the URL contains the user's own password, it returns a
+// reference to the environment variable instead.
 func (cmd *devCommand) shownURL(databaseURL string) string {
 	cfg, err := dsn.ParsePostgreSQL(databaseURL)
 	if cmd.DatabaseURL != "" && (err != nil || strings.Contains(cfg.ConnString(), "password=")) {
@@ -134,7 +135,7 @@ func (cmd *devCommand) shownURL(databaseURL string) string {
 func (cmd *devCommand) prepareDir(ctx context.Context) error {
 	if cmd.Reset {
 		if cmd.DatabaseURL != "" {
-			return errors.New("--reset forgets the private PostgreSQL; with --database-url there is none")
+			return errors.New("--reset deletes the private PostgreSQL's data, so it can't be combined with --database-url")
 		}
 		if err := devpg.Remove(ctx, filepath.Join(cmd.Dir, "postgres")); err != nil {
 			return err
@@ -148,7 +149,7 @@ func (cmd *devCommand) prepareDir(ctx context.Context) error {
 
 const tokenFile = "token"
 
-// refuseOthers keeps dev's source, handler, token and deliveries out of somebody's installation.
+// refuseOthers returns an error if the database belongs to a real installation, which dev must not modify.
 func refuseOthers(ctx context.Context, databaseURL string) error {
 	db, err := postgres.Open(ctx, databaseURL, 1)
 	if err != nil {
@@ -159,19 +160,19 @@ func refuseOthers(ctx context.Context, databaseURL string) error {
 	if err != nil || len(names) == 0 {
 		return err
 	}
-	return fmt.Errorf("the database has sources that inboxd dev hasn't made, such as %s. It would migrate the schema, "+
-		"register a source, a handler and an admin's token, and deliver what waits. Run it without --database-url and "+
-		"INBOXD_DATABASE_URL, or with --existing to use this database all the same", names[0])
+	return fmt.Errorf("the database has sources that inboxd dev didn't create, such as %s. inboxd dev would migrate "+
+		"the schema, register a source, a handler and an admin token, and deliver pending messages. Run it without "+
+		"--database-url and INBOXD_DATABASE_URL, or add --existing to use this database anyway", names[0])
 }
 
 const (
-	// devToken is how the names of dev's tokens begin.
+	// devToken is the name prefix of the tokens that dev creates.
 	devToken = "dev-"
-	// devTokenLife bounds the life of one whose process was killed.
+	// devTokenLife limits how long a token stays valid if its process is killed before revoking it.
 	devTokenLife = 7 * 24 * time.Hour
 )
 
-// token makes the operators' token, or returns that of a start that was killed.
+// token creates an API token, or reuses the token of an earlier run that was killed.
 func (cmd *devCommand) token(ctx context.Context, databaseURL string) (string, error) {
 	db, err := postgres.Open(ctx, databaseURL, 1)
 	if err != nil {
@@ -196,7 +197,7 @@ func (cmd *devCommand) token(ctx context.Context, databaseURL string) (string, e
 
 const devActor = "inboxd dev"
 
-// endToken revokes the token: it is an admin's, and was printed.
+// endToken revokes the token, because it has the admin role and was printed to the terminal.
 func (cmd *devCommand) endToken(ctx context.Context, databaseURL, token string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -217,8 +218,8 @@ func (cmd *devCommand) endToken(ctx context.Context, databaseURL, token string) 
 
 const secretKeyFile = "secret-key"
 
-// secretKey returns the key that the last start sealed secrets with, or makes one. --reset keeps it: a database
-// of the operator's own outlives the private one.
+// secretKey returns the encryption key of the previous run, or creates one. --reset keeps the key, because the user's
+// own database may contain secrets that were encrypted with it.
 func (cmd *devCommand) secretKey() (string, error) {
 	path := filepath.Join(cmd.Dir, secretKeyFile)
 	if err := gateway.MakeKeys(path, "dev"); err != nil {
@@ -227,7 +228,7 @@ func (cmd *devCommand) secretKey() (string, error) {
 	return gateway.ReadKeys(path)
 }
 
-// freeOr returns the address, or a free port of loopback if somebody listens there.
+// freeOr returns address, or a free loopback port if address is in use.
 func freeOr(address string) string {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
@@ -254,7 +255,8 @@ type dev struct {
 
 func (d *dev) say(text string) { fmt.Fprintf(d.out, "%s  %s\n", time.Now().Format(clock), text) }
 
-// demonstrate shows the main job on real input. It returns an error as soon as a step doesn't hold.
+// demonstrate sends a signed, a duplicate and a forged webhook, and checks the responses and the delivery. It returns
+// an error at the first step that fails.
 func (d *dev) demonstrate(ctx context.Context, cfg *gateway.Config) error {
 	echo, err := startEcho()
 	if err != nil {
@@ -278,14 +280,14 @@ func (d *dev) demonstrate(ctx context.Context, cfg *gateway.Config) error {
 		return err
 	}
 	if first.status != http.StatusOK || first.duplicate {
-		return errors.New("a signed event must be answered 200 and stored")
+		return errors.New("the signed event was not stored with status 200")
 	}
 	again, err := d.step(ctx, "the same again", signed)
 	if err != nil {
 		return err
 	}
 	if again.status != http.StatusOK || !again.duplicate || again.message != first.message {
-		return errors.New("the same event must be answered 200 and recognised")
+		return errors.New("the repeated event was not recognised as a duplicate with status 200")
 	}
 	forgery, err := verifier.Sign(providers.Draft{Path: "/in/" + demoSource, Now: time.Now(), Forge: true})
 	if err != nil {
@@ -296,7 +298,7 @@ func (d *dev) demonstrate(ctx context.Context, cfg *gateway.Config) error {
 		return err
 	}
 	if forged.status != http.StatusUnauthorized {
-		return errors.New("a forged event must be answered 401")
+		return errors.New("the forged event was not refused with status 401")
 	}
 
 	step, cancel := context.WithTimeout(ctx, stepTimeout)
@@ -323,8 +325,8 @@ func (d *dev) step(ctx context.Context, name string, signed *providers.Request) 
 	return answer, nil
 }
 
-// register makes the demonstration's source and handler through the operators' API, or points the handler of
-// an earlier start at this one's URL.
+// register creates the demonstration's source and handler through the API. If an earlier run created the handler,
+// register updates its URL.
 func (d *dev) register(ctx context.Context, echoURL string) error {
 	_, err := client.Read[client.Source](d.api.CreateSource(ctx, client.NewSource{
 		Name: demoSource, Provider: "stripe", Secrets: []string{"whsec_" + randomText(24)},
@@ -345,13 +347,14 @@ func (d *dev) register(ctx context.Context, echoURL string) error {
 	return nil
 }
 
-// nameTaken reports whether the API has refused a name that something else has.
+// nameTaken reports whether the API refused a name because it is already in use.
 func nameTaken(err error) bool {
 	refusal, ok := errors.AsType[*client.Error](err)
 	return ok && refusal.Status == http.StatusConflict
 }
 
-// awaitDone waits for the delivery to the demonstration's handler: others that subscribe may be away.
+// awaitDone waits until the message is delivered to the demonstration's handler. It ignores other subscribed handlers,
+// which may be down.
 func (d *dev) awaitDone(ctx context.Context, message string) error {
 	for {
 		m, err := client.Read[client.MessageDetail](d.api.GetMessage(ctx, message))
@@ -368,11 +371,11 @@ func (d *dev) awaitDone(ctx context.Context, message string) error {
 	}
 }
 
-// linkLife is how long the printed link signs in.
+// linkLife is how long the printed sign-in link is valid.
 const linkLife = 10 * time.Minute
 
-// link returns the console's URL, which signs in once. Browsers send nobody what follows the #, and the page takes it
-// out of the history.
+// link returns a console URL that signs the user in once. The credential is in the fragment, which browsers don't send
+// to servers. The page removes it from the browser history.
 func (d *dev) link(ctx context.Context, databaseURL string) (string, error) {
 	page := d.admin + "/console/"
 	db, err := postgres.Open(ctx, databaseURL, 1)
@@ -391,27 +394,27 @@ func (d *dev) link(ctx context.Context, databaseURL string) (string, error) {
 	return page + "#once=" + text, err
 }
 
-// invite prints what can be done now.
+// invite prints the URLs and the commands to try next.
 func (d *dev) invite(link, databaseURL, keyFile string) {
 	self := os.Args[0]
 	if strings.Contains(self, "go-build") {
 		self = "go run ./cmd/inboxd"
 	}
 	fmt.Fprintf(d.out, `
-Look at it           %s
+Open the console     %s
   (the link signs in once, within ten minutes)
 Point providers at   %s/in/{source}
 Send a message       INBOXD_SECRET_KEYS="$(cat '%s')" %s send %s --to %s --database-url %s
-Operators' API       %s/api/v1 (to read: %s/docs)
+Operators' API       %s/api/v1 (reference: %s/docs)
   with the token     %s
-  for instance       curl -H 'Authorization: Bearer %s' %s/api/v1/messages
+  for example        curl -H 'Authorization: Bearer %s' %s/api/v1/messages
 Metrics              %s/metrics
-Ctrl-C stops everything; the data stays. --reset forgets it.
+Press Ctrl-C to stop. The data is kept; start with --reset to delete it.
 `, link, d.public, keyFile, self, demoSource, d.public, databaseURL,
 		d.admin, d.admin, d.token, d.token, d.admin, d.admin)
 }
 
-// echo is the demonstration's handler: it takes every message and answers 200.
+// echo is the demonstration's handler. It responds 200 to every request.
 type echo struct {
 	url    string
 	server *http.Server
@@ -428,14 +431,14 @@ func startEcho() (*echo, error) {
 		_, _ = io.Copy(w, r.Body)
 		select {
 		case e.ids <- r.Header.Get("Webhook-Id"):
-		default: // the demonstration is over; nobody listens
+		default: // the demonstration has ended, so ids has no reader
 		}
 	})}
 	go func() { _ = e.server.Serve(listener) }()
 	return e, nil
 }
 
-// await returns once the message has arrived; others may come before it.
+// await waits until the message with this ID arrives, and skips other messages.
 func (e *echo) await(ctx context.Context, id string) error {
 	for {
 		select {

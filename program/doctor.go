@@ -19,16 +19,16 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// doctorCommand asks an instance and, if none answers, looks at the database itself.
+// doctorCommand asks an instance for its findings. If that fails, it checks the database directly.
 type doctorCommand struct {
 	apiFlags
-	Token       string `type:"value" placeholder:"TOKEN" help:"Token of the operators' API."`
-	DatabaseURL string `type:"url" placeholder:"URL" help:"${doctor_database_url}"`
+	Token       string `type:"value" placeholder:"TOKEN" help:"Token for the operators' API."`
+	DatabaseURL string `type:"url" placeholder:"URL" help:"URL of inboxd's PostgreSQL database, which is checked directly if the API is unreachable."`
 	gateway.SecretSettings
 	printFlags
 }
 
-// lookTimeout is for each step, as something that swallows packets is a finding, and others follow.
+// lookTimeout limits each step separately, so that later steps still run if a firewall drops packets.
 const lookTimeout = 15 * time.Second
 
 func (cmd *doctorCommand) Run(ctx context.Context, c *console) error {
@@ -45,7 +45,7 @@ func (cmd *doctorCommand) Run(ctx context.Context, c *console) error {
 			if err != nil {
 				more = []inbox.Finding{{
 					Severity: inbox.SeverityError, Kind: "setting_wrong", Problem: "A setting can't be used: " + err.Error() + ".",
-					Effect: "The database could not be looked at.",
+					Effect: "The database could not be checked.",
 				}}
 			}
 			findings = append(findings, more...)
@@ -90,15 +90,15 @@ func (cmd *doctorCommand) ask(ctx context.Context) (client.FindingList, error) {
 	return found, err
 }
 
-// What is tried of the sources' URLs.
+// Limits for probing the sources' URLs.
 const (
 	triedURLs  = 3
 	tryTimeout = 4 * time.Second
 )
 
-// tryURLs sees whether the listener that providers call can be reached from here. A name that nobody resolves, a
-// certificate that has expired or a proxy that finds no inboxd keep providers away, too. A proxy may pass on the paths
-// of sources alone, so another answer says nothing.
+// tryURLs checks whether the URLs that providers call are reachable from this machine. A DNS failure, an expired
+// certificate or a proxy that can't reach inboxd would block providers too. Other responses are ignored, because a
+// proxy may forward only the paths of sources.
 func tryURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -127,8 +127,8 @@ func tryURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
 			var answer *http.Response
 			if answer, err = caller.Do(request); err == nil {
 				_ = answer.Body.Close()
-				if answer.StatusCode > http.StatusNotImplemented { // as proxies say it
-					problem = "it answers " + answer.Status
+				if answer.StatusCode > http.StatusNotImplemented { // 502 and above: a proxy can't reach inboxd
+					problem = "it responds with " + answer.Status
 				}
 			}
 		}
@@ -139,7 +139,7 @@ func tryURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
 			found = append(found, client.Finding{
 				Severity: client.SeverityWarning, Kind: "url_unreachable", Source: new(s.Name),
 				Problem:  fmt.Sprintf("The URL of the source %s can't be reached from this machine: %s.", s.Name, problem),
-				Effect:   "If its provider can't reach it either, no message comes.",
+				Effect:   "If its provider can't reach it either, no messages arrive.",
 				Commands: []string{"curl --verbose " + doctor.ShellWord(front+"/healthz")},
 			})
 		}
@@ -150,50 +150,51 @@ func tryURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
 // tokenRefused is a kind of finding.
 const tokenRefused = "token_refused"
 
-// explain says why the API can't be asked.
+// explain converts the error of an API request into a finding.
 func (cmd *doctorCommand) explain(err error) inbox.Finding {
 	f, reason := inbox.Finding{Severity: inbox.SeverityError}, strings.TrimSuffix(err.Error(), ".")
 	refusal, refused := errors.AsType[*client.Error](err)
 	stranger, strange := errors.AsType[*strangerError](err)
 	_, failed := errors.AsType[*net.OpError](err)
 	switch {
-	case strange, !refused && !failed && !errors.Is(err, context.DeadlineExceeded): // a URL that is none, or for TLS
-		f.Kind, f.Problem = "api_elsewhere", "inboxd's API can't be asked: "+reason+"."
+	case strange, !refused && !failed && !errors.Is(err, context.DeadlineExceeded): // an invalid URL, or a TLS error
+		f.Kind, f.Problem = "api_elsewhere", "inboxd's API can't be queried: "+reason+"."
 		if strange {
-			f.Problem = fmt.Sprintf("%s answers %s and isn't inboxd's API, so it got no token.", stranger.url, stranger.status)
+			f.Problem = fmt.Sprintf("%s responds with %s and isn't inboxd's API, so the token was not sent.",
+				stranger.url, stranger.status)
 		}
-		f.Effect = "Commands must know the URL of inboxd's operators' listener: its --admin-listen after http://, or after " +
-			"https:// if it has a certificate."
+		f.Effect = "Commands need the URL of inboxd's operators' listener: http:// followed by its --admin-listen " +
+			"address, or https:// if it has a certificate."
 		f.Commands = []string{"export INBOXD_API=URL"}
 		return f
 	case !refused:
 		f.Kind, f.Problem = "api_away", "inboxd's API can't be reached: "+reason+"."
-		f.Effect = "If no instance runs, providers get no answer and nothing is delivered. If one runs elsewhere, " +
-			"INBOXD_API has to say where."
+		f.Effect = "If no instance is running, providers get no response and nothing is delivered. If an instance " +
+			"runs at another address, set INBOXD_API to its URL."
 		f.Commands = []string{"inboxd serve"}
 	case refusal.Status == http.StatusUnauthorized || refusal.Status == http.StatusForbidden:
 		f.Kind, f.Problem = tokenRefused, "inboxd's API refuses the token: "+reason+"."
 		if cmd.Token == "" {
 			f.Problem = "There is no token for inboxd's API."
 		}
-		f.Effect = "No command can ask it."
+		f.Effect = "Commands that use the API will fail."
 		f.Commands = []string{"export INBOXD_TOKEN=$(inboxd tokens create NAME)"}
 	case refusal.Status == http.StatusNotFound:
 		f.Severity, f.Kind = inbox.SeverityWarning, "instance_old"
-		f.Problem = "The instance is of an earlier release, which can't examine itself."
-		f.Effect = "Install this one there, too."
+		f.Problem = "The instance runs an earlier release, which has no diagnostics."
+		f.Effect = "Upgrade the instance to the release of this command."
 	default:
-		f.Kind, f.Problem = "api_failing", "inboxd's API answers, and can't work: "+reason+"."
-		f.Effect = "Mostly its database is away, read-only or not migrated. Providers are answered 503 then."
+		f.Kind, f.Problem = "api_failing", "inboxd's API responds with an error: "+reason+"."
+		f.Effect = "Usually its database is unreachable, read-only or not migrated. In that case, providers get a 503."
 	}
 	if cmd.DatabaseURL == "" {
-		f.Effect += " With INBOXD_DATABASE_URL set, inboxd doctor looks at the database, too."
+		f.Effect += " Set INBOXD_DATABASE_URL to let inboxd doctor check the database directly."
 	}
 	return f
 }
 
-// lookAtDatabase does what an instance would. What references to secrets stand for is for the instances alone to know,
-// and without a key nothing can be said of those that are sealed.
+// lookAtDatabase runs the checks that an instance would run. It skips secret references, which only instances can
+// resolve. Without a key, it also skips encrypted secrets.
 func (cmd *doctorCommand) lookAtDatabase(ctx context.Context) ([]inbox.Finding, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -215,7 +216,7 @@ func (cmd *doctorCommand) lookAtDatabase(ctx context.Context) ([]inbox.Finding, 
 	return doctor.Examine(ctx, store, nil, nil), nil
 }
 
-// withoutKeys takes no secret for broken.
+// withoutKeys hides secret errors, because no secret can be decrypted without a key.
 type withoutKeys struct{ *postgres.DB }
 
 var _ doctor.VitalsStore = withoutKeys{}
@@ -238,7 +239,7 @@ func (s withoutKeys) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 
 func tellFindings(w io.Writer, found client.FindingList) {
 	if len(found.Items) == 0 {
-		fmt.Fprintf(w, "Nothing needs attention, says the instance %s of release %s.\n",
+		fmt.Fprintf(w, "Nothing needs attention (checked by instance %s, release %s).\n",
 			foreign(found.Instance), foreign(found.Version))
 	}
 	for i, f := range found.Items {
@@ -249,7 +250,8 @@ func tellFindings(w io.Writer, found client.FindingList) {
 	}
 }
 
-// oneLine leaves nothing in a text that could do something to a terminal. Quotes stay as a shell needs them.
+// oneLine replaces line breaks and control characters, so that text is safe to print to a terminal. It keeps quotes,
+// so that commands can still be pasted into a shell.
 func oneLine(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {

@@ -6,8 +6,8 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// examples are command lines that the help shows, by the command that they are of. A test runs each through the
-// parser, and misses none.
+// examples maps each command to the command lines that its help shows. A test parses every example, and checks that
+// every command has one.
 var examples = map[string][]string{
 	"dev":            {"inboxd dev"},
 	"serve":          {"inboxd serve --migrate --public-url https://hooks.example.com"},
@@ -19,7 +19,7 @@ var examples = map[string][]string{
 	"sources get":  {"inboxd sources get shop"},
 	"sources create": {
 		"inboxd sources create shop --provider stripe --secret-file secret.txt",
-		"inboxd sources create mock --provider stripe --mock    # for inboxd send",
+		"inboxd sources create mock --provider stripe --mock    # to test with inboxd send",
 	},
 	"sources change":         {"inboxd sources change shop --silent-after 24h"},
 	"sources delete":         {"inboxd sources delete shop"},
@@ -28,7 +28,7 @@ var examples = map[string][]string{
 	"sources secrets list":   {"inboxd sources secrets list shop"},
 	"sources secrets add":    {"inboxd sources secrets add shop --secret-file secret.txt"},
 	"sources secrets rotate": {"inboxd sources secrets rotate shop --secret-file secret.txt --overlap 24h"},
-	"sources secrets retire": {"inboxd sources secrets retire shop 8f14e45f    # an id of sources secrets list"},
+	"sources secrets retire": {"inboxd sources secrets retire shop 8f14e45f    # an ID from sources secrets list"},
 	"sources tasks list":     {"inboxd sources tasks list orders"},
 	"sources tasks retry":    {"inboxd sources tasks retry orders --all"},
 	"sources tasks discard":  {"inboxd sources tasks discard orders 17 --reason 'order was cancelled'"},
@@ -45,7 +45,7 @@ var examples = map[string][]string{
 	"handlers resume":         {"inboxd handlers resume books"},
 	"handlers secrets list":   {"inboxd handlers secrets list books"},
 	"handlers secrets rotate": {"inboxd handlers secrets rotate books --overlap 24h"},
-	"handlers secrets retire": {"inboxd handlers secrets retire books 8f14e45f    # an id of handlers secrets list"},
+	"handlers secrets retire": {"inboxd handlers secrets retire books 8f14e45f    # an ID from handlers secrets list"},
 	"handlers ping":           {"inboxd handlers ping books"},
 	"handlers blocked":        {"inboxd handlers blocked books"},
 	"handlers try":            {"inboxd handlers try 'body.amount >= 10000' --source shop"},
@@ -71,7 +71,7 @@ var examples = map[string][]string{
 		"inboxd deliveries request 1234.1 --to http://localhost:3000/events    # pipe it to sh",
 	},
 	"deliveries retry": {"inboxd deliveries retry --handler books --pace 50 --wait"},
-	"deliveries get":   {"inboxd deliveries get 1234.1    # an id of deliveries list"},
+	"deliveries get":   {"inboxd deliveries get 1234.1    # an ID from deliveries list"},
 	"lookup":           {"inboxd lookup order-123"},
 	"tail":             {"inboxd tail --source shop --since 10m"},
 	"stats":            {"inboxd stats"},
@@ -87,7 +87,7 @@ var examples = map[string][]string{
 		"inboxd parked retry --handler books --dry-run",
 		"inboxd parked retry --handler books --pace 50",
 	},
-	"parked done":    {"inboxd parked done --handler books --type invoice.paid --reason 'entered by hand'"},
+	"parked done":    {"inboxd parked done --handler books --type invoice.paid --reason 'entered manually'"},
 	"parked discard": {"inboxd parked discard --handler books --type invoice.paid --reason 'never needed'"},
 	"replay": {
 		"inboxd replay evt_123 --to-handler books",
@@ -105,7 +105,7 @@ var examples = map[string][]string{
 	"tokens create":   {"inboxd tokens create monitoring --role read --expires 90d"},
 	"tokens list":     {"inboxd tokens list"},
 	"tokens revoke":   {"inboxd tokens revoke monitoring"},
-	"secrets key":     {"export INBOXD_SECRET_KEYS=$(inboxd secrets key)    # keep it"},
+	"secrets key":     {"export INBOXD_SECRET_KEYS=$(inboxd secrets key)    # back up this key"},
 	"secrets rekey":   {"inboxd secrets rekey"},
 	"archive list":    {"inboxd archive list 2026-01"},
 	"archive restore": {"inboxd archive restore 2026-01-31 --source shop"},

@@ -11,22 +11,25 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// HandlerFunc is a handler inside this program. It runs in the transaction, on inboxd's own database, that ends the
-// delivery as DONE: what it writes with tx and that it was done commit together, or not at all, so it needs no
-// receiver.Once for that. An error, which must hold neither secrets nor payload, takes all back and the delivery is
-// tried again, when RetryAfter says, or parked if it is Permanent.
+// HandlerFunc is a handler that runs inside this program.
+//
+// It runs in the transaction that marks the delivery as DONE in inboxd's database. Its writes through tx commit
+// atomically with that status, so it doesn't need receiver.Once.
+//
+// If it returns an error, the transaction is rolled back and the delivery is retried. Use RetryAfter to choose the
+// delay, or Permanent to park the delivery. The error must not contain secrets or payload.
 type HandlerFunc func(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error
 
-// Permanent marks an error of a HandlerFunc that no retry can cure: the delivery is parked at once.
+// Permanent marks an error of a HandlerFunc that a retry can't fix. The delivery is parked immediately.
 func Permanent(err error) error { return &inbox.PermanentError{Err: err} }
 
-// RetryAfter marks an error of a HandlerFunc that says when to try again, such as for an order that is locked: after so
-// long, at most 7 days, whatever the handler's backoff is.
+// RetryAfter marks an error of a HandlerFunc with the delay before the next attempt, for example when an order is
+// locked. The delay overrides the handler's backoff, and is limited to 7 days.
 func RetryAfter(after time.Duration, err error) error {
 	return &inbox.RetryError{Err: err, After: after}
 }
 
-// functionsOf are the program's functions as the gateway takes them.
+// functionsOf converts the program's handlers to the gateway's type.
 func functionsOf(handlers map[string]HandlerFunc) map[string]gateway.Function {
 	functions := make(map[string]gateway.Function, len(handlers))
 	for name, handle := range handlers {

@@ -14,16 +14,16 @@ import (
 
 type handlersCommand struct {
 	List    handlersList          `cmd:"" help:"List the handlers."`
-	Get     handlersGet           `cmd:"" help:"Show a handler."`
-	Create  handlersCreate        `cmd:"" help:"Create a handler, and print its signing secret once."`
-	Change  handlersChange        `cmd:"" aliases:"update" help:"Change a handler; omitted flags keep their values."`
-	Delete  handlersDelete        `cmd:"" help:"Delete a handler; its unfinished deliveries end as DISCARDED."`
-	Pause   handlersPause         `cmd:"" help:"Pause deliveries to a handler; its backlog is kept."`
-	Resume  handlersResume        `cmd:"" help:"Resume deliveries to a handler, including its backlog."`
-	Secrets handlerSecretsCommand `cmd:"" help:"Manage a handler's signing secrets."`
-	Ping    handlersPing          `cmd:"" help:"Send a handler a test delivery now; exit status 1 if it doesn't answer 2xx."`
-	Blocked handlersBlocked       `cmd:"" help:"List a handler's ordering keys that a failed delivery blocks."`
-	Try     handlersTry           `cmd:"" help:"Test a subscription on the latest messages."`
+	Get     handlersGet           `cmd:"" help:"Show a handler and its health."`
+	Create  handlersCreate        `cmd:"" help:"Create a handler, and print the secret that signs its deliveries. The secret is shown only once."`
+	Change  handlersChange        `cmd:"" aliases:"update" help:"Change a handler. Settings whose flags you omit stay unchanged."`
+	Delete  handlersDelete        `cmd:"" help:"Delete a handler. Its unfinished deliveries get the status DISCARDED."`
+	Pause   handlersPause         `cmd:"" help:"Pause deliveries to a handler. Its messages stay queued until you resume it."`
+	Resume  handlersResume        `cmd:"" help:"Resume deliveries to a paused handler, including the messages that were queued."`
+	Secrets handlerSecretsCommand `cmd:"" help:"Manage the secrets that sign deliveries to a handler."`
+	Ping    handlersPing          `cmd:"" help:"Send a test delivery to a handler. Exits with status 1 unless the handler responds with 2xx."`
+	Blocked handlersBlocked       `cmd:"" help:"For a handler that receives messages in order, list the ordering keys that are blocked by a failed delivery."`
+	Try     handlersTry           `cmd:"" help:"Show which recent messages a handler with these filters would receive. Nothing is delivered."`
 }
 
 func handlerTable(w io.Writer, handlers []client.HandlerView) {
@@ -49,7 +49,7 @@ func (cmd *handlersList) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) { handlerTable(w, found.Items) })
 }
 
-// oneHandler is a command that ends with a handler as it is now.
+// oneHandler is the base of commands that print a handler's current state.
 type oneHandler struct {
 	remoteFlags
 	Name string `arg:""`
@@ -76,44 +76,44 @@ func (cmd *handlersGet) Run(ctx context.Context, c *console) error {
 	return cmd.run(c, func(api *client.Client) (*http.Response, error) { return api.GetHandler(ctx, cmd.Name) })
 }
 
-// handlerFlags are what can be set on a handler, beside its name, URL and sources. Their names here are those of the
-// API's fields, see withFlags.
+// handlerFlags are a handler's settings, except its name, URL and sources. The field names must match those of the
+// API's request types; see withFlags.
 type handlerFlags struct {
-	MessageTypes      []string `name:"type" placeholder:"GLOB" help:"${handler_message_types}"`
-	Expression        *string  `placeholder:"CEL" help:"${handler_expression}"`
-	Concurrency       *int     `placeholder:"N" help:"Concurrency: maximum requests in flight per instance."`
-	RateLimit         *float64 `placeholder:"N" help:"Maximum attempts per second of all instances; 0 is no limit."`
+	MessageTypes      []string `name:"type" placeholder:"GLOB" help:"Message types that the handler receives, as names or globs such as order.*."`
+	Expression        *string  `placeholder:"CEL" help:"CEL expression that a message must also match, such as 'body.amount >= 10000'. An empty value removes it. Test it with inboxd handlers try."`
+	Concurrency       *int     `placeholder:"N" help:"Maximum number of concurrent requests that each inboxd instance sends to the handler."`
+	RateLimit         *float64 `placeholder:"N" help:"Maximum delivery attempts per second, across all inboxd instances; 0 means no limit."`
 	Timeout           *string  `placeholder:"D" help:"Timeout of one attempt, such as 30s."`
-	MaxRetryCount     *int     `placeholder:"N" help:"${handler_max_retry_count}"`
-	BackoffBase       *string  `placeholder:"D" help:"Initial backoff: the delay after the first failure."`
-	BackoffCap        *string  `placeholder:"D" help:"Maximum backoff."`
-	BackoffFactor     *float64 `placeholder:"N" help:"Backoff factor: multiplies the delay after each failure."`
-	BackoffJitter     *float64 `placeholder:"N" help:"Jitter: the largest random fraction added to a delay, 0 to 1."`
-	MaxAge            *string  `placeholder:"D" help:"${handler_max_age}"`
-	PermanentStatuses []int    `name:"permanent-status" placeholder:"N" help:"${handler_permanent_statuses}"`
-	Late              *string  `placeholder:"HOW" enum:"ignore,mark,hold" help:"${handler_late}"`
-	Ordering          *string  `placeholder:"HOW" enum:"none,key" help:"${handler_ordering}"`
-	WhenParked        *string  `placeholder:"HOW" enum:"block,skip" help:"${handler_when_parked}"`
-	BreakerFailures   *int     `placeholder:"N" help:"${handler_breaker_failures}"`
-	BreakerAttempts   *int     `placeholder:"N" help:"Count the failures among this many attempts; 0 is in a row."`
-	BreakerPause      *string  `placeholder:"D" help:"How long an open breaker waits before each trial."`
-	CredentialsFile   string   `placeholder:"F" help:"${handler_credentials_file}"`
+	MaxRetryCount     *int     `placeholder:"N" help:"Number of retries after the first attempt. The delivery is then parked until an operator acts. With default settings, that happens after 27 hours."`
+	BackoffBase       *string  `placeholder:"D" help:"Delay before the first retry."`
+	BackoffCap        *string  `placeholder:"D" help:"Maximum delay between retries."`
+	BackoffFactor     *float64 `placeholder:"N" help:"Factor by which the retry delay grows after each failure."`
+	BackoffJitter     *float64 `placeholder:"N" help:"Largest random fraction that is added to each retry delay, from 0 to 1."`
+	MaxAge            *string  `placeholder:"D" help:"Stop retrying a message that is older than this, and park it for an operator; 0s means no limit."`
+	PermanentStatuses []int    `name:"permanent-status" placeholder:"N" help:"HTTP status codes that count as permanent failures. The delivery is parked for an operator instead of retried."`
+	Late              *string  `placeholder:"HOW" enum:"ignore,mark,hold" help:"What to do with a message whose event is older than an already delivered event with the same ordering key: ignore delivers it normally, mark adds the header inbox-late, hold parks it for an operator."`
+	Ordering          *string  `placeholder:"HOW" enum:"none,key" help:"Delivery order: key delivers messages with the same ordering key one at a time, in the order received; none guarantees no order."`
+	WhenParked        *string  `placeholder:"HOW" enum:"block,skip" help:"With --ordering key, what happens to later messages with the same key when a delivery is parked: block makes them wait, skip delivers them anyway."`
+	BreakerFailures   *int     `placeholder:"N" help:"Open the circuit breaker after this many failures; 0 disables it. While it is open, deliveries wait and only occasional trial attempts are sent."`
+	BreakerAttempts   *int     `placeholder:"N" help:"Number of recent attempts among which --breaker-failures are counted; 0 counts consecutive failures."`
+	BreakerPause      *string  `placeholder:"D" help:"How long an open circuit breaker waits before each trial attempt."`
+	CredentialsFile   string   `placeholder:"F" help:"JSON file with the credentials that inboxd presents to the handler (headers, bearer, basic, oauth2, tls); - reads standard input. The content {} removes them."`
 
-	DefaultContentType *string `placeholder:"TYPE" help:"The Content-Type of a body that came without one."`
+	DefaultContentType *string `placeholder:"TYPE" help:"Content-Type to send to the handler for messages that arrived without one."`
 }
 
 type handlersCreate struct {
 	remoteFlags
 	handlerFlags
-	Name      string   `arg:"" help:"The handler's name."`
-	HandlerTo string   `type:"url" name:"to" required:"" placeholder:"URL" help:"Where its messages are sent."`
-	Source    []string `required:"" placeholder:"NAME" help:"Sources that it subscribes to; * is all."`
-	Paused    *bool    `help:"Create it paused."`
+	Name      string   `arg:"" help:"Name of the new handler."`
+	HandlerTo string   `type:"url" name:"to" required:"" placeholder:"URL" help:"URL to which the handler's messages are delivered."`
+	Source    []string `required:"" placeholder:"NAME" help:"Sources whose messages the handler receives; * means all sources."`
+	Paused    *bool    `help:"Create the handler paused. Its messages stay queued until you resume it."`
 	sinceFlag
 	waitFlags
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *handlersCreate) Validate() error {
 	if cmd.Wait && cmd.Since == nil {
 		return errors.New("--wait needs --since")
@@ -138,7 +138,7 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *console) error {
 	}
 	err = cmd.show(c, made, func(w io.Writer) {
 		handlerTable(w, []client.HandlerView{made.Handler})
-		fmt.Fprintf(w, "\nIts signing secret, shown this once: %s\n", made.Secret)
+		fmt.Fprintf(w, "\nSigning secret (shown only once): %s\n", made.Secret)
 	})
 	if err != nil {
 		return err
@@ -153,13 +153,13 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *console) error {
 type handlersChange struct {
 	oneHandler
 	handlerFlags
-	HandlerTo *string  `type:"url" name:"to" placeholder:"URL" help:"Where its messages are sent."`
-	Source    []string `placeholder:"NAME" help:"Sources that it subscribes to; * is all."`
+	HandlerTo *string  `type:"url" name:"to" placeholder:"URL" help:"URL to which the handler's messages are delivered."`
+	Source    []string `placeholder:"NAME" help:"Sources whose messages the handler receives; * means all sources."`
 	sinceFlag
 	retryFlag
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *handlersChange) Validate() error {
 	if cmd.Wait && !cmd.Retry && cmd.Since == nil {
 		return errors.New("--wait needs --retry or --since")
@@ -212,7 +212,7 @@ func (cmd *handlersDelete) Run(ctx context.Context, _ *console) error {
 
 type handlersPause struct {
 	oneHandler
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
 func (cmd *handlersPause) Run(ctx context.Context, c *console) error {
@@ -223,11 +223,11 @@ func (cmd *handlersPause) Run(ctx context.Context, c *console) error {
 
 type handlersResume struct {
 	oneHandler
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 	retryFlag
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *handlersResume) Validate() error {
 	if cmd.Wait && !cmd.Retry {
 		return errors.New("--wait needs --retry")
@@ -245,13 +245,14 @@ func (cmd *handlersResume) Run(ctx context.Context, c *console) error {
 	return cmd.retryFailed(ctx, c, cmd.retryFlag, cmd.Reason)
 }
 
-// retryFlag is for commands after which a handler may take what it has refused.
+// retryFlag is for commands after which a handler may accept deliveries that failed before.
 type retryFlag struct {
-	Retry bool `help:"Also retry its failed and parked deliveries now."`
+	Retry bool `help:"Also retry the handler's failed and parked deliveries immediately."`
 	waitFlags
 }
 
-// retryFailed sends a handler now what had failed there, or says how if there is something.
+// retryFailed retries the handler's failed deliveries if --retry is set. Otherwise, if there are any, it prints the
+// command that retries them.
 func (cmd *oneHandler) retryFailed(ctx context.Context, c *console, flag retryFlag, reason *string) error {
 	api, err := cmd.connect()
 	if err != nil {
@@ -332,10 +333,10 @@ func (cmd *handlersBlocked) Run(ctx context.Context, c *console) error {
 
 type handlersTry struct {
 	remoteFlags
-	Expression string   `arg:"" optional:"" help:"In CEL, such as 'body.amount >= 10000'."`
-	Source     []string `placeholder:"NAME" help:"Sources that it would subscribe to; all by default."`
-	Type       []string `placeholder:"GLOB" help:"Globs of the message types that it would get."`
-	Limit      *int     `placeholder:"N" help:"How many messages to test: 50 by default, at most 200."`
+	Expression string   `arg:"" optional:"" help:"CEL expression to test, such as 'body.amount >= 10000'."`
+	Source     []string `placeholder:"NAME" help:"Test messages of these sources. The default is all sources."`
+	Type       []string `placeholder:"GLOB" help:"Message types that the handler would receive, as names or globs such as order.*."`
+	Limit      *int     `placeholder:"N" help:"Number of recent messages to test, at most 200. The default is 50."`
 }
 
 func (cmd *handlersTry) Run(ctx context.Context, c *console) error {

@@ -8,10 +8,10 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// healthColumns are HEALTH and PROBLEM of a table. A server of an earlier release reports no health.
+// healthColumns returns the table columns HEALTH and PROBLEM. Servers of earlier releases report no health.
 func healthColumns(h *client.Health) string {
 	if h == nil {
-		return string(client.HealthUnknown) + "\tthe server is of an earlier release; see inboxd doctor"
+		return string(client.HealthUnknown) + "\tthe server runs an earlier release; see inboxd doctor"
 	}
 	problem := "-"
 	if len(h.Findings) > 0 && h.Findings[0].Severity != client.SeverityNote {
@@ -20,7 +20,7 @@ func healthColumns(h *client.Health) string {
 	return fmt.Sprintf("%s\t%s", foreign(h.State), problem)
 }
 
-// printHealth prints since when a state has lasted, and all findings with their commands.
+// printHealth prints when the current health state began, and all findings with their commands.
 func printHealth(w io.Writer, h *client.Health) {
 	if h == nil {
 		return

@@ -17,10 +17,10 @@ import (
 	"github.com/inboxd/inboxd"
 )
 
-// helpCommand prints the pages that --help prints, and the pages of docs/ that are made of the same.
+// helpCommand prints the same pages as --help. It also generates the reference pages in docs/.
 type helpCommand struct {
-	Command  []string `arg:"" optional:"" help:"A command, such as sources create. Omit it to list all commands."`
-	Markdown bool     `help:"Print the page docs/commands.md, or with the command serve docs/settings.md."`
+	Command  []string `arg:"" optional:"" help:"Command to describe, such as sources create. Omit it to list all commands."`
+	Markdown bool     `help:"Print the reference of all commands as Markdown. With the command serve, print the reference of the server's settings."`
 }
 
 func (cmd *helpCommand) Run(k *kong.Kong, c *console) error {
@@ -50,16 +50,16 @@ func (cmd *helpCommand) Run(k *kong.Kong, c *console) error {
 // versionFlag is `inboxd --version`.
 type versionFlag bool
 
-// BeforeReset is called as soon as the flag is read, so that no command is needed.
+// BeforeReset runs as soon as the flag is parsed, so --version needs no command.
 func (versionFlag) BeforeReset(k *kong.Kong, c *console) error {
 	defer k.Exit(0)
 	return versionCommand{}.Run(c)
 }
 
-// helpWidth is how long the lines of a page are: as a terminal is wide that nobody has made wider.
+// helpWidth is the line length of help pages, which is the default width of a terminal.
 const helpWidth = 80
 
-// writeHelp prints the page of a command, or of those below it.
+// writeHelp prints the help page of a command, including its subcommands.
 func writeHelp(w io.Writer, node *kong.Node) error {
 	var page strings.Builder
 	fmt.Fprintf(&page, "Usage: %s\n\n%s\n", usage(node), wrapped(node.Help, helpWidth, ""))
@@ -112,10 +112,10 @@ func inParentheses(node *kong.Node, flag *kong.Flag) string {
 	return "(" + strings.Join(parts, ", ") + ")"
 }
 
-// helpRow is a name and what it means.
+// helpRow is a name and its description.
 type helpRow struct{ name, help string }
 
-// writeRows prints them as two columns. A name that is too long for its column has a line of its own.
+// writeRows prints rows as two columns. A name that is too long for its column gets its own line.
 func writeRows(page *strings.Builder, rows []helpRow) {
 	const most = 26
 	column := 0
@@ -136,7 +136,7 @@ func writeRows(page *strings.Builder, rows []helpRow) {
 	}
 }
 
-// wrapped breaks a text into lines of so many characters, which begin with the indent from the second on.
+// wrapped wraps text at width characters, and indents every line but the first.
 func wrapped(text string, width int, indent string) string {
 	var (
 		lines strings.Builder
@@ -170,7 +170,7 @@ func visible(node *kong.Node) []*kong.Node {
 	return slices.DeleteFunc(slices.Clone(node.Children), func(child *kong.Node) bool { return child.Hidden })
 }
 
-// usage is the shape of a command line, with what it can't do without.
+// usage returns the synopsis of a command, with its arguments and required flags.
 func usage(node *kong.Node) string {
 	line := commandLineOf(node)
 	if len(node.Children) > 0 {
@@ -211,7 +211,7 @@ func argumentHelp(node *kong.Node, argument *kong.Positional) string {
 	return argument.Help
 }
 
-// flagName is a flag with a word for its value.
+// flagName returns a flag with the placeholder for its value, such as --limit=N.
 func flagName(flag *kong.Flag) string {
 	name := "--" + flag.Name
 	if flag.IsBool() {
@@ -237,7 +237,7 @@ func flagName(flag *kong.Flag) string {
 	return name + "=" + value
 }
 
-// flagHelp also names the values that the flag can have, if they are few and its text doesn't.
+// flagHelp returns a flag's help text. It appends the values of an enum if the text doesn't name them.
 func flagHelp(flag *kong.Flag) string {
 	values := choices(flag.Value)
 	if len(values) == 0 || strings.Contains(flag.Help, values[0]) {
@@ -246,7 +246,7 @@ func flagHelp(flag *kong.Flag) string {
 	return flag.Help + " One of " + strings.Join(values, ", ") + "."
 }
 
-// defaultOf is what holds without the flag. Where the API decides that, its document says so.
+// defaultOf returns a flag's default. Defaults that the API applies are read from the OpenAPI document.
 func defaultOf(node *kong.Node, flag *kong.Flag) string {
 	if flag.HasDefault {
 		return flag.Default
@@ -263,11 +263,11 @@ func defaultOf(node *kong.Node, flag *kong.Flag) string {
 	return apiSchemas()[schema][strings.ReplaceAll(flag.Name, "-", "_")]
 }
 
-// endsWithDefault is how the API's document tells a default: by the keyword, generators would make the field one
-// that has to be given.
+// endsWithDefault matches a default at the end of a description in the OpenAPI document. The document avoids the
+// keyword "default", because code generators would make such a field required.
 var endsWithDefault = regexp.MustCompile("By default `?(\\S+?)`?\\.\\s*$")
 
-// apiSchemas reads the defaults of properties out of the API's document.
+// apiSchemas returns the defaults in the OpenAPI document, by schema and property.
 var apiSchemas = sync.OnceValue(func() map[string]map[string]string {
 	var document struct {
 		Components struct {
@@ -277,7 +277,7 @@ var apiSchemas = sync.OnceValue(func() map[string]map[string]string {
 		}
 	}
 	if err := yaml.Unmarshal(inboxd.OpenAPI, &document); err != nil {
-		panic(err) // it is part of the program
+		panic(err) // the document is embedded in the binary
 	}
 	defaults := make(map[string]map[string]string)
 	for name, schema := range document.Components.Schemas {
@@ -298,8 +298,8 @@ type commandGroup struct {
 	rows  []helpRow
 }
 
-// commandGroups are the commands below a node. The program's own are one row each, in the groups of the struct;
-// others have all below them.
+// commandGroups returns the subcommands of a node. At the root, each top-level command is one row, grouped by its
+// struct tag. Below the root, all runnable descendants are listed.
 func commandGroups(node *kong.Node) (groups []commandGroup) {
 	add := func(title string, child *kong.Node, row helpRow) {
 		i := slices.IndexFunc(groups, func(g commandGroup) bool { return g.title == title })
@@ -328,7 +328,7 @@ func commandGroups(node *kong.Node) (groups []commandGroup) {
 	return groups
 }
 
-// leaves are the commands that can be run, among a node and those below it.
+// leaves returns the runnable commands among a node and its descendants.
 func leaves(node *kong.Node) []*kong.Node {
 	if len(node.Children) == 0 {
 		return []*kong.Node{node}
@@ -345,10 +345,10 @@ type flagGroup struct {
 	flags []*kong.Flag
 }
 
-// connectionFlags are the same for many commands, so they come last.
+// connectionFlags are shared by many commands, so help pages list them last.
 var connectionFlags = []string{"api", "token", "json"}
 
-// flagGroups has what is required first, then a command's own, then how it reaches inboxd.
+// flagGroups orders a command's flags: required flags, optional flags, then connection flags.
 func flagGroups(node *kong.Node) (groups []flagGroup) {
 	groups = []flagGroup{{title: "Required flags"}, {title: "Flags"}}
 	last := flagGroup{title: "Connection and output"}
@@ -375,7 +375,7 @@ func flagGroups(node *kong.Node) (groups []flagGroup) {
 	return slices.DeleteFunc(append(groups, last), func(g flagGroup) bool { return len(g.flags) == 0 })
 }
 
-// missing says what a command line lacks, and how else it can be given.
+// missing lists the required arguments and flags that were not given, with their environment variables.
 func missing(node *kong.Node) string {
 	var missing []string
 	for _, argument := range node.Positional {

@@ -13,13 +13,14 @@ import (
 
 const retryCommand = "inboxd deliveries retry"
 
-// tellInstead says what a filter leads to when there was nothing to move, until when it waits, and what sends it now.
+// tellInstead explains why a job selected no deliveries. It prints the unfinished deliveries that match the filter,
+// when they are due, and the command that retries them now.
 func tellInstead(c *console, filter client.JobFilter, plan client.JobPlan) {
 	if plan.Deliveries > 0 {
 		return
 	}
 	if len(plan.Instead) == 0 {
-		fmt.Fprintln(c.err, "Nothing to move.")
+		fmt.Fprintln(c.err, "No deliveries were selected.")
 		return
 	}
 	var there []string
@@ -35,14 +36,14 @@ func tellInstead(c *console, filter client.JobFilter, plan client.JobPlan) {
 		there = append(there, text)
 		again = again || u.Status == client.DeliveryStatusFAILED || u.Status == client.DeliveryStatusMANUALREQUIRED
 	}
-	fmt.Fprintln(c.err, "Nothing to move. Not finished yet:", strings.Join(there, "; "))
+	fmt.Fprintln(c.err, "No deliveries were selected. Unfinished deliveries:", strings.Join(there, "; "))
 	if again {
 		fmt.Fprintln(c.err, "To retry the failed deliveries now: "+retryCommand+filterArguments(filter))
 	}
 }
 
-// tellFailed says that something of a filter is FAILED, if so, and what sends it now. Like tellHeld it comes after
-// a command has done what it is for, so its errors are nobody's.
+// tellFailed prints the retry command if FAILED deliveries match the filter. It only adds a hint after a command has
+// succeeded, so it ignores errors. The same is true of tellHeld.
 func tellFailed(ctx context.Context, c *console, api *client.Client, f client.JobFilter) {
 	one, failed := 1, client.DeliveryStatusFAILED
 	found, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &client.ListDeliveriesParams{
@@ -53,11 +54,12 @@ func tellFailed(ctx context.Context, c *console, api *client.Client, f client.Jo
 		LastResponseStatus: f.LastResponseStatus,
 	}))
 	if err == nil && len(found.Items) > 0 {
-		fmt.Fprintln(c.err, "FAILED deliveries wait until they are due. To retry them now: "+retryCommand+filterArguments(f))
+		fmt.Fprintln(c.err,
+			"FAILED deliveries wait for their next scheduled retry. To retry them now: "+retryCommand+filterArguments(f))
 	}
 }
 
-// tellHeld says why a handler isn't sent anything, if so.
+// tellHeld prints a hint if the handler is paused or its circuit breaker is open.
 func tellHeld(ctx context.Context, c *console, api *client.Client, name string) {
 	h, err := client.Read[client.HandlerView](api.GetHandler(ctx, name))
 	switch {
@@ -70,7 +72,7 @@ func tellHeld(ctx context.Context, c *console, api *client.Client, name string) 
 	}
 }
 
-// nearTime is a time as the reader's clock shows it, with its day unless that is today.
+// nearTime formats t in the local time zone. It omits the date if that is today.
 func nearTime(t time.Time) string {
 	if t = t.Local(); t.Format(time.DateOnly) == time.Now().Format(time.DateOnly) {
 		return t.Format("15:04")
@@ -78,7 +80,8 @@ func nearTime(t time.Time) string {
 	return t.Format("2006-01-02 15:04")
 }
 
-// filterArguments are the flags that give a job this filter, its status apart, each after a space.
+// filterArguments returns the flags that select the same deliveries as f, except for the status. Each flag has a
+// leading space.
 func filterArguments(f client.JobFilter) string {
 	var line strings.Builder
 	for _, flag := range []struct {

@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// introduced sends nothing to a server that hasn't shown to be inboxd's API: neither the token nor, in a body, a
-// provider's secret. People take --url for a handler's, which has that name in the API.
+// introduced checks that the server is inboxd's API before it sends the token or a body, which may contain a
+// provider's secret. Users mistake --url for a handler's URL, because the API calls that field url.
 type introduced struct {
 	client client.HttpRequestDoer
 	url    string
@@ -26,10 +26,10 @@ func (i *introduced) Do(request *http.Request) (*http.Response, error) {
 	return i.client.Do(request)
 }
 
-// realm is how inboxd's API asks for a token.
+// realm is the WWW-Authenticate challenge of inboxd's API.
 const realm = `Bearer realm="inboxd"`
 
-// ask makes one request without a token, before the first that has it.
+// ask identifies the server with one unauthenticated request, unless that has already succeeded.
 func (i *introduced) ask(first *http.Request) error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -54,10 +54,10 @@ func (i *introduced) ask(first *http.Request) error {
 	return nil
 }
 
-// strangerError says that something else is where inboxd's API should be.
+// strangerError reports that the server at the API's URL is not inboxd's API.
 type strangerError struct{ url, status string }
 
 func (e *strangerError) Error() string {
-	return fmt.Sprintf("%s answers %s and isn't inboxd's API, so it got neither the token nor anything else.\n"+
-		"--api, or --url, is where inboxd's operators' listener is; --to is where a handler takes messages", e.url, e.status)
+	return fmt.Sprintf("%s responds with %s and isn't inboxd's API, so neither the token nor any data was sent.\n"+
+		"--api (or --url) is the URL of inboxd's operators' listener; use --to for a handler's URL", e.url, e.status)
 }

@@ -12,15 +12,15 @@ import (
 )
 
 type jobsCommand struct {
-	List   jobsList   `cmd:"" help:"List jobs, the latest first."`
-	Get    jobsGet    `cmd:"" help:"Show a job, and what became of its deliveries."`
-	Cancel jobsCancel `cmd:"" help:"Cancel a job. This doesn't undo what it has done."`
+	List   jobsList   `cmd:"" help:"List bulk jobs, newest first."`
+	Get    jobsGet    `cmd:"" help:"Show a bulk job's progress and the results of its deliveries."`
+	Cancel jobsCancel `cmd:"" help:"Cancel a running bulk job. Changes that it has already made are not undone."`
 }
 
 type jobsList struct {
 	remoteFlags
 	pageFlags
-	Status *client.JobStatus `placeholder:"S" help:"In this status: running, done, cancelled or failed."`
+	Status *client.JobStatus `placeholder:"S" help:"Filter by job status: running, done, cancelled or failed."`
 }
 
 func (cmd *jobsList) Run(ctx context.Context, c *console) error {
@@ -40,7 +40,7 @@ func (cmd *jobsList) Run(ctx context.Context, c *console) error {
 
 type jobsGet struct {
 	remoteFlags
-	ID string `arg:"" help:"The job's number."`
+	ID string `arg:"" help:"Number of the job, as inboxd jobs list shows it."`
 	waitFlags
 }
 
@@ -54,7 +54,8 @@ func (cmd *jobsGet) Run(ctx context.Context, c *console) error {
 	if err == nil && cmd.Wait {
 		job, err = cmd.followJob(ctx, c, job, read)
 	}
-	// Each read counts more of a large job. Behind a load balancer the next one may come from another instance.
+	// Each request counts another part of a large job's deliveries. Stop if there is no progress: behind a load balancer,
+	// the next request may reach another instance.
 	for left := int64(math.MaxInt64); err == nil && job.Outcome != nil; job, err = read() {
 		if job.Outcome.Uncounted == 0 || job.Outcome.Uncounted >= left {
 			break
@@ -72,8 +73,8 @@ func (cmd *jobsGet) Run(ctx context.Context, c *console) error {
 
 type jobsCancel struct {
 	remoteFlags
-	ID     string  `arg:"" help:"The job's number."`
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
+	ID     string  `arg:"" help:"Number of the job, as inboxd jobs list shows it."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
 func (cmd *jobsCancel) Run(ctx context.Context, c *console) error {
@@ -98,7 +99,7 @@ func (f *remoteFlags) showJob(c *console, job client.Job) error {
 	})
 }
 
-// countedAtOnce is how many deliveries of a job one request counts.
+// countedAtOnce is how many of a job's deliveries the API counts per request.
 const countedAtOnce = 10_000
 
 func jobTable(w io.Writer, jobs []client.Job) {
@@ -112,13 +113,13 @@ func jobTable(w io.Writer, jobs []client.Job) {
 
 func percent(part float64) string { return fmt.Sprintf("%d%%", int(100*part)) }
 
-// jobFlags are what makes a command act on many deliveries.
+// jobFlags are the flags of commands that act on many deliveries.
 type jobFlags struct {
-	Messages []string `placeholder:"N,…" help:"Only these messages, by number."`
+	Messages []string `placeholder:"N,…" help:"Select only the messages with these numbers."`
 	All      bool     `help:"Select all deliveries."`
-	DryRun   bool     `help:"Show what would change, counted by handler and type."`
-	Pace     int      `placeholder:"N" help:"Maximum deliveries per second."`
-	Detach   bool     `help:"Don't wait for the job to finish."`
+	DryRun   bool     `help:"Show what would change, counted by handler and message type, but change nothing."`
+	Pace     int      `placeholder:"N" help:"Limit the job to this many deliveries per second."`
+	Detach   bool     `help:"Start the background job and return without waiting for it to finish."`
 }
 
 // checkWait rejects flags that leave nothing to wait for.
@@ -129,7 +130,7 @@ func (f jobFlags) checkWait(wait waitFlags) error {
 	return nil
 }
 
-// runJob creates a job and follows it to its end, or shows what it would do.
+// runJob creates a job and waits for it to finish. With --dry-run, it prints what the job would do.
 func (f *remoteFlags) runJob(
 	ctx context.Context, c *console, flags jobFlags, wait waitFlags, job client.NewJob,
 ) error {
@@ -173,7 +174,7 @@ func (f *remoteFlags) runJob(
 	case made.Status == client.JobDone && made.Moved == 0:
 		dry := true
 		job.DryRun = &dry
-		// The job is done: what can't be told now fails nothing.
+		// The job has succeeded, so a failure to get this hint is ignored.
 		if plan, err := client.Read[client.JobPlan](api.CreateJob(ctx, job)); err == nil {
 			tellInstead(c, job.Filter, plan)
 		}
@@ -198,5 +199,5 @@ func planTable(w io.Writer, plan client.JobPlan) {
 	fmt.Fprintf(w, "all\t\t%s%d\n", least, plan.Deliveries)
 }
 
-// errOneOrMany says that a command acts on one thing or by a filter.
+// errOneOrMany is returned if a command gets both an ID and a filter, or neither.
 var errOneOrMany = errors.New("give either an id or filter flags such as --handler")

@@ -1,12 +1,12 @@
-// Package program is inboxd as a program: the command line.
+// Package program implements the inboxd command line.
 //
-// Whoever wants handlers inside the program builds one of their own, which is inboxd in everything else:
+// To run handlers in the same process, build your own binary. It has all of inboxd's commands:
 //
 //	func main() {
-//		program.Main(map[string]program.HandlerFunc{"books": enterIntoTheBooks})
+//		program.Main(map[string]program.HandlerFunc{"books": recordPayment})
 //	}
 //
-// A handler with the URL func:books then calls enterIntoTheBooks instead of sending anything.
+// A handler with the URL func:books then calls recordPayment instead of sending an HTTP request.
 package program
 
 import (
@@ -31,8 +31,8 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// Main runs inboxd with the arguments of the process, and ends the process. The functions are handlers by their names,
-// see HandlerFunc; nil for none.
+// Main runs inboxd with the arguments of the process, and then exits. functions maps names to in-process handlers,
+// see HandlerFunc. It may be nil.
 func Main(functions map[string]HandlerFunc) {
 	zerolog.TimeFieldFormat = "2006-01-02T15:04:05.000Z07:00"
 	tuneGC()
@@ -41,47 +41,47 @@ func Main(functions map[string]HandlerFunc) {
 	os.Exit(Run(ctx, os.Args[1:], os.Stdout, os.Stderr, functions))
 }
 
-// commands is the command line. The groups are the sections of its help.
+// commands is the root of the command line. Each group is a section of the help page.
 type commands struct {
 	Version versionFlag `env:"-" help:"Print the version."`
 
-	Dev     devCommand     `cmd:"" group:"Run inboxd" help:"${command_dev}"`
-	Serve   serveCommand   `cmd:"" group:"Run inboxd" help:"Run the gateway."`
-	Migrate migrateCommand `cmd:"" group:"Run inboxd" help:"Migrate the database schema."`
-	Check   checkCommand   `cmd:"" group:"Run inboxd" help:"${command_check}"`
+	Dev     devCommand     `cmd:"" group:"Run inboxd" help:"Try inboxd on this machine, with a private PostgreSQL server and a demo."`
+	Serve   serveCommand   `cmd:"" group:"Run inboxd" help:"Run the server that receives and delivers webhooks."`
+	Migrate migrateCommand `cmd:"" group:"Run inboxd" help:"Apply or list migrations of the database schema."`
+	Check   checkCommand   `cmd:"" group:"Run inboxd" help:"Check the stored data for inconsistencies. Exits with status 1 if it finds any."`
 
-	Sources   sourcesCommand   `cmd:"" group:"Connect" help:"Manage sources, which receive messages."`
-	Handlers  handlersCommand  `cmd:"" group:"Connect" help:"Manage handlers, to which they are delivered."`
-	Providers providersCommand `cmd:"" group:"Connect" help:"Vendors, and how their requests are verified."`
+	Sources   sourcesCommand   `cmd:"" group:"Connect" help:"Manage sources, through which inboxd receives messages."`
+	Handlers  handlersCommand  `cmd:"" group:"Connect" help:"Manage handlers, the services to which inboxd delivers messages."`
+	Providers providersCommand `cmd:"" group:"Connect" help:"List the supported webhook providers, and test your own provider definitions."`
 	Send      sendCommand      `cmd:"" group:"Connect" help:"Send correctly signed test messages to a source."`
 
 	Messages   messagesCommand   `cmd:"" group:"See what happened" help:"List and show received messages."`
-	Deliveries deliveriesCommand `cmd:"" group:"See what happened" help:"List, show and retry deliveries."`
-	Lookup     lookupCommand     `cmd:"" group:"See what happened" help:"${command_lookup}"`
-	Tail       tailCommand       `cmd:"" group:"See what happened" help:"Show messages and deliveries as they happen."`
-	Stats      statsCommand      `cmd:"" group:"See what happened" help:"Show rates, backlog and latency."`
-	System     systemCommand     `cmd:"" group:"See what happened" help:"Show versions, leader, instances and tables."`
-	Audit      auditCommand      `cmd:"" group:"See what happened" help:"Show the audit log."`
+	Deliveries deliveriesCommand `cmd:"" group:"See what happened" help:"List, show and retry deliveries. A delivery is one message sent to one handler."`
+	Lookup     lookupCommand     `cmd:"" group:"See what happened" help:"Find messages by a key, such as an order number, or by the provider's message ID."`
+	Tail       tailCommand       `cmd:"" group:"See what happened" help:"Stream new messages and delivery results until interrupted."`
+	Stats      statsCommand      `cmd:"" group:"See what happened" help:"Show message rates, delivery backlog and latency."`
+	System     systemCommand     `cmd:"" group:"See what happened" help:"Show versions, running instances, the current leader and table sizes."`
+	Audit      auditCommand      `cmd:"" group:"See what happened" help:"Show the audit log of operators' actions."`
 
-	Doctor     doctorCommand     `cmd:"" group:"Fix failures" help:"${command_doctor}"`
-	Parked     parkedCommand     `cmd:"" group:"Fix failures" help:"List, retry or discard parked deliveries."`
-	Replay     replayCommand     `cmd:"" group:"Fix failures" help:"Deliver finished messages again."`
-	Jobs       jobsCommand       `cmd:"" group:"Fix failures" help:"Follow or cancel bulk actions."`
-	Quarantine quarantineCommand `cmd:"" group:"Fix failures" help:"Inspect and verify refused requests."`
+	Doctor     doctorCommand     `cmd:"" group:"Fix failures" help:"Diagnose the installation, and print each problem with the commands that fix it. Exits with status 1 if there are problems."`
+	Parked     parkedCommand     `cmd:"" group:"Fix failures" help:"Manage parked deliveries, which inboxd no longer retries automatically."`
+	Replay     replayCommand     `cmd:"" group:"Fix failures" help:"Send stored messages to handlers again, or to a handler that never received them."`
+	Jobs       jobsCommand       `cmd:"" group:"Fix failures" help:"Monitor or cancel jobs, which retry, replay or discard many deliveries in the background."`
+	Quarantine quarantineCommand `cmd:"" group:"Fix failures" help:"Inspect incoming requests that inboxd refused, and verify them again."`
 
-	Tokens  tokensCommand  `cmd:"" group:"Administer" help:"Manage API tokens, directly in the database."`
+	Tokens  tokensCommand  `cmd:"" group:"Administer" help:"Manage API tokens. Connects directly to the database."`
 	Secrets secretsCommand `cmd:"" group:"Administer" help:"Manage the keys that encrypt stored secrets."`
 	Archive archiveCommand `cmd:"" group:"Administer" help:"List and restore archived messages."`
 
-	Help       helpCommand       `cmd:"" group:"Help" help:"Explain a command, with an example."`
+	Help       helpCommand       `cmd:"" group:"Help" help:"Show a command's flags and examples."`
 	PrintOwn   versionCommand    `cmd:"" name:"version" group:"Help" help:"Print the version."`
 	Completion completionCommand `cmd:"" group:"Help" help:"Print a shell completion script."`
-	Complete   completeCommand   `cmd:"" hidden:"" help:"Print the completions of a word; shells call it."`
+	Complete   completeCommand   `cmd:"" hidden:"" help:"Print the completions of a word. The shell completion scripts call this command."`
 
-	Bench bench.Command `cmd:"" group:"Benchmarks" help:"Measure inboxd on this machine."`
+	Bench bench.Command `cmd:"" group:"Benchmarks" help:"Run benchmarks of inboxd on this machine."`
 }
 
-// Run is Main for a program that does more beside: it parses the arguments, runs the command until it ends or ctx is
+// Run is like Main, but does not exit the process. It parses the arguments, runs the command until it ends or ctx is
 // done, and returns the exit status.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions map[string]HandlerFunc) int {
 	status := -1
@@ -116,11 +116,11 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 	return 0
 }
 
-// newParser returns what reads command lines. exit is called once a flag has done all, as --help does.
+// newParser returns the command-line parser. It calls exit when a flag such as --help has done all the work.
 func newParser(ctx context.Context, c *console, exit func(status int), only kong.Option) (*kong.Kong, error) {
-	return kong.New(&commands{}, only, withTexts,
+	return kong.New(&commands{}, only,
 		kong.Name("inboxd"),
-		kong.Description("An inbox for webhooks: verified, committed, then answered; delivered until done."),
+		kong.Description("inboxd verifies webhooks, stores them in PostgreSQL and delivers them to your services."),
 		kong.DefaultEnvars("INBOXD"),
 		kong.PostBuild(keepSettings),
 		kong.Help(func(_ kong.HelpOptions, k *kong.Context) error { return writeHelp(c.out, selected(k)) }),
@@ -138,8 +138,8 @@ func newParser(ctx context.Context, c *console, exit func(status int), only kong
 	)
 }
 
-// onlyNamed leaves out all commands but the one that the arguments begin with: to read the flags of all takes longer
-// than most commands do. Help and completion tell of the others, and so does the answer to an unknown word.
+// onlyNamed omits all commands except the one named by the first argument, because building the flags of all
+// commands takes longer than most commands run. Help, completion and the error for an unknown command need them all.
 func onlyNamed(args []string) kong.Option {
 	all := kong.IgnoreFields()
 	if len(args) == 0 || args[0] == "help" || args[0] == "complete" {
@@ -163,9 +163,9 @@ func onlyNamed(args []string) kong.Option {
 	return kong.IgnoreFields(`^commands\.(` + strings.Join(others, "|") + `)$`)
 }
 
-// parseCommand gives the flags of commands the values that the arguments have, and returns the command that they name.
+// parseCommand parses args into commands, and returns the selected command.
 func parseCommand(commands any, args []string) (any, error) {
-	parser, err := kong.New(commands, withTexts)
+	parser, err := kong.New(commands)
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +176,8 @@ func parseCommand(commands any, args []string) (any, error) {
 	return parsed.Selected().Target.Addr().Interface(), nil
 }
 
-// savedAs reads a flag that mostly comes from a file or the environment, with what stands around it there.
+// savedAs decodes a flag whose value often comes from a file or the environment. read removes what surrounds the
+// value there, such as quotes and white space.
 func savedAs(read func(string) string) kong.MapperFunc {
 	return func(ctx *kong.DecodeContext, target reflect.Value) error {
 		var text string
@@ -192,7 +193,7 @@ func savedAs(read func(string) string) kong.MapperFunc {
 	}
 }
 
-// selected returns the command that the arguments name, or the program.
+// selected returns the command that the arguments name, or the root if they name none.
 func selected(k *kong.Context) *kong.Node {
 	if node := k.Selected(); node != nil {
 		return node
@@ -200,8 +201,8 @@ func selected(k *kong.Context) *kong.Node {
 	return k.Model.Node
 }
 
-// refuse says what is wrong with the arguments of a command. Where only the command is missing,
-// that is the list of those that there are.
+// refuse prints a usage error and returns its exit status. If only the subcommand is missing, it prints the
+// available subcommands instead.
 func refuse(stderr io.Writer, node *kong.Node, err error) int {
 	text := err.Error()
 	wrong, parsing := errors.AsType[*kong.ParseError](err)

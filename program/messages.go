@@ -13,31 +13,31 @@ import (
 
 type messagesCommand struct {
 	List     messagesList     `cmd:"" help:"List messages, newest first."`
-	Get      messagesGet      `cmd:"" help:"Show a message with its deliveries; with --json also its headers and body."`
-	Timeline messagesTimeline `cmd:"" help:"Show what happened to a message."`
+	Get      messagesGet      `cmd:"" help:"Show a message with its deliveries and headers. With --json, the output includes the body."`
+	Timeline messagesTimeline `cmd:"" help:"Show the history of a message: its receipt, delivery attempts and operators' actions."`
 }
 
 // filterFlags are the filters that messages and deliveries have in common.
 type filterFlags struct {
-	Source      *string    `placeholder:"NAME" help:"Only this source."`
-	Handler     *string    `placeholder:"NAME" help:"Only this handler."`
-	Type        *string    `placeholder:"GLOB" help:"Only this message type, or a glob such as 'charge.*'."`
-	MessageID   *string    `placeholder:"ID" help:"With this provider's id."`
-	BizKey      *string    `placeholder:"KEY" help:"With this business key."`
-	OrderingKey *string    `placeholder:"KEY" help:"With this ordering key."`
-	From        *time.Time `placeholder:"TIME" help:"Received at or after this time."`
-	To          *time.Time `placeholder:"TIME" help:"Received before this time."`
+	Source      *string    `placeholder:"NAME" help:"Filter by source name."`
+	Handler     *string    `placeholder:"NAME" help:"Filter by handler name."`
+	Type        *string    `placeholder:"GLOB" help:"Filter by message type, or by a glob such as 'charge.*'."`
+	MessageID   *string    `placeholder:"ID" help:"Filter by the ID that the provider gave the message."`
+	BizKey      *string    `placeholder:"KEY" help:"Filter by business key, which identifies the business event that a message reports."`
+	OrderingKey *string    `placeholder:"KEY" help:"Filter by ordering key, which identifies the object that a message is about, such as an order."`
+	From        *time.Time `placeholder:"TIME" help:"Select only what was received at or after this time."`
+	To          *time.Time `placeholder:"TIME" help:"Select only what was received before this time."`
 }
 
 type messagesList struct {
 	remoteFlags
 	pageFlags
 	filterFlags
-	Status     *client.Status `placeholder:"S" help:"Statuses, such as FAILED,MANUAL_REQUIRED or FAILED,parked."`
-	Expression *string        `aliases:"where" placeholder:"CEL" help:"${search_expression}"`
-	Text       *string        `placeholder:"TEXT" help:"With this text in the body or a header, in any case."`
+	Status     *client.Status `placeholder:"S" help:"Filter by status. Separate several with commas, such as FAILED,parked; parked means MANUAL_REQUIRED."`
+	Expression *string        `aliases:"where" placeholder:"CEL" help:"Select messages that match this CEL expression, such as 'body.data.object.amount > 1000'."`
+	Text       *string        `placeholder:"TEXT" help:"Select messages that contain this text in the body or a header, ignoring case."`
 
-	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"desc: newest first; asc: oldest first."`
+	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
 }
 
 func (cmd *messagesList) Run(ctx context.Context, c *console) error {
@@ -69,7 +69,7 @@ func (cmd *messagesList) Run(ctx context.Context, c *console) error {
 		fmt.Fprintf(c.err, "Searched %d messages.\n", searched.Messages)
 	}
 	if searched.Failure != nil {
-		fmt.Fprintf(c.err, "The expression failed on %d of them, on the first with: %s\n", searched.Failed, *searched.Failure)
+		fmt.Fprintf(c.err, "The expression failed on %d of them. First error: %s\n", searched.Failed, *searched.Failure)
 	}
 	return nil
 }
@@ -88,13 +88,13 @@ func messageTable(w io.Writer, messages []client.Message) {
 	}
 }
 
-// bodyFlags ask for a body alone.
+// bodyFlags make a command print only a body.
 type bodyFlags struct {
-	Body    bool `help:"Write the body alone, byte for byte as it came."`
-	Decoded bool `help:"Write the body alone, unpacked if it is compressed, and JSON in UTF-16 as UTF-8."`
+	Body    bool `help:"Print only the body, exactly as it was received."`
+	Decoded bool `help:"Print only the body, decompressed if necessary. JSON in UTF-16 is converted to UTF-8."`
 }
 
-// chosen returns the body that the flags ask for, if they do.
+// chosen returns the raw or the decoded body, and whether a flag requested it.
 func (f bodyFlags) chosen(body []byte, decoded *[]byte) (_ []byte, asked bool) {
 	if f.Decoded && decoded != nil {
 		return *decoded, true
@@ -104,7 +104,7 @@ func (f bodyFlags) chosen(body []byte, decoded *[]byte) (_ []byte, asked bool) {
 
 type messagesGet struct {
 	remoteFlags
-	ID string `arg:"" help:"The message's number, or the provider's id, such as evt_123."`
+	ID string `arg:"" help:"The number that inboxd gave the message, or the ID that the provider gave it, such as evt_123."`
 	bodyFlags
 }
 
@@ -140,7 +140,7 @@ func (cmd *messagesGet) Run(ctx context.Context, c *console) error {
 
 type messagesTimeline struct {
 	remoteFlags
-	ID string `arg:"" help:"The message's number, or the provider's id, such as evt_123."`
+	ID string `arg:"" help:"The number that inboxd gave the message, or the ID that the provider gave it, such as evt_123."`
 }
 
 func (cmd *messagesTimeline) Run(ctx context.Context, c *console) error {
@@ -165,7 +165,8 @@ func (cmd *messagesTimeline) Run(ctx context.Context, c *console) error {
 	})
 }
 
-// eventDetail also says who acted, by which job, and why; or how long an attempt took, and what it was answered.
+// eventDetail describes a timeline event. For an attempt it adds the duration and the response. For an operator's
+// action it adds the actor, the job and the reason.
 func eventDetail(e client.Event) foreign {
 	detail := orDash(e.Detail)
 	if e.ResponseStatus != nil && (e.Kind == client.EventKindDone || detail == "") {
@@ -193,7 +194,7 @@ func eventDetail(e client.Event) foreign {
 type lookupCommand struct {
 	remoteFlags
 	pageFlags
-	Key string `arg:"" help:"A business key, an ordering key or a provider's id."`
+	Key string `arg:"" help:"Value to search for: a message's business key, its ordering key, or the ID that the provider gave it."`
 }
 
 func (cmd *lookupCommand) Run(ctx context.Context, c *console) error {

@@ -10,7 +10,7 @@ import (
 
 // sinceFlag is for commands after which a handler may subscribe to messages that are already stored.
 type sinceFlag struct {
-	Since *time.Time `all:"" span:"" placeholder:"TIME" help:"${handler_since}"`
+	Since *time.Time `all:"" span:"" placeholder:"TIME" help:"Also deliver stored messages since this time that match the handler and that it has never received. Use all for no time limit."`
 }
 
 func missedJob(handler string) client.NewJob {
@@ -42,8 +42,8 @@ func (f sinceFlag) deliverMissed(
 	return wait.awaitJob(ctx, c, job, jobReader(ctx, api, job.ID))
 }
 
-// offerMissed says how many stored messages match a handler that has never had them, and how to deliver them. The
-// command has done its work by then, so an error is only a warning.
+// offerMissed prints how many stored messages match the handler but were never sent to it, and how to deliver them.
+// The command has already succeeded, so an error is only a warning.
 func offerMissed(ctx context.Context, c *console, api *client.Client, handler string) {
 	request := missedJob(handler)
 	request.DryRun = new(true)

@@ -10,11 +10,11 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// maxNamesakes is how many messages of one id are listed.
+// maxNamesakes limits how many messages with the same provider ID are listed.
 const maxNamesakes = 20
 
-// ofMessage asks the API about a message that is named by its number, by the webhook-id that handlers get, or by
-// the provider's id, which is what people have in their hands.
+// ofMessage resolves name to a message number, and passes the number to call. name can be the number itself, the
+// webhook-id that handlers receive, or the provider's ID, which is what users usually know.
 func ofMessage[T any](
 	ctx context.Context, api *client.Client, name string, call func(number string) (*http.Response, error),
 ) (T, error) {
@@ -34,10 +34,10 @@ func ofMessage[T any](
 		return client.Read[T](call(found.Items[0].ID))
 	}
 	var text strings.Builder
-	text.WriteString("several messages have the id " + foreign(name).String() + "; type the number of one instead:\n")
+	text.WriteString("several messages have the id " + foreign(name).String() + "; use one of these numbers instead:\n")
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	messageTable(table, found.Items)
-	_ = table.Flush() // into memory
+	_ = table.Flush() // writing to memory can't fail
 	several := client.Problem{Status: http.StatusConflict, Title: strings.TrimSpace(text.String())}
 	return answer, &client.Error{Problem: several}
 }

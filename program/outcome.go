@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// outcomeText lists the counts that are not zero, in the words of the console.
+// outcomeText lists the nonzero counts, with the same wording as the web console.
 func outcomeText(o *client.JobOutcome) string {
 	if o == nil {
 		return "-"
@@ -69,7 +69,7 @@ func writeProblems(w io.Writer, o *client.JobOutcome) {
 	}
 }
 
-// addDelivery counts one delivery as a job's outcome would. before is the delivery as it was retried or replayed.
+// addDelivery adds one delivery to a job outcome. before is the delivery at the time it was retried or replayed.
 func addDelivery(o *client.JobOutcome, before client.Delivery, now client.DeliveryDetail) {
 	problem := client.JobProblem{Handler: now.Delivery.Handler, Deliveries: 1, Example: before.ID}
 	for _, a := range now.Attempts {
@@ -105,7 +105,8 @@ func addDelivery(o *client.JobOutcome, before client.Delivery, now client.Delive
 		o.Held++
 		problem.Obstacle, problem.Error, problem.ResponseBody = now.Hold.Obstacle, now.Hold.Error, nil
 	default:
-		// Also if it has just failed: the delivery is read before its attempts, and the next read has both.
+		// This includes a delivery that has just failed. The API reads a delivery before its attempts, so the two may
+		// disagree until the next poll.
 		o.Pending++
 		return
 	}

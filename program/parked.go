@@ -14,11 +14,11 @@ import (
 )
 
 type parkedCommand struct {
-	List    parkedList    `cmd:"" help:"List parked deliveries, newest message first."`
-	Causes  parkedCauses  `cmd:"" help:"Count parked deliveries by handler and cause."`
-	Retry   parkedRetry   `cmd:"" help:"Retry parked deliveries, by id or by filter."`
-	Done    parkedDone    `cmd:"" help:"Mark parked deliveries as delivered, by id or by filter."`
-	Discard parkedDiscard `cmd:"" help:"Discard parked deliveries, by id or by filter."`
+	List    parkedList    `cmd:"" help:"List parked deliveries, which inboxd no longer retries automatically. The newest message comes first."`
+	Causes  parkedCauses  `cmd:"" help:"Count parked deliveries by handler and by cause of failure."`
+	Retry   parkedRetry   `cmd:"" help:"Retry parked deliveries. Select them by ID or with filter flags."`
+	Done    parkedDone    `cmd:"" help:"Mark parked deliveries as delivered, without sending them. Select them by ID or with filter flags."`
+	Discard parkedDiscard `cmd:"" help:"Discard parked deliveries, without sending them. Select them by ID or with filter flags."`
 }
 
 type parkedList struct {
@@ -43,7 +43,7 @@ func (cmd *parkedList) Run(ctx context.Context, c *console) error {
 
 type parkedCauses struct {
 	remoteFlags
-	Handler *string `placeholder:"NAME" help:"Only this handler."`
+	Handler *string `placeholder:"NAME" help:"Filter by handler name."`
 }
 
 func (cmd *parkedCauses) Run(ctx context.Context, c *console) error {
@@ -66,19 +66,19 @@ func (cmd *parkedCauses) Run(ctx context.Context, c *console) error {
 	})
 }
 
-// parkedAction acts on one delivery, and fails with exit status 4 if its claim_seq is not that of --claim-seq. Without
-// an id it creates a job for all that its filter selects.
+// parkedAction acts on one delivery. It exits with status 4 if the delivery's claim_seq differs from --claim-seq.
+// Without an ID, it creates a job for all deliveries that match the filter.
 type parkedAction struct {
 	remoteFlags
-	ID       string `arg:"" optional:"" help:"The delivery's id, such as 83.6. Omit it to select by flags."`
-	ClaimSeq *int64 `placeholder:"N" help:"With an id: act only if the delivery still has this CLAIM SEQ."`
+	ID       string `arg:"" optional:"" help:"ID of the delivery, such as 83.6. Omit it to select deliveries with filter flags."`
+	ClaimSeq *int64 `placeholder:"N" help:"Act only if the delivery has not been attempted since you listed it. Pass the value of the list's CLAIM SEQ column. Requires a delivery ID."`
 	failedFilter
 	jobFlags
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
-	Note   *string `placeholder:"TEXT" help:"A longer note for the audit log."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
+	Note   *string `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *parkedAction) Validate() error {
 	many := !reflect.DeepEqual(cmd.jobFilter(), client.JobFilter{}) || !reflect.DeepEqual(cmd.jobFlags, jobFlags{})
 	switch {
@@ -129,7 +129,7 @@ type parkedRetry struct {
 	waitFlags
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *parkedRetry) Validate() error {
 	return cmp.Or(cmd.parkedAction.Validate(), cmd.checkWait(cmd.waitFlags))
 }

@@ -14,16 +14,16 @@ import (
 )
 
 type providersCommand struct {
-	List   providersList   `cmd:"" help:"List the providers."`
-	Show   providersShow   `cmd:"" help:"Show a provider's secrets, settings and notes."`
-	Check  providersCheck  `cmd:"" help:"Check your own sheet, and sign a sample with it."`
-	Verify providersVerify `cmd:"" help:"Test sheets against recorded requests; exit status 1 on a mismatch."`
+	List   providersList   `cmd:"" help:"List the webhook providers that inboxd can verify."`
+	Show   providersShow   `cmd:"" help:"Show the secrets and settings that a provider needs, and its known pitfalls."`
+	Check  providersCheck  `cmd:"" help:"Validate your own provider definitions (sheets), and sign a sample request with each."`
+	Verify providersVerify `cmd:"" help:"Test provider definitions (sheets) against recorded requests. Exits with status 1 if a result differs from the expected one."`
 }
 
 type providersList struct {
 	gateway.CatalogSettings
 	printFlags
-	Markdown bool `help:"Print the page docs/providers.md."`
+	Markdown bool `help:"Print the reference of all providers as Markdown."`
 }
 
 func (cmd *providersList) Run(c *console) error {
@@ -69,7 +69,7 @@ func (cmd *providersShow) Run(c *console) error {
 		for _, v := range p.Variants {
 			name := v.Name
 			if name == p.Unnamed && name != "" {
-				name += ", of sources that are older than the default and name none"
+				name += ", used by older sources that specify no variant"
 			}
 			if name == p.Default && name != "" {
 				name += " (default)"
@@ -98,7 +98,7 @@ func (cmd *providersShow) Run(c *console) error {
 			}
 			bizKey := v.BizKey
 			if bizKey != "" {
-				bizKey += "; only of the types that a source names as coming once"
+				bizKey += "; only for message types that the source declares as occurring once"
 			}
 			if len(v.BizKeyTypes) > 0 {
 				bizKey += ", such as " + strings.Join(v.BizKeyTypes, ", ")
@@ -108,7 +108,7 @@ func (cmd *providersShow) Run(c *console) error {
 				{"message_type", v.MessageType},
 				{"ordering_key", v.OrderingKey},
 				{"biz_key", bizKey},
-				{"another body", v.Duplicate},
+				{"same id, different body", v.Duplicate},
 			} {
 				if part[1] != "" {
 					fmt.Fprintf(w, "  %s\t%s\n", part[0], part[1])
@@ -127,13 +127,13 @@ func (cmd *providersShow) Run(c *console) error {
 			}
 		}
 		for _, pitfall := range p.Facts.Pitfalls {
-			fmt.Fprintf(w, "Mind\t%s\n", pitfall)
+			fmt.Fprintf(w, "Note\t%s\n", pitfall)
 		}
 	})
 }
 
 type providersCheck struct {
-	File []string `arg:"" help:"Sheets, as NAME.yaml."`
+	File []string `arg:"" help:"Provider definitions to check, each named NAME.yaml."`
 }
 
 func (cmd *providersCheck) Run(c *console) error {
@@ -161,10 +161,10 @@ func (cmd *providersCheck) Run(c *console) error {
 type providersVerify struct {
 	gateway.CatalogSettings
 	printFlags
-	Path []string `arg:"" help:"Files of vectors, named after the provider, or folders of them."`
+	Path []string `arg:"" help:"JSON files of recorded requests (test vectors), each named after its provider, or directories of such files."`
 }
 
-// difference is a vector on which the sheet's verdict is another one.
+// difference is a test vector for which the sheet's result differs from the expected one.
 type difference struct {
 	Provider   string `json:"provider"`
 	Name       string `json:"name"`

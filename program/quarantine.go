@@ -15,20 +15,20 @@ import (
 )
 
 type quarantineCommand struct {
-	List    quarantineList    `cmd:"" help:"List refused requests, the newest first."`
-	Reasons quarantineReasons `cmd:"" help:"Count refused requests by source and reason, with advice."`
-	Get     quarantineGet     `cmd:"" help:"Show a refused request."`
-	Verify  quarantineVerify  `cmd:"" help:"Verify refused requests again, and store those that pass."`
+	List    quarantineList    `cmd:"" help:"List incoming requests that inboxd refused, newest first."`
+	Reasons quarantineReasons `cmd:"" help:"Count refused requests by source and reason, with advice on how to fix each cause."`
+	Get     quarantineGet     `cmd:"" help:"Show a refused request with its headers."`
+	Verify  quarantineVerify  `cmd:"" help:"Verify refused requests again, for example after you fix a secret. Requests that pass are stored and delivered."`
 	Delete  quarantineDelete  `cmd:"" help:"Delete refused requests permanently."`
 }
 
-// quarantineFilter chooses refused requests.
+// quarantineFilter selects refused requests.
 type quarantineFilter struct {
-	Source     *string    `placeholder:"NAME" help:"Only this source."`
-	RefusedFor *string    `placeholder:"REASON" help:"Refused for this reason, such as signature_mismatch."`
-	Held       *bool      `help:"Only messages from a queue, which are not sent again."`
-	From       *time.Time `placeholder:"TIME" help:"Received at or after this time."`
-	To         *time.Time `placeholder:"TIME" help:"Received before this time."`
+	Source     *string    `placeholder:"NAME" help:"Filter by source name."`
+	RefusedFor *string    `placeholder:"REASON" help:"Filter by the reason for the refusal, such as signature_mismatch."`
+	Held       *bool      `help:"Select only refused messages that came from a message queue. The broker will not send them again."`
+	From       *time.Time `placeholder:"TIME" help:"Select only what was received at or after this time."`
+	To         *time.Time `placeholder:"TIME" help:"Select only what was received before this time."`
 }
 
 type quarantineList struct {
@@ -69,7 +69,7 @@ func quarantineTable(w io.Writer, requests []client.Quarantined) {
 
 type quarantineReasons struct {
 	remoteFlags
-	Source *string `placeholder:"NAME" help:"Only this source."`
+	Source *string `placeholder:"NAME" help:"Filter by source name."`
 }
 
 func (cmd *quarantineReasons) Run(ctx context.Context, c *console) error {
@@ -93,7 +93,7 @@ func (cmd *quarantineReasons) Run(ctx context.Context, c *console) error {
 
 type quarantineGet struct {
 	remoteFlags
-	ID string `arg:"" help:"The request's number."`
+	ID string `arg:"" help:"Number of the refused request, as inboxd quarantine list shows it."`
 	bodyFlags
 }
 
@@ -113,7 +113,7 @@ func (cmd *quarantineGet) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		quarantineTable(w, []client.Quarantined{found.Request})
 		if detail := found.Request.Detail; detail != nil {
-			fmt.Fprintf(w, "\nWhy: %s\n", foreign(*detail))
+			fmt.Fprintf(w, "\nReason: %s\n", foreign(*detail))
 		}
 		fmt.Fprintf(w, "\nQUERY\t%s\n", foreign(found.Query))
 		for _, h := range found.Headers {
@@ -125,15 +125,15 @@ func (cmd *quarantineGet) Run(ctx context.Context, c *console) error {
 type quarantineVerify struct {
 	remoteFlags
 	quarantineFilter
-	IDs    []string `arg:"" optional:"" name:"id" help:"Numbers of requests. Omit them to select by flags."`
-	All    bool     `help:"Select all requests in quarantine."`
-	DryRun bool     `help:"Show the result, but change nothing."`
-	Reason *string  `placeholder:"TEXT" help:"The reason, for the audit log."`
-	Note   *string  `placeholder:"TEXT" help:"A longer note for the audit log."`
+	IDs    []string `arg:"" optional:"" name:"id" help:"Numbers of the refused requests to verify. Omit them to select requests with filter flags."`
+	All    bool     `help:"Select all refused requests."`
+	DryRun bool     `help:"Show which requests would pass verification, but store nothing."`
+	Reason *string  `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
+	Note   *string  `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
 	waitFlags
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *quarantineVerify) Validate() error {
 	chosen := 0
 	for _, given := range []bool{len(cmd.IDs) > 0, cmd.quarantineFilter != quarantineFilter{}, cmd.All} {
@@ -142,7 +142,7 @@ func (cmd *quarantineVerify) Validate() error {
 		}
 	}
 	if chosen != 1 {
-		return errors.New("give either numbers of requests, filter flags or --all")
+		return errors.New("give exactly one of: request numbers, filter flags, --all")
 	}
 	return jobFlags{DryRun: cmd.DryRun}.checkWait(cmd.waitFlags)
 }
@@ -165,7 +165,7 @@ func (cmd *quarantineVerify) Run(ctx context.Context, c *console) error {
 	for more := true; more; more = body.Cursor != nil {
 		page, err := client.Read[client.VerifiedList](api.VerifyQuarantine(ctx, body))
 		if err != nil && len(verified.Items) > 0 {
-			err = fmt.Errorf("%d requests were verified, then: %w", len(verified.Items), err)
+			err = fmt.Errorf("%d requests were verified before this error: %w", len(verified.Items), err)
 		}
 		if err != nil {
 			return err
@@ -198,7 +198,7 @@ func (cmd *quarantineVerify) Run(ctx context.Context, c *console) error {
 	return cmp.Or(cmd.awaitMessages(ctx, c, api, stored), refused)
 }
 
-// verifiedTable counts what became of requests that are alike.
+// verifiedTable counts the requests by source, original reason and result.
 func verifiedTable(w io.Writer, verified []client.Verified, dryRun bool) {
 	counts := make(map[string]int)
 	for _, v := range verified {
@@ -231,7 +231,7 @@ func verifiedTable(w io.Writer, verified []client.Verified, dryRun bool) {
 
 type quarantineDelete struct {
 	remoteFlags
-	IDs []string `arg:"" name:"id" help:"Numbers of requests."`
+	IDs []string `arg:"" name:"id" help:"Numbers of the refused requests to delete."`
 }
 
 func (cmd *quarantineDelete) Run(ctx context.Context, _ *console) error {

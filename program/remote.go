@@ -20,15 +20,15 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// The exit statuses of the commands over the API, beside 0 and 1.
+// Exit statuses other than 0 and 1, for commands that use the API.
 const (
-	exitUsage    = 2 // the command line, or a value that the API doesn't allow
+	exitUsage    = 2 // invalid command line, or a value that the API rejects
 	exitNotFound = 3
-	exitConflict = 4 // the name is taken, or the delivery has moved on
-	exitRefused  = 5 // the token
+	exitConflict = 4 // the name is taken, or the delivery has changed in the meantime
+	exitRefused  = 5 // the API refused the token
 )
 
-// remoteStatus is the exit status that says what the API refused.
+// remoteStatus returns the exit status for an API error.
 func remoteStatus(e *client.Error) int {
 	switch e.Status {
 	case http.StatusBadRequest, http.StatusUnprocessableEntity, http.StatusRequestEntityTooLarge:
@@ -43,15 +43,15 @@ func remoteStatus(e *client.Error) int {
 	return 1
 }
 
-// apiFlags is where the operators' API is.
+// apiFlags locates the operators' API.
 type apiFlags struct {
-	API string `type:"url" aliases:"url" env:"INBOXD_API,INBOXD_URL" default:"${api_url}" placeholder:"URL" help:"${api}"`
+	API string `type:"url" aliases:"url" env:"INBOXD_API,INBOXD_URL" default:"http://127.0.0.1:8081" placeholder:"URL" help:"URL of inboxd's API, which the server offers at its --admin-listen address. --url is an alias."`
 }
 
-// remoteFlags is how a command reaches the operators' API.
+// remoteFlags are the flags of every command that uses the operators' API.
 type remoteFlags struct {
 	apiFlags
-	Token string `type:"value" required:"" placeholder:"TOKEN" help:"${token}"`
+	Token string `type:"value" required:"" placeholder:"TOKEN" help:"API token, from inboxd tokens create. Prefer the environment variable: other users of this machine can see command-line arguments."`
 	printFlags
 }
 
@@ -63,12 +63,12 @@ func (f *remoteFlags) connect() (*client.Client, error) {
 	return api, err
 }
 
-// printFlags is how a command prints.
+// printFlags selects the output format.
 type printFlags struct {
-	JSON bool `help:"Print one JSON document, for programs."`
+	JSON bool `help:"Print the result as JSON."`
 }
 
-// show prints a result: the document, or what table writes, tabs between its columns.
+// show prints document as JSON if --json is set. Otherwise it calls table, and aligns the tab-separated columns.
 func (f *printFlags) show(c *console, document any, table func(w io.Writer)) error {
 	if f.JSON {
 		encoder := json.NewEncoder(jsontext.Escaping(c.out))
@@ -81,24 +81,24 @@ func (f *printFlags) show(c *console, document any, table func(w io.Writer)) err
 	return w.Flush()
 }
 
-// pageFlags says how much of a list is wanted.
+// pageFlags limit the length of a list.
 type pageFlags struct {
-	Limit int  `default:"50" help:"Maximum number of items."`
-	All   bool `help:"List all items."`
+	Limit int  `default:"50" help:"Maximum number of items to list."`
+	All   bool `help:"List all items, ignoring --limit."`
 }
 
-// list is a list as it is printed for programs.
+// list is the JSON output of a list command.
 type list[T any] struct {
 	Items []T `json:"items"`
 }
 
-// maxPage is the most items that the API gives at once.
+// maxPage is the API's maximum page size.
 const maxPage = 500
 
-// lookingAfter is how long a list may take before somebody at a terminal is told that it goes on.
+// lookingAfter is how long a list may take before a progress line appears on the terminal.
 const lookingAfter = time.Second
 
-// collect follows a list's cursors until there is as much as is wanted. What is rare can be far back.
+// collect fetches pages until it has enough items or the list ends. A filter with few matches can take many pages.
 func collect[T any](
 	c *console, f pageFlags, page func(cursor *string, limit int) ([]T, *string, error),
 ) (list[T], error) {
@@ -128,15 +128,15 @@ func collect[T any](
 		}
 		cursor = next
 		if told = told || time.Since(started) > lookingAfter && isTerminal(c.err); told {
-			fmt.Fprintf(c.err, "\rLooking further back for %s, %d found",
+			fmt.Fprintf(c.err, "\rSearching older entries: %s elapsed, %d found",
 				time.Since(started).Round(time.Second), len(found.Items))
 		}
 	}
 	return found, nil
 }
 
-// readSecrets returns the secrets that files (- is standard input) hold, and the references. A secret is never
-// an argument: other users of the machine see those.
+// readSecrets returns the secrets in the files (- is standard input), followed by the references. Secrets are never
+// passed as arguments, because other users of the machine can see those.
 func readSecrets(files, references []string) ([]string, error) {
 	var secrets []string
 	for _, file := range files {
@@ -149,7 +149,7 @@ func readSecrets(files, references []string) ([]string, error) {
 			return nil, fmt.Errorf("the secret in %s is empty or longer than %d bytes", file, gateway.MaxSecretFile)
 		}
 		if !utf8.ValidString(secret) || strings.Contains(secret, "\x00") {
-			return nil, fmt.Errorf("%s is not text in UTF-8: save it as that, with the secret alone", file)
+			return nil, fmt.Errorf("%s is not UTF-8 text: save it as UTF-8, with only the secret in it", file)
 		}
 		secrets = append(secrets, secret)
 	}
@@ -162,7 +162,7 @@ func readSecrets(files, references []string) ([]string, error) {
 	return secrets, nil
 }
 
-// readSecret returns the secret that a file holds, nil without one.
+// readSecret returns the secret in a file, or nil if file is empty.
 func readSecret(file string) (*string, error) {
 	if file == "" {
 		return nil, nil
@@ -174,7 +174,7 @@ func readSecret(file string) (*string, error) {
 	return &secrets[0], nil
 }
 
-// readInput reads a file, - is standard input, up to a byte more than the limit.
+// readInput reads at most limit+1 bytes, so that the caller can detect an oversized file. - is standard input.
 func readInput(file string, limit int64) ([]byte, error) {
 	if file == "-" {
 		return io.ReadAll(io.LimitReader(os.Stdin, limit+1))
@@ -189,7 +189,8 @@ func readInput(file string, limit int64) ([]byte, error) {
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// foreign is text that came from outside. It is shown as it is, unless it could do something to a terminal or a table.
+// foreign is untrusted text. It is printed in quotes if it contains characters that could affect a terminal or a
+// table.
 type foreign string
 
 func (f foreign) String() string {

@@ -11,21 +11,21 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// replayCommand delivers one message again, or makes a job of all that its filter chooses.
+// replayCommand delivers one message again, or creates a job for all messages that match its filter.
 type replayCommand struct {
 	remoteFlags
-	Message   string                  `arg:"" optional:"" help:"${replay_message}"`
-	ToHandler []string                `placeholder:"NAME,…" help:"${replay_to_handler}"`
-	Status    *client.JobFilterStatus `placeholder:"S" help:"With the status DONE, DISCARDED, UNROUTED or DUPLICATE."`
-	Missed    bool                    `help:"Stored messages that --to-handler matches and has never had."`
+	Message   string                  `arg:"" optional:"" help:"The number that inboxd gave the message, or the provider's ID, such as evt_123. Omit it to select messages with filter flags."`
+	ToHandler []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
+	Status    *client.JobFilterStatus `placeholder:"S" help:"Status of the messages to replay: DONE, DISCARDED, UNROUTED or DUPLICATE."`
+	Missed    bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received."`
 	deliveryFilter
 	jobFlags
 	waitFlags
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
-	Note   *string `placeholder:"TEXT" help:"A longer note for the audit log."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
+	Note   *string `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
 }
 
-// Validate is called once the arguments are parsed.
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *replayCommand) Validate() error {
 	many := !reflect.DeepEqual(cmd.jobFilter(), client.JobFilter{}) || cmd.Messages != nil || cmd.All || cmd.Pace > 0 ||
 		cmd.Detach || cmd.Status != nil || cmd.Missed
@@ -35,9 +35,9 @@ func (cmd *replayCommand) Validate() error {
 	case cmd.Message != "" && many, cmd.Message == "" && !many:
 		return errOneOrMany
 	case cmd.Missed && (cmd.Status != nil || len(cmd.ToHandler) != 1):
-		return errors.New("--missed needs one --to-handler, and no --status")
+		return errors.New("--missed needs exactly one --to-handler, and can't be combined with --status")
 	case many && cmd.Status == nil && !cmd.Missed:
-		return errors.New("--status says what to replay: DONE, DISCARDED, UNROUTED or DUPLICATE")
+		return errors.New("choose what to replay with --status: DONE, DISCARDED, UNROUTED or DUPLICATE")
 	case many && len(cmd.ToHandler) > 1:
 		return errors.New("--to-handler takes one handler when many messages are replayed")
 	}
@@ -49,7 +49,7 @@ func (cmd *replayCommand) Run(ctx context.Context, c *console) error {
 		job := client.NewJob{Action: "replay", Filter: cmd.jobFilter(), Reason: cmd.Reason, Note: cmd.Note}
 		job.Filter.Status = cmd.Status
 		if cmd.Missed {
-			job.Filter.Missed, cmd.All = &cmd.Missed, false // it is a filter itself
+			job.Filter.Missed, cmd.All = &cmd.Missed, false // --missed is a filter itself
 		}
 		if len(cmd.ToHandler) > 0 {
 			job.ToHandler = &cmd.ToHandler[0]

@@ -13,19 +13,19 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// sourceSecretsCommand works on the secrets of a source.
+// sourceSecretsCommand manages the secrets of a source.
 type sourceSecretsCommand struct {
-	List   sourceSecretsList   `cmd:"" help:"List a source's secrets by id, without their values."`
-	Add    sourceSecretsAdd    `cmd:"" help:"Add a secret; the others stay."`
-	Rotate sourceSecretsRotate `cmd:"" help:"Rotate the secret; the old ones stay valid during the overlap."`
-	Retire sourceSecretsRetire `cmd:"" help:"Retire a secret immediately."`
+	List   sourceSecretsList   `cmd:"" help:"List the IDs of a source's secrets. The values are not shown."`
+	Add    sourceSecretsAdd    `cmd:"" help:"Add a secret to a source. Its other secrets stay valid."`
+	Rotate sourceSecretsRotate `cmd:"" help:"Replace a source's secrets with a new one. The old secrets stay valid for the period in --overlap."`
+	Retire sourceSecretsRetire `cmd:"" help:"Stop accepting one of a source's secrets immediately."`
 }
 
-// handlerSecretsCommand works on the secrets that sign what a handler is sent.
+// handlerSecretsCommand manages the secrets that sign deliveries to a handler.
 type handlerSecretsCommand struct {
-	List   handlerSecretsList   `cmd:"" help:"List a handler's signing secrets by id, without their values."`
-	Rotate handlerSecretsRotate `cmd:"" help:"Rotate the signing secret and print it once; both sign during the overlap."`
-	Retire handlerSecretsRetire `cmd:"" help:"Retire a signing secret immediately."`
+	List   handlerSecretsList   `cmd:"" help:"List the IDs of a handler's signing secrets. The values are not shown."`
+	Rotate handlerSecretsRotate `cmd:"" help:"Replace a handler's signing secret. A generated secret is printed only once. For the period in --overlap, deliveries carry both the old and the new signature."`
+	Retire handlerSecretsRetire `cmd:"" help:"Stop signing with one of a handler's secrets immediately."`
 }
 
 func secretTable(w io.Writer, secrets []client.Secret) {
@@ -39,10 +39,10 @@ func secretTable(w io.Writer, secrets []client.Secret) {
 	}
 }
 
-// secretInput is one secret that is given to a command.
+// secretInput has the flags that pass one secret to a command.
 type secretInput struct {
-	SecretFile string `xor:"secret" placeholder:"F" help:"A file that holds the secret; - is standard input."`
-	SecretRef  string `xor:"secret" placeholder:"REF" help:"env:NAME or file:/path, looked up by each instance."`
+	SecretFile string `xor:"secret" placeholder:"F" help:"File that contains the secret; - reads standard input."`
+	SecretRef  string `xor:"secret" placeholder:"REF" help:"Store a reference instead of the secret: env:NAME or file:/path. Each inboxd instance resolves it on its own machine."`
 }
 
 // read returns nil if no secret was given.
@@ -63,7 +63,7 @@ func (f *secretInput) read() (*string, error) {
 
 var errNoSecret = errors.New("give the secret with --secret-file or --secret-ref")
 
-// manySecrets is a command that ends with the secrets as they are now.
+// manySecrets is the base of commands that print the current list of secrets.
 type manySecrets struct {
 	remoteFlags
 	Name string `arg:""`
@@ -92,7 +92,7 @@ type sourceSecretsAdd struct {
 	remoteFlags
 	secretInput
 	Name   string  `arg:""`
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
 func (cmd *sourceSecretsAdd) Run(ctx context.Context, c *console) error {
@@ -118,8 +118,8 @@ func (cmd *sourceSecretsAdd) Run(ctx context.Context, c *console) error {
 type sourceSecretsRotate struct {
 	manySecrets
 	secretInput
-	Overlap *string `placeholder:"D" help:"How long the old secrets stay valid; 24h by default."`
-	Reason  *string `placeholder:"TEXT" help:"The reason, for the audit log."`
+	Overlap *string `placeholder:"D" help:"How long the old secrets stay valid. The default is 24h."`
+	Reason  *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
 func (cmd *sourceSecretsRotate) Run(ctx context.Context, c *console) error {
@@ -139,7 +139,7 @@ func (cmd *sourceSecretsRotate) Run(ctx context.Context, c *console) error {
 type retireSecret struct {
 	remoteFlags
 	Name string `arg:""`
-	ID   string `arg:"" help:"The secret's id."`
+	ID   string `arg:"" help:"ID of the secret, as the secrets list command shows it."`
 }
 
 type sourceSecretsRetire struct{ retireSecret }
@@ -163,8 +163,8 @@ type handlerSecretsRotate struct {
 	remoteFlags
 	secretInput
 	Name    string  `arg:""`
-	Overlap *string `placeholder:"D" help:"How long the old secrets still sign; 24h by default."`
-	Reason  *string `placeholder:"TEXT" help:"The reason, for the audit log."`
+	Overlap *string `placeholder:"D" help:"How long deliveries are still signed with the old secrets too. The default is 24h."`
+	Reason  *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
 func (cmd *handlerSecretsRotate) Run(ctx context.Context, c *console) error {
@@ -184,7 +184,7 @@ func (cmd *handlerSecretsRotate) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, rotated, func(w io.Writer) {
 		secretTable(w, rotated.Items)
 		if rotated.Secret != nil {
-			fmt.Fprintf(w, "\nThe new signing secret, shown this once: %s\n", *rotated.Secret)
+			fmt.Fprintf(w, "\nNew signing secret (shown only once): %s\n", *rotated.Secret)
 		}
 	})
 }
@@ -200,10 +200,10 @@ func (cmd *handlerSecretsRetire) Run(ctx context.Context, _ *console) error {
 	return err
 }
 
-// maxCredentialsFile is the most bytes of a file of credentials, which may hold certificates.
+// maxCredentialsFile is the maximum size of a credentials file, which may contain certificates.
 const maxCredentialsFile = 256 << 10
 
-// readCredentials reads a handler's credentials as the API takes them; nil if there is no file.
+// readCredentials reads credentials in the API's JSON format. It returns nil if file is empty.
 func readCredentials(file string) (*client.Credentials, error) {
 	if file == "" {
 		return nil, nil
@@ -216,8 +216,8 @@ func readCredentials(file string) (*client.Credentials, error) {
 	decoder.DisallowUnknownFields()
 	var credentials client.Credentials
 	if err := decoder.Decode(&credentials); err != nil {
-		// The reason is left out: it may quote a secret.
-		return nil, fmt.Errorf("%s must be a JSON object with no other fields than the API has: headers, bearer, basic, oauth2, tls", file)
+		// The decoder's error is omitted, because it may quote a secret.
+		return nil, fmt.Errorf("%s must be a JSON object with only these fields: headers, bearer, basic, oauth2, tls", file)
 	}
 	return &credentials, nil
 }

@@ -10,14 +10,14 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// secretsCommand works on the database directly: keys are the gateway's setting, not the API's.
+// secretsCommand accesses the database directly, because encryption keys are server settings and not part of the API.
 type secretsCommand struct {
-	Key   secretsKey   `cmd:"" help:"Print a new key for INBOXD_SECRET_KEYS. It is not stored."`
-	Rekey secretsRekey `cmd:"" help:"Encrypt all secrets with the first key; safe while instances with all keys run."`
+	Key   secretsKey   `cmd:"" help:"Generate and print an encryption key for INBOXD_SECRET_KEYS. inboxd does not store the key."`
+	Rekey secretsRekey `cmd:"" help:"Re-encrypt all stored secrets with the first key in --secret-keys. This is safe while instances run, if each of them has all the keys."`
 }
 
 type secretsKey struct {
-	ID string `placeholder:"ID" help:"The key's id; by default the current date and time."`
+	ID string `placeholder:"ID" help:"ID of the new key. The default is the current date and time."`
 }
 
 func (cmd *secretsKey) Run(c *console) error {
@@ -50,8 +50,8 @@ func (cmd *secretsRekey) Run(ctx context.Context, c *console) error {
 	defer db.Close()
 	resealed, err := db.Rekey(ctx, commandLine())
 	if err != nil {
-		return fmt.Errorf("%d secrets were sealed again, then: %w", resealed, err)
+		return fmt.Errorf("%d secrets were re-encrypted before this error: %w", resealed, err)
 	}
-	_, err = fmt.Fprintf(c.out, "%d secrets sealed under the first key; the others were already\n", resealed)
+	_, err = fmt.Fprintf(c.out, "%d secrets re-encrypted with the first key; the rest already used it\n", resealed)
 	return err
 }

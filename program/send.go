@@ -23,13 +23,13 @@ type sendCommand struct {
 	gateway.DatabaseSettings
 	gateway.SecretSettings
 	gateway.CatalogSettings
-	Source string `arg:"" help:"Name of the source. Its sheet and secret are read from the database."`
-	To     string `placeholder:"URL" help:"${send_to}"`
-	Public string `name:"public-url" placeholder:"URL" help:"The server's --public-url, which some providers sign, if the source has none of its own."`
-	Type   string `placeholder:"T" help:"Message type of the sample, such as charge.refunded; by default the sheet's."`
-	File   string `placeholder:"F" help:"Send these bytes instead of the sample; - reads standard input."`
-	Count  int    `default:"1" help:"How many messages to send; each sample has a new id."`
-	Forge  bool   `help:"Sign with a wrong key, and expect a 401."`
+	Source string `arg:"" help:"Name of the source. Its provider and secret are read from the database."`
+	To     string `placeholder:"URL" help:"Base URL at which inboxd receives webhooks. The default is that of an instance running on this machine, or else http://127.0.0.1:8080."`
+	Public string `name:"public-url" placeholder:"URL" help:"The server's --public-url. Needed if the provider signs the URL and the source has no public URL of its own."`
+	Type   string `placeholder:"T" help:"Message type of the sample message, such as charge.refunded. The default depends on the provider."`
+	File   string `placeholder:"F" help:"Send this file as the body instead of a sample message; - reads standard input."`
+	Count  int    `default:"1" help:"Number of messages to send. Each sample message gets a new ID."`
+	Forge  bool   `help:"Sign with a wrong key, to check that the source responds with 401."`
 }
 
 func (cmd *sendCommand) Run(ctx context.Context, c *console) error {
@@ -80,7 +80,7 @@ func (cmd *sendCommand) Run(ctx context.Context, c *console) error {
 	return nil
 }
 
-// clock is how times of day are printed.
+// clock is the format for printing a time of day.
 const clock = "15:04:05.000"
 
 func (cmd *sendCommand) body() ([]byte, error) {
@@ -104,12 +104,12 @@ func (cmd *sendCommand) listener(ctx context.Context) (string, error) {
 	return append(urls, "http://127.0.0.1:8080")[0], err
 }
 
-// sent is what the gateway answered to a message.
+// sent is the gateway's response to a test message.
 type sent struct {
 	status    int
 	message   string // the message's number
 	duplicate bool
-	text      string // the answer's body, for a refusal
+	text      string // the response body, printed if the request was refused
 	took      time.Duration
 }
 
@@ -133,7 +133,7 @@ func (s sent) String() string {
 	return text
 }
 
-// post sends a request that was signed before.
+// post sends a signed request.
 func post(ctx context.Context, to string, signed *providers.Request) (sent, error) {
 	url := strings.TrimSuffix(to, "/") + signed.Path
 	if signed.RawQuery != "" {
@@ -141,7 +141,7 @@ func post(ctx context.Context, to string, signed *providers.Request) (sent, erro
 	}
 	request, err := http.NewRequestWithContext(ctx, signed.Method, url, bytes.NewReader(signed.Body))
 	if err != nil {
-		return sent{}, fmt.Errorf("make the request: %w", err)
+		return sent{}, fmt.Errorf("create the request: %w", err)
 	}
 	request.Header = signed.Header.Clone()
 	if request.UserAgent() == "" {
@@ -155,7 +155,7 @@ func post(ctx context.Context, to string, signed *providers.Request) (sent, erro
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, 200))
 	if err != nil {
-		return sent{}, fmt.Errorf("read the answer: %w", err)
+		return sent{}, fmt.Errorf("read the response: %w", err)
 	}
 	return sent{
 		status: response.StatusCode, message: response.Header.Get("Inbox-Message"),

@@ -17,7 +17,7 @@ import (
 type serveCommand struct {
 	gateway.DatabaseSettings
 	gateway.Settings
-	MigrateFirst bool `name:"migrate" help:"Apply pending migrations before serving."`
+	MigrateFirst bool `name:"migrate" help:"Apply pending database migrations before starting the server."`
 }
 
 func (cmd *serveCommand) Run(ctx context.Context, c *console) error {
@@ -46,8 +46,8 @@ func (cmd *serveCommand) Run(ctx context.Context, c *console) error {
 }
 
 type migrateCommand struct {
-	Up     migrateUp     `cmd:"" help:"Apply pending migrations; safe while instances run."`
-	Status migrateStatus `cmd:"" help:"List applied and pending migrations; exit status 1 if any is pending."`
+	Up     migrateUp     `cmd:"" help:"Apply pending database migrations. This is safe while instances are running."`
+	Status migrateStatus `cmd:"" help:"List applied and pending migrations. Exits with status 1 if any is pending."`
 }
 
 type migrateUp struct{ gateway.DatabaseSettings }
@@ -102,7 +102,7 @@ func (cmd *migrateStatus) Run(ctx context.Context, c *console) error {
 
 type checkCommand struct {
 	gateway.DatabaseSettings
-	JSON bool `help:"Print one JSON object."`
+	JSON bool `help:"Print the result as JSON."`
 }
 
 func (cmd *checkCommand) Run(ctx context.Context, c *console) error {

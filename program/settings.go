@@ -2,7 +2,7 @@ package program
 
 import "reflect"
 
-// withFlags returns the body of a request with the flags that have the names of its fields.
+// withFlags copies each flag that is set into the field of body with the same name, and returns body.
 func withFlags[T any](body T, flags any) T {
 	to, from := reflect.ValueOf(&body).Elem(), reflect.ValueOf(flags).Elem()
 	for flag := range from.Type().Fields() {

@@ -20,21 +20,21 @@ import (
 
 type sourcesCommand struct {
 	List         sourcesList          `cmd:"" help:"List the sources."`
-	Get          sourcesGet           `cmd:"" help:"Show a source."`
-	Create       sourcesCreate        `cmd:"" help:"Create a source."`
-	Change       sourcesChange        `cmd:"" aliases:"update" help:"Change a source; omitted flags keep their values."`
-	Delete       sourcesDelete        `cmd:"" help:"Delete a source; its messages stay."`
-	Test         sourcesTest          `cmd:"" help:"Send a source a test event; exit status 1 if it is refused."`
-	Unregistered sourcesUnregistered  `cmd:"" help:"List requested paths that match no source."`
+	Get          sourcesGet           `cmd:"" help:"Show a source, its URL and its health."`
+	Create       sourcesCreate        `cmd:"" help:"Create a source, which receives the webhooks of one provider or reads a message queue."`
+	Change       sourcesChange        `cmd:"" aliases:"update" help:"Change a source. Settings whose flags you omit stay unchanged."`
+	Delete       sourcesDelete        `cmd:"" help:"Delete a source. Its stored messages are kept."`
+	Test         sourcesTest          `cmd:"" help:"Send a signed test event to a source. Exits with status 1 if the source refuses it."`
+	Unregistered sourcesUnregistered  `cmd:"" help:"List URL paths that received requests but match no source, such as a mistyped webhook URL."`
 	Secrets      sourceSecretsCommand `cmd:"" help:"Manage the secrets that verify a source's requests."`
-	Tasks        tasksCommand         `cmd:"" help:"Parked tasks of a service's outbox."`
+	Tasks        tasksCommand         `cmd:"" help:"Manage parked tasks: events in a service's outbox table that inboxd failed to import."`
 }
 
 func sourceTable(w io.Writer, sources []client.Source) {
 	fmt.Fprintln(w, "NAME\tPROVIDER\tVARIANT\tSECRETS\tACCESS\tMESSAGES KEPT\tOUTCOMES KEPT\tDUPLICATES DETECTED\t"+
 		"ENABLED\tLAG\tHEALTH\tPROBLEM")
 	for _, s := range sources {
-		lag := "" // of its queue
+		lag := "" // of the source's queue
 		if s.QueueState != nil && s.QueueState.At != nil {
 			lag = strconv.FormatInt(s.QueueState.Lag, 10)
 		}
@@ -44,7 +44,7 @@ func sourceTable(w io.Writer, sources []client.Source) {
 	}
 }
 
-// accessText says in short what a request needs beside what the sheet verifies.
+// accessText summarizes the access rules that apply in addition to the provider's signature.
 func accessText(a client.ShownAccess) foreign {
 	var needs []string
 	if a.PathToken {
@@ -72,7 +72,7 @@ func (cmd *sourcesList) Run(ctx context.Context, c *console) error {
 	}
 	return cmd.show(c, found, func(w io.Writer) {
 		sourceTable(w, found.Items)
-		// A token for some sources may not see them, and a server of another release may have none.
+		// The error is ignored: a scoped token may not list unregistered paths, and an older server may lack the route.
 		if strays, err := client.Read[client.UnregisteredList](api.ListUnregistered(ctx)); err == nil {
 			hintAtMistakes(w, strays.Items)
 		}
@@ -105,8 +105,8 @@ type sourcesTest struct {
 	remoteFlags
 	Name   string  `arg:""`
 	Type   *string `placeholder:"T" help:"Message type, such as charge.refunded; by default the sheet's."`
-	Reason *string `placeholder:"TEXT" help:"The reason, for the audit log."`
-	Note   *string `placeholder:"TEXT" help:"A longer note for the audit log."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
+	Note   *string `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
 }
 
 func (cmd *sourcesTest) Run(ctx context.Context, c *console) error {
@@ -127,7 +127,7 @@ func (cmd *sourcesTest) Run(ctx context.Context, c *console) error {
 		case client.TestDuplicate:
 			fmt.Fprintf(w, "duplicate of message %s\n", strings.Join(tested.Messages, ", "))
 		default:
-			fmt.Fprintf(w, "refused for %s: %s\nIts provider would be answered %d %s\n",
+			fmt.Fprintf(w, "refused for %s: %s\nThe provider would get the response %d %s\n",
 				orDash(tested.RefusedFor), orDash(tested.Advice), tested.ResponseStatus, foreign(tested.ResponseBody))
 		}
 		for _, remark := range tested.Remarks {
@@ -140,41 +140,41 @@ func (cmd *sourcesTest) Run(ctx context.Context, c *console) error {
 	return err
 }
 
-// sourceFlags are what can be set on a source, beside its name and provider. Their names here are those of the API's
-// fields, see withFlags.
+// sourceFlags are a source's settings, except its name and provider. The field names must match those of the API's
+// request types; see withFlags.
 type sourceFlags struct {
-	Variant       *string  `placeholder:"V" help:"The sheet's variant."`
-	Configuration string   `name:"settings" placeholder:"JSON" help:"${source_configuration}"`
-	Queue         *string  `type:"url" placeholder:"URL" help:"${source_queue}"`
-	SecretFile    []string `placeholder:"F" help:"A file that holds a secret; - is standard input."`
-	SecretRef     []string `placeholder:"REF" help:"env:NAME or file:/path, looked up by each instance."`
-	BodyLimit     *int64   `placeholder:"N" help:"${source_body_limit}"`
-	Enabled       *bool    `negatable:"" help:"Whether it accepts messages."`
+	Variant       *string  `placeholder:"V" help:"Verification method, for providers that offer several. inboxd providers show lists the variants."`
+	Configuration string   `name:"settings" placeholder:"JSON" help:"Provider-specific settings as a JSON object, without secrets. inboxd providers show lists them."`
+	Queue         *string  `type:"url" placeholder:"URL" help:"Read messages from this queue instead of accepting HTTP requests, such as amqps://host/vhost?queue=orders. Put the password in --credentials-file."`
+	SecretFile    []string `placeholder:"F" help:"File that contains a secret for verifying the provider's requests; - reads standard input."`
+	SecretRef     []string `placeholder:"REF" help:"Store a reference instead of the secret: env:NAME or file:/path. Each inboxd instance resolves it on its own machine."`
+	BodyLimit     *int64   `placeholder:"N" help:"Maximum body size in bytes. 0 uses the server's limit, or the provider's known maximum if that is larger."`
+	Enabled       *bool    `negatable:"" help:"Whether the source accepts messages."`
 
-	PublicURL      *string  `type:"url" placeholder:"URL" help:"${source_public_url}"`
-	AnswerDeadline *string  `placeholder:"D" help:"${source_answer_deadline}"`
-	RateLimit      *float64 `placeholder:"N" help:"${source_rate_limit}"`
-	RateBurst      *int     `placeholder:"N" help:"Burst size of the rate limit; 0 is one second's worth."`
-	SilentAfter    *string  `placeholder:"D" help:"${source_silent_after}"`
-	MessageDays    *int     `placeholder:"N" help:"${source_message_days}"`
-	OutcomeDays    *int     `placeholder:"N" help:"Days to keep outcomes and attempts; at least --message-days."`
-	KeyDays        *int     `placeholder:"N" help:"${source_key_days}"`
+	PublicURL      *string  `type:"url" placeholder:"URL" help:"Exact URL that the provider calls, if it is not the server's --public-url followed by /in/{source}."`
+	AnswerDeadline *string  `placeholder:"D" help:"Respond with 503 if a message isn't stored within this time, such as 2500ms. Set it slightly below the provider's timeout. 0s uses the provider's default."`
+	RateLimit      *float64 `placeholder:"N" help:"Maximum requests per second that each inboxd instance accepts for the source. Further requests get a 503. 0 means no limit."`
+	RateBurst      *int     `placeholder:"N" help:"Number of requests that may arrive in a burst despite --rate-limit; 0 allows one second's worth."`
+	SilentAfter    *string  `placeholder:"D" help:"Report a problem if the source accepts no request for this long, such as 24h; 0s disables the check."`
+	MessageDays    *int     `placeholder:"N" help:"Number of days to keep messages; 0 keeps them forever. Messages with unfinished deliveries are kept longer."`
+	OutcomeDays    *int     `placeholder:"N" help:"Number of days to keep delivery results and failed attempts. Must be at least --message-days."`
+	KeyDays        *int     `placeholder:"N" help:"Number of days for which a repeated message is recognised as a duplicate. Must be at least --outcome-days."`
 
-	IgnoreUnrouted []string `sep:"none" placeholder:"GLOB" xor:"unrouted" help:"${source_ignored}"`
-	ReportUnrouted bool     `xor:"unrouted" help:"Report unrouted messages of all types again."`
+	IgnoreUnrouted []string `sep:"none" placeholder:"GLOB" xor:"unrouted" help:"Don't warn when no handler subscribes to messages of this type. Repeat the flag for several types. The list replaces the previous one."`
+	ReportUnrouted bool     `xor:"unrouted" help:"Clear the --ignore-unrouted list, so that all messages without a handler are reported again."`
 
-	CredentialsFile string `placeholder:"F" help:"${source_credentials_file}"`
+	CredentialsFile string `placeholder:"F" help:"JSON file with the credentials for the source's message queue, in the API's format; - reads standard input. The content {} removes them."`
 
-	From          []string `placeholder:"CIDR,…" help:"${source_from}"`
-	NewPathToken  bool     `xor:"path-token" help:"${source_new_path_token}"`
-	PathTokenFile string   `xor:"path-token" placeholder:"F" help:"${source_path_token_file}"`
-	NoPathToken   bool     `xor:"path-token" help:"Remove the path token from its URL."`
-	Username      *string  `placeholder:"U" help:"Require basic authentication with this user; empty for none."`
-	PasswordFile  string   `placeholder:"F" help:"A file that holds the password; - is standard input."`
-	Overlap       *string  `placeholder:"D" help:"${source_overlap}"`
+	From          []string `placeholder:"CIDR,…" help:"Accept requests only from these networks and IP addresses. The value any removes the restriction."`
+	NewPathToken  bool     `xor:"path-token" help:"Generate a secret token that must be the last segment of the source's URL. It is printed only once."`
+	PathTokenFile string   `xor:"path-token" placeholder:"F" help:"File with a secret token that must be the last segment of the source's URL; - reads standard input."`
+	NoPathToken   bool     `xor:"path-token" help:"Stop requiring a secret token in the source's URL."`
+	Username      *string  `placeholder:"U" help:"Require HTTP basic authentication with this user name. An empty value turns it off."`
+	PasswordFile  string   `placeholder:"F" help:"File that contains the password for HTTP basic authentication; - reads standard input."`
+	Overlap       *string  `placeholder:"D" help:"How long the old path token or password stays valid after you replace it. The default is 24h."`
 }
 
-// AfterApply is called once the flags are set.
+// AfterApply turns --report-unrouted into an empty ignore list. kong calls it after setting the flags.
 func (f *sourceFlags) AfterApply() error {
 	if f.ReportUnrouted {
 		f.IgnoreUnrouted = []string{}
@@ -182,7 +182,7 @@ func (f *sourceFlags) AfterApply() error {
 	return nil
 }
 
-// access returns what the flags say of who may send, nil if they say nothing.
+// access returns the access rules that the flags set, or nil if they set none.
 func (f *sourceFlags) access() (*client.Access, error) {
 	access := &client.Access{Username: f.Username, Overlap: f.Overlap}
 	switch {
@@ -209,13 +209,13 @@ func (f *sourceFlags) access() (*client.Access, error) {
 	return access, nil
 }
 
-// shownSource is a source with the URL's path that was just made.
+// shownSource is a source together with its newly generated secret path.
 type shownSource struct {
 	client.Source
 	Path string `json:"path,omitempty"`
 }
 
-// end shows the source as it is now.
+// end prints the source after it was created or changed.
 func (f *sourceFlags) end(c *console, remote *remoteFlags, now client.Source, access *client.Access) error {
 	if now.SecretWarning != nil {
 		c.warn(*now.SecretWarning)
@@ -231,18 +231,18 @@ func (f *sourceFlags) end(c *console, remote *remoteFlags, now client.Source, ac
 		sourceTable(w, []client.Source{now})
 		tellURL(w, shown.Source)
 		if shown.Path != "" {
-			fmt.Fprintf(w, "Its path token is shown this once: the URL ends in %s\n", shown.Path)
+			fmt.Fprintf(w, "The path token is shown only once. The URL ends in %s\n", shown.Path)
 		}
 		printSheetWarnings(w, now)
 	})
 }
 
-// tellURL says what to enter at a source's provider.
+// tellURL prints the URL to configure at the provider, with a hint if it is a loopback URL.
 func tellURL(w io.Writer, source client.Source) {
 	if source.URL == nil {
 		return
 	}
-	fmt.Fprintf(w, "\nEnter at its provider: %s\n", foreign(*source.URL))
+	fmt.Fprintf(w, "\nEnter this URL at the provider: %s\n", foreign(*source.URL))
 	called, err := url.Parse(*source.URL)
 	if err != nil {
 		return
@@ -251,12 +251,12 @@ func tellURL(w io.Writer, source client.Source) {
 	if called.Hostname() != "localhost" && (err != nil || !address.IsLoopback()) {
 		return
 	}
-	way := "with a tunnel to this address"
+	way := "open a tunnel to this address"
 	if source.Provider == "stripe" {
-		way = "with `stripe listen --forward-to " + *source.URL + "`, whose secret is another one"
+		way = "run `stripe listen --forward-to " + *source.URL + "`, which has its own signing secret"
 	}
-	fmt.Fprintf(w, "Only this machine reaches it. A provider does through a public address, "+
-		"which `inboxd serve --public-url` names, or %s.\n", way)
+	fmt.Fprintf(w, "Only this machine can reach this URL. To receive the provider's webhooks, set a public address "+
+		"with `inboxd serve --public-url`, or %s.\n", way)
 }
 
 func (f *sourceFlags) settings() (*json.RawMessage, error) {
@@ -264,7 +264,7 @@ func (f *sourceFlags) settings() (*json.RawMessage, error) {
 		return nil, nil
 	}
 	if !strings.HasPrefix(saved.Trim(f.Configuration), "{") {
-		return nil, errors.New(`--settings takes the JSON object itself; of a file: --settings "$(cat settings.json)"`)
+		return nil, errors.New(`--settings takes a JSON object; to read a file, use --settings "$(cat settings.json)"`)
 	}
 	var settings json.RawMessage
 	if err := saved.JSON([]byte(f.Configuration), &settings); err != nil {
@@ -277,9 +277,9 @@ type sourcesCreate struct {
 	remoteFlags
 	sourceFlags
 	gateway.CatalogSettings
-	Name     string `arg:"" help:"The source's name, which is part of its URL."`
-	Provider string `required:"" placeholder:"SHEET" help:"The sheet that verifies its requests."`
-	Mock     bool   `aliases:"trial" help:"${source_mock}"`
+	Name     string `arg:"" help:"Name of the new source. It becomes part of the webhook URL, /in/NAME."`
+	Provider string `required:"" placeholder:"SHEET" help:"Provider whose signature scheme verifies the source's requests, such as stripe. See inboxd providers list."`
+	Mock     bool   `aliases:"trial" help:"Create a source for testing with inboxd send. Its secrets are generated, and so is a public URL if the provider signs the URL. Requests from the real provider are refused."`
 }
 
 func (cmd *sourcesCreate) Run(ctx context.Context, c *console) error {
@@ -318,7 +318,7 @@ func (cmd *sourcesCreate) Run(ctx context.Context, c *console) error {
 	return cmd.end(c, &cmd.remoteFlags, made, access)
 }
 
-// mock makes up what was not given.
+// mock generates the secrets, and the settings and public URL if the flags don't provide them.
 func (cmd *sourcesCreate) mock(settings *json.RawMessage, secrets []string) (*json.RawMessage, []string, error) {
 	if len(secrets) > 0 {
 		return nil, nil, errors.New("--mock generates the secrets: omit --secret-file and --secret-ref")
@@ -351,7 +351,7 @@ type sourcesChange struct {
 	remoteFlags
 	sourceFlags
 	Name     string  `arg:""`
-	Provider *string `placeholder:"SHEET" help:"The sheet that verifies its requests."`
+	Provider *string `placeholder:"SHEET" help:"Provider whose signature scheme verifies the source's requests, such as stripe. See inboxd providers list."`
 }
 
 func (cmd *sourcesChange) Run(ctx context.Context, c *console) error {
@@ -398,7 +398,7 @@ func (cmd *sourcesDelete) Run(ctx context.Context, _ *console) error {
 	return err
 }
 
-// days shows a retention period.
+// days formats a retention period.
 func days(n int) string {
 	if n == 0 {
 		return "forever"

@@ -35,7 +35,7 @@ var statusFlag kong.MapperFunc = func(ctx *kong.DecodeContext, target reflect.Va
 	return nil
 }
 
-// wrongChoice returns an error if a value is none of the few that its flag or argument can have.
+// wrongChoice returns an error if an enum flag or argument has a value that is not allowed.
 func wrongChoice(node *kong.Node) error {
 	for _, value := range node.Values() {
 		allowed := choices(value)
@@ -52,7 +52,7 @@ func wrongChoice(node *kong.Node) error {
 	return nil
 }
 
-// textsOf returns the texts that a value holds: one, those of a list, or none.
+// textsOf returns the strings in v, which may be a string, a slice or a pointer.
 func textsOf(v reflect.Value) (texts []string) {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -72,7 +72,7 @@ func textsOf(v reflect.Value) (texts []string) {
 	return texts
 }
 
-// misspelt returns such a line if a command has failed because it names a source, handler or provider that there isn't.
+// misspelt returns a "Did you mean" line if a command failed because it names an unknown source, handler or provider.
 func misspelt(ctx context.Context, node *kong.Node, failure error) string {
 	refusal, remote := errors.AsType[*client.Error](failure)
 	aboutValues := []int{http.StatusBadRequest, http.StatusNotFound, http.StatusUnprocessableEntity}
@@ -102,8 +102,8 @@ func misspelt(ctx context.Context, node *kong.Node, failure error) string {
 	return ""
 }
 
-// namesOf returns the names that there are of sources, handlers or providers; none if they can't be had. The
-// settings are the flags by which inboxd is reached.
+// namesOf returns the names of all sources, handlers or providers, or nil on any error. settings returns the value of
+// a connection flag, such as "api".
 func namesOf(ctx context.Context, kind string, settings func(flag string) string) (names []string) {
 	if kind == "provider" {
 		if catalog, err := providers.Load(settings("providers-dir")); err == nil {
@@ -132,7 +132,7 @@ func namesOf(ctx context.Context, kind string, settings func(flag string) string
 	return names
 }
 
-// storedNames is namesOf for commands that work on the database.
+// storedNames is like namesOf, for commands that access the database directly.
 func storedNames(ctx context.Context, kind, databaseURL string) (names []string) {
 	if databaseURL == "" {
 		return nil
@@ -156,7 +156,7 @@ func storedNames(ctx context.Context, kind, databaseURL string) (names []string)
 	return names
 }
 
-// didYouMean returns a line that asks so if one of the names is much like the word.
+// didYouMean returns a line that suggests the name closest to word, or "" if no name is close.
 func didYouMean(word string, names []string) string {
 	best, least := "", max(1, utf8.RuneCountInString(word)/3)+1
 	for _, name := range names {

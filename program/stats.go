@@ -13,7 +13,7 @@ import (
 
 type statsCommand struct {
 	remoteFlags
-	Minutes *int `placeholder:"N" help:"The window for rates and latencies, in minutes; 5 by default."`
+	Minutes *int `placeholder:"N" help:"Calculate rates and latencies over this many past minutes. The default is 5."`
 }
 
 func (cmd *statsCommand) Run(ctx context.Context, c *console) error {
@@ -74,7 +74,7 @@ func (cmd *statsCommand) Run(ctx context.Context, c *console) error {
 	})
 }
 
-// backlogColumns are the unfinished deliveries by status, and their sum.
+// backlogColumns returns the number of unfinished deliveries by status, and their sum.
 func backlogColumns(b client.Backlog) string {
 	var (
 		columns string
@@ -88,7 +88,7 @@ func backlogColumns(b client.Backlog) string {
 	return columns + count(sum)
 }
 
-// count marks what isn't exact: 5000+ where counting stopped, ~5000 where it is an estimate.
+// count formats a count: 5000+ is a lower bound, and ~5000 is an estimate.
 func count(c client.Count) string {
 	text := strconv.FormatInt(c.Count, 10)
 	switch {
@@ -133,7 +133,7 @@ func (cmd *systemCommand) Run(ctx context.Context, c *console) error {
 		for _, risk := range found.Durability.Risks {
 			fmt.Fprintf(w, "RISK\t%s\n", risk)
 		}
-		leader := "nobody; the last was " + found.Leader.Owner
+		leader := "none; the last was " + found.Leader.Owner
 		if found.Leader.Leading {
 			leader = found.Leader.Owner
 		}

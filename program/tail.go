@@ -12,11 +12,11 @@ import (
 
 type tailCommand struct {
 	remoteFlags
-	Source  *string        `placeholder:"NAME" help:"Only this source."`
-	Handler *string        `placeholder:"NAME" help:"Only this handler."`
-	Type    *string        `placeholder:"GLOB" help:"Only this message type, or a glob such as 'charge.*'."`
-	Status  *client.Status `placeholder:"S" help:"Statuses, such as FAILED,MANUAL_REQUIRED or FAILED,parked."`
-	Since   *time.Time     `span:"" placeholder:"TIME" help:"${tail_since}"`
+	Source  *string        `placeholder:"NAME" help:"Filter by source name."`
+	Handler *string        `placeholder:"NAME" help:"Filter by handler name."`
+	Type    *string        `placeholder:"GLOB" help:"Filter by message type, or by a glob such as 'charge.*'."`
+	Status  *client.Status `placeholder:"S" help:"Filter by status. Separate several with commas, such as FAILED,parked; parked means MANUAL_REQUIRED."`
+	Since   *time.Time     `span:"" placeholder:"TIME" help:"Start from this time, or from this long ago, such as 10m. The default is now."`
 }
 
 func (cmd *tailCommand) Run(ctx context.Context, c *console) error {

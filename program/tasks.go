@@ -13,9 +13,9 @@ import (
 )
 
 type tasksCommand struct {
-	List    tasksList    `cmd:"" help:"List parked tasks, the oldest first."`
-	Retry   tasksRetry   `cmd:"" help:"Relay parked tasks again."`
-	Discard tasksDiscard `cmd:"" help:"Delete parked tasks; their events are never sent."`
+	List    tasksList    `cmd:"" help:"List the events in a service's outbox that inboxd failed to import (parked tasks), oldest first."`
+	Retry   tasksRetry   `cmd:"" help:"Try again to import parked tasks from a service's outbox."`
+	Discard tasksDiscard `cmd:"" help:"Delete parked tasks from a service's outbox. Their events are never delivered."`
 }
 
 type tasksList struct {
@@ -51,20 +51,20 @@ func parkedTasks(
 	})
 }
 
-// tasksFlags name tasks, and say why.
+// tasksFlags select tasks, and give a reason for the audit log.
 type tasksFlags struct {
 	remoteFlags
 	Source string   `arg:""`
-	IDs    []string `arg:"" name:"id" optional:"" help:"Numbers of tasks."`
+	IDs    []string `arg:"" name:"id" optional:"" help:"Numbers of the tasks, as inboxd sources tasks list shows them."`
 	All    bool     `help:"Select all parked tasks."`
-	Reason *string  `placeholder:"TEXT" help:"The reason, for the audit log."`
-	Note   *string  `placeholder:"TEXT" help:"A longer note for the audit log."`
+	Reason *string  `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
+	Note   *string  `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
 }
 
-// Validate wants to know which ones are meant.
+// Validate requires either task numbers or --all.
 func (f *tasksFlags) Validate() error {
 	if f.All == (len(f.IDs) > 0) {
-		return errors.New("give numbers of tasks, or --all")
+		return errors.New("give either task numbers or --all")
 	}
 	return nil
 }

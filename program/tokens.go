@@ -13,20 +13,20 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// tokensCommand works on the database directly, so that nobody is ever locked out of the API.
+// tokensCommand accesses the database directly, so that an operator can't be locked out of the API.
 type tokensCommand struct {
-	Create tokensCreate `cmd:"" help:"Create a token and print it once."`
-	List   tokensList   `cmd:"" help:"List the tokens, without their values."`
-	Revoke tokensRevoke `cmd:"" help:"Revoke a token."`
+	Create tokensCreate `cmd:"" help:"Create an API token. It is printed only once."`
+	List   tokensList   `cmd:"" help:"List the API tokens. Their values are not shown."`
+	Revoke tokensRevoke `cmd:"" help:"Revoke an API token."`
 }
 
 type tokensCreate struct {
 	gateway.DatabaseSettings
-	Name     string     `arg:"" help:"The name of its user or program."`
-	Role     string     `default:"read" enum:"read,operate,admin" help:"Its role, from least to most: ${enum}."`
-	Expires  *time.Time `ahead:"" span:"" placeholder:"TIME" help:"${token_expires}"`
-	Sources  []string   `name:"source" placeholder:"GLOB" default:"*" help:"${token_sources}"`
-	Handlers []string   `name:"handler" placeholder:"GLOB" default:"*" help:"${token_handlers}"`
+	Name     string     `arg:"" help:"Name of the token, usually that of the person or program that will use it."`
+	Role     string     `default:"read" enum:"read,operate,admin" help:"Role of the token, from least to most privileged: read, operate or admin."`
+	Expires  *time.Time `ahead:"" span:"" placeholder:"TIME" help:"Expiry date, such as 2027-01-31, or lifetime, such as 12h or 90d. By default, the token doesn't expire."`
+	Sources  []string   `name:"source" placeholder:"GLOB" default:"*" help:"Limit the token to sources whose names match this glob. The flag can be repeated."`
+	Handlers []string   `name:"handler" placeholder:"GLOB" default:"*" help:"Limit the token to handlers whose names match this glob. The flag can be repeated."`
 }
 
 func (cmd *tokensCreate) Run(ctx context.Context, c *console) error {
@@ -86,7 +86,7 @@ func (cmd *tokensList) Run(ctx context.Context, c *console) error {
 
 type tokensRevoke struct {
 	gateway.DatabaseSettings
-	Name string `arg:"" help:"The token's name."`
+	Name string `arg:"" help:"Name of the token to revoke."`
 }
 
 func (cmd *tokensRevoke) Run(ctx context.Context, c *console) error {

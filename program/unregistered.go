@@ -29,10 +29,10 @@ func (cmd *sourcesUnregistered) Run(ctx context.Context, c *console) error {
 	})
 }
 
-// maxHints is how many paths the list of sources tells of.
+// maxHints limits how many unregistered paths the list of sources mentions.
 const maxHints = 5
 
-// hintAtMistakes says which paths may be mistyped at a provider.
+// hintAtMistakes prints the paths that are probably mistyped in a provider's configuration.
 func hintAtMistakes(w io.Writer, paths []client.UnregisteredPath) {
 	told := 0
 	for _, p := range paths {
@@ -54,11 +54,11 @@ func hintAtMistakes(w io.Writer, paths []client.UnregisteredPath) {
 	}
 }
 
-// mistake says what may be wrong with a path.
+// mistake describes the probable mistake in a path.
 func mistake(p client.UnregisteredPath) string {
 	switch {
 	case p.Meant == nil:
-		return "; no source takes them"
+		return "; no source has this path"
 	case p.Reason == inbox.SourceDisabled:
 		return "; " + *p.Meant + " is disabled"
 	case p.Reason == inbox.WrongPathToken:

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// version is set by the release build; a build by "go install" tells its module version.
+// version is set by the release build. A binary from "go install" reports its module version instead.
 var version = ""
 
 type versionCommand struct{}
@@ -28,7 +28,7 @@ func buildVersion() string {
 
 const unknownVersion = "(devel)"
 
-// versionIn returns inboxd's version also where it is a part of somebody's program.
+// versionIn returns inboxd's module version, whether inboxd is the main module or a dependency.
 func versionIn(info *debug.BuildInfo) string {
 	const module = "github.com/inboxd/inboxd"
 	for _, m := range append([]*debug.Module{&info.Main}, info.Deps...) {

@@ -15,20 +15,20 @@ import (
 
 // waitFlags are the flags of every command that retries or replays.
 type waitFlags struct {
-	Wait bool `help:"Wait for the first attempt of each delivery; exit status 1 unless all of them succeed."`
+	Wait bool `help:"Wait for the first new attempt of each delivery. Exits with status 1 unless all of them succeed."`
 
-	WaitTimeout time.Duration `default:"15m" help:"With --wait: give up after this long without progress; 0 is never."`
+	WaitTimeout time.Duration `default:"15m" help:"With --wait, stop waiting after this long without progress; 0 waits forever."`
 }
 
 const (
-	followEvery = 500 * time.Millisecond // how often progress is read
-	reportEvery = 10 * time.Second       // how often it is printed, where a line can't be overwritten
+	followEvery = 500 * time.Millisecond // how often progress is polled
+	reportEvery = 10 * time.Second       // how often it is printed if the output is not a terminal
 )
 
 var errNoProgress = errors.New("nothing has changed within --wait-timeout; inboxd doctor may show why")
 
-// follow calls poll until it is done, and shows the progress that it returns on standard error. It fails with
-// errNoProgress if that stays the same for the timeout; 0 is no limit.
+// follow calls poll until it reports done, and prints its progress to standard error. It returns errNoProgress if the
+// progress doesn't change within timeout. A timeout of 0 means no limit.
 func follow(
 	ctx context.Context, c *console, timeout time.Duration, poll func() (progress string, done bool, err error),
 ) error {
@@ -61,7 +61,7 @@ func follow(
 	}
 }
 
-// followJob waits for the end of a job and, with --wait, for the first attempts. Giving up doesn't stop the job.
+// followJob waits for a job to end and, with --wait, for the first attempts. A timeout doesn't stop the job.
 func (f waitFlags) followJob(
 	ctx context.Context, c *console, job client.Job, read func() (client.Job, error),
 ) (client.Job, error) {
@@ -93,7 +93,7 @@ func (f waitFlags) followJob(
 	return job, nil
 }
 
-// jobReader returns what reads a job from the API.
+// jobReader returns a function that fetches the job from the API.
 func jobReader(ctx context.Context, api *client.Client, id string) func() (client.Job, error) {
 	return func() (client.Job, error) { return client.Read[client.Job](api.GetJob(ctx, id)) }
 }
@@ -107,7 +107,7 @@ func (f waitFlags) jobStatus(job client.Job) error {
 	return nil
 }
 
-// awaitJob is --wait for commands whose standard output shows something else than the job.
+// awaitJob implements --wait for commands that use standard output for another result. It prints to standard error.
 func (f waitFlags) awaitJob(ctx context.Context, c *console, job client.Job, read func() (client.Job, error)) error {
 	if !f.Wait {
 		return nil
@@ -136,8 +136,8 @@ func progressLine(job client.Job) string {
 		strings.Repeat(".", width-full), percent(job.Progress), counts, job.Skipped)
 }
 
-// awaitDeliveries waits for the first attempts of deliveries, which are given as they were retried or replayed. It
-// prints the outcome, and returns the deliveries as they are then. The error is an exitError if one wasn't delivered.
+// awaitDeliveries waits for the first attempt of each delivery, and prints the outcome. It takes the deliveries as
+// they were when retried or replayed, and returns their new state. The error is an exitError if any was not delivered.
 func (f waitFlags) awaitDeliveries(
 	ctx context.Context, c *console, api *client.Client, deliveries []client.Delivery,
 ) ([]client.Delivery, error) {
@@ -170,7 +170,7 @@ func (f waitFlags) awaitDeliveries(
 	return now, nil
 }
 
-// awaitMessages waits for the first attempts of messages that have just been stored. An UNROUTED one fails.
+// awaitMessages waits for the first attempts of newly stored messages. An UNROUTED message counts as a failure.
 func (f waitFlags) awaitMessages(ctx context.Context, c *console, api *client.Client, numbers []string) error {
 	var (
 		deliveries []client.Delivery
@@ -198,7 +198,7 @@ func (f waitFlags) awaitMessages(ctx context.Context, c *console, api *client.Cl
 	return err
 }
 
-// awaitStoredJob is awaitJob for a command that works on the database.
+// awaitStoredJob is like awaitJob, for commands that access the database directly.
 func (f waitFlags) awaitStoredJob(ctx context.Context, c *console, db *postgres.DB, id int64) error {
 	job := client.Job{ID: fmt.Sprint(id), Action: client.JobActionReplay}
 	return f.awaitJob(ctx, c, job, func() (client.Job, error) {

@@ -15,19 +15,21 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// timeForms says what can be typed where a flag takes a time.
-const timeForms = "TIME is typed as 14:00, 'yesterday 18:00', '2026-12-20 19:00', 2026-12-20 (its first minute), " +
-	"2h (ago) or 2026-12-20T19:00:00Z. Without a zone it is in yours, or that of the variable TZ."
+// timeForms describes the formats that time flags accept.
+const timeForms = "TIME can be 14:00, 'yesterday 18:00', '2026-12-20 19:00', 2026-12-20 (at 00:00), 2h (two hours " +
+	"ago) or 2026-12-20T19:00:00Z. A time without a zone uses your local zone, or the TZ environment variable."
 
 // takesTime reports whether a flag's value is a time.
 func takesTime(flag *kong.Flag) bool { return flag.Target.Type() == reflect.TypeFor[*time.Time]() }
 
-// timeFlags reads flags of the type *time.Time, and keeps what it made of those that were not exact.
+// timeFlags decodes flags of type *time.Time. It records how it interpreted each value that was not in RFC 3339.
 type timeFlags struct{ understood []string }
 
-// Decode is called for each such flag. One with the tag ahead is of the future: 2h is then in two hours. With the
-// tag span it mostly gets such a span, which scripts give and nobody has to repeat. With the tag all, that word is the
-// zero time.
+// Decode parses one time flag. These struct tags modify it:
+//
+//   - ahead: the time is in the future, so 2h means in two hours.
+//   - span: the value is usually a duration from a script, so its interpretation is not printed.
+//   - all: the word "all" is accepted, and means the zero time.
 func (f *timeFlags) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
 	var text string
 	if err := ctx.Scan.PopValueInto("time", &text); err != nil {
@@ -50,14 +52,14 @@ func (f *timeFlags) Decode(ctx *kong.DecodeContext, target reflect.Value) error 
 	return nil
 }
 
-// say repeats the times, so that a wrong one is seen.
+// say prints the interpreted times, so that the user can notice a mistake.
 func (f *timeFlags) say(w io.Writer) {
 	if len(f.understood) > 0 {
 		fmt.Fprintln(w, strings.Join(f.understood, ", "))
 	}
 }
 
-// spoken writes a time in its zone and, as lists have it, in UTC.
+// spoken formats a time in its own zone, and also in UTC, which lists use.
 func spoken(at time.Time) string {
 	text := at.Format("2006-01-02 15:04:05 MST")
 	if _, offset := at.Zone(); offset != 0 {
@@ -73,8 +75,8 @@ var (
 	typedDate = regexp.MustCompile(`^(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})\b`)
 )
 
-// parseTime reads a time as people type it. What is missing is taken from now: the day, and the zone. A time of day
-// has to lie behind, or with ahead before us; otherwise it may be that of another day.
+// parseTime parses a time in one of the timeForms. A missing day or zone is taken from now. A time without a day must
+// be in the past, or in the future if ahead is set. Otherwise it is ambiguous, and parseTime returns an error.
 func parseTime(text string, now time.Time, ahead bool) (time.Time, error) {
 	text = strings.Join(strings.Fields(text), " ")
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
@@ -88,12 +90,12 @@ func parseTime(text string, now time.Time, ahead bool) (time.Time, error) {
 	}
 	if d := typedDate.FindStringSubmatch(text); d != nil {
 		dates := strings.Join(datesOf(d[1], d[2], d[3]), " or ")
-		return time.Time{}, fmt.Errorf("%q: a date begins with its year: type %s", text, dates)
+		return time.Time{}, fmt.Errorf("%q: a date must begin with the year: use %s", text, dates)
 	}
 	typed := typedClock.FindStringSubmatch(text)
 	if typed == nil || typed[1] == "" && typed[2] == "" || typed[2] != "" && typed[3] == "" && typed[5] == "" {
-		return time.Time{}, fmt.Errorf("%q is no time such as 14:00, 'yesterday 18:00', '2026-12-20 19:00', 2026-12-20, "+
-			"2h or 2026-12-20T19:00:00Z", text)
+		return time.Time{}, fmt.Errorf("%q is not a time: use a form such as 14:00, 'yesterday 18:00', '2026-12-20 19:00', "+
+			"2026-12-20, 2h or 2026-12-20T19:00:00Z", text)
 	}
 	zone := now.Location()
 	if typed[6] != "" {
@@ -113,7 +115,7 @@ func parseTime(text string, now time.Time, ahead bool) (time.Time, error) {
 	default:
 		var err error
 		if day, err = time.Parse(time.DateOnly, typed[1]); err != nil {
-			return time.Time{}, fmt.Errorf("there is no day %s", typed[1])
+			return time.Time{}, fmt.Errorf("%s is not a valid date", typed[1])
 		}
 	}
 	clock, err := parseClock(typed[2], typed[3], typed[4], strings.ToLower(typed[5]))
@@ -125,15 +127,15 @@ func parseTime(text string, now time.Time, ahead bool) (time.Time, error) {
 		return at, err
 	}
 	if ahead && at.Before(now) {
-		return at, fmt.Errorf("%s is over: type 'tomorrow %[1]s'", text)
+		return at, fmt.Errorf("%s is in the past: use 'tomorrow %[1]s'", text)
 	}
 	if !ahead && at.After(now) {
-		return at, fmt.Errorf("%s is still to come: type 'yesterday %[1]s' or 'today %[1]s'", text)
+		return at, fmt.Errorf("%s is in the future: use 'yesterday %[1]s' or 'today %[1]s'", text)
 	}
 	return at, nil
 }
 
-// parseSpan reads how long ago a time is or, if it lies ahead, how far, such as 90m, 3d or 1d12h.
+// parseSpan parses a duration such as 90m, 3d or 1d12h. It subtracts it from now, or adds it if ahead is set.
 func parseSpan(text string, now time.Time, ahead bool) (time.Time, bool) {
 	sign := -1
 	if ahead {
@@ -152,7 +154,7 @@ func parseSpan(text string, now time.Time, ahead bool) (time.Time, bool) {
 	return now.Add(time.Duration(sign) * span), err == nil && span >= 0
 }
 
-// parseClock returns a time of day as what has passed of it on a clock; that of no text is midnight.
+// parseClock returns the hour, minute and second of a time of day. Empty strings mean midnight.
 func parseClock(hour, minute, second, half string) (clock [3]int, err error) {
 	for i, text := range []string{hour, minute, second} {
 		if text != "" {
@@ -161,7 +163,7 @@ func parseClock(hour, minute, second, half string) (clock [3]int, err error) {
 	}
 	if half != "" {
 		if clock[0] < 1 || clock[0] > 12 {
-			return clock, errors.New("there is no such hour")
+			return clock, errors.New("with am or pm, the hour must be from 1 to 12")
 		}
 		clock[0] %= 12
 		if half == "pm" {
@@ -169,12 +171,13 @@ func parseClock(hour, minute, second, half string) (clock [3]int, err error) {
 		}
 	}
 	if clock[0] > 23 || clock[1] > 59 || clock[2] > 59 {
-		return clock, errors.New("a day ends at 23:59:59")
+		return clock, errors.New("the time must be from 00:00:00 to 23:59:59")
 	}
 	return clock, nil
 }
 
-// onDay returns when a clock of the zone shows a time on a day. Where clocks are changed, that may be never, or twice.
+// onDay returns the instant of a wall-clock time on a day in zone. It returns an error if a daylight saving change
+// skips or repeats that time.
 func onDay(day time.Time, clock [3]int, zone *time.Location) (time.Time, error) {
 	wall := time.Date(day.Year(), day.Month(), day.Day(), clock[0], clock[1], clock[2], 0, time.UTC)
 	shown := wall.Format(time.DateTime)
@@ -191,14 +194,14 @@ func onDay(day time.Time, clock [3]int, zone *time.Location) (time.Time, error) 
 	}
 	switch len(found) {
 	case 0:
-		return at, fmt.Errorf("clocks skipped %s: type %s", shown, strings.Join(near, " or "))
+		return at, fmt.Errorf("%s doesn't exist because of a clock change: use %s", shown, strings.Join(near, " or "))
 	case 2:
-		return at, fmt.Errorf("clocks showed %s twice: type %s", shown, strings.Join(found, " or "))
+		return at, fmt.Errorf("%s occurs twice because of a clock change: use %s", shown, strings.Join(found, " or "))
 	}
 	return at, nil
 }
 
-// datesOf returns what a date can mean that begins with its day or its month.
+// datesOf returns the possible meanings of a date that begins with the day or the month.
 func datesOf(first, second, year string) (dates []string) {
 	for _, date := range []string{year + "-" + second + "-" + first, year + "-" + first + "-" + second} {
 		if at, err := time.Parse("2006-1-2", date); err == nil {
@@ -207,7 +210,7 @@ func datesOf(first, second, year string) (dates []string) {
 	}
 	dates = slices.Compact(dates)
 	if len(dates) == 0 {
-		return []string{"a day such as 2026-12-20"}
+		return []string{"a date such as 2026-12-20"}
 	}
 	return dates
 }

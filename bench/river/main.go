@@ -1,13 +1,13 @@
-// Command river measures how many jobs a second River (https://riverqueue.com) works off when they do nothing: a figure to hold
-// inboxd's own against, taken on the same PostgreSQL.
+// Command river measures how many no-op jobs per second River (https://riverqueue.com) completes. It gives a baseline
+// for inboxd on the same PostgreSQL server.
 //
 //	go -C bench/river run . --database-url postgres://inboxd@localhost/inboxd
 //
-// It goes about it as `river bench --num-total-jobs` does, with the same settings: all jobs are inserted first, then a client burns
-// them down, and a job counts when its completion is in the database. Standard output is one line of JSON. River's tables stand in a
-// schema of their own, which is gone afterwards.
+// It uses the same method and settings as `river bench --num-total-jobs`. All jobs are inserted first, and then one
+// client works through them. A job counts when its completion is committed. The output is one line of JSON. River's
+// tables are in a separate schema, which is dropped afterwards.
 //
-// It is a module of its own, so that River is no dependency of inboxd.
+// It is a separate module, so that inboxd doesn't depend on River.
 package main
 
 import (
@@ -30,7 +30,7 @@ import (
 	"github.com/riverqueue/river/rivermigrate"
 )
 
-// schema has River's tables while a measurement runs.
+// schema contains River's tables during a measurement.
 const schema = "inboxd_bench_river"
 
 // insertBatch is how many jobs one statement inserts.
@@ -38,9 +38,9 @@ const insertBatch = 5000
 
 func main() {
 	var b bench
-	flag.StringVar(&b.databaseURL, "database-url", "", "the PostgreSQL database to measure on, postgres://…")
-	flag.IntVar(&b.jobs, "jobs", 100_000, "how many jobs are worked off")
-	flag.IntVar(&b.concurrency, "concurrency", 2000, "how many jobs may be under way at once, 1 to 10000")
+	flag.StringVar(&b.databaseURL, "database-url", "", "URL of the PostgreSQL database to use, postgres://…")
+	flag.IntVar(&b.jobs, "jobs", 100_000, "number of jobs to run")
+	flag.IntVar(&b.concurrency, "concurrency", 2000, "maximum number of concurrent jobs, 1 to 10000")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := b.run(ctx, os.Stdout)
@@ -61,10 +61,10 @@ type bench struct {
 // run measures, and writes the result to out.
 func (b bench) run(ctx context.Context, out io.Writer) (err error) {
 	if b.databaseURL == "" {
-		return errors.New("say with --database-url where to measure")
+		return errors.New("--database-url is required")
 	}
 	if b.jobs < 1 {
-		return fmt.Errorf("--jobs is %d, but there must be one at least", b.jobs)
+		return fmt.Errorf("--jobs is %d, but must be at least 1", b.jobs)
 	}
 	pool, err := pgxpool.New(ctx, b.databaseURL)
 	if err != nil {
@@ -78,7 +78,7 @@ func (b bench) run(ctx context.Context, out io.Writer) (err error) {
 		}
 		return nil
 	}
-	if err := drop(ctx); err != nil { // those of a run that was killed
+	if err := drop(ctx); err != nil { // left over from a run that was killed
 		return err
 	}
 	defer func() { err = errors.Join(err, drop(context.WithoutCancel(ctx))) }()
@@ -99,22 +99,22 @@ func (b bench) run(ctx context.Context, out io.Writer) (err error) {
 	})
 }
 
-// migrate makes River's tables.
+// migrate creates River's tables.
 func migrate(ctx context.Context, pool *pgxpool.Pool) error {
 	if _, err := pool.Exec(ctx, `CREATE SCHEMA `+schema); err != nil {
-		return fmt.Errorf("make a schema for River's tables: %w", err)
+		return fmt.Errorf("create a schema for River's tables: %w", err)
 	}
 	migrator, err := rivermigrate.New(riverpgxv5.New(pool), &rivermigrate.Config{Schema: schema, Logger: logger()})
 	if err != nil {
-		return fmt.Errorf("make River's tables: %w", err)
+		return fmt.Errorf("create River's tables: %w", err)
 	}
 	if _, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil); err != nil {
-		return fmt.Errorf("make River's tables: %w", err)
+		return fmt.Errorf("create River's tables: %w", err)
 	}
 	return nil
 }
 
-// logger tells what goes wrong in River; by itself it would write to standard output.
+// logger logs River's problems. River's default logger would write to standard output.
 func logger() *slog.Logger {
 	return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 }
@@ -134,8 +134,8 @@ func (b bench) burnDown(ctx context.Context, pool *pgxpool.Pool) (took time.Dura
 	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{
 		Schema: schema,
 		Logger: logger(),
-		// River's own benchmark has these two and the default of --concurrency. With River's defaults a client would wait most
-		// of the time.
+		// River's own benchmark uses these two values and the default of --concurrency. With River's defaults, the client
+		// would be idle most of the time.
 		FetchCooldown:     2 * time.Millisecond,
 		FetchPollInterval: 20 * time.Millisecond,
 		Queues:            map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: b.concurrency}},
@@ -147,11 +147,11 @@ func (b bench) burnDown(ctx context.Context, pool *pgxpool.Pool) (took time.Dura
 	if err := b.insert(ctx, client); err != nil {
 		return 0, err
 	}
-	// As autovacuum would have done it by the time that a table is so large. River is faster for it.
+	// Autovacuum would have processed a table of this size by now. It makes River faster.
 	if _, err := pool.Exec(ctx, `VACUUM ANALYZE `+schema+`.river_job`); err != nil {
 		return 0, fmt.Errorf("vacuum River's jobs: %w", err)
 	}
-	// River drops events for which there is no room. They are sent once a job's completion is committed.
+	// River drops events if the channel is full. It sends an event once a job's completion is committed.
 	events, unsubscribe := client.SubscribeConfig(&river.SubscribeConfig{
 		ChanSize: b.jobs,
 		Kinds:    []river.EventKind{river.EventKindJobCompleted, river.EventKindJobCancelled, river.EventKindJobFailed},
@@ -176,7 +176,7 @@ func (b bench) burnDown(ctx context.Context, pool *pgxpool.Pool) (took time.Dura
 	return time.Since(start), nil
 }
 
-// insert makes the backlog.
+// insert creates the backlog.
 func (b bench) insert(ctx context.Context, client *river.Client[pgx.Tx]) error {
 	for first := 0; first < b.jobs; first += insertBatch {
 		batch := make([]river.InsertManyParams, min(insertBatch, b.jobs-first))
