@@ -8,12 +8,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Accept commits messages that came by another way than a request, such as a service's outbox: all together, numbered
-// in their order, and in one group with what providers send. It returns once their fate is known, whatever becomes of
-// ctx; so of two calls, one after the other, the first's messages are never stored behind the second's.
+// Accept commits messages that didn't arrive by HTTP, such as events from a service's outbox. The messages are
+// numbered in order, and share group commits with providers' requests. Accept ignores the cancellation of ctx and
+// returns only when the commit has ended. So the messages of consecutive calls are stored in the order of the calls.
 //
-// It fails with inbox.ErrRefused if the database refuses one of them, and with inbox.ErrUnavailable if they may have to be
-// given again.
+// It returns inbox.ErrRefused if the database refuses one of the messages. It returns inbox.ErrUnavailable if they may
+// not be stored, in which case the caller should retry.
 func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []inbox.Message) ([]inbox.Stored, error) {
 	snapshot := s.cfg.Snapshots.Current()
 	if snapshot.Version == 0 {
@@ -38,7 +38,7 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 	return stored, nil
 }
 
-// keptHeaders leaves out the headers that are not kept of a request either.
+// keptHeaders removes the same headers that are removed from an HTTP request before it is stored.
 func keptHeaders(headers inbox.Headers) inbox.Headers {
 	kept := make(inbox.Headers, 0, len(headers))
 	for name, value := range headers.All() {

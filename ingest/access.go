@@ -18,19 +18,19 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// access is what a source asks of a request before its body is read.
+// access contains the checks that a request must pass before its body is read.
 type access struct {
-	networks []netip.Prefix // of the client's address; none: anywhere
-	tokens   [][32]byte     // hashes of what the path may end in; none: in the source's name
-	basic    [][32]byte     // hashes of user:password; none: no basic auth
+	networks []netip.Prefix // allowed client addresses; empty allows all
+	tokens   [][32]byte     // hashes of the valid path tokens; empty if the path has no token
+	basic    [][32]byte     // hashes of the valid user:password pairs; empty if basic auth is off
 }
 
-// pathToken is a token that nobody guesses, and that no proxy writes in another way.
+// pathToken matches a valid path token: long enough not to be guessed, with only characters that proxies don't escape.
 var pathToken = regexp.MustCompile(`^[A-Za-z0-9._~-]{16,256}$`)
 
 func (a *access) nothing() bool { return len(a.networks)+len(a.tokens)+len(a.basic) == 0 }
 
-// newAccess compiles what a source asks. Its error is an *inbox.InvalidError.
+// newAccess compiles a source's access settings. Its error is an *inbox.InvalidError.
 func newAccess(source *inbox.Source) (access, error) {
 	a := access{networks: source.Networks}
 	for _, key := range source.AccessKeys {
@@ -38,12 +38,12 @@ func newAccess(source *inbox.Source) (access, error) {
 		passwords, err := providers.Passwords(key.Secret.Reveal())
 		switch {
 		case !key.Basic() && !pathToken.MatchString(token):
-			const detail = "must be 16 to 256 letters, digits and . _ ~ -"
+			const detail = "must be 16 to 256 characters long, with only letters, digits and . _ ~ -"
 			return access{}, &inbox.InvalidError{Field: "access.path_token", Detail: detail}
 		case !key.Basic():
 			a.tokens = append(a.tokens, sha256.Sum256([]byte(token)))
 		case strings.Contains(key.Username, ":"):
-			return access{}, &inbox.InvalidError{Field: "access.username", Detail: "must not have a colon"}
+			return access{}, &inbox.InvalidError{Field: "access.username", Detail: "must not contain a colon"}
 		case err != nil:
 			return access{}, &inbox.InvalidError{Field: "access.password", Detail: err.Error()}
 		default:
@@ -55,13 +55,13 @@ func newAccess(source *inbox.Source) (access, error) {
 	return a, nil
 }
 
-// CheckAccess refuses a source whose access keys no request could show, with an *inbox.InvalidError.
+// CheckAccess returns an *inbox.InvalidError if one of the source's path tokens, usernames or passwords is invalid.
 func CheckAccess(source *inbox.Source) error {
 	_, err := newAccess(source)
 	return err
 }
 
-// knows compares in a time that tells nothing of the hashes.
+// matchesAny reports whether the hash of value is one of hashes. It compares in constant time.
 func knows(hashes [][32]byte, shown string) bool { return among(hashes, sha256.Sum256([]byte(shown))) }
 
 func among(hashes [][32]byte, hash [32]byte) bool {
@@ -72,13 +72,13 @@ func among(hashes [][32]byte, hash [32]byte) bool {
 	return found == 1
 }
 
-// The reasons of a request that comes from elsewhere, or without its password.
+// The refusal reasons for a client address that is not allowed, and for a missing or wrong password.
 const (
 	wrongAddress  = "address"
 	wrongPassword = "basic_auth"
 )
 
-// refuses says what is wrong with who sends a request; "" if nothing is.
+// refuses checks the client's address and basic auth. It returns the refusal reason, or "" if the request passes.
 func (a *access) refuses(client netip.Addr, h http.Header) (reason string) {
 	if len(a.networks) > 0 && !network.Contain(a.networks, client) {
 		return wrongAddress
@@ -91,8 +91,8 @@ func (a *access) refuses(client netip.Addr, h http.Header) (reason string) {
 	return ""
 }
 
-// challenge tells the sender of a request that is answered 401 how to sign in, if the source takes credentials
-// (RFC 9110 section 15.5.2).
+// challenge adds a WWW-Authenticate header to a 401 answer for each authentication scheme that the source accepts (RFC
+// 9110 section 15.5.2).
 func (in *ingress) challenge(answer http.Header, request *providers.Request) {
 	asked := in.verifier.Challenge(request)
 	if asked != "" {
@@ -103,7 +103,7 @@ func (in *ingress) challenge(answer http.Header, request *providers.Request) {
 	}
 }
 
-// admit reports whether a request may go on; if not, it is answered.
+// admit applies the source's access checks. If the request fails one, admit writes the answer and returns false.
 func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool {
 	token, asked := chi.URLParam(r, "token"), &in.access
 	if token == "" && asked.nothing() {
@@ -117,7 +117,7 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool
 		return false
 	}
 	if (token != "" || len(asked.tokens) > 0) && !knows(asked.tokens, token) {
-		// As if there were no such source: whoever tries names learns nothing.
+		// Answer as for an unknown source, so that the answer doesn't reveal which source names exist.
 		s.noteStray(r, inbox.WrongPathToken)
 		return refuse(inbox.WrongPathToken, noSuchSource, http.StatusNotFound)
 	}
@@ -128,19 +128,20 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool
 	if reason == "" {
 		return true
 	}
-	// A list of addresses is out of date sooner or later, and then the provider's own requests are refused.
+	// Quarantine the request, because it may be genuine: a list of a provider's addresses gets out of date.
 	s.keepUnread(w, r, in, client, reason)
 	if reason == wrongAddress {
-		return refuse(reason, "requests from this address are not taken", http.StatusForbidden)
+		return refuse(reason, "requests from this address are not allowed", http.StatusForbidden)
 	}
 	w.Header().Set("WWW-Authenticate", providers.BasicChallenge)
 	return refuse(reason, "the user or the password is wrong", http.StatusUnauthorized)
 }
 
-// forgetToken takes away the headers in which proxies repeat the URL, since headers are stored and passed on.
+// stripToken removes the headers that contain the path token. Proxies copy the URL into headers, and headers are
+// stored and forwarded to handlers.
 func forgetToken(h http.Header, token string) { forget(h, "/"+token, "%2F"+token, "%2f"+token) }
 
-// forgetParameter does the same for a secret that stands in the query.
+// stripParameter is like stripToken for a secret in the named query parameter.
 func forgetParameter(h http.Header, query, name string) {
 	for part := range strings.SplitSeq(query, "&") {
 		written, value, _ := strings.Cut(part, "=")
@@ -149,12 +150,12 @@ func forgetParameter(h http.Header, query, name string) {
 		}
 		forget(h, part, url.QueryEscape(part), written+"%3d"+value)
 		if plain, err := url.QueryUnescape(value); err == nil {
-			forget(h, name+"="+plain) // Azure App Service repeats it so
+			forget(h, name+"="+plain) // Azure App Service copies the parameter unescaped
 		}
 	}
 }
 
-// forget takes away the headers that contain one of the texts.
+// stripHeaders removes the headers that contain any of the texts.
 func forget(h http.Header, texts ...string) {
 	for name, values := range h {
 		if slices.ContainsFunc(values, func(value string) bool {

@@ -11,11 +11,12 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// maxNumbers is how many messages an answer names: proxies refuse answers whose headers are beyond a few kilobytes.
+// maxNumbers is the maximum number of message numbers in the Inbox-Message header. Proxies reject answers with more
+// than a few kilobytes of headers.
 const maxNumbers = 100
 
-// answer says 2xx as the provider wants to hear it. The two headers are for senders of our own, who like to
-// know which message it became.
+// answer writes the 2xx that the provider expects. It adds the headers Inbox-Message and Inbox-Duplicate for senders
+// that want to know how the request was stored.
 func (s *Server) answer(w http.ResponseWriter, in *ingress, submitted *submission) {
 	duplicate := s.count(submitted, in.traffic) == 0
 	ids := make([]string, min(len(submitted.stored), maxNumbers))
@@ -30,7 +31,8 @@ func (s *Server) answer(w http.ResponseWriter, in *ingress, submitted *submissio
 	write(w, in.verifier.Answer())
 }
 
-// count counts what was committed together, and returns how many messages are no duplicates.
+// count updates the metrics and traffic counts for a committed submission. It returns the number of messages that are
+// not duplicates.
 func (s *Server) count(submitted *submission, traffic *counter) (accepted int) {
 	name := submitted.source.Name
 	s.cfg.Failures.count(s.cfg.Snapshots.Current(), submitted.messages, submitted.stored)
@@ -52,7 +54,8 @@ func (s *Server) count(submitted *submission, traffic *counter) (accepted int) {
 	return accepted
 }
 
-// follow counts what is committed after its sender was told to send again, and gives back its room in the intake.
+// follow waits in the background for a commit whose request has timed out. Then it counts the stored messages and
+// releases the request's bytes in the intake.
 func (s *Server) follow(submitted *submission, traffic *counter, held int64) {
 	s.followed.Go(func() {
 		defer s.intake.release(held)
@@ -60,7 +63,7 @@ func (s *Server) follow(submitted *submission, traffic *counter, held int64) {
 		if len(submitted.stored) > 0 {
 			s.count(submitted, traffic)
 		}
-		submitted.messages = nil // it may be remembered until it is sent again
+		submitted.messages = nil // free the bodies: largeSubmissions may keep the submission until the retry
 	})
 }
 
@@ -77,7 +80,7 @@ func write(w http.ResponseWriter, answer providers.Answer) {
 	_, _ = w.Write(answer.Body)
 }
 
-// notStored answers a genuine request whose messages are not stored, or not known to be.
+// notStored answers a verified request whose messages were not stored, or may not have been.
 func (s *Server) notStored(w http.ResponseWriter, r *http.Request, a *arrival, err error) {
 	name := a.in.source.Name
 	if !errors.Is(err, inbox.ErrRefused) {
@@ -86,15 +89,16 @@ func (s *Server) notStored(w http.ResponseWriter, r *http.Request, a *arrival, e
 	}
 	s.rejected(w, name, refusedRow)
 	s.keep(r, a.in, a.request, refusedRow)
-	s.log.Warn().Str("source", name).Err(err).Msg("a row was refused by the database")
+	s.log.Warn().Str("source", name).Err(err).Msg("the database refused a message")
 	const why = "the message can't be stored: its id, type or a key is too long or not valid text"
 	http.Error(w, why, http.StatusUnprocessableEntity)
 }
 
-// refusedRow is the reason of a genuine request that PostgreSQL refuses to store.
+// refusedRow is the refusal reason for a verified request that PostgreSQL refuses to store.
 const refusedRow = "refused"
 
-// whyRejected returns the reason of a refusal by the sheet.
+// rejectionReason returns the reason for an error from the verifier. An error that is not a refusal counts as
+// providers.KeyUnavailable.
 func whyRejected(err error) providers.Reason {
 	if rejected, ok := errors.AsType[*providers.RejectError](err); ok {
 		return rejected.Reason
@@ -102,7 +106,7 @@ func whyRejected(err error) providers.Reason {
 	return providers.KeyUnavailable
 }
 
-// detailOf returns what an operator is told of a refusal by the sheet beside its reason; "" for nothing.
+// rejectionDetail returns the explanation for operators in an error from the verifier, or "" if it has none.
 func detailOf(err error) string {
 	if rejected, ok := errors.AsType[*providers.RejectError](err); ok {
 		return rejected.Detail
@@ -110,7 +114,8 @@ func detailOf(err error) string {
 	return ""
 }
 
-// reject answers a request that the sheet refused. The reason is a class; what was expected stays here.
+// reject quarantines and answers a request that failed verification. The answer reveals at most the general reason,
+// never the expected value.
 func (s *Server) reject(w http.ResponseWriter, r *http.Request, in *ingress, request *providers.Request, err error) {
 	name, reason := in.source.Name, whyRejected(err)
 	s.keep(r, in, request, string(reason))
@@ -127,14 +132,14 @@ func (s *Server) reject(w http.ResponseWriter, r *http.Request, in *ingress, req
 	write(w, refusal)
 }
 
-// needsConfirmation is why a rightly signed request is in quarantine that an operator has to confirm at the provider,
-// such as a subscription by opening the URL in its body. inboxd opens none that a request brings.
+// needsConfirmation is the quarantine reason for a correctly signed request that an operator must confirm with the
+// provider, such as a subscription with a confirmation URL in its body. inboxd never opens such URLs itself.
 const needsConfirmation = "needs_confirmation"
 
-var errNotKept = errors.New("an operator has to confirm a subscription, and the quarantine didn't keep the request")
+var errNotKept = errors.New("the subscription needs an operator's confirmation, but the request was not quarantined")
 
-// tooLarge answers before the body is read, or in the middle of it, and closes the connection: what is left
-// of the body is not worth reading.
+// tooLarge answers 413, before or while the body is read. It closes the connection to avoid reading the rest of the
+// body.
 func (s *Server) tooLarge(w http.ResponseWriter, in *ingress) {
 	s.rejected(w, in.source.Name, "too_large")
 	w.Header().Set("Connection", "close")
@@ -142,7 +147,7 @@ func (s *Server) tooLarge(w http.ResponseWriter, in *ingress) {
 		http.StatusRequestEntityTooLarge)
 }
 
-// noBody answers a request whose body didn't come whole, or found no room.
+// bodyFailed answers a request whose body is incomplete, is too large or didn't fit into the intake.
 func (s *Server) noBody(w http.ResponseWriter, in *ingress, err error) {
 	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
 	switch {
@@ -154,29 +159,29 @@ func (s *Server) noBody(w http.ResponseWriter, in *ingress, err error) {
 		w.Header().Set("Connection", "close")
 		s.fail(w, in.source.Name, bodyIncomplete, err)
 	default:
-		// The sender went away; what came is not the message.
+		// The sender disconnected, and a partial body must not be stored.
 		s.rejected(w, in.source.Name, bodyIncomplete)
 		w.Header().Set("Connection", "close")
-		http.Error(w, "the body did not arrive whole", http.StatusBadRequest)
+		http.Error(w, "the body is incomplete", http.StatusBadRequest)
 	}
 }
 
-// bodyIncomplete is the reason of a request whose body didn't come whole.
+// bodyIncomplete is the refusal reason for a request whose body didn't arrive completely.
 const bodyIncomplete = "body_incomplete"
 
-// errRateLimited: a source sends more than it may. The answer is a 503, since some providers take a 429 for final.
-var errRateLimited = errors.New("the source sends more requests than its limit")
+// errRateLimited means that a source has exceeded its rate limit. The answer is 503, because some providers don't
+// retry after a 429.
+var errRateLimited = errors.New("the source has exceeded its rate limit")
 
-// retryAfterSeconds is what a provider that honours Retry-After should wait: an outage of ours is mostly a
-// restart or a failover.
+// retryAfterSeconds is the Retry-After of a 503. It is short because an outage is usually a restart or a failover.
 const retryAfterSeconds = "5"
 
-// fail answers for a failure of ours: send it again.
+// fail answers 503 for a failure on inboxd's side, so that the provider retries.
 func (s *Server) fail(w http.ResponseWriter, name, reason string, err error) {
 	s.rejected(w, name, reason)
 	s.log.Warn().Str("source", name).Str("reason", reason).Err(err).Msg("answered 503")
 	w.Header().Set("Retry-After", retryAfterSeconds)
-	http.Error(w, "not stored, or not known to be: send it again", http.StatusServiceUnavailable)
+	http.Error(w, "the message may not have been stored: send it again", http.StatusServiceUnavailable)
 }
 
 func reasonOf(err error) string {

@@ -10,21 +10,21 @@ import (
 )
 
 const (
-	// freeRoom is what a body has before any of it has come: about as much as its connection takes anyway.
+	// initialBuffer is the buffer size before the first byte of a body arrives. It is not reserved in the intake until
+	// then, and is about as much memory as the connection uses anyway.
 	freeRoom = 4 << 10
-	// firstRoom is what it has at least once that is full.
+	// minGrownBuffer is the smallest size that a full buffer grows to, unless the body is known to be smaller.
 	firstRoom = 64 << 10
 )
 
-// errStalled: a body stopped coming, and others needed its room, or its time was up.
-var errStalled = errors.New("the body stopped coming")
+// errStalled means that a body stopped arriving, and either the read timed out or other requests needed its memory.
+var errStalled = errors.New("the body stopped arriving")
 
-// readBody reads the body whole: without an error, nothing of it is missing. What is returned has taken its capacity
-// of the intake, which the caller has to release; after an error there is nothing to release. The room grows with what
-// has come.
+// readBody reads the complete body. The buffer grows as data arrives, and its capacity is reserved in the intake. On
+// success the caller must release cap(body) bytes. After an error there is nothing to release.
 func (s *Server) readBody(w http.ResponseWriter, r *http.Request, limit int64) (body []byte, err error) {
 	from, size := r.Body, r.ContentLength
-	if size < 0 { // it comes in chunks
+	if size < 0 { // the length is unknown, as with chunked encoding
 		from, size = http.MaxBytesReader(w, r.Body, limit), limit+1
 	}
 	body = make([]byte, 0, min(size, freeRoom))
@@ -43,7 +43,7 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request, limit int64) (
 	return s.endOf(body, err)
 }
 
-// readRest reads on where the body didn't come at once.
+// readRest reads the rest of a body that didn't arrive in the first read.
 func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, body []byte) ([]byte, error) {
 	up := s.intake.enter(int64(cap(body)), func() {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Unix(1, 0))
@@ -68,7 +68,8 @@ func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, bod
 	return s.endOf(body, err)
 }
 
-// endOf tells the end of a body from what keeps it from coming whole, and then gives its room back.
+// finishRead returns the body if err is io.EOF. For any other error it releases the body's memory and returns the
+// error.
 func (s *Server) endOf(body []byte, err error) ([]byte, error) {
 	if errors.Is(err, io.EOF) {
 		return body, nil

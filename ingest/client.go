@@ -10,8 +10,9 @@ import (
 	"github.com/inboxd/inboxd/internal/network"
 )
 
-// clientAddress returns the address of who sent a request: the peer's own or, if that is a trusted proxy, what the
-// proxies say. It is the zero address, which is in no network, if they don't say it clearly.
+// clientAddress returns the address of the request's sender. That is the peer's address or, if the peer is a trusted
+// proxy, the address in the forwarding headers. If those headers are missing, malformed or contradictory, it returns
+// the zero address, which belongs to no network.
 func clientAddress(r *http.Request, proxies []netip.Prefix) netip.Addr {
 	peer := parseAddress(r.RemoteAddr)
 	if !network.Contain(proxies, peer) {
@@ -27,20 +28,20 @@ func clientAddress(r *http.Request, proxies []netip.Prefix) netip.Addr {
 	case len(legacy) == 0:
 		return beyond(proxies, standard)
 	}
-	// A proxy sets one of the two, and the other is what the client has written. Which is which can't be seen, so
-	// they have to agree.
+	// Both headers are present. The proxy may have set only one, and the client may have forged the other. There is no
+	// way to tell which is which, so they must agree.
 	if client := beyond(proxies, legacy); client == beyond(proxies, standard) {
 		return client
 	}
 	return netip.Addr{}
 }
 
-// namedBy returns the elements of a list, without the empty ones (RFC 9110 section 5.6.1).
+// nonEmpty removes the empty elements of a header list (RFC 9110 section 5.6.1).
 func namedBy(list []string) []string {
 	return slices.DeleteFunc(list, func(entry string) bool { return strings.Trim(entry, " \t") == "" })
 }
 
-// beyond returns the right-most address that is no proxy's. What stands to the left of it may be made up.
+// lastUntrusted returns the rightmost address that is not a trusted proxy. Entries to its left may be forged.
 func beyond(proxies []netip.Prefix, chain []string) netip.Addr {
 	for _, entry := range slices.Backward(chain) {
 		if address := parseAddress(strings.TrimSpace(entry)); !network.Contain(proxies, address) {
@@ -50,18 +51,19 @@ func beyond(proxies []netip.Prefix, chain []string) netip.Addr {
 	return netip.Addr{}
 }
 
-// forwardedPair is a pair of the header Forwarded (RFC 7239 section 4), which may be missing, and what ends it.
+// forwardedPair matches an optional name=value pair of the Forwarded header (RFC 7239 section 4) and the separator
+// after it.
 var forwardedPair = regexp.MustCompile(
 	"^[ \t]*(?:([!#$%&'*+.^_`|~0-9A-Za-z-]+)=(?:\"((?:[^\"\\\\]|\\\\.)*)\"|([^\",;\\\\ \t]+)))?[ \t]*([,;]|$)",
 )
 
-// forwardedFor returns who is named by the elements of the header Forwarded, "" for one that names nobody, or none if
-// nobody is named at all. It is not ok if the header isn't written as it must be: a quotation mark in the wrong place
-// could make an address out of what a client has written.
+// forwardedFor returns the "for" value of each element of a Forwarded header, with "" for an element that has none. It
+// returns nil if no element has one. ok is false if the header is malformed, because a misplaced quotation mark could
+// turn text from the client into an address.
 func forwardedFor(text string) (chain []string, ok bool) {
 	var (
 		name         string
-		pairs, names int // of the element
+		pairs, names int // counts for the current element
 		named        bool
 	)
 	for more := true; more; {
@@ -94,8 +96,8 @@ func forwardedFor(text string) (chain []string, ok bool) {
 	return chain, true
 }
 
-// parseAddress reads an address with or without a port, and an IPv6 address with or without brackets. It returns the
-// zero address for anything else.
+// parseAddress parses an IP address with or without a port, and an IPv6 address with or without brackets. It returns
+// the zero address for any other text.
 func parseAddress(text string) netip.Addr {
 	address, err := netip.ParseAddr(strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"))
 	if err != nil {

@@ -11,68 +11,70 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Store is what ingest needs of the database.
+// Store is the database access that ingest needs.
 type Store interface {
-	// Insert commits the batch as one transaction and reports, message by message, stored or duplicate.
-	// It fails as a whole: with inbox.ErrStaleSnapshot or inbox.ErrRefused nothing was written; any other
-	// error leaves open whether it was.
+	// Insert commits the batch in one transaction, and reports for each message whether it was stored or is a duplicate.
+	// The batch succeeds or fails as a whole. After inbox.ErrStaleSnapshot or inbox.ErrRefused, nothing was written.
+	// After any other error, the batch may or may not have been committed.
 	Insert(ctx context.Context, version int64, batch []inbox.Message) ([]inbox.Stored, error)
 }
 
-// Snapshots gives the current sources and handlers.
+// Snapshots provides the current sources and handlers.
 type Snapshots interface {
 	Current() *inbox.Snapshot
 	Refresh(ctx context.Context) error
 }
 
-// changeHolder is Snapshots that can also keep sources and handlers as they are until release is called.
+// changeHolder is an optional extension of Snapshots. Hold refreshes the snapshot and blocks changes to sources and
+// handlers until release is called.
 type changeHolder interface {
 	Hold(ctx context.Context) (release func(), err error)
 }
 
-// Express may claim deliveries of messages that are about to be stored, by giving their routes a Hold. The caller
-// tells it what came of them, once; nil stands for messages that were not stored, or of which nobody knows.
+// Express is called before messages are stored. It may set Hold on their routes, so that the insert also claims those
+// deliveries. The returned function is called exactly once with the result of the insert, or with nil if the insert
+// failed or its outcome is unknown.
 type Express func(snapshot *inbox.Snapshot, messages []inbox.Message) (stored func([]inbox.Stored))
 
-// errIntakeFull: more requests wait for a commit than the intake holds.
+// errIntakeFull means that the limit on the number or the memory of waiting requests is reached.
 var errIntakeFull = fmt.Errorf("the intake is full: %w", inbox.ErrUnavailable)
 
-// errLate: the commit takes longer than the provider waits.
+// errCommitTimeout means that the commit didn't finish before the request had to be answered.
 var errLate = fmt.Errorf("wait for the commit: %w: %w", inbox.ErrUnavailable, context.DeadlineExceeded)
 
-// submission is the messages of one HTTP request on their way to a commit. They travel together: all are
-// committed, or none.
+// submission contains the messages of one request, or of one batch from an outbox or queue, while they wait for a
+// commit. They are committed in one transaction unless the submission is large; see submitLarge.
 type submission struct {
 	source   *inbox.Source
 	messages []inbox.Message
-	version  int64 // of the snapshot that the messages were routed with
+	version  int64 // version of the snapshot that was used to route the messages
 	bytes    int
 
-	// The flusher sets these and closes done; nobody touches them before.
+	// The flusher sets stored and err, and then closes done. Other goroutines must not access them before that.
 	stored []inbox.Stored
 	err    error
 	done   chan struct{}
 }
 
-// committer gathers submissions into group commits. There is no timer: a flusher that is free takes what
-// waits, so batches grow by themselves as commits slow down, and a lone request waits for nothing.
+// committer groups submissions into shared transactions (group commit). It uses no timer: an idle flusher takes the
+// waiting submissions immediately. So a single request is not delayed, and batches grow when commits get slower.
 //
-// While a batch is on its way to the database, the next one sets out only when it is as large, and has at least
-// besideRows messages. So the database executes one batch while it commits another, and neither crumbles: without that
-// rule the second flusher would take every caller that comes back alone.
+// While a batch is in flight, the next batch starts only when it is at least as large and has at least
+// minConcurrentRows messages, or is full. The database can then execute one batch while it commits another. Without
+// this rule, the second flusher would take each new request alone and batches would stay small.
 type committer struct {
 	cfg     Config
 	metrics *metrics
 
 	large large
-	apart chan struct{} // holds one while a part of a large submission is on its way to the database
+	apart chan struct{} // a semaphore; one part of a large submission is committed at a time
 
 	mu       sync.Mutex
-	changed  *sync.Cond    // of what is below
-	waiting  []*submission // in the order of their arrival
-	rows     int           // of waiting
-	inFlight int           // rows on their way to the database
-	closed   bool          // nobody submits any more
+	changed  *sync.Cond    // signals changes to the fields below
+	waiting  []*submission // in order of arrival
+	rows     int           // number of messages in waiting
+	inFlight int           // number of messages that are being committed
+	closed   bool          // no more submissions will arrive
 }
 
 func newCommitter(cfg Config, m *metrics) *committer {
@@ -81,23 +83,23 @@ func newCommitter(cfg Config, m *metrics) *committer {
 	return c
 }
 
-// besideRows is what is worth a statement of its own while another is under way. Below it, to wait for the commit
-// costs less.
+// minConcurrentRows is the smallest batch that gets its own statement while another statement is in flight. For a
+// smaller batch it is cheaper to wait for the other commit.
 const besideRows = 64
 
-// errAsksAgain gives a submission back to its caller: sources or handlers have changed, and an expression has to look
-// at its messages again. In a flusher that would hold up others.
-var errAsksAgain = errors.New("an expression has to look at the messages again")
+// errReroute returns a submission to its submitter to be routed again. Sources or handlers have changed, so handlers'
+// expressions must be evaluated again. Doing that in a flusher would delay other submissions.
+var errAsksAgain = errors.New("the messages must be routed again")
 
-// errChanging: a change takes milliseconds, so somebody makes them without pause.
+// errChanging means that routing was retried maxReroutes times because sources or handlers kept changing.
 var errChanging = fmt.Errorf("%w: sources and handlers change faster than they can be read", inbox.ErrUnavailable)
 
-// submit waits until s is committed or refused, at the latest when something comes from late: then it fails with
-// errLate, s is still under way, and its done is closed when its fate is known. After an ErrUnavailable nobody knows
-// whether it was committed.
+// submit waits until s is committed or refused, or until timeout fires. After a timeout it returns errCommitTimeout,
+// the commit continues, and s.done is closed when it ends. After any inbox.ErrUnavailable, s may or may not be
+// committed.
 //
-// It takes no context on purpose. net/http cancels that of a request as soon as the sender has closed its half of the
-// connection, which says nothing of the message.
+// submit deliberately takes no context. net/http cancels a request's context when the sender closes its half of the
+// connection, which doesn't mean that the sender has withdrawn the message.
 func (c *committer) submit(s *submission, late <-chan time.Time) ([]inbox.Stored, error) {
 	if c.isLarge(s) {
 		return c.submitLarge(s, late)
@@ -134,7 +136,7 @@ func (c *committer) enqueue(s *submission) bool {
 	return true
 }
 
-// run flushes until ctx is done and nothing waits. Whoever submits has to have stopped by then.
+// run commits batches until ctx is done and no submission is waiting. All submitters must have stopped by then.
 func (c *committer) run(ctx context.Context) {
 	stop := context.AfterFunc(ctx, func() {
 		c.mu.Lock()
@@ -143,7 +145,7 @@ func (c *committer) run(ctx context.Context) {
 		c.changed.Broadcast()
 	})
 	defer stop()
-	// A commit that has begun is finished: its callers still wait for the answer.
+	// Don't cancel a commit that has started: its submitters are still waiting for the result.
 	commitCtx := context.WithoutCancel(ctx)
 	var wg sync.WaitGroup
 	for range c.cfg.Flushers {
@@ -161,7 +163,8 @@ func (c *committer) mayFlush() bool {
 	return c.rows > 0 && (c.inFlight == 0 || c.rows >= min(max(c.inFlight, besideRows), c.cfg.BatchRows))
 }
 
-// next waits for a batch and takes it; one of no rows is the end.
+// next waits until a batch may be flushed and removes it from the queue. It returns zero rows when the committer is
+// closed and empty.
 func (c *committer) next() (batch []*submission, rows int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -186,7 +189,7 @@ func (c *committer) next() (batch []*submission, rows int) {
 	return batch, rows
 }
 
-// flushed takes in that rows are no longer on their way.
+// flushed notes that a batch with the given number of rows is no longer in flight.
 func (c *committer) flushed(rows int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -196,15 +199,15 @@ func (c *committer) flushed(rows int) {
 	}
 }
 
-// maxReroutes bounds how often a batch follows changes of sources and handlers. A change takes
-// milliseconds and a batch meets more than one only if somebody changes them without pause.
+// maxReroutes limits how often a batch is routed again because sources or handlers have changed. A change takes
+// milliseconds, so a batch meets several changes only if they are made continuously.
 const maxReroutes = 10
 
-// patientTries is how many changes a batch follows before it holds up the next one.
+// reroutesBeforeLock is how often a batch is routed again before it blocks further changes to sources and handlers.
 const patientTries = 2
 
-// flush commits a batch and answers each of its submissions. Where the database refuses a row, the batch is
-// halved until the row stands alone: the others commit.
+// flush commits a batch and completes each of its submissions. If the database refuses a row, flush splits the batch
+// in halves until the refused submission is alone, so that all others are committed.
 func (c *committer) flush(ctx context.Context, batch []*submission) {
 	stored, err := c.insert(ctx, batch)
 	if errors.Is(err, errAsksAgain) {
@@ -218,7 +221,7 @@ func (c *committer) flush(ctx context.Context, batch []*submission) {
 		c.flush(ctx, batch[len(batch)/2:])
 		return
 	}
-	fresh := false // there is something to claim
+	fresh := false // whether the batch created unclaimed deliveries
 	for _, s := range batch {
 		if err != nil {
 			s.err = err
@@ -229,8 +232,8 @@ func (c *committer) flush(ctx context.Context, batch []*submission) {
 			fresh = fresh || !s.stored[i].Duplicate && slices.ContainsFunc(s.messages[i].Routes, unclaimed)
 		}
 	}
-	// The processors learn of the work before the callers are woken: on a busy machine that is the
-	// difference between a handler that is called now and one that is called after the next batch.
+	// Wake the processors before the submitters. On a busy machine, handlers would otherwise be called only after the
+	// next batch.
 	if fresh {
 		c.cfg.Committed()
 	}
@@ -241,7 +244,8 @@ func (c *committer) flush(ctx context.Context, batch []*submission) {
 
 func unclaimed(r inbox.Route) bool { return r.ClaimSeq == 0 }
 
-// giveBack ends the submissions that their callers have to route again, and returns the others.
+// returnForReroute completes the submissions that their submitters must route again, and returns the rest of the
+// batch.
 func (c *committer) giveBack(batch []*submission) []*submission {
 	snapshot := c.cfg.Snapshots.Current()
 	return slices.DeleteFunc(batch, func(s *submission) bool {
@@ -282,7 +286,7 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 			if err != nil {
 				return nil, err
 			}
-			defer release() // with the next try, as nothing can change meanwhile
+			defer release() // the next try is the last, because nothing can change until then
 		} else if err := c.cfg.Snapshots.Refresh(ctx); err != nil {
 			return nil, err
 		}
@@ -290,7 +294,7 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 	return nil, fmt.Errorf("route a batch: %w", errChanging)
 }
 
-// route computes the handlers that get each message.
+// route determines the handlers of each message.
 func (s *submission) route(snapshot *inbox.Snapshot) {
 	s.version = snapshot.Version
 	for i := range s.messages {
@@ -298,8 +302,8 @@ func (s *submission) route(snapshot *inbox.Snapshot) {
 	}
 }
 
-// asksAgain reports whether the submission was routed with another snapshot, and routing it with this one takes
-// expressions.
+// needsExpressions reports whether the submission was routed with a different snapshot, and routing it with this
+// snapshot requires evaluating expressions.
 func (s *submission) asksAgain(snapshot *inbox.Snapshot) bool {
 	return s.version != snapshot.Version && slices.ContainsFunc(s.messages, func(m inbox.Message) bool { return snapshot.Asks(s.source.Name, m.MessageType) })
 }

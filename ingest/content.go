@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// itemType returns the Content-Type of an item that was cut from a body of this type. decoded says that the body came
-// compressed or in UTF-16.
+// itemType returns the Content-Type for one item of a batch, given the Content-Type of the whole body. decoded is true
+// if the body was compressed or in UTF-16.
 func itemType(contentType string, decoded bool) string {
 	if !decoded && !strings.Contains(contentType, "-batch") {
 		return contentType
@@ -33,7 +33,8 @@ func itemType(contentType string, decoded bool) string {
 	return mime.FormatMediaType(kind, params)
 }
 
-// isUTF16 knows the names that IANA, Java and .NET have for it, with and without a byte order.
+// isUTF16 reports whether charset is one of the names that IANA, Java and .NET use for UTF-16, with or without a byte
+// order.
 func isUTF16(charset string) bool {
 	charset = strings.ToLower(charset)
 	return strings.Contains(charset, "16") && strings.Contains(charset, "utf") ||

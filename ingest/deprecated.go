@@ -6,7 +6,7 @@ import (
 	"github.com/go-chi/chi/v5"
 )
 
-// Routes adds the server's routes. Messages come by POST; the other methods are for handshakes.
+// Routes adds the server's routes to r. Messages arrive by POST; the other methods are for handshakes.
 //
 // Deprecated: Mount the Server, which is an http.Handler, at /in/{source} and /in/{source}/{token}.
 func (s *Server) Routes(r chi.Router) {

@@ -12,22 +12,24 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// DifferentStore keeps requests that are answered 2xx and bring nothing new but another body. A QuarantineStore that is
-// none leaves them out.
+// DifferentStore is an optional extension of QuarantineStore. It stores requests that have a known message id but a
+// different body. Such requests are answered with 2xx. If the QuarantineStore doesn't implement DifferentStore, they
+// are not stored.
 type DifferentStore interface {
-	// QuarantineDifferent keeps a request once, however often it comes.
+	// QuarantineDifferent stores a request in the quarantine. Repeats of the same request are stored only once.
 	QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error
-	// CountDifferentBodies notes at messages what came under their ids and isn't in quarantine.
+	// CountDifferentBodies records on each message how many different bodies arrived with its id and were not
+	// quarantined.
 	CountDifferentBodies(ctx context.Context, list []inbox.DifferentBodies) error
 }
 
-// errNotCompared: the message is a duplicate, and nobody knows whether its body is, too.
-var errNotCompared = fmt.Errorf("%w: a duplicate could not be compared with the first", inbox.ErrUnavailable)
+// errNotCompared means that a message's id is known, but its body couldn't be compared with the stored body.
+var errNotCompared = fmt.Errorf("%w: can't compare a duplicate with the stored message", inbox.ErrUnavailable)
 
-var errDifferentRefused = fmt.Errorf("%w: a request with another body can't be kept", inbox.ErrUnavailable)
+var errDifferentRefused = fmt.Errorf("%w: can't quarantine a request with a different body", inbox.ErrUnavailable)
 
-// keepOtherBodies sees to it that nothing is lost of a request that the commit has found to be a duplicate, although
-// its body is another one. It is to be answered 2xx only after that.
+// keepDifferentBodies handles a request that has a known message id but a different body. It must succeed before the
+// request is answered with 2xx.
 func (s *Server) keepOtherBodies(
 	r *http.Request, in *ingress, request *providers.Request, submitted *submission, late <-chan time.Time,
 ) error {
@@ -48,7 +50,7 @@ func (s *Server) keepOtherBodies(
 	return s.quarantine.keepDifferent(ctx, submitted.source, &kept)
 }
 
-// differences returns which of the messages differ from those that have their ids.
+// differences returns the messages whose bodies differ from the stored messages with the same ids.
 func differences(submitted *submission) (differ []inbox.Difference, err error) {
 	for i := range submitted.stored {
 		switch row := &submitted.stored[i]; {
@@ -61,8 +63,8 @@ func differences(submitted *submission) (differ []inbox.Difference, err error) {
 	return differ, nil
 }
 
-// storeApart submits messages again, under ids of their own, where the provider means another body to be another
-// message.
+// storeApart commits messages with a different body again, under new ids. It does so only if the provider's sheet says
+// that a different body is a different message.
 func (s *Server) storeApart(submitted *submission, traffic *counter, late <-chan time.Time) error {
 	apart := &submission{source: submitted.source}
 	var places []int
@@ -95,7 +97,7 @@ func (s *Server) storeApart(submitted *submission, traffic *counter, late <-chan
 	return nil
 }
 
-// keepDifferent stores a request at once, unless it is one of too many: these are only counted.
+// keepDifferent stores a request synchronously. A request beyond the quarantine's limits is only counted.
 func (q *quarantine) keepDifferent(ctx context.Context, source *inbox.Source, kept *inbox.Quarantined) error {
 	store, ok := q.store.(DifferentStore)
 	if !ok {
@@ -109,7 +111,7 @@ func (q *quarantine) keepDifferent(ctx context.Context, source *inbox.Source, ke
 	}
 	err := store.QuarantineDifferent(ctx, *kept)
 	if errors.Is(err, inbox.ErrRefused) {
-		return errDifferentRefused // a 422 would be about the message, which is fine
+		return errDifferentRefused // not ErrRefused: a 422 would blame the message, which is valid
 	}
 	if err == nil {
 		q.different.touch(source.ID)
@@ -117,7 +119,8 @@ func (q *quarantine) keepDifferent(ctx context.Context, source *inbox.Source, ke
 	return err
 }
 
-// hasRoom reports whether a request of a source that differs is within the limits, and counts it if not.
+// allowDifferent reports whether a request with a different body is within the quarantine's limits. If it isn't, it is
+// counted in the metrics.
 func (q *quarantine) hasRoom(source *inbox.Source, size int64) bool {
 	if q.limits.Count == 0 {
 		return false
@@ -131,14 +134,15 @@ func (q *quarantine) hasRoom(source *inbox.Source, size int64) bool {
 	return why == ""
 }
 
-// maxNotes bounds what waits to be noted while the database is away.
+// maxPendingCounts limits the number of messages with buffered counts, such as while the database is unreachable.
 const maxNotes = 10_000
 
-// different gathers what is to be noted at messages, since a flood of requests must not make a write each.
+// differentCounts buffers the counts for DifferentStore.CountDifferentBodies, so that a flood of requests doesn't
+// cause a write for each request.
 type different struct {
 	mu      sync.Mutex
 	notes   map[noted]inbox.DifferentBodies
-	touched map[int64]bool // sources that have more in quarantine
+	touched map[int64]bool // sources with new requests in the quarantine, which may need trimming
 }
 
 type noted struct {
@@ -171,7 +175,7 @@ func (d *different) touch(source int64) {
 	d.touched[source] = true
 }
 
-// flush writes down what was noted, and adds the sources that have more in quarantine.
+// flush writes the buffered counts. It adds the sources with new requests in the quarantine to touched.
 func (d *different) flush(ctx context.Context, to QuarantineStore, touched map[int64]bool) {
 	d.mu.Lock()
 	notes := d.notes

@@ -9,7 +9,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// keptEvent is what the quarantine has of an event beside its body, where a request has its path, query and headers.
+// keptEvent is the metadata of a quarantined outbox event. It is stored in Quarantined.Head, where an HTTP request has
+// its path, query and headers.
 type keptEvent struct {
 	MessageID   string
 	MessageType string
@@ -20,8 +21,7 @@ type keptEvent struct {
 	Headers     inbox.Headers
 }
 
-// keepOtherEvents does for events what keepOtherBodies does for a request. Each is kept by itself,
-// as nobody sent them together.
+// keepOtherEvents is like keepDifferentBodies for outbox events. Each event is quarantined separately.
 func (s *Server) keepOtherEvents(ctx context.Context, submitted *submission) error {
 	differ, err := differences(submitted)
 	if err != nil || len(differ) == 0 {
@@ -52,7 +52,7 @@ func (s *Server) keepOtherEvents(ctx context.Context, submitted *submission) err
 	return nil
 }
 
-// readEvent returns the message of an event that was kept.
+// readEvent rebuilds the message of a quarantined outbox event.
 func readEvent(source *inbox.Source, q *inbox.Quarantined) (*submission, error) {
 	var kept keptEvent
 	if err := json.Unmarshal(q.Head, &kept); err != nil {

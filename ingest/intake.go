@@ -9,54 +9,55 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// When the intake is full, a body has to bring uploadStride bytes in each uploadPause, or it gives way to others.
+// When the intake is full, a body must deliver minUploadBytes within each stallTimeout. Otherwise it counts as stalled
+// and may be aborted to free memory.
 const (
 	uploadStride = 16 << 10
 	uploadPause  = 500 * time.Millisecond
 )
 
-// roomPatience is how long a body waits for room: until those that are still have given way, and requests under way
-// are answered.
+// reserveTimeout is how long a request waits for memory. That is long enough for stalled bodies to be aborted and for
+// requests in flight to be answered.
 const roomPatience = 4 * uploadPause
 
-// intake is the room in memory for requests that are not answered yet. To take some costs an addition while there is
-// enough.
+// intake limits the memory of requests that are not answered yet. While memory is available, a reservation needs no
+// lock.
 //
-// What has come of a body takes room, so senders that begin and don't go on could fill it. Once it is full, the bodies
-// that have stopped coming are ended, the one that has been still for longest first.
+// Partial bodies use memory too, so senders that start a body and then stop could fill the intake. When it is full,
+// stalled uploads are aborted, starting with the one that has been stalled longest.
 type intake struct {
 	limit int64
 	used  atomic.Int64
 	gauge prometheus.Gauge
 
-	queued atomic.Int64 // length of waiting, for those who don't lock
+	queued atomic.Int64 // length of waiting, readable without the lock
 
-	mu      sync.Mutex // guards what follows
-	waiting list.List  // of *wish, in their order
-	wanted  int64      // bytes of waiting
-	uploads list.List  // of *upload: bodies of which more has to come, the one that has been still for longest first
-	leaving int64      // bytes of those that were ended and are about to give them back
+	mu      sync.Mutex // guards the fields below
+	waiting list.List  // of *waiter, in order of arrival
+	wanted  int64      // total bytes that the waiters need
+	uploads list.List  // of *upload; the one with the longest time since progress is first
+	leaving int64      // bytes that aborted uploads are about to release
 }
 
-// wish is a body that waits for room.
+// waiter is a request that waits for memory.
 type wish struct {
 	bytes int64
-	given chan struct{} // closed when it has its room
+	given chan struct{} // closed when the memory is reserved
 }
 
-// upload is a body of which more has to come.
+// upload is a body that has not arrived completely yet.
 type upload struct {
 	intake *intake
-	end    func() // ends its reading
+	end    func() // aborts the read of the body
 
-	held  int64         // bytes of room
-	place *list.Element // in uploads; nil while it waits for room itself, and once it is ended
-	moved time.Time     // when it last had brought a stride
+	held  int64         // bytes reserved
+	place *list.Element // in intake.uploads; nil while it waits for memory, and after an abort
+	moved time.Time     // when it last completed minUploadBytes
 	ended bool
-	came  int64 // since then; the reader's own
+	came  int64 // bytes since progressAt; only the reading goroutine accesses it
 }
 
-// take takes room if it is free.
+// tryReserve reserves n bytes if they are available. It never blocks.
 func (i *intake) take(n int64) bool {
 	if i.used.Add(n) > i.limit {
 		i.used.Add(-n)
@@ -66,7 +67,7 @@ func (i *intake) take(n int64) bool {
 	return true
 }
 
-// release gives room back.
+// release frees n reserved bytes and passes them on to waiters.
 func (i *intake) release(n int64) {
 	i.giveBack(n)
 	if i.queued.Load() > 0 {
@@ -81,7 +82,7 @@ func (i *intake) giveBack(n int64) {
 	i.gauge.Sub(float64(n))
 }
 
-// hold takes room, or waits for it.
+// reserve reserves n bytes, and waits up to reserveTimeout for them. It reports whether it succeeded.
 func (i *intake) hold(n int64) bool {
 	if i.take(n) {
 		return true
@@ -91,13 +92,14 @@ func (i *intake) hold(n int64) bool {
 	return i.wait(n)
 }
 
-// wait waits for room. The caller holds the lock, which is free meanwhile.
+// wait waits until n bytes are reserved or reserveTimeout has passed. The caller must lock i.mu. wait unlocks it while
+// it blocks.
 func (i *intake) wait(n int64) bool {
 	mine := &wish{n, make(chan struct{})}
 	place := i.waiting.PushBack(mine)
 	i.wanted += n
 	i.queued.Add(1)
-	i.serve() // what was given back before others could see that somebody waits
+	i.serve() // memory may have been released before this waiter was visible in queued
 	giveUp := time.NewTimer(roomPatience)
 	defer giveUp.Stop()
 	for {
@@ -124,7 +126,7 @@ func (i *intake) wait(n int64) bool {
 	}
 }
 
-// serve gives room to those that wait for it.
+// grantWaiters reserves memory for every waiter that fits. The caller must lock i.mu.
 func (i *intake) serve() {
 	for place := i.waiting.Front(); place != nil; {
 		next, mine := place.Next(), place.Value.(*wish)
@@ -142,7 +144,7 @@ func (i *intake) forget(place *list.Element) {
 	i.queued.Add(-1)
 }
 
-// makeRoom ends uploads that are still, as many as are needed, and returns when to look again.
+// abortStalled aborts as many stalled uploads as the waiters need. It returns how long to wait before checking again.
 func (i *intake) makeRoom(now time.Time) time.Duration {
 	for i.leaving < i.wanted && i.uploads.Len() > 0 {
 		up := i.uploads.Front().Value.(*upload)
@@ -157,7 +159,8 @@ func (i *intake) makeRoom(now time.Time) time.Duration {
 	return uploadPause
 }
 
-// enter notes a body that holds room and of which more has to come. end has to end its reading, from any goroutine.
+// startUpload registers an incomplete body that has already reserved memory. abort must interrupt the read of the
+// body, and may be called from any goroutine.
 func (i *intake) enter(held int64, end func()) *upload {
 	up := &upload{intake: i, end: end, held: held}
 	i.mu.Lock()
@@ -176,7 +179,7 @@ func (i *intake) leave(up *upload) {
 	up.place = nil
 }
 
-// progress notes that more has come.
+// progress notes that n more bytes have arrived.
 func (u *upload) progress(n int) {
 	if u.came += int64(n); u.came < uploadStride {
 		return
@@ -189,7 +192,8 @@ func (u *upload) progress(n int) {
 	}
 }
 
-// grow takes more room, or waits for it. It is no upload meanwhile: it can't go on, and that isn't its sender's doing.
+// grow reserves n more bytes, and waits for them if necessary. While it waits, the upload can't be aborted as stalled,
+// because the delay is not the sender's fault.
 func (u *upload) grow(n int64) bool {
 	i := u.intake
 	grown := i.take(n)
@@ -211,8 +215,8 @@ func (u *upload) grow(n int64) bool {
 	return true
 }
 
-// done forgets the upload, whose room is its reader's from now on. It reports whether it was ended for others; then its
-// room is given back.
+// done unregisters the upload and reports whether it was aborted. If so, its memory is released. Otherwise the caller
+// must release the memory.
 func (u *upload) done() (ended bool) {
 	i := u.intake
 	i.mu.Lock()

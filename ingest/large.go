@@ -14,26 +14,27 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// loneBytes is the size from which a submission goes its own way: others shouldn't wait for its transfer.
+// largeBytes is the size above which a submission is committed separately, so that other submissions don't wait for
+// its transfer to the database.
 const loneBytes = 256 << 10
 
-// errStopping: the rest of a large submission is left to its sender, who has been told to send again.
-var errStopping = fmt.Errorf("%w: the instance stops", inbox.ErrUnavailable)
+// errStopping means that a shutdown interrupted a large submission. The rest is stored when the sender retries.
+var errStopping = fmt.Errorf("%w: the instance is shutting down", inbox.ErrUnavailable)
 
 const (
-	manyItems = 256     // take room of their own
-	itemRoom  = 1 << 10 // is what a message takes beside its body, about
+	manyItems = 256     // above this number of items, their overhead is reserved in the intake
+	itemRoom  = 1 << 10 // approximate memory of a message, excluding its body
 )
 
-// roomOf returns what the messages of a request take of the intake beside its body, which has taken held. The smallest
-// ones take a hundred times as much as they are long. A request must find its room when it is alone, so this is half of
-// what is left at most.
+// extraMemory returns how many bytes to reserve for a request's messages, in addition to the bytes already reserved
+// for its body. A tiny item uses a hundred times its length in memory. The result is capped at half of the remaining
+// limit, so that a request always fits if it is the only one.
 func (s *Server) roomOf(items []providers.Item, held int64) int64 {
 	var room int64
 	if len(items) > manyItems {
 		room = int64(len(items)) * itemRoom
 	}
-	if items[0].Decoded { // they aren't parts of the bytes that came
+	if items[0].Decoded { // decoded items are copies, not slices of the request's body
 		for i := range items {
 			room += int64(len(items[i].Body))
 		}
@@ -41,20 +42,21 @@ func (s *Server) roomOf(items []providers.Item, held int64) int64 {
 	return min(room, (s.intake.limit-held)/2)
 }
 
-// isLarge reports whether others would wait for a submission if it was in one batch with them, or before them.
+// isLarge reports whether a submission is so large that it would delay other submissions in the same or the next
+// batch.
 func (c *committer) isLarge(s *submission) bool {
 	return len(s.messages) > c.cfg.BatchRows || s.bytes > loneBytes
 }
 
-// submitLarge does what submit does. Flushers know nothing of it, so whoever comes meanwhile doesn't wait.
+// submitLarge is submit for a large submission. It bypasses the flushers, so that other submissions don't wait for it.
 //
-// It may take longer than its sender waits, and so may finding out that all are duplicates. So whoever sends it again
-// waits for the first, and hears of its end.
+// The commit may take longer than the sender waits, even if every message is a duplicate. So a retry of the same
+// request doesn't start over. It waits for the first commit and uses its result.
 func (c *committer) submitLarge(s *submission, late <-chan time.Time) ([]inbox.Stored, error) {
 	for {
 		first, again := c.large.join(s)
 		if !again {
-			go func() { // its submitter waits for done, or whoever follows it
+			go func() { // submitLarge or Server.follow waits for s.done
 				defer close(s.done)
 				s.err = c.commitParts(s)
 			}()
@@ -79,17 +81,19 @@ func (c *committer) submitLarge(s *submission, late <-chan time.Time) ([]inbox.S
 	}
 }
 
-// large is the large submissions under way, and those that are done and whose senders don't know it yet.
+// largeSubmissions tracks the large submissions that are in flight, and finished ones whose senders haven't received
+// the result yet.
 type large struct {
 	mu     sync.Mutex
 	byWhat map[[sha256.Size]byte]*submission
-	late   []*submission // whose senders were told to send again, in that order
+	late   []*submission // submissions whose senders got a 503, oldest first
 }
 
-// maxLate is how many submissions are remembered until they are sent again.
+// maxTimedOut is how many timed-out submissions are remembered for their senders' retries.
 const maxLate = 16
 
-// join returns the submission of the same messages that is there already, or s, which is there from now on.
+// join returns the tracked submission with the same messages, and true. If there is none, it starts tracking s and
+// returns s and false.
 func (l *large) join(s *submission) (first *submission, again bool) {
 	hash := sha256.New()
 	for i := range s.messages {
@@ -102,7 +106,7 @@ func (l *large) join(s *submission) (first *submission, again bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if first = l.byWhat[what]; first != nil {
-		close(s.done) // nothing of s itself is under way
+		close(s.done) // s itself will not be committed
 		return first, true
 	}
 	if l.byWhat == nil {
@@ -112,7 +116,7 @@ func (l *large) join(s *submission) (first *submission, again bool) {
 	return s, false
 }
 
-// keep remembers a submission whose sender was told to send it again, unless that has heard of its end meanwhile.
+// keep remembers a timed-out submission for the sender's retry, unless a retry has already received its result.
 func (l *large) keep(s *submission) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -135,9 +139,9 @@ func (l *large) drop(s *submission) {
 	l.late = slices.DeleteFunc(l.late, func(kept *submission) bool { return kept == s })
 }
 
-// commitParts commits a submission in statements of bounded size, one after the other, since the time for one grows
-// faster than its rows. It stops at the first part that isn't stored, so that a lane's order holds; stored then has the
-// messages before it. Whoever sends the request again meets their keys.
+// commitParts commits a submission in consecutive parts of limited size, because a statement's time grows faster than
+// its number of rows. It stops at the first part that fails, which preserves the order of messages. s.stored then
+// covers the earlier parts. When the sender retries, those messages are duplicates.
 func (c *committer) commitParts(s *submission) error {
 	s.stored = make([]inbox.Stored, 0, len(s.messages))
 	for len(s.stored) < len(s.messages) {
@@ -153,7 +157,7 @@ func (c *committer) commitParts(s *submission) error {
 	return nil
 }
 
-// nextPart returns as many of the messages that aren't stored yet as a batch may have.
+// nextPart returns the next messages that are not stored yet, up to the limits of a batch.
 func (c *committer) nextPart(s *submission) *submission {
 	rest := s.messages[len(s.stored):]
 	n, bytes := 1, len(rest[0].Body)
@@ -164,7 +168,8 @@ func (c *committer) nextPart(s *submission) *submission {
 	return &submission{source: s.source, messages: rest[:n:n], version: s.version, bytes: bytes}
 }
 
-// commitPart commits a part as a batch of its own, beside those of the flushers. Large submissions take turns.
+// commitPart commits one part as its own batch, concurrently with the flushers. Only one part of any large submission
+// is in flight at a time.
 func (c *committer) commitPart(part *submission) error {
 	for range maxReroutes {
 		part.done, part.err = make(chan struct{}), nil

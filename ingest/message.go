@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// newSubmission makes one message of each item of a request.
+// newSubmission creates a message for each item of a request.
 func newSubmission(source *inbox.Source, header http.Header, items []providers.Item) *submission {
 	s := &submission{source: source, messages: make([]inbox.Message, len(items))}
 	secret, contentType, decoded := verifiedBy(source, items), header.Get("Content-Type"), items[0].Decoded
@@ -18,16 +18,16 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 		contentType = itemType(contentType, decoded)
 	}
 	isKept := func(name string) bool {
-		return !inbox.IsDroppedHeader(name) && name != items[0].TokenHeader && // which shows the secret itself
+		return !inbox.IsDroppedHeader(name) && name != items[0].TokenHeader && // TokenHeader contains the secret
 			(!decoded || name != "Content-Encoding")
 	}
-	var made [2][2]inbox.Headers // that many messages share
+	var made [2][2]inbox.Headers // headers shared between items, indexed by [derived][unsigned]
 	var remarked map[string]inbox.Headers
 	for i, item := range items {
 		shared := &made[btoi(item.Derived)][btoi(item.Secret < 0)]
 		if *shared == nil {
 			notes := inbox.Notes{ContentType: contentType, Derived: item.Derived}
-			if item.Secret >= 0 { // others of the request may be signed
+			if item.Secret >= 0 { // a request may contain both signed and unsigned items
 				notes.SecretID = secret
 			}
 			*shared = inbox.NewHeaders(notes, header, isKept)
@@ -67,8 +67,8 @@ func btoi(b bool) int {
 	return 0
 }
 
-// verifiedBy returns the id of the secret that verified a request's items, all by the same but those that the provider
-// never signs; "" if none did.
+// verifiedBy returns the id of the secret that verified the request, or "" if none did. All signed items of a request
+// are verified by the same secret. Some providers leave certain items unsigned.
 func verifiedBy(source *inbox.Source, items []providers.Item) string {
 	for _, item := range items {
 		if at := item.Secret; at >= 0 && at < len(source.SecretInfo) {

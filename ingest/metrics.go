@@ -25,29 +25,30 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		}, []string{"source"}),
 		duplicates: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "inboxd_messages_duplicate_total",
-			Help: "Messages whose (source, message_id) was known; body tells whether the bytes were the same.",
+			Help: "Messages whose (source, message_id) was already stored. The label body is same or different.",
 		}, []string{"source", "body"}),
 		sameFact: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "inboxd_messages_same_fact_total",
-			Help: "Messages stored as DUPLICATE, which no handler gets: another one has their business key.",
+			Help: "Messages stored as DUPLICATE and not delivered, because another message has the same business key.",
 		}, []string{"source"}),
 		rejected: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "inboxd_requests_rejected_total",
-			Help: "Requests answered without 2xx; an unknown source counts under the source \"\".",
+			Help: "Requests that were not answered with 2xx. For an unknown source, the label source is empty.",
 		}, []string{"source", "reason"}),
 		leftOut: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "inboxd_quarantine_left_out_total",
-			Help: "Refused requests that were not kept: sampled, when there were too many alike; queue_full, when the database didn't take them; too_large.",
+			Help: "Refused requests that were not quarantined: sampled (too many similar requests), " +
+				"queue_full (the database is slow or unreachable) or too_large.",
 		}, []string{"source", "why"}),
 		handshakes: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "inboxd_handshakes_total", Help: "Handshakes answered as the provider asked.",
+			Name: "inboxd_handshakes_total", Help: "Provider handshakes that were answered successfully.",
 		}, []string{"source"}),
 		latency: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "inboxd_ingest_seconds", Help: "From the request's last byte to the commit.",
+			Name: "inboxd_ingest_seconds", Help: "Time from a request's last byte to its commit.",
 			Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5},
 		}),
 		batchSize: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "inboxd_ingest_batch_messages", Help: "Messages that one transaction tried to commit.",
+			Name: "inboxd_ingest_batch_messages", Help: "Number of messages in each ingest transaction.",
 			Buckets: []float64{1, 2, 4, 8, 16, 32, 64, 128, 256},
 		}),
 		intake: prometheus.NewGauge(prometheus.GaugeOpts{
@@ -58,13 +59,15 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	return m
 }
 
-// Failures counts handlers' expressions that failed on messages as they were stored. A Server and a Recheck share one.
+// Failures counts the errors of handlers' expressions on newly stored messages. A Server and a Recheck share one
+// Failures.
 type Failures struct{ total *prometheus.CounterVec }
 
-// NewFailures registers the counter.
+// NewFailures registers the counter with r.
 func NewFailures(r prometheus.Registerer) *Failures {
 	f := &Failures{total: prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "inboxd_expression_failures_total", Help: "Messages that a handler didn't get because its expression failed on them.",
+		Name: "inboxd_expression_failures_total",
+		Help: "Messages that were not delivered to a handler because its expression failed on them.",
 	}, []string{"handler"})}
 	r.MustRegister(f.total)
 	return f

@@ -9,19 +9,20 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// keepOriginal notes what the producer wrote in the messages that a sheet has found in a queue's message.
+// keepOriginal attaches the producer's original headers and properties to each message that the sheet found in a queue
+// message.
 func (s *submission) keepOriginal(original *inbox.QueueOriginal, body []byte, items []providers.Item) {
 	if original == nil {
 		return
 	}
 	original = withoutCredentials(original, items[0].TokenHeader)
 	if len(items) > 1 || !bytes.Equal(items[0].Body, body) {
-		// What describes the whole body is false for a part of it.
+		// Properties and Content-* headers describe the whole body, so they are wrong for a part of it.
 		original = (&inbox.QueueOriginal{Headers: original.Headers}).Without(func(name string) bool {
 			return strings.HasPrefix(strings.ToLower(name), "content-")
 		})
 	}
-	var plain, noted inbox.Headers // most items share their headers
+	var plain, noted inbox.Headers // cached, because most items have the same headers
 	for i := range s.messages {
 		m := &s.messages[i]
 		if i == 0 || !bytes.Equal(m.Headers, plain) {
@@ -31,7 +32,8 @@ func (s *submission) keepOriginal(original *inbox.QueueOriginal, body []byte, it
 	}
 }
 
-// withoutCredentials leaves out the headers that are never stored. secretHeader shows the source's secret; "" for none.
+// withoutCredentials removes the credential headers, which are never stored. secretHeader is the name of the header
+// that contains the source's secret, or "".
 func withoutCredentials(original *inbox.QueueOriginal, secretHeader string) *inbox.QueueOriginal {
 	return original.Without(func(name string) bool {
 		isSecret := secretHeader != "" && strings.EqualFold(name, secretHeader)

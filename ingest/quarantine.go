@@ -18,40 +18,40 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// QuarantineStore keeps refused requests.
+// QuarantineStore stores refused requests.
 type QuarantineStore interface {
-	// Quarantine stores requests. After an error that isn't inbox.ErrRefused they may be stored again.
+	// Quarantine stores requests. It may be retried after any error except inbox.ErrRefused.
 	Quarantine(ctx context.Context, batch []inbox.Quarantined) error
-	// TrimQuarantine removes what is beyond the limits: of the sources, and of all what is too old.
+	// TrimQuarantine enforces the count and size limits for the given sources, and the age limit for all sources.
 	TrimQuarantine(ctx context.Context, sources []int64, limits inbox.QuarantineLimits) error
 }
 
-// What of a flood is kept. Whoever sends forged requests decides how many there are; these say what they cost.
+// Limits of the quarantine writer. Anyone can send forged requests, so these limits bound the cost of a flood.
 const (
-	sampleBurst = 100      // requests of a source and reason that are all kept
-	sampleRate  = 5        // a second, of those that follow
-	sampleBytes = 16 << 10 // a longer request counts as one for each so many bytes
-	queueBytes  = 16 << 20 // what waits to be stored, while the database is away too
+	sampleBurst = 100      // requests per source and reason that are stored before sampling starts
+	sampleRate  = 5        // requests per second that are stored after the burst
+	sampleBytes = 16 << 10 // a request counts once more for each multiple of this size
+	queueBytes  = 16 << 20 // maximum size of the write buffer, also while the database is unreachable
 	storePace   = time.Second
-	trimPace    = 10 * time.Second // while there is more
-	agePace     = time.Minute      // to see what is too old
-	storeWait   = 5 * time.Second  // for one statement
+	trimPace    = 10 * time.Second // between trims while new requests arrive
+	agePace     = time.Minute      // between trims otherwise, to remove expired requests
+	storeWait   = 5 * time.Second  // time limit of one statement
 )
 
-// quarantine keeps refused requests: those that answer them only put them into a queue that holds so much and no
-// more, and one writer stores them at its own pace.
+// quarantine stores refused requests asynchronously. HTTP handlers only append to a bounded buffer, and one goroutine
+// writes the buffer to the database periodically.
 type quarantine struct {
 	store   QuarantineStore
 	limits  inbox.QuarantineLimits
 	metrics *metrics
 	log     zerolog.Logger
-	clock   func() time.Time // that of the requests, which isn't Go's
+	clock   func() time.Time // Config.Clock, which also sets the requests' arrival times
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards samplers, waiting and the two sizes
 	samplers map[sampled]*rate.Limiter
 	waiting  []inbox.Quarantined
-	weight   int64 // of waiting
-	bytes    int64 // that, what is being stored, and what was promised by wants
+	weight   int64 // estimated size of waiting
+	bytes    int64 // estimated size of waiting, of the batch in flight and of reservations
 
 	different different
 }
@@ -61,7 +61,7 @@ type sampled struct {
 	reason string
 }
 
-// keep puts a refused request into the queue, unless it is one of too many, and reports whether it did. It waits for nothing.
+// add buffers a refused request unless a limit is exceeded, and reports whether it did. It never blocks.
 func (q *quarantine) keep(in *ingress, request *providers.Request, client netip.Addr, reason string) bool {
 	if !q.wants(in, reason, int64(len(request.Body)), request.Header) {
 		return false
@@ -70,8 +70,8 @@ func (q *quarantine) keep(in *ingress, request *providers.Request, client netip.
 	return true
 }
 
-// wants reports whether a request with so many bytes of body is to be kept. Its place is taken then: put or giveBack has to
-// follow.
+// reserve reports whether a request with the given body size will be stored. If so, it reserves buffer space, and the
+// caller must call put or unreserve.
 func (q *quarantine) wants(in *ingress, reason string, body int64, h http.Header) bool {
 	if q.store == nil || q.limits.Count == 0 {
 		return false
@@ -89,7 +89,8 @@ func (q *quarantine) giveBack(body int64, h http.Header) {
 	q.bytes -= weight(body, h)
 }
 
-// weight is about what a request takes while it waits: its headers are there as they came and as they are shown.
+// estimateSize estimates the memory of a buffered request. Headers count twice, because both the original and a masked
+// copy are kept.
 func weight(body int64, h http.Header) int64 {
 	size := body + 1024
 	for name, values := range h {
@@ -108,7 +109,7 @@ func (q *quarantine) put(in *ingress, request *providers.Request, client netip.A
 	q.weight += weight(int64(len(request.Body)), request.Header)
 }
 
-// describe returns what is kept of a request.
+// describe returns the quarantine record for a request.
 func describe(in *ingress, request *providers.Request, client netip.Addr, reason string) inbox.Quarantined {
 	kept := inbox.Quarantined{
 		SourceID: in.source.ID, ReceivedAt: request.Now, RefusedFor: reason, Method: request.Method,
@@ -117,7 +118,7 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 	}
 	switch providers.Reason(reason) {
 	case providers.MalformedBody, providers.NoMessageID, providers.TooLarge:
-		// Only the few requests that are kept are read again for this.
+		// Verify again to get the error's detail. Only sampled requests get here, so the cost is small.
 		_, err := in.verifier.Verify(request)
 		kept.Headers = kept.Headers.WithRemarks(detailOf(err))
 	}
@@ -127,7 +128,8 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 	return kept
 }
 
-// leaveOut says why a request isn't kept; "" if it is, and then its bytes are taken.
+// reserveBytes reserves buffer space for a request and returns "". If a limit is exceeded, it returns the reason
+// instead.
 func (q *quarantine) leaveOut(kind sampled, size int64) string {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -141,7 +143,8 @@ func (q *quarantine) leaveOut(kind sampled, size int64) string {
 	return ""
 }
 
-// isTooMuch says why a request is beyond the limits; "" if it isn't. The caller holds the lock.
+// exceededLimit returns the reason why a request exceeds the size or sampling limit, or "" if it doesn't. The caller
+// must lock q.mu.
 func (q *quarantine) isTooMuch(kind sampled, size int64) string {
 	sampler := q.samplers[kind]
 	if sampler == nil {
@@ -149,7 +152,7 @@ func (q *quarantine) isTooMuch(kind sampled, size int64) string {
 		q.samplers[kind] = sampler
 	}
 	if size > q.limits.Bytes {
-		return "too_large" // it would push out all others, and then itself
+		return "too_large" // trimming would evict all other requests, and then this one
 	}
 	if !sampler.AllowN(time.Now(), int(min(1+size/sampleBytes, sampleBurst))) {
 		return "sampled"
@@ -157,7 +160,8 @@ func (q *quarantine) isTooMuch(kind sampled, size int64) string {
 	return ""
 }
 
-// run stores what is kept until ctx is done, and then the rest, if the database takes it.
+// run writes the buffer and trims the quarantine periodically. When ctx is done, it tries to write the buffer one last
+// time.
 func (q *quarantine) run(ctx context.Context) {
 	if q.store == nil {
 		return
@@ -180,7 +184,8 @@ func (q *quarantine) run(ctx context.Context) {
 	}
 }
 
-// flush stores what waits, and notes whose it was. What the database can't take now waits on.
+// flush writes the buffered requests and adds their sources to touched. If the database is unavailable, the requests
+// stay in the buffer.
 func (q *quarantine) flush(ctx context.Context, touched map[int64]bool) {
 	q.mu.Lock()
 	batch, weight := q.waiting, q.weight
@@ -208,11 +213,11 @@ func (q *quarantine) flush(ctx context.Context, touched map[int64]bool) {
 		touched[batch[i].SourceID] = true
 	}
 	if err != nil {
-		q.log.Error().Err(err).Int("requests", len(batch)).Msg("refused requests can't be kept")
+		q.log.Error().Err(err).Int("requests", len(batch)).Msg("can't store refused requests in the quarantine")
 	}
 }
 
-// trim removes what is beyond the limits. What isn't removed now is the next time.
+// trim removes the stored requests that exceed the limits. After an error, the next call tries the same sources again.
 func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 	sources := make([]int64, 0, len(touched))
 	for id := range touched {
@@ -225,7 +230,7 @@ func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 	}
 }
 
-// formatHead writes path and query as a line, and the headers after it.
+// formatHead serializes a request's path and query as one line, followed by its headers.
 func formatHead(r *providers.Request) []byte {
 	return slices.Concat([]byte(r.Path+"?"+r.RawQuery+"\r\n"), allHeaders(r))
 }
@@ -234,7 +239,7 @@ func allHeaders(r *providers.Request) inbox.Headers {
 	return inbox.NewHeaders(inbox.Notes{}, r.Header, func(string) bool { return true })
 }
 
-// parseHead is the reverse of formatHead.
+// parseHead is the inverse of formatHead.
 func parseHead(head []byte) (path, rawQuery string, header http.Header) {
 	first, lines, _ := bytes.Cut(head, []byte("\r\n"))
 	path, rawQuery, _ = strings.Cut(string(first), "?")
@@ -245,7 +250,8 @@ func parseHead(head []byte) (path, rawQuery string, header http.Header) {
 	return path, rawQuery, header
 }
 
-// maskQuery leaves the names of a query's parameters. Any value may be a token, and so may a part without a name.
+// maskQuery replaces the values in a query with *** and keeps the parameter names. Any value may be a token, and so
+// may a part without a name.
 func maskQuery(query string) string {
 	if query == "" {
 		return ""

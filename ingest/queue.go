@@ -16,33 +16,33 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// errMisconfigured: an operator has to mend the source.
-var errMisconfigured = fmt.Errorf("%w: the source can't be used; the log says why", inbox.ErrUnavailable)
+// errMisconfigured means that an operator must fix the source's settings.
+var errMisconfigured = fmt.Errorf("%w: the source can't be used; see the log for the cause", inbox.ErrUnavailable)
 
-// errNoQuarantine: what can't be read has no place to stay.
+// errNoQuarantine means that a queue message must be quarantined, but the Server has no store for that.
 var errNoQuarantine = fmt.Errorf("%w: there is no quarantine", inbox.ErrUnavailable)
 
-// queued is one message of a queue: to the source's sheet a request.
+// queued is one message from a queue. It is passed to the source's sheet in the form of a request.
 type queued struct {
 	request  *providers.Request
 	original *inbox.QueueOriginal
 	messages []inbox.Message
-	err      error // why the sheet finds none
+	err      error // why the sheet refused the message
 }
 
-// Take brings messages of a queue into the inbox, in their order. When it returns nil, each of them is committed: as a
-// message, as a duplicate, or held in quarantine until an operator deals with it. Only then may the queue forget them.
-// After an error all of them have to be given again.
+// Take stores a batch of messages from a queue, in order. If it returns nil, every message is committed: as a new
+// message, as a duplicate, or in the quarantine, where it stays until an operator handles it. Only then may the caller
+// acknowledge the batch. After an error, the caller must retry the whole batch.
 func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.QueueMessage) error {
 	snapshot := s.cfg.Snapshots.Current()
 	if snapshot.Version == 0 {
 		return inbox.ErrUnavailable
 	}
 	in := s.ingresses(snapshot)[source.Name]
-	if in == nil || in.verifier == nil || in.source.ID != source.ID { // a new source may have a deleted one's name
+	if in == nil || in.verifier == nil || in.source.ID != source.ID { // a name may be reused after a deletion
 		return errMisconfigured
 	}
-	ctx = context.WithoutCancel(ctx) // what is half done would be done again
+	ctx = context.WithoutCancel(ctx) // finish the batch, or the completed part would be repeated
 	var unreadable []inbox.Quarantined
 	for len(batch) > 0 {
 		read := in.read(batch, s.cfg.Clock())
@@ -62,7 +62,7 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 		}
 		batch = batch[len(read):]
 	}
-	// Each try would hold them again, so none does while the commit fails.
+	// Quarantine these last. If a commit above fails, the batch is retried, and each retry would quarantine them again.
 	for _, kept := range unreadable {
 		if err := s.hold(ctx, in, kept); err != nil {
 			return err
@@ -71,14 +71,16 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 	return nil
 }
 
-// readTogether is how many messages of a batch are worth a goroutine.
+// messagesPerGoroutine is the number of messages in a batch for which read starts one goroutine.
 const readTogether = 32
 
-// readBytes bounds the messages that are committed together. The items of a body can be much larger than it is.
+// readBytes limits the memory of the messages that are committed together. The items decoded from a body can be much
+// larger than the body.
 const readBytes = 32 << 20
 
-// read has the source's sheet read the beginning of a batch, at least one message. It uses all processors: the queue
-// and the database wait meanwhile. It ends early at readBytes, and after a message whose key is unavailable.
+// read runs the source's sheet on a prefix of the batch, at least one message. It works in parallel, because the queue
+// and the database are idle in the meantime. It stops early after readBytes, or after a message whose verification key
+// is unavailable.
 func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 	all, path := make([]queued, len(batch)), inbox.SourcePath(in.source.Name)
 	for i, m := range batch {
@@ -87,7 +89,7 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 	}
 	var (
 		wg          sync.WaitGroup
-		next, size  atomic.Int64 // messages are taken in their order, so those that are read are the batch's beginning
+		next, size  atomic.Int64 // indexes are taken in order, so the result is a prefix of the batch
 		unavailable atomic.Bool
 	)
 	for range (len(all) + readTogether - 1) / readTogether {
@@ -114,7 +116,8 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 	return all[:min(int(next.Load()), len(all))]
 }
 
-// commitQueued commits messages together. If the database refuses one, it is found by halves, and held.
+// commitQueued commits messages together. If the database refuses one, commitQueued finds it by splitting the batch in
+// halves, and quarantines it.
 func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) error {
 	if len(batch) == 0 {
 		return nil
@@ -147,7 +150,7 @@ func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) 
 	return nil
 }
 
-// holdOtherBodies does for messages of a queue what keepOtherBodies does for a request.
+// holdOtherBodies is like keepDifferentBodies for messages from a queue.
 func (s *Server) holdOtherBodies(ctx context.Context, in *ingress, batch []queued, all *submission) error {
 	differ, err := differences(all)
 	if err != nil || len(differ) == 0 {
@@ -172,7 +175,7 @@ func (s *Server) holdOtherBodies(ctx context.Context, in *ingress, batch []queue
 			continue
 		}
 		kept := s.held(in, q, inbox.DifferentBody)
-		kept.Differences, kept.Position = differ, "" // the same body may come again at another place
+		kept.Differences, kept.Position = differ, "" // the same body may arrive again at another position
 		ctx, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)
 		err = store.QuarantineDifferent(ctx, kept)
 		cancel()
@@ -183,7 +186,8 @@ func (s *Server) holdOtherBodies(ctx context.Context, in *ingress, batch []queue
 	return nil
 }
 
-// hold keeps a message that can't become one of the inbox. It returns nil once that is committed.
+// quarantineMessage synchronously quarantines a queue message that can't be stored in the inbox. It returns nil after
+// the commit.
 func (s *Server) hold(ctx context.Context, in *ingress, kept inbox.Quarantined) error {
 	if s.quarantine.store == nil {
 		return errNoQuarantine
@@ -201,12 +205,12 @@ func (s *Server) hold(ctx context.Context, in *ingress, kept inbox.Quarantined) 
 func (s *Server) held(in *ingress, q queued, reason string) inbox.Quarantined {
 	kept := describe(in, q.request, netip.Addr{}, reason)
 	kept.Held, kept.Position = true, q.request.Header.Get(inbox.HeaderQueuePosition)
-	// The head is stored only if there is a key to seal it with. Without one, the original comes from the headers,
-	// which have no secrets.
+	// The head is stored only if there is an encryption key. So the producer's original headers also go into Headers,
+	// without secrets, as a fallback.
 	line, headers, _ := bytes.Cut(kept.Head, []byte("\r\n"))
 	kept.Head = slices.Concat(line, []byte("\r\n"), inbox.Headers(headers).WithOriginal(q.original))
 	unsealed := withoutCredentials(q.original, in.signature).Without(inbox.IsSecretHeader)
 	kept.Headers = kept.Headers.WithOriginal(unsealed)
-	kept.Method = "" // it came by none
+	kept.Method = "" // a queue message has no HTTP method
 	return kept
 }

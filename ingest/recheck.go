@@ -14,42 +14,44 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// RecheckStore is what a Recheck needs of the database.
+// RecheckStore is the database access that a Recheck needs.
 type RecheckStore interface {
-	// ListQuarantineFrom returns requests above the number after, the oldest first.
+	// ListQuarantineFrom returns the requests whose ids are greater than after, oldest first.
 	ListQuarantineFrom(ctx context.Context, f inbox.QuarantineFilter, after int64, limit int) ([]inbox.Quarantined, error)
 	Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, error)
-	// Accept stores the messages of a quarantined request as of its receipt and removes it from the quarantine, both or
-	// neither. It fails as Store.Insert does, and with inbox.ErrNotFound if the request is gone. If one of its messages
-	// differs from the one that has its id, and nobody has asked for it, the request stays.
+	// Accept atomically stores the messages of a quarantined request, with its original arrival time, and removes the
+	// request from the quarantine. It returns the same errors as Store.Insert, and inbox.ErrNotFound if the request no
+	// longer exists. If a message has a known id but a different body, the request stays in the quarantine, unless the
+	// operator explicitly asked to accept it.
 	Accept(ctx context.Context, by inbox.Actor, version, id int64, messages []inbox.Message) ([]inbox.Stored, error)
 }
 
-// Recheck verifies quarantined requests again. All fields must be set but Failures, PublicURL and BodyLimit.
+// Recheck verifies quarantined requests again. All fields except Failures, PublicURL and BodyLimit are required.
 type Recheck struct {
 	Store     RecheckStore
 	Snapshots Snapshots
 	Configure func(*inbox.Source) (*providers.Verifier, error)
 	Committed func()
-	Failures  *Failures // as that of Config
-	PublicURL string    // as that of Config
-	BodyLimit int64     // as that of Config
+	Failures  *Failures // see Config.Failures
+	PublicURL string    // see Config.PublicURL
+	BodyLimit int64     // see Config.BodyLimit
 }
 
-// What keeps a request in quarantine beside the reasons of its sheet and those of a source.
+// Reasons why a request stays in the quarantine, in addition to the refusal reasons of sheets and sources.
 const (
-	headNotKept = "credentials_not_kept" // there was no key to seal them with, or it is gone
-	isHandshake = "handshake"            // it brings no message, and its answer would come too late
+	headNotKept = "credentials_not_kept" // there was no key to encrypt its headers, or the key is gone
+	isHandshake = "handshake"            // it contains no message, and it is too late to answer it
 )
 
-// Run verifies up to limit of the requests that the filter chooses, above the number after. The oldest come first: of two with one
-// business key the earlier one counts, and what keeps an order keeps it. What is genuine now is stored under its own time and leaves the quarantine, unless it is a dry
-// run. After an error those before it are dealt with.
+// Run verifies up to limit requests that match the filter and have ids greater than after. It processes the oldest
+// first, so that the earlier of two messages with the same business key wins and ordered messages keep their order.
+// Unless dryRun is set, a request that now passes is stored with its original arrival time and leaves the quarantine.
+// After an error, the requests before the failed one remain processed.
 //
-// Requests that are there for inbox.DifferentBody are left alone unless the filter names them or that reason. Their
-// messages are then stored beside those that have their ids.
+// Requests that were quarantined for inbox.DifferentBody are skipped unless the filter selects them by id or by that
+// reason. In that case their messages are stored in addition to the messages that have the same ids.
 func (c *Recheck) Run(ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool) ([]inbox.Verification, error) {
-	// The secret may have been mended this moment, by way of another instance.
+	// The operator may have just fixed the secret through another instance.
 	if err := c.Snapshots.Refresh(ctx); err != nil {
 		return nil, err
 	}
@@ -67,7 +69,7 @@ func (c *Recheck) Run(ctx context.Context, by inbox.Actor, f inbox.QuarantineFil
 	asked := len(f.IDs) > 0 || f.RefusedFor == inbox.DifferentBody
 	for _, q := range list {
 		if q.RefusedFor == inbox.DifferentBody && !asked {
-			// Whoever mends a secret and takes in what was refused for it doesn't want messages twice.
+			// An operator who rechecks everything after fixing a secret doesn't want second copies of messages.
 			verified = append(verified, inbox.Verification{Quarantined: q, Refused: inbox.DifferentBody})
 			continue
 		}
@@ -86,7 +88,7 @@ func (c *Recheck) Run(ctx context.Context, by inbox.Actor, f inbox.QuarantineFil
 	return verified, nil
 }
 
-// goneMeanwhile: somebody else dealt with the request while this one was at others.
+// goneMeanwhile is the result for a request that left the quarantine after it was listed.
 const goneMeanwhile = "gone"
 
 func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun bool) (inbox.Verification, error) {
@@ -121,7 +123,7 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 	return v, fmt.Errorf("route a quarantined request: %w", errChanging)
 }
 
-// read returns the messages of a request, or why it is still refused.
+// read verifies a quarantined request and returns its messages, or the reason why it is still refused.
 func (c *Recheck) read(snapshot *inbox.Snapshot, q *inbox.Quarantined) (s *submission, refused, detail string) {
 	source := snapshot.SourceByID(q.SourceID)
 	switch {
@@ -142,14 +144,14 @@ func (c *Recheck) read(snapshot *inbox.Snapshot, q *inbox.Quarantined) (s *submi
 		return nil, "misconfigured", ""
 	}
 	head := q.Head
-	if head == nil { // of a queue: what is masked proves nothing there
+	if head == nil { // a queue message; the masked headers are enough, because it isn't authenticated by them
 		head = append([]byte("\r\n"), q.Headers...)
 	}
 	path, rawQuery, header := parseHead(head)
 	request := &providers.Request{
 		Method: cmp.Or(q.Method, http.MethodPost), Path: path, RawQuery: rawQuery,
 		URL: source.URL(c.PublicURL, path, rawQuery), Header: header, Body: q.Body,
-		Now: q.ReceivedAt, // else it would be too old by now
+		Now: q.ReceivedAt, // check timestamps against the arrival time, or they would be too old
 	}
 	if source.TakesRequests() {
 		request.BodyLimit = bodyLimit(source, verifier, cmp.Or(c.BodyLimit, defaultBodyLimit))
@@ -159,7 +161,7 @@ func (c *Recheck) read(snapshot *inbox.Snapshot, q *inbox.Quarantined) (s *submi
 		if err != nil {
 			return nil, "misconfigured", ""
 		}
-		client, _ := netip.ParseAddr(q.Client) // the zero address is in no network
+		client, _ := netip.ParseAddr(q.Client) // on error this is the zero address, which belongs to no network
 		if reason := asked.refuses(client, header); reason != "" {
 			return nil, reason, ""
 		}

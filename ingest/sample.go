@@ -16,12 +16,15 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// Test takes in a sample of a source's events as if its provider had sent it: signed with the source's first secret, at
-// its URL with its path token, with its password, from an address that it takes. "" is the sheet's own message type.
-// Secrets that a request carries as they are have made-up values: see standIn.
-// The request goes through ServeHTTP, so no connection is opened. An inbox.ConflictError says why there is no sample.
+// Test sends a sample event to a source as if the provider had sent it. The request is signed with the source's first
+// secret, has the path token and the password, and comes from an allowed address. Secrets that a request contains in
+// plain text are replaced by random values; see withFakeSecrets. An empty messageType selects the sheet's default
+// type.
+//
+// The request is passed directly to ServeHTTP, without a network connection. If no sample can be created, Test returns
+// an inbox.ConflictError with the reason.
 func (s *Server) Test(ctx context.Context, source, messageType string) (inbox.Tested, error) {
-	// The source may have been changed this moment, by way of another instance.
+	// The source may have just been changed through another instance.
 	if err := s.cfg.Snapshots.Refresh(ctx); err != nil {
 		return inbox.Tested{}, err
 	}
@@ -34,14 +37,14 @@ func (s *Server) Test(ctx context.Context, source, messageType string) (inbox.Te
 	}
 	in, err := in.standIn()
 	if err != nil {
-		return inbox.Tested{}, fmt.Errorf("make a test event: %w", err)
+		return inbox.Tested{}, fmt.Errorf("create a test event: %w", err)
 	}
 	token := saved.Unquoted(in.source.PathToken().Reveal())
 	sample := &providers.Request{Method: http.MethodPost, Path: inbox.SourcePath(source), Header: http.Header{}}
 	if token != "" {
 		sample.Path += "/" + token
 	}
-	if in.verifier != nil { // else the request is refused for that
+	if in.verifier != nil { // without a verifier, ServeHTTP refuses the request as misconfigured
 		if sample, err = in.verifier.Sign(providers.Draft{
 			Path: sample.Path, URL: in.source.URL(s.cfg.PublicURL, sample.Path, ""), MessageType: messageType,
 			Now: s.cfg.Clock(),
@@ -60,7 +63,7 @@ func (s *Server) Test(ctx context.Context, source, messageType string) (inbox.Te
 	s.ServeHTTP(answer, request.WithContext(context.WithValue(ctx, chi.RouteCtxKey, route)))
 	tested := answer.tested()
 	if in.verifier != nil {
-		items, _ := in.verifier.Verify(sample) // Sign has done so, too
+		items, _ := in.verifier.Verify(sample) // Sign has already verified the sample
 		for _, item := range items {
 			tested.Remarks = append(tested.Remarks, item.Remarks...)
 		}
@@ -68,7 +71,7 @@ func (s *Server) Test(ctx context.Context, source, messageType string) (inbox.Te
 	return tested, nil
 }
 
-// sampleRequest writes a sample as an HTTP request that has what the source asks of its senders.
+// sampleRequest converts a sample into an HTTP request that passes the source's access checks.
 func sampleRequest(ctx context.Context, source *inbox.Source, sample *providers.Request) (*http.Request, error) {
 	target := sample.Path
 	if sample.RawQuery != "" {
@@ -76,7 +79,7 @@ func sampleRequest(ctx context.Context, source *inbox.Source, sample *providers.
 	}
 	r, err := http.NewRequestWithContext(ctx, sample.Method, target, bytes.NewReader(sample.Body))
 	if err != nil {
-		return nil, fmt.Errorf("make a test event: %w", err)
+		return nil, fmt.Errorf("create a test event: %w", err)
 	}
 	r.Header = sample.Header
 	r.Header.Set("User-Agent", inbox.TestUserAgent)
@@ -92,16 +95,16 @@ func sampleRequest(ctx context.Context, source *inbox.Source, sample *providers.
 	return r, nil
 }
 
-// testAnswer is what a test event is answered.
+// testAnswer is the http.ResponseWriter that records the answer to a test event.
 type testAnswer struct {
-	standIn    *ingress // takes the event in place of the source's own
+	standIn    *ingress // used instead of the source's real ingress
 	header     http.Header
 	status     int
 	body       []byte
 	refusedFor string
 }
 
-// maxTestAnswer is how much is kept of a body.
+// maxTestAnswer is the number of bytes of the answer's body that are recorded.
 const maxTestAnswer = 1 << 10
 
 func (a *testAnswer) Header() http.Header { return a.header }
@@ -120,7 +123,7 @@ func (a *testAnswer) tested() inbox.Tested {
 	}
 }
 
-// rejected counts a request that isn't taken, and tells who tests the source why.
+// rejected counts a refused request. For a test event, it also records the reason.
 func (s *Server) rejected(w http.ResponseWriter, source, reason string) {
 	s.metrics.rejected.WithLabelValues(source, reason).Inc()
 	if test, ok := w.(*testAnswer); ok {

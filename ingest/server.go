@@ -1,7 +1,10 @@
-// Package ingest takes a provider's request in and answers it once its messages are committed: limits,
-// verification by the source's sheet, group commit, and the answer in the provider's own words. A 2xx is
-// leave to forget, so it is sent only after the commit; a failure of ours is a 503, so that the provider
-// sends again and meets the unique key.
+// Package ingest receives providers' requests and stores their messages. It applies the limits, verifies each request
+// with the source's sheet, commits the messages of many requests together, and answers in the format that the provider
+// expects. Messages from outboxes and queues are stored in the same way; see Server.Accept and Server.Take.
+//
+// A provider never resends a request that got a 2xx, so a 2xx is sent only after the commit. A failure in inboxd is
+// answered with 503, so that the provider retries. If the first try was stored after all, the unique key makes the
+// retry a duplicate.
 package ingest
 
 import (
@@ -23,42 +26,44 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Config is what a Server is made of. Store, Snapshots, Configure and Registerer must be set.
+// Config configures a Server. Store, Snapshots, Configure and Registerer are required.
 type Config struct {
-	Store      Store
-	Snapshots  Snapshots
-	Configure  func(*inbox.Source) (*providers.Verifier, error) // compiles a source's sheet and secrets
-	Committed  func()                                           // called after each commit of deliveries that wait for a claim; must not wait
-	Express    Express                                          // nil for none
+	Store     Store
+	Snapshots Snapshots
+	Configure func(*inbox.Source) (*providers.Verifier, error) // compiles a source's sheet and secrets
+	// Committed is called after each commit that creates unclaimed deliveries. It must not block.
+	Committed  func()
+	Express    Express // optional
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 
-	// Quarantine keeps refused requests, within the limits; nil, or their zero value, keeps none.
+	// Quarantine stores refused requests, within QuarantineLimits. If it is nil or the limits are zero, no refused
+	// requests are stored.
 	Quarantine       QuarantineStore
 	QuarantineLimits inbox.QuarantineLimits
-	Traffic          TrafficStore      // nil counts nothing
-	Unregistered     UnregisteredStore // nil keeps nothing of paths that no source has
-	Failures         *Failures         // nil counts none
-	// SignatureHeader names the header in which a source's requests prove themselves; "" for none.
+	Traffic          TrafficStore      // if nil, request counts are not stored
+	Unregistered     UnregisteredStore // if nil, requests to unknown paths are not stored
+	Failures         *Failures         // if nil, failed expressions are not counted
+	// SignatureHeader returns the name of the header that authenticates a source's requests, or "" if there is none.
 	SignatureHeader func(*inbox.Source) string
 
-	// Clock says when a request came, which its signature may be held to; nil is Go's.
+	// Clock returns the arrival time of a request, against which signed timestamps are checked. Nil means time.Now.
 	Clock func() time.Time
 
-	PublicURL     string        // what providers call: a source's URL is this and /in/ and its name; "" if not known
-	BodyLimit     int64         // bytes of a body where neither the source nor its provider's sheet asks for more; default 1 MiB
-	IntakeBytes   int64         // bytes of all requests not answered yet; default 64 MiB
-	IntakeCount   int           // requests that wait for a commit; default 4096
-	Flushers      int           // commits under way at once; default 2
-	BatchRows     int           // messages of one commit; default 256
-	BatchBytes    int           // body bytes of one commit; default 1 MiB
-	CommitTimeout time.Duration // of one commit and of a caller's wait for it; default 5 s
+	PublicURL     string        // a source's URL is PublicURL + "/in/" + its name; "" if unknown
+	BodyLimit     int64         // maximum body size, unless the source or its sheet overrides it; default 1 MiB
+	IntakeBytes   int64         // memory for all requests that are not answered yet; default 64 MiB
+	IntakeCount   int           // maximum number of requests waiting for a commit; default 4096
+	Flushers      int           // maximum number of concurrent commits; default 2
+	BatchRows     int           // maximum messages per commit; default 256
+	BatchBytes    int           // maximum body bytes per commit; default 1 MiB
+	CommitTimeout time.Duration // limits each commit, and a request's wait for it; default 5 s
 
-	// TrustedProxies are believed about whose request they pass on, by X-Forwarded-For or Forwarded.
+	// TrustedProxies are the networks whose X-Forwarded-For and Forwarded headers are used to find the client's address.
 	TrustedProxies []netip.Prefix
 }
 
-// Server answers /in/{source} and /in/{source}/{token}: POST with the provider's messages, and what handshakes use.
+// Server handles /in/{source} and /in/{source}/{token}. Messages arrive by POST. Handshakes may use other methods.
 type Server struct {
 	cfg        Config
 	committer  *committer
@@ -68,12 +73,12 @@ type Server struct {
 	metrics    *metrics
 	log        zerolog.Logger
 	intake     intake
-	followed   sync.WaitGroup // commits that are still under way although their senders have been answered
+	followed   sync.WaitGroup // commits that continue after their request was answered with 503
 
 	sources atomic.Pointer[compiled]
 }
 
-// New makes a Server; its Run has to run for requests to be answered.
+// New returns a Server. Run must be running for messages to be committed.
 func New(cfg Config) *Server {
 	cfg.setDefaults()
 	m := newMetrics(cfg.Registerer)
@@ -84,7 +89,7 @@ func New(cfg Config) *Server {
 			samplers: make(map[sampled]*rate.Limiter),
 		},
 		traffic: &traffic{store: cfg.Traffic, counters: make(map[int64]*counter)},
-		// Each refusal is counted; the log takes some, or an outage would be told a thousand times a second.
+		// Metrics count every refusal, but the log is sampled. Otherwise an outage would log thousands of lines a second.
 		log:    cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
 		intake: intake{limit: cfg.IntakeBytes, gauge: m.intake},
 	}
@@ -113,7 +118,8 @@ func (cfg *Config) setDefaults() {
 	cfg.CommitTimeout = cmp.Or(cfg.CommitTimeout, 5*time.Second)
 }
 
-// Run commits what is submitted until ctx is done and nothing waits any more. Stop the HTTP server first.
+// Run commits submitted messages until ctx is done and no submission is waiting. Stop the HTTP server before canceling
+// ctx.
 func (s *Server) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { s.committer.run(ctx) })
@@ -127,10 +133,10 @@ func (s *Server) Run(ctx context.Context) error {
 
 const noSuchSource = "no such source"
 
-// ServeHTTP takes one request in. Messages come by POST; other methods are for handshakes. The parameters of its routes
-// are source and, where a URL ends in one, token. NotFound is for all other paths.
+// ServeHTTP handles one request. Messages arrive by POST; other methods are for handshakes. The route must provide the
+// URL parameter source, and token if the path has one. Use NotFound for all other paths.
 //
-// A step that doesn't let the request go on has answered it.
+// Each step that stops the request also writes the answer.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	came, snapshot := s.cfg.Clock(), s.cfg.Snapshots.Current()
 	in := s.find(w, r, snapshot)
@@ -155,10 +161,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.answer(w, in, submitted)
 }
 
-// find returns the source that a request is for, if it may use it; else nil.
+// find returns the source that the request is for. If the source is unknown or unusable, or the request fails its
+// access checks, find writes the answer and returns nil.
 func (s *Server) find(w http.ResponseWriter, r *http.Request, snapshot *inbox.Snapshot) *ingress {
 	if snapshot.Version == 0 {
-		// Nothing was ever loaded: that a source is unknown would be a guess, and a 404 may end its messages.
+		// The sources were never loaded, so this source may well exist. After a 404 the provider might not retry.
 		s.fail(w, "", "database_unavailable", inbox.ErrUnavailable)
 		return nil
 	}
@@ -186,15 +193,15 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request, snapshot *inbox.Sn
 	return in
 }
 
-// arrival is a request that has come whole.
+// arrival is a request whose body has been read completely.
 type arrival struct {
 	in       *ingress
 	request  *providers.Request
-	complete time.Time // a slow sender is none of our latency, and waits for an answer from here on
-	held     int64     // its bytes of the intake, which are given back with the answer
+	complete time.Time // when the last byte arrived; latency and deadlines are measured from here
+	held     int64     // bytes reserved in the intake, released after the answer
 }
 
-// receive reads the body.
+// receive reads the request's body. If that fails, it writes the answer and returns false.
 func (s *Server) receive(w http.ResponseWriter, r *http.Request, in *ingress, came time.Time) (a arrival, ok bool) {
 	if r.ContentLength > in.bodyLimit {
 		s.tooLarge(w, in)
@@ -210,7 +217,8 @@ func (s *Server) receive(w http.ResponseWriter, r *http.Request, in *ingress, ca
 	return a, true
 }
 
-// authenticate returns what a genuine request brings. A handshake brings nothing, and ends here.
+// authenticate verifies the request and returns its items. For a handshake or a refused request, it writes the answer
+// and returns false.
 func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival) (_ []providers.Item, ok bool) {
 	name, verifier := a.in.source.Name, a.in.verifier
 	greeting, err := verifier.Handshake(a.request)
@@ -225,7 +233,7 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival
 	if r.Method != http.MethodPost {
 		s.rejected(w, name, "method_not_allowed")
 		w.Header().Set("Allow", http.MethodPost)
-		http.Error(w, "messages come by POST", http.StatusMethodNotAllowed)
+		http.Error(w, "messages must be sent by POST", http.StatusMethodNotAllowed)
 		return nil, false
 	}
 	items, err := verifier.Verify(a.request)
@@ -233,7 +241,7 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival
 		s.reject(w, r, a.in, a.request, err)
 		return nil, false
 	}
-	// Only now: whoever can't sign must not use up what the provider may send.
+	// Apply the rate limit only after verification, so that forged requests can't use up the provider's allowance.
 	if a.in.limiter != nil && !a.in.limiter.Allow() {
 		s.fail(w, name, "rate_limited", errRateLimited)
 		return nil, false
@@ -245,7 +253,7 @@ func (s *Server) greet(w http.ResponseWriter, r *http.Request, a *arrival, greet
 	name := a.in.source.Name
 	if greeting.Confirm != nil &&
 		!s.quarantine.keep(a.in, a.request, clientAddress(r, s.cfg.TrustedProxies), needsConfirmation) {
-		// Who answers yes and forgets would never be subscribed.
+		// A 2xx would lose the confirmation URL, and the subscription could never be confirmed. So answer 503.
 		s.fail(w, name, "confirmation_not_kept", errNotKept)
 		return
 	}
@@ -253,15 +261,15 @@ func (s *Server) greet(w http.ResponseWriter, r *http.Request, a *arrival, greet
 	write(w, greeting.Answer)
 }
 
-// store commits the messages of a request. Without an error all are in the inbox, and so are other bodies that came
-// under the ids of messages.
+// store commits the messages of a request. If it returns no error, every message is in the inbox, and every message
+// with a known id but a different body has been handled by keepDifferentBodies.
 func (s *Server) store(
 	r *http.Request, a *arrival, items []providers.Item, snapshot *inbox.Snapshot,
 ) (*submission, error) {
 	if more := s.roomOf(items, a.held); more > 0 {
 		take := s.intake.hold
 		if items[0].Decoded {
-			take = s.intake.take // while it waited, a small request would keep a large body in memory
+			take = s.intake.take // don't wait: the large decoded body is already in memory
 		}
 		if !take(more) {
 			return nil, errIntakeFull
@@ -275,7 +283,7 @@ func (s *Server) store(
 	if a.in.deadline > 0 {
 		patience = min(patience, a.in.deadline-time.Since(a.complete))
 	}
-	late := time.NewTimer(patience) // a context with a deadline costs ten times as much
+	late := time.NewTimer(patience) // a timer costs a tenth of a context with a deadline
 	defer late.Stop()
 	_, err := s.committer.submit(submitted, late.C)
 	if errors.Is(err, errLate) {
@@ -300,14 +308,14 @@ func newRequest(r *http.Request, in *ingress, publicURL string, body []byte, cam
 	}
 }
 
-// keep counts a refused request and keeps it, if it isn't one of too many.
+// quarantineRequest counts a refused request and queues it for the quarantine, subject to sampling.
 func (s *Server) keep(r *http.Request, in *ingress, request *providers.Request, reason string) {
 	in.traffic.refused.Add(1)
 	s.quarantine.keep(in, request, clientAddress(r, s.cfg.TrustedProxies), reason)
 }
 
-// keepUnread does the same for a request whose body has not been read. It is read only to be kept, so a flood is still answered
-// by its headers alone.
+// quarantineUnread is like quarantineRequest for a request whose body has not been read. It reads the body only if the
+// quarantine will store it, so most requests of a flood are refused without reading their bodies.
 func (s *Server) keepUnread(w http.ResponseWriter, r *http.Request, in *ingress, client netip.Addr, reason string) {
 	in.traffic.refused.Add(1)
 	size := r.ContentLength

@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// compiled is the sources of one snapshot, ready to verify.
+// compiled contains the sources of one snapshot, ready to verify requests.
 type compiled struct {
 	snapshot *inbox.Snapshot
 	byName   map[string]*ingress
@@ -22,17 +22,17 @@ type compiled struct {
 // ingress is one source with its compiled sheet.
 type ingress struct {
 	source    *inbox.Source
-	verifier  *providers.Verifier // nil if the configuration is no longer usable
-	signature string              // the header in which its requests prove themselves; "" for none
+	verifier  *providers.Verifier // nil if the source's configuration is unusable
+	signature string              // the header that authenticates its requests; "" if there is none
 	traffic   *counter
 	bodyLimit int64
-	deadline  time.Duration // by which a request is answered, from its last byte on; 0 for none but the commit's
-	limiter   *rate.Limiter // of genuine requests; nil for no limit
+	deadline  time.Duration // time from a request's last byte to the answer; 0 means CommitTimeout
+	limiter   *rate.Limiter // limits verified requests; nil means no limit
 	access    access
 }
 
-// ingresses returns the sources of a snapshot, compiled. A snapshot is compiled once; requests that meet a
-// new one together compile it more than once, to the same result.
+// ingresses returns the compiled sources of a snapshot, by name. The result is cached. Concurrent requests may each
+// compile a new snapshot, which is harmless because the results are the same.
 func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 	if c := s.sources.Load(); c.snapshot == snapshot {
 		return c.byName
@@ -41,9 +41,10 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 	c := &compiled{snapshot: snapshot, byName: make(map[string]*ingress, len(snapshot.Sources))}
 	for _, source := range snapshot.Sources {
 		if source.Kind() == inbox.SourceOutbox {
-			continue // its events aren't read by a sheet
+			continue // outbox events don't go through a sheet
 		}
-		// All of it: psql may have changed it, or a file that its secrets are read from.
+		// Compare all fields, not only UpdatedAt: the source may have been changed with psql, or a file with its secrets may
+		// have changed.
 		known := before.byName[source.Name]
 		if known != nil && (known.source == source || reflect.DeepEqual(known.source, source)) {
 			c.byName[source.Name] = known
@@ -58,15 +59,15 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 			in.access, err = newAccess(source)
 		}
 		if err != nil {
-			// It was accepted once, by another release or another set of sheets. The provider gets 503 and
-			// keeps its messages until the source is mended.
+			// The source was valid when it was saved, with another release or other sheets. The provider gets 503 and retries
+			// until the source is fixed.
 			s.log.Error().Str("source", source.Name).Err(err).Msg("a source can't be used")
 		} else {
 			in.verifier = verifier
 			if in.deadline == 0 {
 				in.deadline = verifier.Answer().Deadline
 			}
-			// What could never be reserved would be answered 503 for ever.
+			// A body larger than the intake could never be reserved, and would get 503 forever instead of 413.
 			in.bodyLimit = min(bodyLimit(source, verifier, s.cfg.BodyLimit), s.intake.limit-1)
 		}
 		c.byName[source.Name] = in
@@ -75,12 +76,12 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 	return c.byName
 }
 
-// bodyLimit returns the most bytes that a body of the source's requests may have. fallback is the server's limit.
+// bodyLimit returns the maximum body size for the source's requests. fallback is the server's limit.
 func bodyLimit(source *inbox.Source, verifier *providers.Verifier, fallback int64) int64 {
 	return cmp.Or(source.BodyLimit, max(fallback, verifier.BodyLimit()))
 }
 
-// newLimiter returns nil for a source without a limit.
+// newLimiter returns the source's rate limiter, or nil if it has no rate limit.
 func newLimiter(source *inbox.Source) *rate.Limiter {
 	if source.RateLimit == 0 {
 		return nil
@@ -92,8 +93,8 @@ func newLimiter(source *inbox.Source) *rate.Limiter {
 	return rate.NewLimiter(rate.Limit(source.RateLimit), burst)
 }
 
-// configureSafely leaves out a source whose secrets are not all there: with what is left of them it might
-// verify what nobody signed.
+// configureSafely calls configure, but fails if any of the source's secrets is unavailable. With secrets missing, the
+// verifier might accept unsigned requests.
 func configureSafely(
 	configure func(*inbox.Source) (*providers.Verifier, error), source *inbox.Source,
 ) (*providers.Verifier, error) {

@@ -7,9 +7,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// standIn returns a copy of the ingress for a test event. It has made-up values for all secrets that a request carries
-// as they are: the token, the path token and the password. A source's settings decide what is stored of a test event,
-// so an admin of the source could otherwise read the real ones.
+// withFakeSecrets returns a copy of the ingress for a test event. The copy has random values for all secrets that a
+// request contains in plain text: the token, the path token and the password. A source's settings control what is
+// stored of a test event, so an admin of the source could otherwise use a test to read the real secrets.
 func (in *ingress) standIn() (*ingress, error) {
 	standIn, source := *in, *in.source
 	standIn.source, source.AccessKeys = &source, slices.Clone(source.AccessKeys)

@@ -15,43 +15,43 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// UnregisteredStore adds up what the instances count of paths that no source takes.
+// UnregisteredStore sums the counts of requests to unregistered paths from all instances.
 type UnregisteredStore interface {
 	CountUnregistered(ctx context.Context, paths []inbox.UnregisteredPath) error
 }
 
-// Strangers choose the paths; these say what they cost.
+// Anyone can send requests to any path, so these limits bound the cost.
 const (
-	maxStrays   = 256  // paths that wait to be stored
-	maxOfClient = 32   // of them, paths of one client
-	maxTold     = 1000 // paths that are remembered as logged
-	maxAgent    = 100  // bytes of a User-Agent
+	maxStrays   = 256  // paths in the buffer
+	maxOfClient = 32   // paths in the buffer from one client network
+	maxTold     = 1000 // paths that are remembered as already logged
+	maxAgent    = 100  // bytes of a User-Agent that are stored
 )
 
-// strays counts requests that no source took for their path, until they are stored. One client can't take the room of
-// others, and what is no webhook gives way to what may be one.
+// pathCounter buffers counts of requests to unregistered paths until they are stored. The buffer is bounded. One
+// client can't crowd out the others, and paths that look like webhooks replace paths that don't.
 type strays struct {
 	store     UnregisteredStore
 	snapshots Snapshots
 	log       zerolog.Logger
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards waiting and clients
 	waiting map[pathReason]*stray
-	clients map[string]*int // how many of them each network has
+	clients map[string]*int // number of buffered paths, by client network
 
-	told map[pathReason]bool // what flush has logged
+	told map[pathReason]bool // paths that were already logged; only flush accesses it
 }
 
 type pathReason struct{ path, reason string }
 
-// stray is the requests to one path.
+// pathCount summarizes the requests to one path.
 type stray struct {
 	pathReason
-	webhook         bool // a request was like a webhook or a handshake
-	ofClient        *int // how many paths its network has, while it waits
+	webhook         bool // at least one request looked like a webhook or a handshake
+	ofClient        *int // its network's entry in pathCounter.clients, while it is buffered
 	requests        int64
-	first, last     time.Time // by Go's clock
-	method, network string    // of the latest, as the rest
+	first, last     time.Time // local time
+	method, network string    // these and the fields below describe the latest request
 	client          netip.Addr
 	userAgent       string
 }
@@ -63,7 +63,7 @@ func newStrays(store UnregisteredStore, snapshots Snapshots, log zerolog.Logger)
 	}
 }
 
-// count counts a request.
+// count adds one request to the buffer.
 func (s *strays) count(request stray) {
 	request.requests, request.first = 1, time.Now()
 	request.last = request.first
@@ -71,13 +71,13 @@ func (s *strays) count(request stray) {
 	if len(request.userAgent) > maxAgent {
 		request.userAgent = request.userAgent[:maxAgent]
 	}
-	// A part of the request's text would hold all of it.
+	// Copy the strings, because a substring would keep the request's whole text in memory.
 	request.userAgent = strings.Clone(strings.ToValidUTF8(request.userAgent, "\uFFFD"))
 	request.method = strings.Clone(request.method)
 	s.add(&request)
 }
 
-// networkOf returns what one client has: an IPv4 address, or the 64 bits that an IPv6 network has at least.
+// networkOf returns the network that identifies one client: its IPv4 address, or its IPv6 /64 prefix.
 func networkOf(client netip.Addr) string {
 	if client.Is6() {
 		network, _ := client.WithZone("").Prefix(64)
@@ -105,7 +105,7 @@ func (s *strays) add(added *stray) {
 	if added.last.After(known.last) {
 		sum = *added
 	}
-	sum.network, sum.ofClient = known.network, known.ofClient // for which it counts
+	sum.network, sum.ofClient = known.network, known.ofClient // the path stays charged to its first network
 	sum.requests = known.requests + added.requests
 	sum.webhook = known.webhook || added.webhook
 	if sum.first = known.first; added.first.Before(known.first) {
@@ -114,7 +114,7 @@ func (s *strays) add(added *stray) {
 	*known = sum
 }
 
-// makeRoom reports whether there is room for a path, for which another one may have to go.
+// makeRoom reports whether the buffer can take a new path, and evicts another path if necessary.
 func (s *strays) makeRoom(added *stray) bool {
 	crowded := *added.ofClient >= maxOfClient
 	if !crowded && len(s.waiting) < maxStrays {
@@ -139,7 +139,8 @@ func (s *strays) makeRoom(added *stray) bool {
 	return true
 }
 
-// givesWay reports whether a path has to go before another one.
+// evictsBefore reports whether s should be evicted in favor of other. Paths that don't look like webhooks go first,
+// and then paths of the client that has clearly more paths.
 func (s *stray) givesWay(other *stray) bool {
 	if s.webhook != other.webhook {
 		return other.webhook
@@ -147,7 +148,7 @@ func (s *stray) givesWay(other *stray) bool {
 	return *s.ofClient > *other.ofClient+1
 }
 
-// flush logs and stores what was counted. What the store doesn't take waits for the next time.
+// flush logs and stores the buffered counts. If storing fails, it keeps them for the next flush.
 func (s *strays) flush(ctx context.Context) {
 	s.mu.Lock()
 	waiting := slices.Collect(maps.Values(s.waiting))
@@ -190,7 +191,8 @@ func (s *strays) flush(ctx context.Context) {
 	}
 }
 
-// tell logs each path once, the likeliest first, and those that nothing speaks for not at all.
+// logNew logs the paths that were not logged before, in the given order. It skips paths that show no sign of being
+// meant for a source.
 func (s *strays) tell(paths []inbox.UnregisteredPath) {
 	if len(s.told) > maxTold {
 		clear(s.told)
@@ -202,6 +204,7 @@ func (s *strays) tell(paths []inbox.UnregisteredPath) {
 		}
 		s.told[key] = true
 		s.log.Info().Str("path", p.Path).Str("reason", p.Reason).Int64("requests", p.Requests).Str("method", p.Method).
-			Str("client", p.Client).Str("user_agent", p.UserAgent).Msg("requests came to a path that no source takes")
+			Str("client", p.Client).Str("user_agent", p.UserAgent).
+			Msg("received requests for a path that matches no source")
 	}
 }

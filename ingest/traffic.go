@@ -9,26 +9,26 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TrafficStore adds up what the instances count.
+// TrafficStore sums the request counts from all instances.
 type TrafficStore interface {
 	CountRequests(ctx context.Context, counts []inbox.Traffic) error
 }
 
-// trafficPace is how often an instance tells what it has counted.
+// trafficInterval is how often an instance writes its counts to the store.
 const trafficPace = 5 * time.Second
 
-// traffic counts the requests of each source, for all instances together: a scrape of one of them can't tell whether a
-// source is refused or silent.
+// traffic counts each source's accepted and refused requests, and adds them to totals in the database. One instance's
+// metrics can't show whether a source is silent or refused across all instances.
 type traffic struct {
 	store TrafficStore
 
 	mu       sync.Mutex
-	counters map[int64]*counter // by source; those that were deleted stay, since they are few
+	counters map[int64]*counter // by source id; entries of deleted sources stay, because there are few
 }
 
 type counter struct{ accepted, refused atomic.Int64 }
 
-// of returns a source's counter, always the same one.
+// of returns a source's counter, and creates it if necessary.
 func (t *traffic) of(source int64) *counter {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -40,14 +40,14 @@ func (t *traffic) of(source int64) *counter {
 	return c
 }
 
-// run tells the store until ctx is done, and then the rest.
+// run flushes the counts periodically, and one last time when ctx is done.
 func (t *traffic) run(ctx context.Context) {
 	if t.store != nil {
 		atPace(ctx, t.flush)
 	}
 }
 
-// atPace calls flush at the pace of the counts until ctx is done, and then once more.
+// flushPeriodically calls flush every trafficInterval, and one last time when ctx is done.
 func atPace(ctx context.Context, flush func(context.Context)) {
 	ticker := time.NewTicker(trafficPace)
 	defer ticker.Stop()
@@ -61,7 +61,7 @@ func atPace(ctx context.Context, flush func(context.Context)) {
 	}
 }
 
-// flush leaves for the next time what the store doesn't take.
+// flush writes the counts to the store. If that fails, it keeps them for the next flush.
 func (t *traffic) flush(ctx context.Context) {
 	var counts []inbox.Traffic
 	t.mu.Lock()

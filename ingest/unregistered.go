@@ -12,11 +12,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// NotFound answers requests whose path is no route.
+// NotFound answers requests whose path matches no route.
 func (s *Server) NotFound(w http.ResponseWriter, r *http.Request) { s.unregistered(w, r, nil) }
 
-// nameSource reads a path again that the router has led to no source, and reports whether it names another one than the
-// router has found. Slashes too many don't count, and an escaped letter is that letter (RFC 3986 section 6.2.2.2).
+// normalizeRoute parses the path again after the router has found no source. It ignores extra slashes and decodes
+// escaped letters (RFC 3986 section 6.2.2.2). If that gives a different source name, it sets the URL parameters and
+// returns true.
 func nameSource(r *http.Request) bool {
 	parts := partsOf(r)
 	if len(parts) < 2 || len(parts) > 3 || parts[0] != "in" {
@@ -32,18 +33,18 @@ func nameSource(r *http.Request) bool {
 	return true
 }
 
-// partsOf returns what is between the slashes of a request's path, escaped.
+// pathSegments returns the non-empty segments of the request's path, still escaped.
 func partsOf(r *http.Request) []string {
 	return strings.FieldsFunc(r.URL.EscapedPath(), func(c rune) bool { return c == '/' })
 }
 
-// unregistered answers a request for a source that there isn't, or that is disabled.
+// unregistered answers 404 for a source that is disabled, or that doesn't exist (in is nil).
 func (s *Server) unregistered(w http.ResponseWriter, r *http.Request, in *ingress) {
 	if in == nil && nameSource(r) {
 		s.ServeHTTP(w, r)
 		return
 	}
-	name, reason := "", inbox.UnknownSource // what is asked for may be anything, and would be a label each
+	name, reason := "", inbox.UnknownSource // arbitrary names must not become metric labels
 	if in != nil {
 		name, reason = in.source.Name, inbox.SourceDisabled
 	}
@@ -52,22 +53,22 @@ func (s *Server) unregistered(w http.ResponseWriter, r *http.Request, in *ingres
 	http.Error(w, noSuchSource, http.StatusNotFound)
 }
 
-// noteStray counts a request by its path, for operators who look for a mistake in a URL.
+// countPath counts a request by its path, to help operators find a mistake in a webhook URL.
 func (s *Server) noteStray(r *http.Request, reason string) {
 	client := clientAddress(r, s.cfg.TrustedProxies)
 	s.strays.count(stray{
 		pathReason: pathReason{s.shownPath(partsOf(r)), reason},
-		// Handshakes come by GET, but to a source's path.
+		// A handshake may be a GET without a body, but its path starts with /in/.
 		webhook: strings.HasPrefix(r.URL.Path, "/in/") || r.ContentLength != 0 && r.Method != http.MethodGet,
 		method:  r.Method, client: client, userAgent: r.UserAgent(),
 	})
 }
 
-// shownParts is how much is kept of a path that has nothing to do with sources.
+// maxShownSegments is the number of segments that are kept of a path that names no source.
 const shownParts = 3
 
-// shownPath returns a path as it may be kept and shown: after a source's name comes its token, and who forgets the name
-// sends the token in its place.
+// shownPath returns a path that is safe to store and show. It hides everything after a source's name, because that is
+// where the path token goes. It also hides segments that look like tokens, because a sender may have omitted the name.
 func (s *Server) shownPath(parts []string) string {
 	var (
 		sources = s.ingresses(s.cfg.Snapshots.Current())
@@ -99,13 +100,14 @@ func (s *Server) shownPath(parts []string) string {
 	return shown.String()
 }
 
-// shortestToken is the length of the shortest path token.
+// shortestToken is the minimum length of a path token.
 const shortestToken = 16
 
-// words is a long name that people make up, and no generator of tokens.
+// words matches names that consist of short words, which a token generator is unlikely to produce.
 var words = regexp.MustCompile(`^([A-Za-z]?[a-z]{0,14}|[a-z0-9]{1,5})([-_.]([A-Za-z]?[a-z]{0,14}|[a-z0-9]{1,5}))*$`)
 
-// mayBeToken reports whether a part of a path looks like a token, or is a source's, perhaps with its name before it.
+// mayBeToken reports whether a path segment looks like a token, or is a source's actual token, possibly prefixed with
+// the source's name.
 func mayBeToken(part string, sources map[string]*ingress) bool {
 	if len(part) < shortestToken {
 		return false
@@ -125,5 +127,5 @@ func mayBeToken(part string, sources map[string]*ingress) bool {
 	return false
 }
 
-// maxName is the length of the longest name of a source.
+// maxName is the maximum length of a source's name.
 const maxName = 63

@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/processor"
 )
 
-// relayMetrics is what all relays count together.
+// relayMetrics contains the metrics that all outbox relays share.
 type relayMetrics struct {
 	*processor.Metrics
 	reclaimed prometheus.Counter
@@ -33,12 +33,12 @@ func newRelayMetrics(r prometheus.Registerer) *relayMetrics {
 		Metrics: processor.NewMetrics(r, "inboxd_outbox", "source"),
 		reclaimed: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "inboxd_outbox_reclaimed_total",
-			Help: "Claims of tasks that were taken back after their lease had run out.",
+			Help: "Outbox tasks that were reclaimed after their lease expired.",
 		}),
 		up:      gauge("up", "1 while this instance can use the outbox's database."),
-		pending: gauge("pending", "Tasks that are due, counted up to 100000; of the instance that leads the relay alone."),
-		oldest:  gauge("oldest_pending_seconds", "How long the longest due task has been due."),
-		parked:  gauge("parked", "Tasks MANUAL_REQUIRED, counted up to 100000."),
+		pending: gauge("pending", "Due tasks, counted up to 100000. Only the outbox's leader reports it."),
+		oldest:  gauge("oldest_pending_seconds", "How long the oldest due task has been waiting."),
+		parked:  gauge("parked", "Parked (MANUAL_REQUIRED) tasks, counted up to 100000."),
 	}
 	r.MustRegister(m.reclaimed, m.up, m.pending, m.oldest, m.parked)
 	return m
@@ -50,28 +50,28 @@ func (m *relayMetrics) forget(source string) {
 	}
 }
 
-// States keeps how outboxes and queues do, for all instances to show.
+// States stores the state of outboxes and queues, so that every instance can show it.
 type States interface {
-	// SaveOutboxState keeps a source's counts; of a state with a problem that alone, unless another instance has just
-	// counted.
+	// SaveOutboxState stores a source's counts. If the state has a problem, it stores only the problem, unless another
+	// instance has just stored counts.
 	SaveOutboxState(ctx context.Context, sourceID int64, state inbox.OutboxState) error
-	// SaveQueueState does the same for a queue, and returns what of it is held in quarantine.
+	// SaveQueueState is like SaveOutboxState for a queue. It also returns a summary of the source's quarantined messages.
 	SaveQueueState(ctx context.Context, sourceID int64, state inbox.QueueState) (inbox.HeldMessages, error)
 }
 
-// saveTime is how long the state of an outbox or a queue may take to be stored.
+// saveTimeout is the time limit for storing the state of an outbox or a queue.
 const saveTime = 2 * time.Second
 
-// outboxFeed is a relay, and what is told of its outbox.
+// outboxFeed is a relay that also reports the state of its outbox.
 type outboxFeed struct {
 	*relay
 	cfg     *Config
 	metrics *relayMetrics
 
-	fault   atomic.Pointer[string] // what the last check found; nil if nothing
-	checkAt time.Time              // the next check
-	countAt time.Time              // the next count
-	told    time.Time              // when the oldest parked task was written that operators were told of
+	fault   atomic.Pointer[string] // the error of the last check; nil if it passed
+	checkAt time.Time              // time of the next check
+	countAt time.Time              // time of the next count
+	told    time.Time              // OldestParked of the last notice about parked tasks
 }
 
 func (r *Relays) openOutbox(ctx context.Context, source *inbox.Source) (feed, error) {
@@ -101,15 +101,17 @@ func (o *outboxFeed) waitsFor() string {
 	return ""
 }
 
-// checker is a Store that can look for faults that make no claim fail, such as rows that are hidden from the relay.
+// Checker is an optional extension of Store. Check finds faults that don't make a claim fail, such as rows that are
+// hidden from the relay.
 type checker interface {
 	Check(ctx context.Context) error
 }
 
-// checkEvery is how often an outbox without a fault is checked.
+// checkEvery is the interval between checks while the outbox has no fault.
 const checkEvery = 10 * time.Second
 
-// check looks for a fault. A fault is reported as the source's problem, but the relay goes on with what it sees.
+// check checks the outbox for faults. A fault is reported as the source's problem, but the relay continues with the
+// tasks that it can see.
 func (o *outboxFeed) check(ctx context.Context) {
 	store, ok := o.Store.(checker)
 	if !ok || o.problem.Load() != nil || time.Now().Before(o.checkAt) {
@@ -128,7 +130,7 @@ func (o *outboxFeed) check(ctx context.Context) {
 	}
 }
 
-// report tells how the outbox does.
+// report updates the outbox's metrics and stored state, and notifies operators of parked tasks.
 func (o *outboxFeed) report(ctx context.Context) {
 	o.check(ctx)
 	name, problem := o.source.Name, o.problem.Load()
@@ -151,7 +153,7 @@ func (o *outboxFeed) report(ctx context.Context) {
 		o.metrics.pending.DeleteLabelValues(name)
 		o.metrics.oldest.DeleteLabelValues(name)
 		o.metrics.parked.DeleteLabelValues(name)
-		if o.fault.Load() == nil { // else there may be no leader to report it
+		if o.fault.Load() == nil { // with a fault, there may be no leader to report it
 			return
 		}
 	default:
@@ -160,9 +162,9 @@ func (o *outboxFeed) report(ctx context.Context) {
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return
 			}
-			o.log.Warn().Err(err).Msg("the outbox's tasks are not counted")
+			o.log.Warn().Err(err).Msg("can't count the outbox's tasks")
 			state = inbox.OutboxState{CountError: err.Error()}
-			break // the relay goes on: it has just had its turn
+			break // not a problem of the relay, whose turn has just succeeded
 		}
 		age := 0.0
 		if !state.OldestDue.IsZero() {
@@ -174,19 +176,19 @@ func (o *outboxFeed) report(ctx context.Context) {
 		o.tellParked(ctx, &state)
 	}
 	state.Problem = cmp.Or(o.waitsFor(), state.Problem)
-	// A turn or a count that hangs has used up ctx, and that is when the state matters most.
+	// Save the state even if a hanging turn or count has exceeded ctx's deadline: that is when it matters most.
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveTime)
 	defer cancel()
 	if err := o.cfg.States.SaveOutboxState(ctx, o.source.ID, state); err != nil {
-		o.cfg.Logger.Warn().Str("source", name).Err(err).Msg("the outbox's state is not kept")
+		o.cfg.Logger.Warn().Str("source", name).Err(err).Msg("can't store the outbox's state")
 	}
 }
 
-// tellParked tells of parked tasks, and again only when the oldest of them is another. A task names no time at which it
-// was parked.
+// notifyParked notifies operators of parked tasks. A task doesn't record when it was parked, so the notice is repeated
+// only when the oldest parked task changes.
 func (o *outboxFeed) tellParked(ctx context.Context, state *inbox.OutboxState) {
 	if state.Parked.N == 0 || o.told.Equal(state.OldestParked) {
 		return
@@ -197,12 +199,12 @@ func (o *outboxFeed) tellParked(ctx context.Context, state *inbox.OutboxState) {
 			inbox.NoticeOutboxParked, o.source.ID, state.OldestParked.UTC().Format(time.RFC3339Nano)),
 		Type: inbox.NoticeOutboxParked, Source: name,
 		Text: fmt.Sprintf(
-			"Events of the outbox of %s are parked: inboxd sources tasks list %s shows them.", name, name,
+			"The outbox of %s has parked events. To see them, run: inboxd sources tasks list %s", name, name,
 		),
 	})
 	if err == nil {
 		o.told = state.OldestParked
 	} else if ctx.Err() == nil {
-		o.cfg.Logger.Warn().Str("source", name).Err(err).Msg("nobody is told of parked events")
+		o.cfg.Logger.Warn().Str("source", name).Err(err).Msg("can't notify operators of parked events")
 	}
 }

@@ -13,30 +13,31 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// The reader's times and sizes.
+// Limits and intervals of the queue reader.
 const (
 	queueBatch   = 256             // messages that are fetched and committed together
-	queuePause   = time.Second     // before a queue that can't be read is tried again
-	holdEvery    = 5 * time.Second // the queue is told that a batch isn't stored yet
-	queueReport  = 5 * time.Second // between two counts
-	settleTime   = 5 * time.Second // a queue may take to be told that a batch is stored
-	waitsForLong = time.Minute     // operators are told of a queue that waits for longer
+	queuePause   = time.Second     // delay before retrying after a failed read
+	holdEvery    = 5 * time.Second // interval for telling the broker that a batch is still in progress
+	queueReport  = 5 * time.Second // interval between reports of the queue's state
+	settleTime   = 5 * time.Second // time limit for acknowledging a batch
+	waitsForLong = time.Minute     // operators are notified when a queue is blocked for this long
 )
 
-// reader brings what a queue has into the inbox, a batch at a time. The queue hears of a batch only when all of it is
-// stored. What can't be stored now is held and never given back: brokers count that, and in the end drop the message.
+// reader moves messages from a queue into the inbox, one batch at a time. It acknowledges a batch only after all its
+// messages are stored. If the inbox is unavailable, it keeps the batch and retries instead of returning it to the
+// broker. Brokers count redeliveries and eventually drop the message.
 type reader struct {
 	source  *inbox.Source
-	queue   queue.Reader // opened again for each turn with the lease
+	queue   queue.Reader // reopened each time the reader waits for the lease
 	cfg     *Config
 	metrics *queueMetrics
 	log     zerolog.Logger
 
-	problem atomic.Pointer[string] // why it waits; nil if it doesn't
-	since   time.Time              // it waits; of the goroutine that runs, as are the others
-	told    time.Time              // the since that operators were told of
-	heldOf  int64                  // the oldest held message that they were told of
-	countAt time.Time              // the next count
+	problem atomic.Pointer[string] // why the reader is blocked; nil if it isn't
+	since   time.Time              // when the problem began; only run accesses this and the fields below
+	told    time.Time              // the value of since in the last notice about a problem
+	heldOf  int64                  // the oldest quarantined message in the last notice about them
+	countAt time.Time              // time of the next report
 }
 
 func (r *Relays) openQueue(_ context.Context, source *inbox.Source) (feed, error) {
@@ -46,7 +47,7 @@ func (r *Relays) openQueue(_ context.Context, source *inbox.Source) (feed, error
 	}, nil
 }
 
-// unopened is a queue that couldn't be opened.
+// unopened stands in for a queue that couldn't be opened. Every read returns the error.
 type unopened struct {
 	queue.Reader
 	why error
@@ -78,15 +79,15 @@ func (r *reader) run(ctx context.Context) {
 func (r *reader) open() {
 	var err error
 	if r.queue, err = r.cfg.OpenQueue(r.source); err != nil {
-		r.queue = unopened{why: err} // operators see it as they see one that is unreachable
+		r.queue = unopened{why: err} // report it in the same way as an unreachable queue
 	}
 }
 
-// read stores batches until ctx is done, or the queue has failed for longer than patience.
+// read stores batches until ctx is done, or until reading has failed for longer than failureTimeout.
 func (r *reader) read(ctx context.Context, patience time.Duration) {
 	r.countAt = time.Time{}
 	for worked := time.Now(); ctx.Err() == nil && time.Since(worked) <= patience; {
-		// It returns now and then also from an empty queue, to count.
+		// The timeout lets the loop report regularly even if the queue is empty.
 		wait, cancel := context.WithTimeout(ctx, queueReport)
 		batch, err := r.queue.Next(wait, queueBatch)
 		quiet := wait.Err() != nil && errors.Is(err, context.DeadlineExceeded)
@@ -119,7 +120,7 @@ func (r *reader) persist(ctx context.Context, write func() error) {
 	}
 }
 
-// store brings a batch into the inbox, however long that takes, and then tells the queue.
+// store commits a batch to the inbox, retrying for as long as necessary, and then acknowledges it.
 func (r *reader) store(ctx context.Context, batch []inbox.QueueMessage) {
 	held := time.Now()
 	for {
@@ -128,20 +129,20 @@ func (r *reader) store(ctx context.Context, batch []inbox.QueueMessage) {
 			break
 		}
 		if ctx.Err() != nil {
-			return // the queue gives them again
+			return // the broker redelivers the batch
 		}
 		r.setProblem(ctx, err.Error())
 		if time.Since(held) >= holdEvery {
 			held = time.Now()
 			if err := r.queue.Hold(ctx); err != nil {
 				r.setProblem(ctx, err.Error())
-				return // the queue has them again, or will
+				return // the broker has taken the batch back, or will
 			}
 		}
 		r.report(ctx)
 		pause(ctx, commitPause)
 	}
-	// A stop must not make the next instance read them again.
+	// Acknowledge even during a shutdown, so that the next instance doesn't read the batch again.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
 	defer cancel()
 	if err := r.queue.Settle(ctx); err != nil {
@@ -158,17 +159,17 @@ func pause(ctx context.Context, d time.Duration) {
 	}
 }
 
-// setProblem notes why nothing is read; "" means that the queue is read.
+// setProblem records why the reader is blocked. An empty string clears the problem.
 func (r *reader) setProblem(ctx context.Context, problem string) {
 	switch {
 	case ctx.Err() != nil:
 	case problem == "":
 		if r.problem.Swap(nil) != nil {
 			r.countAt = time.Time{}
-			r.log.Info().Msg("the queue is read again")
+			r.log.Info().Msg("reading from the queue has resumed")
 		}
 	case r.problem.Swap(&problem) == nil:
 		r.since, r.countAt = time.Now(), time.Time{}
-		r.log.Warn().Str("error", problem).Msg("the reader waits for the queue or the inbox")
+		r.log.Warn().Str("error", problem).Msg("can't move messages from the queue to the inbox; retrying")
 	}
 }

@@ -9,16 +9,17 @@ import (
 )
 
 const (
-	leaseLength = 5 * time.Second // after a crash, another instance waits this long at most
-	leasePoll   = time.Second     // between two renewals, and two checks of whether the lease is free
-	// passAfter is how long an instance fails to read before it lets another one try, which may reach the broker.
-	// It has to outlast the 16 s that a reader of RabbitMQ may wait before it subscribes.
+	leaseLength = 5 * time.Second // the longest that another instance waits after a crash
+	leasePoll   = time.Second     // interval for renewing the lease, and for checking whether it is free
+	// handOverAfter is how long reads may fail before the instance releases the lease, because another instance may be
+	// able to reach the broker. It must exceed the 16 s that a RabbitMQ reader may wait before it subscribes.
 	passAfter = 20 * time.Second
 )
 
-// QueueStore has what the instances share about the queues of sources.
+// QueueStore stores the leases and gaps of queue sources, which all instances share.
 type QueueStore interface {
-	// QueueLease reports whether owner could take the lease, and the problem that the reader has reported last.
+	// QueueLease reports whether the lease is free for owner to take. It also returns the last problem that the current
+	// reader reported.
 	QueueLease(
 		ctx context.Context, sourceID int64, owner string, length time.Duration,
 	) (free bool, problem string, err error)
@@ -26,13 +27,13 @@ type QueueStore interface {
 	TakeQueueLease(ctx context.Context, sourceID int64, owner string, length time.Duration) (bool, error)
 	ReleaseQueueLease(ctx context.Context, sourceID int64, owner string) error
 
-	// SaveQueueGap records a gap. The same one may be given again.
+	// SaveQueueGap records a range of messages that the queue removed unread. It is safe to repeat.
 	SaveQueueGap(ctx context.Context, sourceID int64, gap inbox.QueueGap) error
-	// SkippedMessages returns how many messages the recent gaps have.
+	// SkippedMessages returns the total number of messages in the recent gaps.
 	SkippedMessages(ctx context.Context, sourceID int64) (int64, error)
 }
 
-// unshared is the QueueStore of a Config without one: the lease is always this instance's, and gaps aren't recorded.
+// unshared is the QueueStore that is used if Config.Queues is nil. It always grants the lease and records no gaps.
 type unshared struct{}
 
 func (unshared) QueueLease(context.Context, int64, string, time.Duration) (bool, string, error) {
@@ -47,14 +48,15 @@ func (unshared) ReleaseQueueLease(context.Context, int64, string) error    { ret
 func (unshared) SaveQueueGap(context.Context, int64, inbox.QueueGap) error { return nil }
 func (unshared) SkippedMessages(context.Context, int64) (int64, error)     { return 0, nil }
 
-// readWithLease waits for the source's lease, and reads until the lease is lost or the queue has failed for passAfter.
+// readWithLease waits for the source's lease. Then it reads until the lease is lost or reads have failed for
+// handOverAfter.
 func (r *reader) readWithLease(ctx context.Context) {
 	if !r.awaitLease(ctx) {
 		r.queue.Close()
 		return
 	}
 	if _, failed := r.queue.(unopened); failed {
-		r.open() // the cause may have ended while this instance stood by
+		r.open() // the cause may have been fixed while this instance waited
 	}
 	leased, end := context.WithCancel(ctx)
 	var renewal sync.WaitGroup
@@ -63,29 +65,29 @@ func (r *reader) readWithLease(ctx context.Context) {
 		r.renewLease(leased)
 	})
 	r.read(leased, passAfter)
-	r.queue.Close() // before the release, so that the next reader finds the queue free
+	r.queue.Close() // close before releasing the lease, so that the next reader finds the queue free
 	end()
 	renewal.Wait()
 
 	releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*leasePoll)
 	defer cancel()
 	if err := r.cfg.Queues.ReleaseQueueLease(releasing, r.source.ID, r.cfg.Owner); err != nil {
-		r.log.Warn().Err(err).Msg("the next reader has to wait for the lease to run out")
+		r.log.Warn().Err(err).Msg("can't release the queue's lease; the next reader waits until it expires")
 	}
 	r.metrics.forgetCounts(r.source.Name)
-	pause(ctx, 2*leasePoll) // the other instances go first
+	pause(ctx, 2*leasePoll) // give the other instances the first chance to take the lease
 }
 
-// awaitLease returns true once this instance has the lease, and false when ctx is done. Meanwhile it shows the problem
-// of the instance that reads as its own: an instance that only waits must not hide that nothing is read.
+// awaitLease returns true once this instance has the lease, or false when ctx is done. While it waits, it reports the
+// current reader's problem as its own, so that a standby instance doesn't look healthy while nothing is being read.
 func (r *reader) awaitLease(ctx context.Context) bool {
-	var failed time.Time // when the database last didn't answer
+	var failed time.Time // time of the last database error
 	for ; ctx.Err() == nil; pause(ctx, leasePoll) {
 		asking, cancel := context.WithTimeout(ctx, leaseLength)
 		free, problem, err := r.cfg.Queues.QueueLease(asking, r.source.ID, r.cfg.Owner, leaseLength)
 		taken := false
-		// Every lease runs out in an outage of the database. Its owner gets time to renew it, since a takeover returns
-		// its messages to the broker, which counts that.
+		// Every lease expires during a database outage, so give its owner time to renew it afterwards. A takeover would
+		// return the owner's messages to the broker, which counts that as a redelivery.
 		if err == nil && free && time.Since(failed) > leaseLength {
 			taken, err = r.cfg.Queues.TakeQueueLease(asking, r.source.ID, r.cfg.Owner, leaseLength)
 		}
@@ -103,15 +105,15 @@ func (r *reader) awaitLease(ctx context.Context) bool {
 	return false
 }
 
-// renewLease returns when another instance has the lease, or ctx is done. While the database doesn't answer, the reader
-// keeps its messages: nobody could store them.
+// renewLease renews the lease until another instance has taken it or ctx is done. While the database is unreachable
+// the reader keeps its messages, because no other instance could store them either.
 func (r *reader) renewLease(ctx context.Context) {
 	for pause(ctx, leasePoll); ctx.Err() == nil; pause(ctx, leasePoll) {
 		asking, cancel := context.WithTimeout(ctx, leaseLength)
 		renewed, err := r.cfg.Queues.TakeQueueLease(asking, r.source.ID, r.cfg.Owner, leaseLength)
 		cancel()
 		if err == nil && !renewed {
-			r.log.Warn().Msg("the lease on the queue ran out, and another instance has taken it")
+			r.log.Warn().Msg("the lease on the queue expired, and another instance has taken it")
 			return
 		}
 	}

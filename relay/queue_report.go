@@ -25,10 +25,10 @@ func newQueueMetrics(r prometheus.Registerer) *queueMetrics {
 		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "inboxd_queue_" + name, Help: help}, []string{"source"})
 	}
 	m := &queueMetrics{
-		up:      gauge("up", "1 while the reader reports no error; inboxd_health says whether messages move."),
-		lag:     gauge("lag", "Messages of the queue that are not stored yet."),
-		oldest:  gauge("oldest_seconds", "How long ago the oldest of them was written; 0 where the queue doesn't say."),
-		held:    gauge("held", "Messages of the queue that can't be read and wait in quarantine."),
+		up:      gauge("up", "1 while the queue's reader reports no error. See inboxd_health for progress."),
+		lag:     gauge("lag", "Messages in the queue that inboxd has not stored yet."),
+		oldest:  gauge("oldest_seconds", "Age of the oldest message not stored yet; 0 if the broker doesn't report it."),
+		held:    gauge("held", "Unreadable messages from the queue that are in the quarantine."),
 		skipped: gauge("skipped", "Messages that the queue removed before they were read, in the last 7 days."),
 	}
 	r.MustRegister(m.up, m.lag, m.oldest, m.held, m.skipped)
@@ -48,14 +48,14 @@ func (m *queueMetrics) forget(source string) {
 	m.forgetCounts(source)
 }
 
-// forgetCounts removes what only an instance that reads can know.
+// forgetCounts removes the gauges that only the reading instance can report.
 func (m *queueMetrics) forgetCounts(source string) {
 	for _, gauge := range []*prometheus.GaugeVec{m.lag, m.oldest, m.held, m.skipped} {
 		gauge.DeleteLabelValues(source)
 	}
 }
 
-// report tells how the queue does.
+// report updates the queue's metrics and stored state, and notifies operators. It does nothing before countAt.
 func (r *reader) report(ctx context.Context) {
 	if time.Now().Before(r.countAt) || ctx.Err() != nil {
 		return
@@ -74,21 +74,22 @@ func (r *reader) report(ctx context.Context) {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return
 	}
-	ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), saveTime) // a count that hangs has used up ctx
+	// a hanging count may have exceeded ctx's deadline
+	ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), saveTime)
 	defer cancel()
 	held, err := r.cfg.States.SaveQueueState(ctx, r.source.ID, state)
 	if err != nil {
-		return // the database is away, as others say
+		return // the database is unreachable, which is reported elsewhere
 	}
 	r.metrics.held.WithLabelValues(name).Set(float64(held.N))
 	r.tell(ctx, held)
 }
 
-// count asks the broker what waits there.
+// count asks the broker for the queue's backlog and updates the gauges.
 func (r *reader) count(ctx context.Context) inbox.QueueState {
 	state, err := r.queue.State(ctx)
 	if err != nil {
-		r.log.Warn().Err(err).Msg("the queue's messages can't be counted")
+		r.log.Warn().Err(err).Msg("can't count the queue's messages")
 		r.metrics.lag.DeleteLabelValues(r.source.Name)
 		r.metrics.oldest.DeleteLabelValues(r.source.Name)
 		return inbox.QueueState{CountError: err.Error()}
@@ -102,14 +103,14 @@ func (r *reader) count(ctx context.Context) inbox.QueueState {
 	return state
 }
 
-// tell tells operators once of what waits for them.
+// notify sends operators one notice about quarantined messages, and one about a reader that stays blocked.
 func (r *reader) tell(ctx context.Context, held inbox.HeldMessages) {
 	name, id := r.source.Name, r.source.ID
 	if held.N > 0 && held.Oldest != r.heldOf {
 		err := r.cfg.Teller.Tell(ctx, inbox.Notice{
 			ID: fmt.Sprintf("%s/%d/%d", inbox.NoticeQueueHeld, id, held.Oldest), Type: inbox.NoticeQueueHeld, Source: name,
-			Text: fmt.Sprintf("The queue of %s had messages that can't be read. Nobody sends them again, so they wait in "+
-				"quarantine: inboxd quarantine list --held --source %s shows them.", name, name),
+			Text: fmt.Sprintf("The queue of %s had messages that can't be read. They won't be resent, so they are in "+
+				"quarantine. To see them, run: inboxd quarantine list --held --source %s", name, name),
 		})
 		if err == nil {
 			r.heldOf = held.Oldest
@@ -123,7 +124,8 @@ func (r *reader) tell(ctx context.Context, held inbox.HeldMessages) {
 		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeQueueWaiting, id, r.since.UTC().Format(time.RFC3339Nano)),
 		Type: inbox.NoticeQueueWaiting, Source: name,
 		Text: fmt.Sprintf(
-			"Messages of the queue of %s wait there since %s: %s.", name, r.since.UTC().Format(time.RFC3339), problem,
+			"Messages have been waiting in the queue of %s since %s: %s.",
+			name, r.since.UTC().Format(time.RFC3339), problem,
 		),
 	})
 	if err == nil {
@@ -131,8 +133,8 @@ func (r *reader) tell(ctx context.Context, held inbox.HeldMessages) {
 	}
 }
 
-// reportGaps records and announces messages that the queue removed unread. The reader goes on only afterwards: once it
-// has settled a message behind a gap, nobody can find the gap again.
+// reportGaps records messages that the queue removed unread, and notifies operators. The reader must not continue
+// until this succeeds: after a later message is acknowledged, the gap can't be detected again.
 func (r *reader) reportGaps(ctx context.Context, missed *queue.GapError) error {
 	name := r.source.Name
 	for _, gap := range missed.Gaps {
@@ -143,11 +145,11 @@ func (r *reader) reportGaps(ctx context.Context, missed *queue.GapError) error {
 			Msg("the queue removed messages before they were read")
 	}
 	r.countAt = time.Time{}
-	// A reader that stays behind finds gaps all the time. The id limits their notices to one an hour.
+	// A reader that keeps falling behind finds gaps all the time. The notice's id limits the notices to one per hour.
 	return r.cfg.Teller.Tell(ctx, inbox.Notice{
 		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeQueueSkipped, r.source.ID, time.Now().UTC().Format("2006-01-02T15")),
 		Type: inbox.NoticeQueueSkipped, Source: name,
-		Text: fmt.Sprintf("The source %s has missed messages: %v. Reading goes on behind them; inboxd doctor has the total.",
-			name, missed),
+		Text: fmt.Sprintf("The source %s has missed messages: %v. Reading continues after the gap. "+
+			"Run inboxd doctor to see the total.", name, missed),
 	})
 }

@@ -1,5 +1,12 @@
-// Package relay brings the events of services' outboxes into the inbox. A processor.Processor claims and records them,
-// as it does with deliveries.
+// Package relay fetches messages for the sources that don't receive HTTP requests, and passes them to the inbox.
+// Relays runs one feed for each enabled source of these two kinds:
+//   - An outbox is a table in a service's database. A processor.Processor claims its tasks and records the results, as
+//     it does for deliveries. An attempt commits the task's event with Inbox.Accept.
+//   - A queue is a topic, stream or queue of a message broker. A reader fetches a batch, commits it with Inbox.Take,
+//     and only then acknowledges it. Unless the broker balances its readers itself, a lease lets one instance read at
+//     a time.
+//
+// After a crash a message may be fetched again. It has the same message_id, so the inbox treats it as a duplicate.
 package relay
 
 import (
@@ -18,52 +25,54 @@ import (
 	"github.com/inboxd/inboxd/processor"
 )
 
-// Store is the outbox of a service. Its handlers are the two tracks, inbox.PlainTasks and inbox.OrderedTasks.
+// Store is a service's outbox. To the processor it has two handlers, called tracks: inbox.PlainTasks and
+// inbox.OrderedTasks.
 type Store interface {
-	processor.Store // whose Messages leaves out a body that is too large: it is nil
+	processor.Store // its Messages method returns a nil body for an unusable or oversized event
 	leader.LeaseStore
 	leader.ReclaimStore
-	// OrderedClaimed reports whether any ordered task is claimed by anybody.
+	// OrderedClaimed reports whether any instance has a claim on an ordered task.
 	OrderedClaimed(ctx context.Context) (bool, error)
-	// Sweep deletes a page of finished tasks that were kept for so long.
+	// Sweep deletes up to page tasks that finished more than keep ago. It returns the number deleted.
 	Sweep(ctx context.Context, keep time.Duration, page int) (int, error)
-	// State counts what waits, up to limit.
+	// State counts the due and parked tasks, each up to limit.
 	State(ctx context.Context, limit int) (inbox.OutboxState, error)
 	Close()
 }
 
-// Inbox takes in the events of outboxes.
+// Inbox stores the messages from outboxes and queues.
 type Inbox interface {
-	// Accept commits messages of a source together, numbered in their order, and returns once their fate is known.
+	// Accept commits a source's messages together, numbered in order. It returns only when the commit has ended.
 	Accept(ctx context.Context, source *inbox.Source, messages []inbox.Message) ([]inbox.Stored, error)
-	// Take commits messages of a queue in their order. When it returns nil, all are stored, known, or held in
-	// quarantine; after an error all have to be given again.
+	// Take commits messages from a queue in order. If it returns nil, every message is stored, is a duplicate or is
+	// quarantined. After an error, the caller must retry the whole batch.
 	Take(ctx context.Context, source *inbox.Source, batch []inbox.QueueMessage) error
 }
 
-// The relay's times.
+// Timeouts and intervals of the relay.
 const (
-	commitTime  = 5 * time.Second        // an attempt; its claim holds for as much longer as a handler's does
-	commitPause = 500 * time.Millisecond // before a commit that found the inbox away is made again
-	relayPoll   = 250 * time.Millisecond // nobody tells the relay of a new event
+	commitTime  = 5 * time.Second        // timeout of an attempt; the lease is derived from it as for a handler
+	commitPause = 500 * time.Millisecond // delay before retrying a commit while the inbox is unavailable
+	relayPoll   = 250 * time.Millisecond // poll interval; the outbox sends no notifications
 	turnEvery   = time.Second
 	turnTimeout = 10 * time.Second
 
-	// The lead outlasts the claims made under it: when it has run out, so have they.
+	// relayLease is the length of the leader's lease. It is longer than a claim's lease, so a former leader's claims have
+	// expired when its lease expires.
 	relayLease = 30 * time.Second
 )
 
 const (
-	sweepPage  = 500     // finished tasks that are deleted at once
-	countLimit = 100_000 // of what waits
+	sweepPage  = 500     // finished tasks deleted per statement
+	countLimit = 100_000 // tasks are counted up to this number
 )
 
-// relay brings the events of one outbox into the inbox. The Processor that runs it claims and records; to it the relay
-// is the snapshot, with a handler for each track, the store, and the carrier.
+// relay moves the events of one outbox into the inbox. A Processor claims the tasks and records the results. The relay
+// acts as that Processor's Store, Carrier and Snapshots, with one handler for each track.
 //
-// Plain tasks are relayed by all instances at once. Ordered ones are relayed by the instance that leads, one batch
-// after the other: the next is claimed when all of the last is recorded. So whatever was written first is stored first,
-// and no key has to be looked at in the database.
+// All instances relay plain tasks concurrently. Only the leader relays ordered tasks, one batch at a time: it claims
+// the next batch after all results of the previous batch are recorded. So events are stored in the order in which they
+// were written, and the claim query doesn't need to examine ordering keys.
 type relay struct {
 	Store
 	source    *inbox.Source
@@ -74,26 +83,27 @@ type relay struct {
 	reclaimer leader.Reclaimer
 	log       zerolog.Logger
 
-	sweepAt time.Time // the next sweep; of turn
+	sweepAt time.Time // time of the next sweep; only turn accesses it
 
-	ordered atomic.Int64              // ordered claims of this instance that are not recorded yet
+	ordered atomic.Int64              // this instance's ordered claims that are not recorded yet
 	open    atomic.Bool               // ordered tasks may be claimed
-	away    atomic.Bool               // nothing is claimed until a turn has found the outbox well
-	problem atomic.Pointer[string]    // why the outbox can't be used, until a claim has worked again; nil if it can
-	lost    atomic.Pointer[time.Time] // when a claim's fate was last left open
+	away    atomic.Bool               // stops all claims until a turn finds the outbox usable again
+	problem atomic.Pointer[string]    // why the outbox is unusable; reset to nil by a successful claim
+	lost    atomic.Pointer[time.Time] // when a claim last failed with an unknown outcome
 
 	mu     sync.Mutex
-	groups map[int64]*group // of the batch of ordered tasks under way, by task; guarded by mu
+	groups map[int64]*group // by task id, for the ordered batch in flight; guarded by mu
 }
 
-// group is the tasks of one ordering key in a batch. They are committed together, by the first that is attempted.
+// group contains the tasks of a batch that have the same ordering key. The first attempt at any of them commits them
+// all.
 type group struct {
 	tasks    []int64
 	messages []inbox.Message
 
 	begun atomic.Bool
-	errs  []error       // of the messages; to be read when done is closed
-	done  chan struct{} // closed by who began
+	errs  []error       // one for each message; valid after done is closed
+	done  chan struct{} // closed by the attempt that set begun
 }
 
 func newRelay(source *inbox.Source, settings inbox.OutboxSettings, store Store, cfg Config, m *relayMetrics) *relay {
@@ -108,7 +118,7 @@ func newRelay(source *inbox.Source, settings inbox.OutboxSettings, store Store, 
 	return r
 }
 
-// Current returns the tracks as handlers.
+// Current returns a snapshot with the source and one handler for each track.
 func (r *relay) Current() *inbox.Snapshot {
 	track := func(id int64) *inbox.Handler {
 		return &inbox.Handler{
@@ -127,20 +137,20 @@ func (r *relay) claimable(track *inbox.Handler) bool {
 	return !r.away.Load() && (track.ID == inbox.PlainTasks || r.open.Load() && r.ordered.Load() == 0)
 }
 
-// Claim claims, and counts the ordered tasks.
+// Claim claims tasks from the outbox and keeps count of the ordered ones.
 func (r *relay) Claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want,
 ) ([]inbox.Claim, time.Time, error) {
 	claims, now, err := r.Store.Claim(ctx, owner, token, wants)
 	if err != nil {
-		// They may be claimed nevertheless. Until that is known, what comes after them has to wait.
+		// The claim may have been committed despite the error. Later ordered tasks must wait until that is known.
 		r.open.Store(false)
 		r.lost.Store(new(time.Now()))
 		r.trouble(err)
 		if len(claims) == 0 {
 			return nil, now, err
 		}
-		return claims, now, nil // of plain tasks: they are sure
+		return claims, now, nil // these are plain tasks, whose claim did succeed
 	}
 	if r.problem.Load() != nil {
 		r.problem.Store(nil)
@@ -154,7 +164,7 @@ func (r *relay) Claim(
 	return claims, now, nil
 }
 
-// Messages reads the events, and groups the ordered ones by their key.
+// Messages loads the events, and groups the ordered ones by ordering key.
 func (r *relay) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error) {
 	messages, err := r.Store.Messages(ctx, claims)
 	if err != nil || !slices.ContainsFunc(claims, func(c inbox.Claim) bool { return c.Handler == inbox.OrderedTasks }) {
@@ -180,7 +190,7 @@ func (r *relay) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*
 	return messages, nil
 }
 
-// Forward commits the event into the inbox, with those of its key if it has one.
+// Forward commits the event to the inbox. An ordered event is committed together with the rest of its group.
 func (r *relay) Forward(ctx context.Context, h *inbox.Handler, _ string, c inbox.Claim, m *inbox.Message) inbox.Result {
 	if m.Body == nil {
 		return inbox.Result{
@@ -211,13 +221,13 @@ func (r *relay) Forward(ctx context.Context, h *inbox.Handler, _ string, c inbox
 		result.Verdict, result.Class = inbox.VerdictPermanent, inbox.ClassRequest
 		result.Error = "the inbox can't store the event: " + whyRefused(m)
 	default:
-		// The inbox is away. That is no fault of the event, so it costs no retry.
+		// The inbox is unavailable. The event is not to blame, so this doesn't use up a retry.
 		result.Verdict = inbox.VerdictRelease
 	}
 	return result
 }
 
-// whyRefused names the column of an event that the inbox has refused.
+// whyRefused describes which column made the inbox refuse an event.
 func whyRefused(m *inbox.Message) string {
 	for _, column := range []struct{ name, text string }{
 		{"message_id", m.MessageID},
@@ -232,7 +242,7 @@ func whyRefused(m *inbox.Message) string {
 	return "its message_id is empty, or another column is not valid text"
 }
 
-// commit commits messages in their order, and returns what became of each. One that is refused is left out.
+// commit commits messages in order and returns an error, or nil, for each. A refused message doesn't block later ones.
 func (r *relay) commit(ctx context.Context, messages []inbox.Message) []error {
 	errs := make([]error, len(messages))
 	err := r.accept(ctx, messages)
@@ -245,7 +255,7 @@ func (r *relay) commit(ctx context.Context, messages []inbox.Message) []error {
 	for i := range messages {
 		if errs[i] = r.commit(ctx, messages[i:i+1])[0]; errs[i] != nil && !errors.Is(errs[i], inbox.ErrRefused) {
 			for j := range errs[i:] {
-				errs[i+j] = errs[i] // what follows must not come before it
+				errs[i+j] = errs[i] // later messages must not be stored before this one
 			}
 			break
 		}
@@ -253,7 +263,8 @@ func (r *relay) commit(ctx context.Context, messages []inbox.Message) []error {
 	return errs
 }
 
-// accept gives messages to the inbox, and while that is away tries again, as long as the claims surely hold.
+// accept passes messages to the inbox. While the inbox is unavailable it retries for up to commitTime, during which
+// the claims are certain to be valid.
 func (r *relay) accept(ctx context.Context, messages []inbox.Message) error {
 	for started := time.Now(); ; {
 		_, err := r.inbox.Accept(ctx, r.source, messages)
@@ -268,7 +279,8 @@ func (r *relay) accept(ctx context.Context, messages []inbox.Message) error {
 	}
 }
 
-// Record records, and makes the processor claim the next batch of ordered tasks when this one is recorded.
+// Record stores results in the outbox. When the whole ordered batch is recorded, it wakes the processor to claim the
+// next batch.
 func (r *relay) Record(ctx context.Context, owner string, results []inbox.Result) ([]inbox.Recorded, error) {
 	recorded, err := r.Store.Record(ctx, owner, results)
 	if err != nil {
@@ -287,18 +299,19 @@ func (r *relay) Record(ctx context.Context, owner string, results []inbox.Result
 	return recorded, nil
 }
 
-// trouble notes that the outbox can't be used.
+// setProblem records that the outbox is unusable, which stops claiming.
 func (r *relay) trouble(err error) {
 	r.away.Store(true)
 	if r.problem.Swap(new(err.Error())) == nil {
-		r.log.Warn().Err(err).Msg("the relay waits for the outbox")
+		r.log.Warn().Err(err).Msg("the outbox can't be used; retrying")
 	}
 }
 
-// turn does what is due while this instance leads, and finds out whether the outbox can be used again.
+// turn takes or renews the leader's lease, which also shows whether the outbox is usable again. On the leader it then
+// reclaims expired claims, enables ordered claims and deletes finished tasks.
 func (r *relay) turn(ctx context.Context) error {
 	if r.away.Load() {
-		r.lease.Renew() // ask now; it is a write, so a read-only server doesn't pass for a well one
+		r.lease.Renew() // force a write, so that a read-only server doesn't appear healthy
 	}
 	changed, err := r.lease.Hold(ctx)
 	if err != nil {
@@ -326,19 +339,19 @@ func (r *relay) turn(ctx context.Context) error {
 	return nil
 }
 
-// sweep deletes finished tasks. If it can't, the relay need not wait for it.
+// sweep deletes finished tasks. A failure is only logged, because relaying doesn't depend on it.
 func (r *relay) sweep(ctx context.Context) {
 	started := time.Now()
 	if started.Before(r.sweepAt) {
 		return
 	}
 	defer func() { r.sweepAt = leader.Paced(started) }()
-	ctx, cancel := context.WithTimeout(ctx, turnTimeout/2) // the rest is for the count
+	ctx, cancel := context.WithTimeout(ctx, turnTimeout/2) // leave the other half for counting tasks
 	defer cancel()
 	for {
 		n, err := r.Sweep(ctx, r.settings.Keep, sweepPage)
 		if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
-			r.log.Warn().Err(err).Msg("deleting finished tasks")
+			r.log.Warn().Err(err).Msg("can't delete finished tasks")
 		}
 		if err != nil || n < sweepPage {
 			return
@@ -346,15 +359,15 @@ func (r *relay) sweep(ctx context.Context) {
 	}
 }
 
-// settle lets ordered tasks be claimed once nobody has any: not an instance that led before, nor a claim of this one
-// whose answer never came.
+// enableOrdered allows ordered claims once no ordered task is claimed, either by a former leader or by a claim of this
+// instance whose outcome is unknown.
 func (r *relay) settle(ctx context.Context) error {
 	if r.open.Load() || r.ordered.Load() > 0 {
 		return nil
 	}
 	lost := r.lost.Load()
 	if lost != nil && time.Since(*lost) < processor.ClaimTimeout {
-		return nil // its statement may still run
+		return nil // that claim statement may still be running
 	}
 	claimed, err := r.OrderedClaimed(ctx)
 	if err != nil || claimed {
@@ -367,7 +380,7 @@ func (r *relay) settle(ctx context.Context) error {
 	return nil
 }
 
-// run relays until ctx is done.
+// run relays events until ctx is done. It calls report after each turn.
 func (r *relay) run(ctx context.Context, report func(context.Context)) {
 	defer r.Close()
 	var processing sync.WaitGroup
@@ -387,5 +400,5 @@ func (r *relay) run(ctx context.Context, report func(context.Context)) {
 		}
 	}
 	processing.Wait()
-	r.lease.Yield(ctx) // only now: the claims are recorded
+	r.lease.Yield(ctx) // give up the leadership only after all results are recorded
 }

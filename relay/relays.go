@@ -16,48 +16,48 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// Config is what a Relays is made of. All of it must be set but Queues, Logger and Drain.
+// Config configures a Relays. All fields except Queues, Logger and Drain are required.
 type Config struct {
-	Open       func(ctx context.Context, source *inbox.Source) (Store, error) // of an outbox
+	Open       func(ctx context.Context, source *inbox.Source) (Store, error) // opens an outbox
 	OpenQueue  func(source *inbox.Source) (queue.Reader, error)
 	Inbox      Inbox
 	States     States
-	Queues     QueueStore // without it, this instance reads each queue whatever others do
+	Queues     QueueStore // if nil, this instance reads every queue without taking a lease
 	Teller     leader.Teller
 	Snapshots  processor.Snapshots
 	Owner      string // this instance's name, unique among the instances
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
-	Drain      time.Duration // as that of a Processor
+	Drain      time.Duration // see processor.Config.Drain
 }
 
-// feed brings the messages of one source into the inbox.
+// feed moves the messages of one source into the inbox.
 type feed interface {
-	run(ctx context.Context) // until ctx is done and what was begun is put away
-	waitsFor() string        // what has to be mended first; "" if nothing
+	run(ctx context.Context) // returns when ctx is done and the work in flight has ended
+	waitsFor() string        // the problem that blocks the feed; "" if there is none
 }
 
-// Relays fetches the messages of each enabled source whose provider doesn't send them. None waits for another.
+// Relays fetches the messages of all enabled outbox and queue sources. Each source runs independently of the others.
 type Relays struct {
 	cfg      Config
 	outboxes *relayMetrics
 	queues   *queueMetrics
-	// kinds has what fetches the messages of a source, by how they come.
+	// kinds maps each kind of source to the function that opens its feed.
 	kinds map[inbox.SourceKind]func(ctx context.Context, source *inbox.Source) (feed, error)
 
 	mu      sync.Mutex
-	running map[int64]*running // by source; changed by Run alone, under mu
+	running map[int64]*running // by source id; only Run changes it, with mu locked
 }
 
-// running is a source's feed, or a source that can't have one.
+// running is the state of one source's feed.
 type running struct {
 	source  *inbox.Source
-	feed    feed // nil if it can't have one
+	feed    feed // nil if opening it failed
 	stop    context.CancelFunc
 	stopped chan struct{} // closed by the feed's goroutine
 }
 
-// New makes a Relays.
+// New returns a Relays. Call Run to start it.
 func New(cfg Config) *Relays {
 	if cfg.Queues == nil {
 		cfg.Queues = unshared{}
@@ -73,7 +73,7 @@ func New(cfg Config) *Relays {
 	return r
 }
 
-// Problems says of each source that waits what it waits for.
+// Problems returns one line for each blocked source, with its name and the cause.
 func (r *Relays) Problems() (lines []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -87,7 +87,7 @@ func (r *Relays) Problems() (lines []string) {
 	return lines
 }
 
-// Run starts and stops relays as sources change, until ctx is done, and returns once all have stopped.
+// Run starts and stops feeds as sources change. When ctx is done, it waits for all feeds to stop and returns.
 func (r *Relays) Run(ctx context.Context) error {
 	ticker := time.NewTicker(relayPoll)
 	defer ticker.Stop()
@@ -104,7 +104,8 @@ func (r *Relays) Run(ctx context.Context) error {
 	}
 }
 
-// follow compares what runs with the sources. A relay that is to be replaced ends first: it holds claims, and the lead.
+// reconcile starts and stops feeds to match the snapshot. A changed source gets its new feed only after the old feed
+// has stopped, because the old feed may still own claims and a lease.
 func (r *Relays) follow(ctx context.Context, snapshot *inbox.Snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
