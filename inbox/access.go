@@ -5,20 +5,21 @@ import (
 	"time"
 )
 
-// AccessKey is a secret that the requests of a source show as it is, beside what the sheet verifies.
+// AccessKey is a path token or a basic auth password. Requests to a source must present it in addition to passing the
+// sheet's verification.
 type AccessKey struct {
-	Username string // of basic auth; "" for a token, in which the path ends
+	Username string // the basic auth user; "" for a token at the end of the URL path
 	Secret   Secret
-	NotAfter time.Time // it was replaced, and holds until then; zero for no end
+	NotAfter time.Time // when a replaced key expires; zero if it doesn't expire
 }
 
-// Basic reports whether the key is a user and password, and no token of the path.
+// Basic reports whether the key is a basic auth user and password rather than a path token.
 func (k AccessKey) Basic() bool { return k.Username != "" }
 
-// PathToken returns the token in which the path of the source's URL ends; "" for none.
+// PathToken returns the token at the end of the source's URL path, or "" if the source has none.
 func (s *Source) PathToken() Secret { return s.currentKey(false).Secret }
 
-// BasicAuth returns the user and password that the source's requests show; "" for none.
+// BasicAuth returns the user and password that requests to the source must send, or "" if it has none.
 func (s *Source) BasicAuth() (username string, password Secret) {
 	key := s.currentKey(true)
 	return key.Username, key.Secret
@@ -32,8 +33,8 @@ func (s *Source) currentKey(basic bool) AccessKey {
 	return s.AccessKeys[at]
 }
 
-// ReplaceAccessKey returns the keys with next in the place of those of its kind. These end after the overlap, unless they do
-// sooner; with no overlap they are left out.
+// ReplaceAccessKey returns the keys with next as the current key of its kind (path token or basic auth). Older keys of
+// that kind expire after overlap at the latest. If overlap is zero, they are removed.
 func ReplaceAccessKey(keys []AccessKey, next AccessKey, now time.Time, overlap time.Duration) []AccessKey {
 	replaced, end := []AccessKey{next}, now.Add(overlap)
 	for _, key := range keys {

@@ -1,33 +1,41 @@
 package inbox
 
-// advice is what an operator should look at first, by why a request was refused. Reasons of sheets and of sources stand
-// beside each other in quarantine, too.
+// advice maps the reason for refusing a request to what the operator should check first. It covers both the reasons
+// that come from a sheet and those that come from a source's settings, because the quarantine stores both.
 var advice = map[string]string{
-	"no_signature": "it came without the signature that the sheet asks for: " +
-		"is signing on at the provider, and is the variant right?",
-	"malformed_signature": "its signature has another form than the sheet's: is the provider or the variant another one?",
-	"signed_part_missing": "a part that is signed is missing: does a proxy remove headers?",
-	"signature_mismatch":  "the secret isn't the one that the provider signs with, or a proxy has changed the request",
-	"unknown_key":         "it is signed with a key that the source doesn't have: has the provider a new one?",
-	"timestamp_too_old":   "it was sent too long ago, or a clock is wrong",
-	"timestamp_too_new":   "it comes from the future: a clock is wrong",
-	"malformed_body":      "it is genuine, and no JSON as the sheet expects it: is another format chosen at the provider?",
-	"no_message_id":       "it is genuine, and has no id where the source's settings look for one",
-	"too_large":           "its body is larger than the source's --body-limit once unpacked",
-	"requirement_failed":  "it is well signed, and not for this source: do its settings name another account?",
-	"address":             "its address isn't in the source's networks (--from)",
-	"basic_auth":          "its user or password isn't the source's",
-	DifferentBody:         "it was answered like a duplicate: a message has its id, and another body",
-	"refused":             "it is genuine, and its id, type or a key is too long or no valid text",
-	"misconfigured":       "the source's secret or settings can't be used: `inboxd doctor` says why",
-	"rate_limited":        "the source has more requests than its rate limit allows",
-	"needs_confirmation":  "the provider asks to confirm a subscription: the request's body has the URL to open",
+	"no_signature": "the request lacks the signature that the sheet requires: check that signing is enabled " +
+		"at the provider and that the source's variant is correct",
+	"malformed_signature": "the signature is not in the format that the sheet expects: check the source's provider " +
+		"and variant",
+	"signed_part_missing": "a signed part of the request is missing: check whether a proxy removes headers",
+	"signature_mismatch": "the source's secret isn't the one that the provider signs with, or a proxy has changed " +
+		"the request",
+	"unknown_key": "the request is signed with a key that the source doesn't have: check whether the " +
+		"provider has a new key",
+	"timestamp_too_old": "the request's timestamp is too old: the request was delayed, or a clock is wrong",
+	"timestamp_too_new": "the request's timestamp is in the future: a clock is wrong",
+	"malformed_body": "the request is authentic, but its body is not the JSON that the sheet expects: check the " +
+		"payload format selected at the provider",
+	"no_message_id": "the request is authentic, but has no message id at the location that the source's " +
+		"settings specify",
+	"too_large": "the decompressed body is larger than the source's --body-limit",
+	"requirement_failed": "the signature is valid, but the request is not meant for this source: check whether the " +
+		"source's settings name a different account",
+	"address":    "the client's address isn't in the source's allowed networks (--from)",
+	"basic_auth": "the basic auth user or password doesn't match the source's",
+	DifferentBody: "the request was acknowledged as a duplicate: a stored message has the same id but a " +
+		"different body",
+	"refused": "the request is authentic, but its id, type or one of its keys is too long or is not " +
+		"valid text",
+	"misconfigured":      "the source's secret or settings can't be used: run `inboxd doctor` to see why",
+	"rate_limited":       "the source receives more requests than its rate limit allows",
+	"needs_confirmation": "the provider asks you to confirm a subscription: open the URL in the request's body",
 }
 
-// Advice says what the reason of a refusal means for the source's settings.
+// Advice returns what the operator should check when a request was refused for the given reason.
 func Advice(refusedFor string) string {
 	if text, ok := advice[refusedFor]; ok {
 		return text
 	}
-	return "the request in quarantine shows more"
+	return "see the quarantined request for details"
 }

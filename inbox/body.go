@@ -11,36 +11,36 @@ import (
 	"unicode/utf8"
 )
 
-// MaxUnpacked is the most bytes to which a compressed body is unpacked where no body limit applies: for messages of
-// queues, and for messages that are stored.
+// MaxUnpacked is the maximum decompressed size of a body, in bytes, where no source's body limit applies: for queue
+// messages and for messages that are already stored.
 const MaxUnpacked = 32 << 20
 
-// Why a body that begins as gzip does can't be decoded.
+// Errors that DecodeBody returns for a compressed body.
 var (
-	ErrUnpackedTooLarge = errors.New("the body is too large once unpacked")
+	ErrUnpackedTooLarge = errors.New("the decompressed body is too large")
 	ErrDamagedGzip      = errors.New("the body is damaged or incomplete gzip")
 )
 
-// IsEncoded reports whether a body begins as one that DecodeBody changes. It looks at three bytes.
+// IsEncoded reports whether a body looks like gzip, zlib or UTF-16, judging by its first three bytes.
 //
-// The bytes decide, not Content-Encoding or a charset: producers for queues often set neither, proxies unpack a body
-// and leave the header, and signatures don't cover it.
+// Content-Encoding and the charset are ignored because they are unreliable. Queue producers often set neither, proxies
+// decompress a body but keep the header, and signatures don't cover the header.
 func IsEncoded(body []byte) bool {
 	return isGzip(body) || isZlib(body) || utf16Order(body) != nil
 }
 
-// isGzip looks for the magic number and the only compression method of RFC 1952, section 2.3.1.
+// isGzip checks for gzip's magic number and its only compression method (RFC 1952, section 2.3.1).
 func isGzip(body []byte) bool {
 	return len(body) > 2 && body[0] == 0x1f && body[1] == 0x8b && body[2] == 8
 }
 
-// isZlib looks for the usual headers of RFC 1950, which is HTTP's "deflate".
+// isZlib checks for the common zlib headers (RFC 1950). HTTP calls this format "deflate".
 func isZlib(body []byte) bool {
 	return len(body) > 2 && body[0] == 0x78 && (body[1] == 0x01 || body[1] == 0x5e || body[1] == 0x9c || body[1] == 0xda)
 }
 
-// utf16Order returns the byte order of a text that begins with a byte order mark of UTF-16 or with an ASCII character
-// in UTF-16; else nil.
+// utf16Order returns the byte order of a text that starts with a UTF-16 byte order mark or with an ASCII character
+// encoded as UTF-16. It returns nil for any other text.
 func utf16Order(text []byte) binary.ByteOrder {
 	switch {
 	case len(text) < 2:
@@ -53,8 +53,8 @@ func utf16Order(text []byte) binary.ByteOrder {
 	return nil
 }
 
-// DecodeBody returns what is read of a body: gzip and zlib unpacked to at most limit bytes, and JSON in UTF-16 as
-// UTF-8. It returns any other body as it is, and also the body of which it reports an error.
+// DecodeBody decompresses a gzip or zlib body to at most limit bytes, and converts UTF-16 JSON to UTF-8. Any other
+// body is returned unchanged. On error, it returns the original body along with the error.
 func DecodeBody(body []byte, limit int64) ([]byte, error) {
 	if !isGzip(body) && !isZlib(body) {
 		return fromUTF16(body), nil
@@ -68,7 +68,7 @@ func DecodeBody(body []byte, limit int64) ([]byte, error) {
 	case isGzip(body):
 		return body, ErrDamagedGzip
 	}
-	return body, nil // a text may begin with "x^", as zlib does
+	return body, nil // not zlib after all: plain text can also start with "x^"
 }
 
 func unpack(body []byte, limit int64) (_ []byte, err error) {
@@ -88,7 +88,8 @@ func unpack(body []byte, limit int64) (_ []byte, err error) {
 	return unpacked, err
 }
 
-// fromUTF16 returns a JSON object or array in UTF-16 as UTF-8 without a byte order mark, and anything else as it is.
+// fromUTF16 converts a UTF-16 JSON object or array to UTF-8 without a byte order mark. It returns any other body
+// unchanged.
 func fromUTF16(body []byte) []byte {
 	order := utf16Order(body)
 	if order == nil || len(body)%2 != 0 {
@@ -110,7 +111,7 @@ func fromUTF16(body []byte) []byte {
 			}
 		}
 		if utf16.IsSurrogate(r) {
-			// Half a pair stays invalid. U+FFFD in its place could make two different ids equal.
+			// Keep an unpaired surrogate as invalid UTF-8. Replacing it with U+FFFD could make two different ids equal.
 			text = append(text, 0xe0|byte(r>>12), 0x80|byte(r>>6)&0x3f, 0x80|byte(r)&0x3f)
 			continue
 		}
@@ -124,7 +125,7 @@ func opensJSON16(text []byte, order binary.ByteOrder) bool {
 		switch order.Uint16(text) {
 		case ' ', '\t', '\r', '\n':
 		case '{', '[':
-			// In UTF-32 a zero follows.
+			// Rule out UTF-32, in which a zero code unit follows.
 			return len(text) > 2 && order.Uint16(text[2:]) != 0
 		default:
 			return false
@@ -133,8 +134,8 @@ func opensJSON16(text []byte, order binary.ByteOrder) bool {
 	return false
 }
 
-// DecodedBody returns the message's body as DecodeBody does. A body that was too large to be unpacked when it came
-// isn't unpacked now.
+// DecodedBody returns the message's body, decoded by DecodeBody. If the body was too large to decompress when it was
+// received, DecodedBody returns ErrUnpackedTooLarge without trying again.
 func (m *Message) DecodedBody() ([]byte, error) {
 	if !IsEncoded(m.Body) {
 		return m.Body, nil

@@ -2,17 +2,18 @@ package inbox
 
 import "time"
 
-// Breaker says when a handler fails so much that it gets nothing but a trial now and then. The zero value: never.
+// Breaker configures a handler's circuit breaker. While the breaker is open, the handler gets only an occasional trial
+// attempt. The zero value disables the breaker.
 type Breaker struct {
-	Failures int           // the breaker opens after so many, 0 to 1000; 0: never
-	Attempts int           // among so many attempts, 0 to 1000; Failures at least, which means in a row
-	Pause    time.Duration // before each trial
+	Failures int           // the number of failures that opens the breaker, 0 to 1000; 0 disables it
+	Attempts int           // failures are counted over this many attempts, 0 to 1000; <= Failures means in a row
+	Pause    time.Duration // the wait before each trial attempt
 }
 
-// OpenBreaker is a breaker that is open.
+// OpenBreaker describes a handler's circuit breaker while it is open.
 type OpenBreaker struct {
 	HandlerID int64
-	OpenedAt  time.Time // the database's time; whoever reports it leaves it out
-	Reason    string    // how the latest attempt failed, as Result.Error
-	Told      bool      // whoever reports it has done so before
+	OpenedAt  time.Time // set by the database; the reporting instance leaves it zero
+	Reason    string    // the error of the latest attempt, in the form of Result.Error
+	Told      bool      // the reporting instance has already reported this opening
 }

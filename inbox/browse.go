@@ -5,49 +5,53 @@ import (
 	"time"
 )
 
-// Filter says which messages or deliveries a list holds. Zero values don't filter.
+// Filter selects the messages or deliveries of a list. Fields with zero values don't filter.
 type Filter struct {
-	// Status is that of the message, or of the delivery where deliveries are listed or HandlerID is set.
+	// Status is the message's status. If deliveries are listed or HandlerID is set, it is the delivery's status.
 	Status      Status
-	Also        []Status `json:",omitempty"` // wanted beside Status; a job has those of unfinished deliveries
+	Also        []Status `json:",omitempty"` // more statuses to match; jobs allow only unfinished ones
 	SourceID    int64
 	HandlerID   int64
-	MessageType string // or a glob of types, see Match
+	MessageType string // a type or a glob; see Match
 	MessageID   string
 	BizKey      string
 	OrderingKey string
-	From, To    time.Time // received at From or later, before To
-	Messages    []int64   `json:",omitempty"` // none but these; a job's filter is stored as JSON, and an earlier build knows no such field
+	From, To    time.Time // the time of receipt: From is inclusive, To is exclusive
+	// Only these messages; omitempty keeps stored job filters readable by older builds.
+	Messages    []int64 `json:",omitempty"`
 	Within      *Reach
-	OldestFirst bool `json:",omitempty"` // as all jobs have it but those that an earlier build made
+	OldestFirst bool `json:",omitempty"` // set for all jobs except those created by older builds
 
-	// Of deliveries only. One failed attempt of the delivery has both; a ResponseStatus below 300, which no
-	// failed attempt has, is that of the answer that ended the delivery.
+	// ErrorClass and ResponseStatus apply to deliveries only. A single failed attempt of the delivery must match both. No
+	// failed attempt has a status below 300, so such a ResponseStatus is compared with the response that finished the
+	// delivery.
 	ErrorClass     Class
 	ResponseStatus int
 
-	// Of deliveries that are FAILED or MANUAL_REQUIRED: how the latest attempt failed. The status is of its answer,
-	// NoAnswer without one.
+	// LastClass and LastResponseStatus match the latest attempt of a FAILED or MANUAL_REQUIRED delivery. Use NoAnswer as
+	// the status to match attempts that got no response.
 	LastClass          Class `json:",omitempty"`
 	LastResponseStatus int   `json:",omitempty"`
 
-	// Of a replay to one handler, instead of a status: the messages that it subscribes to and has never had.
+	// Missed is used instead of Status in a replay to one handler. It selects the messages that the handler subscribes to
+	// but has never had a delivery of.
 	Missed bool `json:",omitempty"`
 
-	// Of deliveries: what the job with this number has moved or, with Skipped, chosen and left alone.
+	// Job selects the deliveries that the job with this id has changed. With Skipped, it selects the deliveries that the
+	// job matched but skipped.
 	Job     int64 `json:"-"`
 	Skipped bool  `json:"-"`
 }
 
-// HasStatus reports whether the filter wants what has the status.
+// HasStatus reports whether the filter matches status s.
 func (f *Filter) HasStatus(s Status) bool {
 	return f.Status == "" || f.Status == s || slices.Contains(f.Also, s)
 }
 
-// LeastFailed is the least response status that only a failed attempt has.
+// LeastFailed is the lowest HTTP response status that always means a failed attempt.
 const LeastFailed = 300
 
-// Wants reports whether the filter's status and handler want a message, of which all deliveries are known.
+// Wants reports whether a message matches the filter's status and handler. m must include all of its deliveries.
 func (f *Filter) Wants(m *MessageState) bool {
 	if f.HandlerID != 0 {
 		return slices.ContainsFunc(m.Deliveries, f.WantsDelivery)
@@ -55,7 +59,7 @@ func (f *Filter) Wants(m *MessageState) bool {
 	return f.HasStatus(m.Status) || m.Status == Done && m.Discarded && f.HasStatus(Discarded)
 }
 
-// WantsDelivery reports the same for a delivery, and heeds what is said of its last attempt.
+// WantsDelivery reports whether a delivery matches the filter's status, handler and conditions on the last attempt.
 func (f *Filter) WantsDelivery(d DeliveryState) bool {
 	return (f.HandlerID == 0 || d.DeliveryID.Handler == f.HandlerID) && f.HasStatus(d.Status) &&
 		(f.ResponseStatus == 0 || f.ResponseStatus >= LeastFailed || d.ResponseStatus == f.ResponseStatus) &&
@@ -66,39 +70,39 @@ func (f *Filter) WantsDelivery(d DeliveryState) bool {
 // Page is one page of a list.
 type Page[T any] struct {
 	Items []T
-	// Next is the position that the following page continues after; zero where the list has ended.
-	// Items may be few or none and the list go on, since a page looks at a bounded number of rows.
+	// Next is the cursor for the next page, or zero on the last page. Each page scans a limited number of rows, so a page
+	// can be short or empty even though more pages follow.
 	Next DeliveryID
 }
 
-// Searched is how far a page of a search has looked into messages.
+// Searched reports how far one page of a text search got.
 type Searched struct {
-	Messages int       // whose headers and body were looked into
-	Until    time.Time // when the last of them was received; zero if nothing is left to look into
+	Messages int       // the number of messages whose headers and body were searched
+	Until    time.Time // when the last searched message was received; zero if the search is complete
 }
 
-// TestUserAgent is the User-Agent of the test events that inboxd makes.
+// TestUserAgent is the User-Agent of the test events that inboxd generates.
 const TestUserAgent = "inboxd-test"
 
-// MessageState is a message as lists show it, and its one status. Headers and Body are only filled where
-// one message is read.
+// MessageState is a message with its overall status, as shown in lists. Headers and Body are set only when a single
+// message is read.
 type MessageState struct {
 	Message
-	Source     string // its name
+	Source     string // the source's name
 	BodySize   int
 	Status     Status
-	Discarded  bool  // a delivery ended as DISCARDED
-	DupOf      int64 // DUPLICATE: the message that has the business key
-	CameToNone bool  // it reached no handler when it came; a replay may have brought it to some since
+	Discarded  bool  // at least one delivery ended as DISCARDED
+	DupOf      int64 // for DUPLICATE: the earlier message with the same business key
+	CameToNone bool  // no handler got the message on arrival; it may have been replayed since
 	Deliveries []DeliveryState
-	Test       bool // it came with TestUserAgent
+	Test       bool // the request had TestUserAgent
 }
 
-// DeliveryState is a delivery, unfinished or ended, with what names its message.
+// DeliveryState is a finished or unfinished delivery, with the fields that identify its message.
 type DeliveryState struct {
 	DeliveryID
 	SourceID      int64
-	Handler       string // name of the handler; DeliveryID.Handler is its number
+	Handler       string // the handler's name; DeliveryID.Handler is its id
 	Source        string
 	MessageID     string
 	MessageType   string
@@ -108,7 +112,7 @@ type DeliveryState struct {
 	Status        Status
 	RetryCount    int
 	MaxRetryCount int
-	NextRetryTime time.Time // zero where no attempt is due
+	NextRetryTime time.Time // zero if no attempt is scheduled
 	ClaimSeq      int64
 	ClaimedAt     time.Time
 	LeaseUntil    time.Time
@@ -116,40 +120,40 @@ type DeliveryState struct {
 	ReplayNo      int
 	LastError     string
 
-	// Of one that is FAILED or MANUAL_REQUIRED.
+	// Set only for a FAILED or MANUAL_REQUIRED delivery.
 	LastClass          Class
-	LastResponseStatus int // 0 without an answer
+	LastResponseStatus int // 0 if there was no response
 
-	// Of an ended one.
+	// Set only for a finished delivery.
 	FinishedAt     time.Time
 	ResponseStatus int
 	Duration       time.Duration
 	DupOf          int64
 }
 
-// DeliveryDetail is a delivery with its ledgers, oldest first.
+// DeliveryDetail is a delivery with its failed attempts and its outcomes, oldest first.
 type DeliveryDetail struct {
 	DeliveryState
 	Attempts []Attempt
 	Outcomes []Outcome
 }
 
-// Attempt is a row of the ledger of failed attempts.
+// Attempt is the record of one failed attempt.
 type Attempt struct {
 	FinishedAt     time.Time
 	ClaimSeq       int64
 	ReplayNo       int
-	RetryCount     int // before the attempt
+	RetryCount     int // the delivery's retry count before the attempt
 	Stale          bool
 	ResponseStatus int
-	Duration       time.Duration // 0 where nobody knows
+	Duration       time.Duration // 0 if unknown
 	Class          Class
 	Error          string
 	Owner          string
 	ResponseBody   []byte
 }
 
-// Outcome tells how a delivery ended, once for each time that it did.
+// Outcome records how a delivery ended. A delivery that was replayed has one outcome for each finished run.
 type Outcome struct {
 	FinishedAt     time.Time
 	Result         Status
@@ -160,12 +164,13 @@ type Outcome struct {
 	ResponseStatus int
 	Duration       time.Duration
 	LastError      string
-	LateAfter      int64 // a message that happened later and was delivered before; 0 for none
+	LateAfter      int64 // a newer event's message that was delivered before this one; 0 for none
 }
 
-// MessageStatus returns the one status of a message whose deliveries, at least one, have these, and
-// whether one of them was discarded. It is DISCARDED if all were. A status of no delivery (UNROUTED, DUPLICATE) only
-// counts alone.
+// MessageStatus derives a message's overall status from the statuses of its deliveries, of which there must be at
+// least one. The result is the first of them in the order of Statuses. So it is DISCARDED only if no delivery is
+// unfinished or DONE, and UNROUTED or DUPLICATE only if there is no real delivery. discarded reports whether any
+// delivery was discarded.
 func MessageStatus(deliveries ...Status) (status Status, discarded bool) {
 	rank := len(Statuses())
 	for _, d := range deliveries {
@@ -179,7 +184,7 @@ func MessageStatus(deliveries ...Status) (status Status, discarded bool) {
 	return status, discarded
 }
 
-// ConflictError is an ErrConflict that can be shown: it says what stands in the way.
+// ConflictError is an ErrConflict with a description of the conflict that is safe to show to users.
 type ConflictError struct{ Detail string }
 
 // Error returns the detail.

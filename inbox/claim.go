@@ -5,44 +5,46 @@ import (
 	"time"
 )
 
-// Token identifies one claim: the UUID that every write under the claim repeats.
+// Token is the UUID that identifies a claim. Every write made under the claim must present it.
 type Token [16]byte
 
-// Want asks for claims on one handler's deliveries.
+// Want is a request to claim deliveries of one handler.
 type Want struct {
 	HandlerID int64
-	Free      int           // at most so many
-	Bound     time.Time     // deliveries whose next_retry_time is before it are not looked at; zero is −∞
-	Lease     time.Duration // how long the claim holds
+	Free      int           // the maximum number of deliveries to claim
+	Bound     time.Time     // skip deliveries whose next_retry_time is earlier; zero means no lower bound
+	Lease     time.Duration // how long each claim is valid
 }
 
-// Claim is a processor's hold on a delivery.
+// Claim is a processor's exclusive right to attempt a delivery until the lease expires.
 type Claim struct {
 	DeliveryID
 	SourceID      int64
 	Token         Token
-	ClaimSeq      int64 // the fence: grows with each claim of a delivery and never goes back
+	ClaimSeq      int64 // the fencing number: increases with each claim of the delivery
 	ReceivedAt    time.Time
 	RetryCount    int
 	MaxRetryCount int
-	ReplayNo      int       // 0 for the first run, one more for each replay
-	NextRetryTime time.Time // when it was due
+	ReplayNo      int       // 0 for the original run, incremented by each replay
+	NextRetryTime time.Time // when the delivery became due
 
-	// OrderingKey names the lane in which others wait for this delivery; "" if the handler didn't keep the order when it was made.
+	// OrderingKey identifies the lane in which later deliveries wait for this one. It is "" if the handler did not use
+	// ordered delivery when the delivery was created.
 	OrderingKey string
 
-	// LateAfter is a message that happened later and that the handler has taken before. The processor sets it, for
-	// handlers that want to know; else it is 0.
+	// LateAfter is the id of a message with a later event time that the handler has already accepted. The processor sets
+	// it for handlers that detect late arrivals. Otherwise it is 0.
 	LateAfter int64
 }
 
-// Place is one among a handler's deliveries in the order in which they are due.
+// Place is a position in a handler's deliveries, which are ordered by due time and then by message id.
 type Place struct {
 	Due     time.Time
 	Message int64
 }
 
-// Lane is the unfinished deliveries of one ordering key at a handler that keeps the order. A source's keys are its own.
+// Lane identifies the unfinished deliveries that share an ordering key at a handler with ordered delivery. Equal keys
+// from different sources are different lanes.
 type Lane struct {
 	HandlerID   int64
 	SourceID    int64
@@ -52,27 +54,27 @@ type Lane struct {
 // Lane returns the lane of the claimed delivery.
 func (c *Claim) Lane() Lane { return Lane{c.Handler, c.SourceID, c.OrderingKey} }
 
-// BlockedKey is a lane whose deliveries wait for one that failed.
+// BlockedKey is a lane whose deliveries are waiting behind a failed delivery.
 type BlockedKey struct {
 	Lane
-	Source        string // its name
-	Head          int64  // the message that failed
-	ClaimSeq      int64  // of its latest claim
+	Source        string // the source's name
+	Head          int64  // the message whose delivery failed
+	ClaimSeq      int64  // of the failed delivery's latest claim
 	Status        Status // Failed or ManualRequired
 	ReceivedAt    time.Time
-	NextRetryTime time.Time // zero unless it is Failed
+	NextRetryTime time.Time // zero unless Status is Failed
 	LastError     string
-	Waiting       Count // behind it
+	Waiting       Count // the deliveries waiting behind Head
 }
 
-// InOrder is where an event stands among those of its source and ordering key.
+// InOrder is an event's position among the events with the same source and ordering key.
 type InOrder struct {
 	Key       string
 	EventTime time.Time
 }
 
-// InOrder returns where a message stands in the order that the handler's guard against late arrivals heeds; zero if the
-// handler has none, or the message no place.
+// InOrder returns the position that is used to detect whether the message arrives late at this handler. It returns the
+// zero value if the handler ignores late arrivals, or if the message lacks an ordering key or an event time.
 func (h *Handler) InOrder(m *Message) InOrder {
 	if m == nil || h.Late == "" || h.Late == LateIgnore || m.OrderingKey == "" || m.EventTime.IsZero() {
 		return InOrder{}
@@ -80,41 +82,41 @@ func (h *Handler) InOrder(m *Message) InOrder {
 	return InOrder{Key: m.OrderingKey, EventTime: m.EventTime}
 }
 
-// Overtaken says why a delivery is late.
+// Overtaken explains why a delivery is late.
 type Overtaken struct {
-	By   int64 // the message that happened later and was delivered before
-	Held bool  // the delivery was held for it once
+	By   int64 // the message with a later event time that was delivered first
+	Held bool  // the delivery has already been parked once for being late
 }
 
-// Class names why an attempt failed. It is a label of metrics, so the set is small and fixed.
+// Class is the category of a failed attempt. It is used as a metric label, so the set of values is small and fixed.
 type Class string
 
-// The classes.
+// The failure classes.
 const (
-	ClassStatus       Class = "status"        // an answer outside 2xx
-	ClassTimeout      Class = "timeout"       // no answer within the handler's timeout
-	ClassConnection   Class = "connection"    // no connection, or it broke
-	ClassTLS          Class = "tls"           // the handler's certificate is not accepted
+	ClassStatus       Class = "status"        // the response status was not 2xx
+	ClassTimeout      Class = "timeout"       // no response within the handler's timeout
+	ClassConnection   Class = "connection"    // the connection failed or was lost
+	ClassTLS          Class = "tls"           // the handler's certificate was rejected
 	ClassRefused      Class = "refused"       // the egress rules don't allow the address
-	ClassRedirect     Class = "redirect"      // an answer 3xx; redirects are not followed
-	ClassRequest      Class = "request"       // the request could not be built: the handler's URL is not usable
-	ClassToken        Class = "token"         // the handler's token endpoint gave no token
-	ClassLate         Class = "late"          // not sent: the handler holds what arrives late
-	ClassFunction     Class = "function"      // a handler inside the program returned an error
-	ClassResult       Class = "result"        // the handler said so, by inbox-result
+	ClassRedirect     Class = "redirect"      // a 3xx response; redirects are not followed
+	ClassRequest      Class = "request"       // the request could not be built from the handler's URL
+	ClassToken        Class = "token"         // the handler's token endpoint returned no token
+	ClassLate         Class = "late"          // not sent: the handler is set to park late messages
+	ClassFunction     Class = "function"      // an in-process handler function returned an error
+	ClassResult       Class = "result"        // the handler reported a failure in the inbox-result header
 	ClassUnroutable   Class = "unroutable"    // the broker has no queue, topic or stream for the message
-	ClassLeaseExpired Class = "lease_expired" // the processor did not report within the lease
+	ClassLeaseExpired Class = "lease_expired" // the processor reported no result before the lease expired
 )
 
-// Verdict is what an attempt means for its delivery.
+// Verdict says what happens to a delivery after an attempt.
 type Verdict int
 
 // The verdicts.
 const (
-	VerdictRelease   Verdict = iota // not sent: back as it was, the retry count unchanged
-	VerdictDone                     // the handler took it
-	VerdictRetry                    // try again after Delay while retries are left, else park it
-	VerdictPermanent                // no retry can cure it: park it
+	VerdictRelease   Verdict = iota // not sent: release the claim and leave the retry count unchanged
+	VerdictDone                     // the handler accepted the message
+	VerdictRetry                    // retry after Delay, or park the delivery if no retries are left
+	VerdictPermanent                // a retry can't succeed: park the delivery
 )
 
 // Result is what a processor reports about one claim.
@@ -122,24 +124,24 @@ type Result struct {
 	Claim
 	Verdict        Verdict
 	Class          Class         // "" for VerdictDone and VerdictRelease
-	Delay          time.Duration // VerdictRetry: from now to the next attempt
-	ResponseStatus int           // 0 if there was no answer
-	ResponseBody   []byte        // the first KB of a failed attempt's answer
-	Duration       time.Duration // of the attempt
+	Delay          time.Duration // for VerdictRetry: the time until the next attempt
+	ResponseStatus int           // 0 if there was no response
+	ResponseBody   []byte        // the first KB of a failed attempt's response
+	Duration       time.Duration // how long the attempt took
 	Error          string        // at most 1 KB of UTF-8, without secrets and payload
-	Uncounted      bool          // VerdictRetry: it costs no retry, since it says more of the handler than of the message
-	Gone           bool          // the handler says that it wants no more messages
-	InOrder        InOrder       // VerdictDone: what to remember for the handler; zero if it ignores late arrivals
+	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
+	Gone           bool          // the handler responded that it wants no more messages
+	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored
 }
 
-// ValidText makes a text acceptable to PostgreSQL.
+// ValidText replaces invalid UTF-8 and NUL bytes with U+FFFD, so that PostgreSQL accepts the text.
 func ValidText(text string) string {
 	return strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
 }
 
 const maxErrorText = 1024
 
-// ErrorText makes a text fit for Result.Error: valid, and at most 1 KB of it.
+// ErrorText prepares a text for Result.Error: it applies ValidText and truncates the result to 1 KB.
 func ErrorText(text string) string {
 	if text = ValidText(text); len(text) > maxErrorText {
 		text = strings.ToValidUTF8(text[:maxErrorText], "")
@@ -147,18 +149,17 @@ func ErrorText(text string) string {
 	return text
 }
 
-// Recorded tells what a Result did.
+// Recorded is the effect of storing a Result.
 type Recorded struct {
 	Status Status // the delivery's new status; "" if Stale
-	// Stale says that the claim was lost: the delivery was left alone, and the attempt is in the ledger as
-	// stale.
+	// Stale means that the claim had been lost. The delivery was not changed, and the attempt was recorded as stale.
 	Stale bool
 }
 
-// Backlog is what waits for one handler.
+// Backlog summarizes the deliveries that are waiting for one handler.
 type Backlog struct {
 	HandlerID int64
-	Pending   int           // PENDING or FAILED, counted up to the cap
-	OldestAge time.Duration // how long the longest due one has been due; 0 if none is due
-	Parked    int           // MANUAL_REQUIRED, counted up to the cap
+	Pending   int           // PENDING or FAILED deliveries, counted up to a limit
+	OldestAge time.Duration // how long the oldest due delivery has been due; 0 if none is due
+	Parked    int           // MANUAL_REQUIRED deliveries, counted up to a limit
 }

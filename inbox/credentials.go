@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// Credentials is what inboxd shows a handler of itself beside the signature, such as a bearer token. At most one of
-// Bearer, Basic and OAuth2 is set. Every Secret may be a reference (env:, file:). It is immutable.
+// Credentials authenticate inboxd to a handler or a queue, for example with a bearer token. They are sent in addition
+// to the signature. At most one of Bearer, Basic and OAuth2 is set. Every Secret may be a reference (env: or file:). A
+// Credentials value must not be modified.
 type Credentials struct {
 	Headers []CredentialHeader
 	Bearer  Secret
@@ -14,46 +15,46 @@ type Credentials struct {
 	OAuth2  *OAuth2Credential
 	TLS     *TLSCredential
 
-	// Sealed is what is stored, if it can't be opened; all else is empty then.
+	// Sealed is the stored ciphertext if it can't be decrypted. All other fields are empty in that case.
 	Sealed string
 }
 
-// CredentialHeader is a header with the same value on every request.
+// CredentialHeader is a fixed header that is sent with every request.
 type CredentialHeader struct {
 	Name  string
 	Value Secret
 }
 
-// BasicCredential is a user and password, RFC 7617.
+// BasicCredential is a user and password for HTTP basic authentication (RFC 7617).
 type BasicCredential struct {
 	Username string
 	Password Secret
 }
 
-// OAuth2Credential gets bearer tokens by the client credentials grant, RFC 6749 section 4.4.
+// OAuth2Credential configures the client credentials grant (RFC 6749, section 4.4), which obtains bearer tokens.
 type OAuth2Credential struct {
 	TokenURL     string
 	ClientID     string
 	ClientSecret Secret
 	Scopes       []string
-	Params       map[string]Secret // what else the token endpoint is sent
-	InBody       bool              // the client's id and secret go into the body, not into a basic Authorization
-	CA           Secret            // certificates, PEM, by which the token endpoint is trusted; "" for the system's
+	Params       map[string]Secret // additional parameters for the token endpoint
+	InBody       bool              // send the client id and secret in the body instead of using basic auth
+	CA           Secret            // PEM certificates that verify the token endpoint; "" uses the system roots
 }
 
-// TLSCredential is a client certificate, and whom the handler's certificate must be signed by. All in PEM.
+// TLSCredential contains a client certificate and the CA that verifies the handler's certificate, all in PEM format.
 type TLSCredential struct {
-	Certificate Secret // with its chain; "" for none
+	Certificate Secret // including its chain; "" for none
 	Key         Secret
-	CA          Secret // "" for the system's
+	CA          Secret // "" uses the system roots
 }
 
-// Empty reports whether there are none.
+// Empty reports whether no credentials are set.
 func (c *Credentials) Empty() bool {
 	return c == nil || len(c.Headers) == 0 && c.Bearer == "" && c.Basic == nil && c.OAuth2 == nil && c.TLS == nil && c.Sealed == ""
 }
 
-// Equal reports whether both are the same.
+// Equal reports whether c and other contain the same credentials.
 func (c *Credentials) Equal(other *Credentials) bool {
 	if c == other || c == nil || other == nil {
 		return c == other
@@ -77,7 +78,7 @@ func equal[T comparable](a, b *T) bool {
 	return *a == *b
 }
 
-// Kinds says what there is, without any secret.
+// Kinds describes each credential that is set, without revealing any secret.
 func (c *Credentials) Kinds() []string {
 	kinds := []string{}
 	if c == nil {
@@ -102,12 +103,12 @@ func (c *Credentials) Kinds() []string {
 		kinds = append(kinds, "own CA")
 	}
 	if c.Sealed != "" {
-		kinds = append(kinds, "sealed under a key that is missing")
+		kinds = append(kinds, "encrypted with a key that is missing")
 	}
 	return kinds
 }
 
-// Map returns a copy in which f has made each secret anew, or f's first error.
+// Map returns a copy with f applied to each non-empty secret, or the first error that f returns.
 func (c *Credentials) Map(f func(Secret) (Secret, error)) (*Credentials, error) {
 	made := *c
 	var err error

@@ -1,26 +1,26 @@
 package inbox
 
-// SecretLine begins the note that names the secret that verified a message.
+// SecretLine is the prefix of the note with the id of the secret that verified a message.
 //
 // Deprecated: Use NewHeaders and Headers.SecretID.
 const SecretLine = noteSecret + ": "
 
-// DerivedLine begins the note that says that a message's id was made of the request.
+// DerivedLine is the prefix of the note that marks a message's id as derived from the request.
 //
 // Deprecated: Use NewHeaders and Headers.IsDerived.
 const DerivedLine = noteDerived + ": "
 
-// SecretID returns the id of the secret that verified a message with these headers; "" if that isn't known.
+// SecretID returns the id of the secret that verified the message with these headers, or "" if it is unknown.
 //
 // Deprecated: Use Headers.SecretID.
 func SecretID(headers []byte) string { return Headers(headers).SecretID() }
 
-// IsDerived reports whether inboxd made the id of a message with these headers.
+// IsDerived reports whether inboxd derived the id of the message with these headers from the request.
 //
 // Deprecated: Use Headers.IsDerived.
 func IsDerived(headers []byte) bool { return Headers(headers).IsDerived() }
 
-// ExpressionFailures returns the expressions that failed when a message with these headers came.
+// ExpressionFailures returns the expressions that failed when the message with these headers was routed.
 //
 // Deprecated: Use Headers.ExpressionFailures.
 func ExpressionFailures(headers []byte) []ExpressionFailure {

@@ -2,16 +2,16 @@ package inbox
 
 import "slices"
 
-// directory finds the sources and handlers of a snapshot by their numbers, and handlers by what they subscribe to.
-// Its tables serve many versions: what has changed since they were made stands beside them, and counts first.
+// directory indexes a snapshot: sources and handlers by id, and handlers by subscription. Successive snapshots share
+// the indexes. Rows that changed after an index was built are kept in a short list that takes precedence over it.
 type directory struct {
 	sources  numbered[Source]
 	handlers numbered[Handler]
 	topics   *topics
-	asks     bool // a handler has an expression
+	asks     bool // at least one handler has an expression
 }
 
-// mostChanged is how much may stand beside a table of so many rows before it is made anew.
+// maxChanges is the number of changes after which an index with the given number of rows is rebuilt.
 func mostChanged(rows int) int { return max(32, rows/64) }
 
 func newDirectory(s, before *Snapshot) *directory {
@@ -46,13 +46,13 @@ func (d *directory) subscribers(source, messageType string, do func(*Handler)) {
 	}
 }
 
-// numbered finds rows by their numbers.
+// idIndex finds rows by id.
 type numbered[T any] struct {
 	table   map[int64]*T
-	changed []change[T] // since the table was made
+	changed []change[T] // changes since table was built
 }
 
-// change is what has become of a row; nil if it is gone.
+// change is the current version of a row. row is nil if the row was deleted.
 type change[T any] struct {
 	id  int64
 	row *T
@@ -71,8 +71,8 @@ func (n *numbered[T]) hasChanged(id int64) bool {
 	return slices.ContainsFunc(n.changed, func(c change[T]) bool { return c.id == id })
 }
 
-// follow returns the rows of now, and whether their table is new. Both lists are sorted by name, and share the
-// pointers of what hasn't changed.
+// follow returns the index for the rows in now, and whether it had to be rebuilt. Both lists must be sorted by name.
+// An unchanged row must be the same pointer in both.
 func (n *numbered[T]) follow(
 	before, now []*T, key func(*T) (id int64, name string),
 ) (next numbered[T], anew bool) {

@@ -1,6 +1,6 @@
-// Package inbox is the domain of inboxd, which all its parts share: messages and the headers that are kept of them,
-// sources and handlers with their settings and credentials, which handler gets what, the states a delivery moves
-// through, and what operators may see and are told. It holds the few errors that tell a caller what it can do.
+// Package inbox defines the domain types that all parts of inboxd share: messages and their stored headers, sources
+// and handlers with their settings and credentials, routing, delivery statuses, and the data shown to operators. It
+// also defines the few errors that callers can act on.
 //
-// It opens no connection, runs no SQL, and imports the standard library alone.
+// The package opens no connections, runs no SQL, and imports only the standard library.
 package inbox

@@ -8,26 +8,27 @@ import (
 	"time"
 )
 
-// DifferentBody is why a request is in quarantine that was answered 2xx: it has the id of a message, and another body.
+// DifferentBody is the quarantine reason for a request that has the id of a stored message but a different body.
+// Unlike other quarantined requests, it was answered with 2xx.
 const DifferentBody = "different_body"
 
-// Difference is a message whose id another message has, with another body.
+// Difference describes a message that has the id of a stored message but a different body.
 type Difference struct {
-	From      int64  // the message that has the id
-	MessageID string // the id
-	OwnID     string // the id that this one is stored under, if it is
+	From      int64  // the stored message
+	MessageID string // the id that both messages have
+	OwnID     string // the id that the new message gets if it is stored separately
 }
 
-// DifferentBodies is what came under the id of a message with other bodies.
+// DifferentBodies summarizes the messages that arrived with a stored message's id but a different body.
 type DifferentBodies struct {
 	SourceID  int64
-	MessageID string    // the id that they share
-	Count     int       // how many came
-	LatestAt  time.Time // where they are read
-	Stored    int64     // the latest of them that became a message of its own; 0 for none
+	MessageID string    // the shared id
+	Count     int       // how many such messages arrived
+	LatestAt  time.Time // when the latest one arrived; set only when read from the database
+	Stored    int64     // the latest one that was stored as a separate message; 0 for none
 }
 
-// CountDifferences counts differences by the ids that they share.
+// CountDifferences groups differences by message id and counts each group.
 func CountDifferences(source int64, differences []Difference) []DifferentBodies {
 	var list []DifferentBodies
 	at := make(map[string]int, len(differences))
@@ -42,8 +43,9 @@ func CountDifferences(source int64, differences []Difference) []DifferentBodies 
 	return list
 }
 
-// SameAs reports whether a body that came under the message's id before is the same as the message's, as far as it
-// counts. How they are compressed or encoded doesn't: gzip has a time in its header.
+// SameAs reports whether body, which was received earlier with the same id, equals the message's body. If Compared is
+// set, only the part that it returns is compared. Both bodies are decoded first, because gzip's header contains a
+// timestamp.
 func (m *Message) SameAs(body []byte) bool {
 	body, _ = DecodeBody(body, MaxUnpacked)
 	own, _ := m.DecodedBody()
@@ -57,16 +59,16 @@ func (m *Message) whatCounts(body []byte) []byte {
 	return m.Compared(body)
 }
 
-// Differs tells that the message differs from the one that has its id.
+// Differs returns the Difference between this message and the stored message from, which has the same id.
 func (m *Message) Differs(from int64) Difference {
 	return Difference{From: from, MessageID: m.MessageID, OwnID: m.OwnID()}
 }
 
-// OwnID returns the id for the message if another one with another body has MessageID. It is the same whenever the
-// message comes.
+// OwnID returns the id to use for this message if a message with a different body already has its MessageID. The id
+// depends only on MessageID and the body, so a redelivery gets the same one.
 func (m *Message) OwnID() string { return m.apart(m.MessageID) }
 
-// apart gives a text an end that tells the message's body.
+// withBodySuffix appends a hash of the message's body to text.
 func (m *Message) apart(text string) string {
 	body, _ := m.DecodedBody()
 	return withEnd(text, m.whatCounts(body))
@@ -78,13 +80,14 @@ func withEnd(text string, body []byte) string {
 	if len(text)+len(end) <= MaxKey {
 		return text + end
 	}
-	// Two long ones that begin alike must not become one.
+	// Hash the whole text, so that two long texts with the same prefix stay distinct after truncation.
 	sum = sha256.Sum256([]byte(text + end))
 	return strings.ToValidUTF8(text[:MaxKey-len(end)], "") + "~" + hex.EncodeToString(sum[:16])
 }
 
-// Apart returns the message as one of its own, beside the one that has MessageID, whose number is from. It is a
-// business fact of its own, too, or no handler would get it. It stays in the order of its key.
+// Apart returns a copy of the message that can be stored separately from the message from, which has the same
+// MessageID. The copy also gets its own business key; otherwise it would be a duplicate and reach no handler. Its
+// ordering key is unchanged.
 func (m *Message) Apart(from int64) Message {
 	own := *m
 	own.MessageID, own.FormerID = m.OwnID(), ""

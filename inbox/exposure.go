@@ -1,9 +1,9 @@
 package inbox
 
-// Exposure says that other roles of PostgreSQL have privileges on inboxd's tables or on an outbox.
+// Exposure reports that other PostgreSQL roles have privileges on inboxd's tables or on an outbox.
 type Exposure struct {
-	Source string // whose outbox it is; "" for tables in inboxd's own database
+	Source string // the outbox's source; "" for tables in inboxd's own database
 	Outbox bool
-	Roles  string // their names, with commas between
-	Revoke string // the statements that take the privileges away
+	Roles  string // the role names, separated by commas
+	Revoke string // the SQL statements that revoke the privileges
 }

@@ -2,86 +2,86 @@ package inbox
 
 import "time"
 
-// Severity says how much a finding matters.
+// Severity says how serious a finding is.
 type Severity string
 
-// The severities, the worst first.
+// The severities, most serious first.
 const (
-	SeverityError   Severity = "error"   // messages are refused, lost or held up now
-	SeverityWarning Severity = "warning" // they may be
-	SeverityNote    Severity = "note"    // it works, and somebody may have wanted it so
+	SeverityError   Severity = "error"   // messages are being refused, lost or delayed now
+	SeverityWarning Severity = "warning" // messages may be refused, lost or delayed
+	SeverityNote    Severity = "note"    // everything works, and the condition may be intentional
 )
 
-// Finding is something about an installation that an operator should know, and how to mend it. It holds no secret and
-// no payload; texts may repeat what a handler or provider has sent.
+// Finding describes a problem that an operator should know about, and how to fix it. It contains no secrets and no
+// payloads, but its texts may quote a response from a handler or a request from a provider.
 type Finding struct {
 	Severity Severity
-	Kind     string // of a small set, for programs
-	Source   string // its name, if it is a source's
-	Handler  string // its name, if it is a handler's
-	Problem  string // what is wrong, a sentence
-	Effect   string // what it leads to, a sentence
-	// Commands mend it, typed one after the other; none if that takes more than commands. A word in capitals stands for
-	// what only the operator knows.
+	Kind     string // a machine-readable code from a small, fixed set
+	Source   string // the source's name, if the finding is about a source
+	Handler  string // the handler's name, if the finding is about a handler
+	Problem  string // one sentence that says what is wrong
+	Effect   string // one sentence that states the consequence
+	// Commands fix the problem when run in order. The list is empty if commands alone can't fix it. An uppercase word is
+	// a placeholder that the operator must fill in.
 	Commands []string
-	// Actions are those of the commands that need no input, and alternatives to them.
+	// Actions are the API requests for the commands that need no input, plus alternatives to those commands.
 	Actions []FindingAction
 }
 
 // FindingUnrouted is the kind of finding about messages that reached no handler.
 const FindingUnrouted = "messages_unrouted"
 
-// FindingAction is a request to the operators' API that helps with a finding.
+// FindingAction is a request to the operators' API that helps to resolve a finding.
 type FindingAction struct {
-	Body      map[string]any // as JSON; nil for none
-	Command   string         // does the same in a shell
-	Label     string         // of a button
+	Body      map[string]any // the JSON request body; nil for none
+	Command   string         // the equivalent shell command
+	Label     string         // the text of the button in the console
 	Method    string
-	Operation string // its id in openapi.yaml
-	Path      string // below the API's root
+	Operation string // the operationId in openapi.yaml
+	Path      string // relative to the API's root
 }
 
-// Condition is what decides whether inboxd can work with a database, whatever is in it.
+// Condition contains the properties of a database, apart from its data, that decide whether inboxd can use it.
 type Condition struct {
 	At       time.Time
-	Role     string // that inboxd has there
+	Role     string // the role that inboxd connects as
 	Database string
-	Schema   string // with inboxd's tables or, before the first migration, where they would be
+	Schema   string // the schema that contains inboxd's tables, or will after the first migration
 
-	Standby  bool // it follows another server
-	ReadOnly bool // its transactions are read-only by a setting
-	Pooled   bool // a pooler gives each transaction any session
+	Standby  bool // the server is a replica
+	ReadOnly bool // a setting makes transactions read-only
+	Pooled   bool // a connection pooler may run each transaction in a different session
 
 	Autovacuum  bool
-	Connections int64 // that are taken, of all clients
-	Allowed     int64 // that clients may have
+	Connections int64 // the connections in use by all clients
+	Allowed     int64 // the maximum number of client connections
 
-	Migrated  bool     // inboxd's tables are there
-	MayCreate bool     // tables in the schema
-	Foreign   []string // tables of inboxd that belong to another role
-	Owner     string   // of the first of them
+	Migrated  bool     // inboxd's tables exist
+	MayCreate bool     // the role may create tables in the schema
+	Foreign   []string // inboxd's tables that are owned by another role
+	Owner     string   // the owner of the first table in Foreign
 
-	Timeouts []Timeout // those that break statements off, and are set
-	Slots    []Slot    // replication slots that nobody uses and that keep more WAL than PostgreSQL is to have
+	Timeouts []Timeout // the configured timeouts that cancel statements
+	Slots    []Slot    // inactive replication slots that retain more WAL than PostgreSQL is configured for
 }
 
-// Timeout is a setting of PostgreSQL that breaks off what takes longer.
+// Timeout is a PostgreSQL setting that cancels operations that exceed a time limit.
 type Timeout struct {
 	Name  string
 	Limit time.Duration
-	InURL bool // the database's URL sets it, whatever the server says
+	InURL bool // set in the database URL, which overrides the server's setting
 }
 
 // Slot is a replication slot.
 type Slot struct {
 	Name  string
-	Bytes int64 // of WAL that it keeps
+	Bytes int64 // the amount of WAL that the slot retains
 }
 
-// LatestFailure is one of the latest deliveries that have failed at a handler.
+// LatestFailure is one of a handler's most recently failed deliveries.
 type LatestFailure struct {
 	HandlerID int64
 	Status    Status // FAILED or MANUAL_REQUIRED
 	Error     string
-	Next      time.Time // when it is tried again; far ahead if it isn't
+	Next      time.Time // the time of the next attempt; far in the future if there is none
 }

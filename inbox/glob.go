@@ -6,13 +6,14 @@ import (
 	"strings"
 )
 
-// Match reports whether a glob stands for a name. It stands for itself, letter for letter, and for what path.Match
-// reads in it; a lone "*" is every name. Square brackets are plain text as well as a class of characters, since
-// vendors have event types with brackets: "account[merchant].*" stands for "account[merchant].closed", and for
-// "accountm.closed". So no text is malformed.
+// Match reports whether name matches glob. A name matches if it equals the glob, if path.Match matches it, or if the
+// glob is "*".
+//
+// Square brackets match both literally and as a character class, because some vendors use brackets in event types:
+// "account[merchant].*" matches "account[merchant].closed" and "accountm.closed". No glob is malformed.
 func Match(glob, name string) bool {
 	if glob == "*" || glob == name {
-		// path.Match stops a star at "/"; a lone star means everything.
+		// In path.Match, "*" doesn't match "/". Here a single "*" matches everything.
 		return true
 	}
 	if ok, err := path.Match(glob, name); ok && err == nil {
@@ -25,7 +26,7 @@ func Match(glob, name string) bool {
 	return ok && err == nil
 }
 
-// matchesAny reports whether one of the globs stands for the name.
+// matchesAny reports whether name matches any of the globs.
 func matchesAny(globs []string, name string) bool {
 	return slices.ContainsFunc(globs, func(glob string) bool { return Match(glob, name) })
 }

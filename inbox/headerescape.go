@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// StorableHeader returns a header of a queue or an outbox in a form that Headers can store. A name or value that would
-// break its line is escaped as it is for HTTP; all others are returned as they are.
+// StorableHeader converts a header from a queue or an outbox to a form that Headers can store. A name or value that
+// would break the line format is escaped with HTTPHeaderName or HTTPHeaderValue. Others are returned unchanged.
 func StorableHeader(name, value string) (string, string) {
 	if name == "" || strings.ContainsAny(name, " :\r\n\x00") {
 		name = HTTPHeaderName(name)
@@ -18,8 +18,8 @@ func StorableHeader(name, value string) (string, string) {
 	return name, value
 }
 
-// HTTPHeaderName returns a name that is a token (RFC 9110, section 5.6.2). Other bytes are percent-encoded, and the
-// empty name becomes "%".
+// HTTPHeaderName converts name to a valid HTTP token (RFC 9110, section 5.6.2). Bytes that a token can't contain are
+// percent-encoded, and the empty name becomes "%".
 func HTTPHeaderName(name string) string {
 	if name == "" {
 		return "%"
@@ -43,8 +43,8 @@ func isNotToken(r rune) bool {
 	return !isAlphanumeric && r != '-' && !strings.ContainsRune("!#$%&'*+.^_`|~", r)
 }
 
-// HTTPHeaderValue returns a value that HTTP can carry (RFC 9110, section 5.5). One with a control character other than
-// tab becomes base64 between colons, which is a byte sequence of RFC 9651.
+// HTTPHeaderValue converts value to a valid HTTP field value (RFC 9110, section 5.5). A value with a control character
+// other than tab is encoded as base64 between colons, which is the byte sequence format of RFC 9651.
 func HTTPHeaderValue(value string) string {
 	for i := range len(value) {
 		if c := value[i]; c < ' ' && c != '\t' || c == 0x7f {

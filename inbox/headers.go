@@ -9,33 +9,34 @@ import (
 	"unicode/utf8"
 )
 
-// Headers are what is kept of a message's headers, as the database has them: lines "Name: value\r\n", the values byte
-// for byte. Notes stand in front: lines that say what is known of the message beside its request. Their names begin
-// with a colon, which no header's name does, so they are never passed on. Columns of their own would cost more on the
-// way in.
+// Headers are a message's headers in the form that the database stores: "Name: value\r\n" lines with the values
+// unchanged.
+//
+// The headers are preceded by notes, which are lines of metadata that inboxd adds. A note's name starts with a colon.
+// No header name does, so notes are never forwarded. Storing this metadata in separate columns would slow down ingest.
 type Headers []byte
 
-// The names of notes, in the order in which they stand.
+// The names of the notes, in the order in which they are stored.
 const (
-	noteFailed      = ":failed"       // a handler's number and why its expression failed; one line for each
-	noteDifferent   = ":different"    // the message that has the id that this one came with, and another body
-	noteContentType = ":content-type" // the Content-Type as it came, if it isn't UTF-8 and no text column takes it
-	noteDerived     = ":derived"      // message_id, if the provider sent none that could be used
+	noteFailed      = ":failed"       // a handler's id and why its expression failed; one line per handler
+	noteDifferent   = ":different"    // the stored message that had this message's id and a different body
+	noteContentType = ":content-type" // the original Content-Type, if it isn't valid UTF-8 for a text column
+	noteDerived     = ":derived"      // "message_id", if the provider sent no usable id
 	noteSecret      = ":secret"       // the id of the secret that verified the message
-	noteTombstone   = ":tombstone"    // 1, if the body is null
-	noteOriginal    = ":original"     // what the producer of a queue's message wrote; see QueueOriginal
+	noteTombstone   = ":tombstone"    // "1" if the body is null
+	noteOriginal    = ":original"     // a queue message as its producer wrote it; see QueueOriginal
 )
 
 const lineEnd = "\r\n"
 
-// Notes are those of a message that comes from a request.
+// Notes is the metadata that is stored with a message that arrived in an HTTP request.
 type Notes struct {
-	ContentType string // as it came; noted if it isn't UTF-8
-	Derived     bool   // the message's id was made of the request
-	SecretID    string // of the secret that verified it; "" if none did
+	ContentType string // as received; stored as a note only if it isn't valid UTF-8
+	Derived     bool   // the message's id was derived from the request
+	SecretID    string // the id of the secret that verified the request; "" if none did
 }
 
-// NewHeaders writes notes and those of a request's headers that are kept, sorted by name.
+// NewHeaders encodes the notes, followed by the request headers for which isKept returns true, sorted by name.
 func NewHeaders(n Notes, header map[string][]string, isKept func(name string) bool) Headers {
 	var room [128]byte
 	notes := n.appendTo(room[:0])
@@ -72,12 +73,12 @@ func (n Notes) appendTo(h Headers) Headers {
 	return h
 }
 
-// Append adds a header. Neither its name nor its value may have a line's end.
+// Append adds a header. The name and the value must not contain line breaks.
 func (h Headers) Append(name, value string) Headers {
 	return append(append(append(append(h, name...), ": "...), value...), lineEnd...)
 }
 
-// All yields the headers in their order, without the notes.
+// All yields the headers in their stored order, without the notes.
 func (h Headers) All() iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
 		for line := range strings.Lines(string(h[h.notes():])) {
@@ -89,8 +90,9 @@ func (h Headers) All() iter.Seq2[string, string] {
 	}
 }
 
-// Masked returns the headers as people may see them: without what proves anything. signature is the header in which
-// the source's requests prove themselves; "" for none but those that IsSecretHeader knows.
+// Masked returns the headers with the values of credentials and signatures replaced by "***", for display to users. It
+// masks the headers that IsSecretHeader matches and the header named by signature, which carries the source's
+// signature. signature may be "".
 func (h Headers) Masked(signature string) Headers {
 	masked := h.shownNotes()
 	for name, value := range h.All() {
@@ -102,7 +104,7 @@ func (h Headers) Masked(signature string) Headers {
 	return masked
 }
 
-// Shown returns the headers without those that Masked masks.
+// Shown is like Masked, but omits the secret headers instead of masking their values.
 func (h Headers) Shown(signature string) Headers {
 	shown := h.shownNotes()
 	for name, value := range h.All() {
@@ -113,7 +115,8 @@ func (h Headers) Shown(signature string) Headers {
 	return shown
 }
 
-// shownNotes returns a copy of the notes without the last one, the original, which repeats the values of headers.
+// shownNotes returns a copy of the notes without noteOriginal, which is always last and contains unmasked header
+// values.
 func (h Headers) shownNotes() Headers {
 	notes := h[:h.notes()]
 	last := bytes.LastIndex(bytes.TrimSuffix(notes, []byte(lineEnd)), []byte("\n")) + 1
@@ -123,13 +126,13 @@ func (h Headers) shownNotes() Headers {
 	return slices.Clone(notes)
 }
 
-// SecretID returns the id of the secret that verified the message; "" if that isn't known.
+// SecretID returns the id of the secret that verified the message, or "" if it is unknown.
 func (h Headers) SecretID() string { return h.note(noteSecret) }
 
-// IsDerived reports whether the message's id was made here.
+// IsDerived reports whether inboxd derived the message's id from the request.
 func (h Headers) IsDerived() bool { return h.note(noteDerived) != "" }
 
-// DifferentFrom returns the message that had the id of this one first; 0 for none.
+// DifferentFrom returns the earlier message that had this message's id and a different body, or 0 if there is none.
 func (h Headers) DifferentFrom() int64 {
 	from, _ := strconv.ParseInt(h.note(noteDifferent), 10, 64)
 	return from
@@ -140,7 +143,7 @@ func (h Headers) withDifferentFrom(from int64) Headers {
 	return slices.Concat(failures, Headers(nil).Append(noteDifferent, strconv.FormatInt(from, 10)), rest)
 }
 
-// ExpressionFailures returns those of when the message came.
+// ExpressionFailures returns the handler expressions that failed when the message was routed.
 func (h Headers) ExpressionFailures() []ExpressionFailure {
 	var failures []ExpressionFailure
 	for bytes.HasPrefix(h, []byte(noteFailed+": ")) {
@@ -152,7 +155,7 @@ func (h Headers) ExpressionFailures() []ExpressionFailure {
 	return failures
 }
 
-// withFailures notes these failures in place of earlier ones.
+// withFailures replaces the notes about failed expressions with the given failures.
 func (h Headers) withFailures(failures []ExpressionFailure) Headers {
 	_, rest := h.cutFailures()
 	if len(failures) == 0 {
@@ -173,7 +176,7 @@ func (h Headers) cutFailures() (failures, rest Headers) {
 	return h[:len(h)-len(rest)], rest
 }
 
-// note returns the text of a note; "" if it isn't there.
+// note returns the value of the named note, or "" if there is no such note.
 func (h Headers) note(name string) string {
 	for line := range bytes.SplitSeq(h[:h.notes()], []byte(lineEnd)) {
 		if text, ok := bytes.CutPrefix(line, []byte(name+": ")); ok {
@@ -183,7 +186,7 @@ func (h Headers) note(name string) string {
 	return ""
 }
 
-// notes returns where the notes end.
+// notesEnd returns the offset at which the notes end and the headers begin.
 func (h Headers) notes() int {
 	rest := h
 	for bytes.HasPrefix(rest, []byte(":")) {

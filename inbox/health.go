@@ -2,99 +2,99 @@ package inbox
 
 import "time"
 
-// HealthState answers whether a source or a handler works.
+// HealthState summarizes whether a source or a handler is working.
 type HealthState string
 
-// The states. docs/health.md has the rules.
+// The health states. docs/health.md describes the rules.
 const (
-	HealthFailing  HealthState = "failing"  // its messages don't get through
-	HealthUnknown  HealthState = "unknown"  // it couldn't be measured lately
-	HealthPaused   HealthState = "paused"   // an operator has paused or disabled it
-	HealthDegraded HealthState = "degraded" // it works, but some messages are late, failed or left behind
+	HealthFailing  HealthState = "failing"  // messages are not getting through
+	HealthUnknown  HealthState = "unknown"  // there is no recent measurement
+	HealthPaused   HealthState = "paused"   // an operator has paused the handler or disabled the source
+	HealthDegraded HealthState = "degraded" // working, but some messages are delayed, failed or undelivered
 	HealthHealthy  HealthState = "healthy"
-	HealthIdle     HealthState = "idle" // nothing is owed, and no message has got through lately
+	HealthIdle     HealthState = "idle" // no work is pending, and no message was processed recently
 )
 
 // Health is the state of a source or a handler, with the reasons.
 type Health struct {
 	State    HealthState
-	Since    time.Time // zero if that isn't known
-	Findings []Finding // the worst first
+	Since    time.Time // when the state began; zero if unknown
+	Findings []Finding // most serious first
 }
 
-// Subject is a source or a handler. The other number is 0.
+// Subject identifies a source or a handler. The other id is 0.
 type Subject struct{ SourceID, HandlerID int64 }
 
-// Assessment is the health of one subject.
+// Assessment is the computed health of one source or handler.
 type Assessment struct {
 	Subject
 	Name string
 	Health
-	Wait Wait // to be stored for the next assessment
+	Wait Wait // stored as input for the next assessment
 }
 
-// Wait is work that is owed and hasn't moved. The zero Wait means that nothing is owed.
+// Wait tracks pending work in order to detect that it makes no progress. The zero Wait means that no work is pending.
 type Wait struct {
-	Since  time.Time // when it last moved, or was first seen
-	Count  int64     // the lowest since then
-	Oldest time.Time // of the oldest item; zero if that isn't known
+	Since  time.Time // when the work last made progress, or was first seen
+	Count  int64     // the lowest number of pending items since then
+	Oldest time.Time // the time of the oldest pending item; zero if unknown
 }
 
-// HealthRecord is what the leader stores of a subject from one assessment to the next.
+// HealthRecord is the state that the leader stores for a source or handler between assessments.
 type HealthRecord struct {
 	Subject
 	State HealthState
 	Since time.Time
 	Wait  Wait
 
-	// Announced is the latest notice of a problem that hasn't been followed by one of a recovery; "" for none.
+	// Announced is the type of the latest problem notice. It is "" if there was none, or if a recovery notice followed.
 	Announced NoticeType
-	// ChangedAt is since when the health has differed from what was announced; zero while it doesn't.
+	// ChangedAt is when the health began to differ from the announced state. It is zero while they agree.
 	ChangedAt time.Time
 }
 
-// Vitals are the measurements by which health is judged.
+// Vitals are the measurements from which health is computed.
 type Vitals struct {
-	Stats    // without rates and sums; of the parking places those of blocked keys and of the quarantine
+	Stats    // without rates and totals; Parking has only blocked keys and the quarantine
 	Failures []LatestFailure
-	Activity map[int64]Activity // by handler
-	Unrouted []UnroutedType     // by source, the most frequent first
+	Activity map[int64]Activity // by handler id
+	Unrouted []UnroutedType     // grouped by source, most frequent type first
 	Records  map[Subject]HealthRecord
-	Led      bool // an instance leads, so the records are up to date
+	Led      bool // there is an active leader, so Records is up to date
 }
 
-// Activity is what a handler's latest attempts came to.
+// Activity summarizes a handler's most recent attempts.
 type Activity struct {
-	At       time.Time // of the latest attempt
-	DoneAt   time.Time // of the latest success
-	FailedAt time.Time // of the latest AttemptFailed
-	Recent   string    // a letter for each of the latest attempts, the latest last
+	At       time.Time // the time of the latest attempt
+	DoneAt   time.Time // the time of the latest success
+	FailedAt time.Time // the time of the latest AttemptFailed
+	Recent   string    // one character per recent attempt, newest last
 }
 
-// The letters of Activity.Recent, and how many it has at most.
+// The characters used in Activity.Recent, and its maximum length.
 const (
 	AttemptDone    = "+"
 	AttemptFailed  = "-"
-	AttemptRefused = "r" // the handler's own code has refused a message that it had refused before
+	AttemptRefused = "r" // the handler's own code rejected a message that it had already rejected
 	RecentAttempts = 20
 )
 
-// UnroutedType is the stored messages of one source and type that no handler has had.
+// UnroutedType counts the stored messages of one source and type that were never routed to a handler.
 type UnroutedType struct {
 	SourceID int64
 	Type     string
 	Count    Count
-	Oldest   time.Time // when the oldest of those that were counted was received
+	Oldest   time.Time // when the oldest counted message was received
 }
 
-// IgnoresUnrouted reports whether the source leaves messages of a type without a handler on purpose.
+// IgnoresUnrouted reports whether the source is configured to expect no handler for messages of this type.
 func (s *Source) IgnoresUnrouted(messageType string) bool {
 	return matchesAny(s.IgnoreUnrouted, messageType)
 }
 
-// UnroutedCursor is how far unrouted messages have been collected. The zero value begins again.
+// UnroutedCursor records how far the scan for unrouted messages has progressed. The zero value restarts the scan.
 type UnroutedCursor struct {
-	After     int64     // the number of a message
-	Changes   int64     // differs once an operator has done anything, such as a replay
-	CheckedAt time.Time // when all that were collected were last looked up
+	After     int64     // the scan continues after this message id
+	Changes   int64     // changes whenever an operator performs an action, such as a replay
+	CheckedAt time.Time // when the messages found so far were last rechecked
 }

@@ -2,10 +2,10 @@ package inbox
 
 import "time"
 
-// JobAction is what a job does to each delivery that its filter chooses.
+// JobAction is what a job does to each delivery that matches its filter.
 type JobAction string
 
-// The actions of jobs. The first three are for what is parked; a retry can take what is FAILED, too.
+// The job actions. The first three apply to parked deliveries. JobRetry also applies to FAILED deliveries.
 const (
 	JobRetry   JobAction = "retry"
 	JobDone    JobAction = "done"
@@ -13,67 +13,69 @@ const (
 	JobReplay  JobAction = "replay"
 )
 
-// JobStatus is where a job stands.
+// JobStatus is the state of a job.
 type JobStatus string
 
-// The statuses of jobs.
+// The job statuses.
 const (
 	JobRunning   JobStatus = "running"
-	JobEnded     JobStatus = "done" // it has come to the end
+	JobEnded     JobStatus = "done" // the job processed all matching deliveries
 	JobCancelled JobStatus = "cancelled"
 	JobFailed    JobStatus = "failed"
 )
 
-// Job acts on many deliveries: on all that its filter chose when it was created, from the oldest message
-// up. What comes, fails or ends later is left alone.
+// Job is a bulk operation. It acts on all deliveries that matched its filter when it was created, oldest message
+// first. It ignores deliveries that are created, fail or finish later.
 type Job struct {
 	ID     int64
 	Action JobAction
-	// Filter chooses. Its Status is MANUAL_REQUIRED, and a retry may have FAILED Also; of a replay it is DONE, DISCARDED,
-	// UNROUTED or DUPLICATE. Its Within is what the author could reach when the job was created.
+	// Filter selects the deliveries. For a replay, its Status is DONE, DISCARDED, UNROUTED or DUPLICATE. For other
+	// actions it is MANUAL_REQUIRED, and a retry may add FAILED in Also. Within is the access that the job's creator had
+	// when the job was created.
 	Filter Filter
-	// ToHandler is the only handler that a replay goes to; 0 is each that had the message or, where it reached
-	// none, each that subscribes to it now. If the filter has another handler, ToHandler gets what that one had, and has
-	// never had itself.
+	// ToHandler restricts a replay to one handler. If it is 0, a message is replayed to each handler that had a delivery
+	// of it or, if there was none, to each handler that subscribes to it now. If the filter names a different handler,
+	// ToHandler gets the messages that the filter's handler had and that ToHandler never had.
 	ToHandler int64
-	Pace      int // deliveries per second at most; 0 is no limit
+	Pace      int // the maximum number of deliveries per second; 0 means no limit
 	By        Actor
 
 	Status     JobStatus
-	Error      string // why it failed, or why it skipped what the database refused
+	Error      string // why the job failed, or why it skipped rows that the database rejected
 	CreatedAt  time.Time
-	FinishedAt time.Time // zero while it runs
-	Selected   int64     // chosen so far: moved or skipped
+	FinishedAt time.Time // zero while the job is running
+	Selected   int64     // the deliveries matched so far: Moved plus Skipped
 	Moved      int64
-	Skipped    int64 // had moved on when their turn came, or were refused
+	Skipped    int64 // deliveries that had changed in the meantime, or that the database rejected
 
-	// Numbers of messages: it goes from about Bottom up to below Top, and has dealt with all up to Cursor.
+	// These are message ids. The job runs from approximately Bottom up to, but not including, Top. It has processed all
+	// messages up to Cursor.
 	Top, Bottom, Cursor int64
-	Fence               int64         // the latest claim_seq at creation
-	Wait                time.Duration // until the pace allows the next page, when the row was read
-	Broken              bool          // this instance can't read its filter
+	Fence               int64         // the latest claim_seq when the job was created
+	Wait                time.Duration // how long until Pace allows the next page, as of when the row was read
+	Broken              bool          // this instance can't decode the job's filter
 
-	// How many numbers between Bottom and Top were left out by jumps of the sequence, and how many of them are below
-	// Cursor.
+	// Gap is the number of ids between Bottom and Top that were skipped by jumps of the id sequence. GapPassed is the
+	// number of those ids that are below Cursor.
 	Gap, GapPassed int64
 
-	// Names of what the filter and ToHandler number.
+	// The names of the filter's source and handler, and of ToHandler.
 	Source, Handler, ToHandlerName string
 }
 
-// Progress is how far a job has come, from 0 to 1, by position among the numbers of messages.
+// Progress returns the job's progress from 0 to 1, based on the position of Cursor in the range of message ids.
 func (j *Job) Progress() float64 {
 	if j.Status == JobEnded || j.Top-j.Gap <= j.Bottom {
 		return 1
 	}
 	come := float64(max(j.Cursor, j.Bottom)-j.Bottom-j.GapPassed) / float64(j.Top-j.Bottom-j.Gap)
-	if !j.Filter.OldestFirst { // from Top down
+	if !j.Filter.OldestFirst { // jobs of older builds run from Top down to Bottom
 		come = 1 - come
 	}
 	return come
 }
 
-// JobMessage is a message of which a job acts on deliveries.
+// JobMessage is a message with the deliveries that a job has selected.
 type JobMessage struct {
 	ID         int64
 	SourceID   int64
@@ -82,57 +84,59 @@ type JobMessage struct {
 	Items      []JobItem
 }
 
-// JobItem is a delivery as it was chosen. It is only moved if it is still so.
+// JobItem is the state of a delivery when the job selected it. The job changes the delivery only if it is still in
+// that state.
 type JobItem struct {
 	HandlerID int64
 	ClaimSeq  int64
-	ReplayNo  int // of its latest run, or NeverHad
+	ReplayNo  int // of the delivery's latest run, or NeverHad
 
-	OrderingKey string // JobReplay: names the lane that it comes into; "" without one
+	OrderingKey string // for JobReplay: the lane that the delivery joins; "" for none
 }
 
-// NeverHad takes the place of a JobItem's ReplayNo where the handler never had the message.
+// NeverHad is the value of JobItem.ReplayNo if the handler has never had a delivery of the message.
 const NeverHad = -1
 
-// JobSelection is what a job acts on next, the oldest message first. Messages may be none and the job go on,
-// since a selection looks at a bounded number of rows.
+// JobSelection is the next batch of messages for a job, oldest first. Each selection scans a limited number of rows,
+// so Messages can be empty even though the job is not finished.
 type JobSelection struct {
 	Messages []JobMessage
-	Next     int64 // the cursor after them; 0 where nothing is left
+	Next     int64 // the cursor after these messages; 0 if no messages are left
 }
 
-// JobPage is what a job does in one transaction.
+// JobPage is the work that a job does in one transaction.
 type JobPage struct {
-	Messages []JobMessage // with whole messages, so that a number says how far it has come
-	Cursor   int64        // after them; 0 ends the job
-	Refused  string       // if it is set, the messages are skipped, and this is why
+	Messages []JobMessage // a message is never split across pages, so a message id can serve as the cursor
+	Cursor   int64        // the cursor after these messages; 0 finishes the job
+	Refused  string       // if set, the messages are skipped for this reason
 }
 
-// JobPlan is what a job would do: a dry run.
+// JobPlan is the result of a job's dry run.
 type JobPlan struct {
 	Deliveries int
-	AtLeast    bool // counting stopped at its bound: there may be more
+	AtLeast    bool // counting stopped at its limit, so there may be more
 	Groups     []JobGroup
-	// Instead is what the filter finds in other statuses, if nothing would be moved: the unfinished deliveries.
+	// Instead is set if the job would change nothing. It counts the unfinished deliveries that match the filter except
+	// for their status.
 	Instead []Unfinished
 }
 
-// Unfinished is how many deliveries there are of a status.
+// Unfinished is the number of unfinished deliveries with one status.
 type Unfinished struct {
 	Status        Status
 	Deliveries    int
-	AtLeast       bool      // counting stopped at its bound
-	NextRetryTime time.Time // the earliest of those that are PENDING or FAILED
+	AtLeast       bool      // counting stopped at its limit, so there may be more
+	NextRetryTime time.Time // the earliest next attempt of the PENDING or FAILED deliveries
 }
 
-// JobGroup is how many deliveries of a type a job would move at a handler.
+// JobGroup is the number of deliveries that a job would change, for one handler and message type.
 type JobGroup struct {
 	Handler     string
 	MessageType string
 	Deliveries  int
 }
 
-// JobRoom is how many deliveries a job may add to a handler without getting in the way of others.
+// JobRoom is the number of deliveries that a job may add to a handler's backlog without delaying other deliveries.
 type JobRoom struct {
 	HandlerID int64
 	Room      int

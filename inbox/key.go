@@ -8,17 +8,17 @@ import (
 	"unicode/utf8"
 )
 
-// MaxKey is the most bytes that a message's id, its type and its keys have in the database.
+// MaxKey is the maximum length in bytes of a message's stored id, type and keys.
 const MaxKey = 512
 
-// keyBeginning is how many bytes of a hashed key stay readable.
+// keyPrefixLen is the number of leading bytes of a hashed key that stay readable.
 const keyBeginning = 128
 
-// StoredKey returns an ordering key or a business key as it is stored and looked up. A key that the database takes is
-// returned as it is, and so is a result of StoredKey. Any other key becomes its beginning, with "?" for each byte or
-// character that can't be printed, then "~sha256:" and the SHA-256 of the whole key in hex.
+// StoredKey returns the form in which an ordering key or a business key is stored and looked up. A key that the
+// database accepts is returned unchanged, so StoredKey is idempotent. Any other key is replaced by its prefix, then
+// "~sha256:", then the hex SHA-256 of the whole key. In the prefix, "?" replaces each unprintable byte or character.
 //
-// The result must never change: stored messages have it.
+// This format must never change, because stored messages use it.
 func StoredKey(key string) string {
 	if WhyUnstorable(key) == "" {
 		return key
@@ -37,8 +37,8 @@ func StoredKey(key string) string {
 	return stored.String() + "~sha256:" + hex.EncodeToString(sum[:])
 }
 
-// WhyUnstorable says why the database doesn't take a text as an id, a type or a key, such as "has more than 512 bytes".
-// It returns "" if the database does. The answer repeats nothing of the text.
+// WhyUnstorable returns why a text can't be stored as an id, a type or a key, such as "has more than 512 bytes". It
+// returns "" if the text can be stored. The result never quotes the text.
 func WhyUnstorable(text string) string {
 	switch {
 	case len(text) > MaxKey:

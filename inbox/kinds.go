@@ -7,23 +7,23 @@ import (
 	"strings"
 )
 
-// SourceKind is how the messages of a source come in.
+// SourceKind says how a source receives its messages.
 type SourceKind string
 
 // The kinds of sources.
 const (
-	SourceRequests SourceKind = "requests" // its provider sends requests to its URL
-	SourceOutbox   SourceKind = "outbox"   // a relay reads them from a service's database
-	SourceQueue    SourceKind = "queue"    // a reader takes them from a message queue
+	SourceRequests SourceKind = "requests" // the provider sends HTTP requests to the source's URL
+	SourceOutbox   SourceKind = "outbox"   // a relay reads the messages from a service's database
+	SourceQueue    SourceKind = "queue"    // a reader consumes the messages from a message queue
 )
 
-// ProviderQueue is the sheet for messages of a queue as the broker has them.
+// ProviderQueue names the sheet that reads a queue's messages as the broker delivers them.
 const ProviderQueue = "queue"
 
-// sourceKinds has the providers whose sources take no requests.
+// sourceKinds lists the providers whose sources don't accept HTTP requests.
 var sourceKinds = map[string]SourceKind{ProviderOutbox: SourceOutbox}
 
-// Kind returns how the source's messages come in.
+// Kind returns how the source receives its messages.
 func (s *Source) Kind() SourceKind {
 	if s.Queue != "" {
 		return SourceQueue
@@ -37,28 +37,30 @@ func (s *Source) Kind() SourceKind {
 // TakesRequests reports whether a provider sends the source's messages to its URL. Otherwise inboxd fetches them.
 func (s *Source) TakesRequests() bool { return s.Kind() == SourceRequests }
 
-// OtherWay says how to bring a message to a source that takes no requests; "" for one that does.
+// OtherWay returns instructions for sending a message to a source that doesn't accept HTTP requests. It returns "" for
+// a source that does.
 func (s *Source) OtherWay() string {
 	switch s.Kind() {
 	case SourceOutbox:
-		return "inboxd fetches what a service writes into its outbox. To send something, write an event there:\n" +
+		return "inboxd reads events from a service's outbox. To send a message, insert an event there:\n" +
 			`  psql SERVICE_DATABASE_URL -c "INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', '{}')"`
 	case SourceQueue:
 		return "inboxd reads the queue " + MaskURL(s.Queue, s.Credentials) + ". " +
-			"To send something, write a message there with the broker's own tools"
+			"To send a message, publish it there with the broker's own tools"
 	}
 	return ""
 }
 
-// Function returns the name of the function that the handler is, if its URL is func:NAME: one of the program that
-// inboxd is built into.
+// Function returns NAME if the handler's URL is func:NAME. Such a handler is a Go function of the program that embeds
+// inboxd.
 func (h *Handler) Function() (name string, ok bool) { return strings.CutPrefix(h.URL, "func:") }
 
-// ErrHandlerURL is what CheckHandlerURL refuses a text with.
+// ErrHandlerURL is the error that CheckHandlerURL returns for an invalid URL.
 var ErrHandlerURL = errors.New(
-	"must be an http or https URL with a host, without user, password and fragment, or func:NAME, or the URL of a queue")
+	"must be an http or https URL with a host and without a user, password or fragment, or func:NAME, or the URL of " +
+		"a queue")
 
-// CheckHandlerURL refuses what can't be the URL of a handler.
+// CheckHandlerURL returns ErrHandlerURL if text is not a valid handler URL.
 func CheckHandlerURL(text string) error {
 	if name, ok := (&Handler{URL: text}).Function(); ok && IsName(name) || IsWebURL(text) || IsQueueURL(text) {
 		return nil
@@ -68,10 +70,11 @@ func CheckHandlerURL(text string) error {
 
 var namePattern = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,62}$`)
 
-// IsName reports whether a source, handler or function can have the name.
+// IsName reports whether text is a valid name for a source, handler or function.
 func IsName(text string) bool { return namePattern.MatchString(text) }
 
-// IsWebURL reports whether a text is an http or https URL with a host, and nothing that a list should not show.
+// IsWebURL reports whether text is an http or https URL with a host. It must have no user, password or fragment,
+// because URLs are shown in lists.
 func IsWebURL(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != "" && u.User == nil &&

@@ -2,48 +2,49 @@ package inbox
 
 import "time"
 
-// LedgerFilter says which rows of a ledger a list holds. Zero values don't filter.
+// LedgerFilter selects rows of a ledger, that is, of the history of failed attempts or of outcomes. Fields with zero
+// values don't filter.
 type LedgerFilter struct {
 	SourceID       int64
 	HandlerID      int64
-	Message        int64     // its number
-	Class          Class     // of attempts only
-	Result         Status    // of outcomes only
-	ResponseStatus int       // the handler's answer
-	From, To       time.Time // finished at From or later, before To
+	Message        int64     // the message's numeric id
+	Class          Class     // applies to attempts only
+	Result         Status    // applies to outcomes only
+	ResponseStatus int       // the HTTP status of the handler's response
+	From, To       time.Time // the finish time: From is inclusive, To is exclusive
 	Within         *Reach
 }
 
-// LedgerPosition is where a page of a ledger ended; zero is the beginning.
+// LedgerPosition is a cursor into a list of attempts or outcomes. The zero value is the start of the list.
 type LedgerPosition struct {
 	FinishedAt time.Time
 	DeliveryID
 	ClaimSeq int64
 }
 
-// LedgerPage is one page of a ledger, the latest first.
+// LedgerPage is one page of attempts or outcomes, newest first.
 type LedgerPage[T any] struct {
 	Items []T
-	// Next is the position that the following page continues after; zero where the list has ended. Items may
-	// be few or none and the list go on, since a page looks at a bounded number of rows.
+	// Next is the cursor for the next page, or zero on the last page. Each page scans a limited number of rows, so a page
+	// can be short or empty even though more pages follow.
 	Next LedgerPosition
 }
 
-// AttemptEntry is a failed attempt, with whose it was.
+// AttemptEntry is a failed attempt, with the delivery that it belongs to.
 type AttemptEntry struct {
 	DeliveryID
-	Handler string // its name
-	Source  string // its name
+	Handler string // the handler's name
+	Source  string // the source's name
 	Attempt
 }
 
-// OutcomeEntry tells how a delivery ended, or that a message reached no handler: then the handler is 0.
+// OutcomeEntry records how a delivery ended. If the handler id is 0, it records that a message reached no handler.
 type OutcomeEntry struct {
 	DeliveryID
-	Handler    string // its name
-	Source     string // its name
+	Handler    string // the handler's name
+	Source     string // the source's name
 	ReceivedAt time.Time
-	ClaimedAt  time.Time // of the claim that ended it; zero where none did
-	DupOf      int64     // DUPLICATE: the message that has the business key
+	ClaimedAt  time.Time // the time of the claim that finished the delivery; zero if no claim did
+	DupOf      int64     // for DUPLICATE: the earlier message with the same business key
 	Outcome
 }

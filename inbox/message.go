@@ -8,34 +8,34 @@ import (
 
 // Message is one event as it is stored. (SourceID, MessageID) is unique.
 type Message struct {
-	ID          int64     // number of the message; 0 until it is stored
-	ReceivedAt  time.Time // the database's time of the commit's statement; zero until stored
+	ID          int64     // the number that inboxd assigns; 0 until the message is stored
+	ReceivedAt  time.Time // the database's time of the insert; zero until the message is stored
 	SourceID    int64
 	MessageID   string    // the provider's id of the event, 1 to 512 bytes of UTF-8 without NUL
-	MessageType string    // "" where the provider sends none
-	EventTime   time.Time // when the provider says that it happened; zero if it doesn't say
-	BizKey      string    // names the business fact, which comes once; "" if the source has no key for the type
-	BizScope    string    // what the key is unique in, beside the type: a name that sources share; "" for the source alone
-	OrderingKey string    // "" if the message belongs to no order
-	ContentType string    // as received, but for what isn't UTF-8; see ReceivedType
-	Headers     Headers   // those of the request that are kept
-	Body        []byte    // the exact bytes
+	MessageType string    // "" if the provider sends none
+	EventTime   time.Time // when the event happened according to the provider; zero if not given
+	BizKey      string    // deduplicates by business fact; "" if the source defines no key for this type
+	BizScope    string    // BizKey is unique per type in this scope, which sources can share; "" means this source
+	OrderingKey string    // "" if the message needs no ordering
+	ContentType string    // as received, with invalid UTF-8 replaced; see ReceivedType
+	Headers     Headers   // the request headers that are stored
+	Body        []byte    // exactly as received
 	BodyHash    [16]byte  // the first 16 bytes of the body's SHA-256
-	// Compared returns what counts of a body when two messages have one id; nil if all of it does. It is given bodies
-	// of this source, of now or as they were stored.
+	// Compared returns the part of a body that is compared when two messages have the same id. If it is nil, whole bodies
+	// are compared. It is called with both new and stored bodies of this source.
 	Compared func(body []byte) []byte
-	// FormerID is the id that earlier releases gave the message, if that is another one. If a message with this id and
-	// the same body is stored, this one is its duplicate.
+	// FormerID is the id that earlier releases would have given the message, if it differs from MessageID. If a message
+	// with that id and the same body is stored, this message is a duplicate of it.
 	FormerID string
-	// FormerIDIsSecret says that FormerID holds a secret, whose hash MessageID has instead. Both name the same message,
-	// so FormerID counts whatever the body is. It must not be stored or shown.
+	// FormerIDIsSecret means that FormerID contains a secret, which is hashed in MessageID. Both ids identify the same
+	// message, so a match on FormerID is a duplicate regardless of the body. Such a FormerID must not be stored or shown.
 	FormerIDIsSecret bool
 
-	OwnMessage bool    // another body under MessageID makes a message of its own
-	Routes     []Route // the handlers that subscribe; empty makes the message UNROUTED
+	OwnMessage bool    // store the message separately if MessageID exists with a different body
+	Routes     []Route // the subscribed handlers; if empty, the message is UNROUTED
 }
 
-// ReceivedType returns the Content-Type as it came.
+// ReceivedType returns the Content-Type exactly as it was received, even if it isn't valid UTF-8.
 func (m *Message) ReceivedType() string {
 	if strings.Contains(m.ContentType, "\uFFFD") {
 		if received := m.Headers.note(noteContentType); received != "" {
@@ -45,37 +45,39 @@ func (m *Message) ReceivedType() string {
 	return m.ContentType
 }
 
-// Route names one handler that gets a message.
+// Route identifies one handler to which a message is delivered.
 type Route struct {
 	HandlerID     int64
-	MaxRetryCount int  // copied into the delivery, so a later change of the handler's policy leaves it alone
-	InOrder       bool // it waits for the earlier ones of its lane
+	MaxRetryCount int  // copied to the delivery, so that later changes to the handler don't affect it
+	InOrder       bool // the delivery waits for earlier deliveries in its lane
 
-	// Hold claims the delivery as it is stored, for a processor that has the message at hand. nil leaves it to whoever claims it.
+	// Hold, if set, stores the delivery as already claimed by the local processor, which has the message in memory. If it
+	// is nil, any instance can claim the delivery later.
 	Hold     *Hold
-	ClaimSeq int64 // of that claim; 0 until it is stored, and if nothing was, the message being a duplicate
+	ClaimSeq int64 // the claim's fencing number; 0 until stored, and 0 if the message was a duplicate
 }
 
-// Hold is whose claim a delivery is stored with. Those of one batch differ in their leases only.
+// Hold is the claim with which a new delivery is stored. Within one batch, Holds differ only in Lease.
 type Hold struct {
 	Owner string
 	Token Token
 	Lease time.Duration
 }
 
-// Stored tells what became of one message of a batch.
+// Stored is the result of storing one message of a batch.
 type Stored struct {
-	ID        int64 // the message's number; for a duplicate the first one's, 0 if the two could not be compared
-	Duplicate bool  // (source, message_id) was there already
-	DupOf     int64 // the message that has the business key, if this one was stored as DUPLICATE; else 0
-	// DifferentBody says that a duplicate brought another body than the first, and that it isn't stored.
+	ID        int64 // the message's id; for a duplicate, the original's id, or 0 if they could not be compared
+	Duplicate bool  // (source, message_id) already existed
+	DupOf     int64 // if stored as DUPLICATE, the earlier message with the same business key; otherwise 0
+	// DifferentBody means that the message is a duplicate whose body differs from the original's. That body was not
+	// stored.
 	DifferentBody bool
 }
 
-// FormatMessage returns the public id of a message: its number.
+// FormatMessage returns a message's public id, which is its number in decimal.
 func FormatMessage(id int64) string { return strconv.FormatInt(id, 10) }
 
-// ParseMessage reads a public message id. It fails with ErrNotFound on anything that can't be one.
+// ParseMessage parses a public message id. It returns ErrNotFound if s is not a valid id.
 func ParseMessage(s string) (int64, error) {
 	id, err := strconv.ParseInt(s, 10, 64)
 	if err != nil || id <= 0 {

@@ -2,32 +2,32 @@ package inbox
 
 import "time"
 
-// OwnSource is the name of the source whose messages inboxd makes itself, to tell operators what they should know. Only a
-// handler that names it gets them: "*" stands for the sources that are registered.
+// OwnSource is the name of the built-in source through which inboxd sends notices to operators. A handler receives the
+// notices only if it names this source explicitly: "*" matches only registered sources.
 const OwnSource = "inboxd"
 
 // NoticeType is the type of a message of OwnSource.
 type NoticeType string
 
-// The types.
+// The notice types.
 const (
-	NoticeParked           NoticeType = "delivery.parked" // MANUAL_REQUIRED
+	NoticeParked           NoticeType = "delivery.parked" // deliveries became MANUAL_REQUIRED
 	NoticeBreakerOpened    NoticeType = "breaker.opened"
 	NoticeBreakerClosed    NoticeType = "breaker.closed"
-	NoticeHandlerPaused    NoticeType = "handler.paused" // by inboxd itself
+	NoticeHandlerPaused    NoticeType = "handler.paused" // paused by inboxd, not by an operator
 	NoticeSourceSilent     NoticeType = "source.silent"
-	NoticeSourceRefusing   NoticeType = "source.refusing" // it has accepted nothing since it was registered or changed
+	NoticeSourceRefusing   NoticeType = "source.refusing" // no request accepted since the source was created or changed
 	NoticePartitionMissing NoticeType = "partition.missing"
 	NoticeSnapshotHeld     NoticeType = "snapshot.held"
 	NoticeOutboxParked     NoticeType = "outbox.parked" // tasks of a service's outbox are MANUAL_REQUIRED
-	NoticeQueueWaiting     NoticeType = "queue.waiting" // nothing of a source's queue is stored
-	NoticeQueueHeld        NoticeType = "queue.held"    // what of it can't be read waits in quarantine
+	NoticeQueueWaiting     NoticeType = "queue.waiting" // messages from a source's queue are not being stored
+	NoticeQueueHeld        NoticeType = "queue.held"    // unreadable queue messages are in quarantine
 	NoticeQueueSkipped     NoticeType = "queue.skipped" // the queue removed messages before they were read
 
 	// Changes of health.
 	NoticeHandlerFailing   NoticeType = "handler.failing"
 	NoticeHandlerRecovered NoticeType = "handler.recovered"
-	NoticeSourceStalled    NoticeType = "source.stalled"  // it is failing or unknown
+	NoticeSourceStalled    NoticeType = "source.stalled"  // the source's health is failing or unknown
 	NoticeSourceUnrouted   NoticeType = "source.unrouted" // messages reached no handler
 	NoticeSourceRecovered  NoticeType = "source.recovered"
 
@@ -36,13 +36,13 @@ const (
 
 // Notice is the body of a message of OwnSource.
 type Notice struct {
-	// ID is the message's id: whoever tells the same once more, such as the next leader, tells a duplicate. It begins with
-	// the type and names what happened to whom, and when. Up to 512 bytes.
+	// ID is used as the message's id, so a repeated notice (for example, from the next leader) is a duplicate. It starts
+	// with the type and identifies the event, its subject and its time. It has at most 512 bytes.
 	ID         string     `json:"id"`
 	Type       NoticeType `json:"type"`
-	At         time.Time  `json:"at"`   // the database's time; whoever tells leaves it out
-	Text       string     `json:"text"` // a sentence for people; chats show the field of this name
+	At         time.Time  `json:"at"`   // set by the database; the sender leaves it zero
+	Text       string     `json:"text"` // a readable sentence; chat services display "text"
 	Handler    string     `json:"handler,omitempty"`
 	Source     string     `json:"source,omitempty"`
-	Deliveries []string   `json:"deliveries,omitempty"` // public ids, 100 at most
+	Deliveries []string   `json:"deliveries,omitempty"` // at most 100 public delivery ids
 }

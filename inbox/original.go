@@ -7,25 +7,25 @@ import (
 	"strings"
 )
 
-// QueueOriginal is a queue's message as its producer wrote it, without the body. It is stored beside the message's HTTP
-// headers, which lose spelling, order and types, so that a consumer on another queue gets what the producer wrote.
+// QueueOriginal is a queue message as its producer wrote it, without the body. Converting headers to HTTP loses their
+// spelling, order and types. So the original is stored too, and a handler that is a queue receives it unchanged.
 type QueueOriginal struct {
 	// System names the driver that read the message: "amqp", "kafka" or "nats". Only that driver interprets Native.
 	System    string
 	Headers   []QueueHeader // in the producer's order and spelling
-	Key       []byte        // of a Kafka record; nil for none, which differs from an empty key
+	Key       []byte        // the Kafka record key; nil means no key, which differs from an empty key
 	Tombstone bool          // the body is null, which differs from an empty body
-	Native    []byte        // anything else that the system has, such as AMQP's properties
+	Native    []byte        // other system-specific data, such as AMQP properties
 }
 
-// QueueHeader is a header as a queue has it.
+// QueueHeader is a header in the queue's own form.
 type QueueHeader struct {
 	Name   string
-	Value  []byte // nil for null. Numbers, lists and tables are JSON
-	Native []byte // the value with its type, in the driver's encoding; nil if Value says everything
+	Value  []byte // nil for null; numbers, lists and tables are encoded as JSON
+	Native []byte // the typed value in the driver's encoding; nil if Value is sufficient
 }
 
-// Without returns a copy that lacks the headers for which drop is true. It returns nil for nil.
+// Without returns the original without the headers for which drop returns true. It doesn't modify o, which may be nil.
 func (o *QueueOriginal) Without(drop func(name string) bool) *QueueOriginal {
 	dropped := func(h QueueHeader) bool { return drop(h.Name) }
 	if o == nil || !slices.ContainsFunc(o.Headers, dropped) {
@@ -36,11 +36,11 @@ func (o *QueueOriginal) Without(drop func(name string) bool) *QueueOriginal {
 	return &kept
 }
 
-// WithOriginal returns the headers with a note of what the producer wrote. With nil it returns them as they are.
+// WithOriginal returns the headers with a note that encodes o. If o is nil, it returns the headers unchanged.
 //
-// The note is base64 of the fields system, key and native, and then of each header. A header begins with a number.
-// After 0 follow the fields name, value and native. Any other number is an index in lineForms, plus one. That keeps
-// more rows below the size from which PostgreSQL compresses them.
+// The note is the base64 encoding of the fields System, Key and Native, followed by the headers. Each header starts
+// with a number. If the number is 0, the fields Name, Value and Native follow. Otherwise it is an index into
+// lineForms, plus one. These references keep more rows below the size at which PostgreSQL compresses them.
 func (h Headers) WithOriginal(o *QueueOriginal) Headers {
 	if o == nil {
 		return h
@@ -66,7 +66,8 @@ func (h Headers) WithOriginal(o *QueueOriginal) Headers {
 	return append(append(with, lineEnd...), h[end:]...)
 }
 
-// Original returns what the producer wrote; nil if the message didn't come from a queue, or was stored without it.
+// Original returns the message as its producer wrote it. It returns nil if the message didn't come from a queue, or
+// was stored without its original.
 func (h Headers) Original() *QueueOriginal {
 	note, err := base64.RawStdEncoding.DecodeString(h.note(noteOriginal))
 	if err != nil || len(note) == 0 {
@@ -89,8 +90,8 @@ func (h Headers) Original() *QueueOriginal {
 
 type lineForm struct{ name, value string }
 
-// lineForms returns the first 64 headers, each as it is stored and with its name in lower case. The result must never
-// change: stored notes refer to it.
+// lineForms returns two entries for each of the first 64 headers: one as stored, and one with the name in lower case.
+// This numbering must never change, because stored notes refer to it.
 func (h Headers) lineForms() []lineForm {
 	forms := make([]lineForm, 0, 48)
 	for name, value := range h.All() {
@@ -101,13 +102,13 @@ func (h Headers) lineForms() []lineForm {
 	return forms
 }
 
-// fieldReader reads what appendField has written.
+// fieldReader decodes the fields that appendField encodes.
 type fieldReader struct {
 	rest    []byte
 	damaged bool
 }
 
-// number reads a number up to limit.
+// number reads a varint. It marks the input as damaged if the varint is invalid or exceeds limit.
 func (r *fieldReader) number(limit int) int {
 	number, n := binary.Uvarint(r.rest)
 	if n <= 0 || number > uint64(limit) {
@@ -131,7 +132,7 @@ func (r *fieldReader) field() (field []byte) {
 // IsTombstone reports whether the message came from a queue with a null body.
 func (h Headers) IsTombstone() bool { return h.note(noteTombstone) != "" }
 
-// appendField appends 0 for nil, and otherwise the field's length plus one and its bytes.
+// appendField appends the field's length plus one as a varint, followed by its bytes. A nil field is encoded as 0.
 func appendField(dst, field []byte) []byte {
 	if field == nil {
 		return append(dst, 0)

@@ -6,30 +6,31 @@ import (
 	"time"
 )
 
-// ProviderOutbox is the provider of a source that takes no requests: its events come from the outbox of a service, whose
-// database's URL is its secret.
+// ProviderOutbox is the provider of a source that reads events from a service's outbox instead of accepting requests.
+// The source's secret is the URL of the service's database.
 const ProviderOutbox = "outbox"
 
-// An outbox has two tracks, which are to its relay what handlers are to the processor.
+// An outbox's tasks are split into two tracks. The relay runs a processor that treats each track as a handler with one
+// of these ids.
 const (
-	PlainTasks   int64 = 1 // of no order: relayed by all instances
-	OrderedTasks int64 = 2 // with an ordering key: relayed by one instance, a batch at a time
+	PlainTasks   int64 = 1 // tasks without an ordering key, relayed by all instances
+	OrderedTasks int64 = 2 // tasks with an ordering key, relayed by one instance, one batch at a time
 )
 
-// The statuses of a task that a delivery doesn't have. The others are FAILED, PROCESSING and MANUAL_REQUIRED.
+// The statuses that only outbox tasks have. Tasks also use FAILED, PROCESSING and MANUAL_REQUIRED.
 const (
 	TaskInit    Status = "INIT"
 	TaskSuccess Status = "SUCCESS"
 )
 
-// OutboxSettings is what a source of ProviderOutbox configures.
+// OutboxSettings are the settings of a source whose provider is ProviderOutbox.
 type OutboxSettings struct {
-	Schema string // that has the tables; "" finds them by the search_path of the role
-	Batch  int    // tasks that an instance has under way, of each track
+	Schema string // the schema of the outbox tables; "" uses the role's search_path
+	Batch  int    // the maximum number of tasks in flight per instance and track
 	Keep   time.Duration
 }
 
-// ReadOutboxSettings reads a source's settings, with the defaults for what is missing. Its error is an InvalidError.
+// ReadOutboxSettings parses a source's settings and fills in the defaults. Any error is an *InvalidError.
 func ReadOutboxSettings(s *Source) (OutboxSettings, error) {
 	given := struct {
 		Schema string `json:"schema"`
@@ -40,7 +41,10 @@ func ReadOutboxSettings(s *Source) (OutboxSettings, error) {
 		decoder := json.NewDecoder(bytes.NewReader(s.Settings))
 		decoder.DisallowUnknownFields()
 		if err := decoder.Decode(&given); err != nil {
-			return OutboxSettings{}, &InvalidError{Field: "settings", Detail: "must have no more than schema, a string, batch, a number, and keep, a duration such as 24h"}
+			return OutboxSettings{}, &InvalidError{
+				Field:  "settings",
+				Detail: "may contain only schema (a string), batch (a number) and keep (a duration such as 24h)",
+			}
 		}
 	}
 	keep, err := time.ParseDuration(given.Keep)
@@ -55,18 +59,18 @@ func ReadOutboxSettings(s *Source) (OutboxSettings, error) {
 	return OutboxSettings{Schema: given.Schema, Batch: given.Batch, Keep: keep}, nil
 }
 
-// OutboxState is how a service's outbox does.
+// OutboxState is the current state of a service's outbox.
 type OutboxState struct {
-	Source       string    // its name
-	At           time.Time // of the counts, by the service's database; zero if there never were any
-	Pending      Count     // due and not relayed yet, expired claims included
-	OldestDue    time.Time // when the longest due task became due; zero if none is
+	Source       string    // the source's name
+	At           time.Time // when the counts were taken, by the service database's clock; zero if never
+	Pending      Count     // tasks that are due and not yet relayed, including expired claims
+	OldestDue    time.Time // when the oldest due task became due; zero if none is due
 	Parked       Count
-	OldestParked time.Time // when it was written
-	Problem      string    // why the relay waits; "" if it doesn't
+	OldestParked time.Time // when the oldest parked task was written
+	Problem      string    // why the relay can't proceed; "" if it is working
 	CountError   string    // why the latest count failed; "" if it didn't
 
-	ExposedTo, Revoke string // as the Roles and Revoke of an Exposure; "" if there is none
+	ExposedTo, Revoke string // see Exposure.Roles and Exposure.Revoke; "" if no other role has privileges
 }
 
 // OutboxTask is a parked task of an outbox.
@@ -82,13 +86,14 @@ type OutboxTask struct {
 	BodySize    int
 }
 
-// noteUnusable has the reason why an outbox's event can't be relayed. Such a message is never stored.
+// noteUnusable contains the reason why an outbox event can't be relayed. A message with this note is never stored.
 const noteUnusable = ":unusable"
 
-// MarkUnusable drops the body and the headers of an outbox's event, and keeps the reason, a single line, instead.
+// MarkUnusable marks an outbox event as impossible to relay. It replaces the body and the headers with the reason,
+// which must be a single line.
 func (m *Message) MarkUnusable(why string) {
 	m.Body, m.Headers = nil, Headers(nil).Append(noteUnusable, why)
 }
 
-// WhyUnusable returns the reason that MarkUnusable was given, or "".
+// WhyUnusable returns the reason that was passed to MarkUnusable, or "".
 func (m *Message) WhyUnusable() string { return m.Headers.note(noteUnusable) }

@@ -2,16 +2,16 @@ package inbox
 
 import "time"
 
-// PaceAsk asks for attempts at a handler that has a rate limit.
+// PaceAsk requests permission for attempts to a handler that has a rate limit.
 type PaceAsk struct {
 	HandlerID int64
-	Rate      float64 // attempts a second, of all instances together; more than zero
-	Wanted    int     // at most so many
+	Rate      float64 // attempts per second across all instances; must be positive
+	Wanted    int     // the maximum number of attempts to grant
 }
 
-// Pace is what an instance may attempt at a handler.
+// Pace is the number of attempts that a handler's rate limit grants to an instance.
 type Pace struct {
 	HandlerID int64
-	Given     int           // 0 to what was wanted
-	Next      time.Duration // until there is another one
+	Given     int           // from 0 to PaceAsk.Wanted
+	Next      time.Duration // the time until another attempt is available
 }

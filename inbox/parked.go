@@ -2,24 +2,24 @@ package inbox
 
 import "time"
 
-// ClassUnknown takes the place of a class that wasn't recorded: another release parked the delivery.
+// ClassUnknown is used when no class was recorded, because a different release parked the delivery.
 const ClassUnknown Class = "unknown"
 
-// NoAnswer takes the place of a response status in filters for which 0 is any.
+// NoAnswer matches attempts without a response in filters, where a status of 0 matches any attempt.
 const NoAnswer = -1
 
-// ParkedCause is what is parked at a handler because the last attempts failed in the same way.
+// ParkedCause is a group of one handler's parked deliveries whose last attempts failed in the same way.
 type ParkedCause struct {
 	Handler        string
 	Class          Class
-	ResponseStatus int // 0 without an answer
+	ResponseStatus int // 0 if there was no response
 	Count          Count
-	Oldest, Newest time.Time // when the messages were received, of those that were counted
+	Oldest, Newest time.Time // the range of receipt times of the counted messages
 
-	// Of the latest delivery.
+	// These fields describe the newest delivery in the group.
 	Example      DeliveryID
 	LastError    string
-	ResponseBody []byte // the beginning
+	ResponseBody []byte // the start of the response body
 
-	MessageTypes []string // of the latest ones, sorted
+	MessageTypes []string // the types of the newest messages, sorted
 }

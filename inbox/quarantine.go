@@ -4,82 +4,88 @@ import (
 	"time"
 )
 
-// Quarantined is a request that was refused and is kept for a while: to see why, and to verify it again once its
-// source is mended. One that was taken is kept, too, if it has the id of a message and another body.
+// Quarantined is a refused request that is stored for a limited time. An operator can inspect it, fix the source, and
+// verify it again. An acknowledged request is also quarantined if it has the id of a stored message but a different
+// body.
 type Quarantined struct {
-	ID         int64 // also the number that its first message gets if it is stored after all
+	ID         int64 // also the id that its first message gets if the request is accepted later
 	SourceID   int64
-	Source     string // its name
+	Source     string // the source's name
 	ReceivedAt time.Time
-	RefusedFor string // the reason, as inboxd_requests_rejected_total has it
-	Client     string // the address it came from
+	RefusedFor string // the reason, as in the label of inboxd_requests_rejected_total
+	Client     string // the client's address
 	Method     string
-	Query      string  // values masked
-	Headers    Headers // masked. Their remarks say what is wrong with its body or its id; a list has only these
-	Body       []byte  // where one request is read
+	Query      string  // with values masked
+	Headers    Headers // masked; their remarks describe problems with the body or id; lists have only the remarks
+	Body       []byte  // set only when a single request is read
 	BodySize   int
 
-	// Differences are its messages whose ids others have, if it is kept for DifferentBody. A list has only what they
-	// differ From.
+	// Differences lists the request's messages whose ids already exist, if RefusedFor is DifferentBody. In lists, only
+	// From is set.
 	Differences []Difference
 
-	// Head is path, query and headers as they came, for whoever verifies the request again. It is stored sealed; nil
-	// if it could not be, or can't be opened.
+	// Head contains the original path, query and headers, which are needed to verify the request again. It is stored
+	// encrypted. It is nil if it could not be encrypted or can't be decrypted.
 	Head []byte
-	// Items is how many messages the request seems to bring, at least 1. Numbers are drawn for as many.
+	// Items is the apparent number of messages in the request, at least 1. That many message ids are reserved.
 	Items int
-	// Held says that this is the only copy, since nobody would send it again: it stays until an operator deals with it.
+	// Held means that this is the only copy, because the sender will not send it again. It is kept until an operator
+	// accepts or deletes it.
 	Held bool
-	// Position is where a held message stood in its queue. One that comes again is kept once; "" if it can't be told.
+	// Position is a held message's position in its queue, used to store a redelivered message only once. It is "" if the
+	// position is unknown.
 	Position string
-	// Waited is how long ago the request came when it is given to the store, whose clock tells ReceivedAt.
+	// Waited is the age of the request when it is passed to the store. The store subtracts it from the database's time to
+	// compute ReceivedAt.
 	Waited time.Duration
 }
 
-// QuarantineLimits is how much is kept. What is beyond them goes: the oldest of the reasons that have most.
+// QuarantineLimits limits the size of the quarantine. When a limit is exceeded, the oldest requests of the most
+// frequent reasons are deleted.
 type QuarantineLimits struct {
-	Count int           // requests of a source; 0 keeps none
-	Bytes int64         // of their bodies and headers
-	Age   time.Duration // since they came
+	Count int           // requests per source; 0 disables the quarantine
+	Bytes int64         // the total size of their bodies and headers
+	Age   time.Duration // the maximum time since a request was received
 }
 
-// QuarantineFilter says which requests a list holds. Zero values don't filter.
+// QuarantineFilter selects quarantined requests. Fields with zero values don't filter.
 type QuarantineFilter struct {
 	IDs        []int64
 	SourceID   int64
 	RefusedFor string
-	Held       bool      // only such
-	From, To   time.Time // received at From or later, before To
+	Held       bool      // only requests with Quarantined.Held set
+	From, To   time.Time // the time of receipt: From is inclusive, To is exclusive
 	Within     *Reach
 }
 
-// Verification is what became of a quarantined request that was verified again.
+// Verification is the result of verifying a quarantined request again.
 type Verification struct {
 	Quarantined
-	// Refused is why it is still refused; "" if it is genuine now. Then it has left the quarantine, unless it was
-	// a dry run. DifferentBody: it is genuine, and stays until it is asked for by its number or for this reason.
+	// Refused is the reason why the request is still refused. If it is "", the request is now valid and has left the
+	// quarantine, except in a dry run. DifferentBody means that the request is authentic, but stays in quarantine until
+	// an operator selects it by its id or by that reason.
 	Refused string
-	// RefusedDetail says what is wrong with its body or its id now; "" if Refused says it all.
+	// RefusedDetail describes the current problem with the body or the id. It is "" if Refused needs no detail.
 	RefusedDetail string
-	Stored        []Stored // its messages; of a dry run none
+	Stored        []Stored // the request's messages; empty in a dry run
 }
 
-// RefusalReason is how many requests of a source are in quarantine for one reason.
+// RefusalReason counts the quarantined requests of one source that have the same reason.
 type RefusalReason struct {
 	Source         string
 	RefusedFor     string
 	Held           bool
 	Count          Count
-	Oldest, Newest time.Time // of those that were counted
-	Latest         int64     // the number of the newest
+	Oldest, Newest time.Time // the range of receipt times of the counted requests
+	Latest         int64     // the id of the newest request
 }
 
-// Tested is what became of a test event.
+// Tested is the result of sending a test event.
 type Tested struct {
-	Status     int      // what its provider would have been answered
-	Body       []byte   // the first KB of that
-	Messages   []string // the numbers of its messages
+	Status     int      // the HTTP status that the provider would have received
+	Body       []byte   // the first KB of the response body
+	Messages   []string // the public ids of the resulting messages
 	Duplicate  bool
-	RefusedFor string   // "" if it was taken
-	Remarks    []string // why the id, the type, a key or the time of a message isn't what the event has
+	RefusedFor string   // "" if the event was accepted
+	Remarks    []string // why a message's id, type, key or time differs from the value in the event
 }

@@ -9,77 +9,79 @@ import (
 	"time"
 )
 
-// QueueMessage is a message as a queue hands it over. Sheets read it as they read a request: what the queue has beside
-// headers is among them, under the names of the constants.
+// QueueMessage is a message as received from a queue. Sheets read it like an HTTP request, so the queue's metadata is
+// added to Header under the HeaderQueue… names.
 type QueueMessage struct {
-	Header http.Header // its names in canonical form
+	Header http.Header // with names in canonical form
 	Body   []byte
-	// Original is what the producer wrote, for handlers that are queues; nil if Header says everything.
+	// Original is the message as its producer wrote it, for handlers that are queues. It is nil if Header loses no
+	// information.
 	Original *QueueOriginal
 }
 
 // QueueGap is a range of messages that a queue removed before they were read.
 type QueueGap struct {
-	Part     string // in which the positions count: a topic's id and partition, or a stream and when it was created
-	From, To int64  // the first position that is missing, and the first one after the gap
+	Part     string // what the positions refer to: a topic id and partition, or a stream and its creation time
+	From, To int64  // the first missing position, and the first position after the gap
 }
 
-// The headers in which a sheet finds what a queue knows of a message.
+// The headers through which a sheet reads a queue's metadata about a message.
 const (
-	HeaderQueueID       = "Message-Id"     // that its sender gave it, or that is the broker's own and never used again
-	HeaderQueueType     = "Type"           // of the message
-	HeaderQueueRoute    = "Routing-Key"    // or the subject
-	HeaderQueueKey      = "Ordering-Key"   // messages that have the same belong in their order
-	HeaderQueuePosition = "Queue-Position" // which no other message of the queue ever has; left out if there is none
+	HeaderQueueID       = "Message-Id"     // the producer's id, or an id that the broker never reuses
+	HeaderQueueType     = "Type"           // the message type
+	HeaderQueueRoute    = "Routing-Key"    // the routing key or the subject
+	HeaderQueueKey      = "Ordering-Key"   // messages with the same key must stay in order
+	HeaderQueuePosition = "Queue-Position" // unique within the queue for all time; omitted if there is none
 )
 
-// QueueState is how the queue of a source does.
+// QueueState is the current state of a source's queue.
 type QueueState struct {
 	SourceID int64
-	Source   string    // its name
-	At       time.Time // of the counts; zero if there never were any
+	Source   string    // the source's name
+	At       time.Time // when the counts were taken; zero if never
 	Lag      int64     // messages that are not stored yet
-	Oldest   time.Time // when the oldest of them was written; zero if that isn't known, or there are none
-	Held     int64     // messages that can't be read and wait in quarantine for a person, counted up to 100000
-	Problem  string    // why the reader waits; "" if it doesn't
+	Oldest   time.Time // when the oldest such message was written; zero if unknown or if there is none
+	Held     int64     // unreadable messages that wait in quarantine for an operator, counted up to 100000
+	Problem  string    // why the reader can't proceed; "" if it is working
 
 	CountError string // why the latest count failed; "" if it didn't
 
-	Skipped   int64     // messages that the queue removed unread, within the last QueueGapShown
-	SkippedAt time.Time // when the latest of them were missed; zero if there are none
+	Skipped   int64     // messages that the queue removed unread during the last QueueGapShown
+	SkippedAt time.Time // when the latest gap was detected; zero if there is none
 }
 
-// QueueGapShown is how long a gap is reported. Nothing can bring its messages back, so no action ends the report.
+// QueueGapShown is how long a gap is reported. The report ends only with time, because no action can recover the
+// missing messages.
 const QueueGapShown = 7 * 24 * time.Hour
 
-// HeldMessages are those of a queue that wait in quarantine for a person.
+// HeldMessages counts a queue's messages that wait in quarantine for an operator.
 type HeldMessages struct {
 	N      int64
-	Oldest int64 // its number; 0 if there is none
+	Oldest int64 // the quarantine id of the oldest one; 0 if there is none
 }
 
 // QueueURL is the address of a queue: scheme://[user@]host[:port][,host[:port]…][/path][?parameters].
 type QueueURL struct {
 	Scheme string
 	User   string
-	Hosts  []string // one or more, with their ports if they are given
-	Path   string   // without the slash before it, unescaped
+	Hosts  []string // at least one, each with its port if the URL has one
+	Path   string   // unescaped, without the leading slash
 	Query  url.Values
 }
 
-// QueueSchemes are those of the systems that there are drivers for.
+// QueueSchemes lists the URL schemes for which inboxd has a driver.
 var QueueSchemes = []string{"amqp", "amqps", "kafka", "kafka+tls", "nats", "nats+tls"}
 
-// IsQueueURL reports whether a text is the address of a queue that there is a driver for.
+// IsQueueURL reports whether text is a queue URL with one of the QueueSchemes.
 func IsQueueURL(text string) bool {
 	u, err := ParseQueueURL(text)
 	return err == nil && slices.Contains(QueueSchemes, u.Scheme)
 }
 
-// ErrQueueURL is what ParseQueueURL refuses a text with.
+// ErrQueueURL is the error that ParseQueueURL returns for an invalid URL.
 var ErrQueueURL = errors.New("must be the URL of a queue, such as amqps://host/?queue=orders, without a password")
 
-// ParseQueueURL reads the address of a queue. net/url knows only one host.
+// ParseQueueURL parses the address of a queue. Unlike url.Parse, it supports several hosts.
 func ParseQueueURL(text string) (*QueueURL, error) {
 	scheme, rest, ok := strings.Cut(text, "://")
 	end := strings.IndexAny(rest, "/?")
@@ -112,7 +114,8 @@ func ParseQueueURL(text string) (*QueueURL, error) {
 	return u, nil
 }
 
-// Only refuses parameters that a driver doesn't know: a typing error would be another queue.
+// Only returns an error if the URL has an unknown or repeated parameter. Ignoring a misspelled parameter could select
+// the wrong queue.
 func (u *QueueURL) Only(known ...string) error {
 	for name, values := range u.Query {
 		found := false
@@ -120,7 +123,7 @@ func (u *QueueURL) Only(known ...string) error {
 			found = found || k == name
 		}
 		if !found {
-			return errors.New("has the parameter " + name + "; there are " + strings.Join(known, ", "))
+			return errors.New("has the unknown parameter " + name + "; valid parameters are " + strings.Join(known, ", "))
 		}
 		if len(values) > 1 {
 			return errors.New("has the parameter " + name + " twice")

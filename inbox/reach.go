@@ -2,18 +2,19 @@ package inbox
 
 import "slices"
 
-// Reach is a scope with numbers for names: the rows that somebody may see and act on. A message belongs to its source,
-// a delivery to its source and its handler. A nil *Reach leaves nothing out.
+// Reach is a Scope with its names resolved to ids. It limits the rows that a caller may see and act on. A message
+// requires access to its source. A delivery requires access to both its source and its handler. A nil *Reach allows
+// everything.
 type Reach struct {
-	// Sorted. Nil leaves none out, an empty list all.
+	// Both lists are sorted. A nil list allows all ids, and an empty list allows none.
 	Sources  []int64
 	Handlers []int64
 }
 
-// Source reports whether the source of that number is within reach.
+// Source reports whether r allows the source with this id.
 func (r *Reach) Source(id int64) bool { return r == nil || has(r.Sources, id) }
 
-// Handler reports whether the handler of that number is within reach.
+// Handler reports whether r allows the handler with this id.
 func (r *Reach) Handler(id int64) bool { return r == nil || has(r.Handlers, id) }
 
 func has(ids []int64, id int64) bool {
@@ -24,8 +25,8 @@ func has(ids []int64, id int64) bool {
 	return ok
 }
 
-// Limit drops the deliveries that are out of reach. The status is then that of those that are left; of a message
-// that only has others, DONE, since nothing is left to do about it.
+// Limit removes the deliveries to handlers that r doesn't allow, and recomputes the message's status from the
+// remaining deliveries. If it removes all of them, the status is DONE, because the caller has nothing left to do.
 func (m *MessageState) Limit(r *Reach) {
 	all := len(m.Deliveries)
 	m.Deliveries = slices.DeleteFunc(m.Deliveries, func(d DeliveryState) bool { return !r.Handler(d.DeliveryID.Handler) })
@@ -42,7 +43,8 @@ func (m *MessageState) Limit(r *Reach) {
 	}
 }
 
-// Limit drops what is about handlers that are out of reach; by name, those that the scope leaves out.
+// Limit removes the entries about handlers that the caller may not see. Events are checked by id against r, and
+// NotRouted by name against s.
 func (t *Timeline) Limit(r *Reach, s Scope) {
 	t.Message.Limit(r)
 	t.Events = slices.DeleteFunc(t.Events, func(e Event) bool { return e.Delivery.Handler != 0 && !r.Handler(e.Delivery.Handler) })

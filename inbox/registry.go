@@ -14,46 +14,47 @@ import (
 type Source struct {
 	ID        int64
 	Name      string          // lower-case letters, digits, "-", "_"; unique among sources that are not deleted
-	Provider  string          // the sheet that verifies its requests
-	Variant   string          // the sheet's variant; "" if the sheet has one only
-	Settings  json.RawMessage // what the sheet lets a source configure, a JSON object
-	Secrets   []Secret        // any of them may have signed a request; those that have ended are left out
-	BodyLimit int64           // bytes of a request's body; 0 takes the server's default
+	Provider  string          // the name of the sheet that verifies the source's requests
+	Variant   string          // the sheet's variant; "" if the sheet has only one
+	Settings  json.RawMessage // a JSON object with the settings that the sheet defines
+	Secrets   []Secret        // a request may be signed with any of these; expired secrets are omitted
+	BodyLimit int64           // the maximum body size in bytes; 0 uses the server's default
 	Enabled   bool            // a disabled source answers 404
 	CreatedAt time.Time
 
-	PublicURL      string        // what its provider calls; "" for the server's public URL and /in/{Name}
-	AnswerDeadline time.Duration // a request is answered by then, 503 if its commit takes longer; 0 takes the sheet's
-	SilentAfter    time.Duration // without an accepted request for so long it counts as silent; 0: never
-	RateLimit      float64       // genuine requests a second that each instance takes; 0 for no limit
-	RateBurst      int           // how many of them may come at once; 0 for those of a second
-	Retention      Retention     // how long its rows are kept
+	PublicURL      string        // the URL that the provider calls; "" means the server's public URL + /in/{Name}
+	AnswerDeadline time.Duration // respond with 503 if the commit takes longer; 0 uses the sheet's deadline
+	SilentAfter    time.Duration // report the source as silent after this long without a request; 0: never
+	RateLimit      float64       // authentic requests per second that each instance accepts; 0 means no limit
+	RateBurst      int           // the maximum burst of requests; 0 means one second's worth
+	Retention      Retention     // how long the source's data is kept
 
-	// A request shows a path token and basic auth, if there are keys of the kind, and comes from one of the networks, if
-	// there are any. Else it is refused before its body is read.
+	// If Networks is not empty, a request must come from one of them. If AccessKeys has path tokens or basic auth
+	// credentials, a request must present one of each kind. Other requests are refused before their body is read.
 	Networks   []netip.Prefix
-	AccessKeys []AccessKey // those that have ended are left out
+	AccessKeys []AccessKey // expired keys are omitted
 
-	IgnoreUnrouted []string // globs of the message types that it leaves without a handler on purpose
+	IgnoreUnrouted []string // globs of the message types that intentionally have no handler
 
-	Queue       string       // the URL of the queue that it reads; "" if it takes requests
-	SecretQueue Secret       // as a handler's SecretURL
+	Queue       string       // the URL of the queue to read; "" if the source doesn't read a queue
+	SecretQueue Secret       // the unmasked Queue; see Handler.SecretURL
 	Credentials *Credentials // for the queue; nil for none
 
-	// SecretFault says why the secrets, access keys or credentials can't be used: a key or what a reference names is
-	// missing. Nothing is verified with any of them then. "" if they can; it repeats no secret.
+	// SecretFault explains why the secrets, access keys or credentials can't be used: an encryption key or the target of
+	// a reference is missing. None of them is used for verification in that case. It is "" if they are usable, and it
+	// never contains a secret.
 	SecretFault string
 
-	// SecretInfo has what is known of each of the secrets. Where a source is changed it need not fit them: it is
-	// found by their text, and a new one is given an id.
+	// SecretInfo has the metadata of each secret. When a source is updated, it need not line up with Secrets: entries are
+	// matched by the secret's text, and a new secret gets a new id.
 	SecretInfo []SecretInfo
 
 	UpdatedAt time.Time
 }
 
-// URL returns what the provider called, by configuration; "" if no public URL is known. server is that of the whole
-// server. Of the request's escaped path it takes what comes after the source's name, a path token, and slashes too many
-// where they were.
+// URL reconstructs the URL that the provider called from the configured public URL. It returns "" if none is
+// configured. server is the public URL of the whole server, and path is the request's escaped path. The result keeps
+// everything after the source's name, such as a path token, and any extra slashes in path.
 func (s *Source) URL(server, path, rawQuery string) string {
 	called, own := s.PublicURL, SourcePath(s.Name)
 	if called == "" {
@@ -80,7 +81,7 @@ func (s *Source) URL(server, path, rawQuery string) string {
 	return called
 }
 
-// afterName returns what follows the second part of a path.
+// afterName returns the rest of a path after its first two segments.
 func afterName(path string) string {
 	for range 2 {
 		path = strings.TrimLeftFunc(strings.TrimLeft(path, "/"), func(r rune) bool { return r != '/' })
@@ -88,98 +89,103 @@ func afterName(path string) string {
 	return path
 }
 
-// CheckPublicURL refuses what can't be the URL that a provider calls, or the front of it.
+// CheckPublicURL returns an error if text can't be the URL that a provider calls, or a prefix of that URL.
 func CheckPublicURL(text string) error {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" || u.User != nil || strings.ContainsAny(text, "?#") {
-		return errors.New("must be an http or https URL without user, query and fragment")
+		return errors.New("must be an http or https URL without a user, query or fragment")
 	}
 	return nil
 }
 
-// Handler is a registered downstream: the URL that gets the messages it subscribes to.
+// Handler is a registered destination: a URL or function that receives the messages that it subscribes to.
 type Handler struct {
 	ID           int64
-	Name         string   // as a source's
-	URL          string   // http or https, or func:NAME
-	Sources      []string // names of the sources it subscribes to; "*" is every one
-	MessageTypes []string // globs of message types, see Match; "*" is every one, "" one without a type
-	Expression   string   // what else has to hold for a message, see Expressions; "" for nothing
+	Name         string   // same rules as Source.Name
+	URL          string   // an http, https or queue URL, or func:NAME
+	Sources      []string // the names of the subscribed sources; "*" matches all
+	MessageTypes []string // globs of message types (see Match); "*" matches all, "" matches untyped messages
+	Expression   string   // an additional condition on messages (see Expressions); "" for none
 
-	// SecretURL is the whole URL, if the database has returned URL with its secrets masked; else "". A handler whose
-	// references were looked up has the whole URL in both.
+	// SecretURL is the complete URL if the database returned URL with its secrets masked. Otherwise it is "". After the
+	// handler's references are resolved, both fields contain the complete URL.
 	SecretURL Secret
 
-	// Secrets sign what it is sent, Standard Webhooks; all of them sign while a secret is rotated.
+	// Secrets sign the requests to the handler, as specified by Standard Webhooks. During a rotation, each request is
+	// signed with all of them.
 	Secrets     []Secret
-	SecretFault string       // as a source's; nothing is sent then
-	SecretInfo  []SecretInfo // as a source's
+	SecretFault string       // see Source.SecretFault; nothing is sent while it is set
+	SecretInfo  []SecretInfo // see Source.SecretInfo
 
 	Credentials *Credentials // nil for none
 
-	Concurrency       int           // requests under way at once in one instance, 1 to 1000
-	Timeout           time.Duration // of one attempt, 1 s to 10 min
+	Concurrency       int           // the maximum number of requests in flight per instance, 1 to 1000
+	Timeout           time.Duration // per attempt, 1 s to 10 min
 	MaxRetryCount     int           // retries after the first attempt, 0 to 100
-	RateLimit         float64       // attempts a second, of all instances together; 0 for no limit
+	RateLimit         float64       // attempts per second across all instances; 0 means no limit
 	Backoff           Backoff
-	MaxAge            time.Duration // what fails so long after its receipt isn't tried again; 0: the age doesn't matter
-	PermanentStatuses []int         // answers that no retry can cure: parked at once
-	Late              Late          // what is done with a message that arrives late; "" is LateIgnore
+	MaxAge            time.Duration // don't retry a message that was received longer ago; 0 means no limit
+	PermanentStatuses []int         // response statuses that park the delivery immediately
+	Late              Late          // how to treat messages that arrive late; "" means LateIgnore
 	Breaker           Breaker
 	Ordering          Ordering
-	WhenParked        WhenParked // OrderingKey: what becomes of a key of which a message is parked
-	Paused            bool       // nothing is claimed; the backlog is kept
-	PauseReason       string     // why inboxd itself has paused it; "" if an operator did
+	WhenParked        WhenParked // with OrderingKey: what happens to the messages behind a parked one
+	Paused            bool       // no deliveries are claimed; the backlog is kept
+	PauseReason       string     // why inboxd paused the handler; "" if an operator paused it
 	CreatedAt         time.Time
 	UpdatedAt         time.Time
 
-	// DefaultContentType is sent over HTTP with a body that has no content type; "" names JSON alone.
+	// DefaultContentType is the Content-Type sent over HTTP for a message that has none. If it is "", a Content-Type is
+	// set only for a JSON body.
 	DefaultContentType string
 
-	OpenBreaker *OpenBreaker // nil unless it was open at an instance when the handler was read; a snapshot's is old
+	OpenBreaker *OpenBreaker // set if the breaker was open on any instance when read; outdated in a snapshot
 }
 
-// Late says what a handler wants done with a message whose event time is before that of a message with the same source
-// and ordering key that it has taken. Messages without an event time or an ordering key are never late.
+// Late says how a handler treats a late message. A message is late if the handler has already accepted a message with
+// the same source and ordering key and a later event time. A message without an event time or an ordering key is never
+// late.
 type Late string
 
 // The ways to treat late arrivals.
 const (
-	LateIgnore Late = "ignore" // nothing is looked at, or remembered
-	LateMark   Late = "mark"   // it is sent with a header that says so
-	LateHold   Late = "hold"   // it is parked, and sent with that header if an operator retries it
+	LateIgnore Late = "ignore" // don't detect late messages
+	LateMark   Late = "mark"   // send a late message with a header that marks it
+	LateHold   Late = "hold"   // park a late message; if an operator retries it, send it with that header
 )
 
-// Ordering says whether a handler gets messages one by one, in the order of their receipt.
+// Ordering says whether a handler receives messages one at a time, in the order in which inboxd received them.
 type Ordering string
 
-// The kinds of order.
+// The ordering modes.
 const (
-	OrderingNone Ordering = "none" // "" too
-	OrderingKey  Ordering = "key"  // those of the same source and ordering key; others of them wait meanwhile
+	OrderingNone Ordering = "none" // no ordering; "" means the same
+	OrderingKey  Ordering = "key"  // messages with the same source and ordering key are delivered in order
 )
 
-// WhenParked says what becomes of the later messages of an ordering key when one is parked.
+// WhenParked says what happens to the later messages of an ordering key when a delivery is parked.
 type WhenParked string
 
-// What can become of them.
+// The values of WhenParked.
 const (
-	WhenParkedBlock WhenParked = "block" // they wait until an operator has dealt with it; "" too
-	WhenParkedSkip  WhenParked = "skip"  // they go on without it
+	WhenParkedBlock WhenParked = "block" // they wait until an operator resolves it; "" means the same
+	WhenParkedSkip  WhenParked = "skip"  // they are delivered without waiting for it
 )
 
-// leaseMargin is what a claim outlives its attempt by: the time to write the result back.
+// leaseMargin is added to a handler's timeout to leave time for recording the result before the lease expires.
 const leaseMargin = 15 * time.Second
 
-// Lease returns how long a claim of the handler's deliveries holds: its timeout and the time to record.
+// Lease returns how long a claim on one of the handler's deliveries is valid: the timeout plus the time to record the
+// result.
 func (h *Handler) Lease() time.Duration { return h.Timeout + leaseMargin }
 
-// Subscribes reports whether the handler wants messages of this type from this source, if its expression holds for them.
+// Subscribes reports whether the handler subscribes to this source and message type. It doesn't evaluate the handler's
+// expression.
 func (h *Handler) Subscribes(source, messageType string) bool {
 	return h.SubscribesTo(source) && matchesAny(h.MessageTypes, messageType)
 }
 
-// SubscribesTo reports whether the handler wants messages from this source. inboxd's own has to be named.
+// SubscribesTo reports whether the handler subscribes to this source. OwnSource matches only by name, not by a glob.
 func (h *Handler) SubscribesTo(source string) bool {
 	if source == OwnSource {
 		return slices.Contains(h.Sources, source)

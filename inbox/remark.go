@@ -5,19 +5,19 @@ import (
 	"strings"
 )
 
-// Notes of what could not be read of a request.
+// Notes about the parts of a request that could not be read.
 const (
-	// noteRemark says why an id, a type, a key or a time isn't what the request has; one line for each. Of a request in
-	// quarantine it says why it was refused.
+	// noteRemark explains why a message's id, type, key or time differs from the value in the request. There is one line
+	// per remark. For a quarantined request, it explains why the request was refused.
 	noteRemark = ":remark"
-	notePacked = ":packed" // the body is compressed, and larger than its limit once unpacked
+	notePacked = ":packed" // the body is compressed, and exceeds its size limit when decompressed
 )
 
-// WithRemarks returns the headers with notes of these remarks. Call it before the message is routed.
+// WithRemarks returns the headers with a note for each remark. Call it before the message is routed.
 func (h Headers) WithRemarks(remarks ...string) Headers {
 	var notes Headers
 	for _, remark := range remarks {
-		// A remark may quote a source's settings, which can have line ends.
+		// A remark may quote a source's settings, which can contain line breaks.
 		if remark = strings.Join(strings.Fields(ValidText(remark)), " "); remark != "" {
 			notes = notes.Append(noteRemark, remark)
 		}
@@ -28,7 +28,7 @@ func (h Headers) WithRemarks(remarks ...string) Headers {
 	return append(notes, h...)
 }
 
-// Remarks returns what WithRemarks has noted.
+// Remarks returns the remarks that WithRemarks added.
 func (h Headers) Remarks() []string {
 	var remarks []string
 	for line := range bytes.SplitSeq(h[:h.notes()], []byte(lineEnd)) {
@@ -39,5 +39,6 @@ func (h Headers) Remarks() []string {
 	return remarks
 }
 
-// LeftPacked returns the headers with a note that the body must not be unpacked. Call it before the message is routed.
+// LeftPacked returns the headers with a note that the body must not be decompressed. Call it before the message is
+// routed.
 func (h Headers) LeftPacked() Headers { return append(Headers(nil).Append(notePacked, "true"), h...) }

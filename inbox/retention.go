@@ -6,19 +6,21 @@ import (
 	"time"
 )
 
-// Retention is how many days a source's rows are kept after the day of their coming; 0: for ever. Keys outlast outcomes, and
-// these the messages: a message without its outcome couldn't be replayed, one without its key would be taken twice.
+// Retention is the number of days for which a source's data is kept after the day it was received. 0 means forever.
+//
+// Keys must be kept at least as long as outcomes, and outcomes at least as long as messages. A message without its
+// outcome could not be replayed, and a message without its key could be accepted twice.
 type Retention struct {
 	MessageDays int // messages with headers and bodies
-	OutcomeDays int // what became of their deliveries, and failed attempts
-	KeyDays     int // by which duplicates are recognised
+	OutcomeDays int // the outcomes of deliveries, and failed attempts
+	KeyDays     int // the keys that detect duplicates
 }
 
-// DefaultRetention is what a new source gets.
+// DefaultRetention is the retention of a new source.
 var DefaultRetention = Retention{MessageDays: 30, OutcomeDays: 30, KeyDays: 45}
 
-// Change returns the retention with what is given. What isn't grows if it would end too soon. It fails with an InvalidError if
-// what is given doesn't fit.
+// Change returns the retention with the non-nil values applied. An unspecified period is extended if it would
+// otherwise be too short. Change returns an *InvalidError if a specified period is too short.
 func (r Retention) Change(messageDays, outcomeDays, keyDays *int) (Retention, error) {
 	if messageDays != nil {
 		r.MessageDays = *messageDays
@@ -28,7 +30,10 @@ func (r Retention) Change(messageDays, outcomeDays, keyDays *int) (Retention, er
 	}
 	if !outlasts(r.OutcomeDays, r.MessageDays) {
 		if outcomeDays != nil {
-			return r, &InvalidError{Field: "outcome_days", Detail: "must be 0, for ever, or at least message_days: a message is shown and replayed by its outcomes"}
+			return r, &InvalidError{
+				Field:  "outcome_days",
+				Detail: "must be 0 (forever) or at least message_days: outcomes are needed to show and replay a message",
+			}
 		}
 		r.OutcomeDays = r.MessageDays
 	}
@@ -37,7 +42,10 @@ func (r Retention) Change(messageDays, outcomeDays, keyDays *int) (Retention, er
 	}
 	if !outlasts(r.KeyDays, r.OutcomeDays) {
 		if keyDays != nil {
-			return r, &InvalidError{Field: "key_days", Detail: "must be 0, for ever, or at least outcome_days: what comes again is recognised by its key"}
+			return r, &InvalidError{
+				Field:  "key_days",
+				Detail: "must be 0 (forever) or at least outcome_days: keys are needed to detect duplicates",
+			}
 		}
 		r.KeyDays = r.OutcomeDays
 	}
@@ -46,56 +54,57 @@ func (r Retention) Change(messageDays, outcomeDays, keyDays *int) (Retention, er
 
 func outlasts(days, others int) bool { return days == 0 || others > 0 && others <= days }
 
-// What keeps a day from being removed now.
+// The reasons why a day's partition can't be removed yet.
 var (
-	ErrBusy       = errors.New("somebody reads it")
-	ErrUnfinished = errors.New("more of it is unfinished than can be set aside")
+	ErrBusy       = errors.New("the partition is in use by another session")
+	ErrUnfinished = errors.New("the partition has too many rows of unfinished deliveries to move them elsewhere")
 )
 
 // MessageTable is the partitioned table of the messages.
 const MessageTable = "inbox_message"
 
-// ExpiredDay is one day's partition of messages, outcomes or attempts in which rows are past the days of their source.
+// ExpiredDay is a daily partition of messages, outcomes or attempts with rows that are past their source's retention.
 type ExpiredDay struct {
 	Table     string // MessageTable, outcome or attempt
 	Partition string
-	Day       time.Time // its beginning, in UTC
-	Whole     bool      // the rows are past the days of every source: the partition can go
-	Sources   []int64   // whose rows are to be deleted, if it isn't whole
-	Attached  bool      // false once nobody sees it any more
-	Detaching bool      // an instance ended while it detached it
-	Keep      []int64   // messages that must stay: they were unfinished when the day was archived
+	Day       time.Time // the start of the day, in UTC
+	Whole     bool      // the day is past the retention of every source, so the partition can be dropped
+	Sources   []int64   // if not Whole, the sources whose rows must be deleted
+	Attached  bool      // false once the partition is detached, and queries no longer see it
+	Detaching bool      // an instance stopped while it was detaching the partition
+	Keep      []int64   // messages that must be kept because they were unfinished when the day was archived
 }
 
-// MaxUnfinished is how many rows of unfinished work are set aside when a day goes. With more it stays as it is.
+// MaxUnfinished is the maximum number of rows of unfinished deliveries that are moved out of a partition before it is
+// dropped. A partition with more such rows is kept.
 const MaxUnfinished = 10_000
 
-// ArchivedMessage is a message with all that is kept of it in an archive.
+// ArchivedMessage is a message with all the data that an archive stores about it.
 type ArchivedMessage struct {
-	Source   string          // its name
-	Row      json.RawMessage // its columns but headers and body, as PostgreSQL writes them in JSON
+	Source   string          // the source's name
+	Row      json.RawMessage // all columns except headers and body, as JSON produced by PostgreSQL
 	Headers  []byte
 	Body     []byte
-	Outcomes json.RawMessage // a list of rows
+	Outcomes json.RawMessage // a JSON array of outcome rows
 }
 
-// Sweep is a walk through a table, page by page, that deletes what is past its days.
+// Sweep is the state of an incremental scan that deletes expired rows from a table.
 type Sweep struct {
-	Next    int64 // the block of the table that comes next
-	Deleted int64 // rows
-	Kept    int64 // rows that are past their days, and belong to unfinished work
+	Next    int64 // the next table block to scan
+	Deleted int64 // the number of rows deleted
+	Kept    int64 // expired rows that were kept because they belong to unfinished deliveries
 	Done    bool
 }
 
-// SweptTable is a table of which a sweep deletes old rows.
+// SweptTable is a table from which a Sweep deletes expired rows.
 type SweptTable string
 
-// The tables without partitions that grow.
+// The tables that grow and are not partitioned.
 const (
-	SweptKeys  SweptTable = "inbox_key" // with the business keys of the same messages
+	SweptKeys  SweptTable = "inbox_key" // also deletes the business keys of the same messages
 	SweptAudit SweptTable = "audit"
-	SweptLate  SweptTable = "last_delivered" // by which late arrivals are recognised
+	SweptLate  SweptTable = "last_delivered" // used to detect late arrivals
 	SweptMoves SweptTable = "job_delivery"
 	SweptSkips SweptTable = "job_skipped"
-	SweptJobs  SweptTable = "job" // those of which the two before have no row
+	SweptJobs  SweptTable = "job" // only jobs with no rows left in the two tables above
 )

@@ -7,22 +7,22 @@ import (
 	"time"
 )
 
-// SecretInfo is what is known of a secret beside its text, and may be shown.
+// SecretInfo is the metadata of a secret. It is safe to show.
 type SecretInfo struct {
-	ID       string // unique among those of its source or handler; never used again
+	ID       string // unique within the source or handler; never reused
 	Kind     SecretKind
 	AddedAt  time.Time
-	NotAfter time.Time // from then on it is no secret any more; zero for no end
-	Secret   Secret    // whose info it is
+	NotAfter time.Time // when the secret expires; zero if it doesn't expire
+	Secret   Secret    // the secret that this entry describes
 }
 
 // SecretKind says how a secret is stored.
 type SecretKind string
 
-// The kinds.
+// The ways in which a secret can be stored.
 const (
 	SecretSealed SecretKind = "sealed"
-	SecretPlain  SecretKind = "plain" // by a release before sealing
+	SecretPlain  SecretKind = "plain" // unencrypted, written by a release that didn't encrypt secrets
 	SecretEnv    SecretKind = "env"
 	SecretFile   SecretKind = "file"
 )
@@ -30,8 +30,9 @@ const (
 // NewSecretID returns a random id.
 func NewSecretID() string { return strings.ToLower(rand.Text()[:10]) }
 
-// RotateSecrets returns the secrets with next as the first of them and without an end. The others end after the
-// overlap, unless they do sooner; with no overlap they are left out. One of them that is next is taken to the front.
+// RotateSecrets returns the secrets with next in first place and without an expiry. The other secrets expire after
+// overlap at the latest. If overlap is zero, they are removed. If next is already in the list, it is moved to the
+// front.
 func RotateSecrets(secrets []Secret, info []SecretInfo, next Secret, now time.Time, overlap time.Duration) ([]Secret, []SecretInfo) {
 	info, end := slices.Clone(info), now.Add(overlap)
 	for i := range info {
@@ -49,8 +50,8 @@ func RotateSecrets(secrets []Secret, info []SecretInfo, next Secret, now time.Ti
 	return rotated, info
 }
 
-// DescribeSecrets returns the info of each secret, in their order: what is in known, by the secret's text, else a
-// new id as of now.
+// DescribeSecrets returns the SecretInfo of each secret, in the same order. It reuses the entry in known that has the
+// same secret. Any other secret gets a new id, with now as its AddedAt.
 func DescribeSecrets(secrets []Secret, known []SecretInfo, now time.Time) []SecretInfo {
 	known = slices.Clone(known)
 	described := make([]SecretInfo, len(secrets))

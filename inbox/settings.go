@@ -1,17 +1,19 @@
 package inbox
 
-// Setting is one thing that can be set on a source or a handler. It has one name: that of its column, of the API's
-// field and of the audit's. Database, audit, API and command line read and write settings by these lists, so a new one
-// takes a field, its line here, its lines in openapi.yaml, its flag, and a migration. A test says which of them is
-// missing.
+// Setting is one configurable field of a source or a handler. Its name is the same in the database column, the API and
+// the audit log. The database code, the audit log, the API and the command line all use SourceSettings and
+// HandlerSettings to read and write settings.
 //
-// Secrets, credentials and access are not in the lists: each place has a form of its own for them.
+// A new setting needs a struct field, an entry here, an entry in openapi.yaml, a flag and a migration. A test reports
+// which of these is missing.
+//
+// Secrets, credentials and access rules are not listed, because each layer represents them differently.
 type Setting struct {
 	Name  string
-	Field any // points to it
+	Field any // a pointer to the struct field
 }
 
-// SourceSettings returns those of a source.
+// SourceSettings returns the settings of a source.
 func SourceSettings(s *Source) []Setting {
 	return []Setting{
 		{"provider", &s.Provider},
@@ -32,7 +34,7 @@ func SourceSettings(s *Source) []Setting {
 	}
 }
 
-// HandlerSettings returns those of a handler.
+// HandlerSettings returns the settings of a handler.
 func HandlerSettings(h *Handler) []Setting {
 	return []Setting{
 		{"url", &h.URL},

@@ -5,25 +5,25 @@ import (
 	"strings"
 )
 
-// Snapshot is every source and handler as of one version, read in one transaction. It is immutable.
+// Snapshot contains all sources and handlers at one version, read in a single transaction. It is immutable.
 type Snapshot struct {
-	Version  int64 // grows with each change of a source or handler
+	Version  int64 // increases with each change to a source or handler
 	Sources  []*Source
-	Handlers []*Handler // paused ones too, deleted ones not
+	Handlers []*Handler // includes paused handlers, but not deleted ones
 
-	Expressions Expressions // evaluates those of the handlers
+	Expressions Expressions // evaluates the handlers' expressions
 
-	directory *directory // nil unless Follow made it; then everything is gone through
+	directory *directory // built by Follow; if nil, lookups scan the lists
 }
 
-// Follow prepares a snapshot for many look-ups, and returns it. Sources and Handlers must be sorted by name. Of the
-// one before, which may be nil, it takes over what they share: the same pointers.
+// Follow indexes the snapshot for fast lookups and returns it. Sources and Handlers must be sorted by name. Follow
+// reuses the index of the previous snapshot, before, for entries that are the same pointer in both. before may be nil.
 func (s *Snapshot) Follow(before *Snapshot) *Snapshot {
 	s.directory = newDirectory(s, before)
 	return s
 }
 
-// Source returns the source of that name, or nil.
+// Source returns the source with this name, or nil.
 func (s *Snapshot) Source(name string) *Source {
 	if s.directory != nil {
 		byName := func(s *Source, name string) int { return strings.Compare(s.Name, name) }
@@ -41,7 +41,7 @@ func (s *Snapshot) Source(name string) *Source {
 	return nil
 }
 
-// SourceByID returns the source of that number, or nil.
+// SourceByID returns the source with this id, or nil.
 func (s *Snapshot) SourceByID(id int64) *Source {
 	if s.directory != nil {
 		return s.directory.sources.get(id)
@@ -54,7 +54,7 @@ func (s *Snapshot) SourceByID(id int64) *Source {
 	return nil
 }
 
-// Handler returns the handler of that number, or nil.
+// Handler returns the handler with this id, or nil.
 func (s *Snapshot) Handler(id int64) *Handler {
 	if s.directory != nil {
 		return s.directory.handlers.get(id)
@@ -67,7 +67,8 @@ func (s *Snapshot) Handler(id int64) *Handler {
 	return nil
 }
 
-// subscribers calls do with each handler that wants messages of this type from this source, if its expression holds.
+// subscribers calls do for each handler that subscribes to this source and message type. It doesn't evaluate
+// expressions.
 func (s *Snapshot) subscribers(source, messageType string, do func(*Handler)) {
 	if s.directory != nil {
 		s.directory.subscribers(source, messageType, do)

@@ -5,20 +5,20 @@ import (
 	"strings"
 )
 
-// Status is where a delivery stands. The first five are those of a delivery that is not finished, the
-// others those of an outcome.
+// Status is the state of a delivery. The first five statuses belong to unfinished deliveries, and the rest to
+// outcomes.
 type Status string
 
-// The statuses, in the order in which a message shows the first that any of its deliveries has.
+// The statuses, in order of precedence. A message's status is the first one that any of its deliveries has.
 const (
-	ManualRequired Status = "MANUAL_REQUIRED" // parked: no retry is left, or the failure is permanent
-	Processing     Status = "PROCESSING"      // claimed
-	Failed         Status = "FAILED"          // an attempt failed; the next is due at next_retry_time
-	Pending        Status = "PENDING"         // not tried yet, or retried by an operator
-	Waiting        Status = "WAITING"         // behind an earlier message of its lane
+	ManualRequired Status = "MANUAL_REQUIRED" // parked: no retries are left, or the failure is permanent
+	Processing     Status = "PROCESSING"      // claimed by a processor
+	Failed         Status = "FAILED"          // an attempt failed; the next one is due at next_retry_time
+	Pending        Status = "PENDING"         // not attempted yet, or retried by an operator
+	Waiting        Status = "WAITING"         // waiting for an earlier message in its lane
 	Done           Status = "DONE"
-	Discarded      Status = "DISCARDED" // given up by an operator, or its handler was deleted
-	Duplicate      Status = "DUPLICATE" // another message is the same business fact
+	Discarded      Status = "DISCARDED" // discarded by an operator, or the handler was deleted
+	Duplicate      Status = "DUPLICATE" // an earlier message has the same business key
 	Unrouted       Status = "UNROUTED"  // no handler subscribed
 )
 
@@ -27,7 +27,7 @@ func Statuses() []Status {
 	return []Status{ManualRequired, Processing, Failed, Pending, Waiting, Done, Discarded, Duplicate, Unrouted}
 }
 
-// Finished reports whether a delivery of this status has ended: it is a row of outcome.
+// Finished reports whether a delivery with this status has ended. Such a delivery is stored in the outcome table.
 func (s Status) Finished() bool {
 	switch s {
 	case Done, Discarded, Duplicate, Unrouted:
@@ -36,7 +36,7 @@ func (s Status) Finished() bool {
 	return false
 }
 
-// DeliveryID identifies one message on its way to one handler.
+// DeliveryID identifies the delivery of one message to one handler.
 type DeliveryID struct {
 	Message int64
 	Handler int64
@@ -45,7 +45,7 @@ type DeliveryID struct {
 // String returns the public id, "{message}.{handler}".
 func (d DeliveryID) String() string { return fmt.Sprintf("%d.%d", d.Message, d.Handler) }
 
-// ParseDelivery reads a public delivery id. It fails with ErrNotFound on anything that can't be one.
+// ParseDelivery parses a public delivery id. It returns ErrNotFound if s is not a valid id.
 func ParseDelivery(s string) (DeliveryID, error) {
 	message, handler, ok := strings.Cut(s, ".")
 	if !ok {

@@ -7,19 +7,19 @@ import (
 
 // Expressions evaluates handlers' expressions.
 type Expressions interface {
-	// Evaluate says of each expression whether it holds for the message. source is the message's, nil if it isn't known
-	// any more. The body is read once, whatever the number of expressions, and only if one asks for it.
+	// Evaluate returns one Answer for each expression. source is the message's source, or nil if it no longer exists. The
+	// body is parsed at most once, and only if an expression uses it.
 	Evaluate(m *Message, source *Source, expressions []string) []Answer
 }
 
-// Answer is what a handler's expression says of a message.
+// Answer is the result of evaluating a handler's expression on a message.
 type Answer struct {
 	Yes     bool
-	Failure string // why it can't say, for people and without anything of the message; "" if it can
+	Failure string // why the evaluation failed, without any message content; "" on success
 }
 
-// Ask evaluates the expressions of handlers that subscribe to a message. The answers are by the handlers' numbers; those
-// without an expression have none.
+// Ask evaluates the expressions of the subscribed handlers on a message. The result is keyed by handler id and omits
+// handlers without an expression.
 func Ask(e Expressions, source *Source, m *Message, subscribed []*Handler) map[int64]Answer {
 	var asked []*Handler
 	var texts []string
@@ -38,23 +38,24 @@ func Ask(e Expressions, source *Source, m *Message, subscribed []*Handler) map[i
 	return answers
 }
 
-// Declines says why the handler, as it is now, doesn't want the message; "" if it does. The answer is that of its expression.
+// Declines returns why the handler's current subscription doesn't match the message, or "" if it matches. answer is
+// the result of the handler's expression.
 func (h *Handler) Declines(m *MessageState, answer Answer) string {
 	switch {
 	case !h.SubscribesTo(m.Source):
-		return fmt.Sprintf("it doesn't subscribe to the source %s", m.Source)
+		return fmt.Sprintf("the handler doesn't subscribe to the source %s", m.Source)
 	case !matchesAny(h.MessageTypes, m.MessageType):
-		return fmt.Sprintf("it doesn't subscribe to the type %q", m.MessageType)
+		return fmt.Sprintf("the handler doesn't subscribe to the type %q", m.MessageType)
 	case h.Expression == "" || answer.Yes:
 		return ""
 	case answer.Failure != "":
-		return "its expression fails: " + answer.Failure
+		return "the handler's expression fails: " + answer.Failure
 	}
-	return "its expression says no"
+	return "the handler's expression is false"
 }
 
-// Asks reports whether a handler that subscribes to messages of this type from this source has an expression, so
-// that routing them takes a look at them.
+// Asks reports whether any handler that subscribes to this source and message type has an expression. If so, routing
+// must inspect the message's content.
 func (s *Snapshot) Asks(source, messageType string) (asks bool) {
 	if s.directory == nil || s.directory.asks {
 		s.subscribers(source, messageType, func(h *Handler) { asks = asks || h.Expression != "" })
@@ -62,13 +63,13 @@ func (s *Snapshot) Asks(source, messageType string) (asks bool) {
 	return asks
 }
 
-// KeepsOrder reports whether the handler gets the message only after the earlier ones of its ordering key.
+// KeepsOrder reports whether the handler must receive the message after the earlier messages with its ordering key.
 func (h *Handler) KeepsOrder(m *Message) bool {
 	return h.Ordering == OrderingKey && m.OrderingKey != ""
 }
 
-// Route sets the handlers that get the message, and notes in its headers whose expressions failed on it. Paused
-// handlers are among them: they get it when they resume.
+// Route sets m.Routes to the handlers that get the message, and records failed expressions in m.Headers. Paused
+// handlers are included: they get the message when they are resumed.
 func (s *Snapshot) Route(source *Source, m *Message) {
 	m.Routes, m.Headers = nil, m.Headers.withFailures(nil)
 	asks := false
@@ -95,7 +96,7 @@ func (s *Snapshot) Route(source *Source, m *Message) {
 	m.Headers = m.Headers.withFailures(failures)
 }
 
-// ExpressionFailure tells that a handler didn't get a message because its expression failed on it.
+// ExpressionFailure records that a handler didn't get a message because evaluating its expression failed.
 type ExpressionFailure struct {
 	HandlerID int64
 	Reason    string

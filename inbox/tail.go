@@ -2,15 +2,15 @@ package inbox
 
 import "slices"
 
-// TailEvent is one thing that happened: a message was stored, or a delivery failed, was parked or ended.
+// TailEvent is one event in the live stream: a message was stored, or a delivery failed, was parked or finished.
 type TailEvent struct {
-	Message  *MessageState  // as it is now; nil where a delivery is told
-	Delivery *DeliveryState // as it was then
-	After    string         // the position that what follows is after
+	Message  *MessageState  // the message's current state; nil for a delivery event
+	Delivery *DeliveryState // the delivery's state at the time of the event
+	After    string         // the cursor from which to resume after this event
 }
 
-// Tells returns an event as somebody with the filter sees it, and whether he is told of it. Of the filter it heeds what
-// a tail does: status, source, handler, message type and reach.
+// Tells reports whether an event matches the filter, and returns the event without the deliveries that Within
+// excludes. It uses only the filter's statuses, source, handler, message type and Within.
 func (f *Filter) Tells(e TailEvent) (TailEvent, bool) {
 	if d := e.Delivery; d != nil {
 		return e, f.tellsFrom(d.SourceID, d.MessageType) && f.Within.Handler(d.DeliveryID.Handler) &&
@@ -19,14 +19,14 @@ func (f *Filter) Tells(e TailEvent) (TailEvent, bool) {
 	if !f.tellsFrom(e.Message.SourceID, e.Message.MessageType) {
 		return e, false
 	}
-	m := *e.Message // others are told of it, too
+	m := *e.Message // copy, because other subscribers share the event
 	m.Deliveries = slices.Clone(m.Deliveries)
 	m.Limit(f.Within)
 	e.Message = &m
 	return e, f.Wants(&m)
 }
 
-// TellsOf returns a page with the events that the filter tells.
+// TellsOf returns the page with only the events that match the filter.
 func (f *Filter) TellsOf(page TailPage) TailPage {
 	var events []TailEvent
 	for _, e := range page.Events {
@@ -43,9 +43,9 @@ func (f *Filter) tellsFrom(source int64, messageType string) bool {
 		(f.MessageType == "" || Match(f.MessageType, messageType))
 }
 
-// TailPage is what happened after a position, as far as one look tells it.
+// TailPage contains the events that one poll found after a cursor.
 type TailPage struct {
 	Events []TailEvent
-	Next   string // the position that the next look continues after, also where there are no events
-	More   bool   // there is more already
+	Next   string // the cursor for the next poll; set even if there are no events
+	More   bool   // more events are already available
 }

@@ -9,22 +9,22 @@ import (
 	"unicode/utf8"
 )
 
-// Text looks for a text in messages as people read them: in any case, however JSON or a form escapes it, and with white
-// space beside punctuation or without.
+// Text searches messages for a piece of text. The search ignores case, JSON and form escapes, and white space next to
+// punctuation.
 type Text struct {
-	runes []rune // in lower case; a run of white space is one space, and none beside punctuation
+	runes []rune // lower case, with white space collapsed to one space and removed next to punctuation
 
-	// border[i] is the length of the longest proper prefix of runes[:i+1] that is also its suffix. With it a search
-	// never goes back in the body (Knuth, Morris and Pratt), so its time doesn't depend on the length of the text.
+	// border[i] is the length of the longest proper prefix of runes[:i+1] that is also its suffix. It lets the search run
+	// without backtracking (Knuth-Morris-Pratt), so the search time doesn't depend on the text's length.
 	border []int
-	spaced bool // the text had white space between two of its characters
+	spaced bool // the text contains white space between other characters
 
-	// Bytes with which it can begin, and those that can follow the first if that isn't escaped. Most places of a body
-	// are left by a look at two bytes.
+	// first has the bytes that can start a match. second has the bytes that can follow an unescaped first byte. Checking
+	// these two bytes rules out most positions in a body.
 	first, second [256]bool
 }
 
-// NewText prepares a text to look for. One without anything but white space is found nowhere.
+// NewText prepares a search for text. A text that is empty or only white space matches nothing.
 func NewText(text string) *Text {
 	t := &Text{}
 	for word := range strings.FieldsSeq(text) {
@@ -59,8 +59,8 @@ func NewText(text string) *Text {
 	return t
 }
 
-// In reports whether the text is in the message's body or in a header that people may see. signature is as
-// Headers.Masked has it.
+// In reports whether the text occurs in the message's body or in a header that is not secret. For signature, see
+// Headers.Masked.
 func (t *Text) In(m *Message, signature string) bool {
 	if t.in(m.Body) || t.in([]byte("Content-Type: "+m.ContentType)) {
 		return true
@@ -72,7 +72,7 @@ func (t *Text) In(m *Message, signature string) bool {
 	return t.in(shown[shown.notes():])
 }
 
-// in reads a text up to three times: as it is, with its escapes decoded, and as a form, which has + for a space.
+// in scans text up to three times: unchanged, with escapes decoded, and as form data, in which + means a space.
 func (t *Text) in(text []byte) bool {
 	has := func(b byte) bool { return bytes.IndexByte(text, b) >= 0 }
 	return t.scan(text, false, false) ||
@@ -80,7 +80,7 @@ func (t *Text) in(text []byte) bool {
 		t.spaced && has('+') && t.scan(text, true, true)
 }
 
-// scan reads a text once, and normalizes it as NewText does.
+// scan makes one pass over text, normalizing it in the same way as NewText.
 func (t *Text) scan(text []byte, decode, form bool) bool {
 	matched, afterSpace := 0, false
 	for i := 0; i < len(text); {
@@ -114,7 +114,7 @@ func (t *Text) scan(text []byte, decode, form bool) bool {
 	return false
 }
 
-// skip returns how many bytes come before the first place where a match can begin.
+// skip returns the number of bytes before the first position at which a match can start.
 func (t *Text) skip(text []byte) int {
 	for i, b := range text {
 		if t.first[b] && (b == '\\' || b == '%' || i+1 == len(text) || t.second[text[i+1]]) {
@@ -124,7 +124,7 @@ func (t *Text) skip(text []byte) int {
 	return len(text)
 }
 
-// step returns how many runes match after r, if so many did before it.
+// step returns the length of the partial match after reading r, given its length before r.
 func (t *Text) step(matched int, r rune) int {
 	for matched > 0 && t.runes[matched] != r {
 		matched = t.border[matched-1]
@@ -137,8 +137,8 @@ func (t *Text) step(matched int, r rune) int {
 
 func isWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '_' }
 
-// readEscaped returns what JSON means with a backslash, or a form with a percent sign, at the beginning of a text, and
-// how many bytes it takes.
+// readEscaped decodes the JSON backslash escape or percent escape at the start of text. It returns the character and
+// the number of bytes consumed.
 func readEscaped(text []byte) (r rune, size int) {
 	if len(text) < 2 {
 		return rune(text[0]), 1
@@ -173,7 +173,7 @@ func readEscaped(text []byte) (r rune, size int) {
 	return high, 6
 }
 
-// hexDigits reads so many digits after a prefix.
+// hexDigits parses n hexadecimal digits that follow prefix at the start of text.
 func hexDigits(text []byte, prefix string, n int) (rune, bool) {
 	n += len(prefix)
 	if len(text) < n || string(text[:len(prefix)]) != prefix {

@@ -16,33 +16,33 @@ type EventKind string
 // The kinds of events.
 const (
 	EventReceived    EventKind = "received"
-	EventQuarantined EventKind = "quarantined" // it was refused, and verified again later
-	EventDifferent   EventKind = "different"   // a request had its id and another body
+	EventQuarantined EventKind = "quarantined" // the request was refused, and verified again later
+	EventDifferent   EventKind = "different"   // another request had the same id and a different body
 	EventVerified    EventKind = "verified"
 	EventStored      EventKind = "stored"
-	EventUnrouted    EventKind = "unrouted"   // no handler subscribed when it came
-	EventDuplicate   EventKind = "duplicate"  // another message is the same business fact
-	EventRouted      EventKind = "routed"     // a delivery was made
-	EventUndecided   EventKind = "undecided"  // a handler's expression failed on it, so that it made no delivery
-	EventReplayed    EventKind = "replayed"   // an operator made the delivery run again
-	EventClaimed     EventKind = "claimed"    // by the processor that holds it, or ended it
+	EventUnrouted    EventKind = "unrouted"   // no handler subscribed when the message arrived
+	EventDuplicate   EventKind = "duplicate"  // an earlier message has the same business key
+	EventRouted      EventKind = "routed"     // a delivery was created
+	EventUndecided   EventKind = "undecided"  // a handler's expression failed, so no delivery was created
+	EventReplayed    EventKind = "replayed"   // an operator replayed the delivery
+	EventClaimed     EventKind = "claimed"    // the current claim, or the claim that finished the delivery
 	EventFailed      EventKind = "failed"     // an attempt failed
 	EventStale       EventKind = "stale"      // an attempt was reported after its claim was lost
-	EventParked      EventKind = "parked"     // no retry is left, or none can help
-	EventDone        EventKind = "done"       // the handler took it, or an operator said that it is done
-	EventDiscarded   EventKind = "discarded"  // an operator gave it up, or its handler was deleted
-	EventDue         EventKind = "due"        // the next attempt; it may lie ahead
-	EventActed       EventKind = "acted"      // an operator retried, finished, discarded or replayed it
-	EventLeaseEnds   EventKind = "lease_ends" // the claim is taken back then, if nobody has reported
+	EventParked      EventKind = "parked"     // no retries are left, or the failure is permanent
+	EventDone        EventKind = "done"       // the handler accepted it, or an operator marked it as done
+	EventDiscarded   EventKind = "discarded"  // an operator discarded it, or its handler was deleted
+	EventDue         EventKind = "due"        // the next attempt, which may be in the future
+	EventActed       EventKind = "acted"      // an operator retried, finished, discarded or replayed the delivery
+	EventLeaseEnds   EventKind = "lease_ends" // when the claim expires unless a result is reported
 )
 
-// Event is one line of a message's timeline. Zero values don't apply.
+// Event is one entry in a message's timeline. Fields that don't apply to the event are zero.
 type Event struct {
 	At             time.Time
 	Kind           EventKind
 	Delivery       DeliveryID
-	Handler        string // its name
-	Detail         string // for people
+	Handler        string // the handler's name
+	Detail         string // a human-readable description
 	ClaimSeq       int64
 	ReplayNo       int
 	ResponseStatus int
@@ -50,57 +50,61 @@ type Event struct {
 	Class          Class
 	Owner          string
 	ResponseBody   []byte // the first KB
-	Actor          Actor  // of EventActed; the detail is the action
-	Job            int64  // of EventActed: the job that did it; 0 for an operator's own act
+	Actor          Actor  // for EventActed, where Detail is the action
+	Job            int64  // for EventActed: the job that acted; 0 for a direct action by an operator
 }
 
-// NotRouted says why a handler has no delivery of a message, by what it subscribes to now.
+// NotRouted explains why a handler has no delivery of a message, based on the handler's current subscription.
 type NotRouted struct {
 	Handler string
 	Reason  string
 }
 
-// Timeline is everything that is known to have happened to a message, in order of time.
+// Timeline lists all known events of a message in chronological order.
 type Timeline struct {
 	Message   *MessageState
 	Events    []Event
 	NotRouted []NotRouted
 }
 
-// NewTimeline tells a message's story from its state, its ledgers, oldest first, and the handlers as they
-// are now. An outcome of no handler tells that it reached none.
+// NewTimeline builds a message's timeline from its state, its attempts, outcomes and audit entries (each oldest
+// first), and the current snapshot. An outcome with handler id 0 means that the message reached no handler.
 func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEntry, acts []AuditEntry, now *Snapshot) *Timeline {
 	t := &Timeline{Message: m}
 	at := m.ReceivedAt
 	t.add(Event{At: at, Kind: EventReceived, Detail: fmt.Sprintf("%d bytes at source %s", m.BodySize, m.Source)})
 	for _, act := range acts {
 		if reason := act.acceptedFrom(); reason != "" {
-			detail := "it was refused for " + reason
+			detail := "the request was refused for " + reason
 			if reason == DifferentBody {
-				detail = fmt.Sprintf("message %d had its id, and another body", m.Headers.DifferentFrom())
+				detail = fmt.Sprintf("message %d had the same id and a different body", m.Headers.DifferentFrom())
 			}
 			t.add(Event{At: at, Kind: EventQuarantined, Detail: detail})
 			at = act.At
 		}
 	}
-	// Acts come before what they led to, which has the time of the same transaction.
+	// Add operators' actions first. An action and its effect share a transaction, and so a timestamp, and the sort is
+	// stable.
 	for _, act := range acts {
 		t.addAct(act)
 	}
 	t.add(Event{At: at, Kind: EventVerified, Detail: howVerified(m.Headers.SecretID(), now.SourceByID(m.SourceID))})
 	stored := fmt.Sprintf("as message %d", m.ID)
 	if m.Headers.IsDerived() {
-		stored += "; the provider sent no id, so it was made of the request"
+		stored += "; the provider sent no id, so the id was derived from the request"
 	}
 	if from := m.Headers.DifferentFrom(); from != 0 {
-		stored += fmt.Sprintf("; its id has an end of its own, since message %d had the id with another body", from)
+		stored += fmt.Sprintf("; its id has a suffix, because message %d had the same id and a different body", from)
 	}
 	if remarks := m.Headers.Remarks(); len(remarks) > 0 {
 		stored += "; " + strings.Join(remarks, "; ")
 	}
 	t.add(Event{At: at, Kind: EventStored, Detail: stored})
 	for _, failure := range m.Headers.ExpressionFailures() {
-		e := Event{At: at, Kind: EventUndecided, Delivery: DeliveryID{Message: m.ID, Handler: failure.HandlerID}, Detail: "its expression failed: " + failure.Reason}
+		e := Event{
+			At: at, Kind: EventUndecided, Delivery: DeliveryID{Message: m.ID, Handler: failure.HandlerID},
+			Detail: "the handler's expression failed: " + failure.Reason,
+		}
 		if h := now.Handler(failure.HandlerID); h != nil {
 			e.Handler = h.Name
 		}
@@ -138,30 +142,31 @@ func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEnt
 	return t
 }
 
-// howVerified says what proved the message, by the id of the secret that did and its source as it is now.
+// howVerified describes how a message was verified, given the id of the verifying secret and the source's current
+// state.
 func howVerified(secret string, source *Source) string {
 	by := ""
 	if secret != "" {
 		by = "by the secret " + secret
 		if source != nil && !slices.ContainsFunc(source.SecretInfo, func(i SecretInfo) bool { return i.ID == secret }) {
-			by += ", which the source has no more"
+			by += ", which the source no longer has"
 		}
 	}
 	switch {
 	case source == nil && secret == "":
-		return "nothing is known of how: the source was deleted"
+		return "the method is unknown because the source was deleted"
 	case source == nil:
 		return by
 	case secret != "":
-		return by + ", as the provider " + source.Provider + " asks (the source's provider now)"
+		return by + ", as the provider " + source.Provider + " requires (the source's current provider)"
 	case source.Provider == "none":
-		return "by nothing: the source's provider is none now"
+		return "no verification: the source's current provider is none"
 	}
-	return "as the provider " + source.Provider + " asks (the source's provider now); which secret it was is not kept"
+	return "as the provider " + source.Provider + " requires (the source's current provider); the secret was not recorded"
 }
 
-// acceptedFrom returns what a message was refused for that came out of quarantine by this act; "" for any other act, and
-// for one that found the message stored already.
+// acceptedFrom returns the original refusal reason if this entry records a request's acceptance from the quarantine.
+// It returns "" for any other entry, and if the message turned out to be a duplicate.
 func (a *AuditEntry) acceptedFrom() string {
 	var was struct {
 		RefusedFor string `json:"refused_for"`
@@ -179,32 +184,32 @@ func (t *Timeline) sort() {
 	slices.SortStableFunc(t.Events, func(a, b Event) int { return a.At.Compare(b.At) })
 }
 
-// AddDifferent adds the requests that had the message's id and other bodies: those that are in quarantine, and what is
-// known of the others.
+// AddDifferent adds events for requests that had the message's id but a different body. Each request in kept, which is
+// still in quarantine, gets its own event. The rest are summarized in one event.
 func (t *Timeline) AddDifferent(all DifferentBodies, kept []Quarantined) {
 	for _, q := range kept {
 		t.add(Event{At: q.ReceivedAt, Kind: EventDifferent, Detail: fmt.Sprintf(
-			"a request with this id had another body, of %d bytes, which `inboxd quarantine verify %d` delivers",
+			"a request with this id had a different body of %d bytes; to deliver it, run `inboxd quarantine verify %d`",
 			q.BodySize, q.ID,
 		)})
 	}
 	if others := all.Count - len(kept); others > 0 {
-		detail := "a request with this id had another body"
+		detail := "a request with this id had a different body"
 		if others > 1 {
-			detail = fmt.Sprintf("%d requests with this id had other bodies; this was the latest", others)
+			detail = fmt.Sprintf("%d requests with this id had different bodies; this was the latest", others)
 		}
 		if all.Stored != 0 {
-			detail += fmt.Sprintf("; it is message %d", all.Stored)
+			detail += fmt.Sprintf("; it was stored as message %d", all.Stored)
 		} else {
-			detail += "; it is not kept: the quarantine had no room for it, or it was deleted there"
+			detail += "; it is not stored: the quarantine was full, or the request was deleted from it"
 		}
 		t.add(Event{At: all.LatestAt, Kind: EventDifferent, Detail: detail})
 	}
 	t.sort()
 }
 
-// addRuns adds how each run of each delivery began: when the message was stored, or by a replay. It returns the handlers
-// that had one.
+// addRuns adds an event for the start of each run of each delivery: either the initial routing or a replay. It returns
+// the set of handlers that had a run.
 func (t *Timeline) addRuns(m *MessageState, stored time.Time, attempts []AttemptEntry, outcomes []OutcomeEntry) map[int64]bool {
 	type run struct {
 		id DeliveryID
@@ -233,9 +238,9 @@ func (t *Timeline) addRuns(m *MessageState, stored time.Time, attempts []Attempt
 	}
 	for _, d := range m.Deliveries {
 		if d.Status.Finished() {
-			continue // its outcome told
+			continue // already covered by its outcome
 		}
-		by := d.NextRetryTime // none if it is parked: its attempts told
+		by := d.NextRetryTime // zero if parked; its attempts then provide the time
 		if !d.ClaimedAt.IsZero() {
 			by = d.ClaimedAt
 		}
@@ -249,7 +254,7 @@ func (t *Timeline) addRuns(m *MessageState, stored time.Time, attempts []Attempt
 			e.At = m.ReceivedAt
 		}
 		if r.no == 0 {
-			e.At, e.Kind, e.Detail = stored, EventRouted, "the handler subscribed when the message came"
+			e.At, e.Kind, e.Detail = stored, EventRouted, "the handler was subscribed when the message arrived"
 		}
 		t.add(e)
 	}
@@ -263,13 +268,13 @@ func (t *Timeline) addOutcome(o OutcomeEntry) {
 	}
 	switch o.Result {
 	case Unrouted:
-		e.Kind, e.Detail = EventUnrouted, "no handler subscribed when it came"
+		e.Kind, e.Detail = EventUnrouted, "no handler was subscribed when the message arrived"
 	case Duplicate:
-		e.Kind, e.Detail = EventDuplicate, fmt.Sprintf("message %d has its business key", o.DupOf)
+		e.Kind, e.Detail = EventDuplicate, fmt.Sprintf("message %d has the same business key", o.DupOf)
 	case Done:
 		e.Kind = EventDone
 		if o.LateAfter != 0 {
-			e.Detail = fmt.Sprintf("late: message %d happened later, and was delivered before", o.LateAfter)
+			e.Detail = fmt.Sprintf("late: message %d has a later event time and was delivered first", o.LateAfter)
 		}
 	default:
 		e.Kind = EventDiscarded
@@ -290,7 +295,7 @@ func (t *Timeline) addAct(a AuditEntry) {
 	t.add(e)
 }
 
-// handler returns the name of a handler that the message has a delivery to.
+// handler returns the name of the handler with this id, or "" if the message has no delivery to it.
 func (t *Timeline) handler(id int64) string {
 	for _, d := range t.Message.Deliveries {
 		if d.DeliveryID.Handler == id {
@@ -300,7 +305,8 @@ func (t *Timeline) handler(id int64) string {
 	return ""
 }
 
-// addActedOn adds that the delivery was parked, if the act was on a parked one: the delivery itself no longer says so.
+// addActedOn adds an EventParked if the operator acted on a parked delivery. After the action, only the audit entry
+// shows that the delivery was parked.
 func (t *Timeline) addActedOn(a AuditEntry, attempts []AttemptEntry) {
 	var was struct {
 		Status    Status `json:"status"`
@@ -313,7 +319,7 @@ func (t *Timeline) addActedOn(a AuditEntry, attempts []AttemptEntry) {
 	t.addParked(Event{Delivery: DeliveryID{Message: a.Message, Handler: a.HandlerID}, Handler: t.handler(a.HandlerID), Detail: was.LastError, ClaimSeq: was.ClaimSeq}, attempts)
 }
 
-// addParked adds the parking of a delivery, at the end of the attempt that it came with.
+// addParked adds an EventParked at the end of the attempt that caused the parking.
 func (t *Timeline) addParked(e Event, attempts []AttemptEntry) {
 	e.At, e.Kind = t.Message.ReceivedAt, EventParked
 	for _, a := range attempts {
@@ -324,7 +330,7 @@ func (t *Timeline) addParked(e Event, attempts []AttemptEntry) {
 	t.add(e)
 }
 
-// addLive adds where an unfinished delivery stands.
+// addLive adds the events for the current state of an unfinished delivery.
 func (t *Timeline) addLive(d DeliveryState, attempts []AttemptEntry) {
 	e := Event{Delivery: d.DeliveryID, Handler: d.Handler, ClaimSeq: d.ClaimSeq, ReplayNo: d.ReplayNo}
 	switch d.Status {
@@ -347,18 +353,18 @@ func (t *Timeline) addLive(d DeliveryState, attempts []AttemptEntry) {
 	t.add(e)
 }
 
-// whyNot says why a handler has no delivery of the message.
+// whyNot explains why a handler has no delivery of the message.
 func whyNot(m *MessageState, h *Handler, answers map[int64]Answer) string {
 	if reason := h.Declines(m, answers[h.ID]); reason != "" {
 		return reason
 	}
 	switch {
 	case m.DupOf != 0:
-		return fmt.Sprintf("it subscribes, but the message came as a duplicate of message %d", m.DupOf)
+		return fmt.Sprintf("the handler subscribes, but the message is a duplicate of message %d", m.DupOf)
 	case h.CreatedAt.After(m.ReceivedAt):
-		return "it subscribes, but was registered after the message came"
+		return "the handler subscribes, but was registered after the message arrived"
 	case h.UpdatedAt.After(m.ReceivedAt):
-		return "it subscribes now, and was changed after the message came"
+		return "the handler subscribes now, but was changed after the message arrived"
 	}
-	return "it subscribes; what it had of the message is no longer in the ledger"
+	return "the handler subscribes, but any record of its delivery has expired"
 }

@@ -5,7 +5,7 @@ import (
 	"crypto/x509"
 )
 
-// Config returns the settings that differ from those of everybody else, or an *InvalidError.
+// Config returns a tls.Config with only the client certificate and root CAs set. Any error is an *InvalidError.
 func (c *TLSCredential) Config() (*tls.Config, error) {
 	own := &tls.Config{}
 	switch {
@@ -18,8 +18,8 @@ func (c *TLSCredential) Config() (*tls.Config, error) {
 	case c.Certificate != "":
 		pair, err := tls.X509KeyPair([]byte(c.Certificate.Reveal()), []byte(c.Key.Reveal()))
 		if err != nil {
-			// The reason is left out: it may quote what it couldn't read.
-			const detail = "must have a certificate and the key that belongs to it, both in PEM"
+			// Omit err, because it may quote the key that it couldn't parse.
+			const detail = "must have a certificate and its matching key, both in PEM"
 			return nil, &InvalidError{Field: "credentials.tls", Detail: detail}
 		}
 		own.Certificates = []tls.Certificate{pair}
@@ -33,7 +33,7 @@ func (c *TLSCredential) Config() (*tls.Config, error) {
 	return own, nil
 }
 
-// CertPool reads certificates in PEM. Its error is an *InvalidError of the field.
+// CertPool parses PEM certificates. Any error is an *InvalidError for the given field.
 func CertPool(field string, ca Secret) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM([]byte(ca.Reveal())) {

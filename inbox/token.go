@@ -9,90 +9,90 @@ import (
 	"time"
 )
 
-// Role is what a token may do. Each one includes those before it.
+// Role determines what a token may do. Each role includes the permissions of the roles before it.
 type Role string
 
-// The roles, the least first.
+// The roles, least privileged first.
 const (
-	RoleRead    Role = "read"    // see everything but secrets and the audit
+	RoleRead    Role = "read"    // see everything except secrets and the audit log
 	RoleOperate Role = "operate" // act on deliveries and the quarantine; pause, resume and ping handlers
-	RoleAdmin   Role = "admin"   // change sources, handlers and tokens; read the audit
+	RoleAdmin   Role = "admin"   // change sources, handlers and tokens; read the audit log
 )
 
-// Roles returns all roles, the least first.
+// Roles returns all roles, least privileged first.
 func Roles() []Role { return []Role{RoleRead, RoleOperate, RoleAdmin} }
 
-// Includes reports whether the role may do what another may. One that is none of Roles includes nothing, and
-// is included in nothing.
+// Includes reports whether r has all the permissions of other. It returns false if either role is unknown.
 func (r Role) Includes(other Role) bool {
 	mine, needed := slices.Index(Roles(), r), slices.Index(Roles(), other)
 	return needed >= 0 && mine >= needed
 }
 
-// Scope is which sources and handlers a token is for, as globs of their names (path.Match).
+// Scope lists the sources and handlers that a token may access, as globs of their names (see path.Match).
 type Scope struct {
 	Sources  []string
 	Handlers []string
 }
 
-// Everything is the scope that leaves nothing out.
+// Everything returns the scope that includes all sources and handlers.
 func Everything() Scope { return Scope{Sources: []string{"*"}, Handlers: []string{"*"}} }
 
-// Check refuses a scope that could let nothing through: an empty list, or a malformed glob.
+// Check returns an error if either list is empty, or contains an empty or malformed glob.
 func (s Scope) Check() error {
 	for _, globs := range [][]string{s.Sources, s.Handlers} {
 		if len(globs) == 0 {
-			return errors.New("a token needs at least one glob of sources and one of handlers; * is all of them")
+			return errors.New("a token needs at least one glob for sources and one for handlers; use * to match all")
 		}
 		for _, glob := range globs {
 			if _, err := path.Match(glob, ""); err != nil || glob == "" {
-				return fmt.Errorf("%q is no glob as path.Match reads it, such as shop-*", glob)
+				return fmt.Errorf("%q is not a valid glob; use the syntax of Go's path.Match, such as shop-*", glob)
 			}
 		}
 	}
 	return nil
 }
 
-// AllSources reports whether the scope leaves no source out.
+// AllSources reports whether the scope includes all sources.
 func (s Scope) AllSources() bool { return slices.Contains(s.Sources, "*") }
 
-// AllHandlers reports whether the scope leaves no handler out.
+// AllHandlers reports whether the scope includes all handlers.
 func (s Scope) AllHandlers() bool { return slices.Contains(s.Handlers, "*") }
 
-// Everything reports whether the scope leaves nothing out.
+// Everything reports whether the scope includes all sources and all handlers.
 func (s Scope) Everything() bool { return s.AllSources() && s.AllHandlers() }
 
-// Source reports whether the source of that name is in the scope.
+// Source reports whether the scope includes the named source.
 func (s Scope) Source(name string) bool { return matchesAny(s.Sources, name) }
 
-// Handler reports whether the handler of that name is in the scope.
+// Handler reports whether the scope includes the named handler.
 func (s Scope) Handler(name string) bool { return matchesAny(s.Handlers, name) }
 
-// OperatorToken is a bearer token of the operators' API. Its text is known only to whoever made it. It may also stand
-// for a person whom an OpenID provider has signed in; then nobody knows a text.
+// OperatorToken is a bearer token for the operators' API. Only its creator knows the token's text. An OperatorToken
+// can also represent a person who signed in through an OpenID provider; such a token has no known text.
 type OperatorToken struct {
 	ID        int64
 	Name      string
 	Role      Role
 	Scope     Scope
 	CreatedAt time.Time
-	ExpiresAt time.Time // zero: never
-	RevokedAt time.Time // zero while nobody has revoked it
+	ExpiresAt time.Time // zero if the token doesn't expire
+	RevokedAt time.Time // zero unless the token was revoked
 
-	Subject string   // of a person: the provider, a space, and its id of the person
-	Groups  []string // of a person, those with a role
+	Subject string   // for a person: the OpenID provider, a space, and the provider's id for the person
+	Groups  []string // for a person: their groups that have a role
 }
 
-// Valid reports whether the token is neither revoked nor expired. For a request the database's clock decides.
+// Valid reports whether the token is neither revoked nor expired at now. Requests are authenticated with the
+// database's clock instead.
 func (t *OperatorToken) Valid(now time.Time) bool {
 	return t.RevokedAt.IsZero() && (t.ExpiresAt.IsZero() || now.Before(t.ExpiresAt))
 }
 
-// Session is a browser that has signed in with a token. It ends with the token, or before.
+// Session is a browser's login with a token. It ends when the token does, or earlier.
 type Session struct {
-	Hash    [sha256.Size]byte // of the value that the browser has
+	Hash    [sha256.Size]byte // the hash of the value that the browser stores
 	TokenID int64
 	Life    time.Duration
-	// Once: the value is a link's. It signs in once, and is no session itself.
+	// Once marks the value of a one-time login link. It can be exchanged for a session, but is not a session itself.
 	Once bool
 }

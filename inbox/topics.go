@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// topics finds the handlers that subscribe to a type of a source, without looking at the others. It holds each of a
-// handler's message types under the sources that the handler names: a plain type as it is, a glob by the text in
-// front of its first special character.
+// topics is an index of the handlers by source and message type, so that routing needn't check every handler. Each of
+// a handler's message types is indexed under each source that the handler names. A plain type is indexed by its whole
+// text, and a glob by the prefix before its first special character.
 type topics struct {
 	handlers map[topic][]subscription
-	lengths  map[string][]int // of the globs' texts, by source
-	asks     bool             // a handler has an expression
+	lengths  map[string][]int // the lengths of the glob prefixes, by source
+	asks     bool             // at least one handler has an expression
 }
 
 type topic struct {
-	source string // anySource for a handler with a glob of sources
+	source string // anySource if the handler has a source glob or too many sources
 	text   string
 	glob   bool
 }
@@ -30,7 +30,8 @@ const (
 	anySource = "*"
 	special   = `*?[\`
 
-	// mostTopics is how many sources a handler may name and be held under each of them.
+	// maxIndexedSources is the maximum number of sources under which a handler is indexed. A handler that names more is
+	// indexed under anySource.
 	mostTopics = 8
 )
 
@@ -75,8 +76,8 @@ func (t *topics) subscribers(source, messageType string, do func(*Handler)) {
 	}
 }
 
-// wanted calls do with the handlers under a topic that want the type. One that names it several times has it of the
-// first.
+// forEachMatch calls do for each handler in a topic that subscribes to the source and type. If several of a handler's
+// globs match the type, only the first one counts, so that the handler is reported once.
 func (t *topics) wanted(under topic, source, messageType string, do func(*Handler)) {
 	for _, s := range t.handlers[under] {
 		first := slices.IndexFunc(s.handler.MessageTypes, func(glob string) bool { return Match(glob, messageType) })

@@ -6,40 +6,40 @@ import (
 	"time"
 )
 
-// UnregisteredPath is a path to which requests came that no source took for it.
+// UnregisteredPath is a URL path whose requests were refused because it doesn't lead to an enabled source.
 type UnregisteredPath struct {
-	Path     string // escaped, without its query; HiddenPart stands for each part that may be a path token
-	Reason   string // as inboxd_requests_rejected_total has it
+	Path     string // escaped, without the query; HiddenPart replaces segments that may be path tokens
+	Reason   string // as in the label of inboxd_requests_rejected_total
 	Requests int64
 	FirstAt  time.Time
 	LastAt   time.Time
 
-	// Likelihood grows with what speaks for a provider: that the requests are a webhook's by their kind, and that a
-	// source is named alike.
+	// Likelihood scores how likely the requests are to come from a real provider. It is higher if they look like
+	// webhooks, and if a source has a similar name.
 	Likelihood int
 
-	// Of the latest request.
+	// These fields describe the latest request.
 	Method    string
-	Client    string // the address it came from; "" if that isn't known
-	Network   string // what belongs to one client: an address, or 64 bits of an IPv6 address
+	Client    string // the client's address; "" if unknown
+	Network   string // identifies one client: an IPv4 address, or the first 64 bits of an IPv6 address
 	UserAgent string
 }
 
-// The reasons of requests that no source took for their path.
+// The reasons for refusing a request because of its path.
 const (
 	UnknownSource  = "unknown_source"
 	SourceDisabled = "source_disabled"
-	WrongPathToken = "path_token" // or none, where the source has one
+	WrongPathToken = "path_token" // the path token is wrong or missing
 )
 
-// HiddenPart stands for a part of a path that may be a path token.
+// HiddenPart replaces a path segment that may be a path token.
 const HiddenPart = "***"
 
-// SourcePath returns where a source takes requests.
+// SourcePath returns the URL path at which the named source accepts requests.
 func SourcePath(name string) string { return "/in/" + name }
 
-// MeantSource returns the source that was probably meant by a path, nil if none is named alike. A provider's name means
-// its source, if it has one only.
+// MeantSource guesses which source a wrong path was meant for. It returns nil if no source has a similar name. A
+// provider's name also matches, if exactly one source uses that provider.
 func MeantSource(path string, sources []*Source) *Source {
 	var (
 		meant *Source
@@ -76,16 +76,16 @@ func MeantSource(path string, sources []*Source) *Source {
 	return meant
 }
 
-// plainName leaves out of a name what people write in several ways.
+// plainName converts a name to lower case and removes its separators.
 func plainName(name string) string {
 	return strings.NewReplacer("-", "", "_", "", ".", "", " ", "").Replace(strings.ToLower(name))
 }
 
-// notAlike is more than the unlikeness of any two names that are alike.
+// notSimilar is greater than the nameDistance of any two similar names.
 const notAlike = 4
 
-// unlikeness returns how many letters are wrong, missing, too many or in the wrong order, and notAlike for two names of
-// which that can't be said. A name that begins with the other one comes after those with such mistakes.
+// nameDistance returns the number of wrong, missing, extra or transposed letters between two similar names, and
+// notSimilar for other names. If one name is a prefix of the other, they count as similar, but less so than a typo.
 func unlikeness(a, b string) int {
 	if a == b {
 		return 0
@@ -103,7 +103,7 @@ func unlikeness(a, b string) int {
 	return notAlike
 }
 
-// distance is the optimal string alignment distance of two short texts.
+// distance returns the optimal string alignment distance between two short texts.
 func distance(a, b string) int {
 	var (
 		before = make([]int, len(b)+1) // the row before the last

@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// MaskURL returns the URL of a handler, a queue or a token endpoint with *** in place of each secret in it.
-// c are the credentials that go with the URL, or nil.
+// MaskURL replaces each secret in the URL of a handler, a queue or a token endpoint with ***. c is the credentials
+// that are used with the URL, or nil.
 func MaskURL(text string, c *Credentials) string {
 	return replaceURLSecrets(text, c, func(string) string { return masked })
 }
 
-// URLSecrets returns the parts of a URL that MaskURL hides, as they are written and decoded.
+// URLSecrets returns the parts of a URL that MaskURL hides, in both their encoded and decoded forms.
 func URLSecrets(text string, c *Credentials) (secrets []string) {
 	replaceURLSecrets(text, c, func(secret string) string {
 		secrets = append(secrets, secret)
@@ -25,11 +25,12 @@ func URLSecrets(text string, c *Credentials) (secrets []string) {
 	return secrets
 }
 
-// IsMaskedURL reports whether MaskURL has hidden a part of the URL, so that it can't be used as it is.
+// IsMaskedURL reports whether MaskURL has hidden a part of the URL, which makes the URL unusable.
 func IsMaskedURL(text string) bool { return strings.Contains(text, masked) }
 
-// UnmaskURL returns a changed copy of a masked URL with the secrets of the whole URL put back. c are the credentials
-// that go with the result. It fails if the scheme or the hosts differ, or a secret has moved or would be shown.
+// UnmaskURL copies the secrets from the unmasked URL whole into changed, which is an edited copy of its masked form. c
+// is the credentials that are used with the result. UnmaskURL returns false if the scheme or hosts differ, or if a
+// secret has moved or would become visible.
 func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
 	now, was := urlParts.FindStringSubmatch(changed), urlParts.FindStringSubmatch(whole)
 	shown := urlParts.FindStringSubmatch(MaskURL(whole, c))
@@ -48,7 +49,7 @@ func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
 	wasParameters, shownParameters := strings.Split(was[5], "&"), strings.Split(shown[5], "&")
 	for i, parameter := range parameters {
 		if at := slices.Index(shownParameters, parameter); at >= 0 && IsMaskedURL(parameter) {
-			parameters[i], shownParameters[at] = wasParameters[at], "" // a name may come several times
+			parameters[i], shownParameters[at] = wasParameters[at], "" // a parameter name can be repeated
 		}
 	}
 	if now[5] != "" {
@@ -57,7 +58,7 @@ func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
 	return result, !IsMaskedURL(result)
 }
 
-// urlParts splits any text of the form scheme://[user@]hosts[/path][?query]. net/url knows only one host.
+// urlParts splits any text of the form scheme://[user@]hosts[/path][?query]. net/url supports only one host.
 var urlParts = regexp.MustCompile(`(?s)^([^:/]+)://(?:([^/?]*)@)?([^/?]*)([^?]*)(?:\?(.*))?$`)
 
 func replaceURLSecrets(text string, c *Credentials, replace func(secret string) string) string {
@@ -68,7 +69,7 @@ func replaceURLSecrets(text string, c *Credentials, replace func(secret string) 
 	part := func(n int) string { return text[max(at[2*n], 0):max(at[2*n+1], 0)] }
 	scheme, user, host, path, query := strings.ToLower(part(1)), part(2), part(3), part(4), part(5)
 	isWeb := scheme == "http" || scheme == "https"
-	// To NATS' clients, a user without a password is a token.
+	// NATS clients treat a user without a password as a token.
 	isToken := strings.HasPrefix(scheme, "nats") && (c == nil || c.Basic == nil && c.Sealed == "")
 	result := part(1) + "://"
 	if at[4] >= 0 {
@@ -89,7 +90,7 @@ func replaceURLSecrets(text string, c *Credentials, replace func(secret string) 
 	return result
 }
 
-// secretPaths are the incoming webhooks of services that have the key in the path.
+// secretPaths matches the incoming webhook URLs of services that put the secret in the path.
 var secretPaths = regexp.MustCompile(`^(?:hooks\.slack\.com/\w+|hooks\.zapier\.com/hooks/\w+|` +
 	`discord(?:app)?\.com/api(?:/v\d+)?/webhooks|[\w.-]+\.webhook\.office\.com/\w+|api\.telegram\.org)/(.+)$`)
 
@@ -102,7 +103,7 @@ func replaceParameters(query string, replace func(secret string) string) string 
 		name, value, _ := strings.Cut(parameter, "=")
 		decoded := unescaped(value)
 		switch {
-		case strings.Trim(value, "=") == "": // a name alone, or base64 with its padding
+		case strings.Trim(value, "=") == "": // a name without a value, or base64 with padding
 			if looksRandom(unescaped(name)) {
 				parameters[i] = replace(parameter)
 			}
@@ -122,7 +123,7 @@ func hasSecretParameter(value string) bool {
 	})
 }
 
-// unescaped decodes a part of a query, or returns it as it is if it is malformed.
+// unescaped decodes a query component. It returns a malformed component unchanged.
 func unescaped(text string) string {
 	if decoded, err := url.QueryUnescape(text); err == nil {
 		return decoded
@@ -135,12 +136,12 @@ var (
 	wordOrNumber  = regexp.MustCompile(`[A-Z]?[a-z]+|[A-Z]+|[0-9]+`)
 	compactTime   = regexp.MustCompile(`^[0-9]{2,8}T[0-9]{2,6}Z?$`)
 	uuidText      = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
-	// noWord is too long for a number or a word, or can't be pronounced.
+	// noWord matches text that is too long to be a number or a word, or that can't be pronounced.
 	noWord = regexp.MustCompile(`(?i)[0-9]{15}|[a-z]{24}|[b-df-hj-np-tv-xz]{6}`)
 )
 
-// looksRandom reports whether a value may be a key: it has a UUID, or 12 characters that are not part of words,
-// numbers, versions or dates.
+// looksRandom reports whether a value may be a key. That is the case if it contains a UUID, or at least 12 characters
+// that are not part of words, numbers, versions or dates.
 func looksRandom(value string) bool {
 	random := 0
 	for _, part := range alphanumerics.FindAllString(value, -1) {
@@ -151,7 +152,7 @@ func looksRandom(value string) bool {
 	return random >= 12 || uuidText.MatchString(value)
 }
 
-// isReadable reports whether letters and digits are words with at most two numbers or abbreviations, as in
+// isReadable reports whether an alphanumeric string consists of words and at most two numbers or abbreviations, as in
 // OrderCreatedV2.
 func isReadable(part string) bool {
 	others := 0

@@ -90,7 +90,7 @@ func TestBizKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !slices.ContainsFunc(timeline.Events, func(e inbox.Event) bool {
-		return e.Kind == inbox.EventDuplicate && e.Detail == fmt.Sprintf("message %d has its business key", first.ID)
+		return e.Kind == inbox.EventDuplicate && e.Detail == fmt.Sprintf("message %d has the same business key", first.ID)
 	}) || len(timeline.NotRouted) != 1 || !strings.Contains(timeline.NotRouted[0].Reason, "duplicate of message") {
 		t.Errorf("the timeline of a duplicate is %+v, not routed %+v", timeline.Events, timeline.NotRouted)
 	}

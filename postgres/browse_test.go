@@ -224,8 +224,9 @@ FROM (VALUES ('a-elsewhere', '{bank}', '{*}'), ('b-refunds', '{shop}', '{refunde
 		why = append(why, n.Handler+": "+n.Reason)
 	}
 	want := []string{
-		"a-elsewhere: it doesn't subscribe to the source shop", `b-refunds: it doesn't subscribe to the type "paid"`,
-		"c-late: it subscribes, but was registered after the message came",
+		"a-elsewhere: the handler doesn't subscribe to the source shop",
+		`b-refunds: the handler doesn't subscribe to the type "paid"`,
+		"c-late: the handler subscribes, but was registered after the message arrived",
 	}
 	if !slices.Equal(why, want) {
 		t.Errorf("not routed: %q, want %q", why, want)

@@ -163,15 +163,15 @@ func TestURLs(t *testing.T) {
 		reader      string // what is wrong as a source; "" for nothing
 		writer      string // the same as a handler
 	}{
-		{"amqp://mq/?queue=orders", nil, "", "has the parameter queue"},
-		{"amqps://shop@mq:5671/eu?queue=orders&prefetch=50&exclusive=false", password, "", "has the parameter"},
-		{"amqp://mq/?exchange=shop&routing_key={message_type}", nil, "has the parameter", ""},
-		{"amqp://mq/?routing_key=orders&max_message_size=1000", nil, "has the parameter", ""},
+		{"amqp://mq/?queue=orders", nil, "", "has the unknown parameter queue"},
+		{"amqps://shop@mq:5671/eu?queue=orders&prefetch=50&exclusive=false", password, "", "has the unknown parameter"},
+		{"amqp://mq/?exchange=shop&routing_key={message_type}", nil, "has the unknown parameter", ""},
+		{"amqp://mq/?routing_key=orders&max_message_size=1000", nil, "has the unknown parameter", ""},
 		{"amqp://mq/", nil, "must name a queue", "must name an exchange"},
-		{"amqp://mq/?queue=orders&prefetch=0", nil, "prefetch from 1", "has the parameter"},
-		{"amqp://mq/?queue=orders&exclusive=no", nil, "exclusive=true", "has the parameter"},
-		{"amqp://mq1,mq2/?queue=orders", nil, "one host", "has the parameter"},
-		{"amqp://mq/?queue=orders", certificate, "needs a URL with amqps", "has the parameter"},
+		{"amqp://mq/?queue=orders&prefetch=0", nil, "prefetch from 1", "has the unknown parameter"},
+		{"amqp://mq/?queue=orders&exclusive=no", nil, "exclusive=true", "has the unknown parameter"},
+		{"amqp://mq1,mq2/?queue=orders", nil, "one host", "has the unknown parameter"},
+		{"amqp://mq/?queue=orders", certificate, "needs a URL with amqps", "has the unknown parameter"},
 	} {
 		_, err := rabbit.Driver{}.Reader(config(t, tt.url, tt.credentials))
 		check(t, "source "+tt.url, err, tt.reader)
