@@ -9,11 +9,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// leastRefused is how many requests a source must have refused to count as refusing: one forgery on a quiet day says
-// nothing.
+// leastRefused is the minimum number of refused requests for a source to count as refusing. A single forged request on
+// a quiet day means nothing.
 const leastRefused = 10
 
-// count counts what waits and what sources refuse, for the metrics, and tells operators of sources in trouble.
+// count updates the metrics for backlogs and refused requests, and sends notices about silent or refusing sources.
 func (l *Leader) count(ctx context.Context) error {
 	backlogs, err := l.cfg.Store.Backlogs(ctx, backlogCap)
 	if err != nil {
@@ -35,7 +35,7 @@ func (l *Leader) count(ctx context.Context) error {
 	}
 	l.metrics.parking.Reset()
 	for _, p := range places {
-		// Add, not Set: two handlers may have a name, one of them deleted.
+		// Add, not Set: a deleted handler may have the same name as a live one.
 		l.metrics.parking.WithLabelValues(p.Place, p.Handler, p.Source).Add(float64(p.Count.N))
 	}
 	snapshot := l.cfg.Snapshots.Current()
@@ -51,7 +51,7 @@ func (l *Leader) count(ctx context.Context) error {
 		l.metrics.oldest.WithLabelValues(h.Name).Set(b.OldestAge.Seconds())
 		l.metrics.parked.WithLabelValues(h.Name).Set(float64(b.Parked))
 	}
-	l.metrics.turned.SetToCurrentTime() // a turn that fails doesn't come here, and leaves the counts as they were
+	l.metrics.turned.SetToCurrentTime() // not reached if the turn fails, which leaves the old counts
 	return nil
 }
 
@@ -70,7 +70,8 @@ func (l *Leader) countSources(sources []inbox.SourceStats) {
 	}
 }
 
-// tellSilent tells of each silence once: it begins with the last accepted request, and the next leader names it alike.
+// notifySilent sends one notice for each period of silence. The notice's id contains the time of the last accepted
+// request, so the next leader's notice is a duplicate.
 func (l *Leader) tellSilent(ctx context.Context, s *inbox.SourceStats) error {
 	if !s.Silent() {
 		delete(l.told, s.Source)
@@ -86,7 +87,7 @@ func (l *Leader) tellSilent(ctx context.Context, s *inbox.SourceStats) error {
 	err := l.cfg.Store.Tell(ctx, inbox.Notice{
 		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeSourceSilent, s.SourceID, since),
 		Type: inbox.NoticeSourceSilent, Source: s.Source,
-		Text: fmt.Sprintf("%s has accepted no request since %s, for longer than its silent_after of %s.",
+		Text: fmt.Sprintf("%s has accepted no request since %s, which is longer than its silent_after of %s.",
 			s.Source, since, s.SilentAfter),
 	})
 	if err == nil {
@@ -95,8 +96,8 @@ func (l *Leader) tellSilent(ctx context.Context, s *inbox.SourceStats) error {
 	return err
 }
 
-// tellRefusing tells of a source that refuses what comes first: its secret was pasted wrongly, say. Later on a single
-// refusal may be anybody's forgery, and inboxd_source_refusing tells.
+// notifyRefusing sends a notice if a new or changed source refuses its first requests, for example because its secret
+// was pasted incorrectly. Later refusals could be forgeries, so only inboxd_source_refusing reports them.
 func (l *Leader) tellRefusing(ctx context.Context, s *inbox.SourceStats) error {
 	if s.Refusal == nil || !s.New() || l.refused[s.SourceID].Equal(s.Changed) {
 		return nil
@@ -104,8 +105,8 @@ func (l *Leader) tellRefusing(ctx context.Context, s *inbox.SourceStats) error {
 	err := l.cfg.Store.Tell(ctx, inbox.Notice{
 		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeSourceRefusing, s.SourceID, s.Changed.UTC().Format(time.RFC3339Nano)),
 		Type: inbox.NoticeSourceRefusing, Source: s.Source,
-		Text: fmt.Sprintf("%s refuses what its provider sends (%s): %s. `inboxd quarantine get %d` shows the request; "+
-			"`inboxd quarantine verify --source %s` takes it in once that is fixed.",
+		Text: fmt.Sprintf("%s refuses its provider's requests (%s): %s. `inboxd quarantine get %d` shows the request. "+
+			"After you fix the cause, run `inboxd quarantine verify --source %s` to accept it.",
 			s.Source, s.Refusal.For, inbox.Advice(s.Refusal.For), s.Refusal.Request, s.Source),
 	})
 	if err == nil {

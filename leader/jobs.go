@@ -12,65 +12,66 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// JobStore is what Jobs needs of the database.
+// JobStore is the database interface that Jobs uses.
 type JobStore interface {
-	// RunningJobs returns the jobs that are to be run.
+	// RunningJobs returns the jobs that have not finished.
 	RunningJobs(ctx context.Context) ([]inbox.Job, error)
-	// SelectForJob returns about limit deliveries that come next.
+	// SelectForJob returns approximately limit of the job's next deliveries.
 	SelectForJob(ctx context.Context, j *inbox.Job, limit int) (inbox.JobSelection, error)
-	// MoveForJob acts on a page and moves the job's cursor, or nothing. ErrConflict: the job is no longer where it
-	// was when it was read. ErrRefused: the database refuses a row of the page.
+	// MoveForJob acts on a page and advances the job's cursor, atomically. It returns ErrConflict if the job has changed
+	// since it was read, and ErrRefused if the database rejects a row of the page.
 	MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) (moved int, err error)
-	// FailJob ends a job that can't go on.
+	// FailJob marks a job as failed, with the reason.
 	FailJob(ctx context.Context, id int64, why string) error
-	// JobRooms returns how many deliveries may be added to each handler, most at a paused one.
+	// JobRooms returns how many deliveries may be added to each handler. For a paused handler, that is most.
 	JobRooms(ctx context.Context, handlers []int64, most int) ([]inbox.JobRoom, error)
 }
 
-// The times and sizes of jobs.
+// Timing and size limits for jobs.
 const (
-	jobPage    = 500 // deliveries of a transaction: few enough that nobody waits long for a row
+	jobPage    = 500 // deliveries per transaction; small, so that row locks are brief
 	jobPoll    = time.Second
-	jobWait    = 50 * time.Millisecond // while handlers have no room
-	jobTimeout = 30 * time.Second      // of one turn of one job
+	jobWait    = 50 * time.Millisecond // the poll interval while handlers have no room
+	jobTimeout = 30 * time.Second      // for one page of one job
 )
 
-// JobsConfig is what Jobs is made of; all of it must be set but Logger.
+// JobsConfig configures Jobs. All fields except Logger are required.
 type JobsConfig struct {
 	Store      JobStore
-	Leading    func() bool // whether this instance leads
+	Leading    func() bool // reports whether this instance is the leader
 	Ready      func()      // called after deliveries may have become PENDING
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 }
 
-// Jobs runs the jobs while this instance leads: a page of each in turn, and then a rest of the same length, so
-// that the database has half its time for others. How far a job has come is in its row, written with each page,
-// so it is safe beside another leader's Jobs, and goes on where a killed one was.
+// Jobs runs bulk operations while this instance is the leader. It processes one page of each job, and then pauses for
+// as long as that took, which leaves half of the database's time for other work. A job's progress is committed with
+// each page. So it is safe for two leaders to overlap, and a new leader continues where a killed one stopped.
 type Jobs struct {
 	cfg     JobsConfig
-	working map[int64]*jobWork // by the job's number
+	working map[int64]*jobWork // by job id
 
 	running    prometheus.Gauge
 	deliveries *prometheus.CounterVec
 }
 
-// jobWork is what is selected of a job and not acted on yet.
+// jobWork is the part of a job's selection that has not been processed yet.
 type jobWork struct {
 	inbox.JobSelection
-	cursor   int64 // of the job where the selection begins; if it is another one, the selection is void
-	pageSize int   // in messages; smaller after a page that failed
+	cursor   int64 // the job's cursor at the start of the selection, which is invalid if they differ
+	pageSize int   // in messages; reduced after a page fails
 }
 
-// NewJobs makes a Jobs.
+// NewJobs creates a Jobs and registers its metrics.
 func NewJobs(cfg JobsConfig) *Jobs {
 	j := &Jobs{cfg: cfg, working: make(map[int64]*jobWork)}
 	j.running = prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "inboxd_jobs", Help: "Jobs that are running; the leader's alone.",
+		Name: "inboxd_jobs", Help: "Running jobs. Reported only by the leader.",
 	})
 	j.deliveries = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "inboxd_job_deliveries_total",
-		Help: "Deliveries that jobs moved, or skipped since they had moved on or were refused.",
+		Help: "Deliveries that jobs changed (moved), or skipped because they had already changed or the database " +
+			"rejected them.",
 	}, []string{"action", "result"})
 	cfg.Registerer.MustRegister(j.running, j.deliveries)
 	return j
@@ -89,7 +90,7 @@ func (j *Jobs) Run(ctx context.Context) error {
 	}
 }
 
-// turn does a page of each job, and returns how long to rest.
+// turn processes one page of each job, and returns how long to pause.
 func (j *Jobs) turn(ctx context.Context) time.Duration {
 	if !j.cfg.Leading() {
 		j.running.Set(0)
@@ -101,7 +102,7 @@ func (j *Jobs) turn(ctx context.Context) time.Duration {
 	jobs, err := j.cfg.Store.RunningJobs(read)
 	cancel()
 	if err != nil {
-		j.complain(ctx, err, "jobs can't be read")
+		j.complain(ctx, err, "can't read the running jobs")
 		return jobPoll
 	}
 	j.running.Set(float64(len(jobs)))
@@ -123,7 +124,7 @@ func (j *Jobs) turn(ctx context.Context) time.Duration {
 		switch {
 		case err != nil:
 			failed = true
-			j.complain(ctx, err, "a page of a job")
+			j.complain(ctx, err, "can't process a page of a job")
 		case acted:
 			busy = true
 		default:
@@ -145,13 +146,13 @@ func (j *Jobs) complain(ctx context.Context, err error, what string) {
 	}
 }
 
-// page does the next page of a job, and reports whether there was room for one.
+// page processes the next page of a job. It returns false if the handlers had no room for it.
 func (j *Jobs) page(ctx context.Context, job *inbox.Job) (acted bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, jobTimeout)
 	defer cancel()
 	if job.Broken {
-		return true, j.cfg.Store.FailJob(ctx, job.ID, "The leader can't read the filter: a newer release wrote it. "+
-			"Make the job again when all instances are of one release.")
+		return true, j.cfg.Store.FailJob(ctx, job.ID, "The leader can't read the job's filter, because a newer release "+
+			"wrote it. Create the job again when all instances run the same release.")
 	}
 	work := j.working[job.ID]
 	if work == nil || work.cursor != job.Cursor {
@@ -176,18 +177,18 @@ func (j *Jobs) page(ctx context.Context, job *inbox.Job) (acted bool, err error)
 	moved, err := j.cfg.Store.MoveForJob(ctx, job, page)
 	if errors.Is(err, inbox.ErrRefused) && n == 1 {
 		j.cfg.Logger.Error().Err(err).Int64("job", job.ID).Int64("message", page.Messages[0].ID).
-			Msg("a job skips what the database refuses")
+			Msg("a job skips a message that the database rejects")
 		page.Refused = "The database refused message " + inbox.FormatMessage(page.Messages[0].ID) +
-			", which was skipped; the log says more."
+			", which was skipped. See the server's log for details."
 		moved, err = j.cfg.Store.MoveForJob(ctx, job, page)
 	}
 	if err != nil {
 		delete(j.working, job.ID)
 		if errors.Is(err, inbox.ErrConflict) {
-			return true, nil // cancelled, or run by another leader
+			return true, nil // the job was cancelled, or another leader is running it
 		}
 		if n > 1 {
-			// The message that is refused is found by halves; so is a size that the database manages in time.
+			// Halve the page to isolate the rejected message, or to find a size that finishes within the timeout.
 			work.pageSize = n / 2
 			j.working[job.ID] = work
 			if errors.Is(err, inbox.ErrRefused) {
@@ -211,7 +212,7 @@ func (j *Jobs) done(job *inbox.Job, page inbox.JobPage, moved int) {
 	}
 	j.deliveries.WithLabelValues(string(job.Action), "moved").Add(float64(moved))
 	j.deliveries.WithLabelValues(string(job.Action), "skipped").Add(float64(selected - moved))
-	if moved > 0 { // even if it ended something: that may have held up a key
+	if moved > 0 { // finishing a delivery can also unblock its ordering key
 		j.cfg.Ready()
 	}
 	if page.Cursor == 0 {
@@ -223,8 +224,8 @@ func makesWork(action inbox.JobAction) bool {
 	return action == inbox.JobRetry || action == inbox.JobReplay
 }
 
-// fitting returns how many of the selected messages the next page takes: no more than the pace allows in a second,
-// and as far as each handler has room.
+// fitting returns how many of the selected messages go into the next page. The page is limited to one second's worth
+// of the job's rate, and by the room at each handler.
 func (j *Jobs) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (int, error) {
 	most := jobPage
 	if job.Pace > 0 {
@@ -248,8 +249,8 @@ func (j *Jobs) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (int,
 			}
 			for _, r := range rooms {
 				room[r.HandlerID] = r.Room
-				// Nothing makes room behind an open breaker, and the job would stop for all its handlers. A retry adds
-				// nothing to the backlog there, so it goes on.
+				// A handler with an open breaker never frees room, which would stall the job for all its handlers. A retry doesn't
+				// add to that handler's backlog, so let it continue.
 				if r.BreakerOpen && job.Action == inbox.JobRetry {
 					room[r.HandlerID] = jobPage
 				}
@@ -265,7 +266,7 @@ func (j *Jobs) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (int,
 				room[item.HandlerID] = left - 1
 			}
 		}
-		// A message is moved as a whole, so a page may exceed its size by the deliveries of one.
+		// A message is never split, so a page may exceed its size by the deliveries of one message.
 		if n += len(m.Items); n >= most {
 			return i + 1, nil
 		}

@@ -1,6 +1,7 @@
-// Package leader does what one instance does for all, while it holds a lease: it takes back the claims of processors
-// that have gone, makes and empties partitions, runs jobs, and counts what waits. Outboxes are led by an instance each,
-// with the same Lease and Reclaimer.
+// Package leader runs the background work that only one instance should do. The instance that owns the leader lease
+// releases expired claims, creates and drops partitions, runs jobs, counts backlogs and assesses health.
+//
+// Each outbox elects its own leader, using the same Lease and Reclaimer types.
 package leader
 
 import (
@@ -14,52 +15,53 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Snapshots gives the current sources and handlers.
+// Snapshots provides the current sources and handlers.
 type Snapshots interface {
 	Current() *inbox.Snapshot
 }
 
-// Store is what the leader needs of the database.
+// Store is the database interface that Leader uses.
 type Store interface {
 	LeaseStore
 	ReclaimStore
-	// MakePartitions makes the missing partitions of today and so many days ahead.
+	// MakePartitions creates the missing partitions for today and the next ahead days.
 	MakePartitions(ctx context.Context, ahead int) (made int, err error)
-	// DiscardOrphans ends a page of deliveries of deleted handlers.
+	// DiscardOrphans discards up to page deliveries whose handlers were deleted.
 	DiscardOrphans(ctx context.Context, page int) (int, error)
-	// SweepLanes moves on those of the next lanes that nothing holds, and returns how many and where to go on.
+	// SweepLanes checks a page of lanes, and releases the next delivery of each lane that is waiting for nothing. It
+	// returns the number of lanes released and the cursor for the next page.
 	SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved int, next inbox.Lane, err error)
-	// Backlogs counts what waits for each handler, up to limit.
+	// Backlogs counts each handler's waiting deliveries, up to limit.
 	Backlogs(ctx context.Context, limit int) ([]inbox.Backlog, error)
-	// Parking lists the places where something stays until somebody acts.
+	// Parking lists the places where messages, deliveries or requests wait for an operator.
 	Parking(ctx context.Context) ([]inbox.ParkingPlace, error)
-	// SourceStats tells what sources have accepted and refused of late, by all instances.
+	// SourceStats returns each source's recently accepted and refused requests, across all instances.
 	SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.SourceStats, error)
 	Teller
 }
 
-// Teller tells operators by a message of inboxd's own source, if a handler gets such ones. It can be told the same
-// again.
+// Teller sends a notice to operators as a message of inboxd's own source, if any handler subscribes to it. Sending the
+// same notice again is harmless.
 type Teller interface {
 	Tell(ctx context.Context, notice inbox.Notice) error
 }
 
-// The leader's times.
+// The leader's intervals and limits.
 const (
 	leaderLease  = 15 * time.Second
 	leaderTurn   = time.Second
 	countEvery   = 5 * time.Second
-	countAtLeast = 30 * time.Second // however long it takes
-	tidyEvery    = 5 * time.Second  // while there is nothing to do
+	countAtLeast = 30 * time.Second // the longest interval, however slow counting is
+	tidyEvery    = 5 * time.Second  // while there is nothing to clean up
 	daysAhead    = 14
-	dayPace      = 5 * time.Second // while days are missing
+	dayPace      = 5 * time.Second // between creating partitions, while days are missing
 	leaderPage   = 500
 	lanePage     = 2000
 	backlogCap   = 100_000
 	turnTimeout  = 10 * time.Second
 )
 
-// Config is what a Leader is made of; all of it must be set but Logger.
+// Config configures a Leader. All fields except Logger are required.
 type Config struct {
 	Store      Store
 	Snapshots  Snapshots
@@ -67,29 +69,29 @@ type Config struct {
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 
-	RefusedRatio float64 // of a source's requests, from which on it counts as refusing: above 0, up to 1
+	RefusedRatio float64 // the fraction of refused requests at which a source counts as refusing; above 0, up to 1
 }
 
-// Leader does what one instance does for all, while it holds the lease: reclaim, partitions, the rows of
-// deleted handlers, counts. Each of its statements is safe beside another leader's, so a lease that is lost
-// unnoticed costs nothing but work.
+// Leader does the shared maintenance while this instance owns the lease. It releases expired claims, creates
+// partitions, discards the deliveries of deleted handlers, and counts backlogs. Each of its statements is safe to run
+// concurrently with another leader's, so losing the lease unnoticed only duplicates work.
 type Leader struct {
 	cfg       Config
 	lease     Lease
 	reclaimer Reclaimer
 	metrics   *metrics
-	leads     atomic.Bool // whether it leads, for others to ask
+	leads     atomic.Bool // whether this instance is the leader; read by other goroutines
 
-	ahead   int       // days for which there are partitions
-	nextDay time.Time // when partitions are looked at again
+	ahead   int       // the number of future days that have partitions
+	nextDay time.Time // when to check the partitions again
 	countAt time.Time
 	tidyAt  time.Time
-	lane    inbox.Lane          // the last that was looked at
-	told    map[string]string   // silent sources, and since when
-	refused map[int64]time.Time // sources that refuse what comes first, and since which change of theirs
+	lane    inbox.Lane          // the cursor of the lane sweep
+	told    map[string]string   // silent sources that were reported, and when their silence began
+	refused map[int64]time.Time // refusing sources that were reported, and when each was last changed
 }
 
-// New makes a Leader.
+// New creates a Leader and registers its metrics.
 func New(cfg Config) *Leader {
 	m := newMetrics(cfg.Registerer)
 	return &Leader{
@@ -102,10 +104,10 @@ func New(cfg Config) *Leader {
 	}
 }
 
-// Leading reports whether this instance leads, as far as it knows: the lease may just have run out.
+// Leading reports whether this instance was the leader at its last check. The lease may have expired since.
 func (l *Leader) Leading() bool { return l.leads.Load() }
 
-// Run leads whenever it can until ctx is done, and then yields.
+// Run competes for the lease and does the leader's work until ctx is done. Then it releases the lease.
 func (l *Leader) Run(ctx context.Context) error {
 	ticker := time.NewTicker(leaderTurn)
 	defer ticker.Stop()
@@ -120,17 +122,16 @@ func (l *Leader) Run(ctx context.Context) error {
 	}
 }
 
-// turn renews the lease when it is time and does what is due.
+// turn renews the lease if necessary, and runs the tasks that are due.
 func (l *Leader) turn(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, turnTimeout)
 	defer cancel()
 	if err := l.work(ctx); err != nil && ctx.Err() != context.Canceled {
-		l.cfg.Logger.Warn().Err(err).Int64("term", l.lease.term).Msg("the leader's turn")
+		l.cfg.Logger.Warn().Err(err).Int64("term", l.lease.term).Msg("the leader's periodic work failed")
 	}
 }
 
-// work begins with the reclaim: the other tasks may take long, or wait for somebody's lock, and must not keep it from
-// its turn.
+// work releases expired claims first, because the other tasks may be slow or wait for a lock.
 func (l *Leader) work(ctx context.Context) error {
 	changed, err := l.lease.Hold(ctx)
 	if err != nil {
@@ -162,15 +163,15 @@ func (l *Leader) work(ctx context.Context) error {
 	return err
 }
 
-// Paced returns when to do again what began at a time and reads an index from its head, such as a count: so that it
-// takes a fifth of a percent of the time, or comes every 30 seconds. Beside a held snapshot it walks through all that
-// has ended since.
+// Paced returns when to repeat a task that began at started and scans an index from its start, such as a count. The
+// task gets 0.2% of the time, but runs at least every 30 seconds. Such a scan slows down while an old snapshot is
+// held, because it must skip every row that was deleted since.
 func Paced(started time.Time) time.Time {
 	return time.Now().Add(min(max(countEvery, 500*time.Since(started)), countAtLeast))
 }
 
-// tidy ends what deleted handlers have left, and moves on lanes that nothing holds. While there is some, it goes on
-// with each turn.
+// tidy discards the deliveries of deleted handlers, and releases lanes that are waiting for nothing. It runs on every
+// turn until no such work is left.
 func (l *Leader) tidy(ctx context.Context) error {
 	started := time.Now()
 	if started.Before(l.tidyAt) {
@@ -201,7 +202,7 @@ func (l *Leader) tidy(ctx context.Context) error {
 	return nil
 }
 
-// begin starts a term, or ends one when another instance leads.
+// begin resets the state after this instance has gained or lost the lease.
 func (l *Leader) begin() {
 	l.ahead, l.nextDay, l.countAt, l.tidyAt = 0, time.Time{}, time.Time{}, time.Time{}
 	l.reclaimer.Interrupted()

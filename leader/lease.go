@@ -10,32 +10,32 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// LeaseStore holds a lease that one instance has at a time.
+// LeaseStore stores a lease that only one instance can own at a time.
 type LeaseStore interface {
-	// Lead takes or renews the lease and returns its term, or 0 while another leads.
+	// Lead acquires or renews the lease and returns its term, or 0 if another instance owns it.
 	Lead(ctx context.Context, owner string, lease time.Duration) (term int64, err error)
-	// Yield ends the lease.
+	// Yield releases the lease.
 	Yield(ctx context.Context, owner string) error
 }
 
 // leaseRenew is how often a lease is renewed.
 const leaseRenew = 5 * time.Second
 
-// Lease is an instance's part of a lease that it has or would like to have.
+// Lease acquires and renews a leader lease for one instance.
 type Lease struct {
 	Store  LeaseStore
-	Owner  string // the instance
+	Owner  string // this instance's name
 	Length time.Duration
 	Logger zerolog.Logger
 
-	term    int64     // 0 while another leads
-	renewed time.Time // when the store was last asked
+	term    int64     // 0 if another instance owns the lease
+	renewed time.Time // when Store.Lead was last called
 }
 
-// Term returns the term of the lease, 0 while another instance has it.
+// Term returns the lease's term, or 0 if another instance owns the lease.
 func (l *Lease) Term() int64 { return l.term }
 
-// Hold takes or renews the lease when it is time, and reports whether the term is another one.
+// Hold acquires or renews the lease if a renewal is due, and reports whether the term has changed.
 func (l *Lease) Hold(ctx context.Context) (changed bool, err error) {
 	if time.Since(l.renewed) < leaseRenew {
 		return false, nil
@@ -51,10 +51,10 @@ func (l *Lease) Hold(ctx context.Context) (changed bool, err error) {
 	return changed, nil
 }
 
-// Renew makes the next Hold ask the store, whenever that was last done.
+// Renew makes the next Hold contact the store, even if no renewal is due.
 func (l *Lease) Renew() { l.renewed = time.Time{} }
 
-// Yield ends the lease even if ctx is done, so that another instance need not wait for it to run out.
+// Yield releases the lease, even if ctx is done, so that another instance needn't wait for it to expire.
 func (l *Lease) Yield(ctx context.Context) {
 	if l.term == 0 {
 		return
@@ -62,38 +62,38 @@ func (l *Lease) Yield(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 	defer cancel()
 	if err := l.Store.Yield(ctx, l.Owner); err != nil {
-		l.Logger.Warn().Err(err).Msg("the next leader waits for the lease to run out")
+		l.Logger.Warn().Err(err).Msg("can't release the leader lease; the next leader must wait for it to expire")
 	}
 }
 
-// ReclaimStore takes back claims.
+// ReclaimStore releases expired claims.
 type ReclaimStore interface {
-	// Reclaim ends a page of claims whose lease has run out, as failed attempts.
+	// Reclaim releases up to page expired claims, and records each as a failed attempt.
 	Reclaim(
 		ctx context.Context, owner string, page int, delay func(handler int64, retryCount int) time.Duration,
 	) ([]inbox.Recorded, error)
 }
 
-// reclaimDelay is how long nothing is taken back after a change of leaders, or since the database was away: the
-// owners first get to record what they did meanwhile.
+// reclaimDelay is how long no claims are released after a change of leader or a database outage. It gives the claims'
+// owners time to record their results first.
 const reclaimDelay = 15 * time.Second
 
-// Reclaimer takes back the claims of processors that are gone.
+// Reclaimer releases the expired claims of processors that have stopped or lost their connection.
 type Reclaimer struct {
 	Store     ReclaimStore
 	Snapshots Snapshots
-	Owner     string        // the instance
-	Delay     time.Duration // how long nothing is taken back after an interruption
+	Owner     string        // this instance's name
+	Delay     time.Duration // how long to wait after an interruption before releasing claims
 	Reclaimed prometheus.Counter
 	Logger    zerolog.Logger
 
-	since time.Time // since when there was no interruption; zero after one
+	since time.Time // the start of the current uninterrupted period; zero after an interruption
 }
 
-// Interrupted makes the next Turn begin with the delay.
+// Interrupted restarts the delay at the next Turn.
 func (r *Reclaimer) Interrupted() { r.since = time.Time{} }
 
-// Turn takes back what is due, and returns how many claims.
+// Turn releases the expired claims and returns their number.
 func (r *Reclaimer) Turn(ctx context.Context) (n int, err error) {
 	if r.since.IsZero() {
 		r.since = time.Now()
@@ -106,7 +106,7 @@ func (r *Reclaimer) Turn(ctx context.Context) (n int, err error) {
 		if h := snapshot.Handler(handler); h != nil {
 			return h.Backoff.Jittered(retryCount)
 		}
-		return 0 // of a deleted handler: discarded next
+		return 0 // the handler was deleted, so the delivery will be discarded
 	}
 	for {
 		reclaimed, err := r.Store.Reclaim(ctx, r.Owner, leaderPage, delay)
@@ -116,7 +116,7 @@ func (r *Reclaimer) Turn(ctx context.Context) (n int, err error) {
 		n += len(reclaimed)
 		r.Reclaimed.Add(float64(len(reclaimed)))
 		if len(reclaimed) > 0 {
-			r.Logger.Warn().Int("claims", len(reclaimed)).Msg("took back claims whose lease had run out")
+			r.Logger.Warn().Int("claims", len(reclaimed)).Msg("released claims whose lease had expired")
 		}
 		if len(reclaimed) < leaderPage {
 			return n, nil

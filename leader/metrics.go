@@ -2,7 +2,7 @@ package leader
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// metrics is what a Leader measures.
+// metrics contains a Leader's Prometheus metrics.
 type metrics struct {
 	leading   prometheus.Gauge
 	turned    prometheus.Gauge
@@ -11,7 +11,7 @@ type metrics struct {
 	swept     prometheus.Counter
 	orphans   prometheus.Counter
 
-	// Counts, which are the leader's alone.
+	// Only the leader reports these counts.
 	pending      *prometheus.GaugeVec
 	oldest       *prometheus.GaugeVec
 	parked       *prometheus.GaugeVec
@@ -24,61 +24,64 @@ type metrics struct {
 
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{}
-	m.leading = prometheus.NewGauge(prometheus.GaugeOpts{Name: "inboxd_leader", Help: "1 while this instance leads."})
+	m.leading = prometheus.NewGauge(prometheus.GaugeOpts{Name: "inboxd_leader", Help: "1 while this instance is the " +
+		"leader."})
 	m.turned = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "inboxd_leader_turn_timestamp_seconds",
-		Help: "When this instance last did a leader's work and counted, as Unix time; 0 if it never did.",
+		Help: "When this instance last completed the leader's work, including the counts, as Unix time; 0 if it never has.",
 	})
 	m.until = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "inboxd_partitions_until_timestamp_seconds",
-		Help: "Until when this instance has seen to it that there are partitions, as Unix time; 0 if it never did.",
+		Help: "The end of the last partition that this instance has created or checked, as Unix time; 0 if it never has.",
 	})
 	m.reclaimed = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "inboxd_reclaimed_total",
-		Help: "Claims that were taken back after their lease had run out.",
+		Help: "Claims that were released because their lease had expired.",
 	})
 	m.swept = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "inboxd_lanes_swept_total",
-		Help: "Ordering keys that the leader found with nothing to wait for, and moved on.",
+		Help: "Ordering keys that were waiting for nothing and that the leader unblocked.",
 	})
 	m.orphans = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "inboxd_orphans_discarded_total",
-		Help: "Deliveries that were discarded since their handler was deleted.",
+		Help: "Deliveries that were discarded because their handler was deleted.",
 	})
 	byHandler := []string{"handler"}
 	m.pending = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_pending",
-		Help: "Deliveries PENDING or FAILED, counted up to 100000; the leader's alone.",
+		Help: "PENDING or FAILED deliveries, counted up to 100000. Reported only by the leader.",
 	}, byHandler)
 	m.oldest = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_oldest_pending_seconds",
-		Help: "How long the longest due delivery has been due.",
+		Help: "How long the oldest due delivery has been due.",
 	}, byHandler)
 	m.parked = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_parked",
-		Help: "Deliveries MANUAL_REQUIRED, counted up to 100000; the leader's alone.",
+		Help: "MANUAL_REQUIRED deliveries, counted up to 100000. Reported only by the leader.",
 	}, byHandler)
 	m.parking = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_parking",
-		Help: "What stays in a place until somebody acts, counted up to its bound; 0 for a source that refuses; " +
-			"the leader's alone.",
+		Help: "Items that wait for an operator, by place, counted up to a limit; 0 for a source that refuses requests " +
+			"without storing them. Reported only by the leader.",
 	}, []string{"place", "handler", "source"})
 	bySource := []string{"source"}
 	m.refusedRatio = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_source_refused_ratio",
-		Help: "Refused requests among a source's of the last 15 minutes, of all instances; the leader's alone.",
+		Help: "The fraction of a source's requests that were refused in the last 15 minutes, across all instances. " +
+			"Reported only by the leader.",
 	}, bySource)
 	m.refusing = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_source_refusing",
-		Help: "1 while inboxd_source_refused_ratio is at --refused-ratio or above, with 10 refused requests at least.",
+		Help: "1 while inboxd_source_refused_ratio is at least --refused-ratio and at least 10 requests were refused.",
 	}, bySource)
 	m.quiet = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_source_quiet_seconds",
-		Help: "Since a source last accepted a request or, if it never did, was registered; the leader's alone.",
+		Help: "The time since a source last accepted a request, or since it was registered if it has accepted none. " +
+			"Reported only by the leader.",
 	}, bySource)
 	m.silent = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_source_silent",
-		Help: "1 while inboxd_source_quiet_seconds is beyond the source's silent_after.",
+		Help: "1 while inboxd_source_quiet_seconds exceeds the source's silent_after.",
 	}, bySource)
 	r.MustRegister(m.leading, m.turned, m.until, m.reclaimed, m.swept, m.orphans)
 	for _, counts := range m.counts() {

@@ -13,42 +13,42 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// MonitorStore is what a Monitor needs of the database.
+// MonitorStore is the database interface that Monitor uses.
 type MonitorStore interface {
-	// CollectUnrouted notes the messages that reached no handler, and returns where to go on from.
+	// CollectUnrouted records the messages that reached no handler, and returns the cursor for the next call.
 	CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error)
 	Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, error)
 	SaveHealth(ctx context.Context, changed []inbox.HealthRecord, deleted []inbox.Subject) error
 	Teller
 }
 
-// The times of a Monitor. Attempts are reported within 5 s, so a recovery shows within 30 s.
+// The Monitor's intervals. Attempts are reported within 5 s, so a recovery is visible within 30 s.
 const (
 	assessEvery   = 5 * time.Second
-	assessAtLeast = 10 * time.Second // however long it takes
+	assessAtLeast = 10 * time.Second // the longest interval, however slow an assessment is
 	assessTimeout = 30 * time.Second
 )
 
-// MonitorConfig is what a Monitor is made of; all of it must be set but Logger.
+// MonitorConfig configures a Monitor. All fields except Logger are required.
 type MonitorConfig struct {
 	Store     MonitorStore
 	Snapshots Snapshots
-	// Assess judges all sources and handlers of the snapshot.
+	// Assess computes the health of all sources and handlers in the snapshot.
 	Assess     func(*inbox.Snapshot, *inbox.Vitals) []inbox.Assessment
-	Leading    func() bool // whether this instance leads
+	Leading    func() bool // reports whether this instance is the leader
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 }
 
-// Monitor has health assessed regularly while this instance leads. It stores since when each state has lasted, shows
-// the states as metrics, and announces their changes.
+// Monitor assesses health periodically while this instance is the leader. It stores when each state began, exposes the
+// states as metrics, and sends notices when they change.
 type Monitor struct {
 	cfg      MonitorConfig
 	metrics  healthMetrics
 	unrouted inbox.UnroutedCursor
 }
 
-// NewMonitor makes a Monitor.
+// NewMonitor creates a Monitor and registers its metrics.
 func NewMonitor(cfg MonitorConfig) *Monitor {
 	m := &Monitor{cfg: cfg}
 	cfg.Registerer.MustRegister(&m.metrics)
@@ -66,7 +66,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 		if err := m.turn(ctx); err != nil && ctx.Err() == nil {
 			m.cfg.Logger.Warn().Err(err).Msg("health can't be assessed")
 		}
-		pause = min(max(assessEvery, 500*time.Since(started)), assessAtLeast) // a fifth of a percent of the time
+		pause = min(max(assessEvery, 500*time.Since(started)), assessAtLeast) // use about 0.2% of the time
 	}
 	return nil
 }
@@ -87,11 +87,12 @@ func (m *Monitor) turn(ctx context.Context) error {
 	return errors.Join(errCollect, m.record(ctx, snapshot, vitals, assessments))
 }
 
-// record stores what has changed, after it has announced that.
+// record sends the notices that are due, and then stores the health records that have changed.
 func (m *Monitor) record(
 	ctx context.Context, snapshot *inbox.Snapshot, vitals *inbox.Vitals, assessments []inbox.Assessment,
 ) error {
-	// Without a listener nothing counts as announced, so one that is created later hears of what is wrong then.
+	// If no handler subscribes to notices, nothing counts as announced. A handler that is created later is then notified
+	// of the problems that still exist.
 	heard := slices.ContainsFunc(snapshot.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(inbox.OwnSource) })
 	var (
 		changed []inbox.HealthRecord
@@ -116,7 +117,8 @@ func (m *Monitor) record(
 	return errors.Join(errs...)
 }
 
-// announce leaves the record as it is if a notice can't be stored, so the next turn sends the same again.
+// announce sends notices and updates the record. If a notice can't be stored, the record stays unchanged, so the next
+// turn sends the same notices again.
 func (m *Monitor) announce(
 	ctx context.Context, r *inbox.HealthRecord, a *inbox.Assessment, notices []inbox.Notice,
 ) error {
@@ -129,7 +131,7 @@ func (m *Monitor) announce(
 	return nil
 }
 
-// unknown is the health of everything while nothing can be measured.
+// unknown returns HealthUnknown for every source and handler, for use when nothing can be measured.
 func unknown(snapshot *inbox.Snapshot) (all []inbox.Assessment) {
 	health := inbox.Health{State: inbox.HealthUnknown}
 	for _, s := range snapshot.Sources {

@@ -9,21 +9,22 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// outdatedAfter is how long an assessment is shown. After that the Monitor must be stuck, and the states are unknown.
+// outdatedAfter is how long an assessment stays valid. After that the Monitor must be stuck, so all states are
+// reported as unknown.
 const outdatedAfter = assessAtLeast + assessTimeout + assessEvery
 
 var (
 	healthMetric = prometheus.NewDesc("inboxd_health",
-		"1 for the state that a source or a handler is in; the leader's alone.",
+		"1 for the current state of a source or a handler. Reported only by the leader.",
 		[]string{"source", "handler", "state"}, nil)
 	findingMetric = prometheus.NewDesc("inboxd_finding",
-		"1 for each kind of finding that a source or a handler has; the leader's alone.",
+		"1 for each kind of finding that a source or a handler has. Reported only by the leader.",
 		[]string{"source", "handler", "kind", "severity"}, nil)
 )
 
-// healthMetrics shows the latest assessments. A scrape sees all of one turn, never half of it.
+// healthMetrics exposes the latest assessments. A scrape always sees the complete result of one turn.
 type healthMetrics struct {
-	latest atomic.Pointer[assessed] // nil while this instance doesn't lead
+	latest atomic.Pointer[assessed] // nil while this instance isn't the leader
 }
 
 type assessed struct {
@@ -54,7 +55,7 @@ func (m *healthMetrics) Collect(out chan<- prometheus.Metric) {
 			a.State = inbox.HealthUnknown
 		}
 		out <- prometheus.MustNewConstMetric(healthMetric, prometheus.GaugeValue, 1, source, handler, string(a.State))
-		seen := make(map[string]bool) // a series that comes twice would fail the whole scrape
+		seen := make(map[string]bool) // a duplicate series would fail the whole scrape
 		for _, f := range a.Findings {
 			if !seen[f.Kind] {
 				seen[f.Kind] = true

@@ -9,14 +9,14 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// How long a change has to last before it is announced. A restart or a deployment of a handler then wakes nobody, and
-// a handler that comes and goes is announced once.
+// How long a change must last before it is announced. This way, restarting or deploying a handler alerts nobody, and a
+// flapping handler is announced only once.
 const (
 	problemLasts  = time.Minute
 	recoveryLasts = 2 * time.Minute
 )
 
-// alarmOf returns the notice that stands for a health; "" if it needs none.
+// alarmOf returns the type of notice that an assessment calls for, or "" if it needs none.
 func alarmOf(a *inbox.Assessment) inbox.NoticeType {
 	switch down := a.State == inbox.HealthFailing || a.State == inbox.HealthUnknown; {
 	case down && a.HandlerID != 0:
@@ -31,11 +31,11 @@ func alarmOf(a *inbox.Assessment) inbox.NoticeType {
 
 func isUnrouted(f inbox.Finding) bool { return f.Kind == inbox.FindingUnrouted }
 
-// dueNotices notes in the record since when the health has differed from what was announced. Once that has lasted long
-// enough, it returns the notices to send. Their ids come from the record, so the next leader would send duplicates.
+// dueNotices records in r when the health began to differ from the announced state. Once the difference has lasted
+// long enough, it returns the notices to send. Their ids are derived from r, so the next leader's would be duplicates.
 func dueNotices(r *inbox.HealthRecord, a *inbox.Assessment, now time.Time) (notices []inbox.Notice) {
 	alarm := alarmOf(a)
-	// To pause something is no recovery, and neither is to discard what a handler has failed on.
+	// Pausing is not a recovery. Neither is discarding a handler's failed deliveries, which makes it idle.
 	unproven := a.State == inbox.HealthPaused || a.State == inbox.HealthIdle && a.HandlerID != 0
 	if alarm == r.Announced || unproven {
 		r.ChangedAt = time.Time{}
@@ -80,5 +80,5 @@ func alarmText(noun string, a *inbox.Assessment, alarm inbox.NoticeType) string 
 			sentences = append(sentences, f.Problem)
 		}
 	}
-	return strings.Join(sentences, " ") + " `inboxd doctor` says what to do."
+	return strings.Join(sentences, " ") + " Run `inboxd doctor` to see what to do."
 }

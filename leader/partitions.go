@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// makePartitions makes the nearest day that is missing. A new database lacks many, and to make them at once would hold
-// the turn and its locks for a second or more.
+// makePartitions creates the partitions of the nearest missing day. A new database lacks many days, and creating them
+// all together would block the turn and hold locks for a second or more.
 func (l *Leader) makePartitions(ctx context.Context) error {
 	if time.Now().Before(l.nextDay) {
 		return nil
 	}
-	l.nextDay = time.Now().Add(time.Minute) // if it fails
+	l.nextDay = time.Now().Add(time.Minute) // the retry time if this call fails
 	made := 0
 	for l.ahead = min(l.ahead, daysAhead-1); l.ahead < daysAhead && made == 0; l.ahead++ {
 		var err error
@@ -21,7 +21,7 @@ func (l *Leader) makePartitions(ctx context.Context) error {
 	}
 	l.metrics.until.Set(float64(time.Now().Truncate(24*time.Hour).AddDate(0, 0, l.ahead+1).Unix()))
 	if made > 0 {
-		l.cfg.Logger.Info().Int("partitions", made).Int("days_ahead", l.ahead).Msg("made partitions")
+		l.cfg.Logger.Info().Int("partitions", made).Int("days_ahead", l.ahead).Msg("created partitions")
 	}
 	if l.ahead < daysAhead {
 		l.nextDay = time.Now().Add(dayPace)

@@ -12,84 +12,86 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// RetentionStore removes what is past its days.
+// RetentionStore deletes data that is past its retention period.
 type RetentionStore interface {
-	// ExpiredDays lists the days in which something is past its days, in the order in which they have to go.
+	// ExpiredDays lists the daily partitions that contain expired rows, in the order in which they must be removed.
 	ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error)
-	// RemoveDay removes a day that is whole, and returns how many rows of unfinished work it has kept, and with them
-	// the day. ErrBusy: somebody reads it. ErrUnfinished: there are too many.
+	// RemoveDay removes a partition that has expired for all sources. It returns the number of rows that were kept for
+	// unfinished deliveries; if there are any, a partition for the day remains. It returns ErrBusy if another session is
+	// using the partition, and ErrUnfinished if there are too many such rows.
 	RemoveDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error)
-	// SweepDay deletes a page of a day's rows that are past their days. ErrBusy as above.
+	// SweepDay deletes one page of a partition's expired rows. It returns ErrBusy as RemoveDay does.
 	SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error
-	// Sweep deletes what is older than so many days from a page of a table; for keys their sources say it.
+	// Sweep deletes the rows older than days from one page of a table. Keys use their source's retention instead.
 	Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep *inbox.Sweep) error
 }
 
-// Archiver keeps copies of messages that are about to be removed.
+// Archiver stores copies of messages that are about to be removed.
 type Archiver interface {
-	// Export stores the messages of a day that are past their days, and returns how many, and which ones it has left
-	// out, since they are unfinished. ErrUnfinished: there are too many of those.
+	// Export archives a day's expired messages. It returns their number, and the ids of the messages that it skipped
+	// because they are unfinished. It returns ErrUnfinished if there are too many of those.
 	Export(ctx context.Context, day *inbox.ExpiredDay) (messages int, unfinished []int64, err error)
 }
 
-// The times of retention.
+// The intervals of retention.
 const (
-	retentionPoll  = time.Second // whether this instance leads
+	retentionPoll  = time.Second // how often to check whether this instance is the leader
 	retentionEvery = time.Hour
-	sweepEvery     = 24 * time.Hour // tables that are swept as a whole
+	sweepEvery     = 24 * time.Hour // for the tables without partitions
 	pageTimeout    = 30 * time.Second
 )
 
-// lateDays is how long a late arrival is recognised. No provider tries longer.
+// lateDays is the number of days for which a late arrival can be detected. No provider retries for longer.
 const lateDays = 30
 
-// RetentionConfig is what a Retention is made of; all of it must be set but Logger.
+// RetentionConfig configures a Retention. All fields except Archiver and Logger are required.
 type RetentionConfig struct {
 	Store      RetentionStore
-	Archiver   Archiver    // nil keeps no copies
-	Leading    func() bool // whether this instance leads
-	AuditDays  int         // how long the audit is kept; 0: for ever
-	JobDays    int         // how long jobs are kept after their end; 0: for ever
+	Archiver   Archiver    // nil disables archiving
+	Leading    func() bool // reports whether this instance is the leader
+	AuditDays  int         // how long the audit log is kept; 0 means forever
+	JobDays    int         // how long finished jobs are kept; 0 means forever
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 }
 
-// Retention removes what is past its days while this instance leads, and rests after each page as long as that took.
-// What it has done is in the database, so another leader goes on from there.
+// Retention deletes expired data while this instance is the leader. After each page it pauses for as long as the page
+// took. Its progress is in the database, so another leader can continue the work.
 type Retention struct {
 	cfg     RetentionConfig
-	looked  time.Time // when days were last looked for; zero while another leads
+	looked  time.Time // when expired days were last listed; zero while this instance isn't the leader
 	swept   time.Time
 	deleted *prometheus.CounterVec
 	removed *prometheus.CounterVec
 	held    *prometheus.GaugeVec
 
 	archived prometheus.Counter
-	exported map[string][]int64 // partitions that are archived and not removed yet, and which messages were left out
+	exported map[string][]int64 // archived partitions that aren't removed yet, with the skipped messages
 }
 
-// NewRetention makes a Retention.
+// NewRetention creates a Retention and registers its metrics.
 func NewRetention(cfg RetentionConfig) *Retention {
 	r := &Retention{cfg: cfg, exported: make(map[string][]int64)}
 	r.deleted = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "inboxd_retention_rows_total", Help: "Rows past their days that were deleted one by one.",
+		Name: "inboxd_retention_rows_total", Help: "Rows past their retention period that were deleted individually.",
 	}, []string{"table"})
 	r.removed = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "inboxd_retention_partitions_total", Help: "Partitions past their days that were removed.",
+		Name: "inboxd_retention_partitions_total", Help: "Partitions past their retention period that were removed.",
 	}, []string{"table"})
 	r.held = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "inboxd_retention_held",
-		Help: "Partitions past their days that stay: for unfinished work, since somebody reads them, " +
-			"or since the archive takes no copy; the leader's alone.",
+		Help: "Partitions that are kept past their retention period because they contain unfinished deliveries, are in " +
+			"use, or can't be archived. Reported only by the leader.",
 	}, []string{"table", "reason"})
 	r.archived = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "inboxd_archived_messages_total", Help: "Messages past their days of which a copy went to the archive.",
+		Name: "inboxd_archived_messages_total", Help: "Messages past their retention period that were copied to the " +
+			"archive.",
 	})
 	cfg.Registerer.MustRegister(r.deleted, r.removed, r.held, r.archived)
 	return r
 }
 
-// Run removes until ctx is done.
+// Run deletes expired data until ctx is done.
 func (r *Retention) Run(ctx context.Context) error {
 	for {
 		r.turn(ctx)
@@ -99,7 +101,7 @@ func (r *Retention) Run(ctx context.Context) error {
 	}
 }
 
-// rest waits, and reports whether ctx goes on.
+// rest waits for d. It returns false if ctx is done first.
 func rest(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -120,11 +122,11 @@ func (r *Retention) turn(ctx context.Context) {
 	}
 	if time.Since(r.looked) >= retentionEvery {
 		r.looked = time.Now()
-		r.complain(ctx, r.days(ctx), "remove what is past its days")
+		r.complain(ctx, r.days(ctx), "can't remove expired partitions")
 	}
 	if time.Since(r.swept) >= sweepEvery {
 		r.swept = time.Now()
-		r.complain(ctx, r.tables(ctx), "delete old rows")
+		r.complain(ctx, r.tables(ctx), "can't delete expired rows")
 	}
 }
 
@@ -134,10 +136,10 @@ func (r *Retention) complain(ctx context.Context, err error, what string) {
 	}
 }
 
-// errNotLeading ends a pass: the new leader makes its own.
-var errNotLeading = errors.New("another instance leads")
+// errNotLeading ends a pass early. The new leader starts its own pass.
+var errNotLeading = errors.New("another instance is the leader")
 
-// page runs one piece of work, and rests as long as that took.
+// page runs one unit of work, and then pauses for as long as it took.
 func (r *Retention) page(ctx context.Context, work func(context.Context) error) error {
 	if !r.cfg.Leading() {
 		return errNotLeading
@@ -154,8 +156,8 @@ func (r *Retention) page(ctx context.Context, work func(context.Context) error) 
 	return nil
 }
 
-// days removes what is past its days from the partitions. A day of messages that can't go now holds up the ledgers from
-// then on: a message must not outlast its outcome.
+// days removes expired data from the partitioned tables. If a day's messages can't be removed yet, the attempts and
+// outcomes from that day on are kept too, because a message must not outlive its outcomes.
 func (r *Retention) days(ctx context.Context) error {
 	days, err := r.cfg.Store.ExpiredDays(ctx)
 	if err != nil {
@@ -164,13 +166,13 @@ func (r *Retention) days(ctx context.Context) error {
 	r.held.Reset()
 	var (
 		failed []error
-		held   time.Time // the first day of messages that can't go now; zero for none
-		kept   []int64   // messages that were not archived yet, so their ledgers stay, too
+		held   time.Time // the first day whose messages can't be removed yet; zero for none
+		kept   []int64   // messages that aren't archived yet; their attempts and outcomes are kept too
 	)
 	for i := range days {
 		day := &days[i]
 		if day.Table != inbox.MessageTable && !held.IsZero() && !day.Day.AddDate(0, 0, 1).Before(held) {
-			continue // a clock that was set back may have put an outcome on the day before
+			continue // if the clock was set back, an outcome may be in the previous day
 		}
 		day.Keep = kept
 		reason := "archive"
@@ -199,7 +201,7 @@ func (r *Retention) days(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// archive has the messages of a day copied, once until they are removed.
+// archive exports a day's messages, unless it has already done so and they are not removed yet.
 func (r *Retention) archive(ctx context.Context, day *inbox.ExpiredDay) (err error) {
 	day.Keep = nil
 	if r.cfg.Archiver == nil {
@@ -226,7 +228,7 @@ func exportKey(day *inbox.ExpiredDay) string {
 	return fmt.Sprint(day.Partition, day.Whole, day.Sources)
 }
 
-// expire removes what of a day is past its days.
+// expire removes a day's expired rows.
 func (r *Retention) expire(ctx context.Context, day *inbox.ExpiredDay) (err error) {
 	var sweep inbox.Sweep
 	for !sweep.Done && err == nil {
@@ -234,12 +236,12 @@ func (r *Retention) expire(ctx context.Context, day *inbox.ExpiredDay) (err erro
 	}
 	r.deleted.WithLabelValues(day.Table).Add(float64(sweep.Deleted))
 	if err == nil {
-		delete(r.exported, exportKey(day)) // what it has left is archived when it goes
+		delete(r.exported, exportKey(day)) // the remaining rows are archived when they expire
 	}
 	return err
 }
 
-// day does a page of a day.
+// day does one step of removing a day: it deletes a page of rows, or removes the whole partition.
 func (r *Retention) day(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error {
 	if day.Attached && !day.Whole {
 		return r.cfg.Store.SweepDay(ctx, day, sweep)
@@ -252,15 +254,15 @@ func (r *Retention) day(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox
 	if kept > 0 {
 		r.held.WithLabelValues(day.Table, "unfinished").Inc()
 		r.cfg.Logger.Warn().Str("partition", day.Partition).Int64("rows", kept).
-			Msg("a day past its days is kept for unfinished work")
+			Msg("an expired partition is kept because it has unfinished deliveries")
 		return nil
 	}
 	r.removed.WithLabelValues(day.Table).Inc()
-	r.cfg.Logger.Info().Str("partition", day.Partition).Msg("removed a day")
+	r.cfg.Logger.Info().Str("partition", day.Partition).Msg("removed an expired partition")
 	return nil
 }
 
-// tables sweeps those without partitions.
+// tables deletes expired rows from the tables without partitions.
 func (r *Retention) tables(ctx context.Context) error {
 	var failed []error
 	for _, t := range []struct {

@@ -11,59 +11,60 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// VacuumStore is what Vacuum needs of the database.
+// VacuumStore is the database interface that Vacuum uses.
 type VacuumStore interface {
-	// Horizon tells how far VACUUM would come, and which tables are worth one.
+	// Horizon reports which dead rows VACUUM could remove, and which tables need it.
 	Horizon(ctx context.Context) (*inbox.Horizon, error)
 	// Vacuum removes the dead rows of a table.
 	Vacuum(ctx context.Context, table string) error
 }
 
-// The times of Vacuum.
+// The intervals of Vacuum.
 const (
 	vacuumEvery   = 10 * time.Second
 	vacuumTimeout = 10 * time.Minute
-	// heldAfter is how long a snapshot may be held before VACUUM waits for its end: it would read the whole table, and
-	// remove little.
+	// heldAfter is the snapshot age at which VACUUM is postponed until the snapshot is released. It would read the whole
+	// table and remove little.
 	heldAfter = 15 * time.Second
-	tellAfter = 10 * time.Minute // that a snapshot is held: backups of small databases end before
+	tellAfter = 10 * time.Minute // the snapshot age that causes a notice; backups of small databases finish sooner
 )
 
-// VacuumConfig is what a Vacuum is made of; all of it must be set but Logger.
+// VacuumConfig configures a Vacuum. All fields except Logger are required.
 type VacuumConfig struct {
 	Store      VacuumStore
 	Teller     Teller
-	Leading    func() bool // whether this instance leads
+	Leading    func() bool // reports whether this instance is the leader
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 }
 
-// Vacuum keeps the tables small that fill and empty all day, while this instance leads. PostgreSQL's own autovacuum
-// comes once a minute, and also when it can't remove anything.
+// Vacuum keeps the tables with constant inserts and deletes small while this instance is the leader. PostgreSQL's
+// autovacuum isn't enough: it runs only once a minute, and also runs when it can't remove anything.
 type Vacuum struct {
 	cfg     VacuumConfig
 	begun   []begun
-	told    int64 // the transaction with which the snapshot began that was last told of
+	told    int64 // the first transaction id of the snapshot that was last reported
 	vacuums *prometheus.CounterVec
 	held    prometheus.Gauge
 }
 
-// begun is the number of the transaction that came next at a time.
+// xidSample records the next transaction id at a point in time.
 type begun struct {
 	at   time.Time
 	next int64
 }
 
-// NewVacuum makes a Vacuum.
+// NewVacuum creates a Vacuum and registers its metrics.
 func NewVacuum(cfg VacuumConfig) *Vacuum {
 	v := &Vacuum{cfg: cfg}
 	v.vacuums = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "inboxd_vacuums_total",
-		Help: "Times that a hot table was worth a VACUUM: done, or held by an old snapshot.",
+		Help: "Times that a frequently updated table needed a VACUUM, by result: done, or held (postponed by an old " +
+			"snapshot).",
 	}, []string{"table", "result"})
 	v.held = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "inboxd_snapshot_held_seconds",
-		Help: "How long the oldest snapshot has been held, within 10 s; the leader's alone.",
+		Help: "How long the oldest database snapshot has been held, accurate to 10 s. Reported only by the leader.",
 	})
 	cfg.Registerer.MustRegister(v.vacuums, v.held)
 	return v
@@ -78,7 +79,7 @@ func (v *Vacuum) Run(ctx context.Context) error {
 			continue
 		}
 		if err := v.turn(ctx); err != nil && ctx.Err() == nil {
-			v.cfg.Logger.Warn().Err(err).Msg("vacuum")
+			v.cfg.Logger.Warn().Err(err).Msg("can't vacuum the frequently updated tables")
 		}
 	}
 	return nil
@@ -109,7 +110,7 @@ func (v *Vacuum) turn(ctx context.Context) error {
 	return nil
 }
 
-// tell tells of a snapshot once.
+// notifyHeld sends one notice for each snapshot that is held too long.
 func (v *Vacuum) tell(ctx context.Context, horizon *inbox.Horizon, held time.Duration) error {
 	if held < tellAfter {
 		return nil
@@ -129,8 +130,8 @@ func (v *Vacuum) tell(ctx context.Context, horizon *inbox.Horizon, held time.Dur
 	return err
 }
 
-// heldFor returns for how long the oldest snapshot has been held at least. Of a replication slot nobody knows since
-// when it holds one; but a snapshot is as old as the first turn at which the transactions after it had begun.
+// heldFor returns a lower bound for how long the oldest snapshot has been held. PostgreSQL doesn't record that time
+// for a replication slot. But a snapshot is at least as old as the first sample whose transaction id is newer than it.
 func (v *Vacuum) heldFor(horizon *inbox.Horizon, now time.Time) time.Duration {
 	v.begun = append(v.begun, begun{now, horizon.Next})
 	if horizon.Oldest == nil {

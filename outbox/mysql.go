@@ -16,17 +16,18 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// SchemaMySQL makes the tables in MySQL and MariaDB. It has several statements and may run again. MigrateMySQL runs it.
+// SchemaMySQL is the SQL that creates the outbox tables in MySQL and MariaDB. It contains several statements and is
+// safe to run again. MigrateMySQL runs it.
 //
 //go:embed schema.mysql.sql
 var SchemaMySQL string
 
-// hintMySQL goes before what is for PostgreSQL, to which it is a comment. MySQL and MariaDB take such a comment for a
-// statement, refuse it, and show its text in their error.
+// hintMySQL is prepended to PostgreSQL statements, to help a caller who passes a MySQL transaction by mistake.
+// PostgreSQL ignores it as a comment. MySQL and MariaDB try to execute it, and quote it in their syntax error.
 const hintMySQL = `/*! outbox.WriteMySQL and outbox.MigrateMySQL are for this database */ `
 
-// The statements have their values in their text: with parameters the driver would prepare them first, and so go to
-// the database twice.
+// These statements contain their values as literals. With parameters, the driver would prepare each statement first,
+// which costs a second round trip.
 const (
 	insertMySQL = `
 INSERT INTO outbox_task (message_id, message_type, ordering_key, content_type, next_retry_time, %s)
@@ -42,11 +43,11 @@ const (
 	commandDenied  = 1142
 )
 
-// maxKeyMySQL is how many characters a type and a business key have at most.
+// maxKeyMySQL is the maximum length of a type and of a business key, in characters.
 const maxKeyMySQL = 384
 
-// WriteMySQL is Write for a transaction of MySQL or MariaDB. An event with a business key takes two statements, an
-// INSERT and an UPDATE, so that a duplicate blocks no other transaction.
+// WriteMySQL is like Write, for a MySQL or MariaDB transaction. An event with a business key takes two statements, an
+// INSERT and an UPDATE, so that a duplicate doesn't block other transactions.
 func WriteMySQL(ctx context.Context, tx *sql.Tx, e Event) error {
 	if err := e.fitsMySQL(); err != nil {
 		return e.written(0, err)
@@ -69,9 +70,10 @@ func WriteMySQL(ctx context.Context, tx *sql.Tx, e Event) error {
 		return e.written(1, err)
 	}
 
-	// If an INSERT meets a duplicate under REPEATABLE READ, MySQL removes the new row and keeps a lock on its gap. That
-	// is the end of the primary key, where all other events go. So the INSERT must not fail: it writes a finished task
-	// under a temporary key, which the relay would only delete. The UPDATE makes it an event.
+	// If an INSERT hits a duplicate under REPEATABLE READ, MySQL removes the new row but keeps a lock on its gap. That
+	// gap is the end of the primary key, where all other events are inserted. So the INSERT must not fail. It writes a
+	// finished task with a temporary key, which the relay would simply delete. The UPDATE then turns that row into the
+	// real event.
 	id, err := insert(`biz_key, body, status, finished_at`,
 		textMySQL(new(temporaryKey(e.BizKey)))+`, '', 'SUCCESS', '2000-01-01'`)
 	if err != nil {
@@ -82,29 +84,29 @@ func WriteMySQL(ctx context.Context, tx *sql.Tx, e Event) error {
 		return e.written(1, err)
 	}
 	_, err = tx.ExecContext(ctx, fmt.Sprintf(`DELETE FROM outbox_task WHERE id = %d`, id))
-	if err != nil && lastErrorMySQL(ctx, tx) != commandDenied { // without that right, the relay deletes the row
+	if err != nil && lastErrorMySQL(ctx, tx) != commandDenied { // without the DELETE privilege, the relay deletes it
 		return e.written(0, err)
 	}
 	return ErrDuplicate
 }
 
-// temporaryKey returns a unique key that sorts just before key: the collation pads key with spaces, and \x01 is less.
-// InnoDB locks the gap before a duplicate key at every isolation level, and that gap begins at the temporary key.
-// Later ones sort first, so two duplicates don't wait for each other either.
+// temporaryKey returns a unique key that sorts just before key: the collation pads key with spaces, and \x01 sorts
+// before a space. InnoDB locks the gap before a duplicate key at every isolation level, and the temporary key limits
+// that gap. Newer temporary keys sort first, so two duplicates don't wait for each other either.
 func temporaryKey(key string) string {
 	suffix := fmt.Sprintf("\x01%016x%08x", math.MaxInt64-time.Now().UnixNano(), rand.Uint32())
 	return fmt.Sprintf("%.*s%s", maxKeyMySQL-len(suffix), key, suffix)
 }
 
-// lastErrorMySQL returns the number of the error of the last statement, or 0. It asks the server, because this package
-// imports no driver for MySQL: the service has its own.
+// lastErrorMySQL returns the error number of the last statement, or 0. It queries the server because this package
+// imports no MySQL driver; the service provides its own.
 func lastErrorMySQL(ctx context.Context, tx *sql.Tx) (number int) {
 	var level, text string
 	_ = tx.QueryRowContext(ctx, `SHOW ERRORS LIMIT 1`).Scan(&level, &number, &text)
 	return number
 }
 
-// fitsMySQL refuses a text that a server without a strict sql_mode would cut in silence.
+// fitsMySQL rejects texts that a server without a strict sql_mode would silently truncate.
 func (e *Event) fitsMySQL() error {
 	for _, field := range []struct {
 		name, text string
@@ -125,18 +127,18 @@ func (e *Event) fitsMySQL() error {
 	return nil
 }
 
-// MigrateMySQL makes the tables in MySQL or MariaDB, in the database that db is connected to. It takes no transaction,
-// since these commit at each CREATE TABLE.
+// MigrateMySQL creates the outbox tables in the MySQL or MariaDB database that db is connected to. It takes no
+// transaction, because both servers commit at each CREATE TABLE.
 func MigrateMySQL(ctx context.Context, db *sql.DB) error {
 	for statement := range strings.SplitSeq(strings.TrimSpace(SchemaMySQL), ";\n") {
 		if _, err := db.ExecContext(ctx, statement); err != nil {
-			return fmt.Errorf("outbox: make the tables: %w", hintPostgreSQL(err))
+			return fmt.Errorf("outbox: create the tables: %w", hintPostgreSQL(err))
 		}
 	}
 	return nil
 }
 
-// textMySQL writes a text so that it means the same in every sql_mode and character set.
+// textMySQL encodes a text as a literal that means the same in every sql_mode and character set.
 func textMySQL(s *string) string {
 	if s == nil {
 		return "NULL"

@@ -1,5 +1,5 @@
-// Package outbox is for services: it writes an event in the transaction that changes the service's own data, so that both
-// commit or neither. inboxd, which has the service's database as a source, takes the event from there.
+// Package outbox lets a service write an event in the same transaction as its own data, so that either both are
+// committed or neither is. inboxd, with the service's database registered as a source, reads the event from there.
 //
 //	err := pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 //		if err := markPaid(ctx, tx, order); err != nil {
@@ -8,8 +8,8 @@
 //		return outbox.Write(ctx, tx, outbox.Event{Type: "order.paid", OrderingKey: order.ID, Body: body})
 //	})
 //
-// A transaction is a pgx.Tx or a *sql.Tx. With pgx, Queue spares the event its own way to the database and back.
-// WriteMySQL is for MySQL and MariaDB.
+// A transaction is a pgx.Tx or a *sql.Tx. With pgx, Queue saves the event's round trip to the database. Use WriteMySQL
+// for MySQL and MariaDB.
 package outbox
 
 import (
@@ -26,64 +26,66 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// Schema makes the tables, in the schema that the connection's search_path begins with. It may run again. Migrate runs it.
+// Schema is the SQL that creates the outbox tables in the first schema of the connection's search_path. It is safe to
+// run again. Migrate runs it.
 //
 //go:embed schema.sql
 var Schema string
 
-// ErrDuplicate says that there is an event with this type and business key already. The transaction can go on.
-var ErrDuplicate = errors.New("outbox: there is an event with this type and business key")
+// ErrDuplicate means that an event with this type and business key already exists. The transaction can continue.
+var ErrDuplicate = errors.New("outbox: an event with this type and business key already exists")
 
-// Event is what a service tells others.
+// Event is a message that a service publishes through its outbox.
 type Event struct {
 	Type        string            // such as order.paid; handlers subscribe to it
-	BizKey      string            // names the business fact, such as the payment's number, so that it is told once; "" for none
-	OrderingKey string            // events with the same key go out in the order in which they were written; "" for no order
-	Headers     map[string]string // go to the handlers as they are; what HTTP can't carry is escaped
-	ContentType string            // "" for application/json
+	BizKey      string            // identifies the business fact (such as a payment id) to publish it once; optional
+	OrderingKey string            // events with the same key are relayed in the order of writing; optional
+	Headers     map[string]string // passed to handlers; names and values that HTTP can't carry are escaped
+	ContentType string            // "" means application/json
 	Body        []byte
-	NotBefore   time.Time // zero for at once. In the order of its key, the event then has the place of this time
+	NotBefore   time.Time // delays the event, and sets its place in the order of its key; optional
 }
 
-// In is the schema that has the tables; "" finds them by the connection's search_path.
+// In names the schema that contains the outbox tables. "" uses the connection's search_path.
 type In string
 
-// Write writes an event in the caller's transaction. It is one INSERT. It fails with ErrDuplicate if the business
-// key is taken, by an event that is unfinished or was relayed within the source's keep, a day if nothing else is set.
+// Write inserts an event in the caller's transaction, with a single INSERT. It returns ErrDuplicate if another event
+// has the same type and business key, and is either unfinished or was relayed within the source's "keep" setting (one
+// day by default).
 func Write(ctx context.Context, tx any, e Event) error { return In("").Write(ctx, tx, e) }
 
-// Queue puts the INSERT of an event into a batch, which takes it to the database together with the caller's own statements:
+// Queue adds the INSERT of an event to a batch, so that it is sent together with the caller's own statements:
 //
 //	batch := &pgx.Batch{}
 //	batch.Queue(`UPDATE orders SET status = 'PAID' WHERE id = $1`, order.ID)
 //	outbox.Queue(batch, outbox.Event{Type: "order.paid", OrderingKey: order.ID, Body: body})
 //	err := tx.SendBatch(ctx, batch).Close()
 //
-// Close returns what Write would have returned, if nothing before the event failed. After ErrDuplicate all else in the batch
-// has been done, but no callback behind the event was called. A batch that is sent without a transaction is one by itself, and
-// has then committed.
+// Close returns the error that Write would have returned, unless an earlier statement failed. After ErrDuplicate, all
+// other statements of the batch have run, but the callbacks queued after the event were not called. A batch that is
+// sent outside a transaction runs as its own transaction, and is committed even after ErrDuplicate.
 func Queue(batch *pgx.Batch, e Event) { In("").Queue(batch, e) }
 
-// Migrate makes the tables, or completes those of an earlier release, in the caller's transaction.
+// Migrate creates the outbox tables in the caller's transaction, or upgrades the tables of an earlier release.
 func Migrate(ctx context.Context, tx any) error { return In("").Migrate(ctx, tx) }
 
 const (
 	insertInto = `INSERT INTO `
 
-	// Values that are left out are NULL here, and become what the columns have as default; greatest passes over NULL. The id
-	// is made here, since PostgreSQL takes longer over a random one than over an index.
+	// Omitted values are passed as NULL and replaced by the columns' defaults; greatest ignores NULL. The id is generated
+	// in Go, because generating a random id in PostgreSQL takes longer than updating an index.
 	insertTask = `outbox_task (message_id, message_type, biz_key, ordering_key, headers, content_type, body, next_retry_time)
 VALUES ($1, $2, $3, $4, coalesce($5::jsonb, '{}'), coalesce($6, 'application/json'), $7, greatest($8::timestamptz, clock_timestamp()))
 ON CONFLICT (message_type, biz_key) WHERE biz_key IS NOT NULL DO NOTHING`
 )
 
-// Write is the function of this name, for the tables of the schema.
+// Write is like the function Write, but uses the tables in this schema.
 func (in In) Write(ctx context.Context, tx any, e Event) error {
 	written, err := exec(ctx, tx, in.insert(), e.args()...)
 	return e.written(written, err)
 }
 
-// Queue is the function of this name, for the tables of the schema.
+// Queue is like the function Queue, but uses the tables in this schema.
 func (in In) Queue(batch *pgx.Batch, e Event) {
 	batch.Queue(in.insert(), e.args()...).Fn = func(results pgx.BatchResults) error {
 		tag, err := results.Exec()
@@ -93,7 +95,7 @@ func (in In) Queue(batch *pgx.Batch, e Event) {
 
 func (in In) insert() string { return insertInto + in.prefix() + insertTask }
 
-// args are the parameters of insertTask.
+// args returns the parameters of insertTask.
 func (e *Event) args() []any {
 	var notBefore *time.Time
 	if !e.NotBefore.IsZero() {
@@ -110,21 +112,21 @@ func (e *Event) args() []any {
 
 func newID() pgtype.UUID {
 	id := pgtype.UUID{Valid: true}
-	_, _ = rand.Read(id.Bytes[:]) // never fails, says its documentation
+	_, _ = rand.Read(id.Bytes[:]) // documented never to fail
 	id.Bytes[6], id.Bytes[8] = id.Bytes[6]&0x0f|0x40, id.Bytes[8]&0x3f|0x80
 	return id
 }
 
-// headers are an object of JSON, or nil if there are none.
+// headers returns the headers as a JSON object, or nil if there are none.
 func (e *Event) headers() *string {
 	if len(e.Headers) == 0 {
 		return nil
 	}
-	text, _ := json.Marshal(e.Headers) // texts never fail
+	text, _ := json.Marshal(e.Headers) // a map of strings always encodes
 	return new(string(text))
 }
 
-// written says what became of the INSERT.
+// written converts the result of the INSERT to the error for the caller.
 func (e *Event) written(rows int64, err error) error {
 	if err != nil {
 		return fmt.Errorf("outbox: write an event of type %q: %w", e.Type, err)
@@ -135,9 +137,9 @@ func (e *Event) written(rows int64, err error) error {
 	return nil
 }
 
-// Migrate is the function of this name, for the schema, which it makes if there is none.
+// Migrate is like the function Migrate, but uses this schema, and creates it if it doesn't exist.
 func (in In) Migrate(ctx context.Context, tx any) error {
-	// Two instances of a service may start at once.
+	// The lock is needed because two instances of a service may start at the same time.
 	statements := []string{`SELECT pg_advisory_xact_lock(hashtextextended('inboxd.outbox', 0))`, Schema}
 	if in != "" {
 		name := pgx.Identifier{string(in)}.Sanitize()
@@ -149,7 +151,7 @@ func (in In) Migrate(ctx context.Context, tx any) error {
 	}
 	for _, statement := range statements {
 		if _, err := exec(ctx, tx, statement); err != nil {
-			return fmt.Errorf("outbox: make the tables: %w", err)
+			return fmt.Errorf("outbox: create the tables: %w", err)
 		}
 	}
 	return nil

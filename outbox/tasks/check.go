@@ -9,15 +9,15 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Check looks for faults that make no claim fail, though events wait for ever or are lost. Both stores have it.
+// This file detects faults that make events wait forever or get lost without making any claim fail.
 
-// noRelayRow is common where only the schema was copied, or all tables were emptied.
-const noRelayRow = "outbox_relay has no row, so no instance leads and events with an ordering key wait; " +
-	"run INSERT INTO outbox_relay (owner) VALUES ('')"
+// noRelayRow is common after only the schema was copied, or after all tables were truncated.
+const noRelayRow = "outbox_relay has no row, so no instance can become the leader and events with an ordering key " +
+	"wait; run INSERT INTO outbox_relay (owner) VALUES ('')"
 
 // readTables finds the commands for which row-level security may hide rows. PostgreSQL shows a row if any permissive
-// policy and all restrictive policies allow it. Only the expression true is sure to allow all rows. To set
-// row_security off would be simpler, but then PostgreSQL refuses even such a table.
+// policy and all restrictive policies allow it. Only the expression true is certain to allow all rows. Setting
+// row_security to off would be simpler, but PostgreSQL would then reject even a table whose policy is true.
 const readTables = `
 SELECT c.relname::text, c.relpersistence = 'u', coalesce((
            SELECT string_agg(command.name, ', ' ORDER BY command.code)
@@ -31,7 +31,7 @@ SELECT c.relname::text, c.relpersistence = 'u', coalesce((
        ), '')
 FROM pg_class AS c WHERE c.oid IN (@task::text::regclass, @relay::text::regclass) ORDER BY c.relname DESC`
 
-// Check returns the first fault of the outbox, or nil. The relay may go on with the rows that it sees.
+// Check returns the first fault of the outbox, or nil. The relay can still process the rows that it sees.
 func (s *pgStore) Check(ctx context.Context) error {
 	tables, err := collect(ctx, s, s.pool, readTables, pgx.StrictNamedArgs{
 		"task": s.names.Replace("outbox_task"), "relay": s.names.Replace("outbox_relay"),
@@ -46,9 +46,9 @@ func (s *pgStore) Check(ctx context.Context) error {
 	for _, table := range tables {
 		switch {
 		case table.Hidden != "":
-			return fmt.Errorf("row-level security may hide rows of %[1]s from the relay (%[2]s), and their events "+
-				"would wait for ever; give its role BYPASSRLS, or a policy FOR ALL USING (true) on %[1]s and no "+
-				"restrictive one", table.Name, table.Hidden)
+			return fmt.Errorf("row-level security may hide rows of %[1]s from the relay (%[2]s), and their events would "+
+				"wait forever; give the relay's role BYPASSRLS, or a policy FOR ALL USING (true) on %[1]s and no restrictive "+
+				"policy", table.Name, table.Hidden)
 		case table.Unlogged:
 			return fmt.Errorf("%[1]s is unlogged, so a crash or a failover empties it; "+
 				"run ALTER TABLE %[1]s SET LOGGED", table.Name)
@@ -61,7 +61,7 @@ func (s *pgStore) Check(ctx context.Context) error {
 	if len(rows) == 0 {
 		return errors.New(noRelayRow)
 	}
-	_, err = s.Messages(ctx, nil) // needs columns and rights that a claim doesn't
+	_, err = s.Messages(ctx, nil) // uses columns and privileges that a claim doesn't need
 	return err
 }
 
@@ -72,7 +72,7 @@ FROM information_schema.tables AS t JOIN information_schema.engines AS e ON e.en
 WHERE t.table_schema = coalesce(nullif(?, ''), database()) AND t.table_name IN ('outbox_task', 'outbox_relay')
   AND e.transactions = 'NO'`
 
-// Check returns the first fault of the outbox, or nil. The relay may go on with the rows that it sees.
+// Check returns the first fault of the outbox, or nil. The relay can still process the rows that it sees.
 func (s *mysqlStore) Check(ctx context.Context) error {
 	var (
 		table, engine    string
@@ -87,13 +87,13 @@ func (s *mysqlStore) Check(ctx context.Context) error {
 	case err != nil:
 		return s.fail("check the tables", err)
 	case table != "":
-		return fmt.Errorf("%[1]s has the engine %[2]s, which has no transactions, so events may be lost or go out "+
-			"though they were rolled back; run ALTER TABLE %[1]s ENGINE = InnoDB", table, engine)
-	case readOnly: // an administrator may write there all the same
+		return fmt.Errorf("%[1]s has the engine %[2]s, which has no transactions, so events may be lost, or relayed "+
+			"although they were rolled back; run ALTER TABLE %[1]s ENGINE = InnoDB", table, engine)
+	case readOnly: // an administrator's writes would still succeed, so no claim would fail
 		return errors.New("the server is read-only, so it is probably a replica; use the URL of the primary")
 	case !hasRow:
 		return errors.New(noRelayRow)
 	}
-	_, err = s.Messages(ctx, nil) // needs columns and rights that a claim doesn't
+	_, err = s.Messages(ctx, nil) // uses columns and privileges that a claim doesn't need
 	return err
 }

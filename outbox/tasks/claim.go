@@ -12,15 +12,16 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// claimReady claims the longest due tasks of each track, from its lower bound on, as inboxd claims deliveries.
+// claimReady claims the oldest due tasks of each track, starting at the track's lower bound, in the same way as inboxd
+// claims deliveries.
 //
-// A row that a slow transaction wrote may be older than the bound when it appears. So the statement is told which
-// transactions were running when the track was last looked at, and since when; if its snapshot shows that one of
-// them has ended, it looks from that time on. Hence nothing is passed over, and what was written after the slow one
-// committed doesn't overtake it.
+// A row from a slow transaction may already be older than the bound when it becomes visible. So the statement receives
+// the transactions that were running at the previous poll, each with its earliest possible write time. If one of them
+// has ended, the scan starts at that time. Thus no row is missed, and no row that was written after the slow commit
+// overtakes it.
 //
-// Ordered tasks are claimed by the instance that leads, if it does so for longer than the claims hold, and if none
-// of the rows that it hasn't seen yet is odd.
+// Ordered tasks are claimed only by the leader, only if its lease outlasts the claims, and only if no new row needs
+// repair (see repair.go).
 const claimReady = `
 WITH running AS MATERIALIZED (
     SELECT *
@@ -41,7 +42,7 @@ WITH running AS MATERIALIZED (
                      OR EXISTS (SELECT FROM outbox_relay WHERE owner = @owner AND expires_at >= now() + w.lease)
                         AND NOT (SELECT odd FROM fresh)
                 THEN w.free ELSE 0 END AS free,
-           -- A bound that lies ahead is of a clock that was.
+           -- A bound in the future means that the clock was set back.
            CASE WHEN w.bound > now() THEN '-infinity'
                 ELSE least(w.bound, (SELECT min(r.since) FROM running AS r WHERE r.track = w.track)) END AS bound
     FROM unnest(@tracks::bigint[], @free::integer[], @bounds::timestamptz[], @leases::interval[])
@@ -68,38 +69,40 @@ SELECT now(), ARRAY (SELECT x::text FROM pg_snapshot_xip(pg_current_snapshot()) 
 FROM fresh AS f LEFT JOIN claimed AS c ON true
 ORDER BY c.next_retry_time, c.id`
 
-// readable goes before a time of the service's, and two brackets behind it. It keeps the time within what time.Time
-// and JSON hold.
+// clampTime limits a timestamp to the range that time.Time and JSON support. Follow it with the column name and two
+// closing parentheses.
 const readable = `greatest('0001-01-02Z', least('9999-12-30Z', `
 
-// claimSettings go before a claim, in its transaction. An ANALYZE that comes while a backlog isn't committed yet
-// finds a table of many pages and no rows. Until the next one PostgreSQL would fetch and sort the whole backlog
-// for each claim, rather than read the head of the index. And the claim's commit is on disk before its events are
-// told, with all that was committed before it: a service that doesn't wait for the disk may else lose the order
-// whose event is out.
+// claimSettings runs before a claim, in the same transaction.
+//
+// Bitmap scans are disabled because an ANALYZE during an uncommitted backlog sees many pages and no rows. Until the
+// next ANALYZE, each claim would then fetch and sort the whole backlog instead of reading the start of the index.
+//
+// The claim commits synchronously, which also flushes all earlier commits before the events are relayed. Otherwise a
+// service that commits asynchronously could lose data in a crash after its event was published.
 const claimSettings = `
 SELECT set_config('enable_bitmapscan', 'off', true),
        set_config('synchronous_commit', CASE commits WHEN 'off' THEN 'on' ELSE commits END, true)
 FROM current_setting('synchronous_commit') AS commits`
 
-// look is what is known of a track's last look.
+// pollState is what the store remembers from the last poll of a track.
 type look struct {
-	at      pgtype.Timestamptz // the database's time; −∞ before the first
-	seen    int64              // the last number that was looked at; of ordered tasks
-	running map[string]since   // transactions that were running
-	again   bool               // rows went back to their old places: look at everything
+	at      pgtype.Timestamptz // the database's time; −∞ before the first poll
+	seen    int64              // the highest id of the ordered tasks that was checked
+	running map[string]since   // the transactions that were running
+	again   bool               // rows were returned to their old positions, so ignore the lower bound
 }
 
-// since is from where on a transaction can have written.
+// writeBound is the earliest time and id that a running transaction can have written.
 type since struct {
 	at pgtype.Timestamptz
 	id int64
 }
 
-// beginSlack covers what may pass between an INSERT's clock and its transaction's number.
+// beginSlack allows for the time between an INSERT reading the clock and its transaction getting an id.
 const beginSlack = time.Second
 
-// done takes in which transactions were running at a look, and the last number that it saw.
+// done records the transactions that were running during a poll, and the highest task id that the poll checked.
 func (l *look) done(at time.Time, running []string, seen int64) {
 	now := make(map[string]since, len(running))
 	for _, xid := range running {
@@ -111,7 +114,7 @@ func (l *look) done(at time.Time, running []string, seen int64) {
 	}
 	before := l.at.Time
 	if l.running, l.at, l.seen = now, timestamp(at.Add(-beginSlack)), seen; at.Before(before) {
-		// The clock was ahead, and so are the times of what was written meanwhile.
+		// The clock was set back, so the rows written in the meantime have times in the future.
 		l.at, l.seen = timestamp(time.Time{}), firstID
 	}
 }
@@ -123,8 +126,7 @@ func timestamp(t time.Time) pgtype.Timestamptz {
 	return pgtype.Timestamptz{Time: t, Valid: true}
 }
 
-// Claim takes ready tasks, the longest due first, and returns the database's time. What each Want names as handler is the
-// track: inbox.PlainTasks or inbox.OrderedTasks. With an error there may be claims of plain tasks, too.
+// Claim implements Store.
 func (s *pgStore) Claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want,
 ) ([]inbox.Claim, time.Time, error) {
@@ -136,7 +138,7 @@ func (s *pgStore) Claim(
 	}
 	upto, err := s.examine(ctx, *odd)
 	if err != nil {
-		upto = math.MaxInt64 // a service may refuse such changes; then the odd ones go as they are
+		upto = math.MaxInt64 // the service may forbid the repair; then claim the rows as they are
 	}
 	ordered := slices.DeleteFunc(slices.Clone(wants), func(w inbox.Want) bool { return w.HandlerID != inbox.OrderedTasks })
 	more, later, _, err := s.claim(ctx, owner, token, ordered, &upto)
@@ -146,8 +148,9 @@ func (s *pgStore) Claim(
 	return append(claims, more...), later, nil
 }
 
-// claim claims ordered tasks up to a number that was looked at. Without one it looks at the new tasks itself, and
-// if any is odd it takes no ordered one, and returns behind which number the odd ones are.
+// claim claims tasks. If upto is set, it claims ordered tasks only up to that id, which has been checked. Otherwise it
+// checks the new tasks itself. If any needs repair, it claims no ordered task and returns the id after which the
+// repair must start.
 func (s *pgStore) claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want, upto *int64,
 ) (claims []inbox.Claim, now time.Time, odd *int64, err error) {
@@ -175,7 +178,7 @@ func (s *pgStore) claim(
 	}
 	var (
 		behind                    int64
-		found                     bool // of odd tasks behind it
+		found                     bool // a task after that id needs repair
 		last, id, track           *int64
 		created, due              *time.Time
 		retryCount, maxRetryCount *int
@@ -216,7 +219,7 @@ func (s *pgStore) claim(
 	for _, w := range wants {
 		if found && w.HandlerID == inbox.OrderedTasks {
 			odd = &behind
-			continue // nothing was claimed of it
+			continue // nothing was claimed from this track
 		}
 		l := s.look(w.HandlerID)
 		l.again = false
@@ -225,7 +228,7 @@ func (s *pgStore) claim(
 	return claims, now, odd, nil
 }
 
-// look returns what is known of a track; s.mu is held.
+// pollState returns the state of a track. The caller must hold s.mu.
 func (s *pgStore) look(track int64) *look {
 	l := s.looks[track]
 	if l == nil {
@@ -235,17 +238,17 @@ func (s *pgStore) look(track int64) *look {
 	return l
 }
 
-// lookAgain makes the next look at ordered tasks one at all of them.
+// rescanOrdered makes the next poll of ordered tasks ignore its lower bound.
 func (s *pgStore) lookAgain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.look(inbox.OrderedTasks).again = true
 }
 
-// forget makes the next look at ordered tasks the first one.
+// forget discards the poll state of the ordered tasks, so that the next poll starts from the beginning.
 func (s *pgStore) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.looks, inbox.OrderedTasks)
-	s.look(inbox.OrderedTasks).again = true // whatever the bound
+	s.look(inbox.OrderedTasks).again = true // ignore the lower bound
 }

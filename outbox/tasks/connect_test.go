@@ -80,7 +80,7 @@ func TestPastedPostgreSQLURLs(t *testing.T) {
 	s := newService(t)
 	for text, want := range map[string]string{
 		s.url + "&schema=" + s.schema + "&pgbouncer=true&connection_limit=1": "",
-		s.url + "&schema=public":       "there is no outbox of this release",
+		s.url + "&schema=public":       "the outbox tables are missing or outdated",
 		s.url + "&dbname=s3cret":       "does not exist: check the name",
 		s.url + "&host=" + t.TempDir(): "no connection: ",
 	} {

@@ -10,29 +10,28 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// A service may write any column, by its own clock, or leave a value that the relay can't work with. So the
-// instance that relays the ordered tasks looks at each row once, when it appears, and puts right what is odd before
-// anything behind it is claimed. A claim is told the last number that was looked at; where it meets odd rows behind
-// it, it takes no ordered task.
+// A service may write any column, use its own clock, or write a value that the relay can't use. So the instance that
+// relays ordered tasks checks each new row once, and repairs it before any later row is claimed. Each claim receives
+// the highest id that was checked. If a row after that id needs repair, it claims no ordered task.
 const (
 	known = `status IN ('INIT', 'FAILED', 'PROCESSING', 'SUCCESS', 'MANUAL_REQUIRED')`
 
-	// possible holds for a time of writing that can be: it doesn't lie ahead.
+	// plausibleTime is true if created_at is neither before 1970 nor in the future.
 	possible = `created_at BETWEEN 'epoch' AND now() + interval '1 second'`
 
-	// timely holds for one that isn't before the last look either, if the row wasn't there then. What a long
-	// transaction has written is untimely, too. That costs little, and its place in the order is no worse.
+	// timely also requires that a row that is new since the last poll was not written before that poll. Rows from a long
+	// transaction fail this test too. Repairing them is cheap and doesn't harm their order.
 	timely = possible + ` AND (id <= @seen OR created_at >= @looked)`
 
-	// odd holds for a row that must be put right. An INSERT reads the clock for next_retry_time and again for
-	// created_at, so the first is a little earlier.
+	// needsRepair is true for a row that must be repaired. An INSERT reads the clock for next_retry_time and again for
+	// created_at, so the former is normally slightly earlier.
 	odd = `(NOT (` + known + ` AND ` + timely + `) OR retry_count < 0
     OR status IN ('INIT', 'FAILED') AND next_retry_time < created_at - interval '100 microseconds'
     OR status = 'MANUAL_REQUIRED' AND coalesce(lease_until, finished_at) IS NOT NULL)`
 
-	// putRight looks at a page of rows. An untimely one was written after the timely ones that have smaller
-	// numbers. A due time in the past becomes the time of writing, which is the row's place in the order. One in
-	// the future stays, and moves with the time of writing if that lay ahead, too.
+	// repairPage repairs one page of rows. A row that isn't timely is placed after the timely rows with lower ids. A due
+	// time in the past is set to the write time, which determines the row's order. A due time in the future is kept, but
+	// is shifted along with the write time if that was in the future too.
 	putRight = `
 WITH page AS MATERIALIZED (
     SELECT id, created_at, ` + odd + ` AS odd, ` + timely + ` AS timely
@@ -44,11 +43,11 @@ WITH page AS MATERIALIZED (
     FROM page
 ), locked AS (
     SELECT id FROM outbox_task WHERE id = ANY (ARRAY (SELECT id FROM page WHERE odd)) FOR UPDATE SKIP LOCKED
-), mended AS (
+), repaired AS (
     UPDATE outbox_task AS t
     SET status = CASE WHEN ` + known + ` THEN status ELSE 'MANUAL_REQUIRED' END,
         last_error = CASE WHEN ` + known + ` THEN last_error
-                          ELSE format('the relay knows no status %L; an INSERT leaves the column out',
+                          ELSE format('unknown status %L; omit the status column from the INSERT',
                                       left(status, 100)) END,
         next_retry_time = CASE WHEN next_retry_time <= created_at THEN p.written
                                WHEN created_at > now() THEN next_retry_time - (created_at - p.written)
@@ -65,10 +64,10 @@ SELECT count(*), max(id) FROM page`
 
 const (
 	examinePage = 5000
-	examineTime = time.Second // of one claim; a long backlog is looked at over several
+	examineTime = time.Second // per claim; a long backlog is checked over several claims
 )
 
-// examine puts right what is odd behind a number, and returns the last number that it has looked at.
+// repair repairs the rows with ids after from, and returns the highest id that it has checked.
 func (s *pgStore) examine(ctx context.Context, from int64) (last int64, err error) {
 	l := s.look(inbox.OrderedTasks)
 	last = from
@@ -89,11 +88,11 @@ func (s *pgStore) examine(ctx context.Context, from int64) (last int64, err erro
 			return err
 		})
 		if err := s.pool.SendBatch(ctx, batch).Close(); err != nil {
-			return from, s.fail("look at new tasks", err)
+			return from, s.fail("check new tasks", err)
 		}
 	}
 	return last, nil
 }
 
-// firstID is before every number.
+// firstID is lower than every task id.
 const firstID = math.MinInt64

@@ -18,22 +18,22 @@ import (
 	"github.com/inboxd/inboxd/internal/dsn"
 )
 
-// mysqlStore is the Store in MySQL and MariaDB. It looks for tasks without locks, and then locks them by their numbers.
-// A search with locks takes fifty times as long where deleted rows are kept for somebody's old snapshot. FORCE INDEX
-// stands where a list of numbers could become a walk through the whole table.
+// mysqlStore implements Store for MySQL and MariaDB. It searches for tasks without locks, and then locks them by id. A
+// locking search takes fifty times as long while an old snapshot keeps deleted rows alive. FORCE INDEX is used
+// wherever the optimizer could turn a list of ids into a full table scan.
 type mysqlStore struct {
 	db        *sql.DB
 	sourceID  int64
 	bodyLimit int64
-	schema    string            // the database that has the tables; "" for that of the URL
-	names     *strings.Replacer // puts the database in front of the tables
+	schema    string            // the database that contains the tables; "" for the URL's database
+	names     *strings.Replacer // qualifies the table names with the database
 }
 
-// The values of the column place. Those that stand for a track are its number, and more.
+// The values of the column place. For an unfinished task, place is the track's id plus an offset.
 const (
-	placeUnknown    = 0 // a status that is none
-	placeLater      = 2 // more than the track: the task is not for at once
-	placeProcessing = 4 // more than the track
+	placeUnknown    = 0 // the status is invalid
+	placeLater      = 2 // offset for a delayed task
+	placeProcessing = 4 // offset for a claimed task
 	placeSuccess    = 7
 	placeParked     = 8
 )
@@ -58,15 +58,15 @@ func openMySQL(at *dsn.DSN, source *inbox.Source, settings inbox.OutboxSettings)
 	return s, nil
 }
 
-// mysqlConnector uses the database if the URL names none.
+// mysqlConnector returns a connector for the URL. It uses database if the URL names none.
 func mysqlConnector(at *dsn.DSN, database string) (driver.Connector, error) {
 	cfg, err := at.MySQL(database)
 	if err != nil {
 		return nil, err
 	}
 	cfg.Timeout = cmp.Or(cfg.Timeout, connectTimeout)
-	cfg.AllowAllFiles = false    // the server could ask for any
-	cfg.InterpolateParams = true // else each statement goes there twice
+	cfg.AllowAllFiles = false    // otherwise the server could request any local file
+	cfg.InterpolateParams = true // otherwise each statement takes two round trips
 	cfg.Logger = &mysql.NopLogger{}
 	for name, value := range mysqlLimits {
 		if cfg.Params[name] == "" {
@@ -75,7 +75,7 @@ func mysqlConnector(at *dsn.DSN, database string) (driver.Connector, error) {
 	}
 	connector, connectorErr := mysql.NewConnector(cfg)
 	if errors.Join(err, connectorErr) != nil {
-		return nil, errors.New("the driver can't use its parameters, such as collation: remove them")
+		return nil, errors.New("the MySQL driver rejects a parameter of the URL, such as collation: remove it")
 	}
 	return dberr.Connector(connector), nil
 }
@@ -83,8 +83,9 @@ func mysqlConnector(at *dsn.DSN, database string) (driver.Connector, error) {
 // Close implements Store.
 func (s *mysqlStore) Close() { _ = s.db.Close() }
 
-// transact runs f in a transaction, and again if that was chosen to end a deadlock. After an error the connection
-// is closed, and the transaction ends with it: after a failover it may lead to the old server, which is read-only now.
+// transact runs f in a transaction. It retries after a deadlock, a lock timeout or a broken connection. After any
+// error it closes the connection, which also rolls back. This matters after a failover, when the connection may still
+// lead to the old, read-only server.
 func (s *mysqlStore) transact(ctx context.Context, what string, f func(tx *sql.Conn) error) error {
 	for tries := 1; ; tries++ {
 		err := s.transactOnce(ctx, f)
@@ -128,7 +129,7 @@ type mysqlQuerier interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 }
 
-// query calls each with every row.
+// query runs a statement and calls each for every row.
 func (s *mysqlStore) query(
 	ctx context.Context, conn mysqlQuerier, each func(row *sql.Rows) error, statement string, args ...any,
 ) error {
@@ -145,7 +146,7 @@ func (s *mysqlStore) query(
 	return rows.Err()
 }
 
-// ids returns the numbers that a query finds.
+// ids runs a query and returns the ids that it selects.
 func (s *mysqlStore) ids(ctx context.Context, statement string, args ...any) (ids []int64, err error) {
 	err = s.query(ctx, s.db, func(row *sql.Rows) error {
 		var id int64
@@ -156,7 +157,7 @@ func (s *mysqlStore) ids(ctx context.Context, statement string, args ...any) (id
 	return ids, err
 }
 
-// list writes numbers for an IN, which has to have something.
+// list formats ids for an IN clause, which must not be empty.
 func list(ids []int64) string {
 	if len(ids) == 0 {
 		return "NULL"
@@ -168,11 +169,11 @@ func list(ids []int64) string {
 	return strings.Join(texts, ",")
 }
 
-// micros reads a time as microseconds since 1970, whatever the session's time zone is. NULL stands for a time that is
-// none, such as 0000-00-00.
+// micros returns SQL that reads a time as microseconds since 1970, regardless of the session's time zone. An invalid
+// time, such as 0000-00-00, becomes NULL.
 func micros(column string) string { return `timestampdiff(MICROSECOND, '1970-01-01', ` + column + `)` }
 
-// timeOf reads what micros gives.
+// timeOf converts the result of micros to a time.
 func timeOf(t sql.Null[int64]) time.Time {
 	if !t.Valid {
 		return time.Time{}
@@ -180,7 +181,7 @@ func timeOf(t sql.Null[int64]) time.Time {
 	return time.UnixMicro(t.V)
 }
 
-// fail says what went wrong. It returns nil for nil.
+// fail wraps err as an ErrUnavailable with advice for the operator. It returns nil if err is nil.
 func (s *mysqlStore) fail(what string, err error) error {
 	if err == nil {
 		return nil
@@ -189,12 +190,12 @@ func (s *mysqlStore) fail(what string, err error) error {
 }
 
 var mysqlAdvice = dberr.Advice{
-	Schema: "there is no outbox of this release: create the tables with outbox/schema.mysql.sql",
+	Schema: "the outbox tables are missing or outdated: create the tables with outbox/schema.mysql.sql",
 	Rights: "the user needs SELECT, UPDATE and DELETE on outbox_task, and SELECT and UPDATE on outbox_relay",
 }
 
-// mysqlLead takes a lease, too, that ends later than any that is given now: the database's clock was ahead when it was.
-// Assignments see those before them, so the term comes first.
+// mysqlLead also takes over a lease that ends later than a new one would, which happens after the database's clock was
+// set back. Each assignment sees the earlier ones, so term must come first.
 const mysqlLead = `
 UPDATE outbox_relay SET
     term = last_insert_id(IF(owner = ? AND expires_at >= utc_timestamp(6), term, term + 1)),
@@ -203,7 +204,7 @@ WHERE owner = ? OR expires_at < utc_timestamp(6) OR expires_at > utc_timestamp(6
 
 // Lead implements Store.
 func (s *mysqlStore) Lead(ctx context.Context, owner string, lease time.Duration) (term int64, err error) {
-	err = s.transact(ctx, "take the lead", func(tx *sql.Conn) error {
+	err = s.transact(ctx, "acquire the leader lease", func(tx *sql.Conn) error {
 		term = 0
 		result, err := tx.ExecContext(ctx, s.names.Replace(mysqlLead),
 			owner, owner, lease.Microseconds(), owner, (lease + time.Second).Microseconds())
@@ -221,7 +222,7 @@ func (s *mysqlStore) Lead(ctx context.Context, owner string, lease time.Duration
 
 // Yield implements Store.
 func (s *mysqlStore) Yield(ctx context.Context, owner string) error {
-	return s.transact(ctx, "give up the lead", func(tx *sql.Conn) error {
+	return s.transact(ctx, "release the leader lease", func(tx *sql.Conn) error {
 		return s.exec(ctx, tx, `UPDATE outbox_relay SET expires_at = '1970-01-01' WHERE owner = ?`, owner)
 	})
 }
@@ -232,7 +233,7 @@ func (s *mysqlStore) Sweep(ctx context.Context, keep time.Duration, page int) (i
 SELECT id FROM outbox_task WHERE place = ? AND due < utc_timestamp(6) - INTERVAL ? MICROSECOND
 ORDER BY due, id LIMIT ?`, placeSuccess, keep.Microseconds(), page)
 	if err != nil || len(ids) == 0 {
-		return 0, s.fail("look for finished tasks", err)
+		return 0, s.fail("find finished tasks", err)
 	}
 	return len(ids), s.transact(ctx, "delete finished tasks", func(tx *sql.Conn) error {
 		return s.delete(ctx, tx, ids)
@@ -243,7 +244,7 @@ func (s *mysqlStore) delete(ctx context.Context, tx *sql.Conn, ids []int64) erro
 	return s.exec(ctx, tx, `DELETE t FROM outbox_task AS t FORCE INDEX (PRIMARY) WHERE t.id IN (`+list(ids)+`)`)
 }
 
-// mysqlCount takes a task that is for at once to be due since it was written.
+// mysqlCount counts tasks. A task without a delay counts as due from the time it was written.
 var mysqlCount = `
 SELECT ` + micros(`utc_timestamp(6)`) + `, ready.n, (
            SELECT ` + micros(`min(due)`) + ` FROM (

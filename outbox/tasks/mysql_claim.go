@@ -12,13 +12,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Claim implements Store. It needs no bound: what is ready has places in the index of its own, so a task is found
-// however late it was committed.
+// Claim implements Store. It needs no lower bound: ready tasks have their own range of the index, so a task is found
+// no matter how late it was committed.
 //
-// Neither database shows what was committed at one moment. A search with locks passes by a row whose transaction is
-// under way, and then comes to one that was written after its commit; and MariaDB collects the transactions under way
-// one after the other. So ordered tasks are looked for twice, and claimed as far as the second look has only what the
-// first had, too. All that was committed before one of these is there by the second look.
+// Neither database provides an exact view of one moment. A locking search can skip an uncommitted row and then reach a
+// row that was written after that commit. MariaDB also collects the running transactions one by one. So Claim searches
+// for ordered tasks twice, and claims only the prefix of the second result that the first result contained. Everything
+// that was committed before those tasks is visible to the second search.
 func (s *mysqlStore) Claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want,
 ) (claims []inbox.Claim, now time.Time, err error) {
@@ -35,7 +35,7 @@ func (s *mysqlStore) Claim(
 		found[inbox.OrderedTasks] = second
 	}
 	if err != nil || len(found[inbox.PlainTasks])+len(found[inbox.OrderedTasks]) == 0 {
-		return nil, now, s.fail("look for tasks", err)
+		return nil, now, s.fail("find ready tasks", err)
 	}
 	err = s.transact(ctx, "claim tasks", func(tx *sql.Conn) error {
 		claims = nil
@@ -49,15 +49,15 @@ func (s *mysqlStore) Claim(
 		return nil
 	})
 	if err != nil {
-		return nil, now, err // all was rolled back, or the answer to the COMMIT is lost
+		return nil, now, err // everything was rolled back, or the response to COMMIT was lost
 	}
 	return claims, now, nil
 }
 
-// spare is how many times as many plain tasks are looked for as are wanted: other instances lock the first ones, too.
+// spare multiplies the number of plain tasks to search for, because other instances may lock the first ones.
 const spare = 4
 
-// ready returns the numbers of each track's tasks that can be claimed, in their order, and the database's time.
+// ready returns the ids of each track's claimable tasks, in order, and the database's time.
 func (s *mysqlStore) ready(ctx context.Context, wants []inbox.Want) (map[int64][]int64, time.Time, error) {
 	const part = `
 (SELECT place, id, %s FROM outbox_task FORCE INDEX (outbox_task_place) WHERE place = %d AND %s LIMIT %d)`
@@ -96,11 +96,11 @@ func (s *mysqlStore) ready(ctx context.Context, wants []inbox.Want) (map[int64][
 // ready is a task that can be claimed.
 type ready struct {
 	id int64
-	at int64 // when it was written, or since when it is due; microseconds since 1970
+	at int64 // when it was written or became due, in microseconds since 1970
 }
 
-// merge puts the tasks that had to wait until they were due among those that were for at once. These have the order of
-// their numbers. So the time of writing grows from one to the next; where it doesn't, or lies ahead, it is wrong.
+// merge interleaves the delayed tasks that are now due (later) with the tasks that had no delay (once). The latter are
+// ordered by id, so their write times should increase. A write time that decreases or is in the future is ignored.
 func merge(once, later []ready, now int64) []int64 {
 	slices.SortFunc(once, func(a, b ready) int { return cmp.Compare(a.id, b.id) })
 	slices.SortFunc(later, func(a, b ready) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id)) })
@@ -120,9 +120,9 @@ func merge(once, later []ready, now int64) []int64 {
 	return ids
 }
 
-// take claims tasks of a track. Ordered ones are claimed by the instance that leads, if it does so for longer than
-// the claims hold; its row is locked, so that no other takes the lead before they are committed. Behind a task that
-// somebody has locked, no ordered one is claimed.
+// take claims tasks of one track. Ordered tasks are claimed only by the leader, and only if its lease outlasts the
+// claims. The lease row is locked, so that no other instance becomes the leader before the commit. Claiming ordered
+// tasks stops at the first one that another session has locked.
 func (s *mysqlStore) take(
 	ctx context.Context, tx *sql.Conn, owner string, token inbox.Token, w inbox.Want, ids []int64, now time.Time,
 ) (claims []inbox.Claim, err error) {
@@ -151,7 +151,7 @@ FOR UPDATE`, owner, w.Lease.Microseconds())
 			continue
 		}
 		if t.written.Unix() < 0 || t.written.After(now) {
-			t.written = now // it can't be
+			t.written = now // the stored time is impossible
 		}
 		taken = append(taken, id)
 		claims = append(claims, inbox.Claim{
@@ -166,12 +166,12 @@ SET status = 'PROCESSING', claim_token = ?, claimed_at = utc_timestamp(6),
 WHERE id IN (`+list(taken)+`)`, token[:], w.Lease.Microseconds())
 }
 
-// OrderedClaimed implements Store. A claim whose answer was lost has ended by now: the lead, which was renewed since,
-// waited for it.
+// OrderedClaimed implements Store. A claim transaction whose response was lost has ended by now, because the lease
+// renewal since then had to wait for its lock.
 func (s *mysqlStore) OrderedClaimed(ctx context.Context) (claimed bool, err error) {
 	err = s.query(ctx, s.db, func(row *sql.Rows) error { return row.Scan(&claimed) },
 		`SELECT EXISTS (SELECT * FROM outbox_task WHERE place = ?)`, placeProcessing+inbox.OrderedTasks)
-	return claimed, s.fail("look for claims", err)
+	return claimed, s.fail("find claimed tasks", err)
 }
 
 // Messages implements Store.

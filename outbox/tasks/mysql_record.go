@@ -8,17 +8,17 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// task is a row that is locked.
+// task is a locked row of outbox_task.
 type task struct {
 	id                        int64
 	place                     int64
-	token                     inbox.Token // zero if it has none
+	token                     inbox.Token // zero if the task isn't claimed
 	hasBizKey                 bool
 	written, due              time.Time
 	retryCount, maxRetryCount int
 }
 
-// lock locks tasks, by number. The condition ends with how it waits for others' locks.
+// lock locks tasks by id. condition must end with the locking clause, such as FOR UPDATE SKIP LOCKED.
 func (s *mysqlStore) lock(ctx context.Context, tx *sql.Conn, ids []int64, condition string) (map[int64]task, error) {
 	tasks := make(map[int64]task, len(ids))
 	return tasks, s.query(ctx, tx, func(row *sql.Rows) error {
@@ -56,7 +56,7 @@ func (s *mysqlStore) Record(
 const (
 	mysqlUnclaimed = `claim_token = NULL, claimed_at = NULL, lease_until = NULL`
 
-	// mysqlFailed leaves an ordered task in its place: were it due later, its followers would overtake it.
+	// mysqlFailed keeps an ordered task's due time, because later tasks would overtake it otherwise.
 	mysqlFailed = `
 UPDATE outbox_task SET status = ?, retry_count = ?, last_error = ?, ` + mysqlUnclaimed + `,
     next_retry_time = IF(ordering_key IS NULL, utc_timestamp(6) + INTERVAL ? MICROSECOND, next_retry_time)
@@ -66,15 +66,15 @@ WHERE id = ?`
 UPDATE outbox_task FORCE INDEX (PRIMARY) SET status = IF(retry_count > 0, 'FAILED', 'INIT'), ` + mysqlUnclaimed + `
 WHERE id IN (`
 
-	// mysqlKept keeps a business key taken, without the payload.
+	// mysqlKept finishes a task but keeps its row, without the payload, so that its business key stays reserved.
 	mysqlKept = `
 UPDATE outbox_task FORCE INDEX (PRIMARY)
 SET status = 'SUCCESS', finished_at = utc_timestamp(6), headers = '{}', body = '', ` + mysqlUnclaimed + `
 WHERE id IN (`
 )
 
-// record writes results to tasks that are locked. One that is gone or finished was finished by this claim, in a commit
-// whose answer never came, or by another claim; the inbox has its event once in any case.
+// record writes results to locked tasks. If a task is missing or finished, either this claim finished it in a commit
+// whose response was lost, or another claim did. In both cases the inbox has the event exactly once.
 func (s *mysqlStore) record(
 	ctx context.Context, tx *sql.Conn, tasks map[int64]task, results []inbox.Result,
 ) ([]inbox.Recorded, error) {
@@ -128,8 +128,8 @@ func (s *mysqlStore) record(
 	return recorded, s.delete(ctx, tx, done)
 }
 
-// mysqlLost holds for a claim whose lease has run out, and for one that no relay can have made as of now: it is of a
-// clock that was ahead, or was written by an INSERT. It holds for an unknown status, too.
+// mysqlLost matches expired claims and tasks with an unknown status. It also matches claims that no relay can have
+// made by now, because the clock was set back or the service's INSERT wrote them.
 const mysqlLost = `place IN (0, 5, 6) AND (place = 0 OR due IS NULL OR due <= utc_timestamp(6)
     OR due > utc_timestamp(6) + INTERVAL 1 MINUTE
        AND (claimed_at IS NULL OR claimed_at > utc_timestamp(6) + INTERVAL 1 SECOND
@@ -137,18 +137,18 @@ const mysqlLost = `place IN (0, 5, 6) AND (place = 0 OR due IS NULL OR due <= ut
 
 const mysqlPark = `
 UPDATE outbox_task
-SET last_error = concat('the relay knows no status ', quote(status), '; an INSERT leaves the column out'),
+SET last_error = concat('unknown status ', quote(status), '; omit the status column from the INSERT'),
     status = 'MANUAL_REQUIRED'
 WHERE id = ?`
 
-// Reclaim implements Store. It parks tasks of an unknown status, too.
+// Reclaim implements Store. It also parks tasks with an unknown status.
 func (s *mysqlStore) Reclaim(
 	ctx context.Context, _ string, page int, delay func(track int64, retryCount int) time.Duration,
 ) (reclaimed []inbox.Recorded, err error) {
 	ids, err := s.ids(ctx, `
 SELECT id FROM outbox_task FORCE INDEX (outbox_task_place) WHERE `+mysqlLost+` LIMIT ?`, page)
 	if err != nil || len(ids) == 0 {
-		return nil, s.fail("look for lost claims", err)
+		return nil, s.fail("find expired claims", err)
 	}
 	err = s.transact(ctx, "reclaim", func(tx *sql.Conn) error {
 		tasks, err := s.lock(ctx, tx, ids, mysqlLost+` FOR UPDATE SKIP LOCKED`)

@@ -16,11 +16,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// readTasks gives out a limited number of bytes of each column, and NULL for a value that is too large. An id or type
-// is cut where it is too long in any case, so that the inbox refuses it; a time of writing that can't be is none.
+// readTasks returns a limited number of bytes of each column, and NULL for a value that is too large. An id or type is
+// truncated only beyond the inbox's limit, so that the inbox still refuses it. An impossible write time becomes NULL.
 //
-// pg_column_size counts compressed bytes, so it only spares the conversion of headers that are surely too large.
-// OFFSET 0 makes that conversion run once.
+// pg_column_size counts compressed bytes, so it only avoids converting headers that are certainly too large. OFFSET 0
+// makes that conversion run once.
 const readTasks = `
 SELECT id, left(message_id::text, 513), left(message_type, 513),
        coalesce(left(biz_key, @texts::integer + 1), ''), coalesce(left(ordering_key, @texts::integer + 1), ''),
@@ -34,17 +34,17 @@ CROSS JOIN LATERAL (
 ) AS h (text)
 WHERE id = ANY ((SELECT @ids::bigint[])::bigint[])`
 
-// textLimit is how many bytes an event's headers may have as JSON, its content type, and each of its keys.
+// textLimit is the maximum size in bytes of an event's headers (as JSON), of its content type, and of each key.
 const textLimit = 1 << 20
 
-// Messages reads the events of claims, by the task's number. A body beyond the source's limit is left out: it is
-// nil. So is that of an event whose texts can't be read.
+// Messages implements Store.
 func (s *pgStore) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error) {
 	messages := make(map[int64]*inbox.Message, len(claims))
 	return messages, s.read(ctx, claims, messages)
 }
 
-// read halves the claims where PostgreSQL can't give out a value, until the event that has it stands alone.
+// read reads the claimed events into messages. If PostgreSQL can't return a value, read bisects the claims to isolate
+// the event that contains it.
 func (s *pgStore) read(ctx context.Context, claims []inbox.Claim, messages map[int64]*inbox.Message) error {
 	_, err := collect(ctx, s, s.pool, readTasks, pgx.StrictNamedArgs{
 		"ids":   taskIDs(claims, func(c *inbox.Claim) int64 { return c.Message }),
@@ -63,12 +63,12 @@ func (s *pgStore) read(ctx context.Context, claims []inbox.Claim, messages map[i
 		messages[id] = &m
 		return id, err
 	})
-	// Class 22 is a data exception. 54000 is a text of more than 1 GB, which a few large numbers in JSON can make.
+	// Class 22 is a data exception. 54000 means a text over 1 GB, which a few huge JSON numbers can produce.
 	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok &&
 		(strings.HasPrefix(pgErr.Code, "22") || pgErr.Code == "54000") {
 		if len(claims) == 1 {
 			m := &inbox.Message{SourceID: s.sourceID}
-			m.MarkUnusable("a text of it can't be read as UTF-8, or is too large: SQLSTATE " + pgErr.Code)
+			m.MarkUnusable("one of its text columns can't be read as UTF-8, or is too large: SQLSTATE " + pgErr.Code)
 			messages[claims[0].Message] = m
 			return nil
 		}
@@ -84,8 +84,8 @@ func (s *pgStore) read(ctx context.Context, claims []inbox.Claim, messages map[i
 	return nil
 }
 
-// complete gives a message its headers, content type and keys as they are stored, or marks it as unusable. nil stands
-// for a value that is too large, as it does for the body.
+// complete sets a message's headers, content type and keys in their stored form, or marks the message as unusable. A
+// nil argument or body means that the value was too large.
 func complete(m *inbox.Message, headers, contentType *string) {
 	switch {
 	case m.Body == nil:
@@ -102,8 +102,8 @@ func complete(m *inbox.Message, headers, contentType *string) {
 	m.BizKey, m.OrderingKey = inbox.StoredKey(m.BizKey), inbox.StoredKey(m.OrderingKey)
 }
 
-// headerLines writes headers as a message has them, in the order of their names and in the service's spelling. A value
-// that is no string stays JSON. If the JSON is no object, it becomes the value of one header.
+// headerLines converts a JSON object to Headers, sorted by name and in the service's spelling. A value that isn't a
+// string stays JSON. JSON that isn't an object becomes the value of a single header.
 func headerLines(object string) inbox.Headers {
 	var headers map[string]json.RawMessage
 	if object != "[]" && json.Unmarshal([]byte(object), &headers) != nil { // PHP writes [] for no headers

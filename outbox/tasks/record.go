@@ -10,12 +10,14 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Each of these repeats the claim's token, and finds its rows by primary key; the sub-selects hide the arrays' lengths, as
-// they do where deliveries are recorded. id = ANY (ARRAY [r.id]) is id = r.id, but can only be looked up. The equality could be merged, too,
-// and PostgreSQL would read the whole backlog for that if VACUUM has lately found the table empty.
+// Each of these statements checks the claim's token and finds its rows by primary key. The sub-selects hide the
+// arrays' lengths from the planner, as in package postgres.
+//
+// id = ANY (ARRAY [r.id]) means id = r.id, but forces an index lookup. A plain equality allows a merge join, which
+// would read the whole backlog if VACUUM recently found the table empty.
 const (
-	// recordDone deletes finished tasks. One with a business key stays for a while, without its payload, so that the key
-	// does: it is gone from memory and index soon, and nothing else of it is worth its room, since the inbox has the message.
+	// recordDone deletes finished tasks. A task with a business key is kept for a while, so that the key stays reserved.
+	// Its payload is cleared, because the inbox now has the message.
 	recordDone = `
 WITH result AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @tokens::uuid[])) AS r (id, token)
@@ -31,7 +33,7 @@ WITH result AS (
 )
 SELECT id, 'SUCCESS' FROM deleted UNION ALL SELECT id, 'SUCCESS' FROM kept`
 
-	// recordFailed leaves an ordered task in its place: were it due later, its followers would overtake it.
+	// recordFailed keeps an ordered task's due time, because later tasks would overtake it otherwise.
 	recordFailed = `
 UPDATE outbox_task AS t
 SET status = CASE WHEN r.permanent OR t.retry_count >= t.max_retry_count THEN 'MANUAL_REQUIRED' ELSE 'FAILED' END,
@@ -43,7 +45,7 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @tokens::uuid[]), (SELECT @permanen
 WHERE t.id = ANY (ARRAY [r.id]) AND coalesce(t.claim_token, '00000000-0000-0000-0000-000000000000') = r.token
 RETURNING t.id, t.status`
 
-	// recordReleased gives back what the inbox didn't take.
+	// recordReleased releases the claims of tasks that the inbox didn't accept.
 	recordReleased = `
 UPDATE outbox_task AS t
 SET status = CASE WHEN t.retry_count = 0 THEN 'INIT' ELSE 'FAILED' END,
@@ -53,12 +55,12 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @tokens::uuid[])) AS r (id, token)
 WHERE t.id = ANY (ARRAY [r.id]) AND t.claim_token = r.token
 RETURNING t.id, t.status`
 
-	// readLost looks at results that moved no row. A task that is gone or finished was finished by this claim, in a commit
-	// whose answer never came, or by another claim; the inbox has its event once in any case.
+	// readLost checks the results that changed no row. If a task is missing or finished, either this claim finished it in
+	// a commit whose response was lost, or another claim did. In both cases the inbox has the event exactly once.
 	readLost = `SELECT id FROM outbox_task WHERE id = ANY ((SELECT @ids::bigint[])::bigint[]) AND status <> 'SUCCESS'`
 )
 
-// Record writes results back, each under its claim. It may be repeated.
+// Record implements Store.
 func (s *pgStore) Record(ctx context.Context, _ string, results []inbox.Result) ([]inbox.Recorded, error) {
 	at, err := s.record(ctx, s.pool, results)
 	if err != nil {
@@ -77,7 +79,7 @@ func (s *pgStore) Record(ctx context.Context, _ string, results []inbox.Result) 
 	if len(lost) > 0 {
 		there, err := collect(ctx, s, s.pool, readLost, pgx.StrictNamedArgs{"ids": lost}, pgx.RowTo[int64])
 		if err != nil {
-			return nil, s.fail("look at lost claims", err)
+			return nil, s.fail("check lost claims", err)
 		}
 		for _, id := range there {
 			stale[id] = true
@@ -94,7 +96,7 @@ func (s *pgStore) Record(ctx context.Context, _ string, results []inbox.Result) 
 	return recorded, nil
 }
 
-// record runs the statement of each kind of result.
+// record groups results by verdict, and runs one statement for each group.
 func (s *pgStore) record(ctx context.Context, conn querier, results []inbox.Result) (map[int64]inbox.Status, error) {
 	parts := make(map[string][]inbox.Result)
 	for _, r := range results {
@@ -134,10 +136,9 @@ func (s *pgStore) record(ctx context.Context, conn querier, results []inbox.Resu
 	return at, conn.SendBatch(ctx, batch).Close()
 }
 
-// readExpired locks a page of claims whose lease has run out. What ran out long ago was taken back long ago; the
-// bound spares a walk through what VACUUM has left of it. Taken back are also claims that no relay can have made as
-// of now: those of a clock that was ahead, and those that an INSERT has written, which may have no lease, or an
-// endless one.
+// readExpired locks a page of expired claims. Claims that expired long ago were already released, so the lower bound
+// avoids scanning their dead index entries. It also returns claims that no relay can have made by now: those from
+// before the clock was set back, and those that the service's INSERT wrote with no lease or an endless one.
 const readExpired = `
 SELECT id, ordering_key IS NOT NULL, claim_token, retry_count
 FROM outbox_task
@@ -156,15 +157,15 @@ WHERE status = 'PROCESSING' AND id = ANY (ARRAY (
 ))
 FOR UPDATE SKIP LOCKED`
 
-const leaseExpired = "the relay did not report back before its lease ran out"
+const leaseExpired = "the relay did not report a result before its lease expired"
 
-// The bound of expired claims.
+// These control the lower bound of the search for expired claims.
 const (
-	expiredSlack = time.Minute // a claim's commit may take so long and its end still be seen
-	expiredEvery = time.Minute // all are looked at, as after a failover the clock may be behind the bound
+	expiredSlack = time.Minute // how long a claim's commit may take without its expiry being missed
+	expiredEvery = time.Minute // how often the bound is ignored; a failover may have set the clock back
 )
 
-// Reclaim ends up to page claims whose lease has run out, as failed attempts.
+// Reclaim implements Store.
 func (s *pgStore) Reclaim(
 	ctx context.Context, _ string, page int, delay func(track int64, retryCount int) time.Duration,
 ) ([]inbox.Recorded, error) {
@@ -181,7 +182,7 @@ func (s *pgStore) Reclaim(
 			return err
 		}
 		if s.expired.After(now) {
-			s.expired = time.Time{} // the clock was ahead
+			s.expired = time.Time{} // the clock was set back
 		}
 		args := pgx.StrictNamedArgs{"page": page, "bound": timestamp(s.expired)}
 		var err error

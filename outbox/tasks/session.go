@@ -8,23 +8,23 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// The database belongs to a service, and so do the defaults of its sessions. This file sets what the relay depends on.
-// A read-only default is left as it is: an operator sets that to stop all writers.
+// The database belongs to a service, which also controls its session defaults. This file sets the ones that the relay
+// depends on. A read-only default is not overridden, because operators set it to stop all writers.
 
-// pgSettings hold for one transaction, because a pooler may give the connection to the service next. Times and bytes
-// travel in the binary format, so DateStyle, TimeZone and bytea_output don't matter.
+// pgSettings apply to one transaction only, because a pooler may give the connection to the service next. Times and
+// bytes use the binary format, so DateStyle, TimeZone and bytea_output don't matter.
 //
-// The relay's contexts limit its statements; the limits here end what a frozen relay leaves behind. With row_security
+// The relay's contexts limit its statements. The timeouts here clean up after a relay that hangs. With row_security
 // off, even a policy that allows all rows would make statements fail.
 const pgSettings = `
 SELECT set_config('statement_timeout', '1min', true), set_config('lock_timeout', '0', true),
        set_config('idle_in_transaction_session_timeout', '1min', true), set_config('row_security', 'on', true)`
 
-// readCommitted must be the first statement of its transaction, and ends with it. Where a service's transactions are
-// serializable by default, those of the relay would fail beside them, and make them fail.
+// readCommitted must be the first statement of its transaction, and applies only to it. If the service's default were
+// serializable, the relay's and the service's transactions would cause each other's serialization failures.
 const readCommitted = `SET transaction_isolation = 'read committed'`
 
-// newBatch begins a transaction of the relay in PostgreSQL. The settings cost no round trip of their own.
+// newBatch starts a batch with the relay's transaction settings, which therefore need no extra round trip.
 func newBatch() *pgx.Batch {
 	batch := &pgx.Batch{}
 	batch.Queue(readCommitted)
@@ -32,19 +32,18 @@ func newBatch() *pgx.Batch {
 	return batch
 }
 
-// mysqlLimits are set unless the URL has other values. A statement doesn't wait for locks longer than the relay does
-// for its answer, and a transaction ends with a relay that is gone.
+// mysqlLimits are set unless the URL overrides them. They keep a statement from waiting for locks longer than the
+// relay waits for its result, and they end the transaction of a relay that has disappeared.
 var mysqlLimits = map[string]string{"innodb_lock_wait_timeout": "3", "lock_wait_timeout": "3", "wait_timeout": "60"}
 
-// mysqlSettings run on each new connection, after the server's init_connect and the URL's parameters. The statements
-// of the relay use UTC only, so time_zone doesn't matter.
-//
+// mysqlSettings run on each new connection, after the server's init_connect and the URL's parameters. The relay's
+// statements use only UTC, so time_zone doesn't matter.
 //   - Without autocommit, a query would open a transaction, and its snapshot would hide all later events.
-//   - A strict sql_mode would refuse to change a row that has a date of zeros.
-//   - sql_big_selects turns max_join_size off.
-//   - The first comment is for MySQL, the second for MariaDB. MariaDB would turn a list of 1000 numbers into a join,
-//     which may read and lock rows that aren't in the list.
-//   - READ COMMITTED takes no gap locks, which would keep the service's INSERTs waiting.
+//   - A strict sql_mode would refuse to update a row that has a zero date.
+//   - sql_big_selects disables max_join_size.
+//   - The first executable comment is for MySQL, the second for MariaDB. MariaDB would turn a list of 1000 ids into a
+//     join, which may read and lock rows that aren't in the list.
+//   - READ COMMITTED takes no gap locks, which would block the service's INSERTs.
 var mysqlSettings = []string{
 	`SET NAMES utf8mb4 COLLATE utf8mb4_bin`,
 	`SET autocommit = 1, completion_type = 'NO_CHAIN', sql_mode = '', sql_safe_updates = 0, sql_big_selects = 1,
@@ -53,7 +52,7 @@ var mysqlSettings = []string{
 	`SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED`,
 }
 
-// mysqlSession is a connector whose connections have mysqlSettings.
+// mysqlSession is a connector that applies mysqlSettings to each new connection.
 type mysqlSession struct{ driver.Connector }
 
 // Connect implements driver.Connector.

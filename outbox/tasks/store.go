@@ -19,25 +19,25 @@ import (
 	"github.com/inboxd/inboxd/internal/grants"
 )
 
-// pgStore is the Store in PostgreSQL.
+// pgStore implements Store for PostgreSQL.
 type pgStore struct {
 	pool      *pgxpool.Pool
 	sourceID  int64
 	bodyLimit int64
-	names     *strings.Replacer // puts the schema in front of the tables
+	names     *strings.Replacer // qualifies the table names with the schema
 
 	mu    sync.Mutex
 	looks map[int64]*look // by track; guarded by mu
 
 	term    int64
-	expired time.Time // no claim's lease ran out before it that isn't taken back; zero to look at all
-	looked  time.Time // when all were last looked at, Go's clock
+	expired time.Time // all claims that expired before this time were released; zero forces a full scan
+	looked  time.Time // the time of the last full scan, by Go's clock
 }
 
 func openPostgreSQL(
 	ctx context.Context, at *dsn.DSN, source *inbox.Source, settings inbox.OutboxSettings,
 ) (Store, error) {
-	// The schema goes in front of the tables, since a pooler may refuse a search path.
+	// Qualify the table names instead of setting search_path, which a pooler may reject.
 	settings.Schema, at.Schema = cmp.Or(settings.Schema, at.Schema), ""
 	cfg, err := at.PostgreSQL()
 	if err != nil {
@@ -45,12 +45,12 @@ func openPostgreSQL(
 	}
 	cfg.MaxConns = connections
 	cfg.ConnConfig.ConnectTimeout = cmp.Or(cfg.ConnConfig.ConnectTimeout, connectTimeout)
-	// A statement is planned each time: a plan made while the table was empty would scan it whole later.
+	// Plan each statement every time. A plan that was cached while the table was empty would scan all of it later.
 	cfg.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe
 	if cfg.ConnConfig.RuntimeParams["application_name"] == "" {
 		cfg.ConnConfig.RuntimeParams["application_name"] = "inboxd"
 	}
-	cfg.ConnConfig.RuntimeParams["client_encoding"] = "UTF8" // else texts come in the encoding of the service's database
+	cfg.ConnConfig.RuntimeParams["client_encoding"] = "UTF8" // the default is the database's encoding
 	pool, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("open the pool of an outbox: %w", err)
@@ -66,7 +66,7 @@ func openPostgreSQL(
 	return s, nil
 }
 
-// Close closes the pool; it waits for the connections in use.
+// Close implements Store.
 func (s *pgStore) Close() { s.pool.Close() }
 
 // querier is a pool or a transaction.
@@ -87,7 +87,7 @@ func collect[T any](
 	return all, err
 }
 
-// one is collect for a statement that returns one row. It fails with pgx.ErrNoRows if there is none.
+// one is like collect, for a statement that returns one row. It returns pgx.ErrNoRows if there is none.
 func one[T any](
 	ctx context.Context, s *pgStore, statement string, args pgx.StrictNamedArgs, scan pgx.RowToFunc[T],
 ) (first T, err error) {
@@ -98,7 +98,8 @@ func one[T any](
 	return all[0], nil
 }
 
-// fail says what went wrong. After a failover connections may still lead to the old server, which is read-only now.
+// fail converts err to an error of package inbox, with advice for the operator. It resets the pool after a read-only
+// error, because after a failover the connections may still lead to the old server.
 func (s *pgStore) fail(what string, err error) error {
 	if errors.Is(err, pgx.ErrNoRows) {
 		return inbox.ErrNotFound
@@ -110,13 +111,14 @@ func (s *pgStore) fail(what string, err error) error {
 }
 
 var pgAdvice = dberr.Advice{
-	Schema: "there is no outbox of this release: check the setting schema, or create the tables with the service's " +
-		"outbox.Migrate or outbox/schema.sql",
+	Schema: "the outbox tables are missing or outdated: check the source's schema setting, or create the tables with " +
+		"the service's outbox.Migrate or outbox/schema.sql",
 	Rights: "the role needs SELECT, UPDATE and DELETE on outbox_task, SELECT and UPDATE on outbox_relay, and USAGE " +
 		"on their schema",
 }
 
-// takeLead takes a lease, too, that ends later than any that is given now: PostgreSQL's clock was ahead when it was.
+// takeLead also takes over a lease that ends later than a new one would, which happens after PostgreSQL's clock was
+// set back.
 const takeLead = `
 UPDATE outbox_relay
 SET owner = @owner, expires_at = now() + @lease::interval,
@@ -124,30 +126,30 @@ SET owner = @owner, expires_at = now() + @lease::interval,
 WHERE owner = @owner OR expires_at < now() OR expires_at > now() + @lease::interval + interval '1 second'
 RETURNING term`
 
-// Lead takes or renews the lease for owner. It returns the term, or 0 while another leads.
+// Lead implements Store.
 func (s *pgStore) Lead(ctx context.Context, owner string, lease time.Duration) (term int64, err error) {
 	term, err = one(ctx, s, takeLead, pgx.StrictNamedArgs{"owner": owner, "lease": lease}, pgx.RowTo[int64])
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return 0, s.fail("take the lead", err)
+		return 0, s.fail("acquire the leader lease", err)
 	}
 	if term != s.term {
-		s.forget() // whoever led before may have given tasks back
+		s.forget() // the previous leader may have released tasks
 		s.term = term
 	}
 	return term, nil
 }
 
-// Yield ends owner's lease.
+// Yield implements Store.
 func (s *pgStore) Yield(ctx context.Context, owner string) error {
 	_, err := collect(ctx, s, s.pool, `UPDATE outbox_relay SET expires_at = '-infinity' WHERE owner = @owner`,
 		pgx.StrictNamedArgs{"owner": owner}, pgx.RowTo[int64])
 	if err != nil {
-		return s.fail("give up the lead", err)
+		return s.fail("release the leader lease", err)
 	}
 	return nil
 }
 
-// OrderedClaimed reports whether any ordered task is claimed by anybody.
+// OrderedClaimed implements Store.
 func (s *pgStore) OrderedClaimed(ctx context.Context) (bool, error) {
 	claimed, err := one(ctx, s, `
 SELECT EXISTS (
@@ -157,7 +159,7 @@ SELECT EXISTS (
 )`,
 		pgx.StrictNamedArgs{"bound": timestamp(s.expired)}, pgx.RowTo[bool])
 	if err != nil {
-		return false, s.fail("look for claims", err)
+		return false, s.fail("find claimed tasks", err)
 	}
 	return claimed, nil
 }
@@ -169,7 +171,7 @@ DELETE FROM outbox_task WHERE id IN (
     FOR UPDATE SKIP LOCKED)
 RETURNING id`
 
-// Sweep deletes up to page finished tasks that were kept for so long, and returns how many.
+// Sweep implements Store.
 func (s *pgStore) Sweep(ctx context.Context, keep time.Duration, page int) (int, error) {
 	ids, err := collect(ctx, s, s.pool, deleteFinished, pgx.StrictNamedArgs{"keep": keep, "page": page},
 		pgx.RowTo[int64])
@@ -179,7 +181,7 @@ func (s *pgStore) Sweep(ctx context.Context, keep time.Duration, page int) (int,
 	return len(ids), nil
 }
 
-// countTasks goes through the partial indexes, and stops at the cap.
+// countTasks counts through the partial indexes, and stops at @cap.
 const countTasks = `
 SELECT now(), ready.n, ` + readable + `ready.due)), parked.n, ` + readable + `parked.oldest))
 FROM (SELECT count(*) AS n, min(due) AS due FROM (
@@ -190,20 +192,20 @@ FROM (SELECT count(*) AS n, min(due) AS due FROM (
                 AND next_retry_time <= now()
               ORDER BY next_retry_time, id LIMIT @cap
           ) AS t
-          UNION ALL -- claims that have expired and can't be taken back are owed, too
+          UNION ALL -- expired claims that can't be released also count as pending
           (SELECT coalesce(lease_until, finished_at) FROM outbox_task
            WHERE status = 'PROCESSING' AND coalesce(lease_until, finished_at) <= now() ORDER BY 1 LIMIT @cap)
       ) AS owed) AS ready,
      (SELECT count(*) AS n, min(created_at) AS oldest
       FROM (SELECT created_at FROM outbox_task WHERE status = 'MANUAL_REQUIRED' ORDER BY coalesce(lease_until, finished_at), id LIMIT @cap) AS t) AS parked`
 
-// State counts what waits, up to limit.
+// State implements Store.
 func (s *pgStore) State(ctx context.Context, limit int) (inbox.OutboxState, error) {
 	args := pgx.StrictNamedArgs{"cap": limit}
 	state, err := one(ctx, s, countTasks, args, func(row pgx.CollectableRow) (o inbox.OutboxState, err error) {
 		var due, oldest *time.Time
 		err = row.Scan(&o.At, &o.Pending.N, &due, &o.Parked.N, &oldest)
-		if o.Pending.N > 0 { // without rows the time is the upper bound of readable, not NULL
+		if o.Pending.N > 0 { // without rows, clampTime yields its upper limit instead of NULL
 			o.OldestDue = *due
 		}
 		if o.Parked.N > 0 {
@@ -221,7 +223,7 @@ func (s *pgStore) State(ctx context.Context, limit int) (inbox.OutboxState, erro
 	return state, nil
 }
 
-// exposure returns the roles that have privileges on the tables and shouldn't, and how to revoke these.
+// exposure returns the roles that have unexpected privileges on the tables, and the SQL that revokes them.
 func (s *pgStore) exposure(ctx context.Context) (roles, revoke string, err error) {
 	tables := grants.Tables{Names: []string{s.names.Replace("outbox_task"), s.names.Replace("outbox_relay")}}
 	var found grants.Found
@@ -246,7 +248,7 @@ WHERE id = @id AND status = 'MANUAL_REQUIRED' RETURNING id`
 	discardParked = `DELETE FROM outbox_task WHERE id = @id AND status = 'MANUAL_REQUIRED' RETURNING id`
 )
 
-// Parked lists parked tasks by number, from the one after a number on.
+// Parked implements Store.
 func (s *pgStore) Parked(ctx context.Context, after int64, limit int) ([]inbox.OutboxTask, error) {
 	list, err := collect(ctx, s, s.pool, readParked, pgx.StrictNamedArgs{"after": after, "limit": limit},
 		pgx.RowToStructByPos[inbox.OutboxTask])
@@ -256,10 +258,10 @@ func (s *pgStore) Parked(ctx context.Context, after int64, limit int) ([]inbox.O
 	return list, nil
 }
 
-// Retry makes a parked task run again, with all its retries. It fails with ErrNotFound if it isn't parked.
+// Retry implements Store.
 func (s *pgStore) Retry(ctx context.Context, id int64) error { return s.end(ctx, retryParked, id) }
 
-// Discard deletes a parked task: its event is never sent. It fails with ErrNotFound if it isn't parked.
+// Discard implements Store.
 func (s *pgStore) Discard(ctx context.Context, id int64) error { return s.end(ctx, discardParked, id) }
 
 func (s *pgStore) end(ctx context.Context, statement string, id int64) error {
