@@ -1,26 +1,28 @@
-# `make` lists what there is.
+# `make` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help check test lint fmt generate bench dev image release
+.PHONY: help check test short lint fmt generate bench dev image release
 
 tool := go tool -modfile=tools/go.mod
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / {printf "%-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-check: ## all that CI runs; takes minutes
-	.ci/run
+check: ## run all checks of CI; installs nothing
+	.ci/run --no-install
 
-test: ## the tests, with a PostgreSQL of their own
+test: ## run all tests
 	go test ./...
 
-lint: ## look for what the linter knows
-	$(tool) golangci-lint run ./...
-	$(tool) golangci-lint run --enable-only lll --new-from-rev ab11f5269d58 ./...
+short: ## run the quick tests
+	go test -short ./...
+
+lint: ## run the linters
+	.ci/run lint
 
 fmt: ## format the code
 	$(tool) golangci-lint fmt ./...
 
-generate: ## write generated code anew, from openapi.yaml
+generate: ## regenerate code, documents and the console
 	go generate ./...
 
 bench: ## measure everything at full length; takes about an hour
