@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/http1"
@@ -188,31 +189,51 @@ func TestStopped(t *testing.T) {
 	}
 }
 
-// Unused connections are closed after their time, and those beyond the limit at once.
+// TestIdle: idle connections beyond MaxIdle are closed immediately, and the others after IdleTime.
 func TestIdle(t *testing.T) {
 	t.Parallel()
-	const together = 5
-	closed := make(chan struct{}, together)
-	var waiting atomic.Int64
-	all := make(chan struct{})
-	url, _ := serve(t, func(conn net.Conn, _ *http.Request) {
-		if waiting.Add(1) == together {
-			close(all)
+	synctest.Test(t, func(t *testing.T) {
+		var open atomic.Int64
+		answer := make(chan struct{})
+		transport := newTransport(t)
+		transport.Dial = func(context.Context, string, string) (net.Conn, error) {
+			client, server := net.Pipe()
+			open.Add(1)
+			go func() {
+				defer open.Add(-1)
+				if request, err := http.ReadRequest(bufio.NewReader(server)); err == nil {
+					_, _ = io.Copy(io.Discard, request.Body)
+				}
+				<-answer
+				_, _ = io.WriteString(server, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+				_, _ = io.Copy(io.Discard, server) // until the client closes
+			}()
+			return client, nil
 		}
-		<-all
-		_, _ = io.WriteString(conn, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
-		_, _ = conn.Read(make([]byte, 1))
-		closed <- struct{}{}
+		send := func() {
+			if status, _, err := post(t.Context(), t, transport, "http://127.0.0.1:1", "{}"); status != http.StatusOK {
+				t.Errorf("post = %d, %v", status, err)
+			}
+		}
+		wantOpen := func(when string, want int64) {
+			t.Helper()
+			if synctest.Wait(); open.Load() != want {
+				t.Errorf("%s, %d connections are open, want %d", when, open.Load(), want)
+			}
+		}
+		for range 5 {
+			go send()
+		}
+		wantOpen("during five requests", 5)
+		close(answer)
+		wantOpen("after the answers", 2)
+		time.Sleep(transport.IdleTime - time.Second) // the clock of synctest
+		wantOpen("just before IdleTime", 2)
+		time.Sleep(time.Second)
+		wantOpen("after IdleTime", 0)
+		send()
+		wantOpen("after another request", 1)
+		time.Sleep(transport.IdleTime)
+		wantOpen("after another IdleTime", 0)
 	})
-	transport := newTransport(t)
-	transport.IdleTime = 10 * time.Millisecond
-	for range together {
-		go func() { _, _, _ = post(t.Context(), t, transport, url, "{}") }()
-	}
-	for range together {
-		<-closed
-	}
-	// So is one that comes after there was none.
-	_, _, _ = post(t.Context(), t, transport, url, "{}")
-	<-closed
 }
