@@ -1,5 +1,5 @@
 # The linter's rules. Its version is pinned in tools/go.mod; `make lint` runs it.
-# Few linters, each for a mistake that we would otherwise look for by hand.
+# Each linter finds a mistake that a reviewer would otherwise have to look for.
 version: "2"
 
 issues: # show all; by default only the first few that are alike are shown
@@ -23,8 +23,8 @@ linters:
   settings:
     errcheck:
       exclude-functions:
-        # Nothing can be done when a terminal or a client has gone; where text is a command's result, the
-        # table that it is printed through is flushed, and that error is looked at.
+        # Nothing can be done if a terminal or a client is gone. A command's result is printed through a table,
+        # and the error of flushing that table is checked.
         - fmt.Fprint
         - fmt.Fprintf
         - fmt.Fprintln
@@ -126,7 +126,7 @@ linters:
         # The parts know neither each other nor the database: only gateway brings them together.
         only-gateway-imports-ingest:
           list-mode: lax
-          files: ["$all", "!${base-path}/program/*_test.go", "!${base-path}/gateway/**"]
+          files: ["$all", "!${base-path}/e2e/**", "!${base-path}/gateway/**"]
           deny:
             - pkg: github.com/inboxd/inboxd/ingest
               desc: only gateway imports a part
@@ -156,7 +156,7 @@ linters:
               desc: only gateway imports a part
         only-gateway-imports-api:
           list-mode: lax
-          files: ["$all", "!${base-path}/program/*_test.go", "!${base-path}/gateway/**", "!${base-path}/api/**"]
+          files: ["$all", "!${base-path}/e2e/**", "!${base-path}/gateway/**", "!${base-path}/api/**"]
           deny:
             - pkg: github.com/inboxd/inboxd/api
               desc: only gateway imports a part
@@ -202,12 +202,12 @@ linters:
           list-mode: lax
           files:
             - "$all"
-            - "!$test" # tests look at rows, and hold locks to see who waits for them
+            - "!$test" # tests look at rows, and take locks to see what waits for them
             - "!${base-path}/postgres/**"
-            - "!${base-path}/gateway/function.go" # the same, for handlers inside the program
+            - "!${base-path}/gateway/function.go" # gives a transaction to handlers inside the program
             - "!${base-path}/program/function.go"
-            - "!${base-path}/receiver/**" # records in the transaction of whoever calls it
-            - "!${base-path}/outbox/**" # writes in the transaction of whoever calls it, and reads that service's database
+            - "!${base-path}/receiver/**" # records in the caller's transaction
+            - "!${base-path}/outbox/**" # writes in the caller's transaction, and reads that service's database
             - "!${base-path}/examples/**" # services, with databases of their own
             - "!${base-path}/internal/devpg/**" # has the rule after this one
             - "!${base-path}/internal/dberr/**" # reads the drivers' errors
@@ -234,19 +234,19 @@ linters:
               desc: a driver of a queue knows no part
         only-rabbit-imports-amqp:
           list-mode: lax
-          files: ["$all", "!${base-path}/queue/rabbit/**", "!${base-path}/program/*_test.go"]
+          files: ["$all", "!${base-path}/queue/rabbit/**", "!${base-path}/e2e/**"]
           deny:
             - pkg: github.com/rabbitmq/amqp091-go
               desc: each system has its driver below queue
         only-kafka-imports-franz-go:
           list-mode: lax
-          files: ["$all", "!${base-path}/queue/kafka/**", "!${base-path}/program/*_test.go"]
+          files: ["$all", "!${base-path}/queue/kafka/**", "!${base-path}/e2e/**"]
           deny:
             - pkg: github.com/twmb/franz-go
               desc: each system has its driver below queue
         only-nats-imports-its-client: # and the example, whose service reads from a stream
           list-mode: lax
-          files: ["$all", "!${base-path}/queue/nats/**", "!${base-path}/program/*_test.go", "!${base-path}/examples/**"]
+          files: ["$all", "!${base-path}/queue/nats/**", "!${base-path}/e2e/**", "!${base-path}/examples/**"]
           deny:
             - pkg: github.com/nats-io
               desc: each system has its driver below queue
@@ -258,13 +258,16 @@ linters:
           deny: [*pgx, *sql]
 
   exclusions:
-    generated: strict # code with the "Code generated" line is not ours to mend
+    generated: strict # code with the "Code generated" line is not ours to fix
     warn-unused: true
     rules:
-      # A deferred Close or RemoveAll gives up what was only read or what has already failed; where it can
-      # lose something, the code closes in line and looks at the error.
+      # A deferred Close or RemoveAll cleans up after a read or a failure. Where a failed Close can lose data, the
+      # code calls it directly and checks the error.
       - linters: [errcheck]
         source: '^\s*defer .*\b(Close|RemoveAll)\('
+      # A struct tag can't be wrapped, and a flag's help text belongs beside the flag.
+      - linters: [lll]
+        source: '`[a-z]+:".*"`'
       # client.Read closes the body of the response that it is given.
       - linters: [bodyclose]
         source: '[Rr]ead\['

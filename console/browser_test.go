@@ -35,6 +35,9 @@ func TestMain(m *testing.M) {
 // TestPages runs the tests of the folder test, which use the pages in a browser. Each starts inboxd itself, and asks
 // here for a database and addresses.
 func TestPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("-short starts no browser")
+	}
 	t.Parallel()
 	// The build without windows is quicker.
 	headless, _ := exec.LookPath("chromium-headless-shell")

@@ -77,14 +77,12 @@ complete -c inboxd -f -a '(__inboxd_complete)'
 }
 
 type completeCommand struct {
-	Words []string `arg:"" optional:""`
+	Words   []string      `arg:"" optional:""`
+	Timeout time.Duration `name:"completion-timeout" default:"2s" help:"How long to wait for names from the server."`
 }
 
-// completionPatience limits how long completion waits for names from the server. Tests raise it.
-var completionPatience = 2 * time.Second
-
 func (cmd *completeCommand) Run(ctx context.Context, k *kong.Kong, c *console) error {
-	ctx, cancel := context.WithTimeout(ctx, completionPatience)
+	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
 	defer cancel()
 	for _, word := range complete(ctx, k.Model.Node, cmd.Words) {
 		if _, err := fmt.Fprintf(c.out, "%s\t%s\n", word.text, word.help); err != nil {

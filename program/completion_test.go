@@ -2,12 +2,7 @@ package program
 
 import (
 	"bytes"
-	"errors"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -70,116 +65,5 @@ func TestComplete(t *testing.T) {
 				t.Errorf("%q is offered for a %s", value, kind)
 			}
 		}
-	}
-}
-
-// TestCompleteNames offers what there is, by the API or, for commands that use the database, from there.
-func TestCompleteNames(t *testing.T) {
-	t.Parallel()
-	w, i := shopAndBooks(t)
-	api := " --api=" + i.admin + " --token " + i.token
-	for words, want := range map[string]string{
-		"sources get" + api + " ":                    "shop",
-		"messages list" + api + " --source s":        "shop",
-		"handlers create" + api + " --source bank,s": "bank,shop",
-		"messages list" + api + " --handler=":        "--handler=books",
-		"sources secrets add" + api + " ":            "shop",
-		"replay" + api + " 12 --to-handler b":        "books",
-		"sources create" + api + " ":                 "",
-		"providers show strip":                       "stripe",
-		"sources create" + api + " x --provider zo":  "zoom",
-		"send --database-url " + w.url + " s":        "shop",
-	} {
-		if got := strings.Join(completed(t, strings.Split(words, " ")...), " "); got != want {
-			t.Errorf("inboxd %s⇥ offers %q, want %q", words, got, want)
-		}
-	}
-	for words, want := range map[string]string{
-		"sources get shpo":                  "shop",
-		"messages list --handler boks":      "books",
-		"sources create x --provider strpe": "stripe",
-	} {
-		status, _, refused := run(t, append(strings.Fields(words), "--url", i.admin, "--token", i.token)...)
-		if status == 0 || !strings.HasSuffix(refused, "\nDid you mean "+want+"?\n") {
-			t.Errorf("inboxd %s ended with %d: %s", words, status, refused)
-		}
-	}
-}
-
-// shopAndBooks is an instance with the source shop and the handler books.
-func shopAndBooks(t *testing.T) (*world, *instance) {
-	t.Helper()
-	w := newWorld(t)
-	i := w.start(t)
-	registerShop(t, i)
-	registerHandler(t, i, "books", "http://127.0.0.1:9", map[string]any{"paused": true})
-	return w, i
-}
-
-// TestCompletionScripts has each shell that this machine has complete a line.
-func TestCompletionScripts(t *testing.T) {
-	t.Parallel()
-	_, i := shopAndBooks(t)
-	for shell, driver := range map[string]string{
-		"bash": `source "$1"
-COMP_WORDS=(inboxd messages list --status = P) COMP_CWORD=5; _inboxd; printf '%s\n' "${COMPREPLY[@]}"
-COMP_WORDS=(inboxd handlers p) COMP_CWORD=2; _inboxd; printf '%s\n' "${COMPREPLY[@]}"
-COMP_WORDS=(inboxd sources get s) COMP_CWORD=3; _inboxd; printf '%s\n' "${COMPREPLY[@]}"
-COMP_WORDS=(inboxd "sp ace" '') COMP_CWORD=2; _inboxd; printf '%s\n' "${#COMPREPLY[@]}"
-complete -p inboxd`,
-		"zsh": `compdef() { echo "compdef $*" }
-_describe() { print -l ${(P)2} }
-_files() { echo files }
-source "$1"
-words=(inboxd handlers p) CURRENT=3; _inboxd
-words=(inboxd sources get s) CURRENT=4; _inboxd
-words=(inboxd messages get 1 "") CURRENT=5; _inboxd`,
-		"fish": `source $argv[1]
-complete -C 'inboxd handlers p'
-complete -C 'inboxd sources get s'
-complete -C 'inboxd messages list --status=PE'
-cd /; complete -C 'inboxd sources create x --secret-file et'`,
-	} {
-		t.Run(shell, func(t *testing.T) {
-			t.Parallel()
-			program, err := exec.LookPath(shell)
-			if errors.Is(err, exec.ErrNotFound) && os.Getenv("CI") == "" {
-				t.Skip("there is no " + shell)
-			}
-			dir := t.TempDir()
-			script := filepath.Join(dir, "script")
-			var out bytes.Buffer
-			if status := Run(t.Context(), []string{"completion", shell}, &out, &out, nil); status != 0 {
-				t.Fatalf("completion %s ended with %d: %s", shell, status, out.String())
-			}
-			if err := os.WriteFile(script, out.Bytes(), 0o600); err != nil {
-				t.Fatal(err)
-			}
-			args := []string{"-c", driver, shell, script}
-			if shell == "fish" {
-				args = []string{"-c", driver, script}
-			}
-			cmd := exec.CommandContext(t.Context(), program, args...)
-			cmd.Env = inboxdInPath(t, "HOME="+dir, "INBOXD_URL="+i.admin, "INBOXD_TOKEN="+i.token)
-			text, err := cmd.CombinedOutput()
-			if err != nil {
-				t.Fatalf("%s: %v\n%s", shell, err, text)
-			}
-			want := map[string][]string{
-				"bash": {"PROCESSING", "PENDING", "pause", "ping", "shop", "complete -o default -F _inboxd inboxd"},
-				"zsh":  {"compdef _inboxd inboxd", "pause:Pause deliveries to a handler; its backlog is kept.", "shop:", "files"},
-				"fish": {"pause\tPause deliveries to a handler; its backlog is kept.", "shop", "--status=PENDING", "etc/"},
-			}[shell]
-			lines := strings.Split(string(text), "\n")
-			for _, line := range want {
-				if !slices.Contains(lines, line) {
-					t.Errorf("%s doesn't offer %q but\n%s", shell, line, text)
-				}
-			}
-		})
-	}
-	var out bytes.Buffer
-	if status := Run(t.Context(), []string{"completion", "csh"}, &out, &out, nil); status != 2 {
-		t.Errorf("completion csh ended with %d", status)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // the environment.
 var fromEnvironment = []string{
 	"database-url", "secret-keys", "secret-keys-file", "providers-dir", "api", "token", "listen", "admin-listen",
-	"log-level", "archive",
+	"log-level", "archive", "completion-timeout",
 }
 
 // keepSettings removes the environment variables of all other flags. A variable that happens to be set must have no

@@ -51,13 +51,16 @@ type DB struct {
 	CA      string // a file with the authority of the server's certificate, which is for localhost
 }
 
-// New makes an empty database, which is dropped after the test. Without the server's program the test is
-// skipped, but for MariaDB where CI is set: .ci/run gets it everywhere, and MySQL only by micromamba.
+// New creates an empty database, which is dropped after the test. The test is skipped with -short, and outside CI if
+// the server isn't installed.
 func (s Server) New(t testing.TB) *DB {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("-short starts no " + s.Name)
+	}
 	server, err := s.start()
-	if errors.Is(err, errMissing) && (os.Getenv("CI") == "" || s.Name != "MariaDB") {
-		t.Skipf("%s is not installed; .ci/run does it", s.Name)
+	if errors.Is(err, errMissing) && os.Getenv("CI") == "" {
+		t.Skipf("%s is not installed; see CONTRIBUTING.md", s.Name)
 	}
 	if err != nil {
 		t.Fatalf("mysqltest: %v", err)

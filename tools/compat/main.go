@@ -54,13 +54,16 @@ func main() {
 
 // load returns the importable packages of the module in a folder, by their paths within it.
 func load(folder string, patterns []string) (map[string]*types.Package, error) {
-	mode := packages.NeedName | packages.NeedTypes | packages.NeedModule
+	mode := packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedModule
 	loaded, err := packages.Load(&packages.Config{Dir: folder, Mode: mode}, patterns...)
 	if err != nil {
 		return nil, fmt.Errorf("load %s: %w", folder, err)
 	}
 	importable := make(map[string]*types.Package)
 	for _, p := range loaded {
+		if len(p.GoFiles) == 0 && len(p.Errors) == 0 {
+			continue // it has only tests
+		}
 		if len(p.Errors) > 0 {
 			return nil, fmt.Errorf("load %s: %w", folder, p.Errors[0])
 		}

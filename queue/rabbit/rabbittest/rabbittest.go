@@ -60,6 +60,7 @@ func program4() string { return os.Getenv("TEST_RABBITMQ4") + "/lib/rabbitmq/sbi
 // Shared4 is like Shared for RabbitMQ 4, which is installed with its Erlang in the conda prefix TEST_RABBITMQ4.
 func Shared4(t testing.TB) *Server {
 	t.Helper()
+	skipIfShort(t)
 	if _, err := os.Stat(program4()); err != nil && os.Getenv("CI") == "" {
 		// Developers need not install a second broker. In CI a missing one fails the test below.
 		t.Skip("RabbitMQ 4 is missing: set TEST_RABBITMQ4 as CONTRIBUTING.md says")
@@ -85,9 +86,17 @@ func New(t testing.TB) *Server {
 	return s
 }
 
+func skipIfShort(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("-short starts no RabbitMQ")
+	}
+}
+
 func get(t testing.TB, from func() (*Server, error)) *Server {
 	t.Helper()
-	// A developer may do without the server. .ci/run installs it and sets CI, so there a missing one fails the test.
+	skipIfShort(t)
+	// Developers need not install the server. In CI a missing one fails the test.
 	if _, err := os.Stat(debian); err != nil && os.Getenv("CI") == "" {
 		t.Skip("RabbitMQ is missing: apt-get install --no-install-recommends rabbitmq-server")
 	}

@@ -1,0 +1,176 @@
+// Package docs has the tests that compare the documents, the alerts and the dashboard with the code.
+package docs
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"regexp/syntax"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/program"
+)
+
+var (
+	// pageRow is a row of the README's table of pages.
+	pageRow    = regexp.MustCompile(`(?m)^\| \[[^\]]+\]\((docs/[\w-]+\.md)\) \|`)
+	codeBlocks = regexp.MustCompile("(?ms)^```.*?^```$")
+	linkTarget = regexp.MustCompile(`\]\(([^)\s]+)\)`)
+	heading    = regexp.MustCompile(`(?m)^#+ (.+)$`)
+	notInSlug  = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
+	quotedWord = regexp.MustCompile(`'[^']*'|\S+`)
+	inCode     = regexp.MustCompile("`inboxd ([^`]+)`")
+	nameInCode = regexp.MustCompile("`([a-zA-Z][\\w./]*)`")
+	// directModule is a module that the code imports itself, without its host and version.
+	directModule = regexp.MustCompile(`(?m)^\t(?:github\.com/)?(\S+?)(?:/v\d+)? v\S+$`)
+)
+
+// manual returns the README and the pages that its table lists, in its order.
+func manual(t *testing.T) (pages []string) {
+	t.Helper()
+	for _, row := range pageRow.FindAllStringSubmatch(string(readFile(t, "../README.md")), -1) {
+		pages = append(pages, row[1])
+	}
+	return append([]string{"README.md"}, pages...)
+}
+
+// TestManualPages: the README stays short, its figures are those of the benchmarks, its table lists each page once, and
+// each link leads to a file and a heading.
+func TestManualPages(t *testing.T) {
+	t.Parallel()
+	readme := readFile(t, "../README.md")
+	if lines := strings.Count(string(readme), "\n"); lines >= 150 || len(readme) > 12<<10 {
+		t.Errorf("README.md has %d lines and %d bytes; the reference belongs on a page under docs", lines, len(readme))
+	}
+	benchmarks := string(readFile(t, "../docs/benchmarks.md"))
+	for _, figure := range regexp.MustCompile(`\d+,\d+`).FindAllString(string(readme), -1) {
+		if !strings.Contains(benchmarks, strings.ReplaceAll(figure, ",", "")) {
+			t.Errorf("README.md has the figure %s, and docs/benchmarks.md doesn't", figure)
+		}
+	}
+	listed := manual(t)[1:]
+	there, err := filepath.Glob("../docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The plan of what is being built is for developers, and goes with the work.
+	there = slices.DeleteFunc(there, func(page string) bool { return page == "../docs/plan.md" })
+	for i := range there {
+		there[i] = strings.TrimPrefix(there[i], "../")
+	}
+	if slices.Sort(listed); !slices.Equal(listed, there) {
+		t.Errorf("README.md lists the pages\n%v\nand docs has\n%v", listed, there)
+	}
+	headings := func(file string) (slugs []string) {
+		for _, h := range heading.FindAllStringSubmatch(codeBlocks.ReplaceAllString(string(readFile(t, file)), ""), -1) {
+			slugs = append(slugs, strings.ReplaceAll(notInSlug.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-"))
+		}
+		return slugs
+	}
+	for _, page := range append(append(there, designPages(t)...), "README.md", "CONTRIBUTING.md", "CHANGELOG.md") {
+		text := codeBlocks.ReplaceAllString(string(readFile(t, "../"+page)), "")
+		for _, link := range linkTarget.FindAllStringSubmatch(text, -1) {
+			if strings.Contains(link[1], "://") {
+				continue
+			}
+			path, anchor, _ := strings.Cut(link[1], "#")
+			file := filepath.Join("..", filepath.Dir(page), path)
+			if path == "" {
+				file = "../" + page
+			}
+			if _, err := os.Stat(file); err != nil {
+				t.Errorf("%s links to %s: %v", page, link[1], err)
+			} else if anchor != "" && !slices.Contains(headings(file), anchor) {
+				t.Errorf("%s links to %s, and there is no such heading", page, link[1])
+			}
+		}
+	}
+}
+
+// designPages returns the pages for those who change the code.
+func designPages(t *testing.T) []string {
+	t.Helper()
+	pages, err := filepath.Glob("../docs/design/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range pages {
+		pages[i] = strings.TrimPrefix(pages[i], "../")
+	}
+	return append(pages, "ARCHITECTURE.md")
+}
+
+// TestDesignNamesWhatThereIs: each name in code on a design page is a file or stands in the code, and each module that
+// go.mod requires has its reason.
+func TestDesignNamesWhatThereIs(t *testing.T) {
+	t.Parallel()
+	code := make(map[string]bool)
+	endsWord := func(r rune) bool { return !syntax.IsWordChar(r) }
+	err := filepath.WalkDir("..", func(path string, file fs.DirEntry, err error) error {
+		if err == nil && slices.Contains([]string{".go", ".sql", ".yaml"}, filepath.Ext(path)) {
+			for word := range strings.FieldsFuncSeq(string(readFile(t, path)), endsWord) {
+				code[word] = true
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, page := range designPages(t) {
+		for _, name := range nameInCode.FindAllStringSubmatch(string(readFile(t, "../"+page)), -1) {
+			_, err := os.Stat("../" + name[1])
+			if last := name[1][strings.LastIndex(name[1], ".")+1:]; err != nil && !code[last] {
+				t.Errorf("%s names %s, which isn't there", page, name[1])
+			}
+		}
+	}
+	reasons := string(readFile(t, "../docs/design/dependencies.md"))
+	for _, module := range directModule.FindAllStringSubmatch(string(readFile(t, "../go.mod")), -1) {
+		if !strings.Contains(reasons, module[1]) {
+			t.Errorf("docs/design/dependencies.md doesn't say why inboxd needs %s", module[1])
+		}
+	}
+}
+
+// TestManualNamesCommands: each command that a sentence or a table of the manual names is one that inboxd knows,
+// flags included.
+func TestManualNamesCommands(t *testing.T) {
+	t.Parallel()
+	for _, page := range manual(t) {
+		for _, command := range inCode.FindAllStringSubmatch(string(readFile(t, "../"+page)), -1) {
+			line, _, _ := strings.Cut(command[1], "[") // what may be left out
+			words := quotedWord.FindAllString(line, -1)
+			for i, word := range words {
+				words[i], _, _ = strings.Cut(strings.Trim(word, "'"), `\|`) // the first of several
+			}
+			var out strings.Builder
+			if status := program.Run(t.Context(), append(words, "--help"), &out, &out, nil); status != 0 {
+				t.Errorf("%s names `inboxd %s`: %s", page, command[1], out.String())
+			}
+		}
+	}
+}
+
+// TestManualExplains: an operator finds each reason of a refusal, each class of a failed attempt, and each notice.
+func TestManualExplains(t *testing.T) {
+	t.Parallel()
+	code := sources(t)
+	for page, said := range map[string]string{
+		"../docs/operating.md":  `(?:\b(?:Reason|Class) += |s\.fail\(w, [\w.]+, )"(\w+)"`,
+		"../docs/monitoring.md": `\bNoticeType += "([\w.]+)"`,
+	} {
+		text, found := string(readFile(t, page)), regexp.MustCompile(said).FindAllStringSubmatch(code, -1)
+		if len(found) < 8 {
+			t.Errorf("the code says only %q of what %s explains", found, page)
+		}
+		for _, name := range found {
+			if !strings.Contains(text, "`"+name[1]+"`") {
+				t.Errorf("%s doesn't explain %s", page, name[1])
+			}
+		}
+	}
+}

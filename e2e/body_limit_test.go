@@ -1,0 +1,158 @@
+package e2e
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// Tests of what a source asks of its requests beside the signature.
+
+// endless is a body that never ends, and counts what was taken of it.
+type endless struct{ taken atomic.Int64 }
+
+func (e *endless) Read(p []byte) (int, error) {
+	e.taken.Add(int64(len(p)))
+	return len(p), nil
+}
+
+// TestOversizedBodies: what is longer than the limit is refused without being read to its end.
+func TestOversizedBodies(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"body_limit": 1000}, nil)
+	for name, length := range map[string]int64{"told by Content-Length": 1 << 40, "in chunks": -1} {
+		body := &endless{}
+		request := shopRequest(t.Context(), i.public, "m1", nil)
+		request.Body, request.ContentLength = io.NopCloser(body), length
+		response, err := (&http.Client{Transport: &http.Transport{}}).Do(request)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		_ = response.Body.Close()
+		if response.StatusCode != http.StatusRequestEntityTooLarge || !response.Close {
+			t.Errorf("%s: answered %d, and the connection closes: %t; want 413 and true", name, response.StatusCode,
+				response.Close)
+		}
+		// The rest is what the two ends' buffers take before the connection is closed.
+		if taken := body.taken.Load(); taken > 64<<20 {
+			t.Errorf("%s: %d bytes were sent to a limit of 1000", name, taken)
+		}
+	}
+	if n := i.metric(t, "inboxd_intake_bytes"); n != 0 {
+		t.Errorf("%v bytes are still reserved", n)
+	}
+	if n := w.count(t, `SELECT (SELECT count(*) FROM inbox_message) + (SELECT count(*) FROM inbox_key)`); n != 0 {
+		t.Errorf("%d rows of messages that did not come whole", n)
+	}
+}
+
+// TestStalledBodies: who announces large bodies and sends little of them takes no room from others.
+func TestStalledBodies(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.BodyLimit, cfg.Settings.IntakeBytes = 32<<20, 64<<20 })
+	registerShop(t, i)
+	for range 10 {
+		conn, err := net.Dial("tcp", strings.TrimPrefix(i.public, "http://"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		_, _ = fmt.Fprintf(conn, "POST /in/shop HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s", 32<<20,
+			strings.Repeat("x", 300<<10))
+	}
+	eventually(t, "each has room for what it sent",
+		func() bool { return i.metric(t, "inboxd_intake_bytes") == 10*(512<<10) })
+	if status, _, err := postShop(t.Context(), &http.Client{}, i.public, "m1",
+		[]byte(`"`+strings.Repeat("x", 20<<20)+`"`)); status != http.StatusOK {
+		t.Errorf("a large message beside them: %d, %v", status, err)
+	}
+}
+
+// TestBodyLimits: a source takes what its provider is known to send, unless it sets a limit itself.
+func TestBodyLimits(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.BodyLimit, cfg.Settings.IntakeBytes = 1<<20, 4<<20 })
+	const secret = "It's a Secret to Everybody"
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "code", "provider": "github",
+		"secrets": []string{secret},
+	}, nil)
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	verifier, err := catalog.Configure(&inbox.Source{Provider: "github", Secrets: []inbox.Secret{secret}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct {
+		name            string
+		limit           int // of the source
+		megabytes, want int
+	}{
+		{"more than the server takes by itself", 0, 2, http.StatusOK},
+		{"more than the source allows", 1 << 20, 2, http.StatusRequestEntityTooLarge},
+		{"more than the instance has room for", 100 << 20, 5, http.StatusRequestEntityTooLarge},
+	} {
+		i.call(t, http.MethodPatch, "/sources/code", map[string]any{"body_limit": tt.limit}, nil)
+		signed, err := verifier.Sign(providers.Draft{
+			Path: "/in/code", Now: time.Now(),
+			Body: []byte(`"` + strings.Repeat("x", tt.megabytes<<20) + `"`),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if answer, err := post(t.Context(), i.public, signed); err != nil || answer.status != tt.want {
+			t.Errorf("%s: %v, %v, want %d", tt.name, answer, err, tt.want)
+		}
+	}
+}
+
+// TestAnswerDeadline: a provider that doesn't wait for the commit is told to send again in time, and what was
+// committed after that is a duplicate then.
+func TestAnswerDeadline(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.CommitTimeout = time.Minute })
+	registerShop(t, i)
+	client := &http.Client{}
+	for id, change := range map[string]map[string]any{
+		"by the sheet": {"settings": map[string]any{
+			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": "{header:X-Id}",
+			"answer": map[string]any{"deadline": "100ms"},
+		}},
+		"by the source": {"answer_deadline": "99ms"},
+	} {
+		i.call(t, http.MethodPatch, "/sources/shop", change, nil)
+		release := w.holdCommits(t)
+		status, header, err := postShop(t.Context(), client, i.public, id, []byte("{}"))
+		if status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" {
+			t.Errorf("%s: %d, %v, want 503 with Retry-After while the commit is held", id, status, err)
+		}
+		release()
+		eventually(t, "the message is stored after all", func() bool {
+			return w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id = $1`, id) == 1
+		})
+		i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"answer_deadline": "1m"}, nil)
+		status, header, err = postShop(t.Context(), client, i.public, id, []byte("{}"))
+		if status != http.StatusOK || header.Get("Inbox-Duplicate") != "true" {
+			t.Errorf("%s, sent again: %d, duplicate %q, %v", id, status, header.Get("Inbox-Duplicate"), err)
+		}
+		i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"answer_deadline": "0s"}, nil)
+	}
+	w.checkClean(t)
+}

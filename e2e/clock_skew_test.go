@@ -1,0 +1,95 @@
+package e2e
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+// shiftClock sets the database's clock forward, or back; to it, the instances' are off by as much the other way.
+func shiftClock(t *testing.T, w *world, by time.Duration) {
+	t.Helper()
+	w.exec(t, `CREATE SCHEMA shifted`)
+	for _, clock := range []string{"now() RETURNS timestamptz STABLE", "clock_timestamp() RETURNS timestamptz VOLATILE"} {
+		name, _, _ := strings.Cut(clock, " ")
+		w.exec(t, fmt.Sprintf(`CREATE FUNCTION shifted.%s LANGUAGE sql AS $$ SELECT pg_catalog.%s + interval '%d s' $$`, clock, name, int(by.Seconds())))
+	}
+	// Names are looked for in this order from now on. Defaults keep the function that they were made with, so they are made again.
+	w.exec(t, `DO $$
+DECLARE c record;
+BEGIN
+    EXECUTE format('ALTER DATABASE %I SET search_path = shifted, public, pg_catalog', current_database());
+    SET LOCAL search_path = shifted, public, pg_catalog;
+    FOR c IN SELECT adrelid::regclass AS tab, attname AS col FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+             WHERE pg_get_expr(adbin, adrelid) LIKE '%now()' LOOP
+        EXECUTE format('ALTER TABLE %s ALTER %I SET DEFAULT now()', c.tab, c.col);
+    END LOOP;
+END $$`)
+	w.pool.Reset()
+}
+
+// TestClockOffByAnHour: an instance whose clock is wrong takes what is genuine, signs so that handlers take it, and neither claims,
+// retries nor takes back too early or never.
+func TestClockOffByAnHour(t *testing.T) {
+	t.Parallel()
+	for name, by := range map[string]time.Duration{"an hour behind": time.Hour, "an hour ahead": -time.Hour} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			shiftClock(t, w, by)
+			right := func() time.Time { return time.Now().Add(by) }
+			i := w.start(t)
+			const secret = "whsec_clock"
+			i.call(t, http.MethodPost, "/sources", map[string]any{"name": "stripe", "provider": "stripe", "secrets": []string{secret}}, nil)
+			books := newDownstream(t, func(rw http.ResponseWriter, r *http.Request, _ []byte) {
+				signedAt, err := strconv.ParseInt(r.Header.Get("Webhook-Timestamp"), 10, 64)
+				if off := time.Unix(signedAt, 0).Sub(right()).Abs(); err != nil || off > 5*time.Minute { // as Standard Webhooks' libraries have it
+					t.Errorf("signed at %s, which is off by %s", time.Unix(signedAt, 0), off)
+				}
+				if r.Header.Get("Inbox-Attempt") == "1" {
+					rw.Header().Set("Inbox-Retry-At", right().Add(2*time.Second).Format(time.RFC3339))
+					rw.WriteHeader(http.StatusConflict)
+				}
+			})
+			registerHandler(t, i, "books", books.URL, map[string]any{"paused": true})
+			post := func(id string, at time.Time, want int) {
+				t.Helper()
+				body := []byte(`{"id":"` + id + `","object":"event","type":"charge.captured"}`)
+				request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/stripe", bytes.NewReader(body))
+				request.Header.Set("Stripe-Signature", stripeSignature(secret, at, body))
+				response, err := http.DefaultClient.Do(request)
+				if err != nil {
+					t.Fatal(err)
+				}
+				_ = response.Body.Close()
+				if response.StatusCode != want {
+					t.Errorf("%s, signed at %s: %d, want %d", id, at, response.StatusCode, want)
+				}
+			}
+			post("evt_old", time.Now(), http.StatusUnauthorized) // as right as the instance's clock
+			for _, id := range []string{"evt_new", "evt_lost", "evt_held"} {
+				post(id, right(), http.StatusOK)
+			}
+			// Another instance has two of them; it went away from the one a moment ago, and works on the other.
+			for id, lease := range map[string]string{"evt_lost": "-1 s", "evt_held": "10 min"} {
+				w.exec(t, `UPDATE delivery SET status = 'PROCESSING', claim_token = gen_random_uuid(), claim_seq = nextval('claim_fence'), claimed_at = now(),
+lease_until = now() + $2::text::interval, owner = 'another' WHERE id = (SELECT id FROM inbox_message WHERE message_id = $1)`, id, lease)
+			}
+			i.call(t, http.MethodPost, "/handlers/books/resume", nil, nil)
+			eventually(t, "the new one and the lost one are done", func() bool {
+				return w.count(t, `SELECT count(*) FROM outcome JOIN inbox_message USING (id) WHERE message_id IN ('evt_new', 'evt_lost') AND result = 'DONE'`) == 2
+			})
+			if n := w.count(t, `SELECT count(*) FROM delivery WHERE owner = 'another'`); n != 1 {
+				t.Error("the delivery that another instance works on was taken from it")
+			}
+			if n := w.count(t, `SELECT count(*) FROM attempt WHERE class = 'result' OR class = 'status'`); n != 1 {
+				t.Errorf("%d attempts failed, want the first", n)
+			}
+			w.checkClean(t)
+		})
+	}
+}

@@ -1,0 +1,30 @@
+package e2e
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/inboxd/inboxd/postgres/pgtest"
+)
+
+// TestDefaultContentType: the setting goes from the command line to the handler's request.
+func TestDefaultContentType(t *testing.T) {
+	t.Parallel()
+	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
+	i := w.start(t)
+	got := make(chan string, 10)
+	down := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
+		got <- r.Header.Get("Content-Type")
+	})
+	registerOutbox(t, i, "orders", shop.url)
+	i.command(t, 0, "handlers", "create", "books", "--to", down.URL, "--source", "orders",
+		"--default-content-type", "application/xml")
+	i.command(t, exitUsage, "handlers", "change", "books", "--default-content-type", "xml")
+	_, err := shop.Exec(t.Context(), `INSERT INTO outbox_task (content_type, body) VALUES ('', '<a/>')`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if sent := <-got; sent != "application/xml" {
+		t.Errorf("Content-Type = %q, want application/xml", sent)
+	}
+}

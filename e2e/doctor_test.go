@@ -1,0 +1,518 @@
+package e2e
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/seal"
+	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/program"
+	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
+)
+
+// healthy makes an instance that has a proxy.
+func healthy(c *gateway.Config) { c.Settings.TrustedProxies = []string{"127.0.0.1"} }
+
+// findings asks inboxd doctor, whose exit status must fit what it says. Those that come from the tests' own server are
+// left out.
+func findings(t *testing.T, args ...string) []client.Finding {
+	t.Helper()
+	var out, beside bytes.Buffer
+	status := program.Run(t.Context(), append([]string{"doctor", "--json"}, args...), &out, &beside, nil)
+	var found client.FindingList
+	if err := json.Unmarshal(out.Bytes(), &found); err != nil {
+		t.Fatalf("inboxd doctor ended with %d: %v\n%s%s", status, err, out.String(), beside.String())
+	}
+	bad := slices.ContainsFunc(found.Items, func(f client.Finding) bool { return f.Severity != client.SeverityNote })
+	if bad != (status != 0) {
+		t.Errorf("inboxd doctor ended with %d, and found %+v", status, found.Items)
+	}
+	return slices.DeleteFunc(found.Items, func(f client.Finding) bool {
+		return f.Kind == "fsync_off" || f.Kind == "full_page_writes_off" || f.Kind == "autovacuum_off"
+	})
+}
+
+func kinds(found []client.Finding) (kinds []string) {
+	for _, f := range found {
+		kinds = append(kinds, f.Kind)
+	}
+	return kinds
+}
+
+func (i *instance) findings(t *testing.T) []client.Finding {
+	t.Helper()
+	return findings(t, "--api", i.admin, "--token", i.token)
+}
+
+// finding waits for one of a kind.
+func (i *instance) finding(t *testing.T, kind string) (found client.Finding) {
+	t.Helper()
+	eventually(t, "inboxd doctor finds "+kind, func() bool {
+		list := i.findings(t)
+		n := slices.IndexFunc(list, func(f client.Finding) bool { return f.Kind == kind })
+		if n >= 0 {
+			found = list[n]
+		}
+		return n >= 0
+	})
+	return found
+}
+
+// TestDoctorOfAHealthyInstallation has a server of its own, since that of the tests does without fsync.
+func TestDoctorOfAHealthyInstallation(t *testing.T) {
+	t.Parallel()
+	cluster := pgtest.Cluster(t, map[string]string{"fsync": "on", "full_page_writes": "on", "autovacuum": "on"})
+	w := worldAt(t, cluster.URL(""))
+	i := w.start(t, healthy)
+	registerShop(t, i)
+	books := newDownstream(t, nil)
+	registerHandler(t, i, "books", books.URL, nil)
+	if status, _, err := postShop(t.Context(), books.Client(), i.public, "m1", []byte("{}")); status != 200 {
+		t.Fatal(status, err)
+	}
+	eventually(t, "an instance leads, and the message is delivered", func() bool {
+		return w.count(t, `SELECT count(*) FROM leader, outcome WHERE expires_at > now()`) == 1
+	})
+	out, _ := i.say(t, 0, "doctor")
+	if !strings.HasPrefix(out, "Nothing needs attention") {
+		t.Errorf("it says\n%s", out)
+	}
+	if err := cluster.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	found := findings(t, "--api", i.admin, "--token", i.token, "--database-url", w.url)
+	if got := kinds(found); !slices.Equal(got, []string{"api_failing", "database_away"}) {
+		t.Errorf("without PostgreSQL it finds %+v", found)
+	}
+}
+
+// set gives the database a setting, for sessions to come.
+func (w *world) set(t *testing.T, setting string) {
+	t.Helper()
+	w.exec(t, `DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET `+setting+`', current_database()); END $$`)
+}
+
+// mend types a finding's commands into a shell; input is what it reads, such as a secret.
+func (w *world) mend(t *testing.T, i *instance, f client.Finding, input string) {
+	t.Helper()
+	if len(f.Commands) == 0 {
+		t.Fatalf("no command mends %+v", f)
+	}
+	shell := exec.CommandContext(t.Context(), "sh", "-ec", strings.Join(f.Commands, "\n"))
+	shell.Stdin = strings.NewReader(input)
+	server := w.pool.Config().ConnConfig // for a superuser's psql
+	shell.Env = inboxdInPath(t, "INBOXD_DATABASE_URL="+w.url, "INBOXD_SECRET_KEYS="+testKeys,
+		"PGHOST="+server.Host, fmt.Sprint("PGPORT=", server.Port), "PGPASSWORD="+server.Password)
+	if i != nil {
+		shell.Env = append(shell.Env, "INBOXD_API="+i.admin, "INBOXD_TOKEN="+i.token)
+	}
+	if out, err := shell.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", shell.Args[2], err, out)
+	}
+}
+
+// TestDoctorsFindings brings about what can be wrong, and types what the finding says.
+func TestDoctorsFindings(t *testing.T) {
+	t.Parallel()
+	// down is a handler that answers with a status until it is mended.
+	down := func(t *testing.T, i *instance, status int, more map[string]any) (mended func()) {
+		var answer atomic.Int64
+		answer.Store(int64(status))
+		url, _ := answers(t, func(string) int { return int(answer.Load()) })
+		more["backoff_base"], more["backoff_cap"] = "1h", "1h"
+		registerHandler(t, i, "books", url, more)
+		postOne(t, i, "m1", http.StatusOK)
+		return func() { answer.Store(http.StatusOK) }
+	}
+	orders := openShop(t, pgtest.New(t).URL)
+	for _, test := range []struct {
+		kind, about string
+		cause       func(t *testing.T, w *world, i *instance) (cure func()) // what commands can't do
+		input       string
+	}{
+		{kind: "secrets_plain", cause: func(t *testing.T, w *world, i *instance) func() {
+			w.exec(t, `UPDATE source SET secrets = ARRAY [$1]`, shopSecret)
+			return nil
+		}},
+		{kind: "timeout_short", cause: func(t *testing.T, w *world, i *instance) func() {
+			w.set(t, "statement_timeout = 4999")
+			return nil
+		}},
+		{kind: "database_read_only", cause: func(t *testing.T, w *world, i *instance) func() {
+			w.set(t, "default_transaction_read_only = on")
+			return nil
+		}},
+		{kind: "connections_refused", cause: func(t *testing.T, w *world, i *instance) func() {
+			conn, err := w.pool.Acquire(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			allow := func(allowed bool) {
+				const statement = `UPDATE pg_database SET datallowconn = $1 WHERE datname = current_database()`
+				if _, err := conn.Exec(t.Context(), statement, allowed); err != nil {
+					t.Error(err)
+				}
+			}
+			allow(false)
+			return func() { allow(true); conn.Release() }
+		}},
+		{kind: "default_partition", cause: func(t *testing.T, w *world, i *instance) func() {
+			w.exec(t, `CREATE TABLE "The rest" PARTITION OF outcome DEFAULT`)
+			return nil
+		}},
+		{kind: "source_disabled", about: "shop", cause: func(t *testing.T, w *world, i *instance) func() {
+			i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"enabled": false}, nil)
+			return nil
+		}},
+		{kind: "source_refusing", about: "shop", input: shopSecret, cause: func(t *testing.T, w *world, i *instance) func() {
+			i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"another one"}}, nil)
+			postOne(t, i, "m1", http.StatusUnauthorized)
+			return nil
+		}},
+		{kind: "source_secret", about: "shop", input: shopSecret, cause: func(t *testing.T, w *world, i *instance) func() {
+			w.exec(t, `UPDATE source SET secrets = '{env:INBOXD_NO_SUCH}'`)
+			return nil
+		}},
+		{kind: "kept_forever", about: "shop", cause: func(t *testing.T, w *world, i *instance) func() {
+			i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"message_days": 0}, nil)
+			return nil
+		}},
+		{kind: "source_silent", about: "shop", cause: func(t *testing.T, w *world, i *instance) func() {
+			i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"silent_after": "1h"}, nil)
+			w.exec(t, `UPDATE source SET created_at = now() - interval '2 h'`)
+			return func() { postOne(t, i, "m1", http.StatusOK) }
+		}},
+		{kind: "outbox_away", about: "orders", input: orders.url, cause: func(t *testing.T, w *world, i *instance) func() {
+			registerOutbox(t, i, "orders", "postgres://"+freeAddresses(t, 1)[0]+"/orders")
+			return nil
+		}},
+		{kind: "queue_away", about: "erp", input: rabbitCredentials(rabbittest.Password), cause: func(
+			t *testing.T, w *world, i *instance,
+		) func() {
+			readQueue(t, i, "away", "another one")
+			return nil
+		}},
+		{kind: "source_secret", about: "erp", input: rabbitCredentials(rabbittest.Password), cause: func(
+			t *testing.T, w *world, i *instance,
+		) func() {
+			readQueue(t, i, "sealed", rabbittest.Password)
+			w.exec(t, `UPDATE source SET credentials = 'sealed:lost:AAAA' WHERE name = 'erp'`)
+			return nil
+		}},
+		{kind: "handler_failing", about: "bus", input: rabbitCredentials(rabbittest.Password), cause: func(
+			t *testing.T, w *world, i *instance,
+		) func() {
+			s := rabbittest.Shared(t)
+			openRabbit(t, s, "locked")
+			i.command(t, 0, "handlers", "create", "bus", "--source", "shop", "--to", "amqp://"+s.Addr+"/?routing_key=locked")
+			postOne(t, i, "m1", http.StatusOK)
+			return nil
+		}},
+		{kind: "queue_held", about: "erp", cause: func(t *testing.T, w *world, i *instance) func() {
+			readQueue(t, i, "held", rabbittest.Password)
+			return func() {
+				i.command(t, 0, "sources", "change", "erp", "--settings", `{"message_id": ["order-{json:order}"]}`)
+			}
+		}},
+		{kind: "handler_behind", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
+			mended := make(chan struct{})
+			slow := newDownstream(t, func(http.ResponseWriter, *http.Request, []byte) { <-mended })
+			registerHandler(t, i, "books", slow.URL, map[string]any{"concurrency": 1, "paused": true})
+			for n := range 50 {
+				postOne(t, i, fmt.Sprint("m", n), http.StatusOK)
+			}
+			w.exec(t, `UPDATE delivery SET next_retry_time = now() - interval '5 min'`)
+			i.call(t, http.MethodPost, "/handlers/books/resume", nil, nil)
+			return func() { close(mended) }
+		}},
+		{kind: "handler_paused", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
+			return down(t, i, http.StatusGone, map[string]any{})
+		}},
+		{kind: "handler_failing", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
+			return down(t, i, http.StatusBadGateway, map[string]any{})
+		}},
+		{kind: "retry_late", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
+			mend := down(t, i, http.StatusBadGateway, map[string]any{})
+			i.finding(t, "handler_failing")
+			mend()
+			postOne(t, i, "m2", http.StatusOK)
+			postOne(t, i, "m3", http.StatusOK)
+			return nil
+		}},
+		{kind: "breaker_open", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
+			return down(t, i, http.StatusBadGateway, map[string]any{"breaker_failures": 1, "breaker_pause": "1s"})
+		}},
+		{kind: "deliveries_parked", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
+			return down(t, i, http.StatusTeapot, map[string]any{"permanent_statuses": []int{http.StatusTeapot}})
+		}},
+	} {
+		t.Run(test.kind, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			i := w.start(t, healthy)
+			registerShop(t, i)
+			cure := test.cause(t, w, i)
+			found := i.finding(t, test.kind)
+			if about := orEmpty(found.Source) + orEmpty(found.Handler); about != test.about {
+				t.Errorf("it is about %q, want %q: %+v", about, test.about, found)
+			}
+			if cure != nil {
+				cure()
+			}
+			w.mend(t, i, found, test.input)
+			eventually(t, "it is mended", func() bool {
+				return !slices.ContainsFunc(i.findings(t), func(f client.Finding) bool { return f.Kind == test.kind })
+			})
+		})
+	}
+}
+
+// TestDoctorOfAHandlerThatStops: until a handler has failed more often than not, the last failure may be why it is
+// behind.
+func TestDoctorOfAHandlerThatStops(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t, healthy)
+	registerShop(t, i)
+	var got atomic.Int64
+	mended := make(chan struct{})
+	defer close(mended)
+	books := newDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
+		switch got.Add(1) {
+		case 1, 2:
+		case 3:
+			w.WriteHeader(http.StatusBadGateway)
+		default:
+			<-mended
+		}
+	})
+	registerHandler(t, i, "books", books.URL, map[string]any{"concurrency": 1, "backoff_base": "2m", "backoff_cap": "2m"})
+	for n := range int64(20) {
+		postOne(t, i, fmt.Sprint("m", n), http.StatusOK)
+		eventually(t, "the handler is asked", func() bool { return got.Load() >= min(n+1, 4) })
+	}
+	w.exec(t, `UPDATE delivery SET next_retry_time = now() - interval '5 min' WHERE status = 'PENDING'`)
+	if f := i.finding(t, "handler_behind"); !strings.Contains(f.Effect, "502") {
+		t.Errorf("it says %+v", f)
+	}
+}
+
+// TestDoctorOfTheServer: what only a superuser can mend, and a slot that fills the disk.
+func TestDoctorOfTheServer(t *testing.T) {
+	t.Parallel()
+	settings := map[string]string{"max_connections": "12", "max_wal_size": "32MB", "wal_level": "replica"}
+	w := worldAt(t, pgtest.Cluster(t, settings).URL(""))
+	w.exec(t, `CREATE ROLE "a role" LOGIN PASSWORD 'a password'`)
+	w.exec(t, `GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO "a role"`)
+	w.exec(t, `SELECT pg_create_physical_replication_slot('gone', true)`)
+	for range 4 {
+		w.exec(t, `SELECT pg_logical_emit_message(false, '', 'x')`)
+		w.exec(t, `SELECT pg_switch_wal()`)
+	}
+	role, err := url.Parse(w.url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	role.User = url.UserPassword("a role", "a password")
+	nobody := "http://" + freeAddresses(t, 1)[0]
+	mended := make(map[string]int)
+	for _, f := range findings(t, "--api", nobody, "--database-url", role.String()) {
+		switch f.Kind {
+		case "rights_missing", "wal_held":
+			w.mend(t, nil, f, "")
+		}
+		mended[f.Kind]++
+	}
+	if mended["rights_missing"] != 2 || mended["wal_held"] != 1 || mended["connections_short"] != 1 {
+		t.Errorf("it found %v", mended)
+	}
+	for _, f := range findings(t, "--api", nobody, "--database-url", role.String()) {
+		if f.Kind == "rights_missing" || f.Kind == "wal_held" {
+			t.Errorf("it still finds %+v", f)
+		}
+	}
+}
+
+// TestDoctorOfTheSchema: a database that another release has migrated, and days that nobody has made partitions for.
+func TestDoctorOfTheSchema(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	nobody := "http://" + freeAddresses(t, 1)[0]
+	find := func(kind string) *client.Finding {
+		t.Helper()
+		found := findings(t, "--api", nobody, "--database-url", w.url)
+		if i := slices.Index(kinds(found), kind); i >= 0 {
+			return &found[i]
+		}
+		return nil
+	}
+	restoreDump(t, w.url, "testdata/upgrade/schema21.sql")
+	old := find("schema_old")
+	if old == nil {
+		t.Fatal("it finds no old schema")
+	}
+	w.mend(t, nil, *old, "")
+	if f := find("schema_old"); f != nil {
+		t.Errorf("after the migration it finds %+v", f)
+	}
+	w.exec(t, `DO $$ DECLARE p regclass; BEGIN
+FOR p IN SELECT inhrelid FROM pg_inherits WHERE inhparent = 'outcome'::regclass
+LOOP EXECUTE format('DROP TABLE %s', p); END LOOP;
+CREATE TABLE outcome_20200101 PARTITION OF outcome FOR VALUES FROM ('2020-01-01Z') TO ('2020-01-02Z'); END $$`)
+	if find("partitions_missing") == nil {
+		t.Error("it finds no missing partition")
+	}
+	w.start(t)
+	eventually(t, "the leader makes them", func() bool { return find("partitions_missing") == nil })
+	w.exec(t, `INSERT INTO goose_db_version (version_id, is_applied) VALUES (9999, true)`)
+	if find("schema_new") == nil {
+		t.Error("it finds no newer schema")
+	}
+}
+
+// TestDoctorWithAnotherKey: what was sealed under a key that is lost is given anew.
+func TestDoctorWithAnotherKey(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	former := w.start(t, healthy)
+	registerShop(t, former)
+	books := newDownstream(t, nil)
+	registerHandler(t, former, "books", books.URL, nil)
+	if err := former.stop(); err != nil {
+		t.Fatal(err)
+	}
+	key, err := seal.NewKey("another")
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := w.start(t, healthy, func(c *gateway.Config) { c.Settings.SecretKeys = key })
+	w.mend(t, i, i.finding(t, "source_secret"), shopSecret)
+	w.mend(t, i, i.finding(t, "handler_secret"), "")
+	postOne(t, i, "m1", http.StatusOK)
+	eventually(t, "the handler has the message", func() bool { return books.distinct() == 1 })
+	if found := i.findings(t); len(found) != 0 {
+		t.Errorf("it still finds %+v", found)
+	}
+}
+
+func TestDoctorBehindAPooler(t *testing.T) {
+	t.Parallel()
+	pooled := startPooler(t, newWorld(t).url)
+	found := findings(t, "--api", "http://"+freeAddresses(t, 1)[0], "--database-url", pooled)
+	if !slices.Contains(kinds(found), "pooler") {
+		t.Errorf("it finds %+v", found)
+	}
+}
+
+// TestDoctorOfTheFirstHour: an instance as it is started first, to which no provider has a way.
+func TestDoctorOfTheFirstHour(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t, func(c *gateway.Config) { c.Settings.SecretKeys = "" })
+	i.finding(t, "no_sealing_key")
+	i.command(t, 0, "sources", "create", "plain", "--provider", "none")
+	i.finding(t, "listener_hidden")
+	stray, err := http.Post(i.public+"/in/plian", "application/json", strings.NewReader("{}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = stray.Body.Close()
+	if f := i.finding(t, "path_unknown"); !strings.Contains(f.Problem, "/in/plian") || *f.Source != "plain" {
+		t.Errorf("of a mistyped path it says %+v", f)
+	}
+	i.command(t, 0, "sources", "change", "plain", "--public-url", "http://"+freeAddresses(t, 1)[0]+"/in/plain")
+	i.finding(t, "url_unreachable")
+}
+
+// TestDoctorsClock: to a clock that is an hour ahead, each transaction is an hour old.
+func TestDoctorsClock(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	shiftClock(t, w, time.Hour)
+	i := w.start(t, healthy)
+	if f := i.finding(t, "clock_off"); !strings.Contains(f.Problem, "1h0m0s ahead") {
+		t.Errorf("it says %q", f.Problem)
+	}
+	conn, err := pgx.Connect(t.Context(), w.url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(context.WithoutCancel(t.Context()))
+	const backup = `SET application_name = 'a backup'; BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM source`
+	if _, err := conn.Exec(t.Context(), backup); err != nil {
+		t.Fatal(err)
+	}
+	held := i.finding(t, "snapshot_held")
+	if !strings.Contains(held.Problem, "a backup") {
+		t.Errorf("it says %q", held.Problem)
+	}
+	w.mend(t, i, held, "")
+	if err := conn.Ping(t.Context()); err == nil {
+		t.Error("the session goes on")
+	}
+}
+
+// TestDoctorWithoutAPI: where the API can't be asked, that is a finding, and the database is looked at directly.
+func TestDoctorWithoutAPI(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.exec(t, `CREATE SCHEMA empty`)
+	nobody := "http://" + freeAddresses(t, 1)[0]
+	stranger, requests := answers(t, func(string) int { return http.StatusOK })
+	for _, test := range []struct {
+		name, want string
+		args       []string
+	}{
+		{"anything", "[api_away]", []string{"--api", nobody}},
+		{"an instance", "[api_away no_leader]", []string{"--api", nobody, "--database-url", w.url}},
+		{"tables", "[api_away schema_old]", []string{"--api", nobody, "--database-url", w.url + "&search_path=empty"}},
+		{"a scheme", "[api_elsewhere]", []string{"--api", strings.TrimPrefix(stranger, "http://")}},
+		{"the right scheme", "[api_elsewhere]", []string{"--api", strings.Replace(stranger, "http", "https", 1)}},
+		{"the right URL", "[api_elsewhere]", []string{"--api", stranger, "--token", w.token}},
+	} {
+		if got := fmt.Sprint(kinds(findings(t, test.args...))); got != test.want {
+			t.Errorf("without %s it finds %s, want %s", test.name, got, test.want)
+		}
+	}
+	if n := requests.Load(); n != 1 {
+		t.Errorf("a handler got %d requests", n)
+	}
+
+	i := w.start(t, healthy)
+	registerShop(t, i)
+	eventually(t, "it leads", func() bool {
+		return w.count(t, `SELECT count(*) FROM leader WHERE expires_at > now()`) == 1
+	})
+	for what, args := range map[string][]string{"no token": nil, "an unknown token": {"--token", "inboxd_unknown"}} {
+		var out, beside bytes.Buffer
+		args = append([]string{"doctor", "--api", i.admin, "--database-url", w.url}, args...)
+		status := program.Run(t.Context(), args, &out, &beside, nil)
+		text := out.String()
+		if status != exitRefused || !strings.Contains(text, "inboxd tokens create") ||
+			!strings.Contains(text, "has no handler") || strings.Contains(text, "secrets can't be used") {
+			t.Errorf("with %s it ends with %d:\n%s%s", what, status, text, beside.String())
+		}
+	}
+}
+
+func postOne(t *testing.T, i *instance, id string, want int) {
+	t.Helper()
+	status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte("{}"))
+	if err != nil || status != want {
+		t.Fatalf("%s was answered %d, %v; want %d", id, status, err, want)
+	}
+}

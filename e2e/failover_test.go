@@ -1,0 +1,245 @@
+package e2e
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/devpg"
+	"github.com/inboxd/inboxd/postgres/pgtest"
+)
+
+// Fault tests of the servers that the database is on: a standby takes over, a disk is full.
+
+// replicated is a primary that acknowledges nothing before its standby has it, and a world on whichever of the two can be
+// written to.
+func replicated(t *testing.T) (w *world, primary, standby *devpg.Cluster) {
+	t.Helper()
+	primary = pgtest.Cluster(t, map[string]string{"synchronous_standby_names": "*"})
+	standby = pgtest.Standby(t, primary)
+	return worldAt(t, eitherHost(primary.URL(""), standby.URL(""))), primary, standby
+}
+
+// eitherHost is the URL of two servers with the same roles, of which that one counts that can be written to.
+func eitherHost(one, other string) string {
+	a, errA := pgconn.ParseConfig(one)
+	b, errB := pgconn.ParseConfig(other)
+	if errA != nil || errB != nil {
+		panic("the URLs of test servers can't be read")
+	}
+	both := url.URL{Scheme: "postgres", User: url.UserPassword(a.User, a.Password), Path: "/" + a.Database, RawQuery: url.Values{
+		"host": {a.Host + "," + b.Host}, "port": {strconv.Itoa(int(a.Port)) + "," + strconv.Itoa(int(b.Port))},
+		"target_session_attrs": {"read-write"}, "sslmode": {"disable"},
+	}.Encode()}
+	return both.String()
+}
+
+// promote makes the standby the server that is written to.
+func promote(t *testing.T, standby *devpg.Cluster) {
+	t.Helper()
+	conn, err := pgconn.Connect(t.Context(), standby.URL(""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(context.WithoutCancel(t.Context()))
+	if err := conn.Exec(t.Context(), `SELECT pg_promote()`).Close(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestPromotedReplica: the primary dies under load, its standby is promoted, and work goes on there with all that was
+// acknowledged.
+func TestPromotedReplica(t *testing.T) {
+	t.Parallel()
+	w, primary, standby := replicated(t)
+	handler := newDownstream(t, nil)
+	i := w.start(t)
+	registerShop(t, i)
+	registerHandler(t, i, "books", handler.URL, map[string]any{"timeout": "1s"})
+	load := startLoad(8, func() string { return i.public })
+	defer load.stop()
+	more := func(what string) {
+		t.Helper()
+		before := load.count()
+		eventually(t, "messages are acknowledged "+what, func() bool { return load.count() > before+200 })
+	}
+	more("by the primary")
+	if err := primary.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "/readyz says no", func() bool { return i.probe("/readyz") == http.StatusServiceUnavailable })
+	promote(t, standby)
+	more("by the promoted standby")
+	load.stop()
+
+	w.pool.Reset()
+	if lost := load.missing(t, w); len(lost) > 0 {
+		t.Errorf("%d of %d acknowledged messages have no row", len(lost), load.count())
+	}
+	// Claims that the old primary had and could not tell of come back when their leases, 16 s, have run out.
+	eventually(t, "every delivery is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
+	if stored := w.count(t, `SELECT count(*) FROM inbox_message`); handler.distinct() < stored {
+		t.Errorf("the handler saw %d of %d messages", handler.distinct(), stored)
+	}
+	w.checkClean(t)
+}
+
+// TestDuplicateWaitsForTheStandby: a message whose commit the standby never confirmed is a row of the primary all the same. Its
+// provider, who was told to send it again, must not hear 200 for a row that a failover would lose.
+func TestDuplicateWaitsForTheStandby(t *testing.T) {
+	t.Parallel()
+	w, _, standby := replicated(t)
+	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.CommitTimeout = 500 * time.Millisecond })
+	registerShop(t, i)
+	if err := standby.Pause(); err != nil {
+		t.Fatal(err)
+	}
+	client := &http.Client{}
+	refused := func() {
+		t.Helper()
+		if status, _, err := postShop(t.Context(), client, i.public, "m1", []byte("{}")); status != http.StatusServiceUnavailable {
+			t.Errorf("%d, %v, want 503: the standby doesn't have it", status, err)
+		}
+	}
+	refused()
+	eventually(t, "the primary has the message", func() bool {
+		return w.count(t, `SELECT count(*) FROM inbox_message`) == 1
+	})
+	refused()
+	if err := standby.Resume(); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the message is a duplicate", func() bool {
+		status, header, _ := postShop(t.Context(), client, i.public, "m1", []byte("{}"))
+		return status == http.StatusOK && header.Get("Inbox-Duplicate") == "true"
+	})
+	w.checkClean(t)
+}
+
+// TestCancelledWaitsThenFailover: a standby is away, and somebody cancels the commits that wait for it,
+// which PostgreSQL reports as successes. Then the primary dies, and the standby takes over.
+// It has everything that was acknowledged.
+func TestCancelledWaitsThenFailover(t *testing.T) {
+	t.Parallel()
+	w, primary, standby := replicated(t)
+	handler := newDownstream(t, nil)
+	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.CommitTimeout = patience }) // it doesn't end the waits
+	registerShop(t, i)
+	registerHandler(t, i, "books", handler.URL, map[string]any{"timeout": "1s"})
+	load := startLoad(8, func() string { return i.public })
+	defer load.stop()
+	eventually(t, "messages are acknowledged by both", func() bool { return load.count() > 200 })
+	if err := standby.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	cancelled := 0
+	eventually(t, "commits are cancelled", func() bool {
+		cancelled += w.count(t, `
+SELECT count(*) FILTER (WHERE pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`)
+		return cancelled > 50
+	})
+	if err := primary.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	if err := standby.Restart(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	promote(t, standby)
+	before := load.count()
+	eventually(t, "messages are acknowledged by the promoted standby", func() bool { return load.count() > before+200 })
+	load.stop()
+	w.pool.Reset()
+	if lost := load.missing(t, w); len(lost) > 0 {
+		t.Errorf("%d of %d acknowledged messages have no row", len(lost), load.count())
+	}
+	eventually(t, "every delivery is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
+	w.checkClean(t)
+}
+
+// TestHungDatabase: the database answers nothing for some seconds, and its connections stay open. All loops return, and metrics say
+// since when they didn't.
+func TestHungDatabase(t *testing.T) {
+	t.Parallel()
+	cluster := pgtest.Cluster(t, nil)
+	w := worldAt(t, cluster.URL(""))
+	handler := newDownstream(t, nil)
+	i := w.start(t)
+	registerShop(t, i)
+	registerHandler(t, i, "books", handler.URL, map[string]any{"timeout": "1s"}) // so that leases are short
+	idle := func(loop string) time.Duration {
+		at := i.metric(t, "inboxd_"+loop+"_turn_timestamp_seconds")
+		return time.Since(time.UnixMilli(int64(1000 * at)))
+	}
+	loops := []string{"claim", "leader"}
+	turning := func(loop string) func() bool {
+		return func() bool { return idle(loop) < 7*time.Second } // the leader counts every 5 s
+	}
+	for _, loop := range loops {
+		eventually(t, loop+" turns", turning(loop))
+	}
+	if err := cluster.Pause(); err != nil {
+		t.Fatal(err)
+	}
+	for _, loop := range loops {
+		eventually(t, "the metric says that "+loop+" doesn't turn", func() bool { return idle(loop) > 8*time.Second })
+	}
+	if err := cluster.Resume(); err != nil {
+		t.Fatal(err)
+	}
+	for _, loop := range loops {
+		eventually(t, loop+" turns again", turning(loop))
+	}
+	eventually(t, "a message is taken", func() bool {
+		status, _, _ := postShop(t.Context(), http.DefaultClient, i.public, "m1", []byte("{}"))
+		return status == http.StatusOK
+	})
+	eventually(t, "and delivered", func() bool { return handler.distinct() == 1 })
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"enabled": false}, nil)
+	w.exec(t, `UPDATE source SET enabled = true`)
+	eventually(t, "what psql has changed is known", func() bool {
+		status, _, _ := postShop(t.Context(), http.DefaultClient, i.public, "m2", []byte("{}"))
+		return status == http.StatusOK
+	})
+	w.checkClean(t)
+}
+
+// TestStuckNotify: a commit with a NOTIFY holds a lock that all commits with one need. While somebody's never ends, 32 writers go on,
+// and so do deliveries.
+func TestStuckNotify(t *testing.T) {
+	t.Parallel()
+	// A commit that waits for a standby that there isn't, and others that don't wait.
+	cluster := pgtest.Cluster(t, map[string]string{"synchronous_standby_names": "nobody", "synchronous_commit": "local"})
+	w := worldAt(t, cluster.URL(""))
+	handler := newDownstream(t, nil)
+	i := w.start(t)
+	registerShop(t, i)
+	registerHandler(t, i, "books", handler.URL, nil)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	stuck := make(chan error, 1)
+	go func() {
+		_, err := w.pool.Exec(ctx, `SET synchronous_commit = on; SELECT pg_logical_emit_message(true, '', ''); NOTIFY inboxd_ready`)
+		stuck <- err
+	}()
+	eventually(t, "the commit is stuck", func() bool {
+		return w.count(t, `SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`) == 1
+	})
+	load := startLoad(32, func() string { return i.public })
+	eventually(t, "messages are acknowledged", func() bool { return load.count() > 1000 })
+	load.stop()
+	eventually(t, "every delivery is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
+	if n := w.count(t, `SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`); n != 1 {
+		t.Errorf("%d commits are stuck, want the one", n)
+	}
+	cancel()
+	if err := <-stuck; err == nil {
+		t.Error("the stuck commit ended by itself")
+	}
+	w.checkClean(t)
+}

@@ -1,0 +1,73 @@
+package e2e
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/postgres/pgtest"
+)
+
+// TestOutboxRowLevelSecurity: operators see why events wait. The rows that a policy allows are relayed meanwhile.
+func TestOutboxRowLevelSecurity(t *testing.T) {
+	t.Parallel()
+	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
+	run := func(statement string) {
+		t.Helper()
+		if _, err := shop.Exec(t.Context(), statement); err != nil {
+			t.Fatal(err)
+		}
+	}
+	role := shop.Config().ConnConfig.Database + "_relay"
+	run(`CREATE ROLE ` + role + `; GRANT ` + role + ` TO current_user;
+GRANT SELECT, UPDATE, DELETE ON outbox_task, outbox_relay TO ` + role + `;
+ALTER TABLE outbox_task ENABLE ROW LEVEL SECURITY;
+ALTER TABLE outbox_relay ENABLE ROW LEVEL SECURITY;
+CREATE POLICY few ON outbox_task USING (message_type = 'allowed');
+INSERT INTO outbox_task (message_type, body) VALUES ('allowed', '{}'), ('hidden', '{}')`)
+	t.Cleanup(func() { _, _ = shop.Exec(context.Background(), `DROP OWNED BY `+role+`; DROP ROLE `+role) })
+	i := w.start(t)
+	registerOutbox(t, i, "orders", shop.url+"&role="+role)
+	reported := func(want bool) bool {
+		var stats struct{ Outboxes []struct{ Problem string } }
+		i.call(t, http.MethodGet, "/stats", nil, &stats)
+		_, ready := get(t, i.admin+"/readyz")
+		const cause = "row-level security"
+		return len(stats.Outboxes) == 1 && strings.Contains(stats.Outboxes[0].Problem, cause) == want &&
+			strings.Contains(ready, cause) == want && (i.metric(t, `inboxd_outbox_up{source="orders"}`) == 0) == want
+	}
+	eventually(t, "the cause is reported", func() bool { return reported(true) })
+	eventually(t, "the allowed event is relayed", func() bool {
+		return w.count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'allowed'`) == 1
+	})
+	run(`CREATE POLICY relay ON outbox_task TO ` + role + ` USING (true);
+CREATE POLICY relay ON outbox_relay TO ` + role + ` USING (true)`)
+	eventually(t, "the report is gone", func() bool { return reported(false) })
+	shop.relayed(t)
+}
+
+// TestOutboxBehindPooler: the relay works through PgBouncer in transaction mode, and leaves no setting to the service.
+func TestOutboxBehindPooler(t *testing.T) {
+	t.Parallel()
+	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
+	pooled := startPooler(t, shop.url)
+	i := w.start(t)
+	registerOutbox(t, i, "orders", pooled)
+	for order := range 5 {
+		if _, err := shop.change(t.Context(), order+1, func() {}, true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	shop.relayed(t)
+	eventually(t, "the relay has no problem", func() bool {
+		return i.metric(t, `inboxd_outbox_up{source="orders"}`) == 1
+	})
+	var left string
+	err := openShop(t, pooled+"&default_query_exec_mode=simple_protocol").QueryRow(t.Context(),
+		`SELECT coalesce(string_agg(name, ', '), '') FROM pg_settings
+		 WHERE setting <> reset_val AND (name LIKE '%timeout' OR name LIKE 'enable%')`).Scan(&left)
+	if err != nil || left != "" {
+		t.Errorf("the service's session has the relay's %s, %v", left, err)
+	}
+}

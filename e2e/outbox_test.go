@@ -1,0 +1,497 @@
+package e2e
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/outbox"
+	"github.com/inboxd/inboxd/postgres/pgtest"
+)
+
+// shopDatabase is a service's own database, with its data and its outbox.
+type shopDatabase struct {
+	*pgxpool.Pool
+	url string
+}
+
+func openShop(t *testing.T, url string) *shopDatabase {
+	t.Helper()
+	pool, err := pgxpool.New(t.Context(), url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(pool.Close)
+	err = pgx.BeginFunc(t.Context(), pool, func(tx pgx.Tx) error {
+		_, err := tx.Exec(t.Context(), `CREATE TABLE IF NOT EXISTS shop_order (id integer PRIMARY KEY, version integer NOT NULL)`)
+		return errors.Join(err, outbox.Migrate(t.Context(), tx))
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &shopDatabase{Pool: pool, url: url}
+}
+
+func registerOutbox(t *testing.T, i *instance, name, url string) {
+	t.Helper()
+	i.call(t, http.MethodPost, "/sources", map[string]any{"name": name, "provider": "outbox", "secrets": []string{url}}, nil)
+}
+
+// change raises an order's version and writes the event of it, in one transaction.
+func (s *shopDatabase) change(ctx context.Context, order int, before func(), commit bool) (version int, err error) {
+	tx, err := s.Begin(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { _ = tx.Rollback(context.WithoutCancel(ctx)) }()
+	err = tx.QueryRow(ctx, `
+INSERT INTO shop_order AS o VALUES ($1, 1) ON CONFLICT (id) DO UPDATE SET version = o.version + 1 RETURNING version`, order).Scan(&version)
+	if err != nil {
+		return 0, err
+	}
+	event := outbox.Event{Type: "order.changed", OrderingKey: fmt.Sprint(order), Body: fmt.Appendf(nil, "%d/%d", order, version)}
+	if err := outbox.Write(ctx, tx, event); err != nil {
+		return 0, err
+	}
+	before()
+	if !commit {
+		return 0, nil
+	}
+	return version, tx.Commit(ctx)
+}
+
+// checkOrders says whether each order's events are in the inbox, once and in their order, and the inbox is sound.
+func (w *world) checkOrders(t *testing.T, shop *shopDatabase) {
+	t.Helper()
+	rows, _ := shop.Query(t.Context(), `SELECT id, version FROM shop_order`)
+	want := make(map[int]int)
+	var order, version int
+	if _, err := pgx.ForEachRow(rows, []any{&order, &version}, func() error { want[order] = version; return nil }); err != nil {
+		t.Fatal(err)
+	}
+	w.checkVersions(t, want)
+}
+
+// checkVersions says whether the events of each order up to its version are in the inbox, once and in their order.
+func (w *world) checkVersions(t *testing.T, want map[int]int) {
+	t.Helper()
+	var order, version int
+	rows, _ := w.pool.Query(t.Context(), `
+SELECT convert_from(body, 'UTF8') FROM inbox_message WHERE message_type = 'order.changed' ORDER BY id`)
+	got := make(map[int]int)
+	var body string
+	if _, err := pgx.ForEachRow(rows, []any{&body}, func() error {
+		if _, err := fmt.Sscanf(body, "%d/%d", &order, &version); err != nil {
+			return err
+		}
+		if got[order]++; got[order] != version {
+			t.Errorf("order %d: version %d is event %d", order, version, got[order])
+		}
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for order, version := range want {
+		if got[order] != version {
+			t.Errorf("order %d has %d events, want %d", order, got[order], version)
+		}
+	}
+	w.checkClean(t)
+}
+
+// relayed waits until the outbox is empty.
+func (s *shopDatabase) relayed(t *testing.T) {
+	t.Helper()
+	eventually(t, "all tasks are relayed", func() bool {
+		var left int
+		return s.QueryRow(t.Context(), `SELECT count(*) FROM outbox_task WHERE status <> 'SUCCESS'`).Scan(&left) == nil && left == 0
+	})
+}
+
+// Transactions commit out of order and some are rolled back, while two instances relay. A handler that wants the order, and fails now
+// and then, gets each order's events one after the other.
+func TestOutbox(t *testing.T) {
+	t.Parallel()
+	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
+	one := w.start(t)
+	w.start(t)
+	registerOutbox(t, one, "orders", shop.url)
+	var (
+		mu    sync.Mutex
+		taken = make(map[int]int) // by order: the latest version
+	)
+	stock := newDownstream(t, func(rw http.ResponseWriter, _ *http.Request, body []byte) {
+		if rand.IntN(10) == 0 {
+			rw.WriteHeader(http.StatusInternalServerError)
+			return
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		var order, version int
+		if _, err := fmt.Sscanf(string(body), "%d/%d", &order, &version); err != nil || version != taken[order]+1 {
+			t.Errorf("the handler got %q, %v, after version %d", body, err, taken[order])
+		}
+		taken[order] = version
+	})
+	registerHandler(t, one, "stock", stock.URL, map[string]any{
+		"sources": []string{"orders"}, "message_types": []string{"order.changed"}, "ordering": "key", "max_retry_count": 100,
+		"backoff_base": "5ms", "backoff_cap": "20ms",
+	})
+
+	var writers sync.WaitGroup
+	for range 16 {
+		writers.Go(func() {
+			for range 40 {
+				order, commit := rand.IntN(8), rand.IntN(5) > 0
+				if _, err := shop.change(t.Context(), order, func() { time.Sleep(rand.N(2 * time.Millisecond)) }, commit); err != nil {
+					t.Error(err)
+				}
+				err := pgx.BeginFunc(t.Context(), shop, func(tx pgx.Tx) error {
+					return outbox.Write(t.Context(), tx, outbox.Event{Type: "plain", Body: []byte("{}")})
+				})
+				if err != nil {
+					t.Error(err)
+				}
+			}
+		})
+	}
+	writers.Wait()
+	shop.relayed(t)
+	w.checkOrders(t, shop)
+	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'plain'`); n != 16*40 {
+		t.Errorf("%d plain events, want %d", n, 16*40)
+	}
+	eventually(t, "every delivery is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
+	if done, want := w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`), w.count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'order.changed'`); done != want {
+		t.Errorf("the handler took %d of %d events", done, want)
+	}
+}
+
+// expireClaims lets the test go on without waiting for the leases of a relay that was killed.
+func (s *shopDatabase) expireClaims(t *testing.T) {
+	t.Helper()
+	for _, sql := range []string{
+		`UPDATE outbox_task SET lease_until = now() - interval '1 s' WHERE status = 'PROCESSING'`,
+		`UPDATE outbox_relay SET expires_at = now() - interval '1 s'`,
+	} {
+		if _, err := s.Exec(t.Context(), sql); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// killInTurn kills each process of a pair twice while events are relayed, and starts it anew.
+func (w *world) killInTurn(t *testing.T, processes []*process, addresses []string, killed func()) {
+	t.Helper()
+	for round := range 4 {
+		before := w.count(t, `SELECT count(*) FROM inbox_message`)
+		eventually(t, "events are relayed", func() bool {
+			return w.count(t, `SELECT count(*) FROM inbox_message`) > before+100
+		})
+		n := round % 2
+		processes[n].kill()
+		killed()
+		processes[n] = w.startProcess(t, addresses[2*n], addresses[2*n+1])
+	}
+}
+
+func TestRelayKilledUnderLoad(t *testing.T) {
+	t.Parallel()
+	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
+	addresses := freeAddresses(t, 4)
+	processes := []*process{w.startProcess(t, addresses[0], addresses[1]), w.startProcess(t, addresses[2], addresses[3])}
+	registerOutbox(t, &processes[0].instance, "orders", shop.url)
+
+	ctx, stop := context.WithCancel(t.Context())
+	var writers sync.WaitGroup
+	for range 4 {
+		writers.Go(func() {
+			for ctx.Err() == nil {
+				if _, err := shop.change(t.Context(), rand.IntN(8), func() {}, true); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+	}
+	w.killInTurn(t, processes, addresses, func() { shop.expireClaims(t) })
+	stop()
+	writers.Wait()
+	shop.relayed(t)
+	w.checkOrders(t, shop)
+}
+
+// The relay is killed after the event is in the inbox, and before its task is finished.
+func TestRelayKilledBeforeSuccess(t *testing.T) {
+	t.Parallel()
+	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
+	addresses := freeAddresses(t, 2)
+	p := w.startProcess(t, addresses[0], addresses[1])
+	registerOutbox(t, &p.instance, "orders", shop.url)
+	// What finishes a task waits for this lock; what claims one doesn't.
+	if _, err := shop.Exec(t.Context(), `
+CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_advisory_xact_lock(1); RETURN old; END $$;
+CREATE TRIGGER hold BEFORE DELETE ON outbox_task FOR EACH ROW EXECUTE FUNCTION hold()`); err != nil {
+		t.Fatal(err)
+	}
+	lock, err := shop.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := lock.Exec(t.Context(), `SELECT pg_advisory_xact_lock(1)`); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := shop.change(t.Context(), 1, func() {}, true); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the event is in the inbox", func() bool { return w.count(t, `SELECT count(*) FROM inbox_message`) == 1 })
+	p.kill()
+	if _, err := shop.Exec(t.Context(), `
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'inboxd' AND datname = current_database()`); err != nil {
+		t.Fatal(err)
+	}
+	if err := lock.Rollback(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var status string
+	if err := shop.QueryRow(t.Context(), `SELECT status FROM outbox_task`).Scan(&status); err != nil || status != "PROCESSING" {
+		t.Fatalf("the task is %q, %v, want it to be PROCESSING still", status, err)
+	}
+	shop.expireClaims(t)
+	i := w.start(t)
+	shop.relayed(t)
+	w.checkOrders(t, shop)
+	if n := i.metric(t, `inboxd_messages_duplicate_total{body="same",source="orders"}`); n != 1 {
+		t.Errorf("%v duplicates, want 1", n)
+	}
+}
+
+// While a service's database is away or read-only its relay waits and says so; others go on.
+func TestOutboxAway(t *testing.T) {
+	t.Parallel()
+	cluster := pgtest.Cluster(t, nil)
+	w, shop, other := newWorld(t), openShop(t, cluster.URL("")), openShop(t, pgtest.New(t).URL)
+	i := w.start(t)
+	registerOutbox(t, i, "orders", shop.url)
+	registerOutbox(t, i, "others", other.url)
+	event := func(s *shopDatabase) {
+		t.Helper()
+		order := 1
+		if s == other {
+			order = 1001
+		}
+		if _, err := s.change(t.Context(), order, func() {}, true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	event(shop)
+	shop.relayed(t)
+
+	waits := func(why string) {
+		t.Helper()
+		eventually(t, "the relay says that it waits: "+why, func() bool {
+			status, text := get(t, i.admin+"/readyz") // which stays ready
+			return status == http.StatusOK && strings.Contains(text, "source orders waits") && strings.Contains(text, why) && i.metric(t, `inboxd_outbox_up{source="orders"}`) == 0
+		})
+		if _, text := get(t, i.public+"/readyz"); strings.Contains(text, "orders") {
+			t.Errorf("the public listener says %q", text)
+		}
+		event(other)
+		other.relayed(t)
+	}
+	resumes := func() {
+		t.Helper()
+		event(shop)
+		shop.relayed(t)
+		eventually(t, "the relay says that it works", func() bool {
+			_, text := get(t, i.admin+"/readyz")
+			return text == "ready\n" && i.metric(t, `inboxd_outbox_up{source="orders"}`) == 1
+		})
+	}
+
+	if err := cluster.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	waits("no connection")
+	eventually(t, "the statistics say so", func() bool {
+		var stats struct {
+			Parking []struct{ Place, Source string }
+		}
+		i.call(t, http.MethodGet, "/stats", nil, &stats)
+		return len(stats.Parking) > 0 && stats.Parking[0].Place == "outbox_away" && stats.Parking[0].Source == "orders"
+	})
+	if err := cluster.Restart(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	shop = openShop(t, cluster.URL(""))
+	resumes()
+
+	event(shop)
+	readOnly := func(on string) {
+		t.Helper()
+		conn, err := pgx.Connect(t.Context(), shop.url)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close(context.Background())
+		for _, sql := range []string{
+			`SET default_transaction_read_only = off`, `ALTER SYSTEM SET default_transaction_read_only = ` + on, `SELECT pg_reload_conf()`,
+		} {
+			if _, err := conn.Exec(t.Context(), sql); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	readOnly("on")
+	waits("read-only")
+	readOnly("off")
+	eventually(t, "the service can write again", func() bool {
+		_, err := shop.change(t.Context(), 2, func() {}, true)
+		return err == nil
+	})
+	resumes()
+	w.checkOrders(t, shop)
+}
+
+func get(t *testing.T, url string) (int, string) {
+	t.Helper()
+	response, err := http.Get(url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return response.StatusCode, string(text)
+}
+
+// A source is disabled, enabled, led to another database, and deleted, while its relay runs.
+func TestOutboxSourceChanges(t *testing.T) {
+	t.Parallel()
+	w, shop, next := newWorld(t), openShop(t, pgtest.New(t).URL), openShop(t, pgtest.New(t).URL)
+	i := w.start(t)
+	registerOutbox(t, i, "orders", shop.url)
+	write := func(s *shopDatabase, order int) {
+		t.Helper()
+		if _, err := s.change(t.Context(), order, func() {}, true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	up := func() bool { return strings.Contains(scrape(t, i), `inboxd_outbox_up{source="orders"} 1`) }
+	stays := func(s *shopDatabase, why string) {
+		t.Helper()
+		eventually(t, "the relay ends: "+why, func() bool { return !up() })
+		write(s, 1)
+		var status string
+		if err := s.QueryRow(t.Context(), `SELECT status FROM outbox_task`).Scan(&status); err != nil || status != "INIT" {
+			t.Errorf("%s: the task is %q, %v, want INIT", why, status, err)
+		}
+	}
+	write(shop, 1)
+	shop.relayed(t)
+	if status, _ := get(t, i.public+"/in/orders"); status != http.StatusNotFound {
+		t.Errorf("a request to the source is answered %d, want 404", status)
+	}
+	for _, flag := range []string{"--from=127.0.0.1", "--rate-limit=5", "--rate-burst=5", "--answer-deadline=1s", "--public-url=https://hooks.example/orders"} {
+		i.command(t, exitUsage, "sources", "change", "orders", flag) // nobody sends it requests
+	}
+	i.call(t, http.MethodPatch, "/sources/orders", map[string]any{"enabled": false}, nil)
+	stays(shop, "disabled")
+	i.call(t, http.MethodPatch, "/sources/orders", map[string]any{"enabled": true}, nil)
+	shop.relayed(t)
+	i.call(t, http.MethodPost, "/sources/orders/secrets/rotate", map[string]any{"secret": next.url}, nil)
+	write(next, 2)
+	next.relayed(t)
+	i.call(t, http.MethodDelete, "/sources/orders", nil, nil)
+	stays(next, "deleted")
+	w.checkOrders(t, shop)
+}
+
+// An event that the inbox refuses is parked, and the others of its batch are not. Operators find it, and end it.
+func TestRefusedEvent(t *testing.T) {
+	t.Parallel()
+	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
+	err := pgx.BeginFunc(t.Context(), shop, func(tx pgx.Tx) error {
+		for _, kind := range []string{"t", strings.Repeat("t", inbox.MaxKey+1), "t"} {
+			if err := outbox.Write(t.Context(), tx, outbox.Event{Type: kind, OrderingKey: "a"}); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := w.start(t)
+	told := make(chan inbox.Notice, 2)
+	pager := newDownstream(t, func(_ http.ResponseWriter, _ *http.Request, body []byte) {
+		var notice inbox.Notice
+		if err := json.Unmarshal(body, &notice); err != nil {
+			t.Errorf("the pager got %s, %v", body, err)
+		}
+		told <- notice
+	})
+	registerHandler(t, i, "pager", pager.URL, map[string]any{
+		"sources": []string{"inboxd"}, "message_types": []string{"outbox.*"},
+	})
+	registerOutbox(t, i, "orders", shop.url)
+	var stats struct {
+		Outboxes []struct {
+			Source string
+			Parked struct{ Count int }
+		}
+		Parking []struct {
+			Place, Source string
+			Count         struct{ Count int }
+			Find          []string
+		}
+	}
+	eventually(t, "the parked task is counted", func() bool {
+		i.call(t, http.MethodGet, "/stats", nil, &stats)
+		return len(stats.Outboxes) == 1 && stats.Outboxes[0].Parked.Count == 1
+	})
+	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 't'`); n != 2 {
+		t.Errorf("%d events are in the inbox, want the 2 others", n)
+	}
+	if notice := <-told; notice.Type != inbox.NoticeOutboxParked || notice.Source != "orders" {
+		t.Errorf("the pager was told %+v", notice)
+	}
+	if p := stats.Parking[0]; p.Place != "outbox_parked" || p.Source != "orders" || p.Count.Count != 1 || !slices.Equal(p.Find, []string{"/api/v1/sources/orders/tasks"}) {
+		t.Errorf("the parking place is %+v", p)
+	}
+	if n := i.metric(t, `inboxd_outbox_parked{source="orders"}`); n != 1 {
+		t.Errorf("the metric counts %v, want 1", n)
+	}
+	if list := i.command(t, 0, "sources", "tasks", "list", "orders"); !strings.Contains(list, "the inbox can't store the event") {
+		t.Errorf("the list has no reason:\n%s", list)
+	}
+	i.command(t, exitUsage, "sources", "tasks", "retry", "orders")
+	i.command(t, 0, "sources", "tasks", "retry", "orders", "--all")
+	if n := w.count(t, `SELECT count(*) FROM audit WHERE action = 'task.retry' AND object = 'orders/2'`); n != 1 {
+		t.Errorf("%d tasks were retried, want the one that is parked", n)
+	}
+	eventually(t, "it is parked again", func() bool {
+		return strings.Contains(i.command(t, 0, "sources", "tasks", "list", "orders"), "the inbox can't store the event")
+	})
+	i.expect(t, 1, "sources tasks retry orders 2 --wait", "Task 2 is parked again: the inbox can't store the event")
+	i.command(t, 0, "sources", "tasks", "discard", "orders", "2", "--reason", "nobody needs it")
+	i.command(t, 3, "sources", "tasks", "retry", "orders", "2")
+	if n := w.count(t, `SELECT count(*) FROM audit WHERE action = 'task.discard' AND object = 'orders/2' AND reason = 'nobody needs it'`); n != 1 {
+		t.Errorf("%d audit entries, want 1", n)
+	}
+	shop.relayed(t)
+}

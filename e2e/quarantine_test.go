@@ -1,0 +1,426 @@
+package e2e
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// quarantined waits until so many requests are in quarantine, and returns them, the newest first.
+func (i *instance) quarantined(t *testing.T, n int) (found []client.Quarantined) {
+	t.Helper()
+	eventually(t, fmt.Sprintf("%d requests are in quarantine", n), func() bool {
+		var list client.QuarantineList
+		i.call(t, http.MethodGet, "/quarantine?limit=500", nil, &list)
+		found = list.Items
+		return len(found) == n
+	})
+	return found
+}
+
+func (i *instance) verify(t *testing.T, body map[string]any) []client.Verified {
+	t.Helper()
+	var list client.VerifiedList
+	i.call(t, http.MethodPost, "/quarantine/verify", body, &list)
+	return list.Items
+}
+
+// TestQuarantineAfterAWrongSecret: a source has the wrong secret, so all its provider sends is refused. Once that is mended,
+// what was refused is verified again and delivered, as if it had been taken when it came.
+func TestQuarantineAfterAWrongSecret(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	taker := newDownstream(t, nil)
+	registerHandler(t, i, "books", taker.URL, nil)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"a typing error"}}, nil)
+	post := func(id string, want int) http.Header {
+		t.Helper()
+		status, header, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte(`{"id":"`+id+`"}`))
+		if err != nil || status != want {
+			t.Fatalf("%s was answered %d, %v, want %d", id, status, err, want)
+		}
+		return header
+	}
+	for _, id := range []string{"m1", "m2", "m3"} {
+		post(id, http.StatusUnauthorized)
+	}
+	refused := i.quarantined(t, 3)
+	for _, q := range refused {
+		if q.RefusedFor != "signature_mismatch" || q.Source != "shop" || q.Client != "127.0.0.1" || q.Method != "POST" {
+			t.Errorf("quarantined %+v", q)
+		}
+	}
+	// They came days ago, when there were no partitions yet.
+	w.exec(t, `UPDATE quarantine SET received_at = received_at - interval '3 days'`)
+
+	all := map[string]any{"all": true}
+	if still := i.verify(t, map[string]any{"filter": all}); len(still) != 3 || still[0].Genuine || *still[0].RefusedFor != "signature_mismatch" {
+		t.Fatalf("with the wrong secret: %+v", still)
+	}
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{shopSecret}}, nil)
+	if plan := i.verify(t, map[string]any{"filter": all, "dry_run": true}); len(plan) != 3 || !plan[0].Genuine || len(plan[0].Messages) != 0 {
+		t.Fatalf("the dry run says %+v", plan)
+	}
+	i.quarantined(t, 3)
+	again := post("m2", http.StatusOK) // the provider was faster
+
+	verified := i.verify(t, map[string]any{"filter": map[string]any{"source": "shop", "refused_for": "signature_mismatch"}, "reason": "the secret is mended"})
+	if len(verified) != 3 {
+		t.Fatalf("verified %+v", verified)
+	}
+	for n, v := range verified {
+		if !v.Genuine || len(v.Messages) != 1 || v.Duplicate != (n == 1) {
+			t.Fatalf("verified %+v", v)
+		}
+	}
+	if got := verified[1].Messages[0]; got != again.Get("Inbox-Message") {
+		t.Errorf("the duplicate is of message %s, want %s", got, again.Get("Inbox-Message"))
+	}
+	i.quarantined(t, 0)
+	eventually(t, "all three are delivered", func() bool { return taker.distinct() == 3 })
+
+	// It stands among the messages where it belongs: by number and by time.
+	first := verified[0]
+	if first.Messages[0] != first.Request.ID {
+		t.Errorf("message %s was request %s", first.Messages[0], first.Request.ID)
+	}
+	var list client.MessageList
+	i.call(t, http.MethodGet, "/messages?to="+time.Now().Add(-24*time.Hour).UTC().Format(time.RFC3339), nil, &list)
+	if len(list.Items) != 2 || list.Items[1].MessageID != "m1" || !list.Items[1].ReceivedAt.Equal(refused[2].ReceivedAt.Add(-72*time.Hour)) {
+		t.Errorf("the messages of three days ago are %+v", list.Items)
+	}
+	post("m1", http.StatusOK) // its key is there
+	if n := w.count(t, `SELECT count(*) FROM inbox_message`); n != 3 {
+		t.Errorf("%d messages, want 3", n)
+	}
+	story := timelineOf(t, i, first.Messages[0])
+	for _, want := range []string{"quarantined", "verified", "stored", "acted", "done"} {
+		if story.of(client.EventKind(want)) != 1 {
+			t.Errorf("the timeline has not one %s:\n%s", want, story)
+		}
+	}
+	eventually(t, "everything is recorded", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
+	w.checkClean(t)
+}
+
+// TestQuarantineKeepsTheOrder: of two refused messages about one business fact the first one counts.
+func TestQuarantineKeepsTheOrder(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	registerHandler(t, i, "books", newDownstream(t, nil).URL, nil)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"a typing error"}, "settings": map[string]any{
+		"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"}, "message_type": []string{"{header:X-Type}"},
+		"biz_key": map[string]any{"types": []string{"paid"}, "from": "{json:order}"},
+	}}, nil)
+	for n, id := range []string{"first", "second"} {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte(`{"order":"1001"}`)); status != http.StatusUnauthorized {
+			t.Fatal(status, err)
+		}
+		i.quarantined(t, n+1)
+	}
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{shopSecret}}, nil)
+	verified := i.verify(t, map[string]any{"filter": map[string]any{"all": true}})
+	if len(verified) != 2 || !verified[0].Genuine || !verified[1].Genuine {
+		t.Fatalf("verified %+v", verified)
+	}
+	var list client.MessageList
+	i.call(t, http.MethodGet, "/messages?biz_key=1001", nil, &list)
+	if len(list.Items) != 2 || list.Items[0].Status != "DUPLICATE" || list.Items[0].MessageID != "second" || *list.Items[0].DuplicateOf != list.Items[1].ID {
+		t.Errorf("the messages are %+v, want the second as a duplicate of the first", list.Items)
+	}
+	eventually(t, "the first is delivered", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
+	w.checkClean(t)
+}
+
+// TestQuarantineKeepsTheClock: a request is verified again with the time at which it came, so it isn't too old by now, and one
+// that was too old when it came still is. A forgery with an old time is told from both.
+func TestQuarantineKeepsTheClock(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "stripe", "provider": "stripe", "secrets": []string{"whsec_official"}}, nil)
+	for _, sent := range []struct{ id, secret string }{{"forged", "whsec_another"}, {"late", "whsec_official"}, {"late too", "whsec_official"}} {
+		body := []byte(`{"id":"` + sent.id + `","type":"t"}`)
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/stripe", bytes.NewReader(body))
+		request.Header.Set("Stripe-Signature", stripeSignature(sent.secret, time.Now().Add(-time.Hour), body))
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+	}
+	refused := i.quarantined(t, 3)
+	if refused[0].RefusedFor != "timestamp_too_old" || refused[2].RefusedFor != "signature_mismatch" {
+		t.Fatalf("refused are %+v", refused)
+	}
+	w.exec(t, `UPDATE quarantine SET received_at = received_at - interval '1 hour' WHERE id::text = $1`, refused[0].ID)
+	verified := i.verify(t, map[string]any{"filter": map[string]any{"all": true}})
+	if verified[1].Genuine || *verified[1].RefusedFor != "timestamp_too_old" || !verified[2].Genuine {
+		t.Errorf("verified %+v", verified)
+	}
+}
+
+// TestQuarantineOfWhatHasNoPlace: genuine requests without an id, or with a value that PostgreSQL refuses, are kept, and never
+// merged. They go where they belong once the source or the table is mended.
+func TestQuarantineOfWhatHasNoPlace(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	w.exec(t, `ALTER TABLE inbox_message ADD CONSTRAINT no_poison CHECK (message_id <> 'poison')`)
+	for _, id := range []string{"", "", "poison"} {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte(`{"number": `+fmt.Sprint(time.Now().UnixNano())+`}`)); err != nil || status != http.StatusUnprocessableEntity {
+			t.Fatalf("the id %q was answered %d, %v", id, status, err)
+		}
+	}
+	var reasons []string
+	for _, q := range i.quarantined(t, 3) {
+		reasons = append(reasons, q.RefusedFor)
+	}
+	if want := []string{"refused", "no_message_id", "no_message_id"}; !slices.Equal(reasons, want) {
+		t.Fatalf("refused for %v, want %v", reasons, want)
+	}
+	if still := i.verify(t, map[string]any{"filter": map[string]any{"refused_for": "refused"}}); len(still) != 1 || *still[0].RefusedFor != "refused" {
+		t.Fatalf("the poison is %+v", still)
+	}
+	w.exec(t, `ALTER TABLE inbox_message DROP CONSTRAINT no_poison`)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"settings": map[string]any{
+		"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}", "{json:number}"},
+	}}, nil)
+	for _, v := range i.verify(t, map[string]any{"filter": map[string]any{"source": "shop"}}) {
+		if !v.Genuine || v.Duplicate {
+			t.Errorf("verified %+v", v)
+		}
+	}
+	if n := w.count(t, `SELECT count(*) FROM inbox_message`); n != 3 {
+		t.Errorf("%d messages, want 3", n)
+	}
+	w.checkClean(t)
+}
+
+// TestQuarantineOfStrangers: the provider's addresses have changed, so that its requests are refused before their bodies are read.
+// Who showed no password is still refused when the list is mended.
+func TestQuarantineOfStrangers(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "carrier", "provider": "none", "access": map[string]any{
+		"networks": []string{"198.51.100.0/24"}, "path_token": "a-token-of-the-carrier", "username": "carrier", "password": "planted",
+	}}, nil)
+	for _, password := range []string{"planted", "another"} {
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/carrier/a-token-of-the-carrier", strings.NewReader(`{"parcel": 1}`))
+		request.SetBasicAuth("carrier", password)
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+		if response.StatusCode != http.StatusForbidden {
+			t.Fatalf("answered %d", response.StatusCode)
+		}
+	}
+	if refused := i.quarantined(t, 2); refused[0].RefusedFor != "address" || refused[0].BodySize != 13 {
+		t.Fatalf("quarantined %+v", refused[0])
+	}
+	all := map[string]any{"filter": map[string]any{"all": true}}
+	if still := i.verify(t, all); still[0].Genuine || *still[0].RefusedFor != "address" {
+		t.Errorf("with the old list: %+v", still)
+	}
+	i.call(t, http.MethodPatch, "/sources/carrier", map[string]any{"access": map[string]any{"networks": []string{"127.0.0.1"}}}, nil)
+	if now := i.verify(t, all); !now[0].Genuine || now[1].Genuine || *now[1].RefusedFor != "basic_auth" {
+		t.Errorf("with the new list: %+v", now)
+	}
+	if rows := w.dump(t); strings.Contains(rows, "a-token-of") || strings.Contains(rows, "planted") || strings.Contains(rows, "Y2Fycmllcjpw") {
+		t.Error("a row has the token or the password")
+	}
+}
+
+// TestSourcesThatRefuseOrAreSilent: the scheme of a source was guessed wrongly, and another has not been heard for too long.
+// Both raise a metric, whichever instances the requests came to.
+func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	ingress := func(cfg *gateway.Config) { cfg.Settings.Roles = []string{"ingest", "admin"} }
+	leader, instances := w.start(t), []*instance{w.start(t, ingress), w.start(t, ingress)}
+	registerShop(t, leader)
+	for name, after := range map[string]string{"quiet": "1ms", "rare": "8760h"} {
+		leader.call(t, http.MethodPost, "/sources", map[string]any{"name": name, "provider": "none", "silent_after": after}, nil)
+	}
+	for n := range 16 {
+		i := instances[n%2]
+		eventually(t, "the source is known", func() bool {
+			request := shopRequest(t.Context(), i.public, fmt.Sprint(n), []byte("{}"))
+			if n >= 4 {
+				request.Header.Del("X-Signature")
+			}
+			response, err := http.DefaultClient.Do(request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_ = response.Body.Close()
+			return response.StatusCode != http.StatusNotFound
+		})
+	}
+	want := []string{
+		`inboxd_source_refused_ratio{source="shop"} 0.75`, `inboxd_source_refusing{source="shop"} 1`, `inboxd_source_silent{source="shop"} 0`,
+		`inboxd_source_refusing{source="rare"} 0`, `inboxd_source_silent{source="rare"} 0`, `inboxd_source_silent{source="quiet"} 1`,
+	}
+	text := ""
+	eventually(t, "the leader tells of both", func() bool {
+		text = scrape(t, leader)
+		return !slices.ContainsFunc(want, func(line string) bool { return !strings.Contains(text, line+"\n") })
+	})
+	if quiet := leader.metric(t, `inboxd_source_quiet_seconds{source="shop"}`); quiet < 0 || quiet > 60 {
+		t.Errorf("the shop has been quiet for %v s", quiet)
+	}
+	var stats client.Stats
+	instances[1].call(t, http.MethodGet, "/stats", nil, &stats)
+	if len(stats.Sources) != 3 || !stats.Sources[0].Silent || stats.Sources[2].Accepted != 4 || stats.Sources[2].Refused != 12 || stats.Sources[2].LastAccepted == nil {
+		t.Errorf("the statistics have %+v", stats.Sources)
+	}
+}
+
+// TestQuarantineCommands is what an operator types.
+func TestQuarantineCommands(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	for n := range 3 {
+		request := shopRequest(t.Context(), i.public, fmt.Sprint("m", n), []byte(`{}`))
+		request.URL.RawQuery = "token=planted&planted"
+		request.Header.Set("X-Signature", "planted")
+		request.Header.Set("Authorization", "planted")
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+	}
+	i.quarantined(t, 3)
+	var found client.QuarantineList
+	if err := json.Unmarshal([]byte(i.command(t, 0, "quarantine", "list", "--source", "shop", "--refused-for", "malformed_signature", "--json")), &found); err != nil || len(found.Items) != 3 {
+		t.Fatalf("the list is %+v, %v", found, err)
+	}
+	id := found.Items[0].ID
+	shown := i.command(t, 0, "quarantine", "get", id)
+	if strings.Contains(shown, "planted") || !strings.Contains(shown, "token=***&***") || !strings.Contains(shown, "X-Type") {
+		t.Errorf("the request is shown as\n%s", shown)
+	}
+	if out := i.command(t, 0, "quarantine", "verify", "--source", "shop", "--dry-run"); !strings.Contains(out, "still refused: malformed_signature  3") {
+		t.Errorf("the dry run printed\n%s", out)
+	}
+	i.command(t, 0, "quarantine", "delete", id)
+	i.command(t, exitNotFound, "quarantine", "delete", id)
+	i.command(t, exitNotFound, "quarantine", "get", id)
+	i.expect(t, 1, "quarantine verify --source shop --wait", "still refused")
+	i.command(t, exitNotFound, "quarantine", "verify", id)
+	i.command(t, exitUsage, "quarantine", "verify")
+	i.command(t, exitUsage, "quarantine", "verify", id, "--all")
+	i.quarantined(t, 2)
+}
+
+// A subscription of SNS waits for an operator: its confirmation is answered, shown in quarantine with the URL to open, and
+// never a message. A forged one isn't there to be confirmed.
+func TestSubscriptionWaitsForAnOperator(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	i.command(t, 0, "sources", "create", "topic", "--provider", "aws-sns", "--mock")
+	verifier, _, err := gateway.LoadVerifier(
+		t.Context(), w.url, &gateway.SecretSettings{SecretKeys: testKeys}, &gateway.CatalogSettings{}, "topic",
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const link = "https://sns.eu-central-1.amazonaws.com/?Action=ConfirmSubscription&Token=t1"
+	body := `{"Type": "SubscriptionConfirmation", "MessageId": "m1", "Token": "t1", "Message": "You have chosen to subscribe",
+		"TopicArn": "arn:aws:sns:eu-central-1:123456789012:orders", "SubscribeURL": "` + link + `", "Timestamp": "2026-11-30T08:00:00.000Z",
+		"SignatureVersion": "2", "Signature": "$signature", "SigningCertURL": "https://sns.eu-central-1.amazonaws.com/trial.pem"}`
+	for _, forge := range []bool{true, false} {
+		signed, err := verifier.Sign(providers.Draft{Path: "/in/topic", Body: []byte(body), Now: time.Now(), Forge: forge})
+		if err != nil {
+			t.Fatal(err)
+		}
+		answer, err := post(t.Context(), i.public, signed)
+		if err != nil || !answer.asExpected(forge) {
+			t.Fatalf("forged: %t, the answer is %s, %v", forge, answer, err)
+		}
+	}
+	for _, q := range i.quarantined(t, 2) {
+		if q.RefusedFor != "needs_confirmation" {
+			continue
+		}
+		if shown := i.command(t, 0, "quarantine", "get", q.ID, "--body"); !strings.Contains(shown, link) {
+			t.Errorf("the operator sees %s", shown)
+		}
+	}
+	if verified := i.verify(t, map[string]any{"filter": map[string]any{"refused_for": "needs_confirmation"}}); len(verified) != 1 || *verified[0].RefusedFor != "handshake" {
+		t.Errorf("verified again: %+v, want one that is a handshake", verified)
+	}
+	if n := w.count(t, `SELECT count(*) FROM inbox_message`); n != 0 {
+		t.Errorf("%d messages were stored, want none", n)
+	}
+}
+
+// TestQuarantineOfManyItems: a request of many messages that was refused is taken in whole, and in its order.
+func TestQuarantineOfManyItems(t *testing.T) {
+	t.Parallel()
+	const items = 1500 // more than one statement stores
+	w := newWorld(t)
+	i := w.start(t)
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "bulk", "provider": "hmac", "secrets": []string{"a typing error"}, "settings": map[string]any{
+			"signature": map[string]any{"in": "header:X-Signature", "encoding": "hex"}, "items": "json:events",
+			"message_id": []string{"{json:id}"},
+		},
+	}, nil)
+	var body strings.Builder
+	for n := range items {
+		fmt.Fprintf(&body, `,{"id":"e%d"}`, n)
+	}
+	text := `{"events":[` + body.String()[1:] + `]}`
+	mac := hmac.New(sha256.New, []byte("right"))
+	_, _ = mac.Write([]byte(text))
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/bulk", strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	request.Header.Set("X-Signature", hex.EncodeToString(mac.Sum(nil)))
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = response.Body.Close()
+	if response.StatusCode != http.StatusUnauthorized {
+		t.Fatalf("answered %d", response.StatusCode)
+	}
+	i.quarantined(t, 1)
+	i.call(t, http.MethodPatch, "/sources/bulk", map[string]any{"secrets": []string{"right"}}, nil)
+	verified := i.verify(t, map[string]any{"filter": map[string]any{"all": true}})
+	if len(verified) != 1 || !verified[0].Genuine || len(verified[0].Messages) != items {
+		t.Errorf("verified %.300v", verified)
+	}
+	inOrder := w.count(t, `
+SELECT count(*) FROM (SELECT message_id, row_number() OVER (ORDER BY id) AS n FROM inbox_message) AS m
+WHERE message_id = 'e' || n - 1`)
+	if inOrder != items {
+		t.Errorf("%d of %d messages have their place", inOrder, items)
+	}
+}

@@ -1,0 +1,81 @@
+package e2e
+
+import (
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// TestQueueTakeover: two instances store a queue's messages in order, also when the one that reads stops, is killed or
+// freezes. With -v it logs how long the next messages took, which docs/queues.md states.
+func TestQueueTakeover(t *testing.T) {
+	t.Parallel()
+	for name, start := range map[string]func(*testing.T) *broker{"rabbit": newRabbit, "kafka": newKafka, "nats": newNATS} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			takeovers(t, start(t))
+		})
+	}
+}
+
+func takeovers(t *testing.T, b *broker) {
+	const round = 1000 // messages, more than a reader fetches ahead
+	w := newWorld(t)
+	start := func() *process {
+		addresses := freeAddresses(t, 2)
+		return w.startProcess(t, addresses[0], addresses[1])
+	}
+	reading := start()
+	create := []string{
+		"sources", "create", "erp", "--provider", "queue", "--queue", b.address + "/?" + b.fromIn,
+		"--settings", `{"message_id": ["{header:Shop-Id}"]}`,
+	}
+	if b.credentials != nil {
+		password := b.credentials.Basic.Password.Reveal()
+		create = append(create, "--credentials-file", credentialsFile(t, rabbitCredentials(password)))
+	}
+	reading.command(t, 0, create...)
+
+	f, sent := &flood{writer: b.writer(t, b.toIn), unreadable: -1, tooLarge: -1, unrouted: -1}, 0
+	send := func() {
+		f.send(t.Context(), sent, sent+round)
+		sent += round
+	}
+	stored := func(n int) {
+		eventually(t, strconv.Itoa(n)+" messages are stored", func() bool {
+			return w.count(t, `SELECT count(*) FROM inbox_message`) >= n
+		})
+	}
+	send()
+	stored(sent)
+	for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL, syscall.SIGSTOP} {
+		next := start()
+		eventually(t, "the next instance knows the source", func() bool {
+			return strings.Contains(scrape(t, &next.instance), `inboxd_queue_up{source="erp"} 1`)
+		})
+		send()
+		stored(sent)
+		if reading.signal(signal); signal != syscall.SIGSTOP {
+			<-reading.exited
+		}
+		began := time.Now()
+		send()
+		stored(sent)
+		t.Logf("%s, %v: %.1f s", t.Name(), signal, time.Since(began).Seconds())
+		reading.signal(syscall.SIGCONT)
+		reading = next
+	}
+	send() // beside the instance that was frozen
+	stored(sent)
+
+	overtaken := w.count(t, `
+SELECT count(*) FROM (
+    SELECT message_id::int < lag(message_id::int) OVER (PARTITION BY message_id::int % $1 ORDER BY id) AS overtaken
+    FROM inbox_message
+) AS m WHERE overtaken`, stormKeys)
+	if overtaken > 0 {
+		t.Errorf("%d of %d messages were stored out of order", overtaken, sent)
+	}
+}

@@ -1,0 +1,252 @@
+package e2e
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/inboxd/inboxd/program"
+	"github.com/inboxd/inboxd/queue/nats/natstest"
+	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
+)
+
+// openRabbit connects to the server, and makes queues.
+func openRabbit(t *testing.T, s *rabbittest.Server, queues ...string) *amqp.Channel {
+	t.Helper()
+	connection, err := amqp.Dial("amqp://" + rabbittest.User + ":" + rabbittest.Password + "@" + s.Addr + "/")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = connection.Close() })
+	channel, err := connection.Channel()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range queues {
+		if _, err := channel.QueueDeclare(name, true, false, false, false, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return channel
+}
+
+func rabbitCredentials(password string) string {
+	return `{"basic": {"username": "` + rabbittest.User + `", "password": "` + password + `"}}`
+}
+
+func credentialsFile(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "credentials.json")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// readQueue registers the source erp, whose queue has a message without an id.
+func readQueue(t *testing.T, i *instance, queue, password string) {
+	t.Helper()
+	s := rabbittest.Shared(t)
+	m := amqp.Publishing{Body: []byte(`{"order": 1}`), DeliveryMode: amqp.Persistent}
+	if err := openRabbit(t, s, queue).PublishWithContext(t.Context(), "", queue, true, false, m); err != nil {
+		t.Fatal(err)
+	}
+	i.command(t, 0, "sources", "create", "erp", "--provider", "queue",
+		"--queue", "amqp://"+s.Addr+"/?queue="+queue,
+		"--credentials-file", credentialsFile(t, rabbitCredentials(password)))
+}
+
+// TestQueues: messages come by one queue and go out to another. One that can't be read waits for a person, and goes the
+// same way once that is mended.
+func TestQueues(t *testing.T) {
+	t.Parallel()
+	s := rabbittest.Shared(t)
+	channel := openRabbit(t, s, "erp", "bus")
+	put := func(id, body string) {
+		t.Helper()
+		m := amqp.Publishing{MessageId: id, Type: "order.paid", Body: []byte(body), DeliveryMode: amqp.Persistent}
+		if err := channel.PublishWithContext(t.Context(), "", "erp", true, false, m); err != nil {
+			t.Fatal(err)
+		}
+	}
+	out, err := channel.Consume("bus", "", true, false, false, false, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	w := newWorld(t)
+	i := w.start(t)
+	// To RabbitMQ a token is a password.
+	tokens := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, `{"access_token": "`+rabbittest.Password+`", "token_type": "Bearer"}`)
+	}))
+	defer tokens.Close()
+	credentials := credentialsFile(t,
+		`{"oauth2": {"token_url": "`+tokens.URL+`", "client_id": "inboxd", "client_secret": "made-up"}}`)
+	address := "amqp://" + rabbittest.User + "@" + s.Addr
+	i.command(t, 0, "sources", "create", "erp", "--provider", "queue",
+		"--queue", address+"/?queue=erp", "--credentials-file", credentials)
+	i.command(t, 0, "handlers", "create", "bus", "--source", "erp",
+		"--to", address+"/?routing_key=bus", "--credentials-file", credentials)
+	if text := i.command(t, 0, "handlers", "ping", "bus"); strings.Contains(text, "answered") {
+		t.Errorf("a ping of a queue says %q", text)
+	}
+
+	put("1", `{"order": 1}`)
+	put("", `{"order": 2}`)
+	put("3", `{"order": 3}`)
+	for range 2 {
+		m := <-out
+		id, _ := m.Headers["inbox-message-id"].(string)
+		if string(m.Body) != `{"order": `+id+`}` || m.Type != "order.paid" || m.MessageId != m.Headers["webhook-id"] {
+			t.Errorf("at the queue is %s of type %s with id %s and headers %v", m.Body, m.Type, m.MessageId, m.Headers)
+		}
+	}
+	eventually(t, "the message without an id is held", func() bool {
+		return strings.Contains(i.command(t, 0, "quarantine", "list", "--held"), "no_message_id")
+	})
+	i.command(t, 0, "sources", "change", "erp",
+		"--settings", `{"message_id": ["{header:Message-Id}", "order-{json:order}"]}`)
+	i.command(t, 0, "quarantine", "verify", "--held")
+	if m := <-out; string(m.Body) != `{"order": 2}` {
+		t.Errorf("once its id is found, the queue gets %s", m.Body)
+	}
+	if status := i.probe("/in/erp"); status != http.StatusNotFound {
+		t.Errorf("a request to a source that reads a queue is answered %d", status)
+	}
+	w.checkClean(t)
+}
+
+// TestQueuesThatAreAway: operators see which queues are neither read nor written to, and why.
+func TestQueuesThatAreAway(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t, healthy)
+	nobody := "amqp://" + freeAddresses(t, 1)[0] + "/"
+	i.command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", nobody+"?queue=erp")
+	registerShop(t, i)
+	i.command(t, 0, "handlers", "create", "bus", "--source", "shop", "--to", nobody+"?routing_key=bus")
+	postOne(t, i, "m1", http.StatusOK)
+	eventually(t, "/readyz names both queues", func() bool {
+		response, err := http.Get(i.admin + "/readyz")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+		text, err := io.ReadAll(response.Body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return response.StatusCode == http.StatusOK && strings.Contains(string(text), "source erp waits for its queue: ") &&
+			strings.Contains(string(text), "handler bus waits for its queue: ")
+	})
+	if f := i.finding(t, "handler_failing"); *f.Handler != "bus" {
+		t.Errorf("the doctor says %+v", f)
+	}
+	if f := i.finding(t, "queue_away"); *f.Source != "erp" {
+		t.Errorf("the doctor says %+v", f)
+	}
+	if text := i.command(t, 0, "stats"); !strings.Contains(text, "\nQUEUE ") || !strings.Contains(text, "queue_away") {
+		t.Errorf("inboxd stats says\n%s", text)
+	}
+	if n := i.metric(t, `inboxd_queue_up{source="erp"}`); n != 0 {
+		t.Errorf("inboxd_queue_up is %v", n)
+	}
+	w.checkClean(t)
+}
+
+// TestStreams: messages come by one stream of JetStream and go out to another.
+func TestStreams(t *testing.T) {
+	t.Parallel()
+	s := natstest.New(t, nil)
+	for _, name := range []string{"erp", "bus"} {
+		_, err := s.JS.CreateStream(t.Context(), jetstream.StreamConfig{Name: name, Subjects: []string{name + ".>"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	w := newWorld(t)
+	i := w.start(t)
+	credentials := filepath.Join(t.TempDir(), "credentials.json")
+	err := os.WriteFile(credentials,
+		[]byte(`{"basic": {"username": "`+natstest.User+`", "password": "`+natstest.Password+`"}}`), 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	i.command(t, 0, "sources", "create", "erp", "--provider", "queue",
+		"--queue", "nats://"+s.Addr+"?stream=erp", "--credentials-file", credentials)
+	i.command(t, 0, "handlers", "create", "bus", "--source", "erp",
+		"--to", "nats://"+s.Addr+"?subject=bus.{message_type}", "--credentials-file", credentials)
+	i.command(t, 0, "handlers", "ping", "bus")
+
+	put := &nats.Msg{
+		Subject: "erp.customer-7", Header: nats.Header{"Type": {"order.paid"}}, Data: []byte(`{"order": 1}`),
+	}
+	if _, err := s.JS.PublishMsg(t.Context(), put); err != nil {
+		t.Fatal(err)
+	}
+	out, err := s.JS.OrderedConsumer(t.Context(), "bus", jetstream.OrderedConsumerConfig{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, err := out.Next(jetstream.FetchContext(t.Context()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := m.Headers()
+	if string(m.Data()) != `{"order": 1}` || m.Subject() != "bus.order.paid" ||
+		h.Get("Ordering-Key") != "erp.customer-7" || !strings.HasPrefix(h.Get("inbox-message-id"), "erp/") ||
+		!strings.HasPrefix(h.Get("Nats-Msg-Id"), h.Get("webhook-id")+"/") {
+		t.Errorf("at the stream is %s with subject %s and headers %v", m.Data(), m.Subject(), h)
+	}
+
+	// A source that is created again goes on with its consumer.
+	i.command(t, 0, "sources", "delete", "erp")
+	eventually(t, "the reader has stopped", func() bool { return !strings.Contains(scrape(t, i), "inboxd_queue_up{") })
+	i.command(t, 0, "sources", "create", "erp", "--provider", "queue",
+		"--queue", "nats://"+s.Addr+"?stream=erp", "--credentials-file", credentials)
+	eventually(t, "the new source has stored a message", func() bool {
+		if _, err := s.JS.PublishMsg(t.Context(), put); err != nil {
+			t.Fatal(err)
+		}
+		return w.count(t, `SELECT count(DISTINCT source_id) FROM inbox_message`) == 2
+	})
+	w.checkClean(t)
+}
+
+// TestQueuesTakeNoRequests: what is about requests is refused by its name where a queue is read, and inboxd send says
+// what to do instead.
+func TestQueuesTakeNoRequests(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	queue := "amqp://" + freeAddresses(t, 1)[0] + "/?queue=erp"
+	create := []string{"sources", "create", "erp", "--queue", queue, "--provider"}
+	for field, args := range map[string][]string{
+		"access":          {"queue", "--new-path-token"},
+		"answer_deadline": {"queue", "--answer-deadline", "5s"},
+		"public_url":      {"queue", "--public-url", "https://shop.example/in/erp"},
+		"queue":           {"outbox"},
+		"rate_limit":      {"queue", "--rate-limit", "5"},
+	} {
+		if _, refusal := i.say(t, 2, slices.Concat(create, args)...); !strings.Contains(refusal, "\n  "+field+": ") {
+			t.Errorf("with %q it says %q", args, refusal)
+		}
+	}
+	i.command(t, 0, append(create, "queue")...)
+	var out, beside strings.Builder
+	status := program.Run(t.Context(), []string{"send", "erp", "--database-url", w.url}, &out, &beside, nil)
+	if status == 0 || !strings.Contains(beside.String(), "inboxd reads the queue "+queue) {
+		t.Errorf("inboxd send ended with %d: %s%s", status, out.String(), beside.String())
+	}
+}

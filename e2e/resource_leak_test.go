@@ -1,0 +1,190 @@
+package e2e
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// Tests of what an instance uses of the machine, the network and the database.
+
+// blackHole is an address that takes connections and never says anything.
+func blackHole(t *testing.T) string {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = listener.Close() })
+	return listener.Addr().String()
+}
+
+// TestUnreachableAtStart: an instance starts and works although a handler and a service's database can't be reached, be it that they
+// refuse or that they never answer.
+func TestUnreachableAtStart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	first := w.start(t)
+	registerShop(t, first)
+	books := newDownstream(t, nil)
+	registerHandler(t, first, "books", books.URL, nil)
+	for name, address := range map[string]string{"refuses": freeAddresses(t, 1)[0], "silent": blackHole(t)} {
+		registerHandler(t, first, name, "http://"+address, map[string]any{"timeout": "1s"})
+		registerOutbox(t, first, "outbox-"+name, "postgres://postgres@"+address+"/shop")
+	}
+	first.post(t, "order 1")
+	if err := first.stop(); err != nil {
+		t.Fatal(err)
+	}
+	second := w.start(t) // which waits until it is ready
+	second.post(t, "order 2")
+	eventually(t, "the other handler has both", func() bool { return books.distinct() == 2 })
+	w.checkClean(t)
+}
+
+// TestFailuresLeaveNothingBehind: after many attempts that failed in each way, a process has no more goroutines and no more
+// memory than after some.
+func TestFailuresLeaveNothingBehind(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	addresses := freeAddresses(t, 2)
+	p := w.startProcess(t, addresses[0], addresses[1])
+	registerShop(t, &p.instance)
+	handlers := map[string]string{
+		"refuses": "http://" + freeAddresses(t, 1)[0],
+		"silent":  "http://" + blackHole(t),
+		"breaks": newDownstream(t, func(http.ResponseWriter, *http.Request, []byte) {
+			panic(http.ErrAbortHandler)
+		}).URL,
+		"fails": newDownstream(t, func(rw http.ResponseWriter, _ *http.Request, _ []byte) {
+			rw.WriteHeader(http.StatusInternalServerError)
+			_, _ = rw.Write(make([]byte, 100_000))
+		}).URL,
+	}
+	for name, url := range handlers {
+		registerHandler(t, &p.instance, name, url, map[string]any{
+			"timeout": "1s", "backoff_base": "1ms", "backoff_cap": "1ms", "max_retry_count": 100, "paused": true,
+		})
+	}
+	for n := range 60 {
+		p.post(t, fmt.Sprint("order ", n))
+	}
+	// work has the handlers fail so often, and comes to rest.
+	work := func(attempts int) {
+		t.Helper()
+		for name := range handlers {
+			p.call(t, http.MethodPost, "/handlers/"+name+"/resume", nil, nil)
+		}
+		before := w.count(t, `SELECT count(*) FROM attempt`)
+		eventually(t, "attempts fail", func() bool { return w.count(t, `SELECT count(*) FROM attempt`) >= before+attempts })
+		for name := range handlers {
+			p.call(t, http.MethodPost, "/handlers/"+name+"/pause", nil, nil)
+		}
+		eventually(t, "nothing is under way", func() bool {
+			return w.count(t, `SELECT count(*) FROM delivery WHERE status = 'PROCESSING'`) == 0
+		})
+	}
+	has := func() (goroutines, heap float64) {
+		return p.metric(t, "go_goroutines"), p.metric(t, "go_memstats_heap_alloc_bytes")
+	}
+	work(300)
+	goroutines, heap := has()
+	for range 50 { // each look makes garbage, so that some come just after it was collected
+		g, h := has()
+		goroutines, heap = min(goroutines, g), min(heap, h)
+	}
+	work(1500)
+	eventually(t, fmt.Sprintf("it has no more than %v goroutines and %.1f MB again, and a little", goroutines, heap/1e6), func() bool {
+		g, h := has()
+		return g <= goroutines+20 && h <= heap+10e6
+	})
+	w.checkClean(t)
+}
+
+// TestConnectionsToOneHandler: thousands of messages go over few connections.
+func TestConnectionsToOneHandler(t *testing.T) {
+	t.Parallel()
+	const slots = 20
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	var (
+		connections atomic.Int64
+		seen        sync.Map // their other ends
+	)
+	handler := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
+		if _, known := seen.LoadOrStore(r.RemoteAddr, true); !known {
+			connections.Add(1)
+		}
+	})
+	registerHandler(t, i, "books", handler.URL, map[string]any{"concurrency": slots})
+	load := startLoad(16, func() string { return i.public })
+	eventually(t, "thousands are delivered", func() bool { return handler.distinct() >= 3000 })
+	load.stop()
+	// Those that aren't needed for some seconds are closed, and opened anew: the slower the machine, the more often.
+	if n := int(connections.Load()); n > handler.distinct()/5 {
+		t.Errorf("%d connections for %d messages, %d at a time", n, handler.distinct(), slots)
+	}
+	t.Logf("%d messages over %d connections", handler.distinct(), connections.Load())
+	w.checkClean(t)
+}
+
+// TestIdle: an instance that has nothing to do asks the database little, and reads none of what is done.
+func TestIdle(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, result)
+SELECT n, 1, 1, now(), now(), n, 'DONE' FROM generate_series(1, 100000) AS n`)
+	i := w.start(t)
+	registerShop(t, i)
+	registerHandler(t, i, "books", newDownstream(t, nil).URL, nil)
+	eventually(t, "it leads", func() bool { return i.metric(t, "inboxd_leader_turn_timestamp_seconds") > 0 })
+
+	// Asked from another database, so that the questions aren't among the answers.
+	cfg := w.pool.Config()
+	name := cfg.ConnConfig.Database
+	cfg.ConnConfig.Database = "postgres"
+	outside, err := pgxpool.NewWithConfig(t.Context(), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer outside.Close()
+	w.pool.Reset()
+	used := func() (transactions, rows int64) {
+		t.Helper()
+		err := outside.QueryRow(t.Context(), `SELECT xact_commit + xact_rollback, tup_returned FROM pg_stat_database WHERE datname = $1`, name).Scan(&transactions, &rows)
+		if err != nil {
+			t.Fatal(errors.New("the server counts nothing"), err)
+		}
+		return transactions, rows
+	}
+	asked := func(since int64) (transactions, rows int64) {
+		t.Helper()
+		eventually(t, "the instance has asked some", func() bool {
+			transactions, rows = used()
+			return transactions-since >= 100
+		})
+		return transactions, rows
+	}
+	// Sessions tell the server seconds later what they did, so what the instance did when it started is still among the first.
+	transactions, _ := used()
+	transactions, rows := asked(transactions)
+	started := time.Now()
+	now, read := asked(transactions)
+	took := time.Since(started).Seconds()
+	t.Logf("%.1f transactions and %.0f rows a second", float64(now-transactions)/took, float64(read-rows)/took)
+	// A slow machine makes them fewer, never more.
+	if each := float64(now-transactions) / took; each > 40 {
+		t.Errorf("%.0f transactions a second while there is nothing to do", each)
+	}
+	if each := (read - rows) / (now - transactions); each > 1000 {
+		t.Errorf("%d rows are read by each transaction, with 100000 that are done", each)
+	}
+}

@@ -1,0 +1,81 @@
+package e2e
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/providers"
+)
+
+func TestSendSignsEverySheet(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings := map[string]string{ // of sheets that say nothing without them
+		"hmac": `{"signature": {"in": "header:X-Signature"}, "message_id": "{json:id}"}`,
+		"none": `{"message_id": "{json:id}"}`,
+	}
+	// Nobody sends requests to a source that reads a queue.
+	names := slices.DeleteFunc(catalog.Names(), func(name string) bool { return name == inbox.ProviderQueue })
+	t.Run("sheets", func(t *testing.T) {
+		for _, name := range names {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				p, _ := catalog.Provider(name)
+				// One variant is enough: the tests of package providers try them all.
+				create := []string{"sources", "create", name, "--provider", name, "--mock", "--variant", p.VariantNames()[0]}
+				if settings[name] != "" {
+					create = append(create, "--settings", settings[name])
+				}
+				i.command(t, 0, create...)
+				local(t, 0, "send", name, "--count=2", "--to", i.public, "--database-url", w.url, "--secret-keys", testKeys)
+			})
+		}
+	})
+	if n := w.count(t, `SELECT count(*) FROM inbox_message`); n != 2*len(names) {
+		t.Errorf("%d rows, want two of each sheet", n)
+	}
+}
+
+// TestSend sends to the instance that there is on this machine, and says what to do where nothing can be sent.
+func TestSend(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	for _, source := range []map[string]any{
+		{"name": "shop", "provider": "stripe", "secrets": []string{"whsec_sample"}},
+		{"name": "orders", "provider": "outbox", "secrets": []string{w.url}},
+	} {
+		i.call(t, http.MethodPost, "/sources", source, nil)
+	}
+	send := func(words ...string) (int, string, string) {
+		return run(t, append([]string{"send", "--database-url", w.url, "--secret-keys", testKeys}, words...)...)
+	}
+
+	status, out, refused := send("shop", "--type", "charge.refunded")
+	if status != 0 || !strings.Contains(out, "200 OK") {
+		t.Fatalf("send ended with %d: %s%s", status, out, refused)
+	}
+	var event struct {
+		Data struct{ Object struct{ Object string } }
+	}
+	_, body, _ := run(t, "messages", "get", "1", "--body", "--api", i.admin, "--token", i.token)
+	if err := json.Unmarshal([]byte(body), &event); err != nil || event.Data.Object.Object != "charge" {
+		t.Errorf("the event is about a %q (%v): %s", event.Data.Object.Object, err, body)
+	}
+
+	if status, _, refused = send("orders"); status == 0 || !strings.Contains(refused, "INSERT INTO outbox_task") {
+		t.Errorf("send to an outbox ended with %d: %s", status, refused)
+	}
+	if status, _, refused = send("shpo"); status == 0 || !strings.HasSuffix(refused, "Did you mean shop?\n") {
+		t.Errorf("send to no source ended with %d: %s", status, refused)
+	}
+}

@@ -1,0 +1,225 @@
+package e2e
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/client"
+)
+
+// Tests of senders that are no well-behaved HTTP client, and genuine all the same.
+
+// sending is a connection to the public listener, written to by hand.
+type sending struct{ *net.TCPConn }
+
+func (i *instance) dial(t *testing.T) sending {
+	t.Helper()
+	conn, err := net.Dial("tcp", strings.TrimPrefix(i.public, "http://"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	return sending{conn.(*net.TCPConn)}
+}
+
+// send writes the request as Go's client would.
+func (s sending) send(t *testing.T, r *http.Request) {
+	t.Helper()
+	var text bytes.Buffer
+	if err := errors.Join(r.Write(&text), func() error { _, err := s.Write(text.Bytes()); return err }()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (s sending) answer(t *testing.T) (int, http.Header) {
+	t.Helper()
+	response, err := http.ReadResponse(bufio.NewReader(s), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if _, err := io.Copy(io.Discard, response.Body); err != nil {
+		t.Fatal(err)
+	}
+	return response.StatusCode, response.Header
+}
+
+// commitWaits reports whether a commit waits that holdCommits holds.
+func (w *world) commitWaits(t *testing.T) bool {
+	return w.count(t, `
+SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory'`) == 1
+}
+
+// TestSenderClosesItsHalf: a request that came whole is answered, whether its sender can send more or not.
+func TestSenderClosesItsHalf(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	for n, chunked := range []bool{false, true} {
+		release := w.holdCommits(t)
+		conn := i.dial(t)
+		request := shopRequest(t.Context(), i.public, fmt.Sprint("m", n), []byte("{}"))
+		if chunked {
+			request.ContentLength, request.TransferEncoding = -1, []string{"chunked"}
+		}
+		conn.send(t, request)
+		if err := conn.CloseWrite(); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "the message is being committed", func() bool { return w.commitWaits(t) })
+		release()
+		if status, _ := conn.answer(t); status != http.StatusOK {
+			t.Errorf("in chunks %t: %d, want 200", chunked, status)
+		}
+	}
+	w.checkClean(t)
+}
+
+// TestSenderHangsUp: a message counts as accepted once it is committed, also if nobody waits for the answer any more.
+func TestSenderHangsUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	release := w.holdCommits(t)
+	conn := i.dial(t)
+	conn.send(t, shopRequest(t.Context(), i.public, "m1", []byte("{}")))
+	eventually(t, "the message is being committed", func() bool { return w.commitWaits(t) })
+	_ = conn.SetLinger(0) // a reset, not an end
+	_ = conn.Close()
+	// Another one behind it is answered after it.
+	next := i.dial(t)
+	next.send(t, shopRequest(t.Context(), i.public, "m2", []byte("{}")))
+	release()
+	if status, _ := next.answer(t); status != http.StatusOK {
+		t.Errorf("the next request: %d, want 200", status)
+	}
+	eventually(t, "both count as accepted", func() bool {
+		return i.metric(t, `inboxd_messages_accepted_total{source="shop"}`) == 2
+	})
+	if text := scrape(t, i); strings.Contains(text, "inboxd_requests_rejected_total{") {
+		t.Errorf("something counts as rejected:\n%s", text)
+	}
+}
+
+// TestCommitAfterTheAnswer: what is committed after its sender was told to send again counts, and is a duplicate then.
+func TestCommitAfterTheAnswer(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"answer_deadline": "100ms"}, nil)
+	release := w.holdCommits(t)
+	client := &http.Client{}
+	status, _, err := postShop(t.Context(), client, i.public, "m1", []byte("{}"))
+	if status != http.StatusServiceUnavailable {
+		t.Errorf("while the commit is held: %d, %v, want 503", status, err)
+	}
+	if n := i.metric(t, "inboxd_intake_bytes"); n == 0 {
+		t.Error("a message that waits for its commit takes no room")
+	}
+	release()
+	eventually(t, "the message counts as accepted, and its room is free", func() bool {
+		return i.metric(t, `inboxd_messages_accepted_total{source="shop"}`) == 1 &&
+			i.metric(t, "inboxd_intake_bytes") == 0
+	})
+}
+
+// TestContentTypeInLatin1: a header's value is bytes. What isn't UTF-8 reaches the handler as it came, now and when
+// the message is read again, and can be read by operators.
+func TestContentTypeInLatin1(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	types := make(chan string, 1)
+	handler := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
+		types <- r.Header.Get("Content-Type")
+	})
+	registerHandler(t, i, "books", handler.URL, nil)
+
+	const latin1 = "text/plain; name=\"M\xfcller.txt\""
+	request := shopRequest(t.Context(), i.public, "m1", []byte("gr\xfc\xdfe"))
+	request.Header.Set("Content-Type", latin1)
+	request.Header.Set("User-Agent", "M\xfcller/1")
+	conn := i.dial(t)
+	conn.send(t, request)
+	status, header := conn.answer(t)
+	if status != http.StatusOK {
+		t.Fatalf("answered %d, want 200", status)
+	}
+	if got := <-types; got != latin1 {
+		t.Errorf("the handler got the Content-Type %q, want %q", got, latin1)
+	}
+	path := "/messages/" + header.Get("Inbox-Message")
+	var shown client.MessageDetail
+	eventually(t, "it is done", func() bool {
+		i.call(t, http.MethodGet, path, nil, &shown)
+		return shown.Message.Status == client.StatusDONE
+	})
+	if want := "text/plain; name=\"M\uFFFDller.txt\""; shown.Message.ContentType != want {
+		t.Errorf("operators see the Content-Type %q, want %q", shown.Message.ContentType, want)
+	}
+	i.call(t, http.MethodPost, path+"/replay", map[string]any{}, nil)
+	if got := <-types; got != latin1 {
+		t.Errorf("replayed, it had the Content-Type %q, want %q", got, latin1)
+	}
+}
+
+// TestGatewaysCredentials: what a gateway before inboxd adds is neither kept nor passed on, also not of messages that
+// an earlier release has stored. A source may still verify by it.
+func TestGatewaysCredentials(t *testing.T) {
+	t.Parallel()
+	const planted = "planted-credential"
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"settings": map[string]any{
+		"signature": map[string]any{"in": "header:X-Functions-Key"}, "message_id": []string{"{header:X-Id}"},
+	}}, nil)
+	got := make(chan http.Header, 1)
+	handler := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) { got <- r.Header.Clone() })
+	registerHandler(t, i, "books", handler.URL, nil)
+	request := shopRequest(t.Context(), i.public, "m1", []byte("{}"))
+	request.Header.Set("X-Functions-Key", request.Header.Get("X-Signature"))
+	for _, name := range []string{
+		"Ocp-Apim-Subscription-Key", "Cf-Access-Jwt-Assertion", "X-Goog-Iap-Jwt-Assertion", "X-Amzn-Oidc-Data",
+	} {
+		request.Header.Set(name, planted)
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		t.Fatalf("answered %d, want 200", response.StatusCode)
+	}
+	if text := fmt.Sprint(<-got); strings.Contains(text, planted) {
+		t.Errorf("the handler got %s", text)
+	}
+	n := w.count(t, `SELECT count(*) FROM inbox_message WHERE position($1::bytea IN headers) > 0`, []byte(planted))
+	if n != 0 {
+		t.Errorf("%d rows have it", n)
+	}
+	path := "/messages/" + response.Header.Get("Inbox-Message")
+	eventually(t, "it is done", func() bool {
+		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 1
+	})
+	w.exec(t, `UPDATE inbox_message SET headers = headers || $1::bytea`,
+		[]byte("Cf-Access-Jwt-Assertion: "+planted+"\r\n"))
+	var shown any
+	i.call(t, http.MethodGet, path, nil, &shown)
+	i.call(t, http.MethodPost, path+"/replay", map[string]any{}, nil)
+	if text := fmt.Sprint(shown, <-got); strings.Contains(text, planted) || !strings.Contains(text, "***") {
+		t.Errorf("of a message of before is told %s", text)
+	}
+}

@@ -1,0 +1,254 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/program"
+)
+
+// TestExpression: a handler gets what its expression holds for, wherever messages are routed: as they come, out of quarantine, by a
+// replay and by a job. Why it didn't get the others is told, and what failed is counted.
+func TestExpression(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	down := newDownstream(t, nil)
+	registerHandler(t, i, "large", down.URL, map[string]any{"expression": "body.amount >= 100"})
+	post := func(id, body string, want int) string {
+		t.Helper()
+		status, header, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte(body))
+		if err != nil || status != want {
+			t.Fatalf("%s was answered %d, %v, want %d", id, status, err, want)
+		}
+		return header.Get("Inbox-Message")
+	}
+	handlersOf := func(message string) (names []string) {
+		t.Helper()
+		var m client.MessageDetail
+		i.call(t, http.MethodGet, "/messages/"+message, nil, &m)
+		for _, d := range m.Deliveries {
+			names = append(names, d.Handler)
+		}
+		return names
+	}
+	story := func(message string) (s client.Timeline, why string) {
+		t.Helper()
+		i.call(t, http.MethodGet, "/messages/"+message+"/timeline", nil, &s)
+		for _, n := range s.NotRouted {
+			why += n.Handler + ": " + n.Reason + "\n"
+		}
+		return s, why
+	}
+
+	large, small, odd := post("m1", `{"amount": 100}`, 200), post("m2", `{"amount": 99}`, 200), post("m3", `{"total": 100}`, 200)
+	if got := fmt.Sprint(handlersOf(large), handlersOf(small), handlersOf(odd)); got != "[large] [] []" {
+		t.Errorf("the messages went to %s, want the first one alone to its handler", got)
+	}
+	if _, why := story(small); why != "large: its expression says no\n" {
+		t.Errorf("the small one wasn't routed since %q", why)
+	}
+	s, why := story(odd)
+	if !tells(s, "undecided", "its expression failed: no such key: amount") || !tells(s, "unrouted", "") || why != "large: its expression fails: no such key: amount\n" {
+		t.Errorf("the odd one: %+v, not routed since %q", s.Events, why)
+	}
+	const failures = `inboxd_expression_failures_total{handler="large"}`
+	if post("m3", `{"total": 100}`, 200); i.metric(t, failures) != 1 { // a duplicate
+		t.Errorf("%s = %v, want 1", failures, i.metric(t, failures))
+	}
+
+	// What was refused first goes the same way.
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"a typing error"}}, nil)
+	for id, body := range map[string]string{"q1": `{"amount": 500}`, "q2": `{"amount": 5}`, "q3": `[]`} {
+		post(id, body, http.StatusUnauthorized)
+	}
+	i.quarantined(t, 3)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{shopSecret}}, nil)
+	i.verify(t, map[string]any{"filter": map[string]any{"all": true}})
+	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id LIKE 'q%'`); n != 3 || i.metric(t, failures) != 2 {
+		t.Errorf("%d messages came out of quarantine and %v expressions failed, want 3 and 2", n, i.metric(t, failures))
+	}
+	eventually(t, "the large ones are delivered", func() bool { return down.distinct() == 2 })
+
+	// UNROUTED ones are replayed to those who want them now.
+	replay := func(message string) error {
+		_, err := operators{url: i.admin, token: i.token}.call(t.Context(), http.MethodPost, "/messages/"+message+"/replay", map[string]any{}, nil)
+		return err
+	}
+	if err := replay(small); err == nil || !strings.Contains(err.Error(), "409") {
+		t.Errorf("a replay to nobody = %v, want 409", err)
+	}
+	i.call(t, http.MethodPatch, "/handlers/large", map[string]any{"expression": "has(body.amount) && body.amount > 50"}, nil)
+	if err := replay(small); err != nil {
+		t.Errorf("replay = %v", err)
+	}
+	job := map[string]any{"action": "replay", "filter": map[string]any{"status": "UNROUTED", "source": "shop"}, "dry_run": true}
+	var plan client.JobPlan
+	if i.call(t, http.MethodPost, "/jobs", job, &plan); plan.Deliveries != 0 {
+		t.Errorf("a job would replay %+v, want nothing", plan)
+	}
+	i.call(t, http.MethodPatch, "/handlers/large", map[string]any{"expression": "has(body.total) || has(body.amount)"}, nil)
+	job["dry_run"] = false
+	id := makeJob(t, i, job)
+	eventually(t, "the job is done", func() bool { return readJob(t, i, id).Status == client.JobDone })
+	if got := fmt.Sprint(handlersOf(small), handlersOf(odd)); got != "[large] [large]" || readJob(t, i, id).Moved != 2 {
+		t.Errorf("after the job the messages are at %s, and it moved %d, want 2", got, readJob(t, i, id).Moved)
+	}
+	if s, _ := story(odd); !tells(s, "undecided", "amount") || !tells(s, "replayed", "") {
+		t.Errorf("the failure of then is forgotten: %+v", s.Events)
+	}
+	i.call(t, http.MethodPatch, "/handlers/large", map[string]any{"expression": ""}, nil)
+	if m := post("m4", "no JSON", 200); len(handlersOf(m)) != 1 {
+		t.Error("without its expression a handler doesn't get everything")
+	}
+	w.checkClean(t)
+}
+
+// TestTrySubscription: what an expression would do is seen before it is saved, and it shows nobody what the API hides.
+func TestTrySubscription(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "bank", "provider": "none"}, nil)
+	for n, body := range []string{`{"amount": 1}`, `{"amount": 2}`, `{}`} {
+		status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m", n), []byte(body))
+		if status != http.StatusOK {
+			t.Fatal(status, err)
+		}
+	}
+	try := func(body map[string]any) string {
+		t.Helper()
+		var tried client.TriedSubscription
+		i.call(t, http.MethodPost, "/handlers/try", body, &tried)
+		text := fmt.Sprint(tried.Matched, tried.Unmatched, tried.Failed)
+		for _, m := range tried.Items {
+			text += " " + string(m.Result)
+			if m.Reason != nil {
+				text += " (" + *m.Reason + ")"
+			}
+		}
+		return text
+	}
+	for _, test := range []struct {
+		body map[string]any
+		want string
+	}{
+		{map[string]any{"expression": "body.amount > 1"}, "1 1 1 failed (its expression fails: no such key: amount) matched unmatched (its expression says no)"},
+		{map[string]any{"expression": "body.amount > 1", "limit": 1}, "0 0 1 failed (its expression fails: no such key: amount)"},
+		{map[string]any{"message_types": []string{"refund*"}, "limit": 1}, `0 1 0 unmatched (it doesn't subscribe to the type "paid")`},
+		{map[string]any{"sources": []string{"bank"}}, "0 0 0"},
+		{map[string]any{}, "3 0 0 matched matched matched"},
+		// The source's settings name it as that of the signature.
+		{map[string]any{"expression": `"X-Signature" in headers`, "limit": 1}, "0 1 0 unmatched (its expression says no)"},
+		{map[string]any{"expression": `headers["x-type"] == "paid"`, "limit": 1}, "1 0 0 matched"},
+	} {
+		if got := try(test.body); got != test.want {
+			t.Errorf("try %v = %s, want %s", test.body, got, test.want)
+		}
+	}
+	if out := i.command(t, 0, "handlers", "try", "body.amount > 1", "--source", "shop", "--type", "pai?"); !strings.Contains(out, "1 matched, 1 unmatched, 1 failed") {
+		t.Errorf("handlers try:\n%s", out)
+	}
+	// A name that is also a path stays one.
+	registerHandler(t, i, "try", "http://127.0.0.1:9", map[string]any{"expression": "body.amount > 1"})
+	if out := i.command(t, 0, "handlers", "get", "try", "--json"); !strings.Contains(out, "body.amount") {
+		t.Errorf("the handler try:\n%s", out)
+	}
+	i.command(t, 0, "handlers", "change", "try", "--expression", "")
+	i.command(t, exitUsage, "handlers", "change", "try", "--expression", "body.amount >")
+
+	// A token for some sources tries it on those alone.
+	var made client.CreatedToken
+	i.call(t, http.MethodPost, "/tokens", map[string]any{"name": "banker", "role": "operate", "sources": []string{"bank"}}, &made)
+	i.token = made.Secret
+	if got := try(map[string]any{}); got != "0 0 0" {
+		t.Errorf("with a token for another source: %s", got)
+	}
+	i.command(t, exitUsage, "handlers", "try", "--source", "shop")
+}
+
+// TestExpressionOfAPager: whoever wants to hear of one handler only says so, and what nobody wants to hear is not kept.
+func TestExpressionOfAPager(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	pager := newDownstream(t, nil)
+	down := newDownstream(t, func(rw http.ResponseWriter, _ *http.Request, _ []byte) { rw.WriteHeader(http.StatusTeapot) })
+	registerHandler(t, i, "pager", pager.URL, map[string]any{
+		"sources": []string{"inboxd"}, "message_types": []string{"delivery.*"}, "expression": `body.handler == "books"`,
+	})
+	for _, name := range []string{"books", "stock"} {
+		registerHandler(t, i, name, down.URL, map[string]any{"permanent_statuses": []int{http.StatusTeapot}})
+	}
+	i.post(t, "order 1")
+	eventually(t, "both are parked", func() bool {
+		return w.count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 2
+	})
+	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'delivery.parked'`); n != 1 {
+		t.Errorf("%d notices are stored, want that of books alone", n)
+	}
+	eventually(t, "the pager was told", func() bool { return pager.distinct() == 1 })
+}
+
+// TestSearchByExpression: messages are found by what an expression says of them, and the answer tells on which it
+// failed.
+func TestSearchByExpression(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	for n, body := range []string{`{"data": {"amount": 900}}`, `{"data": {"amount": 1200}}`, `{"data": {}}`} {
+		status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m", n), []byte(body))
+		if status != http.StatusOK {
+			t.Fatal(status, err)
+		}
+	}
+	for _, test := range []struct{ expression, found, failure string }{
+		{"body.data.amount > 1000", "m1", "no such key: amount"},
+		{"has(body.data.amount)", "m1 m0", ""},
+		{"body.data.amuont > 1000", "", "no such key: amuont"},
+		{`"X-Signature" in headers`, "", ""}, // as elsewhere, nobody finds out a signature
+	} {
+		var page client.MessageList
+		i.call(t, http.MethodGet, "/messages?expression="+url.QueryEscape(test.expression), nil, &page)
+		var found []string
+		for _, m := range page.Items {
+			found = append(found, m.MessageID)
+		}
+		failure := ""
+		if page.Searched.Failure != nil {
+			failure = *page.Searched.Failure
+		}
+		if strings.Join(found, " ") != test.found || failure != test.failure || page.Searched.Messages != 3 {
+			t.Errorf("%s finds %q, searched %+v with the failure %q; want %q and %q",
+				test.expression, found, page.Searched, failure, test.found, test.failure)
+		}
+	}
+	// A page tells of its own messages alone, and the next one of the rest.
+	var first, rest client.MessageList
+	query := "/messages?order=asc&limit=1&expression=" + url.QueryEscape("body.data.amount < 1000")
+	i.call(t, http.MethodGet, query, nil, &first)
+	i.call(t, http.MethodGet, query+"&cursor="+*first.Next, nil, &rest)
+	if first.Searched.Failed != 0 || first.Searched.Failure != nil || rest.Searched.Failed != 1 {
+		t.Errorf("the pages have searched %+v and %+v", first.Searched, rest.Searched)
+	}
+	var out, told strings.Builder
+	list := []string{
+		"messages", "list", "--expression", "body.data.amount > 1000", "--text", "DATA",
+		"--url", i.admin, "--token", i.token,
+	}
+	status := program.Run(t.Context(), list, &out, &told, nil)
+	const want = "Searched 3 messages.\nThe expression failed on 1 of them, on the first with: no such key: amount\n"
+	if status != 0 || told.String() != want ||
+		!strings.Contains(out.String(), "m1") || strings.Contains(out.String(), "m0") {
+		t.Errorf("messages list ended with %d:\n%s%s", status, out.String(), told.String())
+	}
+	i.command(t, exitUsage, "messages", "list", "--where", "body.data.amount >")
+}

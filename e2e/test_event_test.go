@@ -1,0 +1,118 @@
+package e2e
+
+import (
+	"encoding/json"
+	"net/http"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// TestTestEvent: a test event takes the way of a provider's request, whatever the source asks of its senders, and
+// reaches the handler. What can't be sent is told with the reason.
+func TestTestEvent(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	taker := newDownstream(t, nil)
+	test := func(source string, in any) (tested client.SourceTested) {
+		t.Helper()
+		i.call(t, http.MethodPost, "/sources/"+source+"/test", in, &tested)
+		return tested
+	}
+
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "guarded", "provider": "stripe", "secrets": []string{"whsec_real"},
+		"access": map[string]any{
+			"networks": []string{"192.0.2.0/24"}, "path_token": "0123456789abcdefgh", "username": "me", "password": "pass",
+		},
+	}, nil)
+	registerHandler(t, i, "books", taker.URL, map[string]any{"sources": []string{"guarded"}})
+	tested := test("guarded", map[string]any{"message_type": "charge.refunded", "reason": "a new secret"})
+	if tested.Result != client.TestStored || len(tested.Messages) != 1 || tested.ResponseStatus != http.StatusOK {
+		t.Fatalf("a test event = %+v, want it stored", tested)
+	}
+	eventually(t, "the handler gets the test event", func() bool {
+		return w.count(t, `SELECT count(*) FROM outcome AS o JOIN inbox_message AS m USING (id)
+WHERE o.result = 'DONE' AND m.message_type = 'charge.refunded' AND m.id = $1::text::bigint`, tested.Messages[0]) == 1
+	})
+	if n := w.count(t, `SELECT count(*) FROM audit WHERE action = 'source.test' AND reason = 'a new secret'`); n != 1 {
+		t.Errorf("the audit has %d entries of it, want 1", n)
+	}
+
+	// A provider that signs its URL, and secrets that are made up.
+	for _, provider := range []string{"hubspot", "github", "twilio", "discord"} {
+		var made client.Source
+		i.call(t, http.MethodPost, "/sources",
+			map[string]any{"name": provider, "provider": provider, "mock": true}, &made)
+		if tested := test(provider, nil); tested.Result != client.TestStored {
+			t.Errorf("a test event of %s = %+v, want it stored", provider, tested)
+		}
+	}
+
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "slow", "provider": "none", "rate_limit": 0.0001, "rate_burst": 1,
+	}, nil)
+	test("slow", nil)
+	if tested := test("slow", nil); tested.Result != client.TestRefused || tested.RefusedFor == nil ||
+		*tested.RefusedFor != "rate_limited" || tested.ResponseStatus != http.StatusServiceUnavailable {
+		t.Errorf("a test event beyond the rate limit = %+v", tested)
+	}
+
+	key := strings.Repeat("9f5d1c1f", 8) // a public one
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "public", "provider": "discord", "secrets": []string{key},
+	}, nil)
+	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "off", "provider": "none", "enabled": false}, nil)
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "events", "provider": "outbox", "secrets": []string{"postgres://127.0.0.1:1/nothing"},
+	}, nil)
+	idle := w.start(t, func(c *gateway.Config) { c.Settings.Roles = []string{"admin"} })
+	for _, refused := range []struct {
+		at        *instance
+		name, why string
+	}{
+		{i, "public", "private key"},
+		{i, "off", "disabled"},
+		{i, "events", "INSERT INTO outbox_task"},
+		{idle, "guarded", "role ingest"},
+	} {
+		status, err := (operators{url: refused.at.admin, token: refused.at.token}).call(
+			t.Context(), http.MethodPost, "/sources/"+refused.name+"/test", nil, nil)
+		if status != http.StatusConflict || !strings.Contains(err.Error(), refused.why) {
+			t.Errorf("a test event of %s = %d %v, want 409 with %q", refused.name, status, err, refused.why)
+		}
+	}
+
+	if text := i.command(t, 0, "sources", "test", "github"); !strings.HasPrefix(text, "stored as message ") {
+		t.Errorf("the command says %q", text)
+	}
+}
+
+// TestProvidersOfAPI: the list is small, and one provider is what `inboxd providers show` has.
+func TestProvidersOfAPI(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t, func(c *gateway.Config) { c.Settings.PublicURL = "https://hooks.example.com/" })
+	var list client.ProviderList
+	i.call(t, http.MethodGet, "/providers", nil, &list)
+	if text, _ := json.Marshal(list); len(text) > 16<<10 || list.URLPrefix == nil ||
+		*list.URLPrefix != "https://hooks.example.com/in/" {
+		t.Errorf("the list has %d bytes, its URL prefix is %v", len(text), list.URLPrefix)
+	}
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, entry := range list.Items {
+		var shown providers.Provider
+		i.call(t, http.MethodGet, "/providers/"+entry.Name, nil, &shown)
+		if want, _ := catalog.Provider(entry.Name); !reflect.DeepEqual(&shown, want) {
+			t.Errorf("%s is\n%+v, want\n%+v", entry.Name, shown, want)
+		}
+	}
+}

@@ -1,0 +1,201 @@
+package e2e
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/postgres/pgtest"
+)
+
+// What schema21.sql and outbox.sql were made with. The build of ab11f52, whose schema is 21, filled them: each table
+// has rows, deliveries and outcomes of every status, tasks of an outbox too.
+const (
+	upgradeStripeSecret = "whsec_upgrade"
+	upgradeAdmin        = "inboxd_qgXE5xR4Ndd_2qvm_l4OTuc0bTh7tjI2gD3DXEG0gQY"
+	upgradeReader       = "inboxd_43SdgUentpjjb4wvo6TPOKgFKUljQdatc1O2gBibD1k" // for shop* and books
+	upgradeParcels      = "/in/parcels/RVNBZBRMPQ2J7PZWMY44XR22GG"             // carrier, pass-word-1
+	upgradeHandlers     = "http://127.0.0.1:19000"                             // where its handlers were
+)
+
+// restoreDump makes the database at url be the one that was dumped.
+func restoreDump(t *testing.T, url, file string) {
+	t.Helper()
+	dump, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A connection of its own: a dump changes the settings of its session.
+	conn, err := pgx.Connect(t.Context(), url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = conn.Close(context.WithoutCancel(t.Context())) }()
+	statements := "DROP SCHEMA public CASCADE; CREATE SCHEMA public; " + string(dump)
+	if _, err := conn.PgConn().Exec(t.Context(), statements).ReadAll(); err != nil {
+		t.Fatalf("restore %s: %v", file, err)
+	}
+}
+
+// tableRows returns each row of each table as JSON, but for goose's own and the partitions of others.
+func tableRows(t *testing.T, pool *pgxpool.Pool) map[string][]string {
+	t.Helper()
+	names, _ := pool.Query(t.Context(), `
+SELECT relname::text FROM pg_class
+WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition
+  AND relname <> 'goose_db_version'`)
+	tables, err := pgx.CollectRows(names, pgx.RowTo[string])
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := make(map[string][]string, len(tables))
+	for _, table := range tables {
+		found, _ := pool.Query(t.Context(), `SELECT to_jsonb(t)::text FROM `+pgx.Identifier{table}.Sanitize()+` AS t`)
+		if rows[table], err = pgx.CollectRows(found, pgx.RowTo[string]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return rows
+}
+
+// migrateDump restores a dump, migrates it, and checks that each row still says what it did. It returns the database's
+// URL and the rows of before. Each table must have rows, except those that are named.
+func migrateDump(t *testing.T, file string, empty ...string) (string, map[string][]string) {
+	t.Helper()
+	url := pgtest.New(t).URL
+	restoreDump(t, url, file)
+	pool, err := pgxpool.New(t.Context(), url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pool.Close()
+	before := tableRows(t, pool)
+	if err := postgres.Migrate(t.Context(), url); err != nil {
+		t.Fatalf("Migrate = %v", err)
+	}
+	for table, rows := range before {
+		if len(rows) == 0 && !slices.Contains(empty, table) {
+			t.Errorf("the dump has no row of %s", table)
+		}
+		var lost []string
+		query := `
+SELECT was FROM unnest($1::jsonb[]) AS was
+WHERE NOT EXISTS (SELECT FROM ` + pgx.Identifier{table}.Sanitize() + ` AS t WHERE to_jsonb(t) @> was)`
+		found, _ := pool.Query(t.Context(), query, rows)
+		if lost, err = pgx.CollectRows(found, pgx.RowTo[string]); err != nil || len(lost) > 0 {
+			t.Errorf("%d of %d rows of %s are not as they were: %v", len(lost), len(rows), table, err)
+			t.Log(strings.Join(lost, "\n"))
+		}
+	}
+	return url, before
+}
+
+// TestUpgrade: a database that the build of schema 21 filled opens whole. Migrations leave what its rows say, its
+// sources, handlers and tokens work as they did, and its unfinished work is finished.
+func TestUpgrade(t *testing.T) {
+	t.Parallel()
+	url, before := migrateDump(t, "testdata/upgrade/schema21.sql")
+	shop := pgtest.New(t).URL
+	restoreDump(t, shop, "testdata/upgrade/outbox.sql")
+
+	books := newDownstream(t, nil)
+	w := worldAt(t, url)
+	w.exec(t, `UPDATE handler SET url = replace(url, $1, $2)`, upgradeHandlers, books.URL)
+	i := w.start(t)
+	w.checkClean(t)
+
+	for _, path := range []string{
+		"/messages", "/deliveries", "/attempts", "/outcomes", "/quarantine", "/jobs", "/audit", "/sources", "/handlers",
+		"/tokens", "/stats", "/system", "/stats/history", "/quarantine/reasons", "/messages?text=evt",
+	} {
+		var answer any
+		i.call(t, http.MethodGet, path, nil, &answer)
+	}
+	// What was parked before has its cause from the ledger.
+	var parked client.ParkedCauseList
+	i.call(t, http.MethodGet, "/parked", nil, &parked)
+	if len(parked.Items) == 0 {
+		t.Error("nothing is parked")
+	}
+	for _, cause := range parked.Items {
+		if cause.LastErrorClass == string(inbox.ClassUnknown) {
+			t.Errorf("the cause of what is parked at %s is unknown: %s", cause.Handler, cause.LastError)
+		}
+	}
+	for _, m := range before["inbox_message"] {
+		var message struct{ ID json.Number }
+		if err := json.Unmarshal([]byte(m), &message); err != nil {
+			t.Fatal(err)
+		}
+		var timeline client.Timeline
+		i.call(t, http.MethodGet, "/messages/"+message.ID.String()+"/timeline", nil, &timeline)
+	}
+	admin, reader := *i, *i
+	admin.token, reader.token = upgradeAdmin, upgradeReader
+	admin.call(t, http.MethodGet, "/handlers/failing", nil, nil)
+	reader.call(t, http.MethodGet, "/handlers/books", nil, nil)
+	outsider := operators{url: i.admin, token: upgradeReader}
+	if _, err := outsider.call(t.Context(), http.MethodGet, "/handlers/failing", nil, nil); err == nil {
+		t.Error("a token for one handler sees another one")
+	}
+
+	// What the providers send again is known, and what they send anew is taken.
+	body := []byte(`{"id": "evt_1", "object": "event", "created": 1766300000, "type": "charge.captured"` +
+		`, "data": {"object": {"id": "ch_1"}}}`)
+	post := func(path string, body []byte, header http.Header) http.Header {
+		t.Helper()
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+path, strings.NewReader(string(body)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Header = header
+		response, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+		_, _ = io.Copy(io.Discard, response.Body)
+		if response.StatusCode != http.StatusOK {
+			t.Errorf("POST %s: %s, want 200", path, response.Status)
+		}
+		return response.Header
+	}
+	signature := stripeSignature(upgradeStripeSecret, time.Now(), body)
+	again := post("/in/shop", body, http.Header{"Stripe-Signature": {signature}})
+	if again.Get("Inbox-Duplicate") != "true" {
+		t.Error("an event that was there before the upgrade is not recognised")
+	}
+	if n := i.metric(t, `inboxd_messages_duplicate_total{body="same",source="shop"}`); n != 1 {
+		t.Errorf("%v events are the same as before the upgrade, want 1", n)
+	}
+	carrier := http.Header{"Content-Type": {"application/json"}}
+	r := http.Request{Header: carrier}
+	r.SetBasicAuth("carrier", "pass-word-1")
+	post(upgradeParcels, []byte(`{"parcel":4}`), carrier)
+
+	// Whatever was under way, waiting or parked comes to its end, and the events of the outbox come out.
+	i.call(t, http.MethodPatch, "/sources/orders", map[string]any{"secrets": []string{shop}}, nil)
+	i.call(t, http.MethodPost, "/jobs", map[string]any{"action": "retry", "filter": map[string]any{"all": true}}, nil)
+	i.call(t, http.MethodPost, "/handlers/idle/resume", nil, nil)
+	eventually(t, "all deliveries are done", func() bool {
+		w.exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED' AND next_retry_time > now()`)
+		return w.count(t, `SELECT count(*) FROM delivery`) == 0
+	})
+	eventually(t, "the outbox's events are messages", func() bool {
+		return w.count(t, `
+SELECT count(*) FROM inbox_message AS m JOIN source AS s ON s.id = m.source_id WHERE s.name = 'orders'`) == 7
+	})
+	w.checkClean(t)
+}
