@@ -111,8 +111,8 @@ cd /; complete -C 'inboxd sources create x --secret-file et'`,
 			}
 			want := map[string][]string{
 				"bash": {"PROCESSING", "PENDING", "pause", "ping", "shop", "complete -o default -F _inboxd inboxd"},
-				"zsh":  {"compdef _inboxd inboxd", "pause:Pause deliveries to a handler; its backlog is kept.", "shop:", "files"},
-				"fish": {"pause\tPause deliveries to a handler; its backlog is kept.", "shop", "--status=PENDING", "etc/"},
+				"zsh":  {"compdef _inboxd inboxd", "pause:" + pauseHelp, "shop:", "files"},
+				"fish": {"pause\t" + pauseHelp, "shop", "--status=PENDING", "etc/"},
 			}[shell]
 			lines := strings.Split(string(text), "\n")
 			for _, line := range want {
@@ -127,3 +127,6 @@ cd /; complete -C 'inboxd sources create x --secret-file et'`,
 		t.Errorf("completion csh ended with %d", status)
 	}
 }
+
+// pauseHelp is the help text of inboxd handlers pause, which shells show next to the completion.
+const pauseHelp = "Pause deliveries to a handler. Its messages stay queued until you resume it."

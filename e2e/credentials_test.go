@@ -159,7 +159,7 @@ func TestCredentialsThroughTheGateway(t *testing.T) {
 	for _, reference := range []string{
 		"file:" + refs + "/nowhere", "file:" + outside, "file:" + refs + "/../outside", "file:" + refs + "/inner/x", "file:" + refs, "env:PATH",
 	} {
-		want := "is not among --credential-refs"
+		want := "is not allowed by --credential-refs"
 		if strings.HasSuffix(reference, "nowhere") {
 			want = "can't be read"
 		}

@@ -38,7 +38,7 @@ func TestNamedByTheProvider(t *testing.T) {
 		{"messages timeline evt_1", 0, "received"},
 		{"replay evt_1 --dry-run", exitConflict, "At books it is PENDING"},
 		{"deliveries retry evt_1", exitConflict, "is FAILED or parked"},
-		{"messages get evt_both", exitConflict, "have the id evt_both; type the number of one instead:\nID "},
+		{"messages get evt_both", exitConflict, "have the id evt_both; use one of these numbers instead:\nID "},
 		{"messages get evt_2", exitNotFound, `There is no message "evt_2"`},
 	} {
 		status, out, refused := run(t, append(strings.Fields(test.words), "--api", i.admin, "--token", i.token)...)

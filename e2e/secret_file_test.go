@@ -97,7 +97,7 @@ func TestSecretsAsTheyAreSaved(t *testing.T) {
 	}
 	zip := save("zip", "PK\x03\x04\x00\xff")
 	_, complaint := i.say(t, 1, "sources", "create", "other", "--provider", "stripe", "--secret-file", zip)
-	if !strings.Contains(complaint, "not text in UTF-8") {
+	if !strings.Contains(complaint, "not UTF-8 text") {
 		t.Errorf("a file that is no text: %s", complaint)
 	}
 	_, complaint = i.say(t, 1, "sources", "create", "other", "--provider", "hmac", "--settings", "{\n “signature”: 1}")

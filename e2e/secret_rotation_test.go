@@ -55,7 +55,7 @@ func TestSecretCommands(t *testing.T) {
 	i.command(t, 0, "handlers", "create", "books", "--to", handler.URL, "--source", "*", "--credentials-file", file(`{"bearer": "from-a-file"}`))
 	i.command(t, 0, "handlers", "ping", "books")
 	out := i.command(t, 0, "handlers", "secrets", "rotate", "books")
-	if !strings.Contains(out, "shown this once: whsec_") {
+	if !strings.Contains(out, "(shown only once): whsec_") {
 		t.Errorf("handlers secrets rotate:\n%s", out)
 	}
 	signing := ids("handlers", "secrets", "list", "books")

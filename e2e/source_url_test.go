@@ -16,7 +16,7 @@ func TestURLForTheProvider(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	here := w.start(t)
-	shown := regexp.MustCompile(`(?m)^Enter at its provider: (.*)$`)
+	shown := regexp.MustCompile(`(?m)^Enter this URL at the provider: (.*)$`)
 	urlIn := func(text string) string {
 		t.Helper()
 		found := shown.FindStringSubmatch(text)
@@ -42,7 +42,7 @@ func TestURLForTheProvider(t *testing.T) {
 	}
 	made := here.command(t, 0, "sources", "create", "plain", "--provider", "none")
 	takes(urlIn(made))
-	if !strings.Contains(made, "Only this machine reaches it") {
+	if !strings.Contains(made, "Only this machine can reach this URL") {
 		t.Errorf("nothing is said of loopback:\n%s", made)
 	}
 	secret := here.command(t, 0, "sources", "create", "secret", "--provider", "none", "--new-path-token")

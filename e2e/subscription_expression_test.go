@@ -245,7 +245,7 @@ func TestSearchByExpression(t *testing.T) {
 		"--url", i.admin, "--token", i.token,
 	}
 	status := program.Run(t.Context(), list, &out, &told, nil)
-	const want = "Searched 3 messages.\nThe expression failed on 1 of them, on the first with: no such key: amount\n"
+	const want = "Searched 3 messages.\nThe expression failed on 1 of them. First error: no such key: amount\n"
 	if status != 0 || told.String() != want ||
 		!strings.Contains(out.String(), "m1") || strings.Contains(out.String(), "m0") {
 		t.Errorf("messages list ended with %d:\n%s%s", status, out.String(), told.String())

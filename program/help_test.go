@@ -56,18 +56,22 @@ func TestOneCommandIsRead(t *testing.T) {
 
 func TestHelp(t *testing.T) {
 	t.Parallel()
+	const serveRow = "  serve    Run the server that receives and delivers webhooks."
 	for _, test := range []struct {
 		words   string
 		status  int
 		out     []string // lines
 		refused []string
 	}{
-		{words: "", status: 2, refused: []string{"Run inboxd:", "  serve    Run the gateway.", "Benchmarks:"}},
-		{words: "help", out: []string{"Run inboxd:", "  serve    Run the gateway.", "Benchmarks:"}},
+		{words: "", status: 2, refused: []string{"Run inboxd:", serveRow, "Benchmarks:"}},
+		{words: "help", out: []string{"Run inboxd:", serveRow, "Benchmarks:"}},
 		{words: "--help", out: []string{"Run inboxd:"}},
 		{words: "--version", out: []string{"inboxd " + buildVersion()}},
 		{words: "sources", status: 2, refused: []string{"Usage: inboxd sources COMMAND"}},
-		{words: "help sources", out: []string{"  secrets add NAME            Add a secret; the others stay."}},
+		{words: "help sources", out: []string{
+			"  secrets add NAME            Add a secret to a source. Its other secrets stay",
+			strings.Repeat(" ", 30) + "valid.",
+		}},
 		{words: "help sources create", out: []string{
 			"Usage: inboxd sources create NAME --provider=SHEET [flags]",
 			"  inboxd sources create shop --provider stripe --secret-file secret.txt",
@@ -75,7 +79,9 @@ func TestHelp(t *testing.T) {
 		{words: "handlers create --help", out: []string{
 			"  --timeout=D             Timeout of one attempt, such as 30s. (default 30s)",
 		}},
-		{words: "help messages list", out: []string{"  --limit=N           Maximum number of items. (default 50)"}},
+		{words: "help messages list", out: []string{
+			"  --limit=N           Maximum number of items to list. (default 50)",
+		}},
 		{words: "help sorces", status: 2, refused: []string{
 			`inboxd: there is no command "inboxd sorces"`, "Did you mean sources?",
 		}},
