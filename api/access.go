@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/internal/network"
 )
 
-// setAccess lays what is given over who may send to the source.
+// setAccess applies the access fields of a request to the source. Omitted fields stay unchanged.
 func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.Time) error {
 	if in == nil {
 		return nil
@@ -18,7 +18,7 @@ func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.T
 	if in.Networks != nil {
 		source.Networks = make([]netip.Prefix, len(*in.Networks))
 		for i, text := range *in.Networks {
-			source.Networks[i], _ = network.Parse(text) // it was validated
+			source.Networks[i], _ = network.Parse(text) // already validated
 		}
 	}
 	drop := func(basic bool) {
@@ -30,7 +30,8 @@ func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.T
 		}
 		source.AccessKeys = inbox.ReplaceAccessKey(source.AccessKeys, key, now, duration(or(in.Overlap, defaultOverlap)))
 		if len(source.AccessKeys) > maxSecrets {
-			return conflict("There are %d path tokens and passwords already that still hold, which is the most. Replace one with the overlap 0s.", maxSecrets)
+			return conflict("The source already has the maximum of %d valid path tokens and passwords. "+
+				"Set overlap to 0s to expire the old values immediately.", maxSecrets)
 		}
 		return nil
 	}
@@ -44,9 +45,9 @@ func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.T
 	}
 	switch username := or(in.Username, ""); {
 	case username == "" && in.Password != nil:
-		return invalid("access.username", "is needed with a password")
+		return invalid("access.username", "is required with a password")
 	case username != "" && in.Password == nil:
-		return invalid("access.password", "is needed with a username")
+		return invalid("access.password", "is required with a username")
 	case username != "":
 		return replace("access.password", inbox.AccessKey{Username: username, Secret: inbox.Secret(*in.Password)})
 	case in.Username != nil:
@@ -55,7 +56,7 @@ func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.T
 	return nil
 }
 
-// showAccess shows what is no secret.
+// showAccess returns the source's access restrictions without their secrets.
 func showAccess(s *inbox.Source) ShownAccess {
 	username, _ := s.BasicAuth()
 	shown := ShownAccess{Networks: make([]string, len(s.Networks)), PathToken: s.PathToken() != "", Username: orNil(username)}

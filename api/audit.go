@@ -8,12 +8,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// AuditStore tells what operators did.
+// AuditStore reads the audit log.
 type AuditStore interface {
 	ListAudit(ctx context.Context, f inbox.AuditFilter, after int64, limit int) (inbox.AuditPage, error)
 }
 
-// ListAudit implements the operation.
+// ListAudit handles GET /audit.
 func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) (ListAuditResponseObject, error) {
 	p := request.Params
 	f := inbox.AuditFilter{
@@ -26,7 +26,7 @@ func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) 
 	var err error
 	if p.Message != nil {
 		if f.Message, err = messageNumber(*p.Message); err != nil {
-			return nil, invalid("message", "must be a message's number")
+			return nil, invalid("message", "must be a message number")
 		}
 	}
 	if f.Job, err = s.jobFilter(ctx, p.Job); err != nil {
@@ -41,7 +41,7 @@ func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) 
 			return nil, err
 		}
 		if after, err = strconv.ParseInt(position, 10, 64); err != nil || after <= 0 {
-			return nil, badCursor("isn't a cursor of this server")
+			return nil, badCursor("isn't a valid cursor; use the next value of the previous page")
 		}
 	}
 	page, err := s.cfg.Store.ListAudit(ctx, f, after, or(p.Limit, defaultLimit))

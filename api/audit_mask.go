@@ -8,8 +8,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// maskAudited hides the secrets in the URLs of a source or a handler that an earlier release wrote to the audit, whose
-// rows can't be changed. Any other document is returned as it is.
+// maskAudited masks the secrets in the URLs of an audited source or handler. An earlier release wrote them unmasked,
+// and audit rows can't be modified. Other documents are returned unchanged.
 func maskAudited(document json.RawMessage) json.RawMessage {
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(document, &fields) != nil {
@@ -17,11 +17,11 @@ func maskAudited(document json.RawMessage) json.RawMessage {
 	}
 	changed := false
 	set := func(name string, value any) {
-		fields[name], _ = json.Marshal(value) // texts always fit
+		fields[name], _ = json.Marshal(value) // strings always marshal
 		changed = true
 	}
 	var kinds []string
-	_ = json.Unmarshal(fields["credentials"], &kinds) // none if it is missing
+	_ = json.Unmarshal(fields["credentials"], &kinds) // kinds stays empty if the field is missing
 	var credentials *inbox.Credentials
 	if slices.ContainsFunc(kinds, func(kind string) bool { return strings.HasPrefix(kind, "basic ") }) {
 		credentials = &inbox.Credentials{Basic: &inbox.BasicCredential{}}
@@ -33,7 +33,7 @@ func maskAudited(document json.RawMessage) json.RawMessage {
 		}
 	}
 	for i, kind := range kinds {
-		words := strings.Split(kind, " ") // as in: oauth2 CLIENT at URL (new)
+		words := strings.Split(kind, " ") // for example: oauth2 CLIENT at URL (new)
 		for n, word := range words {
 			words[n] = inbox.MaskURL(word, nil)
 		}
@@ -42,7 +42,7 @@ func maskAudited(document json.RawMessage) json.RawMessage {
 		}
 	}
 	if changed {
-		document, _ = json.Marshal(fields) // each field is JSON
+		document, _ = json.Marshal(fields) // every field is valid JSON
 	}
 	return document
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ListBlockedKeys implements the operation.
+// ListBlockedKeys handles GET /handlers/{name}/blocked.
 func (s *server) ListBlockedKeys(ctx context.Context, request ListBlockedKeysRequestObject) (ListBlockedKeysResponseObject, error) {
 	after, err := parseLaneCursor(request.Name, request.Params.Cursor)
 	if err != nil {
@@ -48,7 +48,7 @@ func parseLaneCursor(handler string, text *string) (after inbox.Lane, err error)
 	source, key, _ := strings.Cut(position, " ")
 	after.OrderingKey = key
 	if after.SourceID, err = strconv.ParseInt(source, 10, 64); err != nil || key == "" || !utf8.ValidString(key) || strings.Contains(key, "\x00") {
-		return after, badCursor("isn't a cursor of this server")
+		return after, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	return after, nil
 }

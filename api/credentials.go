@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// toCredentials returns nil for an object without a field: none.
+// toCredentials converts the credentials of a request. It returns nil for an empty object.
 func toCredentials(in *Credentials) *inbox.Credentials {
 	if in == nil {
 		return nil
@@ -43,18 +43,19 @@ func toCredentials(in *Credentials) *inbox.Credentials {
 	return c
 }
 
-// checkHandler refuses a handler that nothing could be sent to.
+// checkHandler refuses a handler whose secrets, credentials or URL can't be used for deliveries.
 func (s *server) checkHandler(h *inbox.Handler) error {
 	return orInvalid(s.cfg.Checker.CheckHandler(h))
 }
 
-// credentialsNotMoved refuses a change that takes credentials elsewhere. Else whoever may change a URL could have them
-// sent to a place of his own.
+// credentialsNotMoved is the error for a URL change that would reuse the stored credentials. Without this rule, a
+// caller who may change the URL could obtain the credentials by pointing the URL at their own server.
 func credentialsNotMoved(what string) error {
-	return invalid("credentials", "must be given again, since the "+what+" changes; {} takes them away")
+	return invalid("credentials", "must be given again, since the "+what+" changes; send {} to remove them")
 }
 
-// orInvalid turns the error of a check, or several joined ones, into a problem, with the fields if they are known.
+// orInvalid converts a validation error, or several joined errors, into a 422 problem. The problem lists the fields if
+// every error names one.
 func orInvalid(err error) error {
 	if err == nil {
 		return nil
@@ -77,7 +78,8 @@ func orInvalid(err error) error {
 	return &apiError{kind: ProblemInvalid, fields: fields}
 }
 
-// showCredentials shows what is no secret: names, users, and of the certificate whose it is and until when.
+// showCredentials returns the parts of the credentials that aren't secret: header names, usernames, and the subject
+// and expiry of the certificate.
 func (s *server) showCredentials(h *inbox.Handler) *ShownCredentials {
 	c := h.Credentials
 	if c.Empty() {

@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// maxPasted is the longest body that a command has in itself. A longer one comes from a file.
+// maxPasted is the size of the largest body that is included in a command. A larger body is read from a file.
 const maxPasted = 64 << 10
 
-// curlCommand returns a command for sh or fish that sends the request. It can be pasted whatever strangers have put
-// into the headers and the body: see quoteShell. file has the body if that is too long to be pasted.
+// curlCommand returns a command for sh or fish that sends the request. The command is safe to paste, even if the
+// headers and the body are hostile; see quoteShell. A body larger than maxPasted is read from file.
 func curlCommand(url string, headers []Header, body []byte, file string) string {
 	const next = " \\\n  "
 	var text strings.Builder
@@ -30,18 +30,18 @@ func curlCommand(url string, headers []Header, body []byte, file string) string 
 		typed = typed || h.Name == "Content-Type"
 		line := h.Name + ": " + h.Value
 		if h.Value == "" {
-			line = h.Name + ";" // with a colon curl would leave the header out
+			line = h.Name + ";" // with a colon, curl would omit the header
 		}
 		text.WriteString(next + "--header " + quoteWord(line))
 	}
 	if !typed {
-		text.WriteString(next + "--header 'Content-Type:'") // else curl says that it is a form
+		text.WriteString(next + "--header 'Content-Type:'") // otherwise curl sends a form's content type
 	}
 	text.WriteString(next + "--data-binary " + data + "\n")
 	return text.String()
 }
 
-// quoteWord returns a text, which has neither NUL nor line feed, as one word for a shell.
+// quoteWord quotes text as one shell word. The text must not contain NUL or a line feed.
 func quoteWord(text string) string {
 	quoted, escaped := quoteShell(text)
 	if escaped {
@@ -50,14 +50,14 @@ func quoteWord(text string) string {
 	return quoted
 }
 
-// quotedLine is how many characters of a text stand in a line: a terminal cuts lines of 4,096, and with them a
-// quotation mark, so that the rest would be commands.
+// quotedLine is the maximum number of quoted characters per line. A terminal truncates lines at 4,096 characters. That
+// would drop the closing quote, and the shell would run the rest as commands.
 const quotedLine = 1000
 
-// quoteShell returns a text between single quotation marks, over several lines if it is long. Only what can mean
-// nothing to a shell, its history or a terminal stands there as it is: a control character in what is pasted is a key
-// that is pressed, and in fish a backslash hides the closing mark. With anything else in it the text is escaped for
-// printf %b.
+// quoteShell returns text in single quotes, split over several lines if it is long. Only bytes that have no meaning to
+// a shell, its history expansion or a terminal appear literally: a pasted control character acts as a key press, and
+// in fish a backslash can escape the closing quote. All other bytes are escaped for printf %b, and escaped is then
+// true.
 func quoteShell(text string) (quoted string, escaped bool) {
 	plain := func(b byte) bool { return b >= ' ' && b < 0x7f && b != '\'' && b != '!' && b != '\\' }
 	for i := range len(text) {

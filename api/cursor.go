@@ -11,10 +11,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// A cursor is a position, and the seal of the list and the filter that it belongs to. What the token may see is no
-// part of the filter: it is looked up anew for each page.
+// A cursor contains a position and a seal, which is a hash of the list and the filter. The token's reach isn't part of
+// the seal, because it is looked up again for each page.
 
-// formatCursor writes a position so that nobody is tempted to compute with it.
+// formatCursor encodes a position as an opaque cursor, so that clients don't depend on its format.
 func formatCursor(list string, f inbox.Filter, position inbox.DeliveryID) *string {
 	if position.Message == 0 {
 		return nil
@@ -23,7 +23,7 @@ func formatCursor(list string, f inbox.Filter, position inbox.DeliveryID) *strin
 	return sealCursor(list, f, position.String())
 }
 
-// parseCursor reads a position of the same list with the same filter; another one's is refused.
+// parseCursor decodes a cursor. It refuses a cursor that belongs to another list or filter.
 func parseCursor(list string, f inbox.Filter, text *string) (position inbox.DeliveryID, err error) {
 	if text == nil {
 		return position, nil
@@ -35,12 +35,12 @@ func parseCursor(list string, f inbox.Filter, text *string) (position inbox.Deli
 	}
 	if _, err := fmt.Sscanf(rest, "%d.%d", &position.Message, &position.Handler); err != nil || position.String() != rest ||
 		position.Message <= 0 || position.Message == math.MaxInt64 || position.Handler < 0 {
-		return inbox.DeliveryID{}, badCursor("isn't a cursor of this server")
+		return inbox.DeliveryID{}, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	return position, nil
 }
 
-// cursorSeal tells one list and filter from another; it keeps nobody from making a cursor up.
+// cursorSeal identifies a list and a filter. It detects mistakes, and doesn't protect against forged cursors.
 func cursorSeal(list string, filter any) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %+v", list, filter))
 	return base64.RawURLEncoding.EncodeToString(sum[:6])
@@ -54,14 +54,15 @@ func sealCursor(list string, filter any, position string) *string {
 func openCursor(list string, filter any, text string) (position string, err error) {
 	plain, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
-		return "", badCursor("isn't a cursor of this server")
+		return "", badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	seal, position, ok := strings.Cut(string(plain), " ")
 	if !ok {
-		return "", badCursor("isn't a cursor of this server")
+		return "", badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	if seal != cursorSeal(list, filter) {
-		return "", badCursor("is a foreign cursor: it continues another list, or this one with another filter")
+		return "", badCursor("is a foreign cursor: it belongs to another list or to other filters; repeat the filters " +
+			"of the previous page")
 	}
 	return position, nil
 }
@@ -93,10 +94,10 @@ func parseLedgerCursor(list string, f inbox.LedgerFilter, text *string) (positio
 	}
 	var micro int64
 	_, err = fmt.Sscanf(rest, "%d.%d.%d.%d", &micro, &position.Message, &position.Handler, &position.ClaimSeq)
-	// The largest time of PostgreSQL is far later; this one is the largest that JSON can show.
+	// PostgreSQL accepts later times, but JSON can't represent a year after 9999.
 	position.FinishedAt = time.UnixMicro(micro).UTC()
 	if err != nil || ledgerPosition(position) != rest || micro <= 0 || position.FinishedAt.Year() > 9999 || position.Message <= 0 {
-		return inbox.LedgerPosition{}, badCursor("isn't a cursor of this server")
+		return inbox.LedgerPosition{}, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	return position, nil
 }

@@ -1,5 +1,5 @@
-// Package api is the operators' JSON API: sources, handlers, messages and deliveries. openapi.yaml is its
-// contract; routes, request and response structs are generated from it into gen.go.
+// Package api serves the operators' JSON API for sources, handlers, messages and deliveries. openapi.yaml defines the
+// API. The routes and the request and response structs in gen.go are generated from that file.
 package api
 
 //go:generate go run -modfile=../tools/go.mod github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen -config oapi-codegen.yaml ../openapi.yaml

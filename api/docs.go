@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/internal/docpage"
 )
 
-// docs is openapi.yaml as a page.
+// docs renders openapi.yaml as an HTML page, once.
 var docs = sync.OnceValues(func() (*docpage.Page, error) {
 	return docpage.New(docpage.Config{
 		Document: inboxd.OpenAPI, Source: "openapi.yaml", URL: "$INBOXD_API", Token: "$INBOXD_TOKEN",

@@ -2,7 +2,7 @@ package api
 
 import "github.com/inboxd/inboxd/inbox"
 
-// Needs has the role of each operation, and whether it keeps to scopes.
+// Needs returns each operation's required role, and whether the operation accepts scoped tokens.
 func Needs() (roles map[string]inbox.Role, scoped map[string]bool) {
 	roles, scoped = make(map[string]inbox.Role), make(map[string]bool)
 	for operation, n := range needs {
@@ -11,14 +11,14 @@ func Needs() (roles map[string]inbox.Role, scoped map[string]bool) {
 	return roles, scoped
 }
 
-// Remembered is how many addresses the limit keeps in mind.
+// Remembered returns the number of addresses that the limit tracks.
 func (l *GuessLimit) Remembered() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return len(l.addresses.young) + len(l.addresses.old)
 }
 
-// TailReader is a tailReader.
+// TailReader exposes tailReader to the external tests.
 type TailReader struct{ reader tailReader }
 
 func NewTailReader(store TailStore) *TailReader { return &TailReader{tailReader{store: store}} }

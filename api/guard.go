@@ -15,33 +15,33 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// guard finds out whose requests are.
+// guard authenticates requests by bearer token or session cookie.
 type guard struct {
 	tokens   TokenFinder
-	sessions SessionStore // nil takes bearers only
+	sessions SessionStore // if nil, only bearer tokens are accepted
 	guesses  *GuessLimit
 	log      zerolog.Logger
-	people   *People // nil: none
+	people   *People // nil if OpenID sign-in isn't configured
 	site     site
 	sites    http.CrossOriginProtection
 }
 
-// credential is what a request has shown.
+// credential is the bearer token or session cookie of a request.
 type credential struct {
 	hash    [sha256.Size]byte
-	session bool // it is a cookie's value
+	session bool // true for a session cookie
 	find    func(context.Context, [sha256.Size]byte) (*inbox.OperatorToken, error)
 }
 
 type credentialKey struct{}
 
-// shown returns the credential of a request.
+// shown returns the credential that authenticated the request.
 func shown(ctx context.Context) credential {
 	c, _ := ctx.Value(credentialKey{}).(credential)
 	return c
 }
 
-// token looks again for the token: it may have been revoked meanwhile.
+// token looks up the credential's token. It doesn't cache the result, because a token can be revoked at any time.
 func (c credential) token(ctx context.Context) (*inbox.OperatorToken, error) {
 	if c.find == nil {
 		return nil, inbox.ErrNotFound
@@ -49,7 +49,7 @@ func (c credential) token(ctx context.Context) (*inbox.OperatorToken, error) {
 	return c.find(ctx, c.hash)
 }
 
-// credential reads what a request shows. A bearer comes before a cookie.
+// credential reads the credential from a request. A bearer token takes precedence over a cookie.
 func (g *guard) credential(r *http.Request) (credential, error) {
 	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if text = strings.TrimSpace(text); strings.EqualFold(scheme, "Bearer") && text != "" {
@@ -66,7 +66,8 @@ func (g *guard) credential(r *http.Request) (credential, error) {
 	return credential{hash: sha256.Sum256([]byte(cookie.Value)), session: true, find: g.bySession}, nil
 }
 
-// bySession returns whose session it is, with what a person may do by now.
+// bySession returns the token of a session. A user who signed in with OpenID gets the role that the current settings
+// grant.
 func (g *guard) bySession(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
 	token, err := g.sessions.TokenBySession(ctx, hash)
 	if err == nil && token.Subject != "" {
@@ -75,7 +76,7 @@ func (g *guard) bySession(ctx context.Context, hash [sha256.Size]byte) (*inbox.O
 	return token, err
 }
 
-// tokenOrLink also takes the text of a link that signs in once.
+// tokenOrLink looks up a token, or else a single-use sign-in link.
 func (g *guard) tokenOrLink(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
 	token, err := g.tokens.TokenByHash(ctx, hash)
 	if errors.Is(err, inbox.ErrNotFound) {
@@ -84,12 +85,12 @@ func (g *guard) tokenOrLink(ctx context.Context, hash [sha256.Size]byte) (*inbox
 	return token, err
 }
 
-// unauthorized also says where people can sign in.
+// unauthorized returns a 401 problem that names the OpenID provider, if one is configured.
 func (g *guard) unauthorized(detail string) error {
 	return &apiError{kind: ProblemUnauthorized, detail: detail, signIn: g.people.host()}
 }
 
-// protect lets requests pass that show a valid token.
+// protect is middleware that refuses requests without a valid token.
 func (g *guard) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		shown, err := g.credential(r)
@@ -98,9 +99,9 @@ func (g *guard) protect(next http.Handler) http.Handler {
 			writeError(w, r, g.log, err)
 			return
 		}
-		// A browser sends the cookie whoever wrote the page.
+		// Prevent cross-site request forgery: a browser can attach the cookie to another site's request.
 		if shown.session && g.sites.Check(r) != nil {
-			writeError(w, r, g.log, forbidden("The request comes from a page of another site."))
+			writeError(w, r, g.log, forbidden("Cross-site requests can't use the session cookie."))
 			return
 		}
 		wait, end := g.guesses.begin(clientAddress(r), shown.hash)
@@ -108,7 +109,7 @@ func (g *guard) protect(next http.Handler) http.Handler {
 			w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(wait.Seconds()))))
 			writeError(w, r, g.log, &apiError{
 				kind:   ProblemTooManyTries,
-				detail: "Too many unknown tokens came from this address. Wait as long as Retry-After says.",
+				detail: "Too many unknown tokens came from this address. Wait for the time in the Retry-After header.",
 			})
 			return
 		}
@@ -119,7 +120,7 @@ func (g *guard) protect(next http.Handler) http.Handler {
 			w.Header().Set("WWW-Authenticate", `Bearer realm="inboxd", error="invalid_token"`)
 			err = g.unauthorized("The token is unknown, revoked or expired.")
 			if shown.session {
-				// Else a page that stays open would use up the guesses of its address.
+				// Delete the cookie. Otherwise an open page would keep sending it and use up the guess limit.
 				w.Header().Set("Set-Cookie", g.site.cookie("", -time.Second))
 				err = g.unauthorized("The session has ended. Sign in again.")
 			}

@@ -10,35 +10,34 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// What an address may get wrong, unless Config says something else: a few in a row, as of somebody who pastes the
-// wrong token, then one every two seconds.
+// The default limit of unknown tokens per address. The burst allows for a user who pastes the wrong token a few times.
+// After that, one guess is allowed every two seconds.
 const (
 	guessBurst    = 20
 	guessInterval = 2 * time.Second
 )
 
-// remembered is how many addresses, and how many valid tokens, are kept in mind at least; it is never more than
-// twice as many.
+// remembered is the minimum number of addresses, and of valid tokens, that a GuessLimit keeps. It keeps at most twice
+// this number.
 const remembered = 10_000
 
-// GuessLimit limits how often an address may come with an unknown token. A token that was valid lately is never held
-// up, so that nobody behind the same proxy as a guesser is locked out.
+// GuessLimit limits the rate of requests with unknown tokens, per client address. A recently valid token is never
+// limited, so an attacker can't lock out users who are behind the same proxy.
 type GuessLimit struct {
 	burst    int
 	interval time.Duration
 
-	mu        sync.Mutex // guards what follows
+	mu        sync.Mutex // guards the fields below
 	addresses recent[netip.Prefix, *rate.Limiter]
 	valid     recent[[32]byte, struct{}] // hashes of tokens
 }
 
-// NewGuessLimit returns a limit of so many failures at once, and then one each interval. Each address counts for
-// itself.
+// NewGuessLimit returns a limit that allows each address burst failures, and then one failure per interval.
 func NewGuessLimit(burst int, interval time.Duration) *GuessLimit {
 	return &GuessLimit{burst: burst, interval: interval}
 }
 
-// DefaultGuessLimit returns the limit that is good for everybody.
+// DefaultGuessLimit returns a limit of 20 failures per address, and then one failure every two seconds.
 func DefaultGuessLimit() *GuessLimit { return NewGuessLimit(guessBurst, guessInterval) }
 
 // Tries is the earlier name of GuessLimit.
@@ -56,8 +55,8 @@ func NewTries(burst int, interval time.Duration) *GuessLimit { return NewGuessLi
 // Deprecated: Use DefaultGuessLimit.
 func DefaultTries() *GuessLimit { return DefaultGuessLimit() }
 
-// begin is called before a token is looked up. It returns how long to wait instead, or what to call with how
-// the look-up ended.
+// begin must be called before a token is looked up. If the address is over its limit, end is nil and wait is the time
+// until the next allowed guess. Otherwise the caller must call end with the result of the lookup.
 func (l *GuessLimit) begin(address netip.Prefix, hash [32]byte) (wait time.Duration, end func(valid, failed bool)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -75,7 +74,7 @@ func (l *GuessLimit) begin(address netip.Prefix, hash [32]byte) (wait time.Durat
 		limiter = rate.NewLimiter(rate.Every(l.interval), l.burst)
 		l.addresses.put(address, limiter)
 	}
-	// The guess counts before it is made, so that many at once are as few as many in a row.
+	// Count the guess before the lookup, so that concurrent requests can't exceed the limit.
 	now := time.Now()
 	guess := limiter.ReserveN(now, 1)
 	if wait := guess.DelayFrom(now); wait > 0 {
@@ -92,15 +91,16 @@ func (l *GuessLimit) begin(address netip.Prefix, hash [32]byte) (wait time.Durat
 	}
 }
 
-// know lets what is valid pass, whatever else comes from its address.
+// know marks a token as valid, which exempts it from the limit of its address.
 func (l *GuessLimit) know(hash [32]byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.valid.put(hash, struct{}{})
 }
 
-// clientAddress is whom a guess is counted for: an IPv4 address, or the network of an IPv6 address, of which
-// everybody has as many as they like. Forwarding headers are whatever the client writes, so they don't count.
+// clientAddress returns the key under which guesses are counted: an IPv4 address, or the /64 network of an IPv6
+// address, because one client usually controls that whole network. Forwarding headers are ignored, because the client
+// can forge them.
 func clientAddress(r *http.Request) netip.Prefix {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
@@ -108,19 +108,19 @@ func clientAddress(r *http.Request) netip.Prefix {
 	}
 	address, err := netip.ParseAddr(host)
 	if err != nil {
-		return netip.Prefix{} // a listener that has no addresses
+		return netip.Prefix{} // the listener has no IP addresses
 	}
 	address = address.Unmap().WithZone("")
 	bits := 64
 	if address.Is4() {
 		bits = 32
 	}
-	network, _ := address.Prefix(bits) // both lengths fit
+	network, _ := address.Prefix(bits) // the length is valid for the address family
 	return network
 }
 
-// recent is a map that forgets what was not used lately: it keeps the last `remembered` keys at least, and twice
-// as many at most.
+// recent is a map that evicts keys that weren't used recently. It keeps at least the last `remembered` keys, and at
+// most twice that number.
 type recent[K comparable, V any] struct{ young, old map[K]V }
 
 func (m *recent[K, V]) get(key K) (V, bool) {

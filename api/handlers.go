@@ -13,9 +13,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// newHandler returns what a handler gets that doesn't ask for something else; openapi.yaml says the same. With these,
-// the last of the retries comes 27 hours after the first attempt: a handler that goes down at night has nothing parked
-// in the morning.
+// newHandler returns a handler with the default settings, which openapi.yaml also lists. With these defaults the last
+// retry comes 27 hours after the first attempt, so an outage overnight parks no deliveries.
 func newHandler(name string) *inbox.Handler {
 	return &inbox.Handler{
 		Name: name, MessageTypes: []string{"*"}, Concurrency: 10, Timeout: 30 * time.Second, MaxRetryCount: 36,
@@ -25,7 +24,7 @@ func newHandler(name string) *inbox.Handler {
 	}
 }
 
-// ListHandlers implements the operation.
+// ListHandlers handles GET /handlers.
 func (s *server) ListHandlers(ctx context.Context, _ ListHandlersRequestObject) (ListHandlersResponseObject, error) {
 	handlers, err := s.cfg.Store.Handlers(ctx)
 	if err != nil {
@@ -35,7 +34,7 @@ func (s *server) ListHandlers(ctx context.Context, _ ListHandlersRequestObject) 
 	return ListHandlers200JSONResponse{Items: s.handlersWithHealth(ctx, handlers...)}, nil
 }
 
-// CreateHandler implements the operation.
+// CreateHandler handles POST /handlers.
 func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequestObject) (CreateHandlerResponseObject, error) {
 	in := request.Body
 	secret := newSigningSecret()
@@ -81,7 +80,7 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	return CreateHandler201JSONResponse{Handler: s.handlersWithHealth(ctx, h)[0], Secret: secret}, nil
 }
 
-// GetHandler implements the operation.
+// GetHandler handles GET /handlers/{name}.
 func (s *server) GetHandler(ctx context.Context, request GetHandlerRequestObject) (GetHandlerResponseObject, error) {
 	h, err := s.cfg.Store.Handler(ctx, request.Name)
 	if err != nil {
@@ -90,7 +89,7 @@ func (s *server) GetHandler(ctx context.Context, request GetHandlerRequestObject
 	return GetHandler200JSONResponse(s.handlersWithHealth(ctx, h)[0]), nil
 }
 
-// ChangeHandler implements the operation.
+// ChangeHandler handles PATCH /handlers/{name}.
 func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequestObject) (ChangeHandlerResponseObject, error) {
 	in := request.Body
 	if err := checkCredentials(ctx, toCredentials(in.Credentials)); err != nil {
@@ -111,7 +110,7 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		return nil, err
 	}
 	h, err := s.cfg.Store.ChangeHandler(ctx, actor(ctx), request.Name, func(h *inbox.Handler) error {
-		// What it gets now counts as well: a delivery that exists goes to the new URL.
+		// Check the current sources too, because their existing deliveries will go to the new URL.
 		if err := checkSubscriptions(scope(ctx), slices.Concat(h.Sources, in.Sources)); err != nil {
 			return err
 		}
@@ -122,7 +121,7 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		if err != nil {
 			return err
 		}
-		target := h.URL // the request may have it masked
+		target := h.URL // the URL in the request may be masked
 		take(inbox.HandlerSettings(h), in)
 		h.URL = target
 		if in.Credentials != nil && !h.Credentials.Empty() || in.URL != nil && inbox.IsQueueURL(h.URL) {
@@ -139,7 +138,7 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 	return ChangeHandler200JSONResponse(s.handlersWithHealth(ctx, h)[0]), nil
 }
 
-// DeleteHandler implements the operation.
+// DeleteHandler handles DELETE /handlers/{name}.
 func (s *server) DeleteHandler(ctx context.Context, request DeleteHandlerRequestObject) (DeleteHandlerResponseObject, error) {
 	if h, err := s.cfg.Store.Handler(ctx, request.Name); err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
@@ -153,13 +152,13 @@ func (s *server) DeleteHandler(ctx context.Context, request DeleteHandlerRequest
 	return DeleteHandler204Response{}, nil
 }
 
-// PauseHandler implements the operation.
+// PauseHandler handles POST /handlers/{name}/pause.
 func (s *server) PauseHandler(ctx context.Context, request PauseHandlerRequestObject) (PauseHandlerResponseObject, error) {
 	view, err := s.pause(ctx, request.Body, request.Name, true)
 	return PauseHandler200JSONResponse(view), err
 }
 
-// ResumeHandler implements the operation.
+// ResumeHandler handles POST /handlers/{name}/resume.
 func (s *server) ResumeHandler(ctx context.Context, request ResumeHandlerRequestObject) (ResumeHandlerResponseObject, error) {
 	view, err := s.pause(ctx, request.Body, request.Name, false)
 	return ResumeHandler200JSONResponse(view), err
@@ -177,10 +176,10 @@ func (s *server) pause(ctx context.Context, why *Reason, name string, paused boo
 	return s.handlersWithHealth(ctx, h)[0], nil
 }
 
-// pingTimeout bounds a ping: somebody waits for its answer.
+// pingTimeout limits a ping, because the caller waits for the result.
 const pingTimeout = 30 * time.Second
 
-// PingHandler implements the operation.
+// PingHandler handles POST /handlers/{name}/ping.
 func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObject) (PingHandlerResponseObject, error) {
 	h, err := s.cfg.Store.Handler(ctx, request.Name)
 	if err != nil {
@@ -194,7 +193,7 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 	}, nil
 }
 
-// checkSources refuses names that no source has: a typing error would make a handler that gets nothing.
+// checkSources refuses unknown source names. A typo would otherwise create a handler that receives nothing.
 func (s *server) checkSources(ctx context.Context, names []string) error {
 	if len(names) == 0 {
 		return nil
@@ -210,7 +209,10 @@ func (s *server) checkSources(ctx context.Context, names []string) error {
 	var wrong []FieldError
 	for i, name := range names {
 		if !known[name] {
-			wrong = append(wrong, FieldError{Field: fmt.Sprintf("sources[%d]", i), Detail: fmt.Sprintf("no source has the name %q; * is every source", name)})
+			wrong = append(wrong, FieldError{
+				Field:  fmt.Sprintf("sources[%d]", i),
+				Detail: fmt.Sprintf("no source has the name %q; use * for all sources", name),
+			})
 		}
 	}
 	if wrong != nil {
@@ -219,7 +221,7 @@ func (s *server) checkSources(ctx context.Context, names []string) error {
 	return nil
 }
 
-// checkURL refuses a URL, well-formed as it is, to which no connection could ever be made.
+// checkURL refuses a well-formed URL with a host that the egress rules never allow.
 func (s *server) checkURL(field, text string) error {
 	for _, host := range hostsOf(text) {
 		if err := s.cfg.Checker.CheckHost(host); err != nil {
@@ -229,7 +231,7 @@ func (s *server) checkURL(field, text string) error {
 	return nil
 }
 
-// hostsOf returns the hosts of a URL: none of a function's, several of a queue's.
+// hostsOf returns the hosts in a URL. A function URL has no host, and a queue URL can have several.
 func hostsOf(text string) (hosts []string) {
 	if q, err := inbox.ParseQueueURL(text); err == nil && inbox.IsQueueURL(text) {
 		for _, host := range q.Hosts {
@@ -265,13 +267,13 @@ func showBreaker(b *inbox.OpenBreaker) *OpenBreaker {
 	return &OpenBreaker{OpenedAt: b.OpenedAt.UTC(), Reason: b.Reason}
 }
 
-// duration reads a duration that was validated.
+// duration parses a duration that was already validated.
 func duration(text string) time.Duration {
 	d, _ := time.ParseDuration(text)
 	return d
 }
 
-// newSigningSecret makes a secret of Standard Webhooks: the prefix and 32 random bytes as base64.
+// newSigningSecret generates a Standard Webhooks secret: whsec_ followed by 32 random bytes in base64.
 func newSigningSecret() string {
 	var random [32]byte
 	rand.Read(random[:]) // never fails

@@ -6,14 +6,14 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ListFindings implements the operation.
+// ListFindings handles GET /findings.
 func (s *server) ListFindings(ctx context.Context, _ ListFindingsRequestObject) (ListFindingsResponseObject, error) {
 	return ListFindings200JSONResponse{
 		Instance: s.cfg.Instance, Version: s.cfg.Version, Items: showFindings(s.cfg.Examine(ctx, within(ctx))),
 	}, nil
 }
 
-// sourcesWithHealth shows sources.
+// sourcesWithHealth converts sources for a response and adds their health.
 func (s *server) sourcesWithHealth(ctx context.Context, sources ...*inbox.Source) []Source {
 	shown := make([]Source, len(sources))
 	health := s.health(len(sources), s.cfg.SourceHealth != nil, func() ([]inbox.Assessment, error) {
@@ -26,7 +26,7 @@ func (s *server) sourcesWithHealth(ctx context.Context, sources ...*inbox.Source
 	return shown
 }
 
-// handlersWithHealth shows handlers.
+// handlersWithHealth converts handlers for a response and adds their health.
 func (s *server) handlersWithHealth(ctx context.Context, handlers ...*inbox.Handler) []HandlerView {
 	shown := make([]HandlerView, len(handlers))
 	health := s.health(len(handlers), s.cfg.HandlerHealth != nil, func() ([]inbox.Assessment, error) {
@@ -39,8 +39,8 @@ func (s *server) handlersWithHealth(ctx context.Context, handlers ...*inbox.Hand
 	return shown
 }
 
-// health returns that of n subjects. If they can't be assessed it is unknown, and the request still succeeds: it may
-// have changed something already.
+// health returns the health of n sources or handlers. If the assessment fails, their health is unknown. The request
+// still succeeds, because it may already have changed something.
 func (s *server) health(n int, possible bool, assess func() ([]inbox.Assessment, error)) []Health {
 	var assessed []inbox.Assessment
 	if possible && n > 0 {

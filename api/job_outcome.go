@@ -7,15 +7,16 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// RetryStore is a Store that also reports what became of retries and replays. Without it, answers omit that.
+// RetryStore is an optional extension of Store that reports the results of retries and replays. If the Store doesn't
+// implement it, responses omit job outcomes and holds.
 type RetryStore interface {
-	// JobOutcomes returns the outcome of each job, nil for one that neither retries nor replays.
+	// JobOutcomes returns the outcome of each job. The outcome is nil for a job that neither retries nor replays.
 	JobOutcomes(ctx context.Context, jobs []inbox.Job) ([]*inbox.JobOutcome, error)
-	// DeliveryHold returns what keeps a delivery from its next attempt.
+	// DeliveryHold returns the obstacle that blocks a delivery's next attempt.
 	DeliveryHold(ctx context.Context, id inbox.DeliveryID) (inbox.DeliveryHold, error)
 }
 
-// showJobs shows jobs with their outcomes.
+// showJobs converts jobs for a response and adds their outcomes.
 func (s *server) showJobs(ctx context.Context, jobs ...inbox.Job) ([]Job, error) {
 	shown := make([]Job, len(jobs))
 	for i := range jobs {
@@ -34,7 +35,8 @@ func (s *server) showJobs(ctx context.Context, jobs ...inbox.Job) ([]Job, error)
 	return shown, err
 }
 
-// showJobOutcome omits problems that are out of reach: a person's scope may have shrunk since they created the job.
+// showJobOutcome omits problems outside the caller's reach. A user's scope may have been reduced since the user
+// created the job.
 func showJobOutcome(o *inbox.JobOutcome, reach *inbox.Reach) *JobOutcome {
 	shown := &JobOutcome{
 		Delivered: o.Delivered, Failed: o.Failed, Parked: o.Parked, Pending: o.Pending, Held: o.Held,
@@ -53,7 +55,7 @@ func showJobOutcome(o *inbox.JobOutcome, reach *inbox.Reach) *JobOutcome {
 	return shown
 }
 
-// showHold returns nil if nothing holds the delivery.
+// showHold returns nil if nothing blocks the delivery.
 func (s *server) showHold(ctx context.Context, id inbox.DeliveryID) (*Hold, error) {
 	store, ok := s.cfg.Store.(RetryStore)
 	if !ok {

@@ -12,17 +12,17 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// JobStore keeps the jobs. The leader runs them.
+// JobStore stores jobs. The leader runs them.
 type JobStore interface {
 	CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
-	// PlanJob counts what the job would move, and changes nothing.
+	// PlanJob counts the deliveries that the job would act on, without changing anything.
 	PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error)
 	Job(ctx context.Context, id int64) (inbox.Job, error)
 	ListJobs(ctx context.Context, status inbox.JobStatus, token, after int64, limit int) ([]inbox.Job, error)
 	CancelJob(ctx context.Context, by inbox.Actor, id int64) (inbox.Job, error)
 }
 
-// CreateJob implements the operation.
+// CreateJob handles POST /jobs.
 func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) (CreateJobResponseObject, error) {
 	in := request.Body
 	job, err := s.newJob(ctx, in)
@@ -43,7 +43,7 @@ func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) 
 	return CreateJob201JSONResponse(shown[0]), err
 }
 
-// newJob refuses a filter that would choose more than its author can have meant.
+// newJob builds a job from a request. It refuses ambiguous filters, which could select more than the caller intended.
 func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 	f := in.Filter
 	filter, err := s.filter(ctx, filterParams{
@@ -59,40 +59,41 @@ func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 	for i, text := range f.Messages {
 		id, err := messageNumber(text)
 		if err != nil {
-			return nil, invalid(fmt.Sprintf("filter.messages[%d]", i), "must be a message's number")
+			return nil, invalid(fmt.Sprintf("filter.messages[%d]", i), "must be a message number")
 		}
 		filter.Messages = append(filter.Messages, id)
 	}
 	bare := JobFilter{Status: f.Status, Failed: f.Failed, All: f.All}
 	if !or(f.Missed, false) {
-		bare.Missed = f.Missed // false names nothing
+		bare.Missed = f.Missed // missed: false is not a condition
 	}
 	named := !reflect.DeepEqual(f, bare)
 	switch all := or(f.All, false); {
 	case !named && !all:
-		return nil, invalid("filter", "must name something beside the status; all: true chooses everything")
+		return nil, invalid("filter", "must have a condition other than the status; set all: true to select everything")
 	case named && all:
-		return nil, invalid("filter.all", "can't be true while something is named")
+		return nil, invalid("filter.all", "can't be combined with other conditions")
 	}
 	filter.Status = inbox.Status(or(f.Status, ""))
 	job := &inbox.Job{Action: inbox.JobAction(in.Action), Pace: or(in.Pace, 0), Source: or(f.Source, ""), Handler: or(f.Handler, "")}
 	if job.Action != inbox.JobReplay {
 		if in.ToHandler != nil {
-			return nil, invalid("to_handler", "is for replay alone")
+			return nil, invalid("to_handler", "is allowed only for a replay")
 		}
 		if filter.Status != "" && filter.Status != inbox.ManualRequired {
-			return nil, invalid("filter.status", "must be MANUAL_REQUIRED or left out: the action is for what is parked")
+			return nil, invalid("filter.status",
+				"must be MANUAL_REQUIRED or omitted, because this action applies to parked deliveries")
 		}
 		filter.Status = inbox.ManualRequired
 	}
 	if or(f.Failed, false) {
 		if job.Action != inbox.JobRetry {
-			return nil, invalid("filter.failed", "is for retry alone")
+			return nil, invalid("filter.failed", "is allowed only for a retry")
 		}
 		filter.Also = []inbox.Status{inbox.Failed}
 	}
 	if filter.Missed = or(f.Missed, false); filter.Missed && (job.Action != inbox.JobReplay || in.ToHandler == nil) {
-		return nil, invalid("filter.missed", "needs the action replay and a to_handler")
+		return nil, invalid("filter.missed", "requires the action replay and to_handler")
 	}
 	if job.Filter = filter; job.Action == inbox.JobReplay {
 		err = s.checkReplay(ctx, in, job)
@@ -106,13 +107,14 @@ func (s *server) checkReplay(ctx context.Context, in *NewJob, job *inbox.Job) er
 		return invalid("filter.status", "can't be combined with missed, which selects messages of any status")
 	}
 	if !f.Missed && !f.Status.Finished() {
-		return invalid("filter.status", "must be DONE, DISCARDED, UNROUTED or DUPLICATE: what is replayed has ended")
+		return invalid("filter.status",
+			"must be DONE, DISCARDED, UNROUTED or DUPLICATE, because only finished deliveries and messages can be replayed")
 	}
 	for field, given := range map[string]bool{
 		"filter.last_error_class": f.LastClass != "", "filter.last_response_status": f.LastResponseStatus != 0,
 	} {
 		if given {
-			return invalid(field, "is of what is parked or failed, and what is replayed has ended")
+			return invalid(field, "selects parked or failed deliveries, but a replay applies to finished deliveries")
 		}
 	}
 	if in.ToHandler != nil {
@@ -130,7 +132,8 @@ func (s *server) checkReplay(ctx context.Context, in *NewJob, job *inbox.Job) er
 			"filter.handler": f.HandlerID != 0, "filter.error_class": f.ErrorClass != "", "filter.response_status": f.ResponseStatus != 0,
 		} {
 			if given {
-				return invalid(field, "selects deliveries, but this replay selects messages; to_handler says where they go")
+				return invalid(field, "selects deliveries, but this replay selects messages; use to_handler to choose "+
+					"their handler")
 			}
 		}
 		return nil
@@ -138,7 +141,7 @@ func (s *server) checkReplay(ctx context.Context, in *NewJob, job *inbox.Job) er
 	return nil
 }
 
-// inFilter says that the fields of a problem are the filter's.
+// inFilter adds the prefix "filter." to the field names of a problem.
 func inFilter(err error) error {
 	if e, ok := errors.AsType[*apiError](err); ok {
 		for i := range e.fields {
@@ -148,7 +151,7 @@ func inFilter(err error) error {
 	return err
 }
 
-// ListJobs implements the operation.
+// ListJobs handles GET /jobs.
 func (s *server) ListJobs(ctx context.Context, request ListJobsRequestObject) (ListJobsResponseObject, error) {
 	status := inbox.JobStatus(or(request.Params.Status, ""))
 	var after int64
@@ -158,7 +161,7 @@ func (s *server) ListJobs(ctx context.Context, request ListJobsRequestObject) (L
 			return nil, err
 		}
 		if after, err = strconv.ParseInt(position, 10, 64); err != nil || after <= 0 {
-			return nil, badCursor("isn't a cursor of this server")
+			return nil, badCursor("isn't a valid cursor; use the next value of the previous page")
 		}
 	}
 	limit := or(request.Params.Limit, defaultLimit)
@@ -175,7 +178,7 @@ func (s *server) ListJobs(ctx context.Context, request ListJobsRequestObject) (L
 	return list, err
 }
 
-// GetJob implements the operation.
+// GetJob handles GET /jobs/{id}.
 func (s *server) GetJob(ctx context.Context, request GetJobRequestObject) (GetJobResponseObject, error) {
 	id, err := jobNumber(request.ID)
 	if err != nil {
@@ -189,7 +192,7 @@ func (s *server) GetJob(ctx context.Context, request GetJobRequestObject) (GetJo
 	return GetJob200JSONResponse(shown[0]), err
 }
 
-// CancelJob implements the operation.
+// CancelJob handles POST /jobs/{id}/cancel.
 func (s *server) CancelJob(ctx context.Context, request CancelJobRequestObject) (CancelJobResponseObject, error) {
 	id, err := jobNumber(request.ID)
 	if err != nil {
@@ -203,7 +206,8 @@ func (s *server) CancelJob(ctx context.Context, request CancelJobRequestObject) 
 	return CancelJob200JSONResponse(shown[0]), err
 }
 
-// jobFilter returns the number of the job by which a list is filtered, 0 without one.
+// jobFilter parses the job parameter of a list, and checks that the caller may see that job. It returns 0 if the
+// parameter is absent.
 func (s *server) jobFilter(ctx context.Context, text *string) (int64, error) {
 	if text == nil {
 		return 0, nil

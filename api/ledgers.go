@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// LedgerStore tells what has happened: to deliveries, to a message, and to all messages with a key.
+// LedgerStore reads history: attempts, outcomes, the timeline of a message, and the messages with a given key.
 type LedgerStore interface {
 	ListAttempts(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.AttemptEntry], error)
 	ListOutcomes(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.OutcomeEntry], error)
@@ -16,7 +16,7 @@ type LedgerStore interface {
 	LookUp(ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int) (inbox.Page[*inbox.MessageState], error)
 }
 
-// ListAttempts implements the operation.
+// ListAttempts handles GET /attempts.
 func (s *server) ListAttempts(ctx context.Context, request ListAttemptsRequestObject) (ListAttemptsResponseObject, error) {
 	p := request.Params
 	filter, err := s.ledgerFilter(ctx, p.Message, filterParams{source: p.Source, handler: p.Handler, from: p.From, to: p.To})
@@ -42,7 +42,7 @@ func (s *server) ListAttempts(ctx context.Context, request ListAttemptsRequestOb
 	return list, nil
 }
 
-// ListOutcomes implements the operation.
+// ListOutcomes handles GET /outcomes.
 func (s *server) ListOutcomes(ctx context.Context, request ListOutcomesRequestObject) (ListOutcomesResponseObject, error) {
 	p := request.Params
 	filter, err := s.ledgerFilter(ctx, p.Message, filterParams{source: p.Source, handler: p.Handler, from: p.From, to: p.To})
@@ -75,7 +75,7 @@ func showOutcomeEntry(o inbox.OutcomeEntry) OutcomeEntry {
 	}
 }
 
-// someMessage returns nil for 0, which is no message.
+// someMessage formats a message number. It returns nil for 0.
 func someMessage(id int64) *string {
 	if id == 0 {
 		return nil
@@ -83,7 +83,7 @@ func someMessage(id int64) *string {
 	return some(inbox.FormatMessage(id))
 }
 
-// someDelivery returns nil for what is no delivery: the message reached no handler.
+// someDelivery formats a delivery id. It returns nil if the id has no handler, as for an unrouted message.
 func someDelivery(id inbox.DeliveryID) *string {
 	if id.Handler == 0 {
 		return nil
@@ -91,7 +91,7 @@ func someDelivery(id inbox.DeliveryID) *string {
 	return some(id.String())
 }
 
-// ledgerFilter resolves the names, and the message's number.
+// ledgerFilter resolves the source and handler names, and parses the message number.
 func (s *server) ledgerFilter(ctx context.Context, message *string, p filterParams) (inbox.LedgerFilter, error) {
 	f, err := s.filter(ctx, p)
 	if err != nil {
@@ -100,13 +100,13 @@ func (s *server) ledgerFilter(ctx context.Context, message *string, p filterPara
 	filter := inbox.LedgerFilter{SourceID: f.SourceID, HandlerID: f.HandlerID, From: f.From, To: f.To, Within: f.Within}
 	if message != nil {
 		if filter.Message, err = messageNumber(*message); err != nil {
-			return filter, invalid("message", "must be a message's number")
+			return filter, invalid("message", "must be a message number")
 		}
 	}
 	return filter, nil
 }
 
-// LookUp implements the operation.
+// LookUp handles GET /lookup.
 func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookUpResponseObject, error) {
 	p := request.Params
 	p.Key = inbox.StoredKey(p.Key)
@@ -125,7 +125,7 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 	return list, nil
 }
 
-// GetTimeline implements the operation.
+// GetTimeline handles GET /messages/{id}/timeline.
 func (s *server) GetTimeline(ctx context.Context, request GetTimelineRequestObject) (GetTimelineResponseObject, error) {
 	id, err := messageNumber(request.ID)
 	if err != nil {
@@ -149,7 +149,7 @@ func (s *server) GetTimeline(ctx context.Context, request GetTimelineRequestObje
 			Job: someNumber(e.Job),
 		}
 		if e.Kind == inbox.EventUndecided {
-			timeline.Events[i].Delivery = nil // it tells why there was none
+			timeline.Events[i].Delivery = nil // this event explains why no delivery was created
 		}
 	}
 	for i, n := range t.NotRouted {

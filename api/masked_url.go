@@ -7,9 +7,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-const giveWholeURL = "Give the whole URL, with the secret in place of each ***"
+const giveWholeURL = "Give the whole URL, with each *** replaced by its secret"
 
-// checkUnmasked refuses a new URL that was copied from an answer: its secrets are missing.
+// checkUnmasked refuses a new URL that was copied from a response, where its secrets are masked.
 func checkUnmasked(field, url string) error {
 	if inbox.IsMaskedURL(url) {
 		return invalid(field, "has *** where a secret was masked. "+giveWholeURL)
@@ -17,28 +17,29 @@ func checkUnmasked(field, url string) error {
 	return nil
 }
 
-// unmask returns a changed URL with the secrets of the stored one in place of each ***, unless they would reach a new
-// destination. c are the credentials that go with the changed URL.
+// unmask replaces each *** in a changed URL with the secret from the stored URL. It fails if that would send a secret
+// to a new destination. c holds the credentials for the changed URL.
 func unmask(ctx context.Context, field, given string, stored inbox.Secret, c *inbox.Credentials) (string, error) {
 	if !inbox.IsMaskedURL(given) || stored == "" {
 		return given, checkUnmasked(field, given)
 	}
 	whole, ok := inbox.UnmaskURL(given, stored.Reveal(), c)
 	if !ok {
-		return "", invalid(field, "has ***, but a stored secret is only kept in its own place, with the same scheme, "+
-			"host and port. "+giveWholeURL)
+		return "", invalid(field, "has ***, but a stored secret can be reused only in the same position, with the same "+
+			"scheme, host and port. "+giveWholeURL)
 	}
-	// Teams may share a host. At a broker, the query is part of the destination.
+	// Teams can share a host, so a different path is a different destination. For a broker, the query string is part
+	// of the destination too.
 	before, _, _ := strings.Cut(stored.Reveal(), "?")
 	after, _, _ := strings.Cut(whole, "?")
 	if !scope(ctx).Everything() && (before != after || inbox.IsQueueURL(whole)) {
-		return "", invalid(field, "has ***, but only a token for all sources and handlers can take a stored secret "+
-			"to another path or queue. "+giveWholeURL)
+		return "", invalid(field, "has ***, but only a token for all sources and handlers can reuse a stored secret for "+
+			"another path or queue. "+giveWholeURL)
 	}
 	return whole, nil
 }
 
-// isMoved reports whether a given URL is another than the stored one, masked or whole.
+// isMoved reports whether the given URL differs from both the masked and the full form of the stored URL.
 func isMoved(given, masked string, whole inbox.Secret) bool {
 	return given != masked && (whole == "" || given != whole.Reveal())
 }

@@ -16,10 +16,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// defaultLimit is a page's length.
+// defaultLimit is the default number of items per page.
 const defaultLimit = 50
 
-// ListMessages implements the operation.
+// ListMessages handles GET /messages.
 func (s *server) ListMessages(ctx context.Context, request ListMessagesRequestObject) (ListMessagesResponseObject, error) {
 	p := request.Params
 	filter, err := s.filter(ctx, filterParams{
@@ -58,7 +58,7 @@ func (s *server) ListMessages(ctx context.Context, request ListMessagesRequestOb
 	return list, nil
 }
 
-// setStatuses sets the statuses of a filter from a parameter, which the validator has looked at.
+// setStatuses sets a filter's statuses from a comma-separated parameter that was already validated.
 func setStatuses(f *inbox.Filter, texts *Statuses) {
 	for i, text := range strings.Split(string(or(texts, "")), ",") {
 		if i == 0 {
@@ -69,7 +69,7 @@ func setStatuses(f *inbox.Filter, texts *Statuses) {
 	}
 }
 
-// GetMessage implements the operation.
+// GetMessage handles GET /messages/{id}.
 func (s *server) GetMessage(ctx context.Context, request GetMessageRequestObject) (GetMessageResponseObject, error) {
 	m, head, err := s.message(ctx, request.ID, s.cfg.Store.Message)
 	if err != nil {
@@ -81,7 +81,7 @@ func (s *server) GetMessage(ctx context.Context, request GetMessageRequestObject
 	}, nil
 }
 
-// showDecoded returns what is read of a body that is compressed or in UTF-16; nil for any other.
+// showDecoded returns the decoded form of a compressed or UTF-16 body. It returns nil for other bodies.
 func showDecoded(m *inbox.Message) *[]byte {
 	decoded, _ := m.DecodedBody()
 	if bytes.Equal(decoded, m.Body) {
@@ -90,7 +90,7 @@ func showDecoded(m *inbox.Message) *[]byte {
 	return &decoded
 }
 
-// GetMessageHead implements the operation.
+// GetMessageHead handles GET /messages/{id}/head.
 func (s *server) GetMessageHead(
 	ctx context.Context, request GetMessageHeadRequestObject,
 ) (GetMessageHeadResponseObject, error) {
@@ -121,8 +121,8 @@ func (s *server) message(
 	}, nil
 }
 
-// signatureHeader names the header in which a source's requests prove themselves; "" for none, or if the source is
-// gone.
+// signatureHeader returns the name of the header that contains the signature of a source's requests. It returns "" if
+// there is no such header, or if the source no longer exists.
 func (s *server) signatureHeader(ctx context.Context, source int64) (string, error) {
 	registered, err := s.cfg.Store.SourceByID(ctx, source)
 	if errors.Is(err, inbox.ErrNotFound) {
@@ -134,7 +134,7 @@ func (s *server) signatureHeader(ctx context.Context, source int64) (string, err
 	return s.cfg.Checker.SignatureHeader(registered), nil
 }
 
-// GetMessageBody implements the operation.
+// GetMessageBody handles GET /messages/{id}/body.
 func (s *server) GetMessageBody(
 	ctx context.Context, request GetMessageBodyRequestObject,
 ) (GetMessageBodyResponseObject, error) {
@@ -154,7 +154,7 @@ func (s *server) GetMessageBody(
 	}, nil
 }
 
-// bodyFile names a file for the body.
+// bodyFile returns a file name for the message's body.
 func bodyFile(m *inbox.MessageState) string {
 	if strings.Contains(m.ContentType, "json") {
 		return fmt.Sprintf("message-%d.json", m.ID)
@@ -162,7 +162,7 @@ func bodyFile(m *inbox.MessageState) string {
 	return fmt.Sprintf("message-%d.bin", m.ID)
 }
 
-// ReplayMessage implements the operation.
+// ReplayMessage handles POST /messages/{id}/replay.
 func (s *server) ReplayMessage(ctx context.Context, request ReplayMessageRequestObject) (ReplayMessageResponseObject, error) {
 	id, err := messageNumber(request.ID)
 	if err != nil {
@@ -194,7 +194,7 @@ func (s *server) ReplayMessage(ctx context.Context, request ReplayMessageRequest
 	return ReplayMessage200JSONResponse{Deliveries: showDeliveries(deliveries)}, nil
 }
 
-// ListDeliveries implements the operation.
+// ListDeliveries handles GET /deliveries.
 func (s *server) ListDeliveries(ctx context.Context, request ListDeliveriesRequestObject) (ListDeliveriesResponseObject, error) {
 	p := request.Params
 	filter, err := s.filter(ctx, filterParams{
@@ -228,7 +228,7 @@ func (s *server) ListDeliveries(ctx context.Context, request ListDeliveriesReque
 	return ListDeliveries200JSONResponse{Items: showDeliveries(page.Items), Next: formatCursor("deliveries", filter, page.Next)}, nil
 }
 
-// GetDelivery implements the operation.
+// GetDelivery handles GET /deliveries/{id}.
 func (s *server) GetDelivery(ctx context.Context, request GetDeliveryRequestObject) (GetDeliveryResponseObject, error) {
 	id, err := deliveryID(request.ID)
 	if err != nil {
@@ -263,10 +263,10 @@ func showAttempt(a inbox.Attempt) Attempt {
 	}
 }
 
-// localTarget is where developers run what they work on, mostly.
+// localTarget is the default destination of the curl command, a common address for a development server.
 const localTarget = "http://localhost:3000"
 
-// GetDeliveryRequest implements the operation.
+// GetDeliveryRequest handles GET /deliveries/{id}/request.
 func (s *server) GetDeliveryRequest(
 	ctx context.Context, request GetDeliveryRequestRequestObject,
 ) (GetDeliveryRequestResponseObject, error) {
@@ -288,7 +288,10 @@ func (s *server) GetDeliveryRequest(
 	}
 	i := slices.IndexFunc(handlers, func(h *inbox.Handler) bool { return h.ID == id.Handler })
 	if i < 0 {
-		return nil, &apiError{kind: ProblemConflict, detail: "The handler is deleted, and with it the secret that signs."}
+		return nil, &apiError{
+			kind:   ProblemConflict,
+			detail: "The request can't be signed, because the handler and its secret were deleted.",
+		}
 	}
 	signature, err := s.signatureHeader(ctx, m.SourceID)
 	if err != nil {
@@ -298,7 +301,7 @@ func (s *server) GetDeliveryRequest(
 	claim := inbox.Claim{DeliveryID: id, RetryCount: d.RetryCount, ClaimSeq: d.ClaimSeq, ReplayNo: d.ReplayNo}
 	header, err := s.cfg.Request(handlers[i], m.Source, claim, &m.Message)
 	if err != nil {
-		return nil, &apiError{kind: ProblemConflict, detail: "It can't be signed: " + err.Error() + "."}
+		return nil, &apiError{kind: ProblemConflict, detail: "The request can't be signed: " + err.Error() + "."}
 	}
 	to := or(request.Params.To, "")
 	if to == "" {
@@ -308,7 +311,7 @@ func (s *server) GetDeliveryRequest(
 		}
 	}
 	answer := GetDeliveryRequest200JSONResponse{URL: to, Headers: []Header{}}
-	var sent []Header // byte for byte
+	var sent []Header // the exact bytes, even if they aren't valid UTF-8
 	for _, name := range slices.Sorted(maps.Keys(header)) {
 		for _, value := range header[name] {
 			sent = append(sent, Header{Name: name, Value: value})
@@ -323,7 +326,7 @@ func (s *server) GetDeliveryRequest(
 	return answer, nil
 }
 
-// RetryDelivery implements the operation.
+// RetryDelivery handles POST /deliveries/{id}/retry.
 func (s *server) RetryDelivery(ctx context.Context, request RetryDeliveryRequestObject) (RetryDeliveryResponseObject, error) {
 	id, err := deliveryID(request.ID)
 	if err != nil {
@@ -338,13 +341,13 @@ func (s *server) RetryDelivery(ctx context.Context, request RetryDeliveryRequest
 	return RetryDelivery200JSONResponse(showDelivery(d)), nil
 }
 
-// DiscardDelivery implements the operation.
+// DiscardDelivery handles POST /deliveries/{id}/discard.
 func (s *server) DiscardDelivery(ctx context.Context, request DiscardDeliveryRequestObject) (DiscardDeliveryResponseObject, error) {
 	d, err := s.finish(ctx, request.ID, request.Body, inbox.Discarded)
 	return DiscardDelivery200JSONResponse(d), err
 }
 
-// FinishDelivery implements the operation.
+// FinishDelivery handles POST /deliveries/{id}/done.
 func (s *server) FinishDelivery(ctx context.Context, request FinishDeliveryRequestObject) (FinishDeliveryResponseObject, error) {
 	d, err := s.finish(ctx, request.ID, request.Body, inbox.Done)
 	return FinishDelivery200JSONResponse(d), err
@@ -360,17 +363,18 @@ func (s *server) finish(ctx context.Context, text string, in *ParkedAction, resu
 	if err != nil {
 		return Delivery{}, orNotFound(err, "delivery", text)
 	}
-	s.wake() // the next of its ordering key
+	s.wake() // the next delivery with the same ordering key may be ready now
 	return showDelivery(d), nil
 }
 
-// filterParams are the filters that both lists have.
+// filterParams are the filter parameters that several operations share.
 type filterParams struct {
 	source, handler, messageType, messageID, bizKey, orderingKey *string
 	from, to                                                     *time.Time
 }
 
-// filter resolves the names. A name that nothing ever had is a typing error rather than an empty list.
+// filter builds a filter and resolves the source and handler names. An unknown name is probably a typo, so it is an
+// error instead of an empty list.
 func (s *server) filter(ctx context.Context, p filterParams) (inbox.Filter, error) {
 	f := inbox.Filter{
 		MessageType: or(p.messageType, ""), MessageID: or(p.messageID, ""),
@@ -411,8 +415,8 @@ func checkSpan(from, to time.Time) error {
 	return nil
 }
 
-// messageNumber and deliveryID read public ids. The largest number is left out: the store counts from one
-// beyond.
+// messageNumber and deliveryID parse the ids that the API shows. They refuse math.MaxInt64, because the store adds 1
+// to the number in its queries.
 func messageNumber(text string) (int64, error) {
 	id, err := inbox.ParseMessage(text)
 	if err == nil && (id == math.MaxInt64 || inbox.FormatMessage(id) != text) {
@@ -447,7 +451,8 @@ func showMessage(m *inbox.MessageState) Message {
 	return message
 }
 
-// showHeaders masks what proves anything. signature is the header that the message's source names as such.
+// showHeaders converts headers for a response, and masks credentials and signatures. signature is the name of the
+// source's signature header.
 func showHeaders(kept inbox.Headers, signature string) []Header {
 	headers := []Header{}
 	for name, value := range kept.Masked(signature).All() {
@@ -476,7 +481,7 @@ func showDelivery(d inbox.DeliveryState) Delivery {
 	}
 }
 
-// some returns nil for a zero value, which is then left out of the answer.
+// some returns a pointer to value. It returns nil for the zero value, so that the response omits the field.
 func some[T comparable](value T) *T {
 	var zero T
 	if value == zero {

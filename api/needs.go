@@ -8,17 +8,18 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// need is what an operation asks of a token.
+// need is the permission that an operation requires.
 type need struct {
 	role inbox.Role
-	// scoped: it keeps to what the token is for. Others refuse a token that isn't for everything.
+	// scoped is true if the operation limits itself to the token's sources and handlers. Other operations require a
+	// token for all sources and handlers.
 	scoped bool
-	// readOnly: it changes nothing of the inbox, so a read-only instance does it, too.
+	// readOnly is true if the operation isn't a GET but is still allowed on a read-only instance.
 	readOnly bool
 }
 
-// needs has that of each operation; openapi.yaml says the same as x-role and x-scoped. An operation that
-// isn't here is refused to everybody.
+// needs lists the permission of each operation. It must match x-role and x-scoped in openapi.yaml. An operation that
+// is missing here is always refused.
 var needs = map[string]need{
 	"ListSources":  {role: inbox.RoleRead, scoped: true},
 	"GetSource":    {role: inbox.RoleRead, scoped: true},
@@ -107,21 +108,24 @@ var needs = map[string]need{
 	"ListAudit": {role: inbox.RoleAdmin, scoped: true},
 }
 
-// authorize refuses what the token of a request may not do.
+// authorize is middleware that refuses a request if its token lacks the operation's permission.
 func (s *server) authorize(next StrictHandlerFunc, operation string) StrictHandlerFunc {
 	needed, known := needs[operation]
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken)
 		switch {
 		case !ok || !known:
-			return nil, forbidden(operation + " has no role, so nobody may do it.")
+			return nil, forbidden(operation + " has no role assigned, so it is always refused.")
 		case !token.Role.Includes(needed.role):
-			return nil, forbidden(fmt.Sprintf("%s needs a token of the role %s; this one has the role %s.", operation, needed.role, token.Role))
+			return nil, forbidden(fmt.Sprintf("%s needs a token with the role %s, but this token has the role %s.", operation,
+				needed.role, token.Role))
 		case !needed.scoped && !token.Scope.Everything():
-			return nil, forbidden(operation + " needs a token that is for all sources and handlers; this one is for some.")
+			return nil, forbidden(operation + " needs a token for all sources and handlers, but this token is limited to " +
+				"some of them.")
 		case s.cfg.ReadOnly && r.Method != http.MethodGet && !needed.readOnly:
 			return nil, &apiError{
-				kind: ProblemConflict, detail: "This instance is read-only: send changes to one without --read-only.",
+				kind:   ProblemConflict,
+				detail: "This instance is read-only: send changes to an instance that runs without --read-only.",
 			}
 		}
 		ctx, err := s.enter(ctx, r, request)

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// refuseNulls refuses a null where a value belongs. It would be taken for a field that is left out: a change would change
-// nothing, and a filter would let everything pass.
+// refuseNulls refuses null values in a request body. A null would be decoded like an omitted field, so an update would
+// silently change nothing and a filter would match everything.
 func refuseNulls(body []byte, t reflect.Type) error {
 	var value any
 	if err := json.Unmarshal(body, &value); err != nil {
@@ -22,10 +22,11 @@ func refuseNulls(body []byte, t reflect.Type) error {
 	return nil
 }
 
-// nulls looks into what has a form; path leads to the value.
+// nulls returns an error for each null in value, which has the type t. It skips free-form objects. path is the
+// location of value in the body.
 func nulls(path string, value any, t reflect.Type) (found []FieldError) {
 	if value == nil {
-		return []FieldError{{Field: strings.TrimSuffix(path, "."), Detail: "must not be null; leave it out"}}
+		return []FieldError{{Field: strings.TrimSuffix(path, "."), Detail: "must not be null; omit the field instead"}}
 	}
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -47,7 +48,7 @@ func nulls(path string, value any, t reflect.Type) (found []FieldError) {
 	return found
 }
 
-// memberType returns the type of an object's member, or nil if it has none that is known, as in free-form settings.
+// memberType returns the type of an object's member. It returns nil if the type is unknown, as in free-form settings.
 func memberType(t reflect.Type, name string) reflect.Type {
 	switch t.Kind() {
 	case reflect.Map:

@@ -7,7 +7,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ListParkedCauses implements the operation.
+// ListParkedCauses handles GET /parked.
 func (s *server) ListParkedCauses(
 	ctx context.Context, request ListParkedCausesRequestObject,
 ) (ListParkedCausesResponseObject, error) {
@@ -32,7 +32,8 @@ func (s *server) ListParkedCauses(
 	return list, nil
 }
 
-// answerFilter reads a filter's response status of the latest attempt, for which 0 is no answer.
+// answerFilter converts the last_response_status filter. In the API 0 means no response; in inbox.Filter it means no
+// condition.
 func answerFilter(status *int) int {
 	if status != nil && *status == 0 {
 		return inbox.NoAnswer

@@ -15,28 +15,28 @@ import (
 	"github.com/inboxd/inboxd/internal/openid"
 )
 
-// People lets people sign in with an OpenID provider.
+// People configures sign-in with an OpenID provider.
 type People struct {
 	Provider *openid.Provider
 	Issuer   string
 	Grants   []Grant
 }
 
-// Grant is what the people of a group may do.
+// Grant gives a role and a scope to the members of a group.
 type Grant struct {
 	Group string
 	Role  inbox.Role
 	Scope inbox.Scope
 }
 
-// SignInPath begins a sign-in. The provider sends browsers back to CallbackPath.
+// SignInPath starts a sign-in. The provider redirects the browser back to CallbackPath.
 const (
 	SignInPath   = "/sign-in"
 	CallbackPath = SignInPath + "/callback"
 )
 
-// grant gives a person the role of the first grant to one of the groups. Each request asks anew: a group that is taken
-// out of the settings loses its role at once.
+// grant sets a user's role and scope from the first grant that matches one of the user's groups. It runs on every
+// request, so removing a group from the settings takes effect immediately.
 func (p *People) grant(t *inbox.OperatorToken) error {
 	if p != nil && strings.HasPrefix(t.Subject, p.Issuer+" ") {
 		for _, g := range p.Grants {
@@ -49,7 +49,7 @@ func (p *People) grant(t *inbox.OperatorToken) error {
 	return inbox.ErrNotFound
 }
 
-// host names the provider to people; "" if there is none.
+// host returns the provider's host for display, or "" if no provider is configured.
 func (p *People) host() string {
 	if p == nil {
 		return ""
@@ -61,17 +61,18 @@ func (p *People) host() string {
 	return u.Host
 }
 
-// Why somebody isn't signed in. The console has a sentence for each; what strangers put into a URL is never shown.
+// Reasons why a sign-in failed. The console has a fixed message for each reason, so it never displays text from the
+// URL, which an attacker could choose.
 const (
-	refusedState    = "state"    // no sign-in of this browser, or an old one
-	refusedProvider = "provider" // the provider refuses or is away, or says what isn't right
-	refusedGroups   = "groups"   // none of the person's groups has a role
+	refusedState    = "state"    // this browser started no sign-in, or the sign-in expired
+	refusedProvider = "provider" // the provider refused, is unreachable, or sent an invalid response
+	refusedGroups   = "groups"   // none of the user's groups has a role
 	refusedGuesses  = "tries"
 	refusedDatabase = "database"
 )
 
-// The browser keeps what belongs to a sign-in while it is at the provider. It has to send it on the way back from
-// there, hence Lax.
+// This cookie stores the state of a sign-in while the browser is at the provider. It uses SameSite=Lax, because the
+// browser must send it when the provider redirects back.
 const (
 	attemptCookie = "inboxd_sign_in"
 	attemptLife   = 10 * time.Minute
@@ -102,7 +103,7 @@ func (s *server) finishSignIn(w http.ResponseWriter, r *http.Request) {
 	s.keepAttempt(w, "", -time.Second)
 	_, end := s.cfg.Guesses.begin(clientAddress(r), sha256.Sum256([]byte(kept)))
 	if end == nil {
-		s.refuseSignIn(w, r, refusedGuesses, errors.New("too many tries from this address"))
+		s.refuseSignIn(w, r, refusedGuesses, errors.New("too many failed sign-ins from this address"))
 		return
 	}
 	person, err := s.cfg.People.Provider.Finish(r.Context(), kept, r.URL.Query())
@@ -143,7 +144,7 @@ func (s *server) finishSignIn(w http.ResponseWriter, r *http.Request) {
 
 const consolePath = "/console/"
 
-// refuseSignIn leads to the console, which says why in its own words. The log has the details.
+// refuseSignIn logs the error and redirects to the console, which displays its own message for the reason.
 func (s *server) refuseSignIn(w http.ResponseWriter, r *http.Request, why string, err error) {
 	if r.Context().Err() == nil {
 		s.cfg.Logger.Warn().Str("reason", why).Str("error", fmt.Sprintf("%.1000s", err)).Msg("a person isn't signed in")

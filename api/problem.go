@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/internal/dberr"
 )
 
-// apiError is an error that is meant for the caller.
+// apiError is an error whose details are returned to the caller.
 type apiError struct {
 	kind   ProblemType
 	detail string
@@ -27,7 +27,7 @@ type apiError struct {
 
 func (e *apiError) Error() string { return e.detail }
 
-// names reports whether something is wrong with a field that begins so; nil names none.
+// names reports whether the error concerns a field with the given prefix. It returns false if e is nil.
 func (e *apiError) names(begin string) bool {
 	return e != nil &&
 		slices.ContainsFunc(e.fields, func(f FieldError) bool { return strings.HasPrefix(f.Field, begin) })
@@ -37,7 +37,7 @@ func notFound(what, id string) error {
 	return &apiError{kind: ProblemNotFound, detail: fmt.Sprintf("There is no %s %q.", what, id)}
 }
 
-// orNotFound names what was looked for, if that is what err is about.
+// orNotFound converts ErrNotFound into a 404 problem that names the missing object. It returns other errors unchanged.
 func orNotFound(err error, what, id string) error {
 	if errors.Is(err, inbox.ErrNotFound) {
 		return notFound(what, id)
@@ -52,38 +52,38 @@ func orNameTaken(err error, what, name string) error {
 	return err
 }
 
-// invalid is a value that isn't allowed.
+// invalid returns a 422 problem for one field.
 func invalid(field, detail string) error {
 	return &apiError{kind: ProblemInvalid, fields: []FieldError{{Field: field, Detail: detail}}}
 }
 
-// problems has the status and title of each type.
+// problems maps each problem type to its status and title.
 var problems = map[ProblemType]struct {
 	status int
 	title  string
 }{
-	ProblemBadRequest:           {http.StatusBadRequest, "The request can't be read"},
+	ProblemBadRequest:           {http.StatusBadRequest, "The request is malformed"},
 	ProblemUnauthorized:         {http.StatusUnauthorized, "A valid token is needed"},
 	ProblemForbidden:            {http.StatusForbidden, "The token may not do this"},
-	ProblemTooManyTries:         {http.StatusTooManyRequests, "Too many failed tries"},
+	ProblemTooManyTries:         {http.StatusTooManyRequests, "Too many failed authentication attempts"},
 	ProblemNotFound:             {http.StatusNotFound, "Not found"},
 	ProblemMethodNotAllowed:     {http.StatusMethodNotAllowed, "The method isn't allowed here"},
-	ProblemConflict:             {http.StatusConflict, "It isn't in a state for this"},
+	ProblemConflict:             {http.StatusConflict, "The current state doesn't allow this"},
 	ProblemNameTaken:            {http.StatusConflict, "The name is taken"},
 	ProblemTooLarge:             {http.StatusRequestEntityTooLarge, "The body is too large"},
 	ProblemUnsupportedMediaType: {http.StatusUnsupportedMediaType, "The body isn't JSON"},
 	ProblemInvalid:              {http.StatusUnprocessableEntity, "A value isn't allowed"},
 	ProblemUnavailable:          {http.StatusServiceUnavailable, "The database is unavailable"},
 	ProblemTooManyStreams:       {http.StatusServiceUnavailable, "Too many streams are open"},
-	ProblemInternal:             {http.StatusInternalServerError, "Something went wrong here"},
+	ProblemInternal:             {http.StatusInternalServerError, "Internal server error"},
 }
 
 func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	writeError(w, r, s.cfg.Logger, err)
 }
 
-// writeError is the one place where an error becomes an answer. What isn't the caller's doing is logged,
-// and said without detail, except for the cause of a database error.
+// writeError converts an error into a response; no other function does. It logs server errors and omits their details
+// from the response, except for the cause of a database error.
 func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err error) {
 	e := explain(err)
 	if r.Context().Err() == nil && (e.kind == ProblemInternal || e.kind == ProblemUnavailable) {
@@ -102,14 +102,14 @@ func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err 
 	}
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(p.status)
-	_ = json.NewEncoder(w).Encode(body) // the caller may have hung up
+	_ = json.NewEncoder(w).Encode(body) // the caller may have disconnected
 }
 
 func explain(err error) *apiError {
 	if e, ok := errors.AsType[*apiError](err); ok {
 		return e
 	}
-	if errors.Is(err, inbox.ErrUnavailable) { // first: a connection that broke ends early, as a body may
+	if errors.Is(err, inbox.ErrUnavailable) { // check first: a broken database connection can wrap io.EOF too
 		if cause, ok := errors.AsType[*dberr.Error](err); ok {
 			return &apiError{kind: ProblemUnavailable, detail: cause.Error()}
 		}
@@ -133,7 +133,7 @@ func explain(err error) *apiError {
 		return &apiError{kind: ProblemBadRequest, detail: fmt.Sprintf("The body isn't JSON: %v, at byte %d.", e, e.Offset)}
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return &apiError{kind: ProblemBadRequest, detail: "The body is missing or ends too early; a JSON object is needed."}
+		return &apiError{kind: ProblemBadRequest, detail: "The body is missing or truncated. Send a JSON object."}
 	}
 	if e, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return &apiError{kind: ProblemTooLarge, detail: fmt.Sprintf("At most %d bytes are allowed.", e.Limit)}
@@ -143,8 +143,9 @@ func explain(err error) *apiError {
 	}
 	switch {
 	case errors.Is(err, inbox.ErrNoSealingKey):
-		return &apiError{kind: ProblemInvalid, detail: "This instance has no key to seal a secret with, so it stores none. " +
-			"Make one with `inboxd secrets key`, give it to every instance as INBOXD_SECRET_KEYS, and start them again."}
+		return &apiError{kind: ProblemInvalid, detail: "This instance has no encryption key, so it can't store secrets. " +
+			"Create a key with `inboxd secrets key`, set it as INBOXD_SECRET_KEYS on every instance, and restart " +
+			"the instances."}
 	case errors.Is(err, inbox.ErrNotFound):
 		return &apiError{kind: ProblemNotFound}
 	case errors.Is(err, inbox.ErrNameTaken):
@@ -152,18 +153,21 @@ func explain(err error) *apiError {
 	case errors.Is(err, inbox.ErrConflict):
 		return &apiError{kind: ProblemConflict}
 	case errors.Is(err, inbox.ErrRefused):
-		return &apiError{kind: ProblemInvalid, detail: "The database refuses a value: one with a NUL character, or one that is too long."}
+		return &apiError{
+			kind:   ProblemInvalid,
+			detail: "The database rejected a value that contains a NUL character or is too long.",
+		}
 	}
 	return &apiError{kind: ProblemInternal}
 }
 
-// parameterForm says what a query parameter looks like.
+// parameterForm describes the expected format of a query parameter, for an error message.
 func parameterForm(name string) string {
 	switch name {
 	case "limit":
-		return "must be one whole number"
+		return "must be a single whole number"
 	case "from", "to", "since":
-		return "must be one RFC 3339 time, such as 2026-01-31T15:04:05Z"
+		return "must be a single RFC 3339 time, such as 2026-01-31T15:04:05Z"
 	}
 	return "must be given once"
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ListProviders implements the operation.
+// ListProviders handles GET /providers.
 func (s *server) ListProviders(context.Context, ListProvidersRequestObject) (ListProvidersResponseObject, error) {
 	list := ListProviders200JSONResponse{Items: []ProviderEntry{}}
 	if s.cfg.PublicURL != "" {
@@ -21,13 +21,13 @@ func (s *server) ListProviders(context.Context, ListProvidersRequestObject) (Lis
 	return list, nil
 }
 
-// GetProvider implements the operation.
+// GetProvider handles GET /providers/{name}.
 func (s *server) GetProvider(_ context.Context, request GetProviderRequestObject) (GetProviderResponseObject, error) {
 	p, ok := s.cfg.Catalog.Provider(request.Name)
 	if !ok {
 		return nil, notFound("provider", request.Name)
 	}
-	// Both have the same fields in JSON: `inboxd providers show --json` prints the one, and this shows the other.
+	// The two types have the same JSON fields, so the response matches `inboxd providers show --json`.
 	text, err := json.Marshal(p)
 	if err != nil {
 		return nil, err
@@ -36,13 +36,13 @@ func (s *server) GetProvider(_ context.Context, request GetProviderRequestObject
 	return shown, json.Unmarshal(text, &shown)
 }
 
-// makeUp gives a new source the secrets and settings of a mock, with which test events can be signed.
+// makeUp generates secrets and settings for a mock source, so that inboxd can sign test events for it.
 func (s *server) makeUp(source *inbox.Source, given *NewSource) error {
 	switch {
 	case len(given.Secrets) > 0:
-		return invalid("mock", "makes the secrets up: leave secrets out")
+		return invalid("mock", "generates the secrets, so secrets must be omitted")
 	case !source.TakesRequests():
-		return invalid("mock", "is for sources that take requests")
+		return invalid("mock", "is allowed only for sources that accept HTTP requests")
 	}
 	mock, err := s.cfg.Catalog.Mock(source.Provider, source.Variant)
 	if err != nil {
@@ -52,7 +52,7 @@ func (s *server) makeUp(source *inbox.Source, given *NewSource) error {
 	if given.Settings == nil && mock.Settings != nil {
 		source.Settings = mock.Settings
 	}
-	if source.PublicURL == "" && mock.PublicURL != "" { // its provider signs it
+	if source.PublicURL == "" && mock.PublicURL != "" { // the provider includes the URL in the signature
 		own := source.URL(s.cfg.PublicURL, inbox.SourcePath(source.Name), "")
 		source.PublicURL = cmp.Or(own, mock.PublicURL)
 	}

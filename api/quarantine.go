@@ -8,19 +8,19 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// QuarantineStore shows refused requests.
+// QuarantineStore reads and deletes refused requests.
 type QuarantineStore interface {
 	ListQuarantine(ctx context.Context, f inbox.QuarantineFilter, after int64, limit int) ([]inbox.Quarantined, error)
 	Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, error)
 	DeleteQuarantined(ctx context.Context, by inbox.Actor, id int64) error
-	// RefusalReasons counts them by source and reason, the commonest first; source 0 is all sources.
+	// RefusalReasons counts refused requests by source and reason, most frequent first. Source 0 selects all sources.
 	RefusalReasons(ctx context.Context, source int64, within *inbox.Reach) ([]inbox.RefusalReason, error)
 }
 
 // Recheck verifies quarantined requests again, as ingest.Recheck does.
 type Recheck func(ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool) ([]inbox.Verification, error)
 
-// ListQuarantine implements the operation.
+// ListQuarantine handles GET /quarantine.
 func (s *server) ListQuarantine(ctx context.Context, request ListQuarantineRequestObject) (ListQuarantineResponseObject, error) {
 	p := request.Params
 	filter, err := s.quarantineFilter(ctx, filterParams{source: p.Source, from: p.From, to: p.To}, p.RefusedFor, p.Held)
@@ -47,7 +47,7 @@ func (s *server) ListQuarantine(ctx context.Context, request ListQuarantineReque
 	return list, nil
 }
 
-// ListRefusalReasons implements the operation.
+// ListRefusalReasons handles GET /quarantine/reasons.
 func (s *server) ListRefusalReasons(
 	ctx context.Context, request ListRefusalReasonsRequestObject,
 ) (ListRefusalReasonsResponseObject, error) {
@@ -93,12 +93,12 @@ func parseQuarantineCursor(list string, f inbox.QuarantineFilter, text *string) 
 		return 0, err
 	}
 	if after, err = messageNumber(position); err != nil {
-		return 0, badCursor("isn't a cursor of this server")
+		return 0, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	return after, nil
 }
 
-// GetQuarantined implements the operation.
+// GetQuarantined handles GET /quarantine/{id}.
 func (s *server) GetQuarantined(ctx context.Context, request GetQuarantinedRequestObject) (GetQuarantinedResponseObject, error) {
 	id, err := messageNumber(request.ID)
 	if err != nil {
@@ -114,10 +114,10 @@ func (s *server) GetQuarantined(ctx context.Context, request GetQuarantinedReque
 	}, nil
 }
 
-// refusedRequest is what a problem calls a request in quarantine.
+// refusedRequest is the name of a quarantined request in error messages.
 const refusedRequest = "refused request"
 
-// reachesQuarantined fails with ErrNotFound for a request to a source that is out of reach.
+// reachesQuarantined returns ErrNotFound if the request's source is outside the token's reach.
 func (s *server) reachesQuarantined(ctx context.Context, id int64) error {
 	found, err := s.cfg.Store.ListQuarantine(ctx, inbox.QuarantineFilter{IDs: []int64{id}, Within: within(ctx)}, 0, 1)
 	if err == nil && len(found) == 0 {
@@ -126,7 +126,7 @@ func (s *server) reachesQuarantined(ctx context.Context, id int64) error {
 	return err
 }
 
-// DeleteQuarantined implements the operation.
+// DeleteQuarantined handles DELETE /quarantine/{id}.
 func (s *server) DeleteQuarantined(ctx context.Context, request DeleteQuarantinedRequestObject) (DeleteQuarantinedResponseObject, error) {
 	id, err := messageNumber(request.ID)
 	if err == nil {
@@ -138,7 +138,7 @@ func (s *server) DeleteQuarantined(ctx context.Context, request DeleteQuarantine
 	return DeleteQuarantined204Response{}, nil
 }
 
-// VerifyQuarantine implements the operation.
+// VerifyQuarantine handles POST /quarantine/verify.
 func (s *server) VerifyQuarantine(ctx context.Context, request VerifyQuarantineRequestObject) (VerifyQuarantineResponseObject, error) {
 	in := request.Body
 	f := in.Filter
@@ -157,9 +157,9 @@ func (s *server) VerifyQuarantine(ctx context.Context, request VerifyQuarantineR
 	named := f.IDs != nil || f.Source != nil || f.RefusedFor != nil || f.From != nil || f.To != nil || or(f.Held, false)
 	switch all := or(f.All, false); {
 	case !named && !all:
-		return nil, invalid("filter", "must name something; all: true chooses everything")
+		return nil, invalid("filter", "must have a condition; set all: true to select everything")
 	case named && all:
-		return nil, invalid("filter.all", "can't be true while something is named")
+		return nil, invalid("filter.all", "can't be combined with other conditions")
 	}
 	after, err := parseQuarantineCursor("verify", filter, in.Cursor)
 	if err != nil {

@@ -26,12 +26,12 @@ import (
 	"github.com/inboxd/inboxd/internal/network"
 )
 
-// maxBody is the most that a request's body may have.
+// maxBody is the maximum size of a request body, in bytes.
 const maxBody = 1 << 20
 
 type bodyKey struct{}
 
-// readBody reads a request's body within its limit and keeps it for checkRequest.
+// readBody is middleware that reads the request body, up to maxBody, and stores it in the context for checkRequest.
 func (s *server) readBody(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
@@ -40,7 +40,7 @@ func (s *server) readBody(next http.Handler) http.Handler {
 		}
 		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 		if _, ok := errors.AsType[*http.MaxBytesError](err); err != nil && !ok {
-			err = &apiError{kind: ProblemBadRequest, detail: "The body ended before its announced length."}
+			err = &apiError{kind: ProblemBadRequest, detail: "The body is shorter than its declared length."}
 		}
 		if err == nil && len(body) > 0 {
 			if len(bytes.TrimSpace(body)) == 0 {
@@ -51,7 +51,7 @@ func (s *server) readBody(next http.Handler) http.Handler {
 				err = &apiError{kind: ProblemUnsupportedMediaType, detail: "Send JSON, with Content-Type: application/json."}
 			}
 			if err == nil && !utf8.Valid(body) {
-				// encoding/json would put something else in its place: a secret that verifies nothing, say.
+				// encoding/json would silently replace invalid bytes, which could corrupt a secret.
 				err = &apiError{kind: ProblemBadRequest, detail: "The body isn't UTF-8."}
 			}
 		}
@@ -65,12 +65,12 @@ func (s *server) readBody(next http.Handler) http.Handler {
 	})
 }
 
-// checkRequest refuses what the generated code lets pass: parameters and fields that the contract doesn't
-// have, which are typing errors, and values out of range.
+// checkRequest is middleware that refuses input that the generated code accepts: unknown parameters and fields, which
+// are usually typos, and values that are out of range.
 func (s *server) checkRequest(next StrictHandlerFunc, _ string) StrictHandlerFunc {
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		if !isText(r.URL.Path) {
-			return nil, &apiError{kind: ProblemNotFound, detail: "Nothing has a name that isn't UTF-8 or has a NUL character."}
+			return nil, &apiError{kind: ProblemNotFound, detail: "The path must be valid UTF-8 without a NUL character."}
 		}
 		object := reflect.ValueOf(request)
 		params := object.FieldByName("Params")
@@ -101,13 +101,13 @@ func (s *server) checkRequest(next StrictHandlerFunc, _ string) StrictHandlerFun
 	}
 }
 
-// keyParameters may have any bytes, as they are looked up by inbox.StoredKey.
+// keyParameters can contain arbitrary bytes, because inbox.StoredKey converts them before the lookup.
 var keyParameters = []string{"biz_key", "ordering_key", "key"}
 
 func checkQuery(query string, params reflect.Value) error {
 	values, err := url.ParseQuery(query)
 	if err != nil {
-		return &apiError{kind: ProblemBadRequest, detail: "The query isn't encoded as a query."}
+		return &apiError{kind: ProblemBadRequest, detail: "The query string isn't correctly URL-encoded."}
 	}
 	var known []string
 	if params.IsValid() {
@@ -128,10 +128,10 @@ func checkQuery(query string, params reflect.Value) error {
 	return nil
 }
 
-// isText reports whether the database could hold the text.
+// isText reports whether PostgreSQL can store s in a text column.
 func isText(s string) bool { return utf8.ValidString(s) && !strings.Contains(s, "\x00") }
 
-// checkFields refuses unknown fields, also those of objects within, and what follows the JSON object.
+// checkFields refuses unknown and duplicate fields at any depth, and any data after the JSON object.
 func checkFields(body []byte, t reflect.Type) error {
 	var object map[string]json.RawMessage
 	if err := json.Unmarshal(body, &object); err != nil {
@@ -146,16 +146,16 @@ func checkFields(body []byte, t reflect.Type) error {
 	return refuseUnknownFields("", body, t)
 }
 
-// refuseTwice refuses an object that has a name twice. encoding/json would mix both values, and the checks for unknown
-// fields and nulls would see the last one only.
+// refuseTwice refuses an object with a duplicate key. encoding/json would merge the two values, while the checks for
+// unknown fields and nulls would see only the last value.
 func refuseTwice(body []byte) error {
 	type level struct {
 		names map[string]bool // nil in an array
-		value bool            // a name has come, and its value is next
+		value bool            // true if a key was read and its value comes next
 	}
 	var levels []level
 	decoder := json.NewDecoder(bytes.NewReader(body))
-	decoder.UseNumber() // of any size
+	decoder.UseNumber() // accept numbers of any size
 	for {
 		token, err := decoder.Token()
 		if err == io.EOF {
@@ -190,13 +190,14 @@ func refuseTwice(body []byte) error {
 
 var unmarshaler = reflect.TypeFor[json.Unmarshaler]()
 
-// refuseUnknownFields leaves alone what isn't of the type's form; decoding says so. path leads to the value.
+// refuseUnknownFields refuses fields that the type t doesn't have. It ignores values of the wrong type, because
+// decoding reports them. path is the location of value in the body.
 func refuseUnknownFields(path string, value json.RawMessage, t reflect.Type) error {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	if reflect.PointerTo(t).Implements(unmarshaler) {
-		return nil // it has a form of its own, such as a time
+		return nil // the type has its own JSON format, as Time does
 	}
 	switch t.Kind() {
 	case reflect.Struct:
@@ -231,14 +232,15 @@ func refuseUnknownFields(path string, value json.RawMessage, t reflect.Type) err
 	return nil
 }
 
-// refuseUnknown names what of given isn't known. path is where it stands, if not at the top.
+// refuseUnknown returns an error for each name in given that isn't in known. path is the location of the enclosing
+// object, or "" at the top level.
 func refuseUnknown(path string, given, known []string, what string) error {
 	var unknown []FieldError
 	for _, name := range given {
 		if !slices.Contains(known, name) {
-			detail := "is no " + what + " of this operation"
+			detail := "is not a " + what + " of this operation"
 			if len(known) > 0 {
-				detail += "; there are " + strings.Join(known, ", ")
+				detail += "; the valid names are " + strings.Join(known, ", ")
 			}
 			unknown = append(unknown, FieldError{Field: path + name, Detail: detail})
 		}
@@ -249,11 +251,11 @@ func refuseUnknown(path string, given, known []string, what string) error {
 	return nil
 }
 
-// names returns the fields of a struct, as a tag has them.
+// names returns the sorted names that a struct's fields have in the given tag.
 func names(t reflect.Type, tag string) []string {
 	var list []string
 	for field := range t.Fields() {
-		// A parameter that is a header has no tag of a query's.
+		// Header parameters have no form tag.
 		if name, _, _ := strings.Cut(field.Tag.Get(tag), ","); name != "" {
 			list = append(list, name)
 		}
@@ -315,7 +317,7 @@ func newValidator() *validator.Validate {
 	return v
 }
 
-// durationRange reads the parameter of the tag duration: the least and the most, with a space between.
+// durationRange parses the parameter of the duration tag: a minimum and a maximum, separated by a space.
 func durationRange(param string) (least, most time.Duration) {
 	low, high, _ := strings.Cut(param, " ")
 	least, _ = time.ParseDuration(low)
@@ -323,7 +325,7 @@ func durationRange(param string) (least, most time.Duration) {
 	return least, most
 }
 
-// check validates a struct by its tags, and reports every field that is wrong.
+// check validates a struct against its tags, and reports every invalid field.
 func check(value any) error {
 	err := validate.Struct(value)
 	wrong, ok := errors.AsType[validator.ValidationErrors](err)
@@ -338,7 +340,7 @@ func check(value any) error {
 	return &apiError{kind: ProblemInvalid, fields: fields}
 }
 
-// rule says what a validation tag asks for.
+// rule describes a failed validation rule, for an error message.
 func rule(e validator.FieldError) string {
 	unit := ""
 	switch e.Kind() {
@@ -357,9 +359,9 @@ func rule(e validator.FieldError) string {
 	case "oneof":
 		return "must be one of " + strings.ReplaceAll(e.Param(), " ", ", ")
 	case "name":
-		return "must be 1 to 63 of a-z, 0-9, - and _, and begin with a letter or digit"
+		return "must be 1 to 63 characters from a-z, 0-9, - and _, and begin with a letter or digit"
 	case "token_name":
-		return "must be 1 to 63 of a-z, A-Z, 0-9 and . _ @ -, and begin with a letter or digit"
+		return "must be 1 to 63 characters from a-z, A-Z, 0-9 and . _ @ -, and begin with a letter or digit"
 	case "token_url":
 		return "must be an http or https URL with a host, without user, password and fragment"
 	case "handler_url":
@@ -371,12 +373,12 @@ func rule(e validator.FieldError) string {
 	case "content_type":
 		return "must be a media type, such as application/xml, or empty"
 	case "glob":
-		return `must be a glob as path.Match reads it, such as "order.*"`
+		return `must be a glob in the syntax of Go's path.Match, such as "order.*"`
 	case "message_type":
-		return "must not have a NUL character"
+		return "must not contain a NUL character"
 	case "statuses":
-		return "must be one or several of MANUAL_REQUIRED, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED, " +
-			"DUPLICATE and UNROUTED, with commas between them"
+		return "must be one or more of MANUAL_REQUIRED, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED, " +
+			"DUPLICATE and UNROUTED, separated by commas"
 	case "object":
 		return "must be a JSON object"
 	case "duration":
@@ -386,7 +388,7 @@ func rule(e validator.FieldError) string {
 	return "isn't allowed"
 }
 
-// jsonKind names a type as JSON does.
+// jsonKind describes a Go type in JSON terms, for an error message.
 func jsonKind(t reflect.Type) string {
 	if t == reflect.TypeFor[Time]() {
 		return "an RFC 3339 time, such as 2026-01-31T15:04:05Z"
@@ -403,10 +405,10 @@ func jsonKind(t reflect.Type) string {
 	case reflect.Float64:
 		return "a number"
 	}
-	return "a whole number that fits"
+	return "a whole number within range"
 }
 
-// formatDuration writes a duration as Go does, without the zeros at its end: 1h, not 1h0m0s.
+// formatDuration is like Duration.String, but omits trailing zero units: 1h instead of 1h0m0s.
 func formatDuration(d time.Duration) string {
 	text := d.String()
 	if strings.HasSuffix(text, "m0s") {

@@ -11,23 +11,23 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ReachStore knows what is in a scope.
+// ReachStore resolves a token's scope (name patterns) to its reach (the ids of sources and handlers).
 type ReachStore interface {
-	// Reach returns nil for a scope that leaves nothing out.
+	// Reach returns nil if the scope covers everything.
 	Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error)
-	// SourceOf returns the number of a message's source.
+	// SourceOf returns the id of a message's source.
 	SourceOf(ctx context.Context, message int64) (int64, error)
 }
 
 type reachKey struct{}
 
-// within returns what the token of a request may see and act on; nil is everything.
+// within returns the sources and handlers that the request's token can access. nil means all of them.
 func within(ctx context.Context) *inbox.Reach {
 	reach, _ := ctx.Value(reachKey{}).(*inbox.Reach)
 	return reach
 }
 
-// scope returns what the token of a request is for.
+// scope returns the name patterns that limit the request's token.
 func scope(ctx context.Context) inbox.Scope {
 	if token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken); ok {
 		return token.Scope
@@ -35,9 +35,9 @@ func scope(ctx context.Context) inbox.Scope {
 	return inbox.Scope{}
 }
 
-// enter puts the reach of a token that is for some sources or handlers only into the context, and refuses a request
-// whose path names what is out of reach, as if it weren't there. It is the one place for all paths below /sources,
-// /handlers, /messages, /deliveries, /quarantine and /jobs; lists and bodies are left to their operations.
+// enter stores the reach of a limited token in the context. If the request's path names an object outside that reach,
+// it returns 404, as if the object didn't exist. This covers all paths below /sources, /handlers, /messages,
+// /deliveries, /quarantine and /jobs. Each operation must restrict its own lists and check its own request body.
 func (s *server) enter(ctx context.Context, r *http.Request, request any) (context.Context, error) {
 	scope := scope(ctx)
 	if scope.Everything() {
@@ -97,8 +97,8 @@ func (s *server) enter(ctx context.Context, r *http.Request, request any) (conte
 	return ctx, nil
 }
 
-// ownJobs returns whose jobs a token that is for some only sees, its own; 0 is everybody's. What a job acts on
-// would not tell: its filter can choose from everything.
+// ownJobs returns the id of the token whose jobs the caller may see, or 0 for all jobs. A limited token sees only its
+// own jobs, because the filter of another token's job can select deliveries outside its reach.
 func ownJobs(ctx context.Context) int64 {
 	if within(ctx) == nil {
 		return 0
@@ -106,7 +106,7 @@ func ownJobs(ctx context.Context) int64 {
 	return actor(ctx).TokenID
 }
 
-// owns fails with ErrNotFound for a job of somebody else.
+// owns returns ErrNotFound if another token created the job.
 func (s *server) owns(ctx context.Context, job int64) error {
 	j, err := s.cfg.Store.Job(ctx, job)
 	if err == nil && j.By.TokenID != ownJobs(ctx) {
@@ -115,7 +115,7 @@ func (s *server) owns(ctx context.Context, job int64) error {
 	return err
 }
 
-// pathText returns a parameter of the path of a generated request struct; "" if it has none of that name.
+// pathText returns a path parameter from a generated request struct, or "" if the struct has no such field.
 func pathText(request any, field string) string {
 	if value := reflect.ValueOf(request).FieldByName(field); value.IsValid() && value.Kind() == reflect.String {
 		return value.String()
@@ -123,7 +123,7 @@ func pathText(request any, field string) string {
 	return ""
 }
 
-// reaches fails with ErrNotFound for a message of a source that is out of reach.
+// reaches returns ErrNotFound if the message's source is outside the token's reach.
 func (s *server) reaches(ctx context.Context, message int64) error {
 	source, err := s.cfg.Store.SourceOf(ctx, message)
 	if err == nil && !within(ctx).Source(source) {
@@ -132,39 +132,43 @@ func (s *server) reaches(ctx context.Context, message int64) error {
 	return err
 }
 
-// checkNewName refuses a name that the token isn't for: whoever made the source or handler wouldn't see it.
+// checkNewName refuses a name outside the token's scope, because the caller couldn't see the new source or handler.
 func checkNewName(in func(string) bool, name string, globs []string) error {
 	if in(name) {
 		return nil
 	}
-	return forbidden(fmt.Sprintf("The token is for names that match %s; %q doesn't.", strings.Join(globs, " or "), name))
+	return forbidden(fmt.Sprintf("The token is limited to names that match %s, and %q doesn't match.",
+		strings.Join(globs, " or "), name))
 }
 
-// checkSubscriptions refuses a handler that gets messages of sources that the token isn't for: whoever may set its URL
-// would read them, whoever knows its signing secret could forge them, and a pause would hold them up.
+// checkSubscriptions refuses access to a handler that subscribes to sources outside the token's scope. The caller
+// could otherwise read their messages by changing the URL, forge them with the signing secret, or delay them by
+// pausing the handler.
 func checkSubscriptions(scope inbox.Scope, sources []string) error {
 	if slices.Contains(sources, inbox.OwnSource) && !scope.Everything() {
-		return forbidden("inboxd's own messages tell of all sources and handlers, so that takes a token for all of them.")
+		return forbidden("inboxd's own notices cover all sources and handlers, so this needs a token for all of them.")
 	}
 	if scope.AllSources() {
 		return nil
 	}
 	if i := slices.IndexFunc(sources, func(name string) bool { return name == "*" || !scope.Source(name) }); i >= 0 {
-		return forbidden("The handler gets messages of sources that the token isn't for, so the token may not create, change, pause or delete it.")
+		return forbidden("The handler subscribes to sources outside the token's scope, so the token may not create, " +
+			"change, pause or delete it.")
 	}
 	return nil
 }
 
-// checkReference refuses a reference by a token that is for some only: what it reads is the instance's, and could be
-// another one's secret.
+// checkReference refuses an env: or file: reference from a limited token. A reference reads from the instance, so it
+// could resolve to another team's secret.
 func checkReference(ctx context.Context, secret inbox.Secret) error {
 	if secret.Reference() && !scope(ctx).Everything() {
-		return forbidden("A reference reads a variable or file of the instance, so it needs a token that is for all sources and handlers; this one is for some.")
+		return forbidden("A reference reads a variable or file of the instance, so it needs a token for all sources and " +
+			"handlers, but this token is limited to some of them.")
 	}
 	return nil
 }
 
-// checkCredentials does the same for each secret of new credentials, and refuses a masked token URL.
+// checkCredentials applies checkReference to each secret in new credentials, and refuses a masked token URL.
 func checkCredentials(ctx context.Context, c *inbox.Credentials) error {
 	if c == nil {
 		return nil

@@ -9,12 +9,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// maxSearches is how many searches an instance has under way: each reads payloads, and takes up to a processor. Others
-// wait for a second or so.
+// maxSearches limits concurrent searches per instance, because each search reads payloads and can use a whole CPU
+// core. Further searches wait, usually for about a second.
 const maxSearches = 2
 
-// search returns a page of the messages in which a text occurs and for which an expression holds, either of which may
-// be empty.
+// search returns a page of the messages that contain text and match expression. An empty text or expression matches
+// every message.
 func (s *server) search(
 	ctx context.Context, f inbox.Filter, expression, text string, after inbox.DeliveryID, limit int,
 ) (page inbox.Page[*inbox.MessageState], _ *Searched, err error) {
@@ -33,23 +33,24 @@ func (s *server) search(
 	}
 	page, searched, err := s.cfg.Store.SearchMessages(ctx, f, look.find, after, limit)
 	told := &Searched{Messages: searched.Messages, Until: someTime(searched.Until)}
-	// What was looked into beyond a full page is looked into again for the next one.
+	// Count only the failures within this page. Messages that were scanned beyond it are scanned again for the next
+	// page.
 	if told.Failed, _ = slices.BinarySearch(look.failed, searched.Messages+1); told.Failed > 0 {
 		told.Failure = &look.failure
 	}
 	return page, told, err
 }
 
-// finder looks into messages for one page of a search.
+// finder matches messages for one page of a search.
 type finder struct {
 	*server
-	text        *inbox.Text             // nil for none
-	expressions []string                // one, which may be empty
-	sources     map[int64]*inbox.Source // of the messages so far; nil for one that is gone
+	text        *inbox.Text             // nil if the search has no text
+	expressions []string                // exactly one element, which may be empty
+	sources     map[int64]*inbox.Source // cache; nil if the source no longer exists
 
 	looked  int
-	failed  []int  // on which of the messages the expression failed, by their place among all; 1 is the first
-	failure string // of the first of them
+	failed  []int  // 1-based positions of the messages on which the expression failed
+	failure string // the error of the first failure
 }
 
 func (f *finder) find(ctx context.Context, m *inbox.Message) (bool, error) {
@@ -68,7 +69,7 @@ func (f *finder) find(ctx context.Context, m *inbox.Message) (bool, error) {
 			signature = f.cfg.Checker.SignatureHeader(source)
 		}
 		decoded := *m
-		decoded.Body, _ = m.DecodedBody() // else it is searched as it came
+		decoded.Body, _ = m.DecodedBody() // on an error, the raw body is searched
 		if !f.text.In(&decoded, signature) {
 			return false, nil
 		}

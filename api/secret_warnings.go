@@ -10,9 +10,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// SecretAdvisor is a Checker that also finds secrets that work but seem to be something else, such as placeholders.
+// SecretAdvisor is an optional extension of Checker. It finds secrets that are valid but look wrong, such as
+// placeholders.
 type SecretAdvisor interface {
-	// SecretWarnings names such secrets and passwords of a source by their fields. It repeats no secret.
+	// SecretWarnings returns a warning, with the field name, for each such secret or password of a source. Warnings
+	// never contain the secret.
 	SecretWarnings(*inbox.Source) []*inbox.InvalidError
 }
 
@@ -23,7 +25,7 @@ func (s *server) secretWarnings(source *inbox.Source) []*inbox.InvalidError {
 	return nil
 }
 
-// joinWarnings returns nil for none.
+// joinWarnings joins warnings into one text. It returns nil if there are none.
 func joinWarnings(warnings []*inbox.InvalidError) *string {
 	texts := make([]string, len(warnings))
 	for i, warning := range warnings {
@@ -46,8 +48,9 @@ func (s *server) showSourceSecrets(source *inbox.Source) []Secret {
 
 type strictKey struct{}
 
-// readPreference notes whether the request has Prefer: handling=strict (RFC 7240, section 4.4). A client sends it if
-// it can ask a person. It is a header because earlier releases ignore one, and would refuse an unknown field.
+// readPreference is middleware that records whether the request has Prefer: handling=strict (RFC 7240, section 4.4). A
+// client sends it if it can ask the user to confirm. It is a header because earlier releases ignore unknown headers
+// but refuse unknown fields.
 func readPreference(next StrictHandlerFunc, _ string) StrictHandlerFunc {
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		for preference := range strings.SplitSeq(strings.Join(r.Header.Values("Prefer"), ","), ",") {
@@ -61,8 +64,8 @@ func readPreference(next StrictHandlerFunc, _ string) StrictHandlerFunc {
 	}
 }
 
-// checkEntered refuses a strict request if one of the secrets or the password in it has a warning. Those that the
-// source has already are not its subject.
+// checkEntered refuses a strict request if a secret or password in the request has a warning. It doesn't check the
+// secrets that the source already has.
 func (s *server) checkEntered(ctx context.Context, source *inbox.Source, secrets []string, access *Access) error {
 	if ctx.Value(strictKey{}) == nil {
 		return nil
@@ -83,7 +86,7 @@ func (s *server) checkEntered(ctx context.Context, source *inbox.Source, secrets
 	return refusal
 }
 
-// checkEnteredSecret is checkEntered for a request with the one field secret.
+// checkEnteredSecret is checkEntered for a request with a single secret, in the field "secret".
 func (s *server) checkEnteredSecret(ctx context.Context, source *inbox.Source, secret string) error {
 	err := s.checkEntered(ctx, source, []string{secret}, nil)
 	if refusal, ok := errors.AsType[*apiError](err); ok {

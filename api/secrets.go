@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// maxSecrets is how many secrets a source or handler may have; openapi.yaml says the same.
+	// maxSecrets is the maximum number of secrets per source or handler. It must match openapi.yaml.
 	maxSecrets = 20
-	// defaultOverlap is how long a secret still holds after it was rotated out.
+	// defaultOverlap is how long an old secret stays valid after a rotation.
 	defaultOverlap = "24h"
 )
 
-// ListSourceSecrets implements the operation.
+// ListSourceSecrets handles GET /sources/{name}/secrets.
 func (s *server) ListSourceSecrets(ctx context.Context, request ListSourceSecretsRequestObject) (ListSourceSecretsResponseObject, error) {
 	source, err := s.cfg.Store.Source(ctx, request.Name)
 	if err != nil {
@@ -26,7 +26,7 @@ func (s *server) ListSourceSecrets(ctx context.Context, request ListSourceSecret
 	return ListSourceSecrets200JSONResponse{Items: s.showSourceSecrets(source)}, nil
 }
 
-// AddSourceSecret implements the operation.
+// AddSourceSecret handles POST /sources/{name}/secrets.
 func (s *server) AddSourceSecret(ctx context.Context, request AddSourceSecretRequestObject) (AddSourceSecretResponseObject, error) {
 	in := request.Body
 	if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
@@ -36,7 +36,7 @@ func (s *server) AddSourceSecret(ctx context.Context, request AddSourceSecretReq
 	by := because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretAdd, request.Name, func(source *inbox.Source, _ time.Time) error {
 		if at := slices.Index(source.Secrets, secret); at >= 0 {
-			return conflict("The source has this secret already: %s.", source.SecretInfo[at].ID)
+			return conflict("The source already has this secret, with the id %s.", source.SecretInfo[at].ID)
 		}
 		source.Secrets = append(source.Secrets, secret)
 		return nil
@@ -47,7 +47,7 @@ func (s *server) AddSourceSecret(ctx context.Context, request AddSourceSecretReq
 	return AddSourceSecret201JSONResponse(s.showSourceSecrets(source)[len(source.SecretInfo)-1]), nil
 }
 
-// RotateSourceSecret implements the operation.
+// RotateSourceSecret handles POST /sources/{name}/secrets/rotate.
 func (s *server) RotateSourceSecret(ctx context.Context, request RotateSourceSecretRequestObject) (RotateSourceSecretResponseObject, error) {
 	in := request.Body
 	if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
@@ -65,7 +65,7 @@ func (s *server) RotateSourceSecret(ctx context.Context, request RotateSourceSec
 	return RotateSourceSecret200JSONResponse{Items: s.showSourceSecrets(source)}, nil
 }
 
-// RetireSourceSecret implements the operation.
+// RetireSourceSecret handles DELETE /sources/{name}/secrets/{secret}.
 func (s *server) RetireSourceSecret(ctx context.Context, request RetireSourceSecretRequestObject) (RetireSourceSecretResponseObject, error) {
 	_, err := s.changeSourceSecrets(ctx, actor(ctx), inbox.SourceSecretRetire, request.Name, func(source *inbox.Source, _ time.Time) (err error) {
 		source.Secrets, err = retire(source.Secrets, source.SecretInfo, request.Secret)
@@ -77,7 +77,7 @@ func (s *server) RetireSourceSecret(ctx context.Context, request RetireSourceSec
 	return RetireSourceSecret204Response{}, nil
 }
 
-// changeSourceSecrets makes a change of a source's secrets, if requests can be verified with what it leaves.
+// changeSourceSecrets applies a change to a source's secrets, if the resulting secrets can verify requests.
 func (s *server) changeSourceSecrets(
 	ctx context.Context, by inbox.Actor, action inbox.Action, name string, change func(*inbox.Source, time.Time) error,
 ) (*inbox.Source, error) {
@@ -91,7 +91,8 @@ func (s *server) changeSourceSecrets(
 		}
 		isNew := func(secret inbox.Secret) bool { return !slices.Contains(before, secret) }
 		problem, _ := errors.AsType[*apiError](s.checkSource(ctx, source))
-		// An earlier release took secrets that fit nothing. They mustn't be in the way of the right one.
+		// An earlier release accepted secrets in formats that can never verify a request. Drop them, so that they
+		// don't prevent adding the correct secret.
 		var fit []inbox.Secret
 		for i, secret := range source.Secrets {
 			if !problem.names(secretField(i)) || isNew(secret) || secret.Reference() {
@@ -103,7 +104,7 @@ func (s *server) changeSourceSecrets(
 		if problem, ok := errors.AsType[*apiError](err); ok {
 			for i, f := range problem.fields {
 				if f.Field == secretField(slices.IndexFunc(source.Secrets, isNew)) {
-					problem.fields[i].Field = "secret" // as the request has it
+					problem.fields[i].Field = "secret" // the field's name in the request
 				}
 			}
 		}
@@ -121,7 +122,7 @@ func (s *server) changeSourceSecrets(
 
 func secretField(i int) string { return fmt.Sprintf("secrets[%d]", i) }
 
-// ListHandlerSecrets implements the operation.
+// ListHandlerSecrets handles GET /handlers/{name}/secrets.
 func (s *server) ListHandlerSecrets(ctx context.Context, request ListHandlerSecretsRequestObject) (ListHandlerSecretsResponseObject, error) {
 	h, err := s.cfg.Store.Handler(ctx, request.Name)
 	if err != nil {
@@ -130,7 +131,7 @@ func (s *server) ListHandlerSecrets(ctx context.Context, request ListHandlerSecr
 	return ListHandlerSecrets200JSONResponse{Items: showSecrets(h.SecretInfo)}, nil
 }
 
-// RotateHandlerSecret implements the operation.
+// RotateHandlerSecret handles POST /handlers/{name}/secrets/rotate.
 func (s *server) RotateHandlerSecret(ctx context.Context, request RotateHandlerSecretRequestObject) (RotateHandlerSecretResponseObject, error) {
 	in := or(request.Body, HandlerSecretRotation{})
 	var made *string
@@ -152,7 +153,7 @@ func (s *server) RotateHandlerSecret(ctx context.Context, request RotateHandlerS
 	return RotateHandlerSecret200JSONResponse{Secret: made, Items: showSecrets(h.SecretInfo)}, nil
 }
 
-// RetireHandlerSecret implements the operation.
+// RetireHandlerSecret handles DELETE /handlers/{name}/secrets/{secret}.
 func (s *server) RetireHandlerSecret(ctx context.Context, request RetireHandlerSecretRequestObject) (RetireHandlerSecretResponseObject, error) {
 	_, err := s.changeHandlerSecrets(ctx, actor(ctx), inbox.HandlerSecretRetire, request.Name, func(h *inbox.Handler, _ time.Time) (err error) {
 		h.Secrets, err = retire(h.Secrets, h.SecretInfo, request.Secret)
@@ -186,8 +187,8 @@ func (s *server) changeHandlerSecrets(
 	return h, nil
 }
 
-// retire returns the secrets without the one of that id, if another one without an end is left: else they would
-// all be gone at some hour of the night.
+// retire returns the secrets without the secret that has the given id. It fails unless a secret without an expiry time
+// remains, because all secrets would otherwise expire unattended.
 func retire(secrets []inbox.Secret, info []inbox.SecretInfo, id string) ([]inbox.Secret, error) {
 	at := slices.IndexFunc(info, func(i inbox.SecretInfo) bool { return i.ID == id })
 	if at < 0 {
@@ -196,16 +197,16 @@ func retire(secrets []inbox.Secret, info []inbox.SecretInfo, id string) ([]inbox
 	rest := slices.Delete(slices.Clone(info), at, at+1)
 	if !slices.ContainsFunc(rest, func(i inbox.SecretInfo) bool { return i.NotAfter.IsZero() }) {
 		if len(rest) == 0 {
-			return nil, conflict("It is the last secret. Add or rotate in another one first.")
+			return nil, conflict("This is the last secret. Add a new secret or rotate this secret first.")
 		}
-		return nil, conflict("It is the only secret without an end. Add or rotate in another one first.")
+		return nil, conflict("This is the only secret that doesn't expire. Add a new secret or rotate this secret first.")
 	}
 	return slices.Delete(slices.Clone(secrets), at, at+1), nil
 }
 
 func checkSecretCount(secrets []inbox.Secret) error {
 	if len(secrets) > maxSecrets {
-		return conflict("There are %d secrets already, which is the most. Retire one first.", maxSecrets)
+		return conflict("The limit of %d secrets is reached. Retire a secret first.", maxSecrets)
 	}
 	return nil
 }

@@ -36,7 +36,8 @@ func TestSourceSecrets(t *testing.T) {
 		rotated[1].NotAfter.Sub(before).Round(time.Hour) != 24*time.Hour {
 		t.Errorf("rotated to %+v, want the old one for a day", rotated)
 	}
-	if p := g.refused(t, api.ProblemConflict, "DELETE", path+"/"+rotated[0].ID, ""); p.Detail == nil || !strings.Contains(*p.Detail, "without an end") {
+	if p := g.refused(t, api.ProblemConflict, "DELETE", path+"/"+rotated[0].ID, ""); p.Detail == nil ||
+		!strings.Contains(*p.Detail, "doesn't expire") {
 		t.Errorf("retiring the only one without an end: %+v", p)
 	}
 	// A shorter overlap shortens, a longer one doesn't lengthen.

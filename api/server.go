@@ -18,72 +18,75 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Config is what the API works with.
+// Config holds the dependencies and settings of the API.
 type Config struct {
 	Store   Store
 	Checker Checker
-	// Changed is called after each change of a source or handler, so that this instance works with it at once.
+	// Changed is called after each change to a source or handler, so that this instance applies the change
+	// immediately.
 	Changed func(context.Context)
-	// Ready is called after deliveries were made PENDING, if it is set.
+	// Ready, if set, is called after deliveries have become PENDING.
 	Ready func()
-	// Ping sends a handler a test delivery, as Forwarder.Ping of package processor does.
+	// Ping sends a test delivery to a handler. The gateway passes the Ping method of forward.Forwarder.
 	Ping func(context.Context, *inbox.Handler) inbox.Result
-	// Request returns the headers with which a handler would get a message, as Forwarder.Request of package forward does.
+	// Request returns the headers that a delivery of the message would have. The gateway passes the Request method of
+	// forward.Forwarder.
 	Request func(h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message) (http.Header, error)
 	Recheck Recheck
-	// Catalog has the sheets that sources can have.
+	// Catalog contains the providers that sources can use.
 	Catalog *providers.Catalog
-	// Test takes a test event of a source in, as ingest.Server does; "" is the sheet's own message type.
+	// Test generates a test event for a source and ingests it. An empty messageType selects the sheet's sample type.
 	Test func(ctx context.Context, source, messageType string) (inbox.Tested, error)
-	// Examine finds what to mend within reach, nil for everything, the worst first.
+	// Examine returns the findings within a reach, most severe first. A nil reach means everything.
 	Examine func(context.Context, *inbox.Reach) []inbox.Finding
 	Tasks   func(context.Context, *inbox.Source) (Tasks, error) // opens the outbox of a source
 	Logger  zerolog.Logger
-	Version string // of the program; answers carry it in the header Inboxd-Version
-	// SourceHealth and HandlerHealth assess each of the given ones, in their order. Without them health is unknown.
+	Version string // sent in the response header Inboxd-Version
+	// SourceHealth and HandlerHealth return one assessment per source or handler, in the given order. If they are nil,
+	// health is reported as unknown.
 	SourceHealth  func(context.Context, []*inbox.Source) ([]inbox.Assessment, error)
 	HandlerHealth func(context.Context, []*inbox.Handler, *inbox.Reach) ([]inbox.Assessment, error)
-	// ReadOnly refuses what changes something.
+	// ReadOnly makes the API refuse all changes.
 	ReadOnly bool
-	// Secure: browsers reach the API over TLS, so they are to send their cookie over nothing else.
+	// Secure sets the Secure attribute on cookies. Set it if browsers reach the API over TLS.
 	Secure bool
-	// URL is where browsers reach the server, with the path prefix of a proxy; "" if that isn't known.
+	// URL is the address at which browsers reach the server, including a proxy's path prefix. It is "" if unknown.
 	URL string
-	// People lets people sign in with an OpenID provider; nil is none.
+	// People enables sign-in with an OpenID provider, unless it is nil.
 	People *People
-	// PublicURL is where providers reach the public listener; "" if that isn't known.
+	// PublicURL is the address at which providers reach the public listener. It is "" if unknown.
 	PublicURL string
-	// Expressions checks those of handlers, and tries them.
+	// Expressions validates and evaluates the expressions of handlers and searches.
 	Expressions Expressions
-	// Guesses limits requests with unknown tokens; nil takes a limit of its own.
+	// Guesses limits requests with unknown tokens. If it is nil, the API uses DefaultGuessLimit.
 	Guesses *GuessLimit
 	// Tries is the earlier name of Guesses.
 	//
 	// Deprecated: Use Guesses.
 	Tries *GuessLimit
-	// Instance names the one that answers, as claims and the leader's lease do.
+	// Instance is the name of this instance, as it appears in claims and in the leader's lease.
 	Instance string
-	// Draining is closed when the instance stops; streams end then. nil never is.
+	// Draining is closed when the instance stops, which ends all streams. It can be nil.
 	Draining <-chan struct{}
 }
 
-// Checker refuses what could never work. Its errors are shown to operators, so they repeat no secret.
+// Checker validates sources and handlers. Its errors are shown to operators, so they must not contain secrets.
 type Checker interface {
-	// CheckSource refuses a source whose requests could not be verified: an unknown provider, variant or
-	// setting, a missing or blank secret.
+	// CheckSource refuses a source that couldn't verify requests, because of an unknown provider, variant or setting,
+	// or a missing or blank secret.
 	CheckSource(*inbox.Source) error
-	// SignatureHeader names the header in which a source's requests prove themselves; "" for none.
+	// SignatureHeader returns the name of the header that contains the signature of a source's requests, or "".
 	SignatureHeader(*inbox.Source) string
-	// CheckHandler refuses a handler that nothing could be sent to with what it has: a secret that doesn't sign,
-	// credentials that can't be used, with an InvalidError where a field is wrong.
+	// CheckHandler refuses a handler whose secrets or credentials can't be used. It returns an InvalidError if a
+	// specific field is wrong.
 	CheckHandler(*inbox.Handler) error
-	// Certificate returns the handler's client certificate; nil for none, or one that can't be found.
+	// Certificate returns the handler's client certificate, or nil if it isn't set or can't be loaded.
 	Certificate(*inbox.Handler) *x509.Certificate
-	// CheckHost refuses the host of a URL that the egress rules never allow, whatever it resolves to.
+	// CheckHost refuses a host that the egress rules never allow, regardless of the address that it resolves to.
 	CheckHost(host string) error
 }
 
-// Store is what the API needs of the database. Its errors are those of package inbox.
+// Store is the database interface of the API. Its methods return the errors of package inbox.
 type Store interface {
 	SourceStore
 	UnregisteredStore
@@ -101,29 +104,31 @@ type Store interface {
 	ReachStore
 }
 
-// SourceStore keeps the sources. Names are of those that are not deleted.
+// SourceStore stores sources. Unless stated otherwise, a name refers to a source that isn't deleted.
 type SourceStore interface {
 	Sources(ctx context.Context) ([]*inbox.Source, error)
-	// SourceStats tells of the sources within reach that are enabled.
+	// SourceStats returns request statistics for the enabled sources within reach.
 	SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.SourceStats, error)
-	// QueueStates returns how the queues of enabled sources do.
+	// QueueStates returns the state of each queue that an enabled source within reach reads.
 	QueueStates(ctx context.Context, within *inbox.Reach) ([]inbox.QueueState, error)
 	Source(ctx context.Context, name string) (*inbox.Source, error)
 	CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source) error
-	// ChangeSource stores what change makes of the source, unless change fails. No other change comes between.
+	// ChangeSource calls change with the source and stores the result, unless change fails. The update is atomic.
 	ChangeSource(ctx context.Context, by inbox.Actor, name string, change func(s *inbox.Source, now time.Time) error) (*inbox.Source, error)
-	// ChangeSourceSecrets is ChangeSource for the secrets alone: change is told the database's time, and the audit the action.
+	// ChangeSourceSecrets is like ChangeSource, but stores only the secrets and records action in the audit log.
+	// change receives the database's current time.
 	ChangeSourceSecrets(ctx context.Context, by inbox.Actor, action inbox.Action, name string, change func(s *inbox.Source, now time.Time) error) (*inbox.Source, error)
 	DeleteSource(ctx context.Context, by inbox.Actor, name string) error
-	// AuditTest writes down that a source is sent a test event.
+	// AuditTest records in the audit log that a test event is sent to the source.
 	AuditTest(ctx context.Context, by inbox.Actor, source *inbox.Source) error
-	// SourceByID returns a source, a deleted one too.
+	// SourceByID returns a source, even if it is deleted.
 	SourceByID(ctx context.Context, id int64) (*inbox.Source, error)
-	// SourceNamed returns the number of a source, of a deleted one if no other has the name.
+	// SourceNamed returns the id of the source with this name. If no current source has the name, it returns the id of
+	// a deleted source.
 	SourceNamed(ctx context.Context, name string) (int64, error)
 }
 
-// HandlerStore keeps the handlers, as SourceStore keeps the sources.
+// HandlerStore stores handlers. Its methods work like those of SourceStore.
 type HandlerStore interface {
 	Handlers(ctx context.Context) ([]*inbox.Handler, error)
 	Handler(ctx context.Context, name string) (*inbox.Handler, error)
@@ -132,15 +137,17 @@ type HandlerStore interface {
 	ChangeHandlerSecrets(ctx context.Context, by inbox.Actor, action inbox.Action, name string, change func(h *inbox.Handler, now time.Time) error) (*inbox.Handler, error)
 	DeleteHandler(ctx context.Context, by inbox.Actor, name string) error
 	HandlerNamed(ctx context.Context, name string) (int64, error)
-	// BlockedKeys lists the ordering keys that a failed delivery holds up, from the one after a lane on; next is where to go on.
+	// BlockedKeys lists the ordering keys that a failed delivery blocks, starting after the given lane. Pass next as
+	// after to get the following page.
 	BlockedKeys(ctx context.Context, within *inbox.Reach, handler int64, after inbox.Lane, limit int) (keys []inbox.BlockedKey, next inbox.Lane, err error)
 }
 
-// MessageStore shows messages and deliveries, and moves the latter. What doesn't fit a delivery's status is
-// an ErrConflict.
+// MessageStore reads messages and deliveries, and changes the status of deliveries. An action that the delivery's
+// status doesn't allow fails with ErrConflict.
 type MessageStore interface {
 	ListMessages(ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int) (inbox.Page[*inbox.MessageState], error)
-	// SearchMessages lists those of ListMessages for which find is true, and says how far it has looked.
+	// SearchMessages is like ListMessages, but returns only messages for which find returns true. It also reports how
+	// far it has scanned.
 	SearchMessages(
 		ctx context.Context, f inbox.Filter, find func(context.Context, *inbox.Message) (bool, error),
 		after inbox.DeliveryID, limit int,
@@ -150,16 +157,16 @@ type MessageStore interface {
 	MessageHead(ctx context.Context, id int64) (*inbox.MessageState, error)
 	ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int) (inbox.Page[inbox.DeliveryState], error)
 	Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.DeliveryDetail, error)
-	// ParkedCauses tells why deliveries are parked, at one handler or, for 0, at all.
+	// ParkedCauses groups a handler's parked deliveries by cause. Handler 0 selects all handlers.
 	ParkedCauses(ctx context.Context, within *inbox.Reach, handler int64) ([]inbox.ParkedCause, error)
 	Retry(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64) (inbox.DeliveryState, error)
 	Finish(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status) (inbox.DeliveryState, error)
 	Replay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error)
-	// PlanReplay returns what Replay would, and changes nothing.
+	// PlanReplay returns the deliveries that Replay would create, without changing anything.
 	PlanReplay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error)
 }
 
-// prefix is the server's path in openapi.yaml.
+// prefix is the API's base path, as listed under servers in openapi.yaml.
 const prefix = "/api/v1"
 
 type server struct {
@@ -168,11 +175,11 @@ type server struct {
 	sessions SessionStore
 	tails    tails
 	reader   tailReader
-	searches chan struct{} // has one for each that is under way
+	searches chan struct{} // semaphore that limits concurrent searches
 }
 
-// New returns the operators' API: all operations of openapi.yaml under /api/v1, the contract itself at
-// /openapi.yaml, and as a page for people at /docs.
+// New returns the HTTP handler of the operators' API. It serves the operations of openapi.yaml under /api/v1, the
+// document itself at /openapi.yaml, and an HTML version at /docs.
 func New(c Config) http.Handler {
 	c.Guesses = cmp.Or(c.Guesses, c.Tries, DefaultGuessLimit())
 	s := &server{cfg: c, sessions: c.Store, searches: make(chan struct{}, maxSearches), reader: tailReader{store: c.Store}}
@@ -184,15 +191,15 @@ func New(c Config) http.Handler {
 		tokens: c.Store, sessions: s.sessions, guesses: c.Guesses, log: c.Logger, people: c.People, site: s.site,
 	}
 	if c.URL != "" {
-		// Some proxies change the header Host, with which browsers' requests are compared.
+		// The cross-site check compares a request's Origin with its Host header, which some proxies rewrite.
 		if err := guard.sites.AddTrustedOrigin(s.site.origin); err != nil {
-			c.Logger.Warn().Err(err).Msg("the URL is no origin")
+			c.Logger.Warn().Err(err).Msg("the configured URL isn't a valid origin")
 		}
 	}
 	r := chi.NewRouter()
 	r.Use(func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			// Nothing here is for caches: an answer can hold a payload or, once, a secret.
+			// Responses must not be cached, because they can contain a payload or a new secret.
 			w.Header().Set("Cache-Control", "no-store")
 			w.Header().Set("X-Content-Type-Options", "nosniff")
 			if c.Version != "" {
@@ -202,14 +209,17 @@ func New(c Config) http.Handler {
 		})
 	})
 	r.NotFound(func(w http.ResponseWriter, r *http.Request) {
-		s.fail(w, r, &apiError{kind: ProblemNotFound, detail: "There is no such path; /docs lists those that there are."})
+		s.fail(w, r, &apiError{kind: ProblemNotFound, detail: "There is no such path. See /docs for the list of paths."})
 	})
 	r.MethodNotAllowed(func(w http.ResponseWriter, request *http.Request) {
 		allowed := slices.DeleteFunc([]string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPatch, http.MethodDelete}, func(method string) bool {
 			return !r.Match(chi.NewRouteContext(), method, request.URL.Path)
 		})
 		w.Header().Set("Allow", strings.Join(allowed, ", "))
-		s.fail(w, request, &apiError{kind: ProblemMethodNotAllowed, detail: "The path takes " + strings.Join(allowed, " and ") + "."})
+		s.fail(w, request, &apiError{
+			kind:   ProblemMethodNotAllowed,
+			detail: "This path allows only " + strings.Join(allowed, " and ") + ".",
+		})
 	})
 	for _, method := range []string{http.MethodGet, http.MethodHead} {
 		r.MethodFunc(method, "/openapi.yaml", func(w http.ResponseWriter, _ *http.Request) {
@@ -223,9 +233,9 @@ func New(c Config) http.Handler {
 		r.Get(CallbackPath, s.finishSignIn)
 	}
 	r.Group(func(r chi.Router) {
-		// The token comes first: without one, not even a bad parameter is told.
+		// Authenticate first, so that a request without a token gets no validation errors.
 		r.Use(guard.protect, s.readBody)
-		// The last of the middleware is asked first.
+		// The last middleware in the list runs first.
 		middleware := []StrictMiddlewareFunc{readPreference, s.checkRequest, s.logChange, s.authorize}
 		HandlerWithOptions(NewStrictHandlerWithOptions(s, middleware, StrictHTTPServerOptions{
 			RequestErrorHandlerFunc: s.fail, ResponseErrorHandlerFunc: s.fail,
@@ -234,7 +244,8 @@ func New(c Config) http.Handler {
 	return r
 }
 
-// logChange logs who did what; why is in the audit.
+// logChange is middleware that logs the operation and the token of each successful change. The reason is recorded only
+// in the audit log.
 func (s *server) logChange(next StrictHandlerFunc, operation string) StrictHandlerFunc {
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		response, err := next(ctx, w, r, request)
@@ -246,10 +257,10 @@ func (s *server) logChange(next StrictHandlerFunc, operation string) StrictHandl
 	}
 }
 
-// reloadTimeout bounds Changed: the change is stored, and the other instances poll for it anyway.
+// reloadTimeout limits Config.Changed. A timeout is harmless: the change is stored, and instances poll for changes.
 const reloadTimeout = 10 * time.Second
 
-// reload makes a change effective in this instance, even if the caller has hung up.
+// reload applies a change on this instance, even if the caller has disconnected.
 func (s *server) reload(ctx context.Context) {
 	if s.cfg.Changed == nil {
 		return

@@ -14,15 +14,15 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// SessionStore keeps who has signed in with a browser.
+// SessionStore stores browser sessions.
 type SessionStore interface {
 	CreateSession(ctx context.Context, s inbox.Session) error
-	// TokenBySession returns the valid token of a session whose value has this SHA-256, or ErrNotFound.
+	// TokenBySession returns the valid token of the session whose cookie value has this SHA-256, or ErrNotFound.
 	TokenBySession(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error)
-	// UseLink does the same for the text of a link, which signs in once.
+	// UseLink is like TokenBySession for a single-use sign-in link, and invalidates the link.
 	UseLink(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error)
 	EndSession(ctx context.Context, hash [sha256.Size]byte) error
-	// SignInPerson stores what a person may do from now on, and a session.
+	// SignInPerson stores the current permissions of a user who signed in with OpenID, and creates a session.
 	SignInPerson(ctx context.Context, t *inbox.OperatorToken, s inbox.Session) error
 }
 
@@ -31,11 +31,11 @@ const (
 	sessionLife   = 12 * time.Hour
 )
 
-// site is where browsers reach the API.
+// site is the address at which browsers reach the API.
 type site struct {
-	origin string // "" if it isn't known
-	prefix string // the path below which a proxy serves it, such as /inboxd; "" for none
-	secure bool   // browsers are to send cookies over TLS alone
+	origin string // "" if unknown
+	prefix string // a proxy's path prefix, such as /inboxd, or ""
+	secure bool   // true if browsers must send cookies only over TLS
 }
 
 func newSite(c Config) site {
@@ -46,7 +46,7 @@ func newSite(c Config) site {
 	return site{origin: u.Scheme + "://" + u.Host, prefix: strings.TrimSuffix(u.Path, "/"), secure: c.Secure}
 }
 
-// cookie is the header that gives a browser a session's value; a negative life takes it away.
+// cookie returns the Set-Cookie value for a session. A negative life deletes the cookie.
 func (s site) cookie(value string, life time.Duration) string {
 	c := http.Cookie{
 		Name: sessionCookie, Value: value, Path: s.prefix + "/", MaxAge: int(life.Seconds()),
@@ -55,12 +55,12 @@ func (s site) cookie(value string, life time.Duration) string {
 	return c.String()
 }
 
-// GetSession implements the operation.
+// GetSession handles GET /session.
 func (s *server) GetSession(ctx context.Context, _ GetSessionRequestObject) (GetSessionResponseObject, error) {
 	return GetSession200JSONResponse(s.identity(ctx)), nil
 }
 
-// identity tells whose request it is, and what the instance lets anybody do.
+// identity describes the request's token, and whether the instance is read-only.
 func (s *server) identity(ctx context.Context) Identity {
 	token, _ := ctx.Value(tokenKey{}).(*inbox.OperatorToken)
 	return Identity{
@@ -69,10 +69,10 @@ func (s *server) identity(ctx context.Context) Identity {
 	}
 }
 
-// CreateSession implements the operation.
+// CreateSession handles POST /session.
 func (s *server) CreateSession(ctx context.Context, _ CreateSessionRequestObject) (CreateSessionResponseObject, error) {
 	if shown(ctx).session {
-		return nil, forbidden("A session makes no other one. Send a token: Authorization: Bearer inboxd_…")
+		return nil, forbidden("A session cookie can't create another session. Send a token: Authorization: Bearer inboxd_…")
 	}
 	value := rand.Text()
 	session := inbox.Session{Hash: sha256.Sum256([]byte(value)), TokenID: actor(ctx).TokenID, Life: sessionLife}
@@ -88,7 +88,7 @@ func (s *server) CreateSession(ctx context.Context, _ CreateSessionRequestObject
 	return answer, nil
 }
 
-// EndSession implements the operation.
+// EndSession handles DELETE /session.
 func (s *server) EndSession(ctx context.Context, _ EndSessionRequestObject) (EndSessionResponseObject, error) {
 	if c := shown(ctx); c.session {
 		if err := s.sessions.EndSession(ctx, c.hash); err != nil {
@@ -100,16 +100,17 @@ func (s *server) EndSession(ctx context.Context, _ EndSessionRequestObject) (End
 	return answer, nil
 }
 
-// memory keeps the sessions of a read-only instance, whose database may be a standby. They end when it stops.
+// memory stores the sessions of a read-only instance, whose database may be a standby. The sessions are lost when the
+// instance stops.
 type memory struct {
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards sessions
 	sessions map[[sha256.Size]byte]kept
 }
 
-// kept is a session in memory.
+// kept is a session that is stored in memory.
 type kept struct {
 	ends time.Time
-	by   credential // what the browser has signed in with
+	by   credential // the credential that created the session
 }
 
 func (m *memory) CreateSession(ctx context.Context, s inbox.Session) error {
@@ -120,7 +121,7 @@ func (m *memory) CreateSession(ctx context.Context, s inbox.Session) error {
 func (m *memory) SignInPerson(_ context.Context, t *inbox.OperatorToken, s inbox.Session) error {
 	m.keep(s, credential{find: func(context.Context, [sha256.Size]byte) (*inbox.OperatorToken, error) {
 		person := *t
-		person.ID = -1 // of no token: 0 would own the jobs of everybody who came without one
+		person.ID = -1 // matches no token; 0 would give access to jobs that were created without a token
 		return &person, nil
 	}})
 	return nil

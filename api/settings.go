@@ -8,13 +8,14 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// take puts into the settings what a request's body has of them. What the body leaves out stays as it is.
+// take copies the fields of a request body into the settings with the same names. Omitted fields leave their settings
+// unchanged.
 func take(settings []inbox.Setting, body any) {
 	given := fieldsOf(body)
 	for _, s := range settings {
 		from := given[s.Name]
 		if !from.IsValid() || from.IsZero() {
-			continue // a field that may be left out is a pointer or a list, nil if it is
+			continue // an omitted field is a nil pointer or a nil slice
 		}
 		from = reflect.Indirect(from)
 		if d, ok := s.Field.(*time.Duration); ok {
@@ -26,7 +27,7 @@ func take(settings []inbox.Setting, body any) {
 	}
 }
 
-// show puts the settings into the fields of an answer. A field that may be left out is, where the setting is empty.
+// show copies the settings into the response fields with the same names. Empty optional fields are omitted.
 func show(settings []inbox.Setting, answer any) {
 	fields := fieldsOf(answer)
 	for _, s := range settings {
@@ -47,7 +48,7 @@ func show(settings []inbox.Setting, answer any) {
 	}
 }
 
-// fieldsOf returns the fields of the struct that v points to, by their names in JSON.
+// fieldsOf returns the fields of the struct that v points to, keyed by their JSON names.
 func fieldsOf(v any) map[string]reflect.Value {
 	object := reflect.ValueOf(v).Elem()
 	fields := make(map[string]reflect.Value, object.NumField())

@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// checkSourceKind refuses a source that inboxd fetches from, unless the token is for everything: its URL could lead to
-// any database or broker that lets the instance in.
+// checkSourceKind refuses an outbox or queue source if the token is limited. The source's URL could point to any
+// database or broker that trusts the instance.
 func checkSourceKind(ctx context.Context, source *inbox.Source) error {
 	if source.TakesRequests() || scope(ctx).Everything() {
 		return nil
@@ -19,11 +19,12 @@ func checkSourceKind(ctx context.Context, source *inbox.Source) error {
 	if source.Kind() == inbox.SourceQueue {
 		what = "that reads a queue"
 	}
-	return forbidden("A source " + what + " needs a token that is for all sources and handlers; this one is for some.")
+	return forbidden("A source " + what + " needs a token for all sources and handlers, but this token is limited to " +
+		"some of them.")
 }
 
-// checkSecretUse refuses a change through which the caller could read a secret of the source. before is nil for a new
-// source. given says that the request has the secrets.
+// checkSecretUse refuses a change that would let the caller read one of the source's stored secrets. before is nil for
+// a new source. given is true if the request contains the secrets.
 func (s *server) checkSecretUse(ctx context.Context, before, after *inbox.Source, given bool) error {
 	moved := before == nil || before.Provider != after.Provider ||
 		before.Variant != after.Variant && s.variantOf(before).Name != s.variantOf(after).Name
@@ -38,15 +39,15 @@ func (s *server) checkSecretUse(ctx context.Context, before, after *inbox.Source
 	}
 	switch {
 	case (before.Provider == inbox.ProviderOutbox) != (after.Provider == inbox.ProviderOutbox):
-		return invalid("secrets", "must be given again: the secret of an outbox is the URL of its database")
+		return invalid("secrets", "must be given again, because the secret of an outbox is the URL of its database")
 	case s.cfg.Catalog.ExposesSecrets(before, after):
-		return invalid("secrets", "must be given again, since requests would carry them as they are after this change")
+		return invalid("secrets", "must be given again, because after this change requests would contain them in plain text")
 	case scope(ctx).Everything() || !slices.ContainsFunc(after.Secrets, inbox.Secret.Reference):
 		return nil
 	case moved || s.cfg.Catalog.SignsOtherText(before, after):
-		// Test events would sign a text of the caller's choice with a secret of the instance.
-		return invalid("secrets", "must be given again: they refer to a variable or file of the instance, and the "+
-			"provider, the variant or what a test event signs changes")
+		// The caller could otherwise use test events to sign any text with one of the instance's secrets.
+		return invalid("secrets", "must be given again: they refer to a variable or file of the instance, and this "+
+			"request changes the provider, the variant or the text that test events sign")
 	}
 	return nil
 }

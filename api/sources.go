@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ListSources implements the operation.
+// ListSources handles GET /sources.
 func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (ListSourcesResponseObject, error) {
 	sources, err := s.cfg.Store.Sources(ctx)
 	if err != nil {
@@ -34,7 +34,7 @@ func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (L
 	return list, nil
 }
 
-// CreateSource implements the operation.
+// CreateSource handles POST /sources.
 func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestObject) (CreateSourceResponseObject, error) {
 	in := request.Body
 	source := &inbox.Source{
@@ -48,7 +48,10 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 		return nil, orInvalid(err)
 	}
 	if in.Name == inbox.OwnSource {
-		return nil, &apiError{kind: ProblemNameTaken, detail: "inboxd is the name of its own messages' source."}
+		return nil, &apiError{
+			kind:   ProblemNameTaken,
+			detail: "The name inboxd is reserved for the source of inboxd's own notices.",
+		}
 	}
 	if err := checkNewName(scope(ctx).Source, in.Name, scope(ctx).Sources); err != nil {
 		return nil, err
@@ -89,7 +92,7 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 	return CreateSource201JSONResponse(s.sourcesWithHealth(ctx, source)[0]), nil
 }
 
-// GetSource implements the operation.
+// GetSource handles GET /sources/{name}.
 func (s *server) GetSource(ctx context.Context, request GetSourceRequestObject) (GetSourceResponseObject, error) {
 	source, err := s.cfg.Store.Source(ctx, request.Name)
 	if err != nil {
@@ -108,7 +111,7 @@ func (s *server) GetSource(ctx context.Context, request GetSourceRequestObject) 
 	return GetSource200JSONResponse(shown), nil
 }
 
-// refusals returns why sources have refused the latest request, by their numbers.
+// refusals returns the refusal of each source whose latest request was refused, keyed by source id.
 func (s *server) refusals(ctx context.Context, of *inbox.Reach) (map[int64]*Refusal, error) {
 	list, err := s.cfg.Store.SourceStats(ctx, of)
 	if err != nil {
@@ -125,7 +128,7 @@ func (s *server) refusals(ctx context.Context, of *inbox.Reach) (map[int64]*Refu
 	return refusals, nil
 }
 
-// ChangeSource implements the operation.
+// ChangeSource handles PATCH /sources/{name}.
 func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestObject) (ChangeSourceResponseObject, error) {
 	in := request.Body
 	if err := checkNewSecrets(ctx, in.Secrets); err != nil {
@@ -165,7 +168,7 @@ func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestOb
 		if in.Secrets != nil {
 			source.Secrets = toSecrets(in.Secrets)
 			for i := range source.SecretInfo {
-				source.SecretInfo[i].NotAfter = time.Time{} // given again, it has no end
+				source.SecretInfo[i].NotAfter = time.Time{} // a secret that is given again doesn't expire
 			}
 		}
 		if err := setAccess(ctx, source, in.Access, now); err != nil {
@@ -174,8 +177,8 @@ func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestOb
 		if err := s.checkSecretUse(ctx, &before, source, in.Secrets != nil); err != nil {
 			return err
 		}
-		// A problem that the source already had doesn't keep it from being disabled. Secrets that an earlier release took
-		// don't prevent other changes either.
+		// An existing problem must not prevent disabling the source. Invalid secrets that an earlier release accepted
+		// must not prevent other changes either.
 		tolerated := in.Secrets == nil && (!or(in.Enabled, true) || broken.names("secrets["))
 		if err := s.checkSource(ctx, source); err != nil && (!tolerated || !broken.is(err)) {
 			return err
@@ -189,7 +192,7 @@ func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestOb
 	return ChangeSource200JSONResponse(s.sourcesWithHealth(ctx, source)[0]), nil
 }
 
-// DeleteSource implements the operation.
+// DeleteSource handles DELETE /sources/{name}.
 func (s *server) DeleteSource(ctx context.Context, request DeleteSourceRequestObject) (DeleteSourceResponseObject, error) {
 	if err := s.cfg.Store.DeleteSource(ctx, actor(ctx), request.Name); err != nil {
 		return nil, orNotFound(err, "source", request.Name)
@@ -198,17 +201,18 @@ func (s *server) DeleteSource(ctx context.Context, request DeleteSourceRequestOb
 	return DeleteSource204Response{}, nil
 }
 
-// TestSource implements the operation.
+// TestSource handles POST /sources/{name}/test.
 func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject) (TestSourceResponseObject, error) {
 	source, err := s.cfg.Store.Source(ctx, request.Name)
 	if err != nil {
 		return nil, orNotFound(err, "source", request.Name)
 	}
 	if way := source.OtherWay(); way != "" {
-		return nil, conflict("The source %s takes no requests: %s", source.Name, way)
+		return nil, conflict("The source %s doesn't accept HTTP requests: %s", source.Name, way)
 	}
 	in := or(request.Body, SourceTest{})
-	// The event is committed by itself, so this comes first: there may be an entry without it, but not the reverse.
+	// The event is committed in a separate transaction. Write the audit entry first, so that no event exists without
+	// an entry.
 	why := because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	if err := s.cfg.Store.AuditTest(ctx, why, source); err != nil {
 		return nil, err
@@ -231,8 +235,8 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 	return shown, nil
 }
 
-// checkNewSecrets refuses the form in which secrets are stored: taken as given, it would name a key and
-// open to nothing.
+// checkNewSecrets validates the secrets in a request. It refuses the prefix "sealed:", because such a value would be
+// treated as encrypted and then fail to decrypt.
 func checkNewSecrets(ctx context.Context, texts []string) error {
 	for i, text := range texts {
 		if err := checkNewSecret(ctx, secretField(i), text); err != nil {
@@ -244,27 +248,27 @@ func checkNewSecrets(ctx context.Context, texts []string) error {
 
 func checkNewSecret(ctx context.Context, field, text string) error {
 	if strings.HasPrefix(text, "sealed:") {
-		return invalid(field, "must not begin with sealed:, which marks secrets in the database")
+		return invalid(field, "must not begin with sealed:, which marks encrypted secrets in the database")
 	}
 	if strings.ContainsRune(text, 0) {
-		return invalid(field, "must not have a NUL character")
+		return invalid(field, "must not contain a NUL character")
 	}
 	return checkReference(ctx, inbox.Secret(text))
 }
 
-// checkBizScope keeps who may change some sources only from sharing business keys with others: a message of the one
-// would then keep a message of the other from its handlers.
+// checkBizScope prevents a token that is limited to some sources from setting biz_key.scope. Sources with the same
+// scope share business keys, so the token could make another source's messages count as duplicates.
 func checkBizScope(ctx context.Context, settings, before json.RawMessage) error {
 	if reach := within(ctx); reach == nil || reach.Sources == nil {
 		return nil
 	}
 	if scope := bizScope(settings); scope != "" && scope != bizScope(before) {
-		return forbidden("The settings name a biz_key.scope, which other sources may share: that takes a token for all sources.")
+		return forbidden("Setting biz_key.scope needs a token for all sources, because other sources can share the scope.")
 	}
 	return nil
 }
 
-// bizScope returns the scope that settings name; what isn't well-formed is refused elsewhere.
+// bizScope returns biz_key.scope from the settings. It ignores malformed settings, which the Checker refuses.
 func bizScope(settings json.RawMessage) string {
 	var s struct {
 		BizKey struct {
@@ -281,22 +285,23 @@ func (s *server) checkSource(ctx context.Context, source *inbox.Source) error {
 	}
 	if !source.TakesRequests() {
 		if field := aboutRequests(source); field != "" {
-			return invalid(field, "is for sources that take requests; this one's messages come from its "+string(source.Kind()))
+			return invalid(field, "applies only to sources that accept HTTP requests; this source reads its "+
+				string(source.Kind()))
 		}
 	}
 	if err := s.checkURL("queue", source.Queue); err != nil {
 		return err
 	}
 	if source.Provider == inbox.ProviderOutbox && source.Queue != "" {
-		return invalid("queue", "can't be read by a source that reads an outbox: register another one for it")
+		return invalid("queue", "can't be set on an outbox source; register a separate source for the queue")
 	}
 	if source.Kind() != inbox.SourceQueue && !source.Credentials.Empty() {
-		return invalid("credentials", "are shown to a queue, and this source has none")
+		return invalid("credentials", "are used only to connect to a queue, and this source has no queue")
 	}
 	return orInvalid(s.cfg.Checker.CheckSource(source))
 }
 
-// aboutRequests returns a field that is set and means nothing where no requests come, or "".
+// aboutRequests returns the name of a field that is set and applies only to HTTP requests, or "" if there is none.
 func aboutRequests(s *inbox.Source) string {
 	switch {
 	case len(s.Networks)+len(s.AccessKeys) > 0:
@@ -326,7 +331,8 @@ func (s *server) showSource(source *inbox.Source) Source {
 			path += "/" + inbox.HiddenPart
 		}
 		shown.URL = orNil(source.URL(s.cfg.PublicURL, path, ""))
-		// A file that a secret is read from may have another text by now, and another release other rules.
+		// Check again, because a referenced secret file or the validation rules may have changed since the source was
+		// stored.
 		if err := s.cfg.Checker.CheckSource(source); err != nil && shown.SecretError == nil {
 			shown.SecretError = new(err.Error())
 		}
@@ -363,7 +369,7 @@ func toSecrets(texts []string) []inbox.Secret {
 	return secrets
 }
 
-// orNil leaves an empty text out of an answer.
+// orNil returns nil for an empty string, so that the response omits the field.
 func orNil(text string) *string {
 	if text == "" {
 		return nil
@@ -371,7 +377,7 @@ func orNil(text string) *string {
 	return &text
 }
 
-// or returns what p points at, or the other value for a field that was left out.
+// or returns *p, or other if the optional field p was omitted.
 func or[T any](p *T, other T) T {
 	if p == nil {
 		return other

@@ -7,7 +7,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// narrowStats drops the handlers and sources that the request didn't ask for. It returns how many top left out.
+// narrowStats applies the parameters only_handler and top. It returns how many handlers and sources were omitted
+// because of top.
 func narrowStats(s *inbox.Stats, p GetStatsParams) (moreHandlers, moreSources int) {
 	if p.OnlyHandler != nil {
 		s.Handlers = slices.DeleteFunc(s.Handlers, func(h inbox.HandlerStats) bool { return h.Handler != *p.OnlyHandler })
@@ -33,7 +34,7 @@ func narrowStats(s *inbox.Stats, p GetStatsParams) (moreHandlers, moreSources in
 	return moreHandlers, moreSources
 }
 
-// top returns the first n in that order, and how many others there are. Equal ones keep their order.
+// top sorts all, and returns the first n elements and the number of remaining elements. The sort is stable.
 func top[T any](all []T, n int, order func(a, b T) int) (first []T, more int) {
 	slices.SortStableFunc(all, order)
 	n = min(n, len(all))

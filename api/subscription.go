@@ -11,7 +11,7 @@ import (
 // Expressions evaluates handlers' expressions.
 type Expressions interface {
 	inbox.Expressions
-	// Check refuses what is no expression, with an InvalidError that says where it is wrong.
+	// Check validates an expression. Its InvalidError contains the position of the mistake.
 	Check(text string) error
 }
 
@@ -22,7 +22,7 @@ func (s *server) checkExpression(text string) error {
 	return orInvalid(s.cfg.Expressions.Check(text))
 }
 
-// TrySubscription implements the operation.
+// TrySubscription handles POST /handlers/try.
 func (s *server) TrySubscription(ctx context.Context, request TrySubscriptionRequestObject) (TrySubscriptionResponseObject, error) {
 	in := request.Body
 	h := &inbox.Handler{Sources: in.Sources, MessageTypes: in.MessageTypes, Expression: or(in.Expression, "")}
@@ -66,7 +66,7 @@ func (s *server) TrySubscription(ctx context.Context, request TrySubscriptionReq
 	}
 	tried := TrySubscription200JSONResponse{Items: []TriedMessage{}}
 	for _, listed := range page.Items {
-		m, err := s.cfg.Store.Message(ctx, listed.ID) // one at a time: bodies may be long
+		m, err := s.cfg.Store.Message(ctx, listed.ID) // load one at a time, because bodies can be large
 		if errors.Is(err, inbox.ErrNotFound) {
 			continue
 		}

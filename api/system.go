@@ -10,17 +10,17 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// StatsStore tells how the inbox does. It answers quickly, however many rows there are.
+// StatsStore reads statistics. Its methods must stay fast regardless of the number of rows.
 type StatsStore interface {
 	Stats(ctx context.Context, within *inbox.Reach, window time.Duration) (*inbox.Stats, error)
 	History(ctx context.Context, filter inbox.HistoryFilter) ([]inbox.HistoryStep, error)
 	System(ctx context.Context) (*inbox.System, error)
 }
 
-// defaultMinutes is how far back rates and latencies go.
+// defaultMinutes is the default time window for rates and latencies.
 const defaultMinutes = 5
 
-// GetStats implements the operation.
+// GetStats handles GET /stats.
 func (s *server) GetStats(ctx context.Context, request GetStatsRequestObject) (GetStatsResponseObject, error) {
 	window := time.Duration(or(request.Params.Minutes, defaultMinutes)) * time.Minute
 	stats, err := s.cfg.Store.Stats(ctx, within(ctx), window)
@@ -77,7 +77,7 @@ func (s *server) GetStats(ctx context.Context, request GetStatsRequestObject) (G
 	return answer, nil
 }
 
-// The steps of a history that nobody asked for by length.
+// historySteps are the step lengths to choose from if the request specifies none.
 var historySteps = []time.Duration{
 	time.Minute, 2 * time.Minute, 5 * time.Minute, 10 * time.Minute, 15 * time.Minute, 30 * time.Minute,
 	time.Hour, 2 * time.Hour, 4 * time.Hour, 6 * time.Hour, 24 * time.Hour,
@@ -85,11 +85,11 @@ var historySteps = []time.Duration{
 
 const (
 	enoughSteps = 60
-	mostSteps   = 2000 // of an answer
+	mostSteps   = 2000 // per response
 )
 
-// historyStep returns the shortest step with which there are enough at most, and one more: an hour until now begins
-// within a minute.
+// historyStep returns the shortest step that divides span into at most enoughSteps+1 steps. The extra step is needed
+// because a span usually starts in the middle of a step.
 func historyStep(span time.Duration) time.Duration {
 	i := slices.IndexFunc(historySteps, func(step time.Duration) bool { return span <= (enoughSteps+1)*step })
 	if i < 0 {
@@ -98,7 +98,7 @@ func historyStep(span time.Duration) time.Duration {
 	return historySteps[i]
 }
 
-// GetHistory implements the operation.
+// GetHistory handles GET /stats/history.
 func (s *server) GetHistory(ctx context.Context, request GetHistoryRequestObject) (GetHistoryResponseObject, error) {
 	p := request.Params
 	to := or(p.To, time.Now())
@@ -115,7 +115,8 @@ func (s *server) GetHistory(ctx context.Context, request GetHistoryRequestObject
 	case step%time.Minute != 0:
 		return nil, invalid("step", "must be whole minutes, such as 5m")
 	case to.Sub(from) > mostSteps*step:
-		return nil, invalid("step", fmt.Sprintf("is too short for this span: an answer has %d steps at most", mostSteps))
+		return nil, invalid("step", fmt.Sprintf("is too short for this time range: a response can have at most %d steps",
+			mostSteps))
 	}
 	from = from.Truncate(step)
 	steps, err := s.cfg.Store.History(ctx, inbox.HistoryFilter{
@@ -135,7 +136,7 @@ func (s *server) GetHistory(ctx context.Context, request GetHistoryRequestObject
 	return answer, nil
 }
 
-// findParked returns where this API lists what is in a place.
+// findParked returns the API paths that list the items in a parking place.
 func findParked(p inbox.ParkingPlace) (paths []string) {
 	var statuses []inbox.Status
 	switch p.Place {
@@ -184,7 +185,7 @@ func showPercentiles(p inbox.Percentiles) *Percentiles {
 	return &Percentiles{Sample: p.Sample, P50: formatDuration(p.P50), P95: formatDuration(p.P95), P99: formatDuration(p.P99)}
 }
 
-// GetSystem implements the operation.
+// GetSystem handles GET /system.
 func (s *server) GetSystem(ctx context.Context, _ GetSystemRequestObject) (GetSystemResponseObject, error) {
 	system, err := s.cfg.Store.System(ctx)
 	if err != nil {

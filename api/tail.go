@@ -13,35 +13,36 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TailStore tells what happens, in short reads: between them a tail holds nothing.
+// TailStore reads the events for GET /tail. Each read is short, and no connection or transaction stays open between
+// reads.
 type TailStore interface {
-	// TailFrom returns the position from which Tail tells what happens from now on, or what has happened since a time.
+	// TailFrom returns the position at which Tail starts to report the events since a time. A zero time means now.
 	TailFrom(ctx context.Context, since time.Time) (string, error)
-	// Tail returns what happened after a position. Of the filter it heeds status, source, handler, message type and reach.
-	// It fails with ErrRefused if the position is none.
+	// Tail returns the events after a position. It applies the filter's status, source, handler, message type and
+	// reach. It returns ErrRefused if the position is invalid.
 	Tail(ctx context.Context, f inbox.Filter, position string) (inbox.TailPage, error)
-	// TailUntil is Tail as far as another tail has come since the position was reached.
+	// TailUntil is like Tail, but stops at until, a later position that another reader has reached.
 	TailUntil(ctx context.Context, f inbox.Filter, position, until string) (inbox.TailPage, error)
 }
 
 const (
-	maxTails         = 100                    // at once
-	maxScopedTails   = 20                     // of a token that is for some only: it leaves some to others
-	tailCheck        = 3 * time.Second        // a stream whose token has ended lasts so much longer, without an event
-	tailInterval     = 500 * time.Millisecond // between two looks
-	tailHeartbeat    = 15 * time.Second       // an id comes at least so often; openapi.yaml says it
-	tailReadTimeout  = 10 * time.Second       // of one look
-	tailWriteTimeout = 10 * time.Second       // a reader who doesn't take a piece in so long is cut off
-	tailPiece        = 32 << 10               // bytes of events that are written at once, about
+	maxTails         = 100                    // concurrent streams per instance
+	maxScopedTails   = 20                     // per limited token, so that other tokens can still open streams
+	tailCheck        = 3 * time.Second        // how often an idle stream checks that its token is still valid
+	tailInterval     = 500 * time.Millisecond // the poll interval
+	tailHeartbeat    = 15 * time.Second       // the longest time between two ids; must match openapi.yaml
+	tailReadTimeout  = 10 * time.Second       // per query
+	tailWriteTimeout = 10 * time.Second       // per write; a slower client is disconnected
+	tailPiece        = 32 << 10               // the approximate number of bytes per write
 )
 
 // tailResponse writes the stream.
 type tailResponse func(w http.ResponseWriter) error
 
-// VisitTailResponse implements the answer of an operation.
+// VisitTailResponse implements TailResponseObject.
 func (f tailResponse) VisitTailResponse(w http.ResponseWriter) error { return f(w) }
 
-// Tail implements the operation.
+// Tail handles GET /tail.
 func (s *server) Tail(ctx context.Context, request TailRequestObject) (TailResponseObject, error) {
 	p := request.Params
 	filter, err := s.filter(ctx, filterParams{source: p.Source, handler: p.Handler, messageType: p.MessageType})
@@ -49,11 +50,11 @@ func (s *server) Tail(ctx context.Context, request TailRequestObject) (TailRespo
 		return nil, err
 	}
 	setStatuses(&filter, p.Status)
-	filter.Within = nil // it is looked up anew for each look
+	filter.Within = nil // the reach is looked up again for each query
 	var position string
 	if p.LastEventID != nil {
 		if position, err = openCursor("tail", filter, *p.LastEventID); err != nil {
-			return nil, badEventID("isn't the id of an event of this stream, with these filters")
+			return nil, badEventID("isn't the id of an event of a stream with these filters")
 		}
 	} else if position, err = s.cfg.Store.TailFrom(ctx, or(p.Since, time.Time{})); err != nil {
 		return nil, err
@@ -66,30 +67,31 @@ func (s *server) Tail(ctx context.Context, request TailRequestObject) (TailRespo
 		defer leave()
 		page, err := s.look(ctx, filter, position)
 		if errors.Is(err, inbox.ErrRefused) {
-			return badEventID("isn't an id of this server")
+			return badEventID("isn't a valid event id")
 		}
 		if err != nil {
 			return err
 		}
 		t := &tail{w: http.NewResponseController(w), out: w, filter: filter}
 		w.Header().Set("Content-Type", "text/event-stream")
-		w.Header().Set("X-Accel-Buffering", "no") // a proxy that collects answers would keep it for ever
+		w.Header().Set("X-Accel-Buffering", "no") // a buffering proxy would never forward the stream
 		if err := t.begin(position); err != nil {
-			return nil // the reader has gone, and what was written can't be taken back
+			return nil // the client has disconnected, and the response has already started
 		}
 		if err := s.tell(ctx, t, page); err != nil && ctx.Err() == nil {
-			s.cfg.Logger.Warn().Err(err).Msg("a tail ends; its reader may resume it")
+			s.cfg.Logger.Warn().Err(err).Msg("an event stream failed; the client can resume it")
 		}
 		return nil
 	}), nil
 }
 
-// tell writes what happens from a page on, until the reader goes or the instance stops.
+// tell streams events, starting with page, until the client disconnects or the instance stops. It catches up with its
+// own queries and then follows the shared reader.
 func (s *server) tell(ctx context.Context, t *tail, page inbox.TailPage) error {
 	for caughtUp := false; ; caughtUp = true {
 		for more := true; more; {
 			if t.write(page, !caughtUp && !page.More) != nil {
-				return nil // the reader has gone
+				return nil // the client has disconnected
 			}
 			if more = page.More; more {
 				var err error
@@ -108,8 +110,8 @@ func (s *server) tell(ctx context.Context, t *tail, page inbox.TailPage) error {
 	}
 }
 
-// follow writes what is read for all streams, from a position on. It returns where to go on alone, should the stream
-// not keep up.
+// follow streams the pages of the shared reader, starting at position. If the stream falls behind, follow returns the
+// position from which the stream must catch up on its own. over is true if the stream has ended.
 func (s *server) follow(ctx context.Context, t *tail, position string) (next string, over bool, err error) {
 	follower, leave := s.reader.follow(t.filter.SourceID)
 	defer leave()
@@ -145,7 +147,8 @@ func (s *server) follow(ctx context.Context, t *tail, position string) (next str
 	}
 }
 
-// join writes what came until the place from which on a stream follows, but for the last page, which it returns.
+// join writes the events from position to until, where the shared reader takes over. It returns the last page instead
+// of writing it.
 func (s *server) join(
 	ctx context.Context, t *tail, f inbox.Filter, position, until string,
 ) (page inbox.TailPage, err error) {
@@ -160,9 +163,9 @@ func (s *server) join(
 	}
 }
 
-// tails counts the streams.
+// tails counts the open streams, to enforce their limits.
 type tails struct {
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	all    int
 	scoped map[int64]int // by token
 }
@@ -175,9 +178,11 @@ func (t *tails) enter(ctx context.Context) (leave func(), err error) {
 	defer t.mu.Unlock()
 	switch {
 	case t.all >= maxTails:
-		return nil, tooManyStreams("This instance has %d streams, which is the most. Try another instance, or when one has ended.", maxTails)
+		return nil, tooManyStreams("This instance has reached its limit of %d streams. "+
+			"Use another instance, or try again when a stream has ended.", maxTails)
 	case few && t.scoped[token] >= maxScopedTails:
-		return nil, tooManyStreams("This token has %d streams at this instance, which is the most. End one first.", maxScopedTails)
+		return nil, tooManyStreams("This token has reached its limit of %d streams on this instance. "+
+			"Close a stream first.", maxScopedTails)
 	}
 	t.all++
 	if few {
@@ -206,7 +211,7 @@ func badEventID(detail string) error {
 	return &apiError{kind: ProblemBadRequest, fields: []FieldError{{Field: "Last-Event-ID", Detail: detail}}}
 }
 
-// look reads what is new, if the token is still valid, and of that what it may see by now.
+// look reads the events after position that the token can currently see. It fails if the token is no longer valid.
 func (s *server) look(ctx context.Context, f inbox.Filter, position string) (page inbox.TailPage, err error) {
 	if f.Within, err = s.reachNow(ctx); err != nil {
 		return page, err
@@ -216,13 +221,13 @@ func (s *server) look(ctx context.Context, f inbox.Filter, position string) (pag
 	return s.cfg.Store.Tail(ctx, f, position)
 }
 
-// reachNow returns what the token of a long request may see by now. It fails if the token is no longer valid.
+// reachNow looks up the current reach of the request's token. It fails if the token is no longer valid.
 func (s *server) reachNow(ctx context.Context) (*inbox.Reach, error) {
 	ctx, cancel := context.WithTimeout(ctx, tailReadTimeout)
 	defer cancel()
 	token, err := shown(ctx).token(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("look for the token: %w", err)
+		return nil, fmt.Errorf("look up the token: %w", err)
 	}
 	if token.Scope.Everything() {
 		return nil, nil
@@ -238,9 +243,9 @@ type tail struct {
 	told   time.Time // when an id was last written
 }
 
-// begin lets the reader know that the stream has begun, and where.
+// begin starts the stream by sending its initial position.
 func (t *tail) begin(position string) error {
-	// The listener's timeout is one for requests, which arrive whole.
+	// The listener's read timeout is meant for short requests, and would end the stream.
 	if err := t.w.SetReadDeadline(time.Time{}); err != nil {
 		return err
 	}
@@ -250,7 +255,7 @@ func (t *tail) begin(position string) error {
 	return t.send(text.Bytes())
 }
 
-// write sends a page, and where it ends if that is asked for or no id was sent for long.
+// write sends the events of a page. It also sends the page's end position if end is true or a heartbeat is due.
 func (t *tail) write(page inbox.TailPage, end bool) error {
 	var text bytes.Buffer
 	for _, e := range page.Events {
@@ -285,7 +290,7 @@ func tailEvent(e inbox.TailEvent) (kind string, line []byte, err error) {
 	return "delivery", line, err
 }
 
-// id ends an event, or is none by itself: a reader only notes it.
+// id writes an id line, which ends the current event. Without a preceding event, the client only stores the id.
 func (t *tail) id(text *bytes.Buffer, position string) {
 	fmt.Fprintf(text, "id: %s\n\n", *sealCursor("tail", t.filter, position))
 	t.told = time.Now()

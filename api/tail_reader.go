@@ -8,42 +8,43 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// tailReader reads the database once for all streams that have told everything of before. Each of them comes that far
-// by reads of its own.
+// tailReader polls the database once for all streams that have caught up. Each stream catches up with its own queries
+// first.
 type tailReader struct {
 	store TailStore
 
-	mu  sync.Mutex   // guards now, and the followers of each reading
-	now *tailReading // nil if nobody follows
+	mu  sync.Mutex   // guards now and the followers of each tailReading
+	now *tailReading // nil if there are no followers
 }
 
 type tailReading struct {
 	followers map[*tailFollower]bool
 	stop      context.CancelFunc
-	done      chan struct{} // closed at its end
+	done      chan struct{} // closed when the read goroutine returns
 }
 
-// tailFollower is a stream that gets what is read for all.
+// tailFollower is a stream that receives its pages from the shared reader.
 type tailFollower struct {
-	source int64 // whose messages it tells; 0 for all
+	source int64 // the stream's source filter; 0 for all sources
 	state  followerState
-	// pages begin with an empty one, whose Next is where the others go on. They are closed if the stream is too slow, or
-	// if the database can't be read: it goes on by itself then, and comes back.
+	// The first page is empty, and its Next is the position at which the following pages start. The reader closes the
+	// channel if the stream is too slow or a query fails. The stream then catches up on its own and follows again.
 	pages chan inbox.TailPage
 }
 
 type followerState int
 
 const (
-	followerCame  followerState = iota // what is under way may have been looked for before
-	followerWaits                      // for the end of what is under way
+	followerCame  followerState = iota // the current poll may use a filter that excludes this follower
+	followerWaits                      // waiting for the current poll to finish
 	followerFollows
 )
 
-// tailAhead is how many pages a stream may be behind.
+// tailAhead is the maximum number of pages that are buffered for a stream.
 const tailAhead = 8
 
-// follow adds a stream until leave is called. The first one starts the reading, and the last one ends it.
+// follow registers a stream until leave is called. Polling starts with the first stream and stops with the last
+// stream.
 func (r *tailReader) follow(source int64) (f *tailFollower, leave func()) {
 	f = &tailFollower{source: source, pages: make(chan inbox.TailPage, tailAhead)}
 	r.mu.Lock()
@@ -103,7 +104,7 @@ func (r *tailReader) read(ctx context.Context, now *tailReading) {
 	clear(now.followers)
 }
 
-// begin returns the filter for the next look, and lets those who have come wait for its end.
+// begin returns the filter for the next poll. New followers start to receive pages when that poll has finished.
 func (r *tailReader) begin(now *tailReading) (filter inbox.Filter) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -9,13 +9,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-const needsEverything = " That needs a token that is for all sources and handlers; this one is for some."
+const needsEverything = " That needs a token for all sources and handlers, but this token is limited to some of them."
 
-// probeTimeout limits the check of whether a broker asks for credentials.
+// probeTimeout limits the probe that checks whether a broker requires credentials.
 const probeTimeout = 3 * time.Second
 
-// checkOwnAccess refuses a target that inboxd would reach with the instance's own access, unless the token is for
-// everything. It is called when a handler gets a new URL or new credentials.
+// checkOwnAccess prevents a limited token from using a target that inboxd would reach with the instance's own
+// privileges. It is called when a handler gets a new URL or new credentials.
 func checkOwnAccess(ctx context.Context, h *inbox.Handler) error {
 	if scope(ctx).Everything() {
 		return nil
@@ -24,25 +24,26 @@ func checkOwnAccess(ctx context.Context, h *inbox.Handler) error {
 		return forbidden("A function runs with the instance's own access to the database." + needsEverything)
 	}
 	if u, _ := inbox.ParseQueueURL(h.URL); inbox.IsQueueURL(h.URL) && !logsIn(u, h.Credentials) {
-		return forbidden("A queue without credentials of its own, or as RabbitMQ's guest, is written with the " +
+		return forbidden("Without credentials, or as RabbitMQ's guest user, inboxd would write to the queue with the " +
 			"instance's own access." + needsEverything)
 	}
 	return nil
 }
 
-// checkTarget is checkOwnAccess, and also asks the broker. It takes time, so it doesn't run in a transaction.
+// checkTarget runs checkOwnAccess and also probes the broker. The probe can be slow, so don't call it in a
+// transaction.
 func (s *server) checkTarget(ctx context.Context, h *inbox.Handler) error {
 	if err := checkOwnAccess(ctx, h); err != nil || scope(ctx).Everything() || !inbox.IsQueueURL(h.URL) {
 		return err
 	}
 	if u, _ := inbox.ParseQueueURL(h.URL); s.ignoresCredentials(ctx, u, h) {
-		return forbidden("The broker lets inboxd in whatever the credentials are, so the queue would be written with " +
-			"the instance's own access." + needsEverything)
+		return forbidden("The broker accepts connections without checking the credentials, so inboxd would write to the " +
+			"queue with the instance's own access." + needsEverything)
 	}
 	return nil
 }
 
-// checkChangedTarget is checkTarget for a change of a handler.
+// checkChangedTarget runs checkTarget on the handler that would result from a change.
 func (s *server) checkChangedTarget(ctx context.Context, name string, in *HandlerChange) error {
 	if scope(ctx).Everything() || in.URL == nil && in.Credentials == nil {
 		return nil
@@ -57,7 +58,7 @@ func (s *server) checkChangedTarget(ctx context.Context, name string, in *Handle
 	return s.checkTarget(ctx, h)
 }
 
-// setTarget gives a handler the URL and the credentials of a change, and reports whether they are new.
+// setTarget applies the URL and the credentials of a change to a handler, and reports whether they changed.
 func setTarget(ctx context.Context, h *inbox.Handler, in *HandlerChange) (changed bool, err error) {
 	if in.URL != nil && isMoved(*in.URL, h.URL, h.SecretURL) {
 		if !h.Credentials.Empty() && in.Credentials == nil {
@@ -104,7 +105,8 @@ func (s *server) ignoresCredentials(ctx context.Context, u *inbox.QueueURL, h *i
 	if c.TLS != nil && c.TLS.CA != "" {
 		probe.Credentials.TLS = &inbox.TLSCredential{CA: c.TLS.CA}
 	}
-	// A failure counts against a message only once there is a connection. ClassRequest is a mistake of the handler.
+	// Uncounted means that no connection was established. ClassRequest means that the handler's configuration is
+	// invalid. Any other result shows that the broker accepted the connection.
 	r := s.cfg.Ping(ctx, &probe)
 	return !r.Uncounted && r.Class != inbox.ClassRequest
 }

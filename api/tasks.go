@@ -6,9 +6,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Tasks is the outbox of a service.
+// Tasks gives access to the tasks in a service's outbox.
 type Tasks interface {
-	// Parked lists parked tasks by number, from the one after a number on.
+	// Parked lists parked tasks in order of their numbers, starting after the given number.
 	Parked(ctx context.Context, after int64, limit int) ([]inbox.OutboxTask, error)
 	// Retry and Discard fail with ErrNotFound if the task isn't parked.
 	Retry(ctx context.Context, id int64) error
@@ -16,7 +16,7 @@ type Tasks interface {
 	Close()
 }
 
-// TaskStore writes down what operators do with tasks.
+// TaskStore records operators' actions on tasks in the audit log.
 type TaskStore interface {
 	AuditTask(ctx context.Context, by inbox.Actor, action inbox.Action, source *inbox.Source, task int64) error
 }
@@ -34,7 +34,7 @@ func (s *server) outbox(ctx context.Context, name string) (*inbox.Source, Tasks,
 	return source, tasks, err
 }
 
-// ListTasks implements the operation.
+// ListTasks handles GET /sources/{name}/tasks.
 func (s *server) ListTasks(ctx context.Context, request ListTasksRequestObject) (ListTasksResponseObject, error) {
 	after, err := parseTaskCursor(request.Name, request.Params.Cursor)
 	if err != nil {
@@ -73,17 +73,17 @@ func parseTaskCursor(source string, text *string) (after int64, err error) {
 		return 0, err
 	}
 	if after, err = messageNumber(position); err != nil {
-		return 0, badCursor("isn't a cursor of this server")
+		return 0, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	return after, nil
 }
 
-// RetryTask implements the operation.
+// RetryTask handles POST /sources/{name}/tasks/{id}/retry.
 func (s *server) RetryTask(ctx context.Context, request RetryTaskRequestObject) (RetryTaskResponseObject, error) {
 	return RetryTask204Response{}, s.changeTask(ctx, request.Name, request.ID, inbox.TaskRetry, request.Body, Tasks.Retry)
 }
 
-// DiscardTask implements the operation.
+// DiscardTask handles POST /sources/{name}/tasks/{id}/discard.
 func (s *server) DiscardTask(ctx context.Context, request DiscardTaskRequestObject) (DiscardTaskResponseObject, error) {
 	return DiscardTask204Response{}, s.changeTask(ctx, request.Name, request.ID, inbox.TaskDiscard, request.Body, Tasks.Discard)
 }
@@ -106,7 +106,8 @@ func (s *server) changeTask(
 		}
 		return orNotFound(err, "parked task", number)
 	}
-	// The two databases have no transaction in common: an entry without its change can be, a change without its entry can't.
+	// The two databases can't share a transaction. Write the audit entry first, so that no change exists without an
+	// entry.
 	if err := s.cfg.Store.AuditTask(ctx, because(actor(ctx), why), action, source, id); err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Time is a time in a request's body. Errors of time.Time don't say which field they are about.
+// Time is a timestamp in a request body. Unlike time.Time, its decoding errors include the name of the field.
 type Time struct{ time.Time }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -20,8 +20,8 @@ func (t *Time) UnmarshalJSON(text []byte) error {
 	case '"':
 		given = "another string"
 		if known {
-			// The zero time would be taken for a field that is left out, and years beyond can't be shown again.
-			given = "the first moment of all or one outside the years 1 to 9999 in UTC"
+			// The zero time would look like an omitted field, and other years can't be encoded in a response.
+			given = "the zero time or a time outside the years 1 to 9999 in UTC"
 		}
 	case 't', 'f':
 		given = "bool"
@@ -30,7 +30,7 @@ func (t *Time) UnmarshalJSON(text []byte) error {
 	case '{':
 		given = "object"
 	}
-	return &json.UnmarshalTypeError{Value: given, Type: reflect.TypeFor[Time]()} // its caller adds the field
+	return &json.UnmarshalTypeError{Value: given, Type: reflect.TypeFor[Time]()} // encoding/json adds the field
 }
 
 func (t *Time) std() *time.Time {
@@ -40,7 +40,7 @@ func (t *Time) std() *time.Time {
 	return &t.Time
 }
 
-// bodyTime is someTime for what is a request's body as well.
+// bodyTime is like someTime, for structs that are used in both requests and responses.
 func bodyTime(t time.Time) *Time {
 	if shown := someTime(t); shown != nil {
 		return &Time{*shown}

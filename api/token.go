@@ -11,25 +11,25 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TokenStore knows the operators' tokens.
+// TokenStore stores the operators' tokens.
 type TokenStore interface {
 	TokenFinder
 	Tokens(ctx context.Context) ([]*inbox.OperatorToken, error)
-	// CreateToken returns the token's text.
+	// CreateToken stores a new token and returns its secret value.
 	CreateToken(ctx context.Context, by inbox.Actor, t *inbox.OperatorToken) (string, error)
 	RevokeToken(ctx context.Context, by inbox.Actor, name string) error
 }
 
-// TokenFinder looks a token up.
+// TokenFinder looks up tokens.
 type TokenFinder interface {
-	// TokenByHash returns the valid token whose text has this SHA-256, or ErrNotFound. How long it takes tells
-	// about the hash at most, which nobody can choose.
+	// TokenByHash returns the valid token whose value has this SHA-256, or ErrNotFound. It need not run in constant
+	// time: timing can reveal only the hash, which an attacker can't choose.
 	TokenByHash(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error)
 }
 
 type tokenKey struct{}
 
-// actor returns whose token a request came with.
+// actor identifies the request's token for the audit log, and includes its reach.
 func actor(ctx context.Context) inbox.Actor {
 	if token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken); ok {
 		return inbox.Actor{Name: token.Name, TokenID: token.ID, Within: within(ctx)}
@@ -37,7 +37,7 @@ func actor(ctx context.Context) inbox.Actor {
 	return inbox.Actor{}
 }
 
-// because adds an operator's words, if there are any, to the actor.
+// because adds the operator's reason and note, if any, to the actor.
 func because(by inbox.Actor, why *Reason) inbox.Actor {
 	if why != nil {
 		by.Reason, by.Note = or(why.Reason, ""), or(why.Note, "")
@@ -45,18 +45,19 @@ func because(by inbox.Actor, why *Reason) inbox.Actor {
 	return by
 }
 
-// RequireToken lets requests pass that bring a valid token as bearer. It asks the store each time, so a
-// token that was revoked or has expired ends at once.
+// RequireToken returns middleware that requires a valid bearer token. It queries the store for every request, so a
+// revoked or expired token is refused immediately.
 func RequireToken(store TokenFinder, guesses *GuessLimit, log zerolog.Logger) func(http.Handler) http.Handler {
 	return (&guard{tokens: store, guesses: guesses, log: log}).protect
 }
 
-// RequireEverything lets requests pass whose token, which RequireToken has found, is for all sources and handlers.
+// RequireEverything returns middleware that requires a token for all sources and handlers. It must run after
+// RequireToken.
 func RequireEverything(log zerolog.Logger) func(http.Handler) http.Handler {
 	return func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if token, ok := r.Context().Value(tokenKey{}).(*inbox.OperatorToken); !ok || !token.Scope.Everything() {
-				writeError(w, r, log, forbidden("This needs a token that is for all sources and handlers."))
+				writeError(w, r, log, forbidden("This needs a token for all sources and handlers."))
 				return
 			}
 			next.ServeHTTP(w, r)
@@ -64,7 +65,7 @@ func RequireEverything(log zerolog.Logger) func(http.Handler) http.Handler {
 	}
 }
 
-// ListTokens implements the operation.
+// ListTokens handles GET /tokens.
 func (s *server) ListTokens(ctx context.Context, _ ListTokensRequestObject) (ListTokensResponseObject, error) {
 	tokens, err := s.cfg.Store.Tokens(ctx)
 	if err != nil {
@@ -77,7 +78,7 @@ func (s *server) ListTokens(ctx context.Context, _ ListTokensRequestObject) (Lis
 	return list, nil
 }
 
-// CreateToken implements the operation.
+// CreateToken handles POST /tokens.
 func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObject) (CreateTokenResponseObject, error) {
 	in := request.Body
 	t := &inbox.OperatorToken{Name: in.Name, Role: inbox.Role(in.Role), Scope: inbox.Everything(), ExpiresAt: or(in.ExpiresAt, Time{}).Time}
@@ -88,7 +89,7 @@ func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObje
 		t.Scope.Handlers = in.Handlers
 	}
 	if in.ExpiresAt != nil && !in.ExpiresAt.After(time.Now()) {
-		return nil, invalid("expires_at", "must lie ahead")
+		return nil, invalid("expires_at", "must be in the future")
 	}
 	secret, err := s.cfg.Store.CreateToken(ctx, actor(ctx), t)
 	if err != nil {
@@ -97,7 +98,7 @@ func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObje
 	return CreateToken201JSONResponse{Token: showToken(t), Secret: secret}, nil
 }
 
-// RevokeToken implements the operation.
+// RevokeToken handles DELETE /tokens/{name}.
 func (s *server) RevokeToken(ctx context.Context, request RevokeTokenRequestObject) (RevokeTokenResponseObject, error) {
 	if err := s.cfg.Store.RevokeToken(ctx, actor(ctx), request.Name); err != nil {
 		return nil, orNotFound(err, "token", request.Name)

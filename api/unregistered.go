@@ -7,12 +7,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// UnregisteredStore tells to which paths requests came that no source takes, the likeliest first.
+// UnregisteredStore lists requested paths that match no source. The paths that most likely came from a provider are
+// first.
 type UnregisteredStore interface {
 	UnregisteredPaths(ctx context.Context) ([]inbox.UnregisteredPath, error)
 }
 
-// ListUnregistered implements the operation.
+// ListUnregistered handles GET /unregistered.
 func (s *server) ListUnregistered(
 	ctx context.Context, _ ListUnregisteredRequestObject,
 ) (ListUnregisteredResponseObject, error) {
@@ -41,7 +42,7 @@ func (s *server) ListUnregistered(
 	return list, nil
 }
 
-// takenByNow reports whether a source was registered or enabled since.
+// takenByNow reports whether a source for the path has been registered or enabled since the requests arrived.
 func takenByNow(p inbox.UnregisteredPath, sources []*inbox.Source) bool {
 	return p.Reason != inbox.WrongPathToken && slices.ContainsFunc(sources, func(s *inbox.Source) bool {
 		return s.Enabled && s.TakesRequests() && p.Path == inbox.SourcePath(s.Name)

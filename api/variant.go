@@ -7,8 +7,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// VariantNamer is what a Checker may have, too. It names the variant of a new source that was registered without one,
-// where stored sources without one have another.
+// VariantNamer is an optional extension of Checker. DefaultVariant returns the variant to store for a new source that
+// specifies none. It returns "" unless that variant differs from the one that stored sources without a variant use.
 type VariantNamer interface {
 	DefaultVariant(provider string) string
 }
@@ -20,14 +20,14 @@ func (s *server) defaultVariant(provider string) string {
 	return ""
 }
 
-// nameVariant gives a source without a variant the one that its provider's sheet has for new sources.
+// nameVariant sets the provider's default variant on a source that has no variant.
 func (s *server) nameVariant(source *inbox.Source) {
 	if source.Variant == "" {
 		source.Variant = s.defaultVariant(source.Provider)
 	}
 }
 
-// variantOf returns the variant that a stored source has, or the zero value if there is no such one.
+// variantOf returns the variant that a stored source uses, or the zero value if the catalog doesn't have it.
 func (s *server) variantOf(source *inbox.Source) providers.Variant {
 	if s.cfg.Catalog == nil {
 		return providers.Variant{}
@@ -40,8 +40,8 @@ func (s *server) variantOf(source *inbox.Source) providers.Variant {
 	return v
 }
 
-// changeVariant sets the variant of a source that was changed; chosen says that the change named one. A default of the
-// previous provider isn't kept for a new one, since nobody may have asked for it.
+// changeVariant sets the variant of a changed source. chosen is true if the request specified a variant. When the
+// provider changes, the previous provider's default variant is dropped, because the operator may never have chosen it.
 func (s *server) changeVariant(source, before *inbox.Source, chosen bool) {
 	switch {
 	case source.Provider != before.Provider:
@@ -50,14 +50,15 @@ func (s *server) changeVariant(source, before *inbox.Source, chosen bool) {
 		}
 		s.nameVariant(source)
 	case source.Variant != "" || before.Variant == "":
-	case s.isFormerDefault(before): // "" stood for it, too, and today's default would change the source's ids
+	case s.isFormerDefault(before): // "" used to mean this variant; the current default would change message ids
 		source.Variant = before.Variant
 	default:
 		s.nameVariant(source)
 	}
 }
 
-// isFormerDefault reports whether a source names the variant that sources stored without one have.
+// isFormerDefault reports whether a source uses the same variant as stored sources that have no variant, while the
+// default for new sources is a different variant.
 func (s *server) isFormerDefault(source *inbox.Source) bool {
 	name := s.variantOf(source).Name
 	return name != "" && name == s.variantOf(&inbox.Source{Provider: source.Provider}).Name &&

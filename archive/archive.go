@@ -1,9 +1,9 @@
-// Package archive keeps copies of messages that are past their days, in a folder or at an S3-compatible storage.
+// Package archive stores copies of messages whose retention period has ended, in a folder or in S3-compatible storage.
 //
-// A day is a few files of lines, each line a message in JSON, compressed by zstd: days/2026-01-31/{hash}.ndjson.zst. A
-// manifest in manifests/ names the files of one export with their SHA-256; a file that no manifest names is what an
-// interrupted export has left, and means nothing. Names are made of hashes, so that an export that is made again writes the
-// same once more.
+// Each day is exported as one or more zstd-compressed files with one JSON message per line:
+// days/2026-01-31/{hash}.ndjson.zst. A manifest in manifests/ lists the files of one export with their SHA-256. A file
+// that no manifest lists is left over from an interrupted export, and is ignored. File names are content hashes, so
+// repeating an export overwrites the same files.
 package archive
 
 import (
@@ -21,33 +21,35 @@ import (
 	"time"
 )
 
-// Archive is a place for exports. Its methods may be called from many goroutines.
+// Archive is a storage location for exports. It is safe for concurrent use.
 type Archive struct{ store store }
 
-// store holds contents by name, such as manifests/2026-01-31-0123456789abcdef.json.
+// store reads and writes files by name, such as manifests/2026-01-31-0123456789abcdef.json.
 type store interface {
-	// put stores all or nothing; what has the name already is replaced.
+	// put writes a file atomically, and replaces an existing file of the same name.
 	put(ctx context.Context, name string, content []byte) error
 	// get fails if the content is longer than the limit.
 	get(ctx context.Context, name string, limit int64) ([]byte, error)
-	// list returns the names that begin with a folder's.
+	// list returns the names of the files in a folder, including the folder prefix.
 	list(ctx context.Context, folder string) ([]string, error)
-	// tidy removes what puts have left that began before a time and never ended, since their process was killed.
+	// tidy removes partial files from puts that started before the given time and never finished, because their
+	// process was killed.
 	tidy(ctx context.Context, before time.Time) error
 }
 
-// Open returns the archive at a URL: file:///folder, or s3://bucket/prefix with the parameters endpoint, an http or https URL
-// if it isn't AWS, and region. Credentials for S3 come from the environment (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY), the
-// AWS credentials file or the machine's role. It reaches for nothing yet.
+// Open returns the archive at a URL, without accessing it. The URL is file:///folder or s3://bucket/prefix. An S3 URL
+// can have the parameters region and endpoint; endpoint is the http or https URL of a service other than AWS. S3
+// credentials come from the environment (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY), the AWS credentials file or the
+// machine's IAM role.
 func Open(text string) (*Archive, error) {
 	u, err := url.Parse(text)
 	if err != nil {
-		return nil, errors.New("it is no URL")
+		return nil, errors.New("not a valid URL")
 	}
 	switch u.Scheme {
 	case "file":
 		if u.Host != "" || !filepath.IsAbs(u.Path) || u.RawQuery != "" {
-			return nil, errors.New("a folder is written as file:///absolute/path")
+			return nil, errors.New("a folder URL must have the form file:///absolute/path")
 		}
 		return &Archive{folder(filepath.Clean(u.Path))}, nil
 	case "s3":
@@ -57,25 +59,25 @@ func Open(text string) (*Archive, error) {
 		}
 		return &Archive{s}, nil
 	}
-	return nil, errors.New("it must begin with file:// or s3://")
+	return nil, errors.New("the URL must begin with file:// or s3://")
 }
 
-// Manifest is one export of a day.
+// Manifest describes one export of a day.
 type Manifest struct {
 	Format   int            `json:"format"` // 1
-	Day      string         `json:"day"`    // of receipt, in UTC, such as 2026-01-31
+	Day      string         `json:"day"`    // the day of receipt in UTC, such as 2026-01-31
 	MadeAt   time.Time      `json:"made_at"`
 	Messages int            `json:"messages"`
-	Sources  map[string]int `json:"sources"` // how many are of each
+	Sources  map[string]int `json:"sources"` // the number of messages per source
 	Files    []File         `json:"files"`
 }
 
-// File is a part of an export.
+// File describes one file of an export.
 type File struct {
 	Name     string `json:"name"`
 	Messages int    `json:"messages"`
 	Bytes    int64  `json:"bytes"`
-	SHA256   string `json:"sha256"` // of the file as it is stored
+	SHA256   string `json:"sha256"` // of the compressed file
 }
 
 const (
@@ -86,7 +88,7 @@ const (
 	maxManifestSize = 16 << 20
 )
 
-// Manifests returns what there is of a day, or of all days if it is "", the oldest day first.
+// Manifests returns the manifests of a day, or of all days if day is "", oldest day first.
 func (a *Archive) Manifests(ctx context.Context, day string) ([]Manifest, error) {
 	names, err := a.store.list(ctx, manifests)
 	if err != nil {
@@ -104,10 +106,11 @@ func (a *Archive) Manifests(ctx context.Context, day string) ([]Manifest, error)
 		}
 		var m Manifest
 		if err := json.Unmarshal(content, &m); err != nil {
-			return nil, fmt.Errorf("read %s: it is no manifest: %w", name, err)
+			return nil, fmt.Errorf("read %s: not a valid manifest: %w", name, err)
 		}
 		if m.Format != format {
-			return nil, fmt.Errorf("read %s: a newer release wrote it, in format %d", name, m.Format)
+			return nil, fmt.Errorf("read %s: a newer release of inboxd wrote it in format %d; upgrade inboxd to read it",
+				name, m.Format)
 		}
 		list = append(list, m)
 	}

@@ -18,28 +18,28 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// line is a message in a file. Headers and body are text where they are UTF-8, which is easier to read and to compress, and
-// base64 otherwise; either way their bytes come back as they were.
+// line is one message in an archive file. Headers and body are stored as text if they are valid UTF-8, which is easier
+// to read and compresses better, and as base64 otherwise. Both forms preserve the exact bytes.
 type line struct {
 	Source     string          `json:"source"`
-	Message    json.RawMessage `json:"message"` // its columns
+	Message    json.RawMessage `json:"message"` // the columns of the message's row
 	Headers    string          `json:"headers,omitempty"`
 	HeadersRaw []byte          `json:"headers_base64,omitempty"`
 	Body       string          `json:"body,omitempty"`
 	BodyRaw    []byte          `json:"body_base64,omitempty"`
-	Outcomes   json.RawMessage `json:"outcomes"` // what became of its deliveries
+	Outcomes   json.RawMessage `json:"outcomes"` // the outcomes of the message's deliveries
 }
 
-// partBytes is about how long a file is. It is held in memory until it is stored.
+// partBytes is the approximate size of a file. A file is buffered in memory until it is stored.
 const partBytes = 16 << 20
 
-// writer makes an export of a day.
+// writer writes one export of a day.
 type writer struct {
 	archive  *Archive
 	manifest Manifest
 	part     bytes.Buffer
 	encoder  *zstd.Encoder
-	messages int // of the part
+	messages int // in the current part
 }
 
 func (a *Archive) newWriter(day time.Time) (*writer, error) {
@@ -49,7 +49,7 @@ func (a *Archive) newWriter(day time.Time) (*writer, error) {
 	return w, err
 }
 
-// add puts a message into the part.
+// add appends a message to the current part.
 func (w *writer) add(m *inbox.ArchivedMessage) error {
 	l := line{Source: m.Source, Message: m.Row, Outcomes: m.Outcomes}
 	l.Headers, l.HeadersRaw = textOrBytes(m.Headers)
@@ -74,7 +74,7 @@ func textOrBytes(content []byte) (string, []byte) {
 
 func (w *writer) full() bool { return w.part.Len() >= partBytes }
 
-// flush stores the part.
+// flush stores the current part as a file and starts a new part.
 func (w *writer) flush(ctx context.Context) error {
 	if w.messages == 0 {
 		return nil
@@ -98,7 +98,7 @@ func (w *writer) flush(ctx context.Context) error {
 	return nil
 }
 
-// close stores the last part, and the manifest, with which the export counts.
+// close stores the last part and then the manifest, which completes the export.
 func (w *writer) close(ctx context.Context) error {
 	if err := w.flush(ctx); err != nil || len(w.manifest.Files) == 0 {
 		return err
@@ -107,15 +107,15 @@ func (w *writer) close(ctx context.Context) error {
 	if err := w.archive.putManifest(ctx, &w.manifest); err != nil {
 		return fmt.Errorf("store the manifest of %s: %w", w.manifest.Day, err)
 	}
-	// The day is stored. What can't be tidied takes room and does no other harm.
+	// The export is complete. Ignore cleanup errors, because leftover files only waste space.
 	_ = w.archive.store.tidy(ctx, time.Now().Add(-abandoned))
 	return nil
 }
 
-// abandoned is how old what is left of a put must be: another instance may be writing a younger one.
+// abandoned is the age at which a partial file is removed. Another instance may still be writing a newer partial file.
 const abandoned = 24 * time.Hour
 
-// Read calls each for every message of an export. A file is only opened if it is what was stored.
+// Read calls each for every message of an export. It verifies the SHA-256 of a file before it decodes the file.
 func (a *Archive) Read(ctx context.Context, m *Manifest, each func(*inbox.ArchivedMessage) error) error {
 	for _, file := range m.Files {
 		content, err := a.store.get(ctx, file.Name, file.Bytes)
@@ -123,7 +123,8 @@ func (a *Archive) Read(ctx context.Context, m *Manifest, each func(*inbox.Archiv
 			return fmt.Errorf("read %s: %w", file.Name, err)
 		}
 		if sum := sha256.Sum256(content); hex.EncodeToString(sum[:]) != file.SHA256 {
-			return fmt.Errorf("read %s: it isn't what was stored: its SHA-256 differs from the manifest's", file.Name)
+			return fmt.Errorf("read %s: the file is damaged or was modified: its SHA-256 differs from the manifest's",
+				file.Name)
 		}
 		if err := readLines(content, each); err != nil {
 			return fmt.Errorf("read %s: %w", file.Name, err)

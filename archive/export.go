@@ -7,22 +7,24 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Store is what an Exporter needs of the database.
+// Store is the database interface of an Exporter.
 type Store interface {
-	// ExportDay reads the next messages of an expired day after the number, until each returns false, and returns the number
-	// to go on after, 0 at the end. Those that are unfinished are not passed on: they stay.
+	// ExportDay calls each for the messages of an expired day whose numbers are greater than after, until each returns
+	// false. It returns the value of after for the next call, or 0 at the end. Messages with unfinished deliveries
+	// stay in the database: they are skipped, and their numbers are returned in unfinished.
 	ExportDay(ctx context.Context, day *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (more bool, err error)) (next int64, unfinished []int64, err error)
 }
 
-// Exporter writes days to an archive.
+// Exporter writes the expired messages of a day to an archive.
 type Exporter struct {
 	Store   Store
 	Archive *Archive
 }
 
-// Export stores the messages of a day that are past their days. The numbers that it returns are of messages that it has
-// left out, since they are unfinished: they must not be removed. It rests after each page as long as that took. It fails with
-// inbox.ErrUnfinished if so much is that nothing can be removed yet.
+// Export archives the messages of a day whose retention period has ended. It skips messages with unfinished deliveries
+// and returns their numbers; the caller must not remove those messages. To limit the load, it pauses after each page
+// for as long as the page took. It returns inbox.ErrUnfinished if more than inbox.MaxUnfinished messages are
+// unfinished.
 func (e *Exporter) Export(ctx context.Context, day *inbox.ExpiredDay) (messages int, unfinished []int64, err error) {
 	w, err := e.Archive.newWriter(day.Day)
 	if err != nil {

@@ -24,9 +24,9 @@ func (f folder) put(_ context.Context, name string, content []byte) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.Remove(file.Name()) }() // it has another name by then, if all went well
+	defer func() { _ = os.Remove(file.Name()) }() // does nothing after a successful rename
 	_, err = file.Write(content)
-	// The rows are deleted next, so it must be on the disk.
+	// Sync the file, because the database rows are deleted next.
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (f folder) put(_ context.Context, name string, content []byte) error {
 	return syncFolder(filepath.Dir(target))
 }
 
-// partPrefix begins the names of files that are not whole yet.
+// partPrefix is the name prefix of files that are still being written.
 const partPrefix = ".part-"
 
 func (f folder) tidy(_ context.Context, before time.Time) error {
@@ -70,11 +70,11 @@ func (f folder) get(_ context.Context, name string, limit int64) ([]byte, error)
 	return readAll(file, limit)
 }
 
-// readAll reads to the end, or fails beyond the limit.
+// readAll reads r to the end. It fails if r has more than limit bytes.
 func readAll(r io.Reader, limit int64) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(r, limit+1))
 	if err == nil && int64(len(content)) > limit {
-		err = fmt.Errorf("it has more than %d bytes", limit)
+		err = fmt.Errorf("the file has more than %d bytes", limit)
 	}
 	return content, err
 }

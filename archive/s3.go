@@ -12,11 +12,11 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 )
 
-// bucket is an archive at an S3-compatible storage.
+// bucket is an archive in S3-compatible storage.
 type bucket struct {
 	client *minio.Client
 	name   string
-	prefix string // "" or with a slash at its end
+	prefix string // empty, or ends with a slash
 }
 
 func newS3(u *url.URL) (*bucket, error) {
@@ -32,7 +32,8 @@ func newS3(u *url.URL) (*bucket, error) {
 	query.Del("region")
 	query.Del("endpoint")
 	if u.Host == "" || u.User != nil || len(query) > 0 {
-		return nil, errors.New("a bucket is written as s3://bucket/prefix?endpoint=https://…&region=…, and credentials are given by AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+		return nil, errors.New("a bucket URL must have the form s3://bucket/prefix?endpoint=https://…&region=…; set " +
+			"credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
 	client, err := minio.New(endpoint.Host, &minio.Options{
 		Creds:  credentials.NewChainCredentials([]credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}, &credentials.IAM{}}),
@@ -48,16 +49,17 @@ func newS3(u *url.URL) (*bucket, error) {
 	return b, nil
 }
 
-// put sends one request. Parts of an upload that a killed process never ends would stay, unseen and billed.
+// put uploads the file in a single request. A killed process would leave a multipart upload incomplete, and its parts
+// would be invisible but still billed.
 func (b *bucket) put(ctx context.Context, name string, content []byte) error {
 	_, err := b.client.PutObject(ctx, b.name, b.prefix+name, bytes.NewReader(content), int64(len(content)), minio.PutObjectOptions{
 		ContentType: "application/octet-stream", DisableMultipart: true,
-		SendContentMd5: true, // so that the storage refuses what was changed on its way
+		SendContentMd5: true, // so that the storage rejects data that was corrupted in transit
 	})
 	return err
 }
 
-// tidy ends uploads in parts, which earlier releases have made.
+// tidy aborts incomplete multipart uploads, which earlier releases could leave behind.
 func (b *bucket) tidy(ctx context.Context, before time.Time) error {
 	var errs []error
 	for upload := range b.client.ListIncompleteUploads(ctx, b.name, b.prefix+days, true) {

@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// Time is a time in a request's body.
+// Time is a timestamp in a request body.
 type Time = time.Time
 
-// Error is a refusal by the API, as its problem document says it.
+// Error is an error response from the API. It contains the problem document.
 type Error struct {
 	Problem
 }
@@ -31,13 +31,13 @@ func (e *Error) Error() string {
 	return text.String()
 }
 
-// maxAnswer is the most bytes of an answer that are read: the largest body as base64, and more.
+// maxAnswer is the maximum size of a response. It leaves room for the largest message body in base64.
 const maxAnswer = 256 << 20
 
-// New returns a client of the API of the instance whose operators' listener is at url.
+// New returns a client for the API. url is the address of an instance's operators' listener, without /api/v1.
 func New(url, token string) (*Client, error) {
 	return NewClient(strings.TrimSuffix(url, "/")+"/api/v1", WithHTTPClient(&http.Client{
-		// The token goes to the URL that was given and nowhere else.
+		// Don't follow redirects, so that the token is sent only to the given URL.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}), WithRequestEditorFn(
 		func(_ context.Context, request *http.Request) error {
@@ -46,7 +46,8 @@ func New(url, token string) (*Client, error) {
 		}))
 }
 
-// Read reads the answer of a call, or the *Error that it holds. It takes a call's results as they are.
+// Read decodes the response of a call and closes its body. It returns an *Error for a problem response. Pass it the
+// results of a Client method directly.
 func Read[T any](response *http.Response, err error) (T, error) {
 	var answer T
 	if err != nil {
@@ -58,7 +59,8 @@ func Read[T any](response *http.Response, err error) (T, error) {
 		kind, _, _ := mime.ParseMediaType(response.Header.Get("Content-Type"))
 		problem := &Error{}
 		if kind != "application/problem+json" || body.Decode(&problem.Problem) != nil {
-			return answer, fmt.Errorf("answered %s without a problem document: is the URL that of inboxd's operators' listener?", response.Status)
+			return answer, fmt.Errorf("the server responded with %s but no problem document; check that the URL points to "+
+				"inboxd's operators' listener", response.Status)
 		}
 		return answer, problem
 	}
@@ -66,7 +68,7 @@ func Read[T any](response *http.Response, err error) (T, error) {
 		return answer, nil
 	}
 	if err := body.Decode(&answer); err != nil {
-		return answer, fmt.Errorf("read the answer: %w", err)
+		return answer, fmt.Errorf("read the response: %w", err)
 	}
 	return answer, nil
 }

@@ -48,9 +48,9 @@ func TestRead(t *testing.T) {
 		{"fine", ""},
 		{"gone", ""},
 		{"problem", "Wrong: So it is.\n  url: is missing"},
-		{"proxy", "answered 502 Bad Gateway without a problem document"},
-		{"redirect", "answered 302 Found without a problem document"},
-		{"cut", "read the answer: unexpected EOF"},
+		{"proxy", "the server responded with 502 Bad Gateway but no problem document"},
+		{"redirect", "the server responded with 302 Found but no problem document"},
+		{"cut", "read the response: unexpected EOF"},
 	} {
 		api, err := client.New(server.URL+"/", "the token")
 		if err != nil {

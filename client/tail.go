@@ -11,21 +11,22 @@ import (
 	"time"
 )
 
-// TailEvent is an event of a tail: one of the two.
+// TailEvent is an event from GET /tail. Exactly one of its fields is set.
 type TailEvent struct {
 	Message  *Message  `json:"message,omitempty"`
 	Delivery *Delivery `json:"delivery,omitempty"`
 }
 
 const (
-	tailQuiet   = 45 * time.Second // a stream without a sign of life for so long is dead; the server gives one each 15 s
-	tailMaxWait = 15 * time.Second // between two tries to resume
+	tailQuiet   = 45 * time.Second // idle timeout; the server sends a heartbeat every 15 s
+	tailMaxWait = 15 * time.Second // the longest delay before reconnecting
 	maxTailLine = 1 << 20          // bytes
 )
 
-// Follow calls take with each event of a tail until ctx is done, which is no error, or take fails. A stream that has begun
-// and is cut off is resumed after its last event for as long as it takes, and cut is told why; no event is left out or comes twice.
-// What no resuming can mend, such as a token that was revoked, ends it.
+// Follow streams events and calls take for each event. It returns nil when ctx is done, or the error of take.
+//
+// If an established stream is interrupted, Follow calls cut with the error and reconnects until it succeeds. No event
+// is skipped or repeated. Errors that reconnecting can't fix, such as a revoked token, are returned.
 func (c *Client) Follow(ctx context.Context, params TailParams, cut func(error), take func(TailEvent) error) error {
 	var wait time.Duration
 	for begun := false; ; {
@@ -54,16 +55,16 @@ func (c *Client) Follow(ctx context.Context, params TailParams, cut func(error),
 	}
 }
 
-// takeError is the caller's own.
+// takeError wraps an error that must end Follow instead of causing a reconnect.
 type takeError struct{ err error }
 
 func (e *takeError) Error() string { return e.err.Error() }
 
-// follow reads one stream. It notes in params where to resume.
+// follow reads one connection's stream, and stores the id of the last event in params.
 func (c *Client) follow(ctx context.Context, params *TailParams, take func(TailEvent) error, begun func()) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	alive := time.AfterFunc(tailQuiet, func() { cancel(fmt.Errorf("nothing came for %s", tailQuiet)) })
+	alive := time.AfterFunc(tailQuiet, func() { cancel(fmt.Errorf("the server sent nothing for %s", tailQuiet)) })
 	defer alive.Stop()
 	response, err := c.Tail(ctx, params)
 	if err != nil {
@@ -73,7 +74,8 @@ func (c *Client) follow(ctx context.Context, params *TailParams, take func(TailE
 		if _, err := Read[struct{}](response, nil); err != nil {
 			return err
 		}
-		return fmt.Errorf("answered %s without a stream: is the URL that of inboxd's operators' listener?", response.Status)
+		return fmt.Errorf("the server responded with %s but no event stream; check that the URL points to inboxd's "+
+			"operators' listener", response.Status)
 	}
 	defer response.Body.Close()
 	begun()
@@ -90,7 +92,7 @@ func (c *Client) follow(ctx context.Context, params *TailParams, take func(TailE
 		case "event":
 			kind = value
 		case "data":
-			data = value // ours has one line
+			data = value // inboxd sends one data line per event
 		case "":
 			if lines.Text() != "" {
 				continue // a comment
@@ -126,7 +128,7 @@ func parseTailEvent(kind, data string) (event TailEvent, err error) {
 	case "delivery":
 		err = json.Unmarshal([]byte(data), &event.Delivery)
 	default:
-		err = fmt.Errorf("there is no event %q", kind)
+		err = fmt.Errorf("unknown event type %q", kind)
 	}
 	if err != nil {
 		return event, &takeError{fmt.Errorf("read an event: %w", err)}

@@ -7,16 +7,16 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// finding adds the steps that fix a finding, in their order.
+// finding wraps an inbox.Finding with methods that add the steps to fix it, in order.
 type finding struct{ *inbox.Finding }
 
-// typed adds a step that needs the operator's input, so it is a command alone.
+// typed adds a step that is only a shell command, without a button, because it needs the operator's input.
 func (f finding) typed(command string) finding {
 	f.Commands = append(f.Commands, command)
 	return f
 }
 
-// do adds steps that a button can do.
+// do adds steps that are available both as a shell command and as a button.
 func (f finding) do(actions ...inbox.FindingAction) finding {
 	for _, a := range actions {
 		f.or(a).typed(a.Command)
@@ -24,7 +24,7 @@ func (f finding) do(actions ...inbox.FindingAction) finding {
 	return f
 }
 
-// or adds an alternative to the steps.
+// or adds a button that is an alternative to the steps.
 func (f finding) or(a inbox.FindingAction) finding {
 	f.Actions = append(f.Actions, a)
 	return f
@@ -81,7 +81,7 @@ func deliverUnrouted(source string) inbox.FindingAction {
 	}
 }
 
-// verifyAgain is for a source's refused requests, or for the held messages of its queue.
+// verifyAgain verifies a source's quarantined requests again. If held is true, it selects only queue messages.
 func verifyAgain(source string, held bool) inbox.FindingAction {
 	filter, flags := object{"source": source}, "--source "+source
 	if held {

@@ -10,15 +10,16 @@ import (
 )
 
 const (
-	clockOff       = 10 * time.Second // beyond what a slow answer explains
-	leastTimeout   = 5 * time.Second  // docs/install.md has it, too
+	clockOff       = 10 * time.Second // a larger difference can't be explained by a slow response
+	leastTimeout   = 5 * time.Second  // must match docs/install.md
 	leastFree      = 10               // connections
-	leastAhead     = 24 * time.Hour   // of partitions; the leader makes two weeks
-	heldLong       = 10 * time.Minute // a snapshot: backups of small databases end before
-	heldMany       = 1_000_000        // transactions since a snapshot of which nobody knows the age
-	instanceNeeds  = 26               // connections, as docs/scaling.md says
-	statementShort = "inboxd raises it to 5 s, but not for embedded functions, nor for VACUUM behind a pooler."
-	refusesWrites  = "Providers are answered 503 and send again later; nothing is delivered."
+	leastAhead     = 24 * time.Hour   // of partitions; the leader creates them two weeks ahead
+	heldLong       = 10 * time.Minute // snapshot age; backups of small databases finish sooner
+	heldMany       = 1_000_000        // transactions since a snapshot whose age is unknown
+	instanceNeeds  = 26               // connections per instance; must match docs/scaling.md
+	statementShort = "inboxd raises the timeout to 5 s for its own statements. " +
+		"Embedded functions, and VACUUM behind a pooler, can still time out."
+	refusesWrites = "Providers get 503 and retry later. Nothing is delivered."
 )
 
 func (e *examination) clock(at, before, after time.Time) {
@@ -30,20 +31,20 @@ func (e *examination) clock(at, before, after time.Time) {
 		return
 	}
 	e.find(warning, "clock_off",
-		fmt.Sprintf("PostgreSQL's clock is %s %s that of this instance of inboxd.", off.Round(time.Second), way),
-		"One of them is wrong. inboxd goes by PostgreSQL's: if that is wrong, genuine requests are refused as too old or "+
-			"too new.", "timedatectl set-ntp true")
+		fmt.Sprintf("PostgreSQL's clock is %s %s the clock of this inboxd instance.", off.Round(time.Second), way),
+		"One of the two clocks is wrong. inboxd uses PostgreSQL's clock. "+
+			"If that clock is wrong, valid requests are refused as too old or too new.", "timedatectl set-ntp true")
 }
 
-// database is about PostgreSQL itself, whatever is in it.
+// database checks PostgreSQL's own state and settings, independently of inboxd's tables.
 func (e *examination) database(c *inbox.Condition) {
 	switch {
 	case e.instance != nil && e.instance.ReadOnly:
 	case c.Standby:
-		e.find(bad, "database_read_only", "The database takes no writes: it is a standby.", refusesWrites)
+		e.find(bad, "database_read_only", "The database is read-only: it is a standby.", refusesWrites)
 	case c.ReadOnly:
 		const setting = "default_transaction_read_only"
-		e.find(bad, "database_read_only", "The database takes no writes: "+setting+" is on.", refusesWrites,
+		e.find(bad, "database_read_only", "The database is read-only: "+setting+" is on.", refusesWrites,
 			psql("BEGIN READ WRITE; "+setForRole(c, setting, "off")+"; COMMIT"))
 	}
 	e.rights(c)
@@ -52,7 +53,7 @@ func (e *examination) database(c *inbox.Condition) {
 		switch {
 		case t.Limit >= leastTimeout:
 		case t.InURL:
-			e.find(warning, "timeout_short", problem+" The database's URL sets it: take it out there.", statementShort)
+			e.find(warning, "timeout_short", problem+" Remove the setting from the database URL.", statementShort)
 		default:
 			e.find(warning, "timeout_short", problem, statementShort, psql(setForRole(c, t.Name, "0")))
 		}
@@ -63,35 +64,38 @@ func (e *examination) database(c *inbox.Condition) {
 	}
 	if c.Allowed-c.Connections < leastFree {
 		e.find(warning, "connections_short",
-			fmt.Sprintf("%d of PostgreSQL's %d connections are taken.", c.Connections, c.Allowed),
-			fmt.Sprintf("An instance needs up to %d. One that gets none answers 503. This takes a restart of PostgreSQL.",
+			fmt.Sprintf("%d of PostgreSQL's %d connections are in use.", c.Connections, c.Allowed),
+			fmt.Sprintf("Each instance needs up to %d connections, and responds with 503 if it can't connect. "+
+				"Raise max_connections and restart PostgreSQL.",
 				instanceNeeds),
 			psql(fmt.Sprintf("ALTER SYSTEM SET max_connections = %d", 2*c.Allowed)))
 	}
 	if c.Pooled {
-		e.find(note, "pooler", "The database's URL leads to a pooler in transaction mode.",
-			"It works. But each statement is planned anew, other instances hear of new messages later, and migrations need the "+
-				"URL of PostgreSQL itself.")
+		e.find(note, "pooler", "The database URL points to a connection pooler in transaction mode.",
+			"This is supported, but statements are planned on every execution, other instances notice new messages later, "+
+				"and migrations need a direct connection to PostgreSQL.")
 	}
 	for _, s := range c.Slots {
 		e.find(bad, "wal_held",
-			fmt.Sprintf("PostgreSQL keeps %s of WAL for the replication slot %s, which nobody uses.", size(s.Bytes), s.Name),
-			"The disk fills up, and then nothing can be stored. If a standby still needs the slot, start that instead; "+
-				"without its slot it has to be made anew.", dropSlot(s.Name))
+			fmt.Sprintf("PostgreSQL keeps %s of WAL for the inactive replication slot %s.", size(s.Bytes), s.Name),
+			"The disk will fill up, and then no messages can be stored. If a standby still needs the slot, start the "+
+				"standby instead of dropping the slot; otherwise the standby must be recreated.", dropSlot(s.Name))
 	}
 }
 
-// rights: partitions are made and removed, and hot tables vacuumed, by inboxd itself. Only a table's owner may.
+// rights checks the privileges of inboxd's role. inboxd creates and drops partitions and vacuums busy tables, which
+// only a table's owner can do.
 func (e *examination) rights(c *inbox.Condition) {
 	if !c.MayCreate && c.Schema != "" {
 		e.find(bad, "rights_missing", fmt.Sprintf("The role %s may not create tables in the schema %s.", c.Role, c.Schema),
-			"Migrations fail, and so do the partitions of the days to come; without them nothing can be stored.",
+			"Migrations fail, and inboxd can't create partitions for future days. "+
+				"Without partitions, no messages can be stored.",
 			asAdmin(c, fmt.Sprintf("GRANT USAGE, CREATE ON SCHEMA %s TO %s", name(c.Schema), name(c.Role))))
 	}
 	if len(c.Foreign) > 0 {
 		e.find(bad, "rights_missing",
-			fmt.Sprintf("The role %s doesn't own inboxd's tables: %s is %s's.", c.Role, c.Foreign[0], c.Owner),
-			"It can't make the partitions of the days to come, and without them nothing can be stored.",
+			fmt.Sprintf("The role %s doesn't own inboxd's tables: %s is owned by %s.", c.Role, c.Foreign[0], c.Owner),
+			"inboxd can't create partitions for future days. Without partitions, no messages can be stored.",
 			asAdmin(c, fmt.Sprintf(`DO $do$ DECLARE t regclass; BEGIN
 FOR t IN SELECT oid FROM pg_class WHERE relkind IN ($n$r$n$, $n$p$n$)
     AND relnamespace = to_regnamespace($n$%s$n$) AND relowner = to_regrole($n$%s$n$)
@@ -100,44 +104,46 @@ LOOP EXECUTE format($n$ALTER TABLE %%s OWNER TO %s$n$, t); END LOOP; END $do$`,
 	}
 }
 
-// system is about inboxd's tables, and its leader.
+// system checks the durability settings, the schema version, the leader, the partitions and old snapshots.
 func (e *examination) system(s *inbox.System) {
 	if !s.Durability.Fsync {
 		e.find(bad, "fsync_off", "fsync is off.",
-			"A crash of PostgreSQL's machine loses messages that were acknowledged, or the whole database.",
+			"A crash of PostgreSQL's machine can lose acknowledged messages or corrupt the whole database.",
 			setForServer("fsync", "on")...)
 	}
 	if !s.Durability.FullPageWrites {
 		e.find(warning, "full_page_writes_off", "full_page_writes is off.",
-			"A crash of PostgreSQL's machine may leave half-written pages, unless its file system never writes half a page.",
+			"A crash of PostgreSQL's machine can leave partially written pages, unless its file system prevents partial "+
+				"page writes.",
 			setForServer("full_page_writes", "on")...)
 	}
 	if s.Schema.Newer() != "" {
 		e.find(warning, "schema_new",
-			fmt.Sprintf("A newer release of inboxd has migrated the database to schema %d; this one knows %d.",
+			fmt.Sprintf("A newer release of inboxd has migrated the database to schema %d; this release knows schema %d.",
 				s.Schema.Applied, s.Schema.Known),
-			"This release works beside the next one only. Install that one here, too.")
+			"This release can run alongside the next release only. Upgrade this instance too.")
 	}
 	if s.Schema.Applied < s.Schema.Known {
 		e.find(bad, "schema_old",
 			fmt.Sprintf("The database has schema %d; this release of inboxd needs %d.", s.Schema.Applied, s.Schema.Known),
-			"Statements fail, and providers may be answered 503.", "inboxd migrate up")
+			"Statements fail, and providers may get 503.", "inboxd migrate up")
 	}
 	if !s.Leader.ExpiresAt.After(s.At) {
-		e.find(bad, "no_leader", "No instance of inboxd with the role processor is at work.",
-			"Nothing is delivered, and no partitions are made for the days to come.", "inboxd serve --roles processor")
+		e.find(bad, "no_leader", "No inboxd instance with the role processor is running.",
+			"Nothing is delivered, and no partitions are created for future days.", "inboxd serve --roles processor")
 	}
 	for _, t := range s.Tables {
 		if len(t.Partitions) > 0 && t.Until.Before(s.At.Add(leastAhead)) {
 			e.find(warning, "partitions_missing",
 				fmt.Sprintf("The partitions of the table %s end at %s.", t.Name, moment(t.Until)),
-				"Whoever stores the first message of a day has to make its partition. The leader's log says why it makes none.")
+				"The first request of each later day must wait while its partition is created. "+
+					"Check the leader's log to see why it doesn't create partitions in advance.")
 		}
 		for _, p := range t.Partitions {
 			if p.Default {
 				e.find(warning, "default_partition",
-					fmt.Sprintf("The table %s has a default partition, %s, which inboxd never makes.", t.Name, p.Name),
-					"What is in there is never removed, and keeps the partitions of its days from being made.",
+					fmt.Sprintf("The table %s has a default partition, %s, which inboxd didn't create.", t.Name, p.Name),
+					"Rows in the default partition are never removed, and they prevent creating the partitions for their days.",
 					psql(fmt.Sprintf("ALTER TABLE %s DETACH PARTITION %s", name(t.Name), name(p.Name))))
 			}
 		}
@@ -148,13 +154,13 @@ func (e *examination) system(s *inbox.System) {
 			since = " for " + h.Open.Round(time.Second).String()
 		}
 		e.find(warning, "snapshot_held", fmt.Sprintf("The %s %s has held an old snapshot%s.", h.Kind, h.Name, since),
-			"PostgreSQL can't remove dead rows meanwhile, so tables grow and statements get slow.", endOf(h)...)
+			"PostgreSQL can't remove dead rows while the snapshot exists, so tables grow and statements get slow.", endOf(h)...)
 	}
 }
 
 var sessionPID = regexp.MustCompile(`pid (\d+)$`)
 
-// endOf returns what ends the hold of a snapshot.
+// endOf returns the commands that release an old snapshot.
 func endOf(h *inbox.Holder) []string {
 	switch pid := sessionPID.FindStringSubmatch(h.Name); {
 	case h.Kind == "prepared transaction":
@@ -167,7 +173,8 @@ func endOf(h *inbox.Holder) []string {
 	return nil
 }
 
-// growth tells of sources whose messages are never removed. How much room a disk has left, PostgreSQL can't say.
+// growth reports a source whose messages are never removed. PostgreSQL can't report free disk space, so the finding
+// shows the size and daily growth of the tables.
 func (e *examination) growth(s *inbox.System, sources []*inbox.Source) {
 	i := slices.IndexFunc(sources, func(s *inbox.Source) bool { return s.Enabled && s.Retention.MessageDays == 0 })
 	if i < 0 {
@@ -184,8 +191,8 @@ func (e *examination) growth(s *inbox.System, sources []*inbox.Source) {
 		}
 	}
 	of := sources[i].Name
-	e.find(note, "kept_forever", "The messages of the source "+of+" are kept for ever.",
-		fmt.Sprintf("The disk fills up one day: inboxd's tables have %s, and %s of that came yesterday.",
+	e.find(note, "kept_forever", "The messages of the source "+of+" are kept forever.",
+		fmt.Sprintf("The disk will eventually fill up. inboxd's tables use %s, of which %s was added yesterday.",
 			size(all), size(day)),
 		fmt.Sprintf("inboxd sources change %s --message-days %d", of, inbox.DefaultRetention.MessageDays)).Source = of
 }

@@ -1,5 +1,5 @@
-// Package doctor examines an installation and says what needs attention, and how to fix it. It is the only judge of the
-// health of sources and handlers. What it can't examine is a finding, too.
+// Package doctor checks an installation, and reports each problem with the steps to fix it. It is the only package
+// that assesses the health of sources and handlers. A check that can't run is reported as a finding too.
 package doctor
 
 import (
@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Store is what an examination needs of the database. It answers quickly, however many rows there are.
+// Store is the database interface of the checks. Its methods must stay fast regardless of the number of rows.
 type Store interface {
 	Condition(ctx context.Context) (*inbox.Condition, error)
 	System(ctx context.Context) (*inbox.System, error)
@@ -20,33 +20,33 @@ type Store interface {
 	Sources(ctx context.Context) ([]*inbox.Source, error)
 	Handlers(ctx context.Context) ([]*inbox.Handler, error)
 	PlainSecrets(ctx context.Context) (int, error)
-	// LatestFailures has one of the latest of each handler's deliveries that are FAILED, and of those that are
-	// MANUAL_REQUIRED.
+	// LatestFailures returns, for each handler, one recent FAILED delivery and one recent MANUAL_REQUIRED delivery.
 	LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.LatestFailure, error)
 	UnregisteredPaths(ctx context.Context) ([]inbox.UnregisteredPath, error)
 }
 
-// VitalsStore is a Store that measures all that health is judged by. Of another one, work that doesn't move and
-// unrouted messages aren't found.
+// VitalsStore is an optional extension of Store that provides all measurements for assessing health. Without it,
+// stalled work and unrouted messages aren't detected.
 type VitalsStore interface {
 	Store
 	Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, error)
 }
 
-// Instance is what an instance of inboxd knows of itself.
+// Instance describes the configuration of the instance that runs the checks.
 type Instance struct {
-	ReadOnly bool // it is to change nothing, so its database may be a standby
-	Sealing  bool // it has a key that seals secrets
-	// Hidden says that only this machine reaches the public listener, and that no public URL and no proxy are known.
+	ReadOnly bool // the instance is read-only, so its database may be a standby
+	Sealing  bool // the instance has a key for encrypting secrets
+	// Hidden is true if the public listener is reachable only from this machine, and no public URL or proxy is
+	// configured.
 	Hidden bool
 
-	RefusedRatio float64       // as a Judge's
-	Secrets      SecretAdvisor // likewise
+	RefusedRatio float64       // see Judge.RefusedRatio
+	Secrets      SecretAdvisor // see Judge.Secrets
 }
 
 // examination collects findings.
 type examination struct {
-	instance *Instance // nil where none can be asked
+	instance *Instance // nil if no running instance is available
 	found    []inbox.Finding
 }
 
@@ -56,7 +56,7 @@ const (
 	note    = inbox.SeverityNote
 )
 
-// find adds a finding, and returns it until the next one.
+// find adds a finding. The returned pointer is valid until the next finding is added.
 func (e *examination) find(severity inbox.Severity, kind, problem, effect string, commands ...string) *inbox.Finding {
 	e.found = append(e.found, inbox.Finding{
 		Severity: severity, Kind: kind, Problem: sentence(problem), Effect: effect, Commands: commands,
@@ -66,11 +66,11 @@ func (e *examination) find(severity inbox.Severity, kind, problem, effect string
 
 func (e *examination) unread(what string, err error) {
 	e.find(warning, "not_examined", fmt.Sprintf("Could not read %s: %s.", what, err),
-		"More may be wrong than is listed here.")
+		"This check was skipped, so there may be more problems than are listed here.")
 }
 
-// Examine looks at everything within reach, nil for all, and returns what it finds, the worst first. instance is nil
-// where none of inboxd's can be asked.
+// Examine runs all checks and returns the findings, most severe first. within limits the checks to some sources and
+// handlers; nil means everything. instance is nil if no running instance is available.
 func Examine(ctx context.Context, store Store, instance *Instance, within *inbox.Reach) []inbox.Finding {
 	e := &examination{instance: instance}
 	e.examine(ctx, store, within)
@@ -78,7 +78,7 @@ func Examine(ctx context.Context, store Store, instance *Instance, within *inbox
 	return e.found
 }
 
-// sortFindings puts the worst first.
+// sortFindings sorts findings by severity, most severe first.
 func sortFindings(found []inbox.Finding) {
 	order := []inbox.Severity{bad, warning, note}
 	slices.SortStableFunc(found, func(a, b inbox.Finding) int {
@@ -95,8 +95,8 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 			e.clock(condition.At, asked, time.Now())
 			e.database(condition)
 			if !condition.Migrated {
-				e.find(bad, "schema_old", "The database has no tables of inboxd.",
-					"Instances answer every request with 503.", "inboxd migrate up")
+				e.find(bad, "schema_old", "The database doesn't contain inboxd's tables.",
+					"Instances respond to every request with 503.", "inboxd migrate up")
 				return
 			}
 		}
@@ -112,15 +112,16 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 			e.unread("the state of the system", err)
 		}
 		if refused != nil {
-			e.find(bad, "connections_refused", fmt.Sprintf("The database takes no new connections of inboxd: %s.", refused),
-				"An instance goes on with those that it has. One that starts answers 503.", psql("SELECT 1"))
+			e.find(bad, "connections_refused", fmt.Sprintf("The database refuses new connections from inboxd: %s.", refused),
+				"Running instances keep using their existing connections. An instance that starts now responds with 503.",
+				psql("SELECT 1"))
 		}
 	}
 	sources, errSources := store.Sources(ctx)
 	handlers, errHandlers := store.Handlers(ctx)
 	vitals, errVitals := measure(ctx, store, within)
 	if err := errors.Join(errSources, errHandlers, errVitals); err != nil {
-		if system == nil || system.Schema.Applied >= system.Schema.Known { // else that is why
+		if system == nil || system.Schema.Applied >= system.Schema.Known { // otherwise the old schema is the cause
 			e.unread("sources, handlers and deliveries", err)
 		}
 		return

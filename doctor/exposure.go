@@ -6,7 +6,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ExposureStore is what a Store may have, too.
+// ExposureStore is an optional extension of Store that lists the privileges of other roles on inboxd's tables and on
+// outboxes.
 type ExposureStore interface {
 	Exposures(ctx context.Context) ([]inbox.Exposure, error)
 }
@@ -28,8 +29,8 @@ func (e *examination) exposures(ctx context.Context, store Store) {
 		e.unread("the privileges on tables", err)
 	}
 	const (
-		api      = " On Supabase, anon is everybody who has the public API key."
-		ofOutbox = "They may be able to read events, and to write events that handlers trust." + api
+		api      = " On Supabase, the role anon applies to anyone who has the public API key."
+		ofOutbox = "These roles may be able to read events, and to write events that handlers trust." + api
 	)
 	for _, x := range list {
 		switch {
@@ -42,8 +43,8 @@ func (e *examination) exposures(ctx context.Context, store Store) {
 				"Other roles have privileges on an outbox in inboxd's database: "+x.Roles, ofOutbox, psql(x.Revoke))
 		default:
 			e.find(warning, "tables_exposed", "Other roles have privileges on inboxd's tables: "+x.Roles,
-				"They may be able to read all messages, and to make tokens."+api+" Without the default privileges, "+
-					"other new tables of the same owner need a GRANT; a schema of its own for inboxd avoids that.",
+				"These roles may be able to read all messages and create API tokens."+api+" If you revoke the default "+
+					"privileges, other new tables of the same owner will need a GRANT. A separate schema for inboxd avoids that.",
 				psql(x.Revoke))
 		}
 	}

@@ -10,22 +10,23 @@ import (
 
 const (
 	retryLate = 5 * time.Minute
-	// A single result among others of the opposite kind changes nothing until it has been the latest for so long.
+	// A single failure among successes, or a single success among failures, changes the state only after it has been
+	// the latest result for this long.
 	failureCounts = 30 * time.Second
 	successCounts = 10 * time.Second
-	refusalsFail  = 10 // so many results in a row without a success are a failure, even if all are repeated refusals
-	successesEnd  = 3  // so many in a row end a failure at once
+	refusalsFail  = 10 // this many results without a success mean failing, even if all are refusals
+	successesEnd  = 3  // this many consecutive successes end the failing state immediately
 )
 
-// handlerVitals is what was measured of one handler.
+// handlerVitals contains the measurements of one handler.
 type handlerVitals struct {
 	inbox.HandlerStats
 	inbox.Activity
 	failed, parked inbox.LatestFailure
-	blocked        int64 // ordering keys behind a parked delivery
+	blocked        int64 // ordering keys that a parked delivery blocks
 }
 
-// handlerIndex finds the vitals of each handler.
+// handlerIndex looks up the measurements of each handler.
 type handlerIndex struct {
 	activity map[int64]inbox.Activity
 	busy     map[int64]*handlerVitals
@@ -63,19 +64,19 @@ func (index handlerIndex) of(h *inbox.Handler) *handlerVitals {
 	return m
 }
 
-// waiting says how many deliveries wait, as a sentence.
+// waiting returns a sentence with the number of waiting deliveries.
 func (m *handlerVitals) waiting() string {
 	n := m.Backlog[inbox.Pending].Add(m.Backlog[inbox.Failed]).Add(m.Backlog[inbox.Waiting])
 	return counted(n, "delivery waits.", "deliveries wait.")
 }
 
-// counted is the recent results without the repeated refusals. Those blame the message: counted, a single bad one would
-// make a quiet handler fail again with each retry.
+// counted returns the recent results without repeated refusals, which indicate a problem with the message. If they
+// counted, each retry of one bad message would mark a quiet handler as failing.
 func (m *handlerVitals) counted() string {
 	return strings.ReplaceAll(m.Recent, inbox.AttemptRefused, "")
 }
 
-// lastError is that of a failed delivery, or else of a parked one; "" if there is neither.
+// lastError returns the error of a failed delivery, or else of a parked delivery, or else "".
 func (m *handlerVitals) lastError() string {
 	if m.Backlog[inbox.Failed].N > 0 {
 		return m.failed.Error
@@ -91,28 +92,30 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 	switch {
 	case h.SecretFault != "":
 		v.find(inbox.HealthFailing, bad, "handler_secret", about+"can't use its secrets: "+h.SecretFault,
-			"Nothing is sent to it. "+m.waiting()+" If the key is lost, create a new secret and give it to the handler.",
+			"Nothing is sent to the handler. "+m.waiting()+" If the encryption key is lost, create a new secret and give "+
+				"it to the handler.",
 		).typed("inboxd handlers secrets rotate " + h.Name + " --overlap 0s")
 	case h.Paused && h.PauseReason != "":
 		v.find(inbox.HealthFailing, bad, "handler_paused", about+"was paused by inboxd: "+h.PauseReason,
-			"Nothing is sent to it. "+m.waiting()).do(resume(h.Name), retryAll(h.Name))
+			"Nothing is sent to the handler. "+m.waiting()).do(resume(h.Name), retryAll(h.Name))
 	case h.Paused:
 		v.find(inbox.HealthPaused, note, "handler_paused", about+"is paused",
-			"Nothing is sent to it. "+m.waiting()).do(resume(h.Name))
+			"Nothing is sent to the handler. "+m.waiting()).do(resume(h.Name))
 	default:
 		v.deliveries(h, m)
 	}
 	if parked := m.Backlog[inbox.ManualRequired]; parked.N > 0 {
-		effect := "inboxd doesn't retry them by itself. The oldest message was received at " + moment(m.OldestParked) + "."
+		effect := "Parked deliveries aren't retried automatically. The oldest message was received at " +
+			moment(m.OldestParked) + "."
 		if m.blocked > 0 {
-			effect += fmt.Sprintf(" Later messages of %d ordering keys wait behind them.", m.blocked)
+			effect += fmt.Sprintf(" They block later messages of %d ordering keys.", m.blocked)
 		}
 		v.find(inbox.HealthDegraded, bad, "deliveries_parked", fmt.Sprintf("%s parked at the handler %s: %s",
 			counted(parked, "delivery is", "deliveries are"), h.Name, m.parked.Error), effect).do(retryAll(h.Name))
 	}
 }
 
-// deliveries judges a handler to which inboxd is meant to send.
+// deliveries assesses a handler that isn't paused and whose secrets can be used.
 func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 	about, failed := "The handler "+h.Name+" ", m.Backlog[inbox.Failed]
 	still := v.deliveriesStill(h, m)
@@ -125,15 +128,15 @@ func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 		v.find(inbox.HealthFailing, bad, "breaker_open", fmt.Sprintf(
 			"%sis failing, and its breaker has been open since %s: %s",
 			about, moment(m.OpenBreaker.OpenedAt), m.OpenBreaker.Reason),
-			"It only gets an occasional trial. "+m.waiting()+" After you fix the handler, retry them.",
+			"inboxd sends only occasional trial attempts. "+m.waiting()+" After you fix the handler, retry its deliveries.",
 		).do(ping(h.Name), retryAll(h.Name))
 	case v.attemptsFail(m):
 		v.handlerFailing(h, m)
 	case still > patience(h, m):
 		v.find(inbox.HealthFailing, bad, "handler_stalled",
 			fmt.Sprintf("%sis stalled: deliveries are due, and no attempt has ended for %s", about, rounded(still)),
-			m.waiting()+lastError+" Check that the handler can be reached, and that an instance with the role "+
-				"processor runs and can serve its URL. That instance's log may name the cause.").do(ping(h.Name))
+			m.waiting()+lastError+" Check that the handler is reachable, and that an instance with the role processor is "+
+				"running and supports the handler's URL. That instance's log may show the cause.").do(ping(h.Name))
 	case !m.OldestDue.IsZero() && !v.recent(m.OldestDue, behindAfter):
 		v.handlerBehind(h, m, still, m.waiting()+lastError)
 	case failed.N > 0:
@@ -143,7 +146,8 @@ func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 		}
 		v.find(inbox.HealthDegraded, warning, kind, fmt.Sprintf("%s failed at the handler %s: %s",
 			counted(failed, "delivery has", "deliveries have"), h.Name, m.failed.Error),
-			"The handler accepts other messages. inboxd retries these by "+moment(m.failed.Next)+", or now if you ask.",
+			"The handler accepts other messages. inboxd will retry the failed deliveries by "+moment(m.failed.Next)+
+				". You can also retry them now.",
 		).do(retryAll(h.Name))
 	}
 }
@@ -152,7 +156,8 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals, still time.D
 	f := v.find(inbox.HealthDegraded, warning, "handler_behind", fmt.Sprintf(
 		"The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))), effect)
 	if still > stalledAfter && m.Backlog[inbox.Processing].N > 0 {
-		f.Effect += fmt.Sprintf(" It has answered no request for %s; its timeout is %s.", rounded(still), h.Timeout)
+		f.Effect += fmt.Sprintf(" The handler hasn't responded to any request for %s; its timeout is %s.", rounded(still),
+			h.Timeout)
 		f.do(ping(h.Name))
 		return
 	}
@@ -160,25 +165,26 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals, still time.D
 	if h.RateLimit > 0 {
 		change = fmt.Sprintf("--rate-limit %g", 2*h.RateLimit)
 	}
-	f.Effect += " Raise its limit, if the handler can take more."
+	f.Effect += " If the handler can take more load, raise its limit."
 	f.typed("inboxd handlers change " + h.Name + " " + change)
 }
 
 func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	effect := "After you fix the handler, retry its deliveries."
 	if m.Backlog[inbox.Failed].N > 0 {
-		effect = m.waiting() + " inboxd retries them with backoff. After you fix the handler, retry them at once."
+		effect = m.waiting() + " inboxd retries them with backoff. " +
+			"After you fix the handler, you can retry them immediately."
 	}
 	f := v.find(inbox.HealthFailing, bad, "handler_failing", "The handler "+h.Name+" is failing: "+m.lastError(), effect)
 	if inbox.IsQueueURL(h.URL) && h.Credentials.Empty() {
-		f.Effect += " inboxd has no credentials for its queue."
+		f.Effect += " inboxd has no credentials for the handler's queue."
 		f.typed("inboxd handlers change " + h.Name + " --credentials-file -")
 	}
 	f.do(ping(h.Name), retryAll(h.Name))
 }
 
-// attemptsFail reports whether deliveries have failed, and the handler hasn't shown since that it works. The time
-// between two retries changes nothing about that.
+// attemptsFail reports whether deliveries have failed and the handler hasn't recovered since. The result doesn't
+// change during the backoff between retries.
 func (v *verdict) attemptsFail(m *handlerVitals) bool {
 	failed := m.Backlog[inbox.Failed].N > 0
 	if !failed && m.Backlog[inbox.ManualRequired].N == 0 {
@@ -197,23 +203,23 @@ func (v *verdict) attemptsFail(m *handlerVitals) bool {
 		!strings.HasSuffix(results, strings.Repeat(inbox.AttemptDone, successesEnd))
 }
 
-// deliveriesStill returns for how long deliveries have been owed without an attempt ending.
+// deliveriesStill returns how long deliveries have been due or in flight without any attempt finishing.
 func (v *verdict) deliveriesStill(h *inbox.Handler, m *handlerVitals) time.Duration {
 	n := m.Backlog
-	// Deliveries that wait in a lane are owed if no failed or parked one can be ahead of them.
+	// WAITING deliveries should be moving, unless a failed or parked delivery may be blocking their ordering key.
 	headless := n[inbox.Waiting].N > 0 && n[inbox.Failed].N+n[inbox.ManualRequired].N == 0
 	if n[inbox.Pending].N+n[inbox.Processing].N == 0 && m.OldestDue.IsZero() && !headless {
 		return 0
 	}
-	moved := latest(m.At, h.UpdatedAt) // a change may have resumed or fixed it
+	moved := latest(m.At, h.UpdatedAt) // an update may have resumed or fixed the handler
 	still := v.owe(inbox.Count{N: 1}, time.Time{}, moved)
-	if !m.OldestDue.IsZero() { // this needs no leader
+	if !m.OldestDue.IsZero() { // this works even without a leader
 		still = max(still, v.now.Sub(latest(m.OldestDue, moved)))
 	}
 	return still
 }
 
-// patience is how long a handler's own settings can keep an attempt from ending.
+// patience returns how long a working handler can go without a finished attempt, given its timeout and rate limit.
 func patience(h *inbox.Handler, m *handlerVitals) time.Duration {
 	limit := stalledAfter
 	if m.Backlog[inbox.Processing].N > 0 {

@@ -8,27 +8,30 @@ import (
 )
 
 const (
-	// stalledAfter is how long work may be owed without moving. It outlasts a takeover by another instance.
+	// stalledAfter is how long pending work can make no progress before it counts as stalled. It is longer than a
+	// failover to another instance.
 	stalledAfter = time.Minute
-	behindAfter  = time.Minute         // the oldest work has been due for so long, although work moves
-	activeFor    = inbox.TrafficWindow // after its latest message, a subject is healthy rather than idle
-	sameItem     = 10 * time.Second    // two instances may differ so much about the time of the oldest item
-	manyRefused  = 0.2                 // of a source's requests
+	behindAfter  = time.Minute         // work that makes progress is behind if its oldest item is this old
+	activeFor    = inbox.TrafficWindow // a source or handler is idle after this long without a message
+	sameItem     = 10 * time.Second    // tolerance between instances for the time of the oldest item
+	manyRefused  = 0.2                 // the default of Judge.RefusedRatio
 )
 
-// Judge decides on the health of sources and handlers. Everything that shows health gets it from here.
+// Judge assesses the health of sources and handlers. Every report of health comes from a Judge.
 //
-// It judges by symptom first: work that is owed and doesn't move is a failure, whether or not a cause is known.
+// Symptoms come first: pending work that makes no progress is a failure, even if the cause is unknown.
 type Judge struct {
 	Sources  []*inbox.Source
-	Handlers []*inbox.Handler // all of them, even those out of reach: they decide whether a source is subscribed to
+	Handlers []*inbox.Handler // all handlers, even outside the reach, to find sources without a subscriber
 	Vitals   *inbox.Vitals
-	// RefusedRatio is the part of its requests from which on a source counts as refusing; 0 is the default, a fifth.
+	// RefusedRatio is the fraction of refused requests at which a source counts as refusing. 0 selects the default,
+	// 0.2.
 	RefusedRatio float64
-	Secrets      SecretAdvisor // nil for none
+	Secrets      SecretAdvisor // optional
 }
 
-// Assess returns the health of the sources and then of the handlers that are within reach, nil for all.
+// Assess returns the health of the sources, followed by the health of the handlers. within limits the result; nil
+// means everything.
 func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 	var all []inbox.Assessment
 	sources, handlers := sourceVitalsOf(j.Vitals), handlerVitalsOf(j.Vitals)
@@ -49,7 +52,7 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 	return all
 }
 
-// verdict is an assessment that is being made.
+// verdict builds the assessment of one source or handler.
 type verdict struct {
 	inbox.Assessment
 	now    time.Time
@@ -71,20 +74,21 @@ func (v *verdict) end() inbox.Assessment {
 	return v.Assessment
 }
 
-// states has the worst last.
+// states lists the health states from best to worst.
 var states = []inbox.HealthState{
 	inbox.HealthIdle, inbox.HealthHealthy, inbox.HealthDegraded, inbox.HealthPaused, inbox.HealthUnknown,
 	inbox.HealthFailing,
 }
 
-// atLeast sets the state, unless it is worse already.
+// atLeast sets the state, unless the current state is worse.
 func (v *verdict) atLeast(state inbox.HealthState) {
 	if slices.Index(states, state) > slices.Index(states, v.State) {
 		v.State = state
 	}
 }
 
-// find adds a finding and the state that follows from it. It returns the finding until the next one is added.
+// find adds a finding, and sets the state unless the current state is worse. The result is valid until the next
+// finding is added.
 func (v *verdict) find(state inbox.HealthState, severity inbox.Severity, kind, problem, effect string) finding {
 	v.atLeast(state)
 	f := inbox.Finding{Severity: severity, Kind: kind, Problem: sentence(problem), Effect: effect, Handler: v.Name}
@@ -95,13 +99,14 @@ func (v *verdict) find(state inbox.HealthState, severity inbox.Severity, kind, p
 	return finding{&v.Findings[len(v.Findings)-1]}
 }
 
-// recent reports whether something happened within a time before now.
+// recent reports whether at is less than within ago.
 func (v *verdict) recent(at time.Time, within time.Duration) bool { return v.now.Sub(at) < within }
 
-// owe notes how much work is owed, and returns for how long it hasn't moved. oldest is the time of its oldest item,
-// if that is known, and moved is when an item was last finished.
+// owe records the amount of pending work, and returns how long that work has made no progress. oldest is the time of
+// the oldest item, or zero if unknown. moved is when an item was last finished.
 //
-// The oldest item decides where it can: one partition of a queue may be stuck while the others are read.
+// If oldest is known, it takes precedence over moved, because one partition of a queue can be stuck while the other
+// partitions are read.
 func (v *verdict) owe(n inbox.Count, oldest, moved time.Time) time.Duration {
 	if n.N == 0 {
 		return 0

@@ -16,20 +16,21 @@ const (
 
 func (e *examination) secrets(ctx context.Context, store Store) {
 	if e.instance != nil && !e.instance.Sealing {
-		e.find(warning, "no_sealing_key", "The instance has no key that seals secrets.",
-			"No secret can be stored, so most sources and handlers can't be registered. Keep the key that you make.",
+		e.find(warning, "no_sealing_key", "The instance has no key for encrypting secrets.",
+			"No secret can be stored, so most sources and handlers can't be registered. Create a key and keep a copy of it.",
 			"export INBOXD_SECRET_KEYS=$(inboxd secrets key)", "inboxd serve")
 	}
 	if plain, err := store.PlainSecrets(ctx); err != nil {
-		e.unread("which secrets are sealed", err)
+		e.unread("the encryption state of the secrets", err)
 	} else if plain > 0 {
 		e.find(warning, "secrets_plain",
-			counted(inbox.Count{N: int64(plain)}, "secret isn't sealed.", "secrets aren't sealed."),
-			"Anyone who can read the database or a backup can read them.", "inboxd secrets rekey")
+			counted(inbox.Count{N: int64(plain)}, "secret isn't encrypted.", "secrets aren't encrypted."),
+			"Anyone with access to the database or a backup can read unencrypted secrets.", "inboxd secrets rekey")
 	}
 }
 
-// listener is about a provider's way to the public listener. A message that has come shows that there is one.
+// listener checks that providers can reach the public listener. A source that has accepted a request is known to be
+// reachable.
 func (e *examination) listener(sources []*inbox.Source, stats *inbox.Stats) {
 	if e.instance == nil || !e.instance.Hidden {
 		return
@@ -38,19 +39,19 @@ func (e *examination) listener(sources []*inbox.Source, stats *inbox.Stats) {
 		unheard := func(t inbox.SourceStats) bool { return t.SourceID == s.ID && t.LastAccepted.IsZero() }
 		if s.PublicURL == "" && s.TakesRequests() && slices.ContainsFunc(stats.Sources, unheard) {
 			e.find(warning, "listener_hidden",
-				"The public listener takes requests of this machine alone, and inboxd knows no public URL that leads there.",
-				"No provider reaches it. The source "+s.Name+" has had no message yet.",
+				"The public listener accepts requests only from this machine, and no public URL is configured.",
+				"Providers can't reach the listener. The source "+s.Name+" hasn't received a message yet.",
 				"inboxd serve --public-url URL").Source = s.Name
 			return
 		}
 	}
 }
 
-// strays tells of requests that may have been meant for a source.
+// strays reports recent requests to unregistered paths that were probably meant for a source.
 func (e *examination) strays(ctx context.Context, store Store, sources []*inbox.Source, now time.Time) {
 	paths, err := store.UnregisteredPaths(ctx)
 	if err != nil {
-		e.unread("which paths no source takes", err)
+		e.unread("the list of unregistered paths", err)
 		return
 	}
 	told := 0
@@ -60,11 +61,11 @@ func (e *examination) strays(ctx context.Context, store Store, sources []*inbox.
 		}
 		if p.Reason == inbox.UnknownSource &&
 			slices.ContainsFunc(sources, func(s *inbox.Source) bool { return p.Path == inbox.SourcePath(s.Name) }) {
-			continue // registered since
+			continue // the source has been registered since then
 		}
 		told++
-		problem := "Requests come to " + strconv.Quote(p.Path) + ", which no source takes."
-		effect := "If they are a provider's, its URL is wrong."
+		problem := "Requests arrive at " + strconv.Quote(p.Path) + ", which matches no source."
+		effect := "If a provider sends these requests, correct the webhook URL at the provider."
 		if meant := inbox.MeantSource(p.Path, sources); meant != nil {
 			e.find(note, "path_unknown", problem, effect, "inboxd sources get "+meant.Name).Source = meant.Name
 		} else {

@@ -6,14 +6,15 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// SecretAdvisor finds secrets that work but seem to be something else, such as placeholders.
+// SecretAdvisor finds secrets that are valid but look wrong, such as placeholders.
 type SecretAdvisor interface {
-	// SecretWarnings names such secrets and passwords of a source by their fields. It repeats no secret.
+	// SecretWarnings returns a warning, with the field name, for each such secret or password of a source. Warnings
+	// never contain the secret.
 	SecretWarnings(*inbox.Source) []*inbox.InvalidError
 }
 
-// doubtfulSecrets reports the secrets of a source that somebody could guess, or that its provider doesn't sign with.
-// The source's state stays as it is: a test setup with a placeholder works.
+// doubtfulSecrets reports a source's secrets that are easy to guess or that the provider probably doesn't sign with.
+// It doesn't change the source's state, because a test setup with a placeholder does work.
 func (v *verdict) doubtfulSecrets(s *inbox.Source, advisor SecretAdvisor) {
 	if advisor == nil {
 		return
@@ -24,7 +25,7 @@ func (v *verdict) doubtfulSecrets(s *inbox.Source, advisor SecretAdvisor) {
 			what, command = "password", "inboxd sources change "+s.Name+" --username USER --password-file - --overlap 0s"
 		}
 		v.find(inbox.HealthIdle, warning, "source_secret_doubtful", "A "+what+" of the source "+s.Name+" "+w.Detail,
-			"Anybody who guesses it can send messages. If the provider uses another "+what+", its requests are refused.",
+			"Anyone who guesses it can send messages. If the provider uses a different "+what+", its requests are refused.",
 		).typed(command)
 	}
 }

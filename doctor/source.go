@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	leastRefused   = 10               // one forgery on a quiet day says nothing
-	refusalsGoOnIn = 15 * time.Second // a source that accepts some requests has recovered after so long without a refusal
+	leastRefused   = 10               // a few forged requests on a quiet source don't indicate a problem
+	refusalsGoOnIn = 15 * time.Second // a source has recovered after this long without a refusal
 )
 
-// sourceVitals is what was measured of one source.
+// sourceVitals contains the measurements of one source.
 type sourceVitals struct {
 	traffic           inbox.SourceStats
 	queue             inbox.QueueState
@@ -24,7 +24,7 @@ type sourceVitals struct {
 	unrouted          []inbox.UnroutedType
 }
 
-// sourceIndex finds the vitals of each source by its name.
+// sourceIndex looks up the measurements of each source.
 type sourceIndex struct {
 	byName   map[string]*sourceVitals
 	unrouted map[int64][]inbox.UnroutedType
@@ -80,11 +80,11 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 		return stay
 	}
 	v.heldMessages(s, m.held)
-	defer v.unrouted(s, m.unrouted, j.Handlers) // last, since these messages are stored, and others may not be
+	defer v.unrouted(s, m.unrouted, j.Handlers) // report last: these messages are safely stored
 	switch {
 	case !s.Enabled:
 		v.find(inbox.HealthPaused, note, "source_disabled", about+"is disabled",
-			ifRequests("Its requests are answered 404.")).do(enable(s.Name))
+			ifRequests("Requests to the source get 404.")).do(enable(s.Name))
 		return
 	case s.SecretFault != "":
 		flag := " --secret-file -"
@@ -92,7 +92,7 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 			flag = " --credentials-file -"
 		}
 		v.find(inbox.HealthFailing, bad, "source_secret", about+"can't use its secrets: "+s.SecretFault,
-			ifRequests("Its requests are answered 503.")+" If the key is lost, enter the secret again.",
+			ifRequests("Requests to the source get 503.")+" If the encryption key is lost, enter the secret again.",
 		).typed("inboxd sources change " + s.Name + flag)
 	case s.Kind() == inbox.SourceQueue:
 		v.queue(s, m, j.Vitals.Led)
@@ -104,10 +104,10 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 	v.doubtfulSecrets(s, j.Secrets)
 	if !slices.ContainsFunc(j.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(s.Name) }) {
 		v.find(inbox.HealthIdle, note, "source_without_handler", about+"has no handler that subscribes to it",
-			"Its messages are stored and go nowhere.").typed(createHandler(s.Name))
+			"Its messages are stored but not delivered.").typed(createHandler(s.Name))
 	}
 	if t := &m.traffic; t.Silent() {
-		effect := "Its provider may have given up, or call another URL than the source has."
+		effect := "The provider may have disabled the webhook, or may be calling the wrong URL."
 		if !s.TakesRequests() {
 			effect = "Nothing is written to its " + string(s.Kind()) + ", or inboxd can't read it."
 		}
@@ -121,17 +121,17 @@ func createHandler(source string) string {
 	return "inboxd handlers create NAME --to URL --source " + source
 }
 
-// requests judges a source that providers call.
+// requests assesses a source that accepts HTTP requests.
 func (v *verdict) requests(s *inbox.Source, m *sourceVitals, refusedRatio float64) {
-	const afterwards = " After you fix that, verify the refused requests again."
+	const afterwards = " After you fix the cause, verify the refused requests again."
 	about, t := "The source "+s.Name+" ", &m.traffic
 	many := t.Refused >= leastRefused && t.RefusedRatio() >= refusedRatio
 	switch r := t.Refusal; {
 	case r != nil:
 		state, severity := inbox.HealthDegraded, warning
-		effect := "If that request was its provider's, the message isn't stored."
+		effect := "If the provider sent that request, its message wasn't accepted."
 		if t.New() || many || t.RefusedInARow >= inbox.RefusedRun {
-			state, severity, effect = inbox.HealthFailing, bad, "Its provider's messages aren't stored."
+			state, severity, effect = inbox.HealthFailing, bad, "The provider's messages aren't being accepted."
 		}
 		show := "inboxd quarantine get " + strconv.FormatInt(r.Request, 10)
 		first := show
@@ -145,20 +145,21 @@ func (v *verdict) requests(s *inbox.Source, m *sourceVitals, refusedRatio float6
 	case many && t.LastRefused.After(t.Changed) && v.recent(t.LastRefused, refusalsGoOnIn):
 		v.find(inbox.HealthFailing, bad, "source_refusing",
 			fmt.Sprintf("%shas refused %d of its latest %d requests", about, t.Refused, t.Refused+t.Accepted),
-			"Those of its provider among them aren't stored."+afterwards,
+			"If the provider sent the refused requests, their messages weren't accepted."+afterwards,
 		).typed("inboxd quarantine list --source " + s.Name).do(verifyAgain(s.Name, false))
-	case t.RefusedInARow > 0: // the change may have been about something else
+	case t.RefusedInARow > 0: // the source was changed, but the change may be unrelated
 		state := inbox.HealthDegraded
 		if v.before.State == inbox.HealthFailing || v.before.State == inbox.HealthUnknown {
 			state = inbox.HealthUnknown
 		}
-		v.find(state, warning, "source_unconfirmed", about+"has accepted no request since it refused one",
-			"It was changed afterwards. Verify the refused requests again to see whether that has fixed it.",
+		v.find(state, warning, "source_unconfirmed", about+"has accepted no request since its last refusal",
+			"The source was changed after the refusal. "+
+				"Verify the refused requests again to see whether the change fixed the problem.",
 		).do(verifyAgain(s.Name, false))
 	case m.quarantined.Count.N > 0 && m.quarantined.Oldest.Before(t.Changed):
 		v.find(inbox.HealthIdle, note, "requests_quarantined", fmt.Sprintf("%s in the quarantine of the source %s",
 			counted(m.quarantined.Count, "refused request is", "refused requests are"), s.Name),
-			"The source has been changed since the first of them, so they may be accepted now.",
+			"The source has been changed since the oldest request was refused, so the requests may be accepted now.",
 		).do(verifyAgain(s.Name, false))
 	}
 }

@@ -11,14 +11,16 @@ import (
 
 const (
 	shownTypes  = 5
-	mostIgnored = 1000 // globs that a source takes
+	mostIgnored = 1000 // the maximum length of a source's ignore_unrouted
 )
 
-// unrouted reports the messages that reached no handler: apart those that a handler would get now, and the others.
+// unrouted reports messages that reached no handler. Types that a handler subscribes to now get one finding, and all
+// other types get another.
 func (v *verdict) unrouted(s *inbox.Source, types []inbox.UnroutedType, handlers []*inbox.Handler) {
 	var wanted, unwanted []inbox.UnroutedType
 	for _, u := range types {
-		// An expression has refused what arrived after the handler's latest change, and would refuse it again.
+		// A message that arrived after the handler's last change was filtered out by the current expression, so a
+		// replay would filter it out again.
 		wants := func(h *inbox.Handler) bool {
 			return h.Subscribes(s.Name, u.Type) && (h.Expression == "" || u.Oldest.Before(h.UpdatedAt))
 		}
@@ -32,12 +34,14 @@ func (v *verdict) unrouted(s *inbox.Source, types []inbox.UnroutedType, handlers
 	}
 	if len(wanted) > 0 {
 		v.find(inbox.HealthDegraded, warning, inbox.FindingUnrouted, unroutedProblem(s, wanted),
-			"A handler subscribes to these types now, but it only gets messages that arrived after its subscription.",
+			"A handler subscribes to these types now, but the messages arrived before it subscribed. "+
+				"Replay them to deliver them.",
 		).do(deliverUnrouted(s.Name)).orIgnore(s, wanted)
 	}
 	if len(unwanted) > 0 {
 		v.find(inbox.HealthDegraded, warning, inbox.FindingUnrouted, unroutedProblem(s, unwanted),
-			"No handler subscribes to them. Create one and deliver them, or ignore these types if that is intended.",
+			"No handler subscribes to these messages. "+
+				"Create a handler and replay them, or ignore these types if they need no handler.",
 		).typed(createHandler(s.Name)).typed(deliverUnrouted(s.Name).Command).orIgnore(s, unwanted)
 	}
 }
@@ -64,10 +68,10 @@ func unroutedProblem(s *inbox.Source, types []inbox.UnroutedType) string {
 		counted(sum, "message", "messages"), s.Name, strings.Join(named, ", "))
 }
 
-// literalGlob makes a sender's type a glob that matches nothing else.
+// literalGlob escapes a message type, so that it matches only itself when it is used as a glob.
 var literalGlob = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
 
-// orIgnore offers to add the types to those that the source ignores, if it has room for them.
+// orIgnore adds an action that appends the types to the source's ignore_unrouted, unless the list would get too long.
 func (f finding) orIgnore(s *inbox.Source, types []inbox.UnroutedType) {
 	globs := slices.Clone(s.IgnoreUnrouted)
 	for _, u := range types {

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// counted begins a sentence with how many there are, such as "1 delivery waits" or "At least 200 deliveries wait".
+// counted starts a sentence with a count, such as "1 delivery waits" or "At least 200 deliveries wait".
 func counted(c inbox.Count, one, many string) string {
 	switch {
 	case c.AtLeast:
@@ -20,7 +20,8 @@ func counted(c inbox.Count, one, many string) string {
 	return fmt.Sprintf("%d %s", c.N, many)
 }
 
-// sentence ends a text with one full stop. It may end with words of others, which have their own or not.
+// sentence makes text end with exactly one period, unless it ends with a question mark. The text may end with an
+// external error message, with or without its own period.
 func sentence(text string) string {
 	if text = strings.TrimRight(text, ". "); !strings.HasSuffix(text, "?") {
 		text += "."
@@ -42,16 +43,16 @@ func size(bytes int64) string {
 
 func dropSlot(slot string) string { return psql("SELECT pg_drop_replication_slot(" + text(slot) + ")") }
 
-// psql is a command that runs a statement as inboxd's role.
+// psql returns a shell command that runs a statement as inboxd's role.
 func psql(statement string) string { return `psql "$INBOXD_DATABASE_URL" -c ` + ShellWord(statement) }
 
-// asAdmin is one that runs it as somebody who may do more.
+// asAdmin returns a shell command that runs a statement as the superuser postgres.
 func asAdmin(c *inbox.Condition, statement string) string {
 	return "psql --username postgres --dbname " + ShellWord(c.Database) + " -c " + ShellWord(statement)
 }
 
-// setForRole is a statement that wins over what the server, the database and the role say otherwise. Whoever has the
-// role may run it.
+// setForRole returns a statement that sets a parameter for inboxd's role in its database. This overrides the settings
+// of the server, the database and the role. The role itself is allowed to run the statement.
 func setForRole(c *inbox.Condition, setting, value string) string {
 	return fmt.Sprintf("ALTER ROLE %s IN DATABASE %s SET %s = %s", name(c.Role), name(c.Database), setting, value)
 }
@@ -62,13 +63,14 @@ func setForServer(setting, value string) []string {
 
 var plainWord = regexp.MustCompile(`^[\w./-][\w.:/@%+=-]*$`)
 
-// name is an identifier in SQL.
+// name quotes an SQL identifier.
 func name(identifier string) string { return `"` + strings.ReplaceAll(identifier, `"`, `""`) + `"` }
 
-// text is a string in SQL.
+// text quotes an SQL string literal.
 func text(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-// ShellWord quotes what a shell would take apart. A backslash stands outside the marks, since fish heeds it inside.
+// ShellWord quotes word for a shell, if necessary. Backslashes are placed outside the single quotes, because fish
+// treats them as escapes inside single quotes.
 func ShellWord(word string) string {
 	if plainWord.MatchString(word) {
 		return word

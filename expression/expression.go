@@ -1,5 +1,5 @@
-// Package expression evaluates handlers' expressions on messages. They are written in CEL, of which it takes what can be
-// bounded: the worst expression takes about 20 ms of a processor, and reading a body of a mebibyte as long.
+// Package expression evaluates handlers' expressions on messages. Expressions use a subset of CEL whose cost is
+// bounded. The most expensive expression takes about 20 ms of CPU time, as does parsing a body of 1 MiB.
 package expression
 
 import (
@@ -16,24 +16,24 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// MaxSize is how many characters an expression may have.
+// MaxSize is the maximum length of an expression, in characters.
 const MaxSize = 1000
 
-// Evaluator compiles expressions, each once, and evaluates them. It may be used by many at once.
+// Evaluator compiles, caches and evaluates expressions. It is safe for concurrent use.
 type Evaluator struct {
 	env       *cel.Env
 	signature func(*inbox.Source) string
-	slots     chan struct{} // one for each processor: more at once would only hold more parsed bodies
+	slots     chan struct{} // semaphore, one per CPU; more concurrency would only use more memory
 
 	mu       sync.Mutex
-	compiled map[string]func() (cel.Program, error) // by text
+	compiled map[string]func() (cel.Program, error) // keyed by the expression's text
 }
 
-// maxCompiled bounds what is kept of expressions that were only tried.
+// maxCompiled limits the cache, which searches and subscription tests also fill.
 const maxCompiled = 1000
 
-// New makes an Evaluator. signature names the header in which a source's requests prove themselves, "" for none:
-// expressions don't see it.
+// New returns an Evaluator. signature returns the name of a source's signature header, or "" if it has none. That
+// header is hidden from expressions.
 func New(signature func(*inbox.Source) string) (*Evaluator, error) {
 	env, err := newEnv()
 	if err != nil {
@@ -45,7 +45,7 @@ func New(signature func(*inbox.Source) string) (*Evaluator, error) {
 	}, nil
 }
 
-// Check refuses a text that is no expression. Its error says where it is wrong.
+// Check validates an expression. Its error contains the position of the mistake.
 func (e *Evaluator) Check(text string) error {
 	_, err := e.program(text)
 	return err
@@ -74,7 +74,7 @@ func (e *Evaluator) Evaluate(m *inbox.Message, source *inbox.Source, texts []str
 	for i, text := range texts {
 		program, err := e.program(text)
 		if err != nil {
-			answers[i].Failure = "this release can't read it"
+			answers[i].Failure = "this release of inboxd can't compile the expression"
 			continue
 		}
 		result, _, err := program.Eval(seen)
@@ -87,36 +87,37 @@ func (e *Evaluator) Evaluate(m *inbox.Message, source *inbox.Source, texts []str
 	return answers
 }
 
-// explain says why an expression failed, without a word of the message: CEL's own texts repeat values.
+// explain describes why an expression failed. CEL's own errors can contain values from the message, so explain
+// replaces them with fixed texts.
 func explain(err error, text string) string {
 	if err == nil {
-		return "its value is neither true nor false"
+		return "the result is neither true nor false"
 	}
 	if known, ok := errors.AsType[*failure](err); ok {
 		return known.Error()
 	}
 	said := err.Error()
 	if key, ok := strings.CutPrefix(said, "no such key: "); ok && strings.Contains(text, key) && !strings.ContainsFunc(key, unicode.IsControl) {
-		return said // it stands in the expression, so it is no secret
+		return said // the key appears in the expression, so it reveals nothing from the message
 	}
 	for _, known := range []struct{ says, means string }{
 		{"no such key", "no such key"},
-		{"index out of bounds", "a list is shorter than that"},
-		{"no such overload", "a value has another type than it needs"},
-		{"unsupported index type", "a value has another type than it needs"},
-		{"actual cost limit exceeded", "it takes too long on this message"},
-		{"division by zero", "a division by zero"},
-		{"modulus by zero", "a division by zero"},
+		{"index out of bounds", "a list index is out of range"},
+		{"no such overload", "a value has the wrong type"},
+		{"unsupported index type", "a value has the wrong type"},
+		{"actual cost limit exceeded", "the evaluation takes too long on this message"},
+		{"division by zero", "division by zero"},
+		{"modulus by zero", "division by zero"},
 		{"overflow", "a number is out of range"},
 	} {
 		if strings.Contains(said, known.says) {
 			return known.means
 		}
 	}
-	return "a value can't be converted or used as it asks"
+	return "a value can't be converted or used in this way"
 }
 
-// failure is an error of our own, which repeats nothing of a message.
+// failure is an error from this package. Its text contains no message data, so it is safe to show.
 type failure struct{ says string }
 
 func (f *failure) Error() string { return f.says }

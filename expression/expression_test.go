@@ -51,8 +51,8 @@ func TestEvaluate(t *testing.T) {
 		`body.id == 9007199254740992`:              no,
 		`string(body.id) == "9007199254740993"`:    yes,
 		`body.unsigned == 18446744073709551615u`:   yes,
-		`body.huge > 1`:                            "a number of the body is too large",
-		`body.twice == 2`:                          "a value of the body isn't clear: its name is there twice",
+		`body.huge > 1`:                            "a number in the body is too large",
+		`body.twice == 2`:                          "a value in the body is ambiguous: its name is there twice",
 		`body.twice == 2 || message_id == "evt_1"`: yes,
 
 		`"gift" in body.tags`: yes,
@@ -76,13 +76,13 @@ func TestEvaluate(t *testing.T) {
 		`body.amount > 1`:                     "no such key: amount",
 		`has(body.amount) && body.amount > 1`: no,
 		`body[body.key] == 1`:                 "no such key",
-		`int(body.key) == 1`:                  "a value can't be converted or used as it asks",
-		`body.key > 1`:                        "a value has another type than it needs",
-		`body.lines[7].sku == ""`:             "a list is shorter than that",
-		`body.count / 0 == 1`:                 "a division by zero",
-		`body.count`:                          "its value is neither true nor false",
-		`body.lines == body.lines`:            "two lists of the body can't be compared",
-		`body.tags + body.tags == ["a"]`:      "a value has another type than it needs",
+		`int(body.key) == 1`:                  "a value can't be converted or used in this way",
+		`body.key > 1`:                        "a value has the wrong type",
+		`body.lines[7].sku == ""`:             "a list index is out of range",
+		`body.count / 0 == 1`:                 "division by zero",
+		`body.count`:                          "the result is neither true nor false",
+		`body.lines == body.lines`:            "two lists from the body can't be compared",
+		`body.tags + body.tags == ["a"]`:      "a value has the wrong type",
 	} {
 		if err := e.Check(text); err != nil {
 			t.Errorf("Check(%s) = %v", text, err)
@@ -98,13 +98,13 @@ func TestEvaluate(t *testing.T) {
 func TestEvaluateBodies(t *testing.T) {
 	e := newEvaluator(t)
 	for body, want := range map[string]string{
-		"":                         "the body is no JSON",
-		"a=b":                      "the body is no JSON",
-		`{"a": 1} {"a": 2}`:        "the body is no JSON",
-		`{"a": 1,}`:                "the body is no JSON",
-		"{\"a\": \"\xff\"}":        "a value of the body isn't clear: it is no valid text",
-		strings.Repeat("[", 1<<20): "the body is no JSON",
-		`[1]`:                      "a value has another type than it needs",
+		"":                         "the body isn't JSON",
+		"a=b":                      "the body isn't JSON",
+		`{"a": 1} {"a": 2}`:        "the body isn't JSON",
+		`{"a": 1,}`:                "the body isn't JSON",
+		"{\"a\": \"\xff\"}":        "a value in the body is ambiguous: it is no valid text",
+		strings.Repeat("[", 1<<20): "the body isn't JSON",
+		`[1]`:                      "a value has the wrong type",
 		`{"a": 1}`:                 "",
 	} {
 		m := &inbox.Message{Body: []byte(body)}
@@ -126,17 +126,18 @@ func TestCheck(t *testing.T) {
 	for text, want := range map[string]string{
 		`bodi.amount > 1`:                                             "line 1, column 1: undeclared reference to 'bodi'",
 		"body.amount > 1 &&\n  body.paid ==":                          "line 2, column 15: Syntax error",
-		`source`:                                                      "must be true or false for a message; this is of the type string",
 		`message_type == 1`:                                           "line 1, column 14: found no matching overload",
-		`[body.a, body.b] == [1, 2]`:                                  "line 1, column 6: a list can only hold constants",
-		`{"a": 1} == body`:                                            "line 1, column 1: an expression can't make objects",
-		`message_type.matches(body.pattern)`:                          "line 1, column 26: a pattern must be written out",
+		`[body.a, body.b] == [1, 2]`:                                  "line 1, column 6: a list can contain only constants",
+		`{"a": 1} == body`:                                            "line 1, column 1: an expression can't create objects",
 		`message_type.matches("(")`:                                   "line 1, column 22: ",
 		`message_type.matches("(a{30}){30}")`:                         "line 1, column 22: ",
 		`body.lines.map(l, l.sku) == ["A"]`:                           "undeclared reference to 'map'",
 		`message_type + "a" == "b"`:                                   "found no matching overload",
 		strings.Repeat("(", 300) + "true":                             "",
 		"source == '" + strings.Repeat("a", expression.MaxSize) + "'": "",
+
+		`source`:                             "must evaluate to true or false, but has the type string",
+		`message_type.matches(body.pattern)`: "line 1, column 26: a pattern must be a string literal",
 	} {
 		err := e.Check(text)
 		wrong, ok := errors.AsType[*inbox.InvalidError](err)
@@ -155,7 +156,7 @@ func TestCostIsLimited(t *testing.T) {
 	e := newEvaluator(t)
 	for _, h := range hostile {
 		answer := e.Evaluate(&inbox.Message{Body: []byte(h.body)}, shop, []string{h.text})[0]
-		if answer.Failure != "it takes too long on this message" {
+		if answer.Failure != "the evaluation takes too long on this message" {
 			t.Errorf("%s: %+v", h.name, answer)
 		}
 	}

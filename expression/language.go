@@ -17,9 +17,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// What bounds the time that an expression takes. CEL charges a call after it was made, so no single one may be long: nothing
-// builds texts or lists, parts of a body are compared with what the expression itself says only, and regular
-// expressions are small, as are the texts that they are asked of. BenchmarkEvaluate measures them.
+// Limits on the evaluation time. CEL charges the cost of a call after the call returns, so every single call must be
+// fast. Therefore expressions can't build strings or lists, can't compare two lists or objects from the body, and can
+// use only small regular expressions on short strings. BenchmarkEvaluate measures the worst cases.
 const (
 	maxCost         = 100_000
 	maxNesting      = 50
@@ -27,8 +27,8 @@ const (
 	maxRegexText    = 1 << 12 // bytes
 )
 
-// functions are those of CEL's standard library that expressions have. Those of times are left out, since some read
-// files and some share an error that they write to, and so are macros that build lists.
+// functions lists the parts of CEL's standard library that expressions can use. Time functions are omitted, because
+// some read files and some modify a shared error value. Macros that build lists are omitted too.
 var functions = []string{
 	operators.Conditional, operators.LogicalAnd, operators.LogicalOr, operators.LogicalNot, operators.NotStrictlyFalse,
 	operators.Equals, operators.NotEquals, operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals,
@@ -58,7 +58,7 @@ func newEnv() (*cel.Env, error) {
 		cel.Variable("headers", cel.MapType(cel.StringType, cel.StringType)),
 		cel.Variable("body", cel.DynType),
 
-		// Numbers alone are added: texts and lists could grow.
+		// Only numbers can be added. Concatenation would let strings and lists grow without a limit.
 		cel.Function(operators.Add,
 			cel.Overload("add_int64", []*cel.Type{cel.IntType, cel.IntType}, cel.IntType),
 			cel.Overload("add_uint64", []*cel.Type{cel.UintType, cel.UintType}, cel.UintType),
@@ -66,8 +66,8 @@ func newEnv() (*cel.Env, error) {
 			cel.SingletonBinaryBinding(addNumbers)),
 		cel.Function("matches",
 			cel.MemberOverload("matches_string", []*cel.Type{cel.StringType, cel.StringType}, cel.BoolType),
-			// Never called: constants sees to it that the pattern is one, and regex takes those.
-			cel.SingletonBinaryBinding(func(ref.Val, ref.Val) ref.Val { return fail("a pattern must be written out") })),
+			// Never called: the constants validator requires a literal pattern, and regex handles literal patterns.
+			cel.SingletonBinaryBinding(func(ref.Val, ref.Val) ref.Val { return fail("a pattern must be a string literal") })),
 	)
 }
 
@@ -79,7 +79,7 @@ func addNumbers(a, b ref.Val) ref.Val {
 	return types.NewErr("no such overload")
 }
 
-// regex compiles a pattern once.
+// regex compiles each literal pattern once, and limits the length of the input.
 var regex = &interpreter.RegexOptimization{
 	Function: "matches", RegexIndex: 1,
 	Factory: func(call interpreter.InterpretableCall, pattern string) (interpreter.InterpretableCall, error) {
@@ -93,7 +93,7 @@ var regex = &interpreter.RegexOptimization{
 				return types.NewErr("no such overload")
 			}
 			if len(text) > maxRegexText {
-				return fail(fmt.Sprintf("a text is longer than the %d bytes that matches takes", maxRegexText))
+				return fail(fmt.Sprintf("a string is longer than the %d bytes that matches accepts", maxRegexText))
 			}
 			return types.Bool(compiled.MatchString(string(text)))
 		}), nil
@@ -106,12 +106,13 @@ func compileText(env *cel.Env, text string) (cel.Program, error) {
 		return nil, wrong(issues)
 	}
 	if kind := checked.OutputType(); !kind.IsExactType(cel.BoolType) && !kind.IsExactType(cel.DynType) {
-		return nil, &inbox.InvalidError{Field: "expression", Detail: "must be true or false for a message; this is of the type " + kind.String()}
+		return nil, &inbox.InvalidError{Field: "expression",
+			Detail: "must evaluate to true or false, but has the type " + kind.String()}
 	}
 	return env.Program(checked, cel.CostLimit(maxCost), cel.CostTracking(costs{}), cel.OptimizeRegex(regex))
 }
 
-// wrong tells the mistakes, each with its place.
+// wrong converts compile errors into an InvalidError that contains the position of each error.
 func wrong(issues *cel.Issues) error {
 	var says []string
 	for _, e := range issues.Errors() {
@@ -120,7 +121,7 @@ func wrong(issues *cel.Issues) error {
 	return &inbox.InvalidError{Field: "expression", Detail: strings.Join(says, "; ")}
 }
 
-// constants refuses lists that hold anything but constants, and patterns that are none.
+// constants is a validator that refuses object literals, and list elements and patterns that aren't literals.
 type constants struct{}
 
 func (constants) Name() string { return "inboxd.constants" }
@@ -131,20 +132,21 @@ func (constants) Validate(_ *cel.Env, _ cel.ValidatorConfig, a *ast.AST, issues 
 		case ast.ListKind:
 			for _, element := range e.AsList().Elements() {
 				if element.Kind() != ast.LiteralKind {
-					issues.ReportErrorAtID(element.ID(), "a list can only hold constants")
+					issues.ReportErrorAtID(element.ID(), "a list can contain only constants")
 				}
 			}
 		case ast.MapKind, ast.StructKind:
-			issues.ReportErrorAtID(e.ID(), "an expression can't make objects")
+			issues.ReportErrorAtID(e.ID(), "an expression can't create objects")
 		case ast.CallKind:
 			if call := e.AsCall(); call.FunctionName() == "matches" && call.Args()[0].Kind() != ast.LiteralKind {
-				issues.ReportErrorAtID(call.Args()[0].ID(), "a pattern must be written out")
+				issues.ReportErrorAtID(call.Args()[0].ID(), "a pattern must be a string literal")
 			}
 		}
 	}
 }
 
-// costs charges each call by the length of what it reads. CEL's own model takes some for free, such as the size of a text.
+// costs charges each call by the size of its arguments. CEL's own cost model treats some such calls as free, for
+// example size on a string.
 type costs struct{}
 
 func (costs) CallCost(function, _ string, args []ref.Val, _ ref.Val) *uint64 {

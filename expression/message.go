@@ -13,10 +13,10 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// message gives an expression the variables that it asks for. Body and headers are read when one does, once.
+// message provides the variables of an expression. The body and the headers are parsed once, on first use.
 type message struct {
 	*inbox.Message
-	source    *inbox.Source // nil if nothing is known of it any more
+	source    *inbox.Source // nil if the source no longer exists
 	signature func(*inbox.Source) string
 	body      any
 	headers   any
@@ -30,7 +30,7 @@ func (m *message) ResolveName(name string) (any, bool) {
 	switch name {
 	case "source":
 		if m.source == nil {
-			return fail("its source is gone"), true
+			return fail("the message's source no longer exists"), true
 		}
 		return types.String(m.source.Name), true
 	case "message_type":
@@ -55,11 +55,11 @@ func (m *message) ResolveName(name string) (any, bool) {
 	return nil, false
 }
 
-// readHeaders leaves out what operators aren't shown either: else a handler, or an expression that is only tried, could
-// find out a signature letter by letter.
+// readHeaders omits the headers that are masked for operators. Otherwise an expression could extract a signature one
+// character at a time.
 func (m *message) readHeaders() any {
 	if m.source == nil {
-		return fail("its source is gone, and with it which headers may be seen")
+		return fail("the message's source no longer exists, so its secret headers can't be identified")
 	}
 	signature := m.signature(m.source)
 	values := map[string]string{"content-type": m.ContentType}
@@ -76,7 +76,7 @@ func (m *message) readHeaders() any {
 	return headers{types.NewStringStringMap(types.DefaultTypeAdapter, values)}
 }
 
-// headers finds a header by its name in any spelling.
+// headers is a map with case-insensitive keys.
 type headers struct{ traits.Mapper }
 
 func lower(name ref.Val) ref.Val {
@@ -90,7 +90,8 @@ func (h headers) Find(name ref.Val) (ref.Val, bool) { return h.Mapper.Find(lower
 func (h headers) Get(name ref.Val) ref.Val          { return h.Mapper.Get(lower(name)) }
 func (h headers) Contains(name ref.Val) ref.Val     { return h.Mapper.Contains(lower(name)) }
 
-// readBody reads JSON exactly or not at all. Where a value isn't clear, an expression fails if it comes upon it, and only then.
+// readBody parses the body as strict JSON. An ambiguous value makes an expression fail only if the expression reads
+// that value.
 func readBody(m *inbox.Message) any {
 	body, err := m.DecodedBody()
 	if err != nil {
@@ -99,10 +100,10 @@ func readBody(m *inbox.Message) any {
 	if value, ok := providers.ReadJSON(body); ok {
 		return reader.NativeToValue(value)
 	}
-	return fail("the body is no JSON")
+	return fail("the body isn't JSON")
 }
 
-// readNumber keeps integers as such: as a double, two ids beyond 2^53 could be one.
+// readNumber keeps integers exact. As doubles, two different ids above 2^53 could compare as equal.
 func readNumber(text string) ref.Val {
 	if strings.ContainsAny(text, ".eE") {
 		if double, err := strconv.ParseFloat(text, 64); err == nil {
@@ -113,10 +114,10 @@ func readNumber(text string) ref.Val {
 	} else if whole, err := strconv.ParseUint(text, 10, 64); err == nil {
 		return types.Uint(whole)
 	}
-	return fail("a number of the body is too large")
+	return fail("a number in the body is too large")
 }
 
-// adapter makes lists and objects of a body when an expression comes upon them.
+// adapter converts the values of a body to CEL values when an expression reads them.
 type adapter struct{ types.Adapter }
 
 var reader = adapter{types.DefaultTypeAdapter}
@@ -130,12 +131,13 @@ func (a adapter) NativeToValue(value any) ref.Val {
 	case providers.Number:
 		return readNumber(string(value))
 	case providers.Unclear:
-		return fail("a value of the body isn't clear: " + string(value))
+		return fail("a value in the body is ambiguous: " + string(value))
 	}
 	return a.Adapter.NativeToValue(value)
 }
 
-// object and list are compared with what the expression says, and not with each other: they may be as long as the body.
+// An object or list from the body can be compared with a literal, but not with another object or list from the body.
+// That comparison could take as long as reading the whole body.
 type (
 	object struct{ traits.Mapper }
 	list   struct{ traits.Lister }
@@ -150,7 +152,7 @@ func (o object) Equal(other ref.Val) ref.Val {
 
 func (l list) Equal(other ref.Val) ref.Val {
 	if _, ok := other.(list); ok {
-		return fail("two lists of the body can't be compared")
+		return fail("two lists from the body can't be compared")
 	}
 	return other.Equal(l.Lister)
 }

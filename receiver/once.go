@@ -9,34 +9,35 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Schema makes the table that Once writes, in the schema of the connection's search_path. It may run again.
+// Schema is the SQL that creates the table for Once, in the first schema of the connection's search_path. It is
+// idempotent.
 //
 //go:embed schema.sql
 var Schema string
 
-// Seen says whether a message was dealt with before.
+// Seen reports whether a message was processed before.
 type Seen int
 
-// What Once says.
+// The results of Once.
 const (
-	First     Seen = iota + 1 // never: act on it, in the same transaction
-	Duplicate                 // it was dealt with: answer 2xx
-	Older                     // and by a later attempt than this one, which was held up on its way: answer 2xx
+	First     Seen = iota + 1 // new: process the message in the same transaction
+	Duplicate                 // already processed: respond with 2xx
+	Older                     // already processed by a later attempt than this delayed one: respond with 2xx
 )
 
 func (s Seen) String() string {
 	return [...]string{"unknown", "first", "duplicate", "older"}[s]
 }
 
-// once counts how often an id came. Of two transactions with the same id the second waits for the first, and then sees
-// its row, or none if it was rolled back.
+// once counts how often an id was received. If two transactions insert the same id, the second waits for the first. It
+// then updates the first transaction's row, or inserts the row if the first was rolled back.
 const once = `
 INSERT INTO inbox_seen AS s (id, fence) VALUES ($1, $2)
 ON CONFLICT (id) DO UPDATE SET fence = greatest(s.fence, excluded.fence), times = s.times + 1
 RETURNING times, fence`
 
-// Once records a delivery in the caller's transaction, a pgx.Tx or *sql.Tx, and says whether its message is new. What the
-// caller does about it commits or fails together with the record.
+// Once records a delivery in the caller's transaction, a pgx.Tx or *sql.Tx, and reports whether its message is new.
+// The caller's own writes commit or roll back together with that record.
 func Once(ctx context.Context, tx any, id string, fence int64) (Seen, error) {
 	var times, newest int64
 	var err error

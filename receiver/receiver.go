@@ -1,5 +1,5 @@
-// Package receiver is for the services that inboxd delivers to: it verifies a delivery and helps to act on it once,
-// although it may come more often.
+// Package receiver is a library for services that receive deliveries from inboxd. It verifies a delivery's signature,
+// and helps to process each message once, even if it is delivered more than once.
 //
 //	func (s *server) paid(w http.ResponseWriter, r *http.Request) {
 //		d, err := receiver.Read(r, s.secret)
@@ -9,7 +9,7 @@
 //		}
 //		err = pgx.BeginFunc(r.Context(), s.db, func(tx pgx.Tx) error {
 //			if seen, err := receiver.Once(r.Context(), tx, d.ID, d.Fence); err != nil || seen != receiver.First {
-//				return err // of a message that was dealt with: nothing more to do
+//				return err // nil if the message was already processed
 //			}
 //			return markPaid(r.Context(), tx, d.Body)
 //		})
@@ -34,40 +34,42 @@ import (
 	"time"
 )
 
-// MaxBody is the most bytes that Read takes of a body, 64 MiB. Where the service knows a smaller bound it sets that with
-// http.MaxBytesReader.
+// MaxBody is the maximum size of a body that Read accepts, 64 MiB. Use http.MaxBytesReader to set a lower limit.
 const MaxBody = 64 << 20
 
-// tolerance is how far the time of a delivery may be off: five minutes, as the libraries of Standard Webhooks have it.
+// tolerance is how far a delivery's timestamp may differ from the local clock. The Standard Webhooks libraries use the
+// same value.
 const tolerance = 5 * time.Minute
 
-// The errors of Verify and Read. Answer 401 to them, so that inboxd tries again and shows why.
+// Errors returned by Verify and Read. Respond with 401, so that inboxd retries the delivery and shows the failure.
 var (
 	ErrSignature = errors.New("receiver: the signature is missing or wrong")
-	ErrTimestamp = errors.New("receiver: the delivery's time is missing or more than five minutes off")
+	ErrTimestamp = errors.New("receiver: the delivery's timestamp is missing or differs from the local clock by more " +
+		"than five minutes")
 )
 
 // Delivery is one attempt to deliver a message.
 type Delivery struct {
-	// ID is the same on every attempt. A replay, by which an operator lets the message run again, has one of its own.
+	// ID is the same for every attempt. A replay, in which an operator sends the message again, has a different ID.
 	ID string
-	// Fence grows with each attempt of the message, over retries and replays.
+	// Fence increases with each attempt of the message, across retries and replays.
 	Fence       int64
-	Attempt     int    // 1 for the first try of a run
-	Replay      int    // 0, or which replay it is
-	Source      string // name of the source that took the message
-	MessageID   string // the provider's id of it
+	Attempt     int    // 1 for the first attempt
+	Replay      int    // the number of the replay; 0 for the original delivery
+	Source      string // the name of the source that received the message
+	MessageID   string // the provider's id of the message
 	MessageType string
-	BizKey      string // "" without one
-	// Late is the ID of a message that happened later and was dealt with before, "" if there is none. It is set for handlers that
-	// have late arrivals marked or held.
+	BizKey      string // "" if the message has no business key
+	// Late is the ID of a message with a later event time that the handler has already accepted, or "" if there is
+	// none. It is set only if the handler's late setting is mark or hold.
 	Late   string
-	Test   bool        // an operator's ping: answer 2xx and do nothing
-	Header http.Header // of the request; to a function inside inboxd those that the provider sent, and Content-Type
+	Test   bool        // true for an operator's ping: respond with 2xx and do nothing else
+	Header http.Header // the request's headers; an embedded function gets the provider's headers and Content-Type
 	Body   []byte      // as the provider sent it
 }
 
-// Read reads and verifies a delivery. Several secrets are for the time in which a handler's secret is rotated.
+// Read reads and verifies a delivery. While the handler's secret is being rotated, pass both the old and the new
+// secret.
 func Read(r *http.Request, secrets ...string) (*Delivery, error) {
 	body, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, MaxBody))
 	if err != nil {
@@ -95,22 +97,23 @@ func Read(r *http.Request, secrets ...string) (*Delivery, error) {
 	return d, nil
 }
 
-// Verify checks the signature of a request, as Standard Webhooks 1.0.0 has it: with one of the secrets (whsec_…), and
-// made within the last five minutes. Without a secret nothing is verified.
+// Verify checks a request's signature as specified by Standard Webhooks 1.0.0. The request must be signed with one of
+// the secrets (whsec_…), and its timestamp must be within five minutes of the local clock. If no secret is given,
+// verification fails.
 func Verify(header http.Header, body []byte, secrets ...string) error {
 	id, timestamp := header.Get("webhook-id"), header.Get("webhook-timestamp")
 	seconds, err := strconv.ParseInt(timestamp, 10, 64)
 	if err != nil || time.Since(time.Unix(seconds, 0)).Abs() > tolerance {
 		return ErrTimestamp
 	}
-	// A full stop would let the same signed bytes be read as another id and time.
+	// With a period in the id, the same signed bytes could be split into a different id and timestamp.
 	if id == "" || strings.Contains(id, ".") {
 		return ErrSignature
 	}
 	for _, secret := range secrets {
 		key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 		if err != nil || len(key) == 0 {
-			return errors.New("receiver: a secret is not whsec_ and a key in base64")
+			return errors.New("receiver: a secret must be whsec_ followed by a base64 key")
 		}
 		mac := hmac.New(sha256.New, key)
 		mac.Write([]byte(id + "." + timestamp + "."))

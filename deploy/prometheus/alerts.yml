@@ -1,12 +1,12 @@
-# Alerts over inboxd's metrics. docs/monitoring.md says how to load them; alerts_test.yml shows each of them firing and not firing.
+# Prometheus alerts for inboxd. docs/monitoring.md explains how to load them, and alerts_test.yml tests each alert.
 #
-# The job that scrapes inboxd has to be called "inboxd". A critical alert is worth waking somebody for: messages don't get in, or don't
-# reach their handlers. A warning can wait for the morning.
+# The job that scrapes inboxd must be named "inboxd". A critical alert should page an operator: messages aren't being
+# accepted, or aren't reaching their handlers. A warning can wait until working hours.
 #
-# Alerts about a source or a handler only show its health, as inboxd has judged it, or a count.
+# Alerts for a source or a handler only report a count, or the health that inboxd has assessed.
 #
-# What the leader counts comes from whichever instance leads, so "without (instance, pod)" makes it one alert for all of them. All
-# other labels stay, such as those that tell two installations apart.
+# The leader's metrics come from whichever instance is the leader, so "without (instance, pod)" keeps an alert the same
+# across a failover. All other labels are kept, such as labels that distinguish two installations.
 groups:
   - name: inboxd
     rules:
@@ -19,10 +19,11 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No instance takes webhooks
+          summary: "No instance accepts webhooks"
           description: >-
-            Providers get a 503 or no answer. They send again, but give up in the end. See whether the processes run, and what /readyz of the
-            operators' listener says. If it is the database: `inboxd migrate status`
+            Providers get 503 or no response. They retry, but eventually give up. Check that the processes are
+            running, and read /readyz on the operators' listener. If it reports a database problem, run
+            `inboxd migrate status`.
 
       - alert: InboxdInstanceDown
         expr: up{job="inboxd"} == 0 or inboxd_ready == 0
@@ -31,18 +32,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is down or not ready"
           description: >-
-            The other instances do its work, if there are any. Its log and its /readyz say why; for who is left: `inboxd system`
+            The other instances, if there are any, take over its work. Its log and its /readyz show the cause. To see
+            the active instances, run `inboxd system`.
 
       - alert: InboxdRestarts
         expr: changes(process_start_time_seconds{job="inboxd"}[30m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has started {{ $value }} times in half an hour"
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in 30 minutes"
           description: >-
-            What it had claimed waits for its lease each time. The end of its log before a start says why it ended, unless the system killed it,
-            such as for its memory. Are its settings those of the others? `inboxd system`
+            After each crash, the deliveries that the instance had claimed wait until their leases expire. The last
+            log lines before a restart show the cause, unless the operating system killed the process, for example for
+            lack of memory. Compare its settings with the other instances, and run `inboxd system`.
 
-      # While no instance is ready there is no leader either, which InboxdDown tells.
+      # If no instance is ready, InboxdDown fires instead.
       - alert: InboxdNoLeader
         expr: |
           group without (instance, pod) (inboxd_ready == 1)
@@ -50,12 +53,13 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Nobody does the leader's work
+          summary: "No instance is acting as the leader"
           description: >-
-            Claims of instances that died aren't taken back, and the alerts about backlogs, parked deliveries and sources see nothing. An instance
-            with the role processor has to run; if one does, its log says "the leader's turn" and what fails. Who led last: `inboxd system`
+            Deliveries that a crashed instance had claimed aren't recovered, and the alerts for backlogs, parked
+            deliveries and sources have no data. Make sure that an instance with the role processor is running. If it
+            is, look for errors of the leader in its log. To see the last leader, run `inboxd system`.
 
-      # All reasons with which a request is answered 503. A restart or failover takes less than five minutes.
+      # These are all the reasons for a 503. A restart or failover takes less than five minutes.
       - alert: InboxdAnswers503
         expr: |
           sum without (instance, pod) (increase(inboxd_requests_rejected_total{
@@ -65,71 +69,75 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Requests of {{ $labels.source }} are answered 503: {{ $labels.reason }}"
+          summary: "Requests to {{ $labels.source }} get 503: {{ $labels.reason }}"
           description: >-
-            Its provider sends them again, but may end the subscription if that goes on. commit_timeout, database_unavailable and intake_full are
-            the database's; of the others the source knows more: `inboxd sources get {{ $labels.source }}`
+            The provider retries, but may disable the webhook if this continues. The reasons commit_timeout,
+            database_unavailable and intake_full indicate a database problem. For the other reasons, run
+            `inboxd sources get {{ $labels.source }}`.
 
       - alert: InboxdSlowAnswers
         expr: histogram_quantile(0.99, sum without (instance, pod) (rate(inboxd_ingest_seconds_bucket[5m]))) > 2
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: One in a hundred webhooks waits {{ $value | humanizeDuration }} for its answer
+          summary: "1% of webhooks wait at least {{ $value | humanizeDuration }} for a response"
           description: >-
-            Some providers wait no longer than a few seconds, and take a late answer for a failure. An answer waits for its commit, so look at the
-            database's disk and locks, and for what keeps it busy: `inboxd system`
+            Some providers time out after a few seconds and count that as a failure. inboxd responds only after the
+            commit, so check the database's disk, locks and load. Start with `inboxd system`.
 
       - alert: InboxdSourceRefusing
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="source_refusing", severity="error"})
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.source }} refuses much of what comes"
+          summary: "{{ $labels.source }} is refusing many requests"
           description: >-
-            Mostly its secret is another one than the provider's. For the reason: `inboxd quarantine list --source {{ $labels.source }}` Once that
-            is fixed, take in what was genuine: `inboxd quarantine verify --source {{ $labels.source }}`
+            Usually the source's secret doesn't match the provider's secret. To see the reason, run
+            `inboxd quarantine list --source {{ $labels.source }}`. After you fix the cause, recover the valid
+            requests with `inboxd quarantine verify --source {{ $labels.source }}`.
 
       - alert: InboxdSourceSilent
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="source_silent"})
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.source }} has been silent for longer than it may be"
+          summary: "{{ $labels.source }} has accepted no request for longer than its silent_after"
           description: >-
-            The provider may have ended the subscription, or its requests don't get here. Look at what it says of the endpoint, and at the proxy
-            before inboxd. What came last: `inboxd messages list --source {{ $labels.source }} --limit 5`
+            The provider may have disabled the webhook, or its requests don't reach inboxd. Check the webhook's status
+            at the provider, and the proxy in front of inboxd. To see the latest messages, run
+            `inboxd messages list --source {{ $labels.source }} --limit 5`.
 
       - alert: InboxdSourceSecret
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="source_secret"})
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "A secret of the source {{ $labels.source }} can't be opened or found"
+          summary: "A secret of the source {{ $labels.source }} can't be decrypted or found"
           description: >-
-            Nothing that it sends is taken. A key of INBOXD_SECRET_KEYS, a variable or a file is missing. Which:
-            `inboxd sources get {{ $labels.source }}`
+            The source accepts no messages. A key in INBOXD_SECRET_KEYS, an environment variable or a file is missing.
+            To see which, run `inboxd sources get {{ $labels.source }}`.
 
       - alert: InboxdHandlerSecret
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="handler_secret"})
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "A secret of the handler {{ $labels.handler }} can't be opened or found"
+          summary: "A secret of the handler {{ $labels.handler }} can't be decrypted or found"
           description: >-
-            Nothing is sent to it. A key of INBOXD_SECRET_KEYS, a variable or a file is missing. Which:
-            `inboxd handlers get {{ $labels.handler }}`
+            Nothing is sent to the handler. A key in INBOXD_SECRET_KEYS, an environment variable or a file is missing.
+            To see which, run `inboxd handlers get {{ $labels.handler }}`.
 
       - alert: InboxdBacklog
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="handler_behind"})
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.handler }} has been behind for 15 minutes"
+          summary: "Deliveries to {{ $labels.handler }} have been delayed for 15 minutes"
           description: >-
-            Nothing is lost, but its messages are late. It is slower than they arrive, or held back by its concurrency
-            or rate limit. How far, and what to change: `inboxd handlers get {{ $labels.handler }}`
+            No messages are lost. They arrive faster than the handler processes them, or faster than its concurrency
+            or rate limit allows. To see the delay and what to change, run
+            `inboxd handlers get {{ $labels.handler }}`.
 
-      # Whatever the cause, unless that has an alert of its own.
+      # Fires for any cause that has no alert of its own.
       - alert: InboxdHandlerFails
         expr: |
           max without (instance, pod, state) (inboxd_health{handler!="", state=~"failing|unknown"})
@@ -137,12 +145,13 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Messages don't get through to {{ $labels.handler }}"
+          summary: "Messages aren't reaching {{ $labels.handler }}"
           description: >-
-            Its attempts fail, or none is made. Why, and what to do: `inboxd handlers get {{ $labels.handler }}` To
-            save its retries while you fix it: `inboxd handlers pause {{ $labels.handler }}`
+            Attempts are failing, or no attempts are being made. To see the cause and how to fix it, run
+            `inboxd handlers get {{ $labels.handler }}`. To avoid using up retries while you fix the handler, run
+            `inboxd handlers pause {{ $labels.handler }}`.
 
-      # Whatever the cause, unless that has an alert of its own.
+      # Fires for any cause that has no alert of its own.
       - alert: InboxdSourceStalled
         expr: |
           max without (instance, pod, state) (inboxd_health{source!="", state=~"failing|unknown"})
@@ -151,27 +160,30 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Messages of {{ $labels.source }} don't move, or can't be counted"
+          summary: "The backlog of {{ $labels.source }} is stalled or can't be measured"
           description: >-
-            They wait in its queue or outbox. Since when, and where to look: `inboxd sources get {{ $labels.source }}`
+            Messages wait in the source's queue or outbox. To see since when and what to check, run
+            `inboxd sources get {{ $labels.source }}`.
 
       - alert: InboxdUnrouted
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="messages_unrouted"})
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Messages of {{ $labels.source }} reached no handler"
+          summary: "Messages from {{ $labels.source }} reached no handler"
           description: >-
-            They are stored. Their types, and how to deliver or ignore them: `inboxd sources get {{ $labels.source }}`
+            The messages are stored. To see their types and how to deliver or ignore them, run
+            `inboxd sources get {{ $labels.source }}`.
 
       - alert: InboxdBreakerOpen
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="breaker_open"})
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.handler }} is failing, and its messages wait"
+          summary: "{{ $labels.handler }} is failing, and its circuit breaker is open"
           description: >-
-            They go as soon as it answers again; nobody has to do anything here. Why the breaker opened: `inboxd handlers get {{ $labels.handler }}`
+            Deliveries wait, and resume automatically when the handler recovers. No action is needed in inboxd. To see
+            why the breaker opened, run `inboxd handlers get {{ $labels.handler }}`.
 
       - alert: InboxdParked
         expr: max without (instance, pod) (inboxd_parked) > 0
@@ -179,20 +191,21 @@ groups:
         annotations:
           summary: "{{ $value }} deliveries to {{ $labels.handler }} are parked"
           description: >-
-            They are MANUAL_REQUIRED: nothing happens to them until somebody retries or discards them. With which error:
-            `inboxd parked list --handler {{ $labels.handler }}` Once that is fixed: `inboxd parked retry --handler {{ $labels.handler }}`
+            Parked deliveries (status MANUAL_REQUIRED) wait until an operator retries or discards them. To see their
+            errors, run `inboxd parked list --handler {{ $labels.handler }}`. After you fix the cause, run
+            `inboxd parked retry --handler {{ $labels.handler }}`.
 
       - alert: InboxdPaused
         expr: max without (instance, pod) (inboxd_parking{place="paused"}) > 0
         for: 4h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.handler }} has been paused for hours, and {{ $value }} deliveries wait"
+          summary: "{{ $labels.handler }} has been paused for hours, and {{ $value }} deliveries are waiting"
           description: >-
-            Who paused it, and why: `inboxd audit --object {{ $labels.handler }}` If it was forgotten:
-            `inboxd handlers resume {{ $labels.handler }}`
+            To see who paused the handler and why, run `inboxd audit --object {{ $labels.handler }}`. To resume it,
+            run `inboxd handlers resume {{ $labels.handler }}`.
 
-      # A handler's first failure makes the series, and so is no increase.
+      # A handler's first failure creates the series, which increase() doesn't detect.
       - alert: InboxdExpressionFails
         expr: |
           sum without (instance, pod) (
@@ -201,80 +214,86 @@ groups:
           )
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.handler }} misses messages on which its expression fails"
+          summary: "{{ $labels.handler }} misses messages because its expression fails"
           description: >-
-            Mostly the expression reads a field that isn't always there; `has` asks for it first. The expression:
-            `inboxd handlers get {{ $labels.handler }} --json` To try a better one on the latest messages: `inboxd handlers try --help`
+            Usually the expression reads a field that some messages don't have. Test for the field with `has` first.
+            To see the expression, run `inboxd handlers get {{ $labels.handler }} --json`. To test a new expression on
+            the latest messages, see `inboxd handlers try --help`.
 
       - alert: InboxdStaleWritebacks
         expr: increase(inboxd_stale_writebacks_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} told results after its claims had run out"
+          summary: "{{ $labels.instance }} reported results after its leases had expired"
           description: >-
-            Others did the same deliveries meanwhile, so handlers got them twice, with a larger inbox-fence. The instance stood still for longer
-            than a lease: too little CPU, or no way to the database. Which deliveries: `inboxd deliveries list --error-class lease_expired`
+            Other instances repeated these deliveries in the meantime, so handlers received them twice, the second
+            time with a higher inbox-fence. The instance was stalled for longer than a lease, because it lacked CPU or
+            couldn't reach the database. To see the deliveries, run
+            `inboxd deliveries list --error-class lease_expired`.
 
-      # The leader makes them 14 days ahead.
+      # The leader creates partitions 14 days ahead.
       - alert: InboxdPartitionsEnd
         expr: max without (instance, pod) (inboxd_partitions_until_timestamp_seconds) - time() < 7 * 86400
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: Nobody makes partitions for the days to come
+          summary: "Partitions for future days aren't being created"
           description: >-
-            Where there is none, whoever stores the first message of a day has to make it. The leader's log says "the leader's turn" and why it can't;
-            mostly its role doesn't own the tables. Leader and partitions: `inboxd system`
+            On a day without a partition, the first request must wait while the partition is created. The leader's log
+            shows why it can't create partitions. Usually its database role doesn't own the tables. To see the leader
+            and the partitions, run `inboxd system`.
 
       - alert: InboxdPartitionMissing
         expr: sum without (instance, pod) (increase(inboxd_partitions_missing_total[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: A message met no partition
+          summary: "A message arrived for a day without a partition"
           description: >-
-            Whoever stored it made one, so nothing is lost. But no leader has made any for two weeks, or the database's clock has jumped. Leader and
-            partitions: `inboxd system`
+            The partition was created on demand, so no message was lost. Either no leader has created partitions for
+            two weeks, or the database's clock has jumped. To see the leader and the partitions, run `inboxd system`.
 
       - alert: InboxdSnapshotHeld
         expr: max without (instance, pod) (inboxd_snapshot_held_seconds) > 600
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: An old snapshot has been held for {{ $value | humanizeDuration }}
+          summary: "An old database snapshot has been open for {{ $value | humanizeDuration }}"
           description: >-
-            PostgreSQL can't remove dead rows meanwhile, and its tables grow. Mostly it is a forgotten transaction, a long backup or a replication
-            slot that nobody reads. Who holds it: `inboxd system`
+            PostgreSQL can't remove dead rows while the snapshot exists, so tables grow. The usual cause is a
+            forgotten transaction, a long backup or an inactive replication slot. To identify it, run `inboxd system`.
 
-      # The leader counts anew each hour, and has no count while it does.
+      # The leader recomputes the metric every hour, and the metric is absent during that time.
       - alert: InboxdRetentionHeld
         expr: sum without (instance, pod, table) (max_over_time(inboxd_retention_held{reason!="unfinished"}[90m])) > 0
         for: 6h
         labels: {severity: warning}
         annotations:
-          summary: "Days that should be gone stay: {{ $labels.reason }}"
+          summary: "Expired data isn't being removed: {{ $labels.reason }}"
           description: >-
-            "archive" means that the archive takes no copies, "read" that somebody reads a whole day whenever the leader looks. The database grows
-            meanwhile. The leader's log has the error, and it is the instance that this names: `inboxd system`
+            The database keeps growing. The reason "archive" means that writing to the archive fails. The reason
+            "read" means that another session is reading the day's partition whenever the leader tries to remove it.
+            The leader's log shows the error. To see which instance is the leader, run `inboxd system`.
 
       - alert: InboxdOutboxAway
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="outbox_away"})
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The outbox of {{ $labels.source }} can't be reached
+          summary: "The outbox of {{ $labels.source }} is unreachable"
           description: >-
-            Its service's events wait in the service's database, which is away, read-only or refuses the role. /readyz of the operators' listener
-            says why. Where it should be: `inboxd sources get {{ $labels.source }}`
+            Events wait in the service's database, which is down, is read-only or refuses inboxd's login. /readyz on
+            the operators' listener shows the cause. To check the source, run
+            `inboxd sources get {{ $labels.source }}`.
 
       - alert: InboxdOutboxBacklog
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="outbox_behind"})
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "The outbox of {{ $labels.source }} has been behind for 15 minutes"
+          summary: "Events in the outbox of {{ $labels.source }} have been delayed for 15 minutes"
           description: >-
-            Its service writes events faster than they are stored. How many wait: `inboxd sources get
-            {{ $labels.source }}` Look for locks and old snapshots in the service's database, too.
+            The service writes events faster than inboxd stores them. To see the backlog, run
+            `inboxd sources get {{ $labels.source }}`. Also check the service's database for locks and old snapshots.
 
       - alert: InboxdOutboxParked
         expr: max without (instance, pod) (inboxd_outbox_parked) > 0
@@ -282,28 +301,30 @@ groups:
         annotations:
           summary: "{{ $value }} events in the outbox of {{ $labels.source }} are parked"
           description: >-
-            inboxd refuses them for what they are, such as too large, and nobody gets them. Why: `inboxd sources tasks list {{ $labels.source }}`
+            inboxd refused these events, for example because they are too large, so they aren't delivered. To see the
+            reasons, run `inboxd sources tasks list {{ $labels.source }}`.
 
       - alert: InboxdQueueAway
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="queue_away"})
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The queue of {{ $labels.source }} isn't read
+          summary: "The queue of {{ $labels.source }} isn't being read"
           description: >-
-            Its messages wait at the broker, which may drop them one day. Why, and what to do: `inboxd doctor`
+            Messages wait at the broker, which may eventually delete them. To see the cause and how to fix it, run
+            `inboxd doctor`.
 
       - alert: InboxdQueueBacklog
         expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="queue_behind"})
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "The queue of {{ $labels.source }} has been behind for 15 minutes"
+          summary: "Messages in the queue of {{ $labels.source }} have been delayed for 15 minutes"
           description: >-
-            Its messages are stored late. How many wait: `inboxd sources get {{ $labels.source }}` Look at PostgreSQL
-            first, since a slow database delays webhooks, too.
+            To see the backlog, run `inboxd sources get {{ $labels.source }}`. Check PostgreSQL first, because a slow
+            database delays webhooks too.
 
-      # The count covers 7 days. The alert lasts for an hour after it has grown.
+      # The count covers 7 days. The alert fires for an hour after the count has increased.
       - alert: InboxdQueueSkipped
         expr: >-
           max without (instance, pod) (inboxd_queue_skipped) > 0
@@ -313,13 +334,15 @@ groups:
         annotations:
           summary: The queue of {{ $labels.source }} removed messages before they were read
           description: >-
-            inboxd never got them. Raise the queue's retention. How many and when: `inboxd doctor`
+            inboxd never received these messages. Raise the queue's retention. To see how many were lost and when, run
+            `inboxd doctor`.
 
       - alert: InboxdQueueHeld
         expr: max without (instance, pod) (inboxd_queue_held) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} messages of the queue of {{ $labels.source }} can't be read"
+          summary: "{{ $value }} messages from the queue of {{ $labels.source }} can't be read"
           description: >-
-            Nobody sends them again, so they wait in quarantine. Why: `inboxd quarantine list --held --source {{ $labels.source }}` Once that is
-            fixed: `inboxd quarantine verify --held --source {{ $labels.source }}`
+            The queue won't send these messages again, so they wait in quarantine. To see the reasons, run
+            `inboxd quarantine list --held --source {{ $labels.source }}`. After you fix the cause, run
+            `inboxd quarantine verify --held --source {{ $labels.source }}`.

@@ -1,7 +1,7 @@
-# Shows each alert firing and not firing, with time passing in minutes:  promtool test rules alerts_test.yml
+# Tests that each alert fires and doesn't fire when expected. Run: promtool test rules alerts_test.yml
 rule_files: [alerts.yml]
 tests:
-  # The database goes, and later the ingress; a processor that is ready takes no webhooks.
+  # The database goes down, and later the ingest instance. A ready processor instance doesn't accept webhooks.
   - name: InboxdDown
     interval: 1m
     input_series:
@@ -31,7 +31,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdDown", alertstate="firing", job="inboxd", severity="critical"}', value: 1}
 
-  # One dies, another loses the database, the third is restarted.
+  # One instance crashes, another loses the database, and the third is restarted.
   - name: InboxdInstanceDown
     interval: 1m
     input_series:
@@ -49,7 +49,7 @@ tests:
           - {labels: 'ALERTS{alertname="InboxdInstanceDown", alertstate="firing", instance="a", job="inboxd", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="InboxdInstanceDown", alertstate="firing", instance="b", job="inboxd", severity="warning"}', value: 1}
 
-  # One is restarted once, another again and again.
+  # One instance restarts once, and another restarts repeatedly.
   - name: InboxdRestarts
     interval: 1m
     input_series:
@@ -62,7 +62,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdRestarts", alertstate="firing", instance="b", job="inboxd", severity="warning"}', value: 1}
 
-  # The lead changes hands, and then every turn fails.
+  # Another instance becomes the leader, and then every run of the leader fails.
   - name: InboxdNoLeader
     interval: 1m
     input_series:
@@ -77,7 +77,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdNoLeader", alertstate="firing", job="inboxd", severity="critical"}', value: 1}
 
-  # There are instances, and none with the role processor.
+  # Instances are running, but none has the role processor.
   - name: InboxdNoLeader
     interval: 1m
     input_series:
@@ -89,7 +89,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdNoLeader", alertstate="firing", job="inboxd", severity="critical"}', value: 1}
 
-  # A failover passes, a missing key doesn't; forged requests are no failure of ours.
+  # A failover is brief, but a missing key persists. Forged requests are not a failure of inboxd.
   - name: InboxdAnswers503
     interval: 1m
     input_series:
@@ -104,7 +104,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdAnswers503", alertstate="firing", job="inboxd", reason="misconfigured", severity="critical", source="bank"}', value: 1}
 
-  # A tenth of the commits begins to take seconds.
+  # A tenth of the commits start to take seconds.
   - name: InboxdSlowAnswers
     interval: 1m
     input_series:
@@ -118,7 +118,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdSlowAnswers", alertstate="firing", job="inboxd", severity="warning"}', value: 1}
 
-  # One source has a wrong secret, and another instance takes the lead meanwhile. The other got a forgery.
+  # One source has a wrong secret, and the leader changes meanwhile. The other source got one forged request.
   - name: InboxdSourceRefusing
     interval: 1m
     input_series:
@@ -144,7 +144,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdSourceSilent", alertstate="firing", job="inboxd", severity="critical", source="shop"}', value: 1}
 
-  # One has lost its secret, and one is disabled.
+  # One source has lost its secret, and another is disabled.
   - name: InboxdSourceSecret
     interval: 1m
     input_series:
@@ -157,7 +157,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdSourceSecret", alertstate="firing", job="inboxd", severity="critical", source="shop"}', value: 1}
 
-  # One has lost its secret, and one has parked deliveries.
+  # One handler has lost its secret, and another has parked deliveries.
   - name: InboxdHandlerSecret
     interval: 1m
     input_series:
@@ -170,7 +170,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdHandlerSecret", alertstate="firing", job="inboxd", severity="critical", handler="books"}', value: 1}
 
-  # One stays behind, and one catches up after a burst.
+  # One handler stays behind, and another catches up after a burst.
   - name: InboxdBacklog
     interval: 1m
     input_series:
@@ -183,7 +183,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdBacklog", alertstate="firing", job="inboxd", severity="critical", handler="books"}', value: 1}
 
-  # One fails, one has a few failed deliveries, one is restarted, and one has the alert about its secret.
+  # Four handlers: failing, with a few failed deliveries, restarted, and already alerting for its secret.
   - name: InboxdHandlerFails
     interval: 1m
     input_series:
@@ -200,7 +200,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdHandlerFails", alertstate="firing", job="inboxd", severity="critical", handler="books"}', value: 1}
 
-  # One stalls and then isn't measured any more. Another has the alert about its broker.
+  # One source stalls and is then no longer measured. Another is already alerting for its broker.
   - name: InboxdSourceStalled
     interval: 1m
     input_series:
@@ -216,7 +216,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdSourceStalled", alertstate="firing", job="inboxd", severity="critical", source="erp"}', value: 1}
 
-  # One keeps unrouted messages. Another gets its handler a few minutes after it was created.
+  # One source keeps unrouted messages. Another gets its handler a few minutes after it was created.
   - name: InboxdUnrouted
     interval: 1m
     input_series:
@@ -229,7 +229,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdUnrouted", alertstate="firing", job="inboxd", severity="warning", source="shop"}', value: 1}
 
-  # One opens for good, one for two minutes.
+  # One breaker stays open, and another is open for two minutes.
   - name: InboxdBreakerOpen
     interval: 1m
     input_series:
@@ -265,7 +265,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdPaused", alertstate="firing", handler="books", job="inboxd", place="paused", severity="warning"}', value: 1}
 
-  # The first failure of one handler, and further ones of another, which then end.
+  # One handler's expression fails for the first time. Another's fails repeatedly and then recovers.
   - name: InboxdExpressionFails
     interval: 1m
     input_series:
@@ -293,7 +293,7 @@ tests:
           - {labels: 'ALERTS{alertname="InboxdStaleWritebacks", alertstate="firing", instance="a", job="inboxd", severity="warning"}', value: 1}
       - {expr: 'ALERTS{alertname="InboxdStaleWritebacks", alertstate="firing"}', eval_time: 40m}
 
-  # The instances are replaced, and the new ones can't make any.
+  # The instances are replaced, and the new instances can't create partitions.
   - name: InboxdPartitionsEnd
     interval: 1m
     input_series:
@@ -330,7 +330,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdSnapshotHeld", alertstate="firing", job="inboxd", severity="warning"}', value: 1}
 
-  # The archive takes nothing, and the leader looks each hour; unfinished work is no failure.
+  # Writing to the archive fails on each hourly run. Unfinished deliveries are not a failure.
   - name: InboxdRetentionHeld
     interval: 1m
     input_series:
@@ -343,7 +343,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdRetentionHeld", alertstate="firing", job="inboxd", reason="archive", severity="warning"}', value: 1}
 
-  # One stays unreachable, and one has a failover.
+  # One outbox stays unreachable, and another has a failover.
   - name: InboxdOutboxAway
     interval: 1m
     input_series:
@@ -356,7 +356,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdOutboxAway", alertstate="firing", job="inboxd", severity="critical", source="orders"}', value: 1}
 
-  # One stays behind, and one catches up after a burst.
+  # One outbox stays behind, and another catches up after a burst.
   - name: InboxdOutboxBacklog
     interval: 1m
     input_series:
@@ -380,7 +380,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdOutboxParked", alertstate="firing", job="inboxd", severity="warning", source="orders"}', value: 1}
 
-  # One stays unreachable, and one has a failover.
+  # One queue stays unreachable, and another has a failover.
   - name: InboxdQueueAway
     interval: 1m
     input_series:
@@ -393,7 +393,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdQueueAway", alertstate="firing", job="inboxd", severity="critical", source="erp"}', value: 1}
 
-  # One stays behind, and one catches up after a burst.
+  # One queue stays behind, and another catches up after a burst.
   - name: InboxdQueueBacklog
     interval: 1m
     input_series:
@@ -406,7 +406,7 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdQueueBacklog", alertstate="firing", job="inboxd", severity="critical", source="erp"}', value: 1}
 
-  # The gap is found at the start, so the series begins above 0.
+  # The gap is detected at startup, so the series starts above 0.
   - name: InboxdQueueSkipped
     interval: 1m
     input_series:
