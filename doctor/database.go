@@ -16,7 +16,7 @@ const (
 	leastAhead     = 24 * time.Hour   // of partitions; the leader creates them two weeks ahead
 	heldLong       = 10 * time.Minute // snapshot age; backups of small databases finish sooner
 	heldMany       = 1_000_000        // transactions since a snapshot whose age is unknown
-	instanceNeeds  = 26               // connections per instance; must match docs/scaling.md
+	instanceNeeds  = 26               // connections per instance; must match docs/install.md
 	statementShort = "inboxd raises the timeout to 5 s for its own statements. " +
 		"Embedded functions, and VACUUM behind a pooler, can still time out."
 	refusesWrites = "Providers get 503 and retry later. Nothing is delivered."

@@ -9,7 +9,7 @@ import (
 )
 
 // TestQueueTakeover: two instances store a queue's messages in order, also when the one that reads stops, is killed or
-// freezes. With -v it logs how long the next messages took, which docs/queues.md states.
+// freezes. With -v it logs how long the next messages took.
 func TestQueueTakeover(t *testing.T) {
 	t.Parallel()
 	for name, start := range map[string]func(*testing.T) *broker{"rabbit": newRabbit, "kafka": newKafka, "nats": newNATS} {
