@@ -39,12 +39,12 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// planted is part of every secret that a test registers; no answer and no log line may hold it.
+// planted is part of every secret that a test registers. No response or log line may contain it.
 const planted = "cGxhbnRlZCBzZWNyZXQ"
 
-// gateway is the API over real HTTP and a database of its own.
 var operator = inbox.Actor{Name: "test"}
 
+// gateway serves the API over real HTTP, with its own database.
 type gateway struct {
 	*postgres.DB
 	pool    *pgxpool.Pool
@@ -65,7 +65,7 @@ func (c checker) DefaultVariant(provider string) string { return c.catalog.Defau
 
 func (c checker) SignatureHeader(s *inbox.Source) string { return c.catalog.SignatureHeader(s) }
 
-// CheckHandler takes what begins like a signing secret.
+// CheckHandler accepts any secret that starts like a signing secret.
 func (checker) CheckHandler(h *inbox.Handler) error {
 	for _, secret := range h.Secrets {
 		if !strings.HasPrefix(secret.Reveal(), "whsec_") {
@@ -121,7 +121,7 @@ func newGateway(t *testing.T) *gateway {
 		Examine: func(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 			return doctor.Examine(ctx, db, nil, within)
 		},
-		// What a request is worth now is for the gateway's tests.
+		// The system tests cover real verification.
 		Recheck: func(ctx context.Context, _ inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, _ bool) (verified []inbox.Verification, err error) {
 			list, err := db.ListQuarantineFrom(ctx, f, after, limit)
 			for _, q := range list {
@@ -143,14 +143,14 @@ func newGateway(t *testing.T) *gateway {
 	return g
 }
 
-// answer is what came back.
+// answer is an HTTP response with its body.
 type answer struct {
 	status int
 	header http.Header
 	text   string
 }
 
-// into decodes the answer's body.
+// into decodes the response's body.
 func into[T any](t *testing.T, a answer) T {
 	t.Helper()
 	var v T
@@ -174,7 +174,7 @@ func (g *gateway) send(t *testing.T, method, path, body string) answer {
 	return do(t, request)
 }
 
-// openAPI is openapi.yaml, which all that the tests send and get is held to.
+// openAPI is the parsed openapi.yaml. Every request and response in these tests is validated against it.
 var openAPI = sync.OnceValue(func() *contract.Contract {
 	c, err := contract.Parse(inboxd.OpenAPI)
 	if err != nil {
@@ -183,7 +183,7 @@ var openAPI = sync.OnceValue(func() *contract.Contract {
 	return c
 })
 
-// untilToldAll reads a stream, which doesn't end, until it has told everything of before: an id alone says so, the second.
+// untilToldAll reads an endless stream until it has caught up, which the second id without an event signals.
 func untilToldAll(stream io.Reader) io.Reader {
 	var text strings.Builder
 	lines := bufio.NewScanner(stream)
@@ -253,7 +253,7 @@ func problem(t *testing.T, a answer, kind api.ProblemType, what string) api.Prob
 	return p
 }
 
-// fields are the fields that a problem names, in order.
+// fields returns the names of a problem's invalid fields, in order.
 func fields(p api.Problem) string {
 	var names []string
 	for _, e := range p.Errors {
@@ -395,7 +395,7 @@ func TestHandlers(t *testing.T) {
 	if changed.Paused || len(changed.PermanentStatuses) != 0 || changed.Timeout != "1m30s" {
 		t.Errorf("changed to %+v", changed)
 	}
-	// After the answer that created it, no answer has the signing secret.
+	// Only the response to the creation contains the signing secret.
 	for _, path := range []string{"/api/v1/handlers", "/api/v1/handlers/books"} {
 		if a := g.must(t, 200, "GET", path, ""); strings.Contains(a.text, "whsec") || strings.Contains(a.text, key) {
 			t.Errorf("GET %s shows the secret: %s", path, a.text)
@@ -517,13 +517,13 @@ func TestTokens(t *testing.T) {
 	problem(t, g.send(t, "GET", "/api/v1/sources", ""), api.ProblemUnavailable, "with the database away")
 }
 
-// operation is one of openapi.yaml, its path with the prefix.
+// operation is an operation of openapi.yaml. Its path includes the API prefix.
 type operation struct {
 	method, path string
 	id           string
 	role         inbox.Role
 	scoped       bool
-	query        string // values for the parameters that it can't do without
+	query        string // values for the required parameters
 }
 
 func operations(t *testing.T) []operation {
@@ -577,7 +577,7 @@ func operations(t *testing.T) []operation {
 	return list
 }
 
-// TestContract holds the routes and openapi.yaml to each other, and the file to what is served.
+// TestContract checks that the routes match openapi.yaml, and that the server returns that file.
 func TestContract(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -733,7 +733,7 @@ func (g *gateway) storeAt(t *testing.T, source string, ids ...string) []int64 {
 	return numbers
 }
 
-// run claims what is ready at a handler and records the same result for all.
+// run claims a handler's ready deliveries and records the same result for all of them.
 func (g *gateway) run(t *testing.T, handler string, verdict inbox.Verdict) {
 	t.Helper()
 	id, err := g.HandlerNamed(t.Context(), handler)
@@ -855,7 +855,7 @@ func TestMessagesAndDeliveries(t *testing.T) {
 	if last := timeline.Events[len(timeline.Events)-1]; timeline.Message.ID != detail.Message.ID || last.Kind != "parked" || *last.Delivery != parked.ID || len(timeline.NotRouted) != 0 {
 		t.Errorf("the timeline is %+v", timeline)
 	}
-	// A handler that is gone is still found by its name, and so are its deliveries.
+	// A deleted handler's name still works as a filter for its deliveries.
 	g.must(t, 204, "DELETE", "/api/v1/handlers/books", "")
 	if list := into[api.DeliveryList](t, g.must(t, 200, "GET", "/api/v1/deliveries?handler=books&status=DONE", "")); len(list.Items) != 1 {
 		t.Errorf("the deleted handler's deliveries are %+v", list)
@@ -930,8 +930,8 @@ func TestOperate(t *testing.T) {
 	}
 }
 
-// TestTwoOperators lets several act on the same parked delivery at once, as they all were shown it: one wins,
-// the others are told that it has moved on.
+// TestTwoOperators sends concurrent actions for the same parked delivery, with the same claim_seq. One action
+// succeeds, and the others get a conflict.
 func TestTwoOperators(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -989,7 +989,7 @@ func TestTwoOperators(t *testing.T) {
 		if len(won) != 1 {
 			t.Errorf("round %d: %v were answered 200, want one", round, won)
 		}
-		// What the winner did stands; a retried delivery goes out of the next round's way.
+		// The winning action took effect. Finish a retried delivery, so that it doesn't affect the next round.
 		d := into[api.DeliveryDetail](t, g.must(t, 200, "GET", "/api/v1/deliveries/"+parked.ID, "")).Delivery
 		want := map[string]api.DeliveryStatus{"retry": "PENDING", "discard": "DISCARDED", "done": "DONE"}
 		if len(won) == 1 && d.Status != want[won[0]] {

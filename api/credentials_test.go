@@ -23,7 +23,7 @@ func TestCredentials(t *testing.T) {
 		t.Errorf("created with %+v", shown)
 	}
 
-	// Another URL asks for them again; the same one doesn't, nor does anything else.
+	// Changing the URL requires the credentials again. Repeating the URL or changing other fields doesn't.
 	moved := g.refused(t, api.ProblemInvalid, "PATCH", path, `{"url": "https://elsewhere.example"}`)
 	if fields(moved) != "credentials" || !strings.Contains(moved.Errors[0].Detail, "the URL changes") {
 		t.Errorf("a changed URL: %+v", moved)

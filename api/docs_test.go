@@ -10,8 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// TestDocs: everybody may read the page, it has each operation and each field of each schema, and its policy lets a browser
-// fetch nothing.
+// TestDocs checks that the page needs no token, lists every operation and schema field, and forbids loading resources.
 func TestDocs(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -65,7 +64,7 @@ func TestDocs(t *testing.T) {
 	}
 }
 
-// TestMethods: a path that doesn't take a method says which it takes, and what is to be read is there for HEAD, too.
+// TestMethods checks that a 405 lists the allowed methods, and that the documents support HEAD.
 func TestMethods(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)

@@ -71,7 +71,8 @@ func TestJobs(t *testing.T) {
 	}
 }
 
-// TestRetryWhatFailed: who wants what is FAILED to go now says so; who doesn't is told that there is some.
+// TestRetryWhatFailed checks that a retry job includes FAILED deliveries only on request, and that a dry run reports
+// them otherwise.
 func TestRetryWhatFailed(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -106,7 +107,7 @@ func TestRetryWhatFailed(t *testing.T) {
 	}
 }
 
-// TestJobsRefused: what is left out, empty or misspelt must never choose everything.
+// TestJobsRefused checks that an omitted, empty or misspelled filter never selects everything.
 func TestJobsRefused(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -183,13 +184,13 @@ func TestJobsRefused(t *testing.T) {
 	}
 }
 
-// TestTooManyJobs: the leader goes round a bounded number.
+// TestTooManyJobs checks the limit on running jobs.
 func TestTooManyJobs(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
 	const body = `{"action": "retry", "filter": {"all": true}}`
 	mine := g.as(t, inbox.OperatorToken{Name: "mine", Role: inbox.RoleOperate, Scope: inbox.Scope{Sources: []string{"shop"}, Handlers: []string{"*"}}})
-	for range 10 { // one tenant leaves some to the others
+	for range 10 { // one tenant can't use up the whole limit
 		mine.must(t, 201, "POST", "/api/v1/jobs", body)
 	}
 	mine.refused(t, api.ProblemConflict, "POST", "/api/v1/jobs", body)

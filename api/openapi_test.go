@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd"
 )
 
-// TestOptionalFieldsStayOptional: openapi-typescript, and others like it, want a field in each request if its schema
-// has a default. So descriptions say what the default is.
+// TestOptionalFieldsStayOptional checks that no schema field uses the keyword default. Generators such as
+// openapi-typescript would make the field required, so defaults are stated in descriptions.
 func TestOptionalFieldsStayOptional(t *testing.T) {
 	var document struct {
 		Components struct{ Schemas map[string]any }

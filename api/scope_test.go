@@ -12,9 +12,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// twoTenants is a gateway with a shop and its handler, and what is foreign to them: a bank with its own, and a handler
-// that gets everything. Whatever is foreign has that in its name. Of the shop, message "m1" is parked at books and done at
-// the foreign handler, "m2" the other way round, and "m3" reached no handler. The token of mine is an admin's for the shop.
+// twoTenants is a gateway with two tenants. The first has the source shop and the handler books, and mine has an admin
+// token for them. The second has a bank source with its handler, and a handler for all sources; all of its names
+// contain "foreign". Of the shop's messages, "m1" is parked at books and done at the foreign handler, "m2" is the
+// reverse, and "m3" is unrouted.
 func twoTenants(t *testing.T) (g, mine *gateway) {
 	t.Helper()
 	g = newGateway(t)
@@ -63,7 +64,7 @@ func (g *gateway) refuse(t *testing.T, source string) string {
 	return inbox.FormatMessage(list[0].ID)
 }
 
-// rows is all that operators could change, as text.
+// rows returns a dump of all data that operators can change.
 func (g *gateway) rows(t *testing.T) string {
 	t.Helper()
 	var text string
@@ -78,8 +79,8 @@ FROM (SELECT s::text FROM source AS s UNION ALL SELECT h::text FROM handler AS h
 	return text
 }
 
-// TestForeignThings tries each operation that names something on what a token isn't for: it is answered as if that
-// weren't there, and nothing changes. F9.
+// TestForeignThings calls each operation on objects outside the token's scope. The response must be the same as for a
+// missing object, and nothing may change.
 func TestForeignThings(t *testing.T) {
 	t.Parallel()
 	g, mine := twoTenants(t)
@@ -91,7 +92,7 @@ func TestForeignThings(t *testing.T) {
 		}
 		return fmt.Sprint(id)
 	}
-	// Of a delivery the source, the handler or both are foreign.
+	// A delivery can have a foreign source, a foreign handler, or both.
 	foreign := map[string][]string{
 		"/sources/{name}":  {"foreign-bank"},
 		"/handlers/{name}": {"foreign-vault", "foreign-all"},
@@ -105,7 +106,7 @@ func TestForeignThings(t *testing.T) {
 	unknown := map[string]string{"/jobs/{id}": "999999", "/quarantine/{id}": "999999", "/sources/{name}": "nobody", "/handlers/{name}": "nobody", "/messages/{id}": "999999", "/deliveries/{id}": "999999.1"}
 	before := g.rows(t)
 	for _, o := range operations(t) {
-		if !o.scoped || !strings.Contains(o.path, "{") || o.id == "GetProvider" { // sheets are nobody's
+		if !o.scoped || !strings.Contains(o.path, "{") || o.id == "GetProvider" { // providers belong to no tenant
 			continue
 		}
 		body := ""
@@ -135,7 +136,7 @@ func TestForeignThings(t *testing.T) {
 	if g.changed != 5 || g.ready != 0 {
 		t.Errorf("Changed was called %d times, Ready %d", g.changed, g.ready)
 	}
-	// It is the scope that hid them.
+	// The objects exist; only the scope hid them.
 	for kind, things := range foreign {
 		for _, thing := range things[:min(len(things), 2)] {
 			g.must(t, 200, "GET", "/api/v1"+strings.Replace(kind, kind[strings.Index(kind, "{"):], thing, 1), "")
@@ -143,7 +144,7 @@ func TestForeignThings(t *testing.T) {
 	}
 }
 
-// TestForeignRows reads each list with a token for one tenant: it shows what is theirs, and no trace of others.
+// TestForeignRows reads each list with one tenant's token. The list must contain that tenant's rows and no others.
 func TestForeignRows(t *testing.T) {
 	t.Parallel()
 	g, mine := twoTenants(t)
@@ -184,7 +185,7 @@ func TestForeignRows(t *testing.T) {
 		t.Errorf("verified again was %s, want what is the shop's and nothing else", a.text)
 	}
 	lists["ListJobs"] = []string{"", "status=running", "limit=1"}
-	// With these there is something, all of it foreign.
+	// These filters match only foreign rows.
 	hidden := map[string][]string{
 		"ListMessages": {
 			"status=PENDING", "message_id=foreign-1", "biz_key=" + url.QueryEscape("order foreign-1"), "text=foreign-1",
@@ -195,7 +196,7 @@ func TestForeignRows(t *testing.T) {
 		"LookUp":         {"key=foreign-1", "key=" + url.QueryEscape("order foreign-2")},
 		"ListAudit":      {"object=foreign-vault", "object=foreign-bank", "action=token.create"},
 	}
-	nameless := []string{"ListProviders", "GetHistory"} // what they show names no source and no handler
+	nameless := []string{"ListProviders", "GetHistory"} // their responses name no source or handler
 	for _, o := range operations(t) {
 		if !o.scoped || o.method != "GET" || strings.Contains(o.path, "{") || slices.Contains(nameless, o.id) {
 			continue
@@ -225,7 +226,7 @@ func TestForeignRows(t *testing.T) {
 			}
 		}
 	}
-	// A filter by a foreign name is a typing error, as that of any name that there isn't.
+	// A foreign name in a filter is refused like an unknown name.
 	for _, path := range []string{
 		"/messages?source=foreign-bank", "/messages?handler=foreign-all", "/deliveries?handler=foreign-vault",
 		"/attempts?source=foreign-bank", "/outcomes?handler=foreign-all", "/tail?source=foreign-bank",
@@ -262,17 +263,17 @@ func TestForeignRows(t *testing.T) {
 	if want := []string{"parked 1", "quarantine 1", "unrouted 1"}; !slices.Equal(places, want) {
 		t.Errorf("the parking places are %q, want %q", places, want)
 	}
-	// The status is that of what can be seen: m2 is parked at the foreign handler only.
+	// The status reflects only visible deliveries: m2 is parked only at the foreign handler.
 	for id, want := range map[string]api.Status{"m1": "MANUAL_REQUIRED", "m2": "DONE", "m3": "UNROUTED"} {
 		if got := into[api.MessageDetail](t, mine.must(t, 200, "GET", "/api/v1/messages/"+numbers[id], "")); got.Message.Status != want {
 			t.Errorf("%s is %s to them, want %s", id, got.Message.Status, want)
 		}
 	}
-	// Of the deliveries, the failure and the end of two at the foreign handler are not told.
+	// The stream omits the events of the deliveries to the foreign handler.
 	if got := mine.must(t, 200, "GET", "/api/v1/tail?since=2020-01-01T00:00:00Z", "").text; strings.Count(got, "event: message") != 3 || strings.Count(got, "event: delivery") != 2 {
 		t.Errorf("the tail tells %s, want 3 messages and 2 deliveries", got)
 	}
-	// Cursors of either go on with the other: what may be seen is looked up for each page.
+	// A cursor works with either token, because the reach is looked up for each page.
 	page := into[api.MessageList](t, g.must(t, 200, "GET", "/api/v1/messages?limit=1", ""))
 	rest := mine.must(t, 200, "GET", "/api/v1/messages?cursor="+*page.Next, "")
 	if n := len(into[api.MessageList](t, rest).Items); n != 3 || strings.Contains(rest.text, "foreign") {
@@ -305,25 +306,26 @@ func TestScopedAdmin(t *testing.T) {
 			t.Errorf("%s: the problem is %+v", name, p)
 		}
 	}
-	// A foreign source is none, and so is a handler to replay to.
+	// A foreign source, or a foreign handler for a replay, is treated as unknown.
 	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/handlers", `{"name": "books-2", "url": "https://x.example", "sources": ["shop", "foreign-bank"]}`)); got != "sources[1]" {
 		t.Errorf("the fields are %q", got)
 	}
 	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/messages/"+numbers["m2"]+"/replay", `{"handlers": ["foreign-all"]}`)); got != "handlers[0]" {
 		t.Errorf("the fields are %q", got)
 	}
-	// Somebody else subscribes one of their handlers to the bank: from then on its URL would lead the bank's messages to them.
+	// An administrator subscribes the tenant's handler to the bank. Changing its URL would now expose the bank's
+	// messages.
 	g.must(t, 201, "POST", "/api/v1/handlers", `{"name": "books-all", "url": "https://x.example", "sources": ["shop", "foreign-bank"]}`)
 	mine.refused(t, api.ProblemForbidden, "PATCH", "/api/v1/handlers/books-all", `{"url": "https://y.example"}`)
 	mine.refused(t, api.ProblemForbidden, "PATCH", "/api/v1/handlers/books-all", `{"url": "https://y.example", "sources": ["shop"]}`)
 	mine.refused(t, api.ProblemForbidden, "DELETE", "/api/v1/handlers/books-all", "")
-	// Its signing secret proves the bank's messages as well, and a pause would hold them up.
+	// The handler's secret now also signs the bank's messages, and a pause would delay them.
 	for _, path := range []string{"/secrets/rotate", "/pause", "/resume"} {
 		mine.refused(t, api.ProblemForbidden, "POST", "/api/v1/handlers/books-all"+path, "{}")
 	}
 	rotated := into[api.RotatedSecret](t, g.must(t, 200, "POST", "/api/v1/handlers/books-all/secrets/rotate", ""))
 	mine.refused(t, api.ProblemForbidden, "DELETE", "/api/v1/handlers/books-all/secrets/"+rotated.Items[1].ID, "")
-	// So it is for a token that is for some sources, and all handlers.
+	// The same applies to a token for some sources and all handlers.
 	wide := g.as(t, inbox.OperatorToken{Name: "wide", Role: inbox.RoleAdmin, Scope: inbox.Scope{Sources: []string{"shop"}, Handlers: []string{"*"}}})
 	for _, path := range []string{"/secrets/rotate", "/pause", "/resume"} {
 		wide.refused(t, api.ProblemForbidden, "POST", "/api/v1/handlers/foreign-vault"+path, "{}")
@@ -341,7 +343,7 @@ func TestScopedAdmin(t *testing.T) {
 		t.Errorf("the audit has %d entries of a handler of theirs that is deleted, want 4", n)
 	}
 
-	// Without names a replay goes to their own handler only, though the other's delivery has ended too.
+	// A replay without handler names reaches only the tenant's handler, although the other delivery has finished too.
 	g.run(t, "foreign-all", inbox.VerdictDone)
 	parked := into[api.DeliveryList](t, mine.must(t, 200, "GET", "/api/v1/deliveries?status=MANUAL_REQUIRED", "")).Items
 	if len(parked) != 1 || parked[0].MessageID != "m1" {
@@ -355,7 +357,8 @@ func TestScopedAdmin(t *testing.T) {
 	if list := into[api.DeliveryList](t, g.must(t, 200, "GET", "/api/v1/deliveries?message_id=m1&handler=foreign-all", "")); list.Items[0].ReplayNo != 0 || list.Items[0].Status != "DONE" {
 		t.Errorf("the foreign delivery is %+v", list.Items[0])
 	}
-	// A job reaches no further than whoever made it: not to what is parked at the foreign handler, nor at theirs of the bank.
+	// A job is limited to its creator's reach. It skips the foreign handler, and the bank's messages at the tenant's
+	// handler.
 	g.storeAt(t, "shop", "m4")
 	g.storeAt(t, "foreign-bank", "foreign-4")
 	for _, name := range []string{"books", "books-all", "foreign-all"} {
@@ -371,7 +374,7 @@ func TestScopedAdmin(t *testing.T) {
 	if want := []string{"books 2", "books-all 1"}; !slices.Equal(groups, want) {
 		t.Errorf("the plan is %q, want %q: m1 and m4", groups, want)
 	}
-	// Numbers that were guessed lead nowhere.
+	// Guessed message numbers select nothing.
 	picked := `{"action": "retry", "filter": {"messages": ["` + g.numbers(t)["foreign-4"] + `"]}, "dry_run": true}`
 	if few, all := into[api.JobPlan](t, mine.must(t, 200, "POST", "/api/v1/jobs", picked)), into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs", picked)); few.Deliveries != 0 || all.Deliveries == 0 {
 		t.Errorf("of a foreign message the plan has %d deliveries, everybody's %d", few.Deliveries, all.Deliveries)
@@ -390,13 +393,13 @@ func TestScopedAdmin(t *testing.T) {
 	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"source": "foreign-bank"}}`)); got != "filter.source" {
 		t.Errorf("the fields are %q", got)
 	}
-	// So doesn't one that replays what reached no handler: foreign-all subscribes to it, too.
+	// The same limit applies to a replay of unrouted messages, although foreign-all subscribes to them too.
 	unrouted := `{"action": "replay", "filter": {"source": "shop", "status": "UNROUTED"}`
 	if plan := into[api.JobPlan](t, mine.must(t, 200, "POST", "/api/v1/jobs", unrouted+`, "dry_run": true}`)); plan.Deliveries != 2 {
 		t.Errorf("the plan is %+v, want m3 to books and books-all", plan)
 	}
 
-	// UNROUTED: to those of theirs that subscribe now.
+	// An UNROUTED message goes only to the tenant's handlers that subscribe to it now.
 	replayed = into[api.Replayed](t, mine.must(t, 200, "POST", "/api/v1/messages/"+numbers["m3"]+"/replay", ""))
 	if got := replayed.Deliveries; len(got) != 2 || !strings.HasPrefix(got[0].Handler, "books") || !strings.HasPrefix(got[1].Handler, "books") {
 		t.Errorf("replayed %+v, want to books and books-all", replayed)

@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestFindMessages: by a text, by several statuses, from either end; each with how it stands at its handlers.
+// TestFindMessages checks text search, several statuses, both sort orders, and each message's status per handler.
 func TestFindMessages(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -54,7 +54,7 @@ func TestFindMessages(t *testing.T) {
 		t.Errorf("a search for nothing ends with %+v, next %v", page.Searched, page.Next)
 	}
 
-	// A page that is full goes on, with the same text alone.
+	// A full page has a cursor, which is valid only with the same text.
 	page, got := list("text=x-shop&limit=1")
 	if got != "pending" || page.Next == nil || page.Searched.Messages != 1 ||
 		!page.Searched.Until.Equal(page.Items[0].ReceivedAt) {
@@ -76,7 +76,7 @@ func TestFindMessages(t *testing.T) {
 	}
 }
 
-// TestMessageBody: what a provider sends is a file to save, and can be left out.
+// TestMessageBody checks that the body is served as a download, and that a message can be read without its body.
 func TestMessageBody(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)

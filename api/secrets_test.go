@@ -40,17 +40,17 @@ func TestSourceSecrets(t *testing.T) {
 		!strings.Contains(*p.Detail, "doesn't expire") {
 		t.Errorf("retiring the only one without an end: %+v", p)
 	}
-	// A shorter overlap shortens, a longer one doesn't lengthen.
+	// A shorter overlap moves the expiry forward, but a longer overlap doesn't extend it.
 	rotated = into[api.SecretList](t, g.must(t, 200, "POST", path+"/rotate", `{"secret": "whsec_4`+planted+`", "overlap": "720h"}`)).Items
 	if len(rotated) != 3 || rotated[2].NotAfter.Sub(before) > 25*time.Hour || rotated[1].NotAfter.Sub(before) < 700*time.Hour {
 		t.Errorf("rotated to %+v", rotated)
 	}
-	// Back to one that is still there: it has no end then, and keeps its id.
+	// Rotating back to a secret that is still valid removes its expiry and keeps its id.
 	back := into[api.SecretList](t, g.must(t, 200, "POST", path+"/rotate", `{"secret": "whsec_2`+planted+`", "overlap": "0s"}`)).Items
 	if len(back) != 1 || back[0].ID != added.ID || back[0].NotAfter != nil {
 		t.Errorf("rotated back to %+v, want %s alone", back, added.ID)
 	}
-	// A whole new list keeps the ids of what it has again, and lifts ends.
+	// Replacing the whole list keeps the ids of repeated secrets and removes their expiry.
 	g.must(t, 200, "POST", path+"/rotate", `{"secret": "whsec_5`+planted+`"}`)
 	g.must(t, 200, "PATCH", "/api/v1/sources/shop", `{"secrets": ["whsec_2`+planted+`", "whsec_6`+planted+`"]}`)
 	if got := list(); len(got) != 2 || got[0].ID != added.ID || got[0].NotAfter != nil || got[1].ID == added.ID {
@@ -62,7 +62,7 @@ func TestSourceSecrets(t *testing.T) {
 		{"POST", "", `{"secret": ""}`, "secret"},
 		{"POST", "", `{"secret": "sealed:` + planted + `"}`, "secret"},
 		{"POST", "", `{"secret": "a\u0000` + planted + `"}`, "secret"},
-		{"POST", "", `{"secret": " "}`, "secret"}, // by the sheet
+		{"POST", "", `{"secret": " "}`, "secret"}, // refused by the sheet
 		{"POST", "/rotate", `{"secret": "a` + planted + `", "overlap": "721h"}`, "overlap"},
 		{"POST", "/rotate", `{"overlap": "1h"}`, "secret"},
 		{"POST", "/rotate", `{"secret": "sealed:` + planted + `"}`, "secret"},

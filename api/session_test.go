@@ -75,7 +75,7 @@ func TestSession(t *testing.T) {
 			t.Errorf("%s: it ends at %v", what, who.ExpiresAt)
 		}
 	}
-	// What the token may do, the session may, and no more.
+	// The session has exactly the token's permissions.
 	problem(t, b.send(t, "GET", "/api/v1/tokens"), api.ProblemForbidden, "a session of another role")
 	problem(t, b.send(t, "POST", "/api/v1/session"), api.ProblemForbidden, "a session that makes one")
 	const promote = `UPDATE token SET role = 'admin', sources = '{*}' WHERE name = 'on-call'`
@@ -98,7 +98,7 @@ func TestSession(t *testing.T) {
 	as.must(t, 200, "GET", "/api/v1/sources", "") // the token stays
 }
 
-// TestSessionEnds with its token and by itself.
+// TestSessionEnds checks that a session ends when its token does, and when it expires.
 func TestSessionEnds(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -125,7 +125,7 @@ func TestSessionEnds(t *testing.T) {
 	}
 }
 
-// TestSessionFromOtherSites: a browser sends the cookie with each request, so the server asks who wrote the page.
+// TestSessionFromOtherSites checks that a cross-site request can't use the cookie to make changes.
 func TestSessionFromOtherSites(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -143,7 +143,7 @@ func TestSessionFromOtherSites(t *testing.T) {
 			t.Errorf("%q = %d %s", headers, a.status, a.text)
 		}
 	}
-	// A bearer is sent by nobody but who has it.
+	// Browsers don't attach bearer tokens automatically, so the check doesn't apply to them.
 	a := b.send(t, "DELETE", "/api/v1/session", "Authorization", "Bearer "+g.token, "Sec-Fetch-Site", "cross-site")
 	if a.status != 204 {
 		t.Errorf("with a bearer = %d %s", a.status, a.text)
@@ -153,7 +153,7 @@ func TestSessionFromOtherSites(t *testing.T) {
 	}
 }
 
-// TestLink: it signs in once, and is no token.
+// TestLink checks that a sign-in link works once, and can't be used as a token.
 func TestLink(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -183,8 +183,9 @@ func TestLink(t *testing.T) {
 	link("late", -time.Second).refused(t, api.ProblemUnauthorized, "POST", "/api/v1/session", "")
 }
 
-// TestSessionGuesses: a page that is left open after its session's end takes no guesses from its address, and who signs
-// in isn't held up by a neighbour's. The limit is given by its earlier names, which keep working.
+// TestSessionGuesses checks that a page with an expired session doesn't use up its address's guesses, and that guesses
+// from the same address don't block a user who has signed in. It uses the deprecated names of the limit, which must
+// keep working.
 func TestSessionGuesses(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -201,7 +202,7 @@ func TestSessionGuesses(t *testing.T) {
 		handler.ServeHTTP(answer, request)
 		return answer
 	}
-	send("GET", "", g.token) // the instance knows it
+	send("GET", "", g.token) // the instance has seen it as valid
 	for i, want := range []int{401, 401, 429} {
 		if got := send("GET", "gone", "").Code; got != want {
 			t.Errorf("try %d = %d, want %d", i, got, want)
@@ -217,12 +218,12 @@ func TestSessionGuesses(t *testing.T) {
 	}
 }
 
-// standby is a database that takes no changes.
+// standby is a read-only database.
 type standby struct{ api.Store }
 
 func (standby) CreateSession(context.Context, inbox.Session) error { return inbox.ErrUnavailable }
 
-// TestSessionReadOnly: an instance whose database is a standby keeps sessions itself.
+// TestSessionReadOnly checks that a read-only instance stores sessions in memory.
 func TestSessionReadOnly(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)

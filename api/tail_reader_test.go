@@ -11,7 +11,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ticker is a store in which something happens before each look.
+// ticker is a store that has a new event for each poll.
 type ticker struct{ looks int }
 
 func (*ticker) TailFrom(context.Context, time.Time) (string, error) { return "0", nil }
@@ -26,8 +26,8 @@ func (s *ticker) TailUntil(ctx context.Context, f inbox.Filter, position, _ stri
 	return s.Tail(ctx, f, position)
 }
 
-// TestTailsShareReads: the database is looked at as often for many streams as for one, and not at all without any. A
-// stream that doesn't keep up is left behind, and the others aren't.
+// TestTailsShareReads checks that many streams cause as many queries as one stream, and that there are no queries
+// without streams. A slow stream is dropped without delaying the other streams.
 func TestTailsShareReads(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -66,7 +66,7 @@ func TestTailsShareReads(t *testing.T) {
 		}
 		leave()
 		before := store.looks
-		time.Sleep(time.Hour) // of the bubble
+		time.Sleep(time.Hour) // synctest's fake time
 		if store.looks != before {
 			t.Errorf("without a stream there were %d looks", store.looks-before)
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// asTeam returns the gateway as the admin of the names pay-* sees it.
+// asTeam returns the gateway with an admin token for the names pay-*.
 func (g *gateway) asTeam(t *testing.T) *gateway {
 	t.Helper()
 	token, err := g.CreateToken(t.Context(), operator, &inbox.OperatorToken{

@@ -20,7 +20,7 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// as makes a token and returns the gateway with it.
+// as creates a token and returns a gateway that sends it.
 func (g *gateway) as(t *testing.T, token inbox.OperatorToken) *gateway {
 	t.Helper()
 	text, err := g.CreateToken(t.Context(), operator, &token)
@@ -32,7 +32,7 @@ func (g *gateway) as(t *testing.T, token inbox.OperatorToken) *gateway {
 	return &other
 }
 
-// TestNeeds holds the table of roles and openapi.yaml to each other, and both to what roles are.
+// TestNeeds checks that the table of permissions matches openapi.yaml and the definitions of the roles.
 func TestNeeds(t *testing.T) {
 	t.Parallel()
 	roles, scoped := api.Needs()
@@ -43,7 +43,7 @@ func TestNeeds(t *testing.T) {
 		if roles[o.id] != o.role || scoped[o.id] != o.scoped {
 			t.Errorf("%s: the table has the role %q, scoped %t; openapi.yaml has %q, %t", o.id, roles[o.id], scoped[o.id], o.role, o.scoped)
 		}
-		// Everybody may sign in and out.
+		// Every role may sign in and out.
 		if o.method != "GET" && !o.role.Includes(inbox.RoleOperate) && !strings.HasSuffix(o.path, "/session") {
 			t.Errorf("%s: %s with the role %q changes something", o.id, o.method, o.role)
 		}
@@ -57,8 +57,8 @@ func TestNeeds(t *testing.T) {
 	}
 }
 
-// TestRoles tries each role on each operation: one that is too little is refused, and says what is needed; any
-// other comes as far as the operation.
+// TestRoles calls each operation with each role. An insufficient role is refused with an error that names the required
+// role, and every other role reaches the operation.
 func TestRoles(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -88,7 +88,7 @@ func TestRoles(t *testing.T) {
 	}
 }
 
-// TestScopedTokensAreRefused where an operation doesn't keep to scopes.
+// TestScopedTokensAreRefused checks that operations without x-scoped refuse a limited token.
 func TestScopedTokensAreRefused(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -149,7 +149,8 @@ func TestTokenOperations(t *testing.T) {
 	g.must(t, 204, "DELETE", "/api/v1/tokens/reader", "")
 	as.refused(t, api.ProblemUnauthorized, "GET", "/api/v1/sources", "")
 	g.refused(t, api.ProblemNotFound, "DELETE", "/api/v1/tokens/nobody", "")
-	g.refused(t, api.ProblemNameTaken, "POST", "/api/v1/tokens", `{"name": "reader", "role": "read"}`) // or the audit would mean two
+	// otherwise the name would be ambiguous in the audit log
+	g.refused(t, api.ProblemNameTaken, "POST", "/api/v1/tokens", `{"name": "reader", "role": "read"}`)
 
 	far := `{"name": "far", "role": "read", "expires_at": "9999-12-31T23:59:59-12:00"}`
 	if got := fields(g.refused(t, api.ProblemBadRequest, "POST", "/api/v1/tokens", far)); got != "expires_at" {
@@ -171,7 +172,7 @@ func TestTokenOperations(t *testing.T) {
 	}
 }
 
-// TestExpiredToken: it is refused as an unknown one is.
+// TestExpiredToken checks that an expired token is refused like an unknown token.
 func TestExpiredToken(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -192,8 +193,8 @@ func TestExpiredToken(t *testing.T) {
 	}
 }
 
-// TestGuesses: who comes with too many unknown tokens waits, without a look at the database; others don't, nor does a
-// token from the same address that was valid before.
+// TestGuesses checks that an address with too many unknown tokens gets 429 without a database query. Other addresses
+// aren't affected, and neither is a recently valid token from the same address.
 func TestGuesses(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -206,14 +207,14 @@ func TestGuesses(t *testing.T) {
 		if token != "" {
 			request.Header.Set("Authorization", "Bearer "+token)
 		}
-		request.Header.Set("X-Forwarded-For", fmt.Sprint(time.Now().UnixNano())) // is no way round it
+		request.Header.Set("X-Forwarded-For", fmt.Sprint(time.Now().UnixNano())) // doesn't bypass the limit
 		answer := httptest.NewRecorder()
 		guarded.ServeHTTP(answer, request)
 		return answer
 	}
 	fresh := g.as(t, inbox.OperatorToken{Name: "fresh", Role: inbox.RoleRead, Scope: inbox.Everything()}).token
 	const guesser, neighbour = "192.0.2.7:1000", "192.0.2.8:1000"
-	for range 10 { // valid tokens, and none at all, are no failures
+	for range 10 { // valid and missing tokens don't count as failures
 		for _, token := range []string{g.token, ""} {
 			if got := try(guesser, token).Code; got == http.StatusTooManyRequests {
 				t.Fatalf("with the token %q: %d", token, got)
@@ -254,7 +255,7 @@ func TestGuesses(t *testing.T) {
 	if got := try(guesser, fresh).Code; got != http.StatusTooManyRequests {
 		t.Errorf("the next = %d, want 429", got)
 	}
-	// An IPv6 network counts as one.
+	// An IPv6 /64 network counts as one address.
 	for i := range 4 {
 		if got := try(fmt.Sprintf("[2001:db8::%x]:1", i+1), "inboxd_guess").Code; (got == http.StatusTooManyRequests) != (i == 3) {
 			t.Errorf("address %d of one network: %d", i, got)
@@ -262,7 +263,7 @@ func TestGuesses(t *testing.T) {
 	}
 }
 
-// TestGuessesForget: whoever has many addresses fills no memory with them.
+// TestGuessesForget checks that the limit's memory is bounded, even with many addresses.
 func TestGuessesForget(t *testing.T) {
 	t.Parallel()
 	guesses := api.NewGuessLimit(1, time.Hour)
@@ -278,14 +279,14 @@ func TestGuessesForget(t *testing.T) {
 	}
 }
 
-// noTokens is a store that has none.
+// noTokens is a store without tokens.
 type noTokens struct{}
 
 func (noTokens) TokenByHash(context.Context, [sha256.Size]byte) (*inbox.OperatorToken, error) {
 	return nil, inbox.ErrNotFound
 }
 
-// TestDatabaseHangsUp: a connection to the database that breaks is no body that ends too early.
+// TestDatabaseHangsUp checks that a broken database connection isn't reported as a truncated request body.
 func TestDatabaseHangsUp(t *testing.T) {
 	t.Parallel()
 	database, err := net.Listen("tcp", "127.0.0.1:0")
@@ -299,7 +300,7 @@ func TestDatabaseHangsUp(t *testing.T) {
 			if err != nil {
 				return
 			}
-			_, _ = conn.Read(make([]byte, 1024)) // else the end would be a reset
+			_, _ = conn.Read(make([]byte, 1024)) // otherwise closing would reset the connection
 			_ = conn.Close()
 		}
 	}()

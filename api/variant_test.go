@@ -8,8 +8,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestVariantOfSourceWithoutOne registers and changes sources that name no variant. Sentry's sheet has another default
-// than when sources were stored without a name; Stripe's has the one that it always had.
+// TestVariantOfSourceWithoutOne creates and changes sources that specify no variant. Sentry's default variant has
+// changed since sources were stored without a variant; Stripe's has not.
 func TestVariantOfSourceWithoutOne(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -47,7 +47,7 @@ func TestVariantOfSourceWithoutOne(t *testing.T) {
 	}
 }
 
-// A variant decides a source's ids, so it changes only if the request names another one.
+// The variant determines a source's message ids, so it changes only if the request names a different variant.
 func TestNamedVariantStays(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)

@@ -46,10 +46,10 @@ func (f *fakeStore) ExportDay(
 	return next, unfinished, f.err
 }
 
-// bodies are such as JSON could change.
+// bodies contain bytes that JSON encoding could alter.
 func bodies() [][]byte {
 	list := [][]byte{nil, []byte("{}"), []byte("{\"a\": \"\\u00e9\u00e9\u2028<&>\\/\"}\r\n\t\x00"), {0xff, 0xfe, 0x00}, []byte("\ufffd"), []byte("a\xffb"), []byte("\ufeff{}")}
-	noise := make([]byte, 9<<20) // it can't be compressed, so it ends a file
+	noise := make([]byte, 9<<20) // incompressible, so it fills a file
 	source := rand.NewChaCha8([32]byte{})
 	_, _ = source.Read(noise)
 	return append(list, noise, noise[1:], []byte("the last"))
@@ -64,7 +64,7 @@ func places(t *testing.T) map[string]string {
 	}
 }
 
-// TestExportAndRead: what comes back is what went in, byte for byte, from a folder and from an S3-compatible storage.
+// TestExportAndRead checks that messages are read back byte for byte, from a folder and from S3-compatible storage.
 func TestExportAndRead(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "key")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
@@ -91,7 +91,7 @@ func TestExportAndRead(t *testing.T) {
 			if list, err := a.Manifests(t.Context(), ""); err != nil || len(list) != 0 {
 				t.Errorf("an export that was interrupted counts: %+v, %v", list, err)
 			}
-			for range 2 { // the second time is after a crash, and writes the same
+			for range 2 { // the second export simulates a retry after a crash
 				n, unfinished, err := exporter.Export(t.Context(), day)
 				if err != nil || n != len(store.messages)-1 || !reflect.DeepEqual(unfinished, []int64{1}) {
 					t.Fatalf("Export = %d, %v, %v", n, unfinished, err)
@@ -120,7 +120,7 @@ func TestExportAndRead(t *testing.T) {
 	}
 }
 
-// TestReadRefusesWhatChanged: a file that was damaged isn't taken.
+// TestReadRefusesWhatChanged checks that a damaged file is refused.
 func TestReadRefusesWhatChanged(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()

@@ -21,7 +21,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// export stores a day whose files are larger than a part of an upload would be.
+// export archives a day whose files are large enough for a multipart upload.
 func export(t *testing.T, place string) {
 	t.Helper()
 	a, err := archive.Open(place)
@@ -40,8 +40,8 @@ func export(t *testing.T, place string) {
 	}
 }
 
-// TestNoUploadIsLeft: an export makes no upload in parts, and ends those that a killed process has left under its
-// own prefix.
+// TestNoUploadIsLeft checks that an export uses no multipart upload, and aborts abandoned uploads under its own
+// prefix.
 func TestNoUploadIsLeft(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "key")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
@@ -91,7 +91,7 @@ func TestNoUploadIsLeft(t *testing.T) {
 	}
 }
 
-// TestNoFileIsLeft: so it is with the files of a folder.
+// TestNoFileIsLeft checks that an export removes abandoned partial files from a folder.
 func TestNoFileIsLeft(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()

@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// TestRead reads what a server can answer.
+// TestRead covers the kinds of responses that a server can send.
 func TestRead(t *testing.T) {
 	t.Parallel()
 	var elsewhere atomic.Int32
@@ -73,7 +73,7 @@ func TestRead(t *testing.T) {
 	}
 }
 
-// stream answers the requests for a tail, one after the other.
+// stream serves the given responses to consecutive tail requests.
 func stream(t *testing.T, answers ...func(w http.ResponseWriter, lastEventID string)) *client.Client {
 	t.Helper()
 	var asked atomic.Int32
@@ -96,7 +96,7 @@ func stream(t *testing.T, answers ...func(w http.ResponseWriter, lastEventID str
 
 func message(id string) string { return `event: message` + "\n" + `data: {"id":"` + id + `"}` + "\n" }
 
-// TestFollow is cut off in the middle of an event, refused for a time, and at last for good.
+// TestFollow interrupts a stream in the middle of an event, then fails temporarily, and finally fails permanently.
 func TestFollow(t *testing.T) {
 	t.Parallel()
 	var resumed []string
@@ -137,7 +137,7 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-// TestFollowEnds by itself where resuming can't help, and when it is told to.
+// TestFollowEnds checks that Follow returns when reconnecting can't help, and when the caller stops it.
 func TestFollowEnds(t *testing.T) {
 	t.Parallel()
 	stop := errors.New("enough")

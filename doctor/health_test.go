@@ -13,7 +13,7 @@ var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 func ago(seconds int) time.Time { return now.Add(-time.Duration(seconds) * time.Second) }
 
-// summary is a state with the kinds of its errors and warnings.
+// summary returns the state, followed by the kinds of the errors and warnings.
 func summary(a inbox.Assessment) string {
 	text := string(a.State)
 	for _, f := range a.Findings {
@@ -35,7 +35,7 @@ func TestHandlerHealth(t *testing.T) {
 		name, want string
 		handler    inbox.Handler
 		backlog    backlog
-		due, still int // seconds for which a delivery has been due, and the leader has seen none move
+		due, still int // seconds since a delivery became due, and since the leader saw progress
 		activity   inbox.Activity
 	}{
 		{name: "never used", want: "idle"},
@@ -147,7 +147,7 @@ func TestQueueHealth(t *testing.T) {
 			return inbox.QueueState{At: at(s), Lag: int64(500 - s), Oldest: now}
 		}},
 		{name: "one partition stuck", want: "failing queue_stalled", stores: true, count: func(s int) inbox.QueueState {
-			return inbox.QueueState{At: at(s), Lag: int64(30 - s%20), Oldest: at(s % 20 / 2)} // by two instances
+			return inbox.QueueState{At: at(s), Lag: int64(30 - s%20), Oldest: at(s % 20 / 2)} // measured by two instances
 		}},
 	} {
 		source := &inbox.Source{ID: 1, Name: "erp", Enabled: true, Queue: "nats://broker/?stream=in"}
@@ -174,7 +174,7 @@ func TestQueueHealth(t *testing.T) {
 	}
 }
 
-// A source whose provider signs some of its requests with another secret accepts one now and then.
+// If a provider signs some requests with a different secret, the source still accepts an occasional request.
 func TestSourceThatRefusesMany(t *testing.T) {
 	t.Parallel()
 	for refused, want := range map[int]string{2: "failing source_refusing", 20: "healthy"} {

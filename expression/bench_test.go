@@ -5,12 +5,12 @@ import (
 	"testing"
 )
 
-// long is a list of many zeros, and beside it a text.
+// long returns a body with a long list of zeros and a string.
 func long(text string) string {
 	return `{"l": [` + strings.Repeat("0,", 1<<18) + `0], "s": "` + text + `"}`
 }
 
-// hostile do as much as they can, with bodies of up to a mebibyte that help them.
+// hostile lists the most expensive expressions, each with a worst-case body of up to 1 MiB.
 var hostile = []struct{ name, text, body string }{
 	{"iterate", `body.l.all(a, body.l.all(b, body.l.all(c, c == 0 && b == 0)))`, long("")},
 	{"look for", `body.l.all(a, !(1 in body.l))`, long("")},

@@ -46,7 +46,7 @@ func TestEvaluate(t *testing.T) {
 		`body.count in [19, 21]`: no,
 		`body.price > 19 && body.count >= 19.5 && body.count + 1 == 21`: yes,
 
-		// Numbers and names are read exactly or not at all.
+		// Numbers that are too large and duplicate keys cause a failure.
 		`body.id == 9007199254740993`:              yes,
 		`body.id == 9007199254740992`:              no,
 		`string(body.id) == "9007199254740993"`:    yes,
@@ -68,11 +68,11 @@ func TestEvaluate(t *testing.T) {
 		`"X-Nothing" in headers`:                                           no,
 		`headers["X-Nothing"] == ""`:                                       "no such key: X-Nothing",
 
-		// What the API masks isn't there: not by the name, not by the source's settings, not as our own lines.
+		// Masked headers aren't visible: well-known secret headers, the source's signature header, and inboxd's own.
 		`"Stripe-Signature" in headers || "X-Api-Token" in headers || "X-Proof" in headers || ":secret" in headers`: no,
 		`headers.exists(name, headers[name].contains("abc"))`:                                                       no,
 
-		// Failures say why, and nothing of the message.
+		// Failures give a reason without quoting the message.
 		`body.amount > 1`:                     "no such key: amount",
 		`has(body.amount) && body.amount > 1`: no,
 		`body[body.key] == 1`:                 "no such key",
@@ -150,8 +150,8 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// TestCostIsLimited: an expression that would take long ends as a failure, always at the same step. BenchmarkEvaluate tells how
-// long that is.
+// TestCostIsLimited checks that expensive expressions fail at the cost limit, which doesn't depend on timing.
+// BenchmarkEvaluate measures how long that takes.
 func TestCostIsLimited(t *testing.T) {
 	e := newEvaluator(t)
 	for _, h := range hostile {
@@ -162,7 +162,7 @@ func TestCostIsLimited(t *testing.T) {
 	}
 }
 
-// TestManyAtOnce is for the race detector: CEL shares some of its errors.
+// TestManyAtOnce evaluates concurrently for the race detector, because CEL shares some error values.
 func TestManyAtOnce(t *testing.T) {
 	e := newEvaluator(t)
 	texts := []string{`body.tags + 1 == 2`, `body.key > 1`, `body.key.matches("a")`, `body.nothing == 1`, `headers["x"] == ""`, `body.count == 20`}
@@ -180,7 +180,7 @@ func TestManyAtOnce(t *testing.T) {
 	wg.Wait()
 }
 
-// TestManual: the examples that people copy are expressions.
+// TestManual checks that the examples in the manual compile.
 func TestManual(t *testing.T) {
 	e := newEvaluator(t)
 	text, err := os.ReadFile("../docs/subscriptions.md")

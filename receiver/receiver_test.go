@@ -27,7 +27,7 @@ var (
 	other  = "whsec_" + base64.StdEncoding.EncodeToString([]byte("somebody else's secret"))
 )
 
-// delivery is a request signed by the sheet of Standard Webhooks, with what inboxd says of itself.
+// delivery returns a request with inboxd's headers, signed with the Standard Webhooks sheet.
 func delivery(t *testing.T, key string, at time.Time, replay int) *http.Request {
 	t.Helper()
 	catalog, err := providers.Embedded()
@@ -116,7 +116,7 @@ func TestOnce(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = std.Close() })
 
-	// The transaction of each step ends as commit says.
+	// Each step commits or rolls back its transaction, as its commit field specifies.
 	for i, step := range []struct {
 		id     string
 		fence  int64
@@ -124,7 +124,7 @@ func TestOnce(t *testing.T) {
 		commit bool
 		want   receiver.Seen
 	}{
-		{"a", 5, false, false, receiver.First}, // rolled back with what the service did
+		{"a", 5, false, false, receiver.First}, // rolled back together with the service's own writes
 		{"a", 6, true, true, receiver.First},
 		{"a", 6, false, true, receiver.Duplicate},
 		{"a", 9, true, true, receiver.Duplicate},
@@ -169,7 +169,7 @@ func TestOnce(t *testing.T) {
 	}
 }
 
-// However many copies come at once, one of them is the first.
+// Of any number of concurrent copies, exactly one is First.
 func TestOnceTogether(t *testing.T) {
 	t.Parallel()
 	pool, err := pgxpool.New(t.Context(), pgtest.New(t).URL)
