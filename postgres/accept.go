@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// lockQuarantined also says whether messages of that day are still kept. Those that are past their days would be removed, and
-	// perhaps in between the day's export and its end.
+	// lockQuarantined also reports whether the request's day is still within the source's retention. A message that was
+	// backdated into an expired day would be removed, possibly after that day was archived.
 	lockQuarantined = `
 SELECT q.numbers, q.received_at, q.refused_for, s.message_days = 0 OR q.received_at > now() - make_interval(days => s.message_days - 1)
 FROM quarantine AS q JOIN source AS s ON s.id = q.source_id WHERE q.id = @id FOR UPDATE OF q`
 
-	// keepDifferent leaves a request in quarantine for what is different in it, unless the same is there already.
+	// keepDifferent keeps a request in quarantine as DifferentBody, unless the same difference is already there.
 	keepDifferent = `
 UPDATE quarantine AS q
 SET refused_for = @refused_for, different_from = @different_from::bigint[], difference = @difference
@@ -30,8 +30,9 @@ WHERE id = @id
 
 	makeDay = `SELECT make_partition('inbox_message', (@received_at::timestamptz AT TIME ZONE 'UTC')::date)`
 
-	// backdate gives messages that this transaction has stored the numbers that were drawn when they came, and that
-	// time, in every table that refers to them. Nobody has seen them with others.
+	// backdate changes the messages that this transaction has stored, in every table that refers to them. They get the
+	// ids that were reserved when the request arrived, and the time of that arrival. No other session has seen their
+	// temporary ids.
 	backdate = `
 WITH moved AS MATERIALIZED (
     SELECT m.*, i.source_id, i.message_id
@@ -59,12 +60,13 @@ SELECT @actor, @token, @action, @object, @source, a.message, @reason, @note, @be
 FROM unnest(@messages::bigint[], @duplicates::boolean[]) AS a (message, duplicate)`
 )
 
-// Accept stores the messages of a quarantined request under the time at which it came, and removes it from the
-// quarantine, in one transaction. version is that of the snapshot the routes were computed with. It fails with
-// ErrNotFound if somebody was faster, and otherwise as Insert does.
+// Accept stores the messages of a quarantined request with its original time of receipt, and removes the request from
+// the quarantine, in one transaction. version is the version of the snapshot that the routes were computed from.
+// Accept returns ErrNotFound if the request is no longer in quarantine. Otherwise it fails as Insert does.
 //
-// A message that differs from the one that has its id is stored under an id of its own if the provider means it so, or
-// if the request is in quarantine for that. Otherwise the request stays there, now for DifferentBody.
+// If a stored message has the same id but a different body, the new message gets its own id, provided that the source
+// is configured for that or the request was quarantined for that reason. Otherwise the request stays in quarantine,
+// now with the reason DifferentBody.
 func (db *DB) Accept(ctx context.Context, by inbox.Actor, version, id int64, messages []inbox.Message) (stored []inbox.Stored, err error) {
 	a := acceptance{by: by, version: version, id: id, messages: messages}
 	gone := false
@@ -88,17 +90,17 @@ func (db *DB) Accept(ctx context.Context, by inbox.Actor, version, id int64, mes
 	return stored, nil
 }
 
-// acceptance is a quarantined request on its way out.
+// acceptance is the state of one call to Accept.
 type acceptance struct {
 	by          inbox.Actor
 	version, id int64
 	messages    []inbox.Message
 
 	was     auditedQuarantined
-	numbers []int64 // for the messages; nil if they come as of now
+	numbers []int64 // the reserved message ids; nil if the messages are not backdated
 }
 
-// asked reports whether the operator wants what differs from other messages to be stored.
+// wantsDifferent reports whether the operator has asked to store messages whose ids exist with different bodies.
 func (a *acceptance) asked() bool { return a.was.RefusedFor == inbox.DifferentBody }
 
 func (a *acceptance) store(ctx context.Context, tx pgx.Tx) ([]inbox.Stored, error) {
@@ -139,10 +141,10 @@ func (a *acceptance) store(ctx context.Context, tx pgx.Tx) ([]inbox.Stored, erro
 	return stored, err
 }
 
-// acceptedAtOnce is how many messages one statement stores: its time grows faster than they do.
+// acceptBatch is the number of messages per statement. The statement's time grows faster than linearly.
 const acceptedAtOnce = 256
 
-// insert stores messages as of the request's receipt.
+// insert stores messages with the request's original time of receipt.
 func (a *acceptance) insert(
 	ctx context.Context, tx pgx.Tx, messages []inbox.Message, numbers []int64,
 ) ([]inbox.Stored, error) {
@@ -160,7 +162,7 @@ func (a *acceptance) insert(
 func (a *acceptance) insertPart(
 	ctx context.Context, tx pgx.Tx, messages []inbox.Message, numbers []int64,
 ) ([]inbox.Stored, error) {
-	messages = slices.Clone(messages) // a message that is stored apart must not have a former id in its own
+	messages = slices.Clone(messages) // takeFormerIDs changes ids, and OwnID needs the originals
 	if err := takeFormerIDs(ctx, tx, messages); err != nil {
 		return nil, err
 	}
@@ -176,14 +178,14 @@ func (a *acceptance) insertPart(
 	return stored, err
 }
 
-// storeApart stores messages that differ from those that have their ids under ids of their own, where that is wanted,
-// and returns the other differences.
+// storeApart stores the messages whose ids exist with different bodies under their own ids, where that is allowed. It
+// returns the remaining differences.
 func (a *acceptance) storeApart(
 	ctx context.Context, tx pgx.Tx, stored []inbox.Stored,
 ) (rest []inbox.Difference, err error) {
 	var (
 		apart   []inbox.Message
-		places  []int // in stored
+		places  []int // the index of each in stored
 		numbers []int64
 		counted = make(map[string]inbox.DifferentBodies)
 	)
@@ -192,7 +194,7 @@ func (a *acceptance) storeApart(
 			continue
 		}
 		m := &a.messages[i]
-		if d := counted[m.MessageID]; !a.asked() { // else it was counted when it came
+		if d := counted[m.MessageID]; !a.asked() { // otherwise it was counted on arrival
 			counted[m.MessageID] = inbox.DifferentBodies{Count: d.Count + 1}
 		}
 		if !a.asked() && !m.OwnMessage {
@@ -211,7 +213,7 @@ func (a *acceptance) storeApart(
 		}
 		for i, at := range places {
 			stored[at] = own[i]
-			if own[i].DifferentBody { // the provider uses such an id itself
+			if own[i].DifferentBody { // the provider itself has used the generated id
 				rest = append(rest, apart[i].Differs(own[i].ID))
 			} else if !own[i].Duplicate {
 				id := a.messages[at].MessageID
@@ -230,7 +232,7 @@ func (a *acceptance) storeApart(
 	return rest, countDifferentBodies(ctx, tx, list)
 }
 
-// leave removes the request from the quarantine, unless something differs that is kept nowhere else.
+// leaveQuarantine removes the request from the quarantine, unless it is the only copy of a different body.
 func (a *acceptance) leave(ctx context.Context, tx pgx.Tx, differs []inbox.Difference) error {
 	if len(differs) > 0 {
 		known, err := storedApart(ctx, tx, a.messages[0].SourceID, differs)
@@ -255,11 +257,11 @@ func (a *acceptance) leave(ctx context.Context, tx pgx.Tx, differs []inbox.Diffe
 	return nil
 }
 
-// backdateStored gives messages the numbers and the time of their receipt, in the database and in stored.
+// backdateStored gives messages their reserved ids and their time of receipt, in the database and in stored.
 func backdateStored(ctx context.Context, tx pgx.Tx, stored []inbox.Stored, numbers []int64, receivedAt time.Time) error {
 	var from, to []int64
 	for i := range stored {
-		// There are fewer numbers than messages if the source splits requests in another way than it did.
+		// There are fewer ids than messages if the source now splits requests differently.
 		if !stored[i].Duplicate && i < len(numbers) {
 			from, to = append(from, stored[i].ID), append(to, numbers[i])
 			stored[i].ID = numbers[i]

@@ -7,10 +7,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// sourceAccess is what an access key's secret is bound to, before its source's name.
+// sourceAccess, followed by the source's name, is the associated data with which an access key is encrypted.
 const sourceAccess = "source access/"
 
-// storedAccess is an element of the column access_info; the key's secret is in access_keys, at the same place.
+// storedAccess is an element of the column access_info. The key's secret is at the same index of access_keys.
 type storedAccess struct {
 	Username string     `json:"username,omitempty"`
 	NotAfter *time.Time `json:"not_after,omitempty"`
@@ -24,7 +24,7 @@ func accessSecrets(keys []inbox.AccessKey) []inbox.Secret {
 	return secrets
 }
 
-// sealAccess returns what is stored of a source's access keys. before are those that it had.
+// sealAccess returns the stored form of a source's access keys. before is the source's previous keys.
 func (db *DB) sealAccess(name string, keys, before []inbox.AccessKey) ([]string, []storedAccess, error) {
 	texts, err := db.sealSecrets(sourceAccess, name, accessSecrets(keys), accessSecrets(before))
 	info := make([]storedAccess, len(keys))
@@ -37,7 +37,7 @@ func (db *DB) sealAccess(name string, keys, before []inbox.AccessKey) ([]string,
 	return texts, info, err
 }
 
-// openAccess returns the access keys of a row that have not ended; what can't be opened stays as it is.
+// openAccess decrypts a row's unexpired access keys. A key that can't be decrypted keeps its stored form.
 func (db *DB) openAccess(name string, texts []string, info []storedAccess, now time.Time) []inbox.AccessKey {
 	keys := make([]inbox.AccessKey, len(texts))
 	for i, text := range texts {
@@ -49,12 +49,12 @@ func (db *DB) openAccess(name string, texts []string, info []storedAccess, now t
 	return accessInForce(keys, now)
 }
 
-// accessInForce leaves out the keys that have ended.
+// accessInForce returns the keys that have not expired.
 func accessInForce(keys []inbox.AccessKey, now time.Time) []inbox.AccessKey {
 	return slices.DeleteFunc(slices.Clone(keys), func(k inbox.AccessKey) bool { return !k.NotAfter.IsZero() && !k.NotAfter.After(now) })
 }
 
-// resolveAccess is resolve for access keys.
+// resolveAccess is like resolve, for access keys.
 func (db *DB) resolveAccess(keys []inbox.AccessKey) (resolved []inbox.AccessKey, fault string) {
 	secrets, fault := db.resolve(accessSecrets(keys))
 	if fault != "" {

@@ -8,21 +8,21 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// maxSessionName is how much of a session's name PostgreSQL keeps.
+// maxSessionName is the length to which PostgreSQL truncates application_name.
 const maxSessionName = 63
 
-// listenerName is what the sessions of an instance are called, so that a command on its machine finds the public
-// listener.
+// listenerName returns the application_name of an instance's sessions. A command on the same machine uses it to find
+// the instance's public listener.
 func listenerName(url, host string) string {
 	name := "inboxd at " + url + " on " + host
 	return name[:min(len(name), maxSessionName)]
 }
 
-// Announce names the sessions that are made from now on after this instance's public listener, unless the
-// database's URL names them.
+// Announce puts this instance's public listener into the application_name of all future sessions, unless the database
+// URL sets that name.
 func (db *DB) Announce(url, host string) { db.announced.Store(new(listenerName(url, host))) }
 
-// Others may name their sessions as they like, so only those of the same role count.
+// readListeners considers only sessions of the same role, because any client can choose any application_name.
 const readListeners = `
 SELECT DISTINCT application_name, split_part(application_name, ' ', 3) FROM pg_stat_activity
 WHERE datname = current_database() AND usename = current_user AND application_name LIKE 'inboxd at http%' ORDER BY 1`
@@ -38,7 +38,7 @@ func (db *DB) Listeners(ctx context.Context, host string) (urls []string, err er
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("look for listeners: %w", mapError(err))
+		return nil, fmt.Errorf("find running instances: %w", mapError(err))
 	}
 	return urls, nil
 }

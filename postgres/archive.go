@@ -12,10 +12,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// exportPage is how many messages are read at once: few enough that the statement ends soon and holds no old snapshot.
+// exportPage is the number of messages per query. It is small, so that no query holds a snapshot for long.
 const exportPage = 200
 
-// exportDay reads messages with what became of them. A column that inbox_message gets belongs here, too.
+// exportDay reads messages with their outcomes. Any new column of inbox_message must be added here.
 const exportDay = `
 SELECT m.id, s.name, u.unfinished, to_jsonb(r), CASE WHEN NOT u.unfinished THEN m.headers END, CASE WHEN NOT u.unfinished THEN m.body END,
        coalesce((SELECT jsonb_agg(to_jsonb(o) ORDER BY o.finished_at) FROM outcome AS o WHERE o.id = m.id AND o.finished_at >= @since), '[]')
@@ -28,8 +28,9 @@ CROSS JOIN LATERAL (
 WHERE m.id > @after AND (@sources::bigint[] IS NULL OR m.source_id = ANY (@sources))
 ORDER BY m.id LIMIT @page`
 
-// ExportDay calls each for the next messages of an expired day that come after the number and have ended, until it returns
-// false. It returns the number to go on after, 0 at the end, and the numbers of those that it left out, being unfinished.
+// ExportDay calls each for the next finished messages of an expired day with ids greater than after, until each
+// returns false. It returns the id to continue after, which is 0 at the end, and the ids of the unfinished messages
+// that it skipped.
 func (db *DB) ExportDay(
 	ctx context.Context, day *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (more bool, err error),
 ) (next int64, unfinished []int64, err error) {
@@ -69,7 +70,7 @@ func (db *DB) ExportDay(
 }
 
 const (
-	// archivedRows are the messages that a restore is given, as rows.
+	// archivedRows converts the archived messages in the arguments to rows.
 	archivedRows = `
 WITH archived AS (
     SELECT r.*, a.source, a.outcomes
@@ -78,7 +79,7 @@ WITH archived AS (
     CROSS JOIN LATERAL jsonb_populate_record(NULL::inbox_message, a.row || jsonb_build_object('headers', a.headers, 'body', a.body)) AS r
 )`
 
-	// foreignRow finds a message that another database has archived: numbers mean something else there.
+	// foreignRow finds a message that was archived from another database, where the ids have different meanings.
 	foreignRow = archivedRows + `
 SELECT a.source FROM archived AS a WHERE NOT EXISTS (SELECT FROM source AS s WHERE (s.id, s.name) = (a.source_id, a.source)) LIMIT 1`
 
@@ -102,7 +103,7 @@ ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
 )
 SELECT`
 
-	// restoreFacts takes the business keys of messages that a handler has taken, unless another message has them by now.
+	// restoreBizKeys restores the business keys of delivered messages, unless another message now has the key.
 	restoreFacts = archivedRows + `
 INSERT INTO inbox_biz_key (scope, message_type, biz_key, id, received_at)
 SELECT coalesce(biz_scope, source_id::text), message_type, biz_key, id, received_at FROM archived AS a
@@ -110,7 +111,7 @@ WHERE biz_key IS NOT NULL AND outcomes @> '[{"result": "DONE"}]' AND NOT EXISTS 
 ORDER BY 1, 2, 3
 ON CONFLICT DO NOTHING`
 
-	// restoreRows leaves out what is there, and what has come again since its key was forgotten.
+	// restoreRows skips messages that already exist, and messages that were received again after their key expired.
 	restoreRows = archivedRows + `, wanted AS MATERIALIZED (
     SELECT a.* FROM archived AS a JOIN inbox_key AS k ON (k.source_id, k.message_id, k.id) = (a.source_id, a.message_id, a.id)
     WHERE NOT EXISTS (SELECT FROM inbox_message AS m WHERE m.id = a.id AND m.received_at = a.received_at)
@@ -128,9 +129,9 @@ ON CONFLICT DO NOTHING`
 SELECT id FROM wanted ORDER BY id`
 )
 
-// Restore puts archived messages and their outcomes back, for so long at least. It returns the numbers of those that were
-// not there. Left out are also those that have come again since their keys were forgotten: there is a newer message with the
-// id. It fails with ErrConflict if another database has archived them.
+// Restore inserts archived messages and their outcomes, and keeps them for at least keep. It returns the ids of the
+// messages that it inserted. It skips messages that already exist, and messages that were received again after their
+// key expired. It returns ErrConflict if the archive comes from another database.
 func (db *DB) Restore(ctx context.Context, messages []*inbox.ArchivedMessage, keep time.Duration) (restored []int64, err error) {
 	args := pgx.StrictNamedArgs{
 		"rows":     column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Row }),
@@ -142,7 +143,8 @@ func (db *DB) Restore(ctx context.Context, messages []*inbox.ArchivedMessage, ke
 	var foreign string
 	err = db.pool.QueryRow(ctx, foreignRow, planned, args).Scan(&foreign)
 	if err == nil {
-		return nil, &inbox.ConflictError{Detail: fmt.Sprintf("The source %q of the archive isn't that of this database.", foreign)}
+		return nil, &inbox.ConflictError{Detail: fmt.Sprintf("The archive's source %q doesn't match any source of this "+
+			"database.", foreign)}
 	}
 	if !errors.Is(err, pgx.ErrNoRows) {
 		return nil, fmt.Errorf("restore %d messages: %w", len(messages), mapError(err))

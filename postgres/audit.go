@@ -18,7 +18,7 @@ const insertAudit = `
 INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, job_id, reason, note, before, after)
 VALUES (@actor, @token, @action, @object, @source, @handler, @job, @reason, @note, @before, @after)`
 
-// change is what audit writes down. Values that are nil become NULL.
+// change is an entry for the audit log. Nil values are stored as NULL.
 type change struct {
 	action          inbox.Action
 	object          string
@@ -27,7 +27,7 @@ type change struct {
 	before, after   any
 }
 
-// audit writes a change down in the transaction that makes it.
+// audit writes an audit entry in the transaction that makes the change.
 func audit(ctx context.Context, tx pgx.Tx, by inbox.Actor, c change) error {
 	args := withActor(by, pgx.StrictNamedArgs{
 		"action": string(c.action), "object": c.object, "source": orNull(c.source), "handler": orNull(c.handler),
@@ -37,16 +37,16 @@ func audit(ctx context.Context, tx pgx.Tx, by inbox.Actor, c change) error {
 	return err
 }
 
-// auditAlone writes down what isn't done in this database, or not in one transaction.
+// auditAlone writes an audit entry in its own transaction, for a change that is made elsewhere or in several steps.
 func (db *DB) auditAlone(ctx context.Context, by inbox.Actor, c change) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error { return audit(ctx, tx, by, c) })
 	if err != nil {
-		return fmt.Errorf("write the audit: %w", mapError(err))
+		return fmt.Errorf("write the audit log: %w", mapError(err))
 	}
 	return nil
 }
 
-// withActor adds what each statement that writes to the audit asks for.
+// withActor adds the arguments that every statement that writes to the audit log needs.
 func withActor(by inbox.Actor, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args["actor"], args["token"] = inbox.ValidText(by.Name), orNull(by.TokenID)
 	args["reason"], args["note"] = inbox.ValidText(by.Reason), inbox.ValidText(by.Note)
@@ -60,7 +60,7 @@ func orNull(id int64) *int64 {
 	return &id
 }
 
-// auditSource returns what the audit shows of a source, and of its secrets whether they were there before.
+// auditSource returns a source as the audit log shows it. Secrets are masked, and marked if they are new.
 func auditSource(s, before *inbox.Source) map[string]any {
 	shown := audited(storedSource(s))
 	shown["secrets"] = maskSecrets(s.SecretInfo, before.SecretInfo)
@@ -70,14 +70,14 @@ func auditSource(s, before *inbox.Source) map[string]any {
 	return shown
 }
 
-// auditHandler does the same for a handler.
+// auditHandler is like auditSource, for a handler.
 func auditHandler(h *inbox.Handler, before []inbox.SecretInfo, had *inbox.Credentials) map[string]any {
 	shown := audited(storedHandler(h))
 	shown["secrets"], shown["credentials"] = maskSecrets(h.SecretInfo, before), maskCredentials(h.Credentials, had)
 	return shown
 }
 
-// maskCredentials names the kinds of credentials, and says whether they are new.
+// maskCredentials lists the kinds of credentials, and marks them if they have changed.
 func maskCredentials(c, had *inbox.Credentials) []string {
 	kinds := c.Kinds()
 	if !c.Equal(had) {
@@ -88,7 +88,7 @@ func maskCredentials(c, had *inbox.Credentials) []string {
 	return kinds
 }
 
-// maskSecrets shows each secret as its id, until when it holds, and whether it wasn't there before.
+// maskSecrets describes each secret by its id and expiry, and marks it if it is new.
 func maskSecrets(secrets, before []inbox.SecretInfo) []string {
 	masked := make([]string, len(secrets))
 	for i, secret := range secrets {
@@ -103,7 +103,7 @@ func maskSecrets(secrets, before []inbox.SecretInfo) []string {
 	return masked
 }
 
-// maskAccess shows each key as what it is, until when it holds, and whether it wasn't there before.
+// maskAccess describes each access key by its kind and expiry, and marks it if it is new.
 func maskAccess(keys, had []inbox.AccessKey) []string {
 	masked := make([]string, len(keys))
 	for i, key := range keys {
@@ -121,11 +121,11 @@ func maskAccess(keys, had []inbox.AccessKey) []string {
 	return masked
 }
 
-// auditStep is how many entries a page may look at for a filter that no index serves.
+// auditStep is the maximum number of entries that one page scans for a filter without an index.
 const auditStep = 10_000
 
-// listAudit takes the next entries by number, those that an index leads to or the next auditStep, and drops
-// what the other filters don't want.
+// listAudit scans up to auditStep entries in order of id, using the indexed filters, and then applies the other
+// filters.
 const listAudit = `
 WITH step AS MATERIALIZED (
     SELECT * FROM audit
@@ -142,7 +142,7 @@ WHERE (@actor::text = '' OR actor = @actor) AND (@action::text = '' OR action = 
        AND (handler_id IS NULL OR @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)))
 ORDER BY id DESC LIMIT @limit`
 
-// auditEnd tells whether a step that gave too few entries ended in the middle of the table.
+// auditEnd returns the id at which a scan with too few matches stopped, or 0 if it reached the end of the table.
 const auditEnd = `
 SELECT coalesce((
     SELECT id FROM audit
@@ -151,8 +151,8 @@ SELECT coalesce((
     ORDER BY id DESC OFFSET @step LIMIT 1
 ), 0)`
 
-// ListAudit returns a page of the audit, the latest entry first, that continues after the id, or from the
-// latest if it is 0. A page may be short, even empty, and have a next.
+// ListAudit returns a page of the audit log, newest entry first. It continues after the given id, or starts at the
+// newest entry if after is 0. A page can be short or empty even though more pages follow.
 func (db *DB) ListAudit(ctx context.Context, f inbox.AuditFilter, after int64, limit int) (inbox.AuditPage, error) {
 	if after == 0 {
 		after = math.MaxInt64
@@ -166,7 +166,7 @@ func (db *DB) ListAudit(ctx context.Context, f inbox.AuditFilter, after int64, l
 	rows, _ := db.pool.Query(ctx, listAudit, planned, args)
 	entries, err := pgx.CollectRows(rows, scanAudit)
 	if err != nil {
-		return inbox.AuditPage{}, fmt.Errorf("list the audit: %w", mapError(err))
+		return inbox.AuditPage{}, fmt.Errorf("list the audit log: %w", mapError(err))
 	}
 	if len(entries) > limit {
 		return inbox.AuditPage{Items: entries[:limit], Next: entries[limit-1].ID}, nil
@@ -176,7 +176,7 @@ func (db *DB) ListAudit(ctx context.Context, f inbox.AuditFilter, after int64, l
 		"before": after, "message": f.Message, "object": f.Object, "job": f.Job, "step": auditStep - 1,
 	}).Scan(&page.Next)
 	if err != nil {
-		return page, fmt.Errorf("list the audit: %w", mapError(err))
+		return page, fmt.Errorf("list the audit log: %w", mapError(err))
 	}
 	return page, nil
 }

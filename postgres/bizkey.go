@@ -10,16 +10,19 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// A business key belongs to the one message that handlers have, or get, of its fact: inbox_biz_key has it from the
-// message's coming until all of its deliveries were discarded. A message that no handler subscribed to has none, or
-// the next one would be a duplicate of what nobody got.
+// A business key is owned by the one message with that key that is delivered to handlers. inbox_biz_key has a row for
+// it from the message's arrival until all of its deliveries are discarded. An unrouted message doesn't own its key, or
+// the next message would be a duplicate of something that no handler received.
 //
-// Whoever takes keys or gives them up does so in the order of the table's primary key, after the keys of inbox_key
-// and the rows of delivery.
+// To avoid deadlocks, transactions take and release business keys in primary key order, after locking rows of
+// inbox_key and delivery.
 
-// insertKeyed stores a batch of which some messages have business keys, or come into lanes, where they wait for stepLanes.
-// The business keys are taken between the keys and the messages. The condition with count(*) has all keys taken before the first
-// business key: a join might leave the last ones for later, and two batches could then wait for each other.
+// insertKeyed stores a batch in which some messages have business keys or join lanes. Deliveries in lanes wait for
+// stepLanes.
+//
+// Business keys are taken after the message keys and before the messages are inserted. The count(*) condition forces
+// all message keys to be taken before the first business key. A join alone might defer some, and two batches could
+// then deadlock.
 const insertKeyed = takeKeys + `, taken AS (
     INSERT INTO inbox_biz_key (scope, message_type, biz_key, id, received_at)
     SELECT coalesce(($19::text[])[no], source_id::text), ($6::text[])[no], ($8::text[])[no], id, now()
@@ -50,8 +53,8 @@ const insertKeyed = takeKeys + `, taken AS (
 SELECT version.ok, coalesce(i.no, 0), coalesce(i.id, 0), key.id IS NULL, now(), r.handler_id, r.claim_seq, loser.id IS NOT NULL
 FROM version LEFT JOIN incoming AS i ON true LEFT JOIN key USING (id) LEFT JOIN loser USING (id) ` + joinClaims
 
-// insertDuplicates says of what the losers are duplicates. It is a statement of its own since the one before sees
-// neither the keys that it took itself nor those that were committed while it waited.
+// insertDuplicates records DUPLICATE outcomes for the messages whose business key was taken. It is a separate
+// statement because insertKeyed sees neither its own new keys nor keys that were committed while it waited.
 const insertDuplicates = `
 INSERT INTO outcome (id, source_id, received_at, finished_at, result, dup_of)
 SELECT m.id, m.source_id, m.received_at, now(), 'DUPLICATE', k.id
@@ -60,18 +63,18 @@ JOIN inbox_biz_key AS k ON (k.scope, k.message_type, k.biz_key) = (coalesce(m.bi
 WHERE m.id = ANY (@ids) AND m.received_at = now()
 RETURNING id, dup_of`
 
-// errKeyGivenUp: what a message was a duplicate of has been discarded in the meantime. The transaction has to be tried
-// again.
-var errKeyGivenUp = errors.New("the business key was given up")
+// errKeyReleased means that the owner of a business key was discarded concurrently. The transaction must be retried.
+var errKeyGivenUp = errors.New("the business key was released")
 
-// inSteps reports whether storing the batch takes more than one statement: messages have business keys, or come into lanes.
+// needsTransaction reports whether storing the batch takes several statements, because messages have business keys or
+// join lanes.
 func inSteps(batch []inbox.Message) bool {
 	return slices.ContainsFunc(batch, func(m inbox.Message) bool {
 		return m.BizKey != "" || slices.ContainsFunc(m.Routes, func(r inbox.Route) bool { return r.InOrder })
 	})
 }
 
-// insertIn stores a batch as a part of a transaction, inLanes if it has some.
+// insertIn stores a batch within a transaction. If the batch joins lanes, call it through inLanes.
 func insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.Message) ([]inbox.Stored, error) {
 	if !inSteps(batch) {
 		return insert(ctx, tx.Conn(), p, batch)
@@ -104,12 +107,12 @@ func insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.Message) 
 }
 
 const (
-	// lockKeysOf makes those who discard the last deliveries of one message follow each other: each would see the
-	// other's as unfinished. A replay takes the same lock.
+	// lockKeysOf serializes transactions that discard a message's last deliveries. Otherwise each would see the other's
+	// delivery as unfinished. A replay takes the same lock.
 	lockKeysOf = `
 SELECT FROM inbox_biz_key WHERE id = ANY (@ids) ORDER BY scope, message_type, biz_key FOR UPDATE`
 
-	// giveUpKeys leaves those of messages that some handler has, or gets.
+	// releaseKeys deletes the business keys of messages that have no unfinished and no successful delivery.
 	giveUpKeys = `
 DELETE FROM inbox_biz_key AS k
 WHERE id = ANY (@ids)
@@ -118,7 +121,7 @@ WHERE id = ANY (@ids)
                   WHERE o.id = k.id AND o.result = 'DONE' AND o.finished_at >= k.received_at - @slack::interval)`
 )
 
-// giveUpBizKeys ends what messages held whose last delivery was discarded by the transaction.
+// releaseBizKeys releases the business keys of the messages whose last delivery this transaction has discarded.
 func giveUpBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error {
 	tag, err := tx.Exec(ctx, lockKeysOf, planned, pgx.StrictNamedArgs{"ids": messages})
 	if err == nil && tag.RowsAffected() > 0 {
@@ -127,9 +130,9 @@ func giveUpBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error {
 	return err
 }
 
-// takeKeysAgain gives messages that are replayed their business keys, where these are free, and returns those whose
-// key another message has; the update of nothing locks the key and tells its holder. What came as a duplicate runs
-// beside the holder: that is what its replay is for.
+// takeKeysAgain takes the business keys of replayed messages if they are free. It returns the messages whose key
+// another message owns. The no-op update locks the key and returns its owner. A message that was stored as DUPLICATE
+// is not returned, because the purpose of replaying it is to deliver it in addition to the owner.
 const takeKeysAgain = `
 WITH replayed AS MATERIALIZED (
     SELECT m.id, m.received_at, coalesce(m.biz_scope, m.source_id::text) AS scope, m.message_type, m.biz_key
@@ -147,7 +150,7 @@ WHERE h.id <> r.id
   AND NOT EXISTS (SELECT FROM outcome AS o
                   WHERE o.id = r.id AND o.result = 'DUPLICATE' AND o.finished_at >= r.received_at - @slack::interval)`
 
-// takeBizKeysAgain returns the holders of the keys that messages could not get, by message.
+// takeBizKeysAgain returns, for each message that could not get its business key, the message that owns the key.
 func takeBizKeysAgain(ctx context.Context, tx pgx.Tx, messages idSpan) (map[int64]int64, error) {
 	rows, _ := tx.Query(ctx, takeKeysAgain, planned, pgx.StrictNamedArgs{
 		"ids": messages.ids, "first": messages.first, "last": messages.last, "slack": ledgerSlack,

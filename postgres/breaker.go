@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// breakerSeen is for how long an instance's open breakers count after it told of them.
+	// breakerSeen is how long an instance's report of an open breaker stays valid.
 	breakerSeen = `interval '30 s'`
 
 	readBreakers = `
@@ -22,7 +22,8 @@ SELECT b.handler_id, h.name, min(b.opened_at), min(b.reason)
 FROM breaker AS b JOIN handler AS h ON h.id = b.handler_id AND h.deleted_at IS NULL
 GROUP BY b.handler_id, h.name`
 
-	// openBreakers returns those that stay open: one that was told of and isn't there any more was closed for all.
+	// openBreakers stores an instance's open breakers and returns those that stay open. If a breaker was reported before
+	// and its row is gone, another instance has closed it for all.
 	openBreakers = `
 INSERT INTO breaker (handler_id, owner, opened_at, seen_at, reason)
 SELECT handler_id, @owner, now(), now(), reason
@@ -31,16 +32,17 @@ WHERE NOT told OR EXISTS (SELECT FROM breaker AS b WHERE (b.handler_id, b.owner)
 ON CONFLICT (handler_id, owner) DO UPDATE SET seen_at = excluded.seen_at, reason = excluded.reason
 RETURNING handler_id`
 
-	// closeBreakers closes for all what the instance has closed, and forgets those of instances that are gone.
+	// closeBreakers closes, on all instances, the breakers that this instance has closed. It also deletes expired
+	// reports.
 	closeBreakers = `
 DELETE FROM breaker
 WHERE handler_id IN (SELECT handler_id FROM breaker WHERE owner = @owner AND handler_id <> ALL (@handlers::bigint[]))
       OR seen_at <= now() - ` + breakerSeen + `
 `
 
-	// hasten looks at a page of what waits for a handler, in the order of the index, and makes due what failed by
-	// the handler's fault. A delivery that has used up half of its retries waits on: it may be the one that opens
-	// the breaker each time.
+	// hasten scans a page of a handler's waiting deliveries in index order. It makes those due now that failed because of
+	// the handler rather than the message. It skips deliveries that have used half of their retries, because such a
+	// delivery may be what keeps opening the breaker.
 	hasten = `
 WITH waiting AS MATERIALIZED (
     SELECT * FROM delivery
@@ -92,9 +94,9 @@ func breakersOf(ctx context.Context, q interface {
 	return breakers, err
 }
 
-// ReportBreakers stores which breakers are open at an instance, all of them, and returns those that another has closed since.
-// Operators are told of each handler once: when the first instance opens its breaker, and when the first closes it. An
-// instance whose report is older than 30 s has none.
+// ReportBreakers stores the complete list of an instance's open breakers, and returns the handlers whose breakers
+// another instance has closed since. Operators get one notice when the first instance opens a handler's breaker, and
+// one when the first instance closes it. A report expires after 30 s.
 func (db *DB) ReportBreakers(ctx context.Context, owner string, open []inbox.OpenBreaker) (closed []int64, err error) {
 	known, err := breakersOf(ctx, db.pool)
 	if err == nil && len(known)+len(open) > 0 {
@@ -110,7 +112,7 @@ func (db *DB) ReportBreakers(ctx context.Context, owner string, open []inbox.Ope
 }
 
 func (db *DB) reportBreakers(ctx context.Context, tx pgx.Tx, owner string, open []inbox.OpenBreaker) (closed []int64, err error) {
-	// One at a time: else two that open a breaker together would both be the first.
+	// Serialize the reports. Otherwise two instances that open a breaker together would both send a notice.
 	if _, err := tx.Exec(ctx, `LOCK TABLE breaker IN SHARE ROW EXCLUSIVE MODE`); err != nil {
 		return nil, err
 	}
@@ -140,20 +142,21 @@ func (db *DB) reportBreakers(ctx context.Context, tx pgx.Tx, owner string, open 
 	for id, b := range after {
 		if _, was := before[id]; !was {
 			notices = append(notices, b.notice(inbox.NoticeBreakerOpened,
-				fmt.Sprintf("%s is failing, so it only gets an occasional trial: %s", b.handler, b.Reason)))
+				fmt.Sprintf("%s is failing, so it only gets an occasional trial attempt: %s", b.handler, b.Reason)))
 		}
 	}
 	for id, b := range before {
 		if _, is := after[id]; !is {
-			notices = append(notices, b.notice(inbox.NoticeBreakerClosed, fmt.Sprintf("%s is sent its messages again.", b.handler)))
+			notices = append(notices, b.notice(inbox.NoticeBreakerClosed,
+				fmt.Sprintf("%s is receiving its messages again.", b.handler)))
 		}
 	}
 	db.tell(ctx, tx, notices...)
 	return closed, nil
 }
 
-// AllowTrials returns at which of the handlers, whose breakers are open, the caller may make a trial: one instance in the pause
-// that is given for each.
+// AllowTrials returns the handlers with open breakers to which the caller may send a trial attempt. Only one instance
+// gets a trial within each handler's pause.
 func (db *DB) AllowTrials(ctx context.Context, pauses map[int64]time.Duration) ([]int64, error) {
 	handlers := slices.Sorted(maps.Keys(pauses))
 	rows, _ := db.pool.Query(ctx, allowTrials, pgx.StrictNamedArgs{
@@ -161,17 +164,17 @@ func (db *DB) AllowTrials(ctx context.Context, pauses map[int64]time.Duration) (
 	})
 	allowed, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil {
-		return nil, fmt.Errorf("ask for trials: %w", mapError(err))
+		return nil, fmt.Errorf("request trial attempts: %w", mapError(err))
 	}
 	return allowed, nil
 }
 
-// hastenPage is how many deliveries are looked at to find one.
+// hastenPage is the minimum number of deliveries that Hasten scans.
 const hastenPage = 100
 
-// Hasten makes up to most of a handler's deliveries due that wait since the handler failed: not those whose answer
-// has one of the statuses in messages, and not those whose time the handler has set. It looks at a page after the
-// place, and returns the one to go on from, zero after the last.
+// Hasten makes up to most of a handler's deliveries due now, if they are waiting because the handler failed. It skips
+// deliveries whose response status is in messages, and deliveries for which the handler chose the retry time. It scans
+// one page after the given place, and returns the place to continue from, or zero after the last page.
 func (db *DB) Hasten(
 	ctx context.Context, handler int64, after inbox.Place, messages []int, most int,
 ) (next inbox.Place, err error) {
@@ -180,7 +183,7 @@ func (db *DB) Hasten(
 		"page": max(most, hastenPage), "most": most,
 	}).Scan(&next.Due, &next.Message)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return next, fmt.Errorf("hasten what failed: %w", mapError(err))
+		return next, fmt.Errorf("reschedule failed deliveries: %w", mapError(err))
 	}
 	return next, nil
 }

@@ -14,7 +14,7 @@ const (
 	requestTrials = `
 UPDATE breaker SET trial_requested_at = now() WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)`
 
-	// A trial that failed at one instance answers the request for all.
+	// A trial that fails on one instance clears the request for all instances.
 	clearTrialRequests = `
 UPDATE breaker AS b SET trial_requested_at = NULL
 FROM unnest(@handlers::bigint[], @times::timestamptz[]) AS f (handler_id, requested_at)
@@ -24,14 +24,15 @@ WHERE b.handler_id = f.handler_id AND b.trial_requested_at = f.requested_at`
 SELECT handler_id, trial_requested_at FROM breaker WHERE owner = @owner AND trial_requested_at IS NOT NULL`
 )
 
-// requestTrials makes the open breakers of the handlers, nil for all, try now instead of after their pause. It follows
-// an operator's retry or replay, which is committed by then, so a failure only leaves the trial to its usual time.
+// requestTrials makes the handlers' open breakers send a trial now instead of after their pause. nil means all
+// handlers. It runs after an operator's retry or replay is committed, so a failure only leaves the trial at its normal
+// time.
 func (db *DB) requestTrials(ctx context.Context, handlers []int64) {
 	_, _ = db.pool.Exec(ctx, requestTrials, planned, pgx.StrictNamedArgs{"handlers": handlers})
 }
 
-// TrialRequests returns when operators requested a trial of the instance's open breakers, by handler. It first
-// removes the requests whose trial has failed.
+// TrialRequests returns, by handler, when an operator requested a trial of one of the instance's open breakers. It
+// first clears the requests whose trial has failed.
 func (db *DB) TrialRequests(
 	ctx context.Context, owner string, failed map[int64]time.Time,
 ) (map[int64]time.Time, error) {

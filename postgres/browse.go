@@ -14,26 +14,26 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Lists walk messages from the newest number down, jobs from the oldest up, in bounded steps: a step takes the next
-// candidates that an index serves and drops those that the other filters don't want. What one page may look at is
-// bounded as well, so a filter that matches next to nothing gives short pages instead of a scan of everything.
+// Lists scan messages from the highest id down, and jobs from the lowest id up. A scan proceeds in steps. Each step
+// reads the next candidates from an index, and drops those that don't match the other filters. The work for one page
+// is limited too, so a filter that rarely matches yields short pages instead of a full scan.
 const (
-	messageStep = 500   // messages of a step
-	liveStep    = 5_000 // rows of a step through delivery: narrow ones, in the order of its primary key
-	maxWalked   = 5_000 // messages that one page may look into; ten rows of delivery count as one
+	messageStep = 500   // messages per step
+	liveStep    = 5_000 // rows per step in the table delivery, whose rows are narrow
+	maxWalked   = 5_000 // messages scanned per page; ten rows of delivery count as one
 
-	// Once a page has taken so long, it begins no further step: a busy database gives shorter pages, not later ones.
+	// A page starts no new step after this time, so a busy database returns shorter pages rather than slower ones.
 	walkTime = 100 * time.Millisecond
 )
 
-// clockSkew is how far the order of numbers and the order of times may differ. A message's time is that of
-// the start of its transaction, which may have waited for a lock before it drew a number.
+// clockSkew is the maximum disagreement between the order of ids and the order of times. A message's time is the start
+// of its transaction, which may wait for a lock before it gets an id.
 const clockSkew = time.Minute
 
-// ledgerSlack is what finished_at may lie before received_at: after a failover the clock is another one.
+// ledgerSlack is how much earlier than received_at a finished_at may be. After a failover, the clock may differ.
 const ledgerSlack = time.Hour
 
-// ListMessages returns a page of messages that continues after the position, in the order that the filter says.
+// ListMessages returns the page of messages that follows the cursor after, in the order that the filter specifies.
 func (db *DB) ListMessages(
 	ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int,
 ) (inbox.Page[*inbox.MessageState], error) {
@@ -56,7 +56,7 @@ func (db *DB) ListMessages(
 	return page, nil
 }
 
-// restAfter returns the numbers, from first on and below before, that a list of messages has after the position.
+// rangeAfter returns the range of message ids, first <= id < before, that remains after the cursor.
 func restAfter(f inbox.Filter, after inbox.DeliveryID) (first, before int64) {
 	switch {
 	case after.Message == 0:
@@ -67,8 +67,7 @@ func restAfter(f inbox.Filter, after inbox.DeliveryID) (first, before int64) {
 	return 0, after.Message
 }
 
-// ListDeliveries returns a page of deliveries, those of the newest message first, that continues after the
-// position.
+// ListDeliveries returns the page of deliveries that follows the cursor after, newest message first.
 func (db *DB) ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int) (inbox.Page[inbox.DeliveryState], error) {
 	var page inbox.Page[inbox.DeliveryState]
 	before := after.Message
@@ -76,7 +75,7 @@ func (db *DB) ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.De
 	case before == 0:
 		before = math.MaxInt64
 	case after.Handler != 0:
-		before++ // other deliveries of this message are left
+		before++ // this message has more deliveries to list
 	}
 	next, err := db.walk(ctx, f, 0, before, limit+1, func(m *inbox.MessageState) bool {
 		for _, d := range m.Deliveries {
@@ -98,20 +97,20 @@ func (db *DB) ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.De
 	return page, nil
 }
 
-// way is how a walk comes to its messages.
+// scanPath is the index or table through which a scan finds its messages.
 type way int
 
 const (
-	byNumber  way = iota // through the messages themselves
-	byJob                // through what a job has moved or skipped
-	byFailure            // through failed attempts
-	byStatus             // through unfinished deliveries, or through the outcomes of messages that reached no handler
-	byType               // through the types of many messages, to those that are wanted
-	bySource             // through the latest messages of each source within reach
+	byNumber  way = iota // the messages themselves, by id
+	byJob                // the deliveries that a job has changed or skipped
+	byFailure            // failed attempts
+	byStatus             // unfinished deliveries, or the outcomes of messages that reached no handler
+	byType               // only the type column of many messages
+	bySource             // the newest messages of each source that the caller may see
 )
 
-// wayTo chooses the way. Failures are few, unfinished deliveries and messages UNROUTED or DUPLICATE too, so they lead
-// to the messages, unless a key leads there directly.
+// chooseScanPath picks the most selective path. Failed attempts, unfinished deliveries, and UNROUTED or DUPLICATE
+// messages are rare, so scanning them is fast. A filter by key is faster still.
 func wayTo(f inbox.Filter, keyed bool) way {
 	switch {
 	case keyed:
@@ -130,7 +129,7 @@ func wayTo(f inbox.Filter, keyed bool) way {
 	return byNumber
 }
 
-// leadsByStatus reports whether one index leads to all messages with the filter's statuses.
+// hasStatusIndex reports whether a single index contains all messages with the filter's statuses.
 func leadsByStatus(f inbox.Filter) bool {
 	unfinished := func(s inbox.Status) bool { return s != "" && !s.Finished() }
 	if len(f.Also) == 0 && (f.Status == inbox.Unrouted || f.Status == inbox.Duplicate) {
@@ -139,9 +138,9 @@ func leadsByStatus(f inbox.Filter) bool {
 	return unfinished(f.Status) && !slices.ContainsFunc(f.Also, func(s inbox.Status) bool { return !unfinished(s) })
 }
 
-// walk calls take with each candidate of the filter, with its deliveries, from the number first on and below before,
-// until take has enough. It returns the number that it has come to, or 0 if nothing is left. The filter's message type,
-// source and times are applied; its status and handler are for take, which sees all deliveries.
+// walk calls take for each candidate message with first <= id < before, including its deliveries, until take returns
+// true. It returns the id at which it stopped, or 0 if nothing is left. walk applies the filter's message type, source
+// and times. take must apply the status and the handler.
 func (db *DB) walk(
 	ctx context.Context, f inbox.Filter, first, before int64, want int, take func(*inbox.MessageState) bool,
 ) (next int64, err error) {
@@ -166,9 +165,9 @@ func (db *DB) walk(
 	return next, err
 }
 
-// steps calls each with the next candidates of the filter, of which its message type, source and times are applied,
-// until each has enough or nothing is left. rest is the number that the step has come to, 0 if nothing is left, and
-// looked how much of maxWalked it took. want is how many candidates are wanted if every one of them counts.
+// steps calls each with successive batches of candidates, until each returns false or nothing is left. The filter's
+// message type, source and times are already applied. rest is the id at which the step stopped, or 0 if nothing is
+// left. looked is the step's cost, counted against maxWalked. want is the step size to use if every candidate matches.
 func (db *DB) steps(
 	ctx context.Context, f inbox.Filter, first, before int64, want int,
 	each func(messages []*inbox.MessageState, rest int64, looked int) (more bool, err error),
@@ -205,8 +204,8 @@ func (db *DB) steps(
 	}
 }
 
-// complete adds to messages the deliveries that the filter's reach lets be seen. It drops those that the filter's job
-// hasn't chosen, and those that haven't failed as the filter says.
+// complete adds the deliveries that the caller may see to the messages. It omits deliveries that don't match the
+// filter's job or its conditions on failed attempts.
 func (db *DB) complete(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
 	if err := addDeliveries(ctx, db.pool, messages); err != nil {
 		return err
@@ -225,7 +224,7 @@ func (db *DB) complete(ctx context.Context, f inbox.Filter, messages []*inbox.Me
 	return nil
 }
 
-// newWalk finds where the filter's messages are among the numbers. There are none if some is false.
+// newWalk narrows the range of ids to scan for the filter. If some is false, no message can match.
 func (db *DB) newWalk(ctx context.Context, f inbox.Filter, first, before int64) (w walkArgs, some bool, err error) {
 	w = walkArgs{
 		first: first, before: before, up: f.OldestFirst,
@@ -267,24 +266,24 @@ func (db *DB) newWalk(ctx context.Context, f inbox.Filter, first, before int64) 
 }
 
 type walkArgs struct {
-	before, first   int64 // numbers: below before, from first on
-	up              bool  // the smallest first
+	before, first   int64 // the range of ids: first <= id < before
+	up              bool  // scan in ascending order
 	source, handler int64
 	status          inbox.Status
 	also            []inbox.Status
-	messageType     string // a glob, which only the way byType heeds
+	messageType     string // a glob; used only by the path byType
 	bizKey          string
 	orderingKey     string
-	ids             []int64   // nil: any
-	from, to        time.Time // received at from or later, before to; zero: open
-	step            int       // the most candidates
+	ids             []int64   // nil matches any id
+	from, to        time.Time // the time of receipt: from is inclusive, to is exclusive, zero is unbounded
+	step            int       // the maximum number of candidates per step
 	within          *inbox.Reach
 
-	lastClass  inbox.Class // of unfinished deliveries that have failed; see inbox.Filter
+	lastClass  inbox.Class // see inbox.Filter.LastClass
 	lastStatus int
 }
 
-// ordered turns a statement round that has the newest first, if the oldest come first.
+// ordered reverses the order of a newest-first statement if the scan is ascending.
 func (w *walkArgs) ordered(statement string) string {
 	if w.up {
 		return strings.ReplaceAll(statement, "id DESC", "id")
@@ -292,7 +291,7 @@ func (w *walkArgs) ordered(statement string) string {
 	return statement
 }
 
-// withReach adds what each statement asks for that heeds a reach. NULL is everything.
+// withReach adds the arguments of a statement that is limited by a Reach. NULL allows everything.
 func withReach(r *inbox.Reach, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args["sources"], args["handlers"] = []int64(nil), []int64(nil)
 	if r != nil {
@@ -301,8 +300,8 @@ func withReach(r *inbox.Reach, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	return args
 }
 
-// firstAt finds about where a time is among the numbers, by bisection: no index has the time, but numbers
-// grow with it.
+// firstAt finds the approximate message id for a time, by binary search. The time has no index, but ids increase with
+// time.
 const firstAt = `
 WITH RECURSIVE step AS (
     SELECT min(id) AS low, max(id) + 1 AS high FROM inbox_message
@@ -321,7 +320,7 @@ func (db *DB) firstAt(ctx context.Context, t time.Time) (id int64, err error) {
 	return id, err
 }
 
-// idsOf resolves a provider's id through the unique key, for one source or for each.
+// idsOf finds the messages with a provider's id through the unique key, in one source or in all.
 const idsOf = `
 SELECT k.id FROM source AS s JOIN inbox_key AS k ON k.source_id = s.id AND k.message_id = @message_id
 WHERE @source::bigint = 0 OR s.id = @source`
@@ -331,8 +330,8 @@ func (db *DB) idsOf(ctx context.Context, source int64, messageID string) ([]int6
 	return pgx.CollectRows(rows, pgx.RowTo[int64])
 }
 
-// messageColumns doesn't search long headers for the mark of a test event: they may be stored out of line, and a test
-// event has few.
+// messageColumns doesn't search long headers for the User-Agent of a test event. Long headers may be stored out of
+// line, and a test event's headers are short.
 const messageColumns = `
 SELECT id, received_at, source_id, message_id, message_type, event_time, coalesce(biz_key, ''),
        coalesce(ordering_key, ''), content_type, octet_length(body),
@@ -340,7 +339,7 @@ SELECT id, received_at, source_id, message_id, message_type, event_time, coalesc
        CASE WHEN octet_length(headers) > 2000 THEN false
             ELSE position(E'\nUser-Agent: ` + inbox.TestUserAgent + `\r'::bytea IN E'\n'::bytea || headers) > 0 END`
 
-// walkMessages takes the next messages by number. The times leave partitions out.
+// walkMessages reads the next messages by id. The time range prunes partitions.
 const walkMessages = messageColumns + `
 FROM inbox_message AS m
 WHERE id < @before AND id >= @first
@@ -377,11 +376,11 @@ func scanMessageState(row pgx.CollectableRow) (*inbox.MessageState, error) {
 	return &m, err
 }
 
-// What leads to the newest messages: one statement for each status that a delivery can have before it is finished, for
-// UNROUTED and DUPLICATE, and for some sources. All give id, received_at, whether a delivery is one that is looked for,
-// and how many rows were looked at.
+// These statements find the newest candidate messages by delivery status, by the outcomes UNROUTED and DUPLICATE, or
+// by source. Each returns id, received_at, whether the candidate matches, and the number of rows scanned for it.
 const (
-	// walkParked merges the newest of each handler: the index has them by handler. readWaiting explains the ANY.
+	// walkParked merges each handler's newest parked deliveries, because the index is ordered by handler. See readWaiting
+	// for why it uses ANY.
 	walkParked = `
 SELECT d.id, d.received_at, bool_or((@sources::bigint[] IS NULL OR d.source_id = ANY (@sources)) AND d.of_cause), 1
 FROM handler AS h
@@ -395,7 +394,7 @@ WHERE (@handler::bigint = 0 OR h.id = @handler) AND (@handlers::bigint[] IS NULL
 GROUP BY d.id, d.received_at
 ORDER BY d.id DESC LIMIT @step`
 
-	// walkProcessing reads all claims; handlers' concurrency keeps them few.
+	// walkProcessing reads all claims. The handlers' concurrency limits keep their number small.
 	walkProcessing = `
 WITH claimed AS MATERIALIZED (SELECT id, handler_id, source_id, received_at FROM delivery WHERE status = 'PROCESSING')
 SELECT DISTINCT id, received_at, true, 1 FROM claimed
@@ -403,15 +402,15 @@ WHERE id < @before AND id >= @first AND (@handler::bigint = 0 OR handler_id = @h
   AND (@handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)) AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
 ORDER BY id DESC LIMIT @step`
 
-	// walkCameToNone takes those that reached no handler when they came; each of the two results has its index. A
-	// message whose delivery is asked for is none.
+	// walkUndelivered finds the messages that reached no handler on arrival. UNROUTED and DUPLICATE each have an index. A
+	// filter by handler matches none of these messages.
 	walkCameToNone = `
 SELECT id, received_at, @sources::bigint[] IS NULL OR source_id = ANY (@sources), 1 FROM outcome
 WHERE result = @status AND id < @before AND id >= @first AND @handler::bigint = 0
 ORDER BY id DESC LIMIT @step`
 
-	// walkUnfinished goes through all unfinished deliveries: PENDING, FAILED and WAITING are indexed by when
-	// they are due, not by number.
+	// walkUnfinished scans all unfinished deliveries, because the indexes of PENDING, FAILED and WAITING are not ordered
+	// by id.
 	walkUnfinished = `
 SELECT id, received_at,
        bool_or(status = ANY (@statuses) AND (@handler::bigint = 0 OR handler_id = @handler)
@@ -424,8 +423,8 @@ FROM (SELECT id, handler_id, source_id, received_at, status, last_class, last_re
 GROUP BY id, received_at
 ORDER BY id DESC`
 
-	// walkSources merges the newest of each source, for those who may see some only: a walk by number would go through
-	// all messages of the others.
+	// walkSources merges each source's newest messages, for a caller who may see only some sources. A scan by id would
+	// also read all messages of the other sources.
 	walkSources = `
 SELECT m.id, m.received_at, true, 1
 FROM unnest(@sources::bigint[]) AS s (id)
@@ -437,12 +436,12 @@ CROSS JOIN LATERAL (
 ORDER BY m.id DESC LIMIT @step`
 )
 
-// candidate is a message that a step came upon.
+// candidate is a message that a step has found.
 type candidate struct {
 	id     int64
 	at     time.Time
 	wanted bool
-	rows   int // that were looked at
+	rows   int // the number of rows scanned for it
 }
 
 func scanCandidate(row pgx.CollectableRow) (c candidate, err error) {
@@ -450,16 +449,16 @@ func scanCandidate(row pgx.CollectableRow) (c candidate, err error) {
 	return c, err
 }
 
-// statusStatement returns what leads to messages by the status, and in w how many rows a step of it takes.
+// statusStatement returns the statement that finds messages by status. It also sets w.step for that statement.
 func statusStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 	args := withReach(w.within, pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "step": w.step, "handler": w.handler,
 	})
 	switch {
-	case len(w.also) > 0: // several statuses have one order only in the primary key
+	case len(w.also) > 0: // only the primary key orders several statuses together
 	case w.status == inbox.ManualRequired:
 		if w.lastClass != "" || w.lastStatus != 0 {
-			w.step = liveStep // of which some are wanted
+			w.step = liveStep // only some of the rows will match
 			args["step"] = w.step
 		}
 		return walkParked, causeArgs(w, args)
@@ -482,8 +481,8 @@ func sourceStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 	}
 }
 
-// step takes the next messages on the way. rest is the number to go on from, 0 if nothing is left, and looked how much
-// of maxWalked that took.
+// step reads the next messages on a scan path. rest is the id to continue from, or 0 if nothing is left. looked is the
+// step's cost, counted against maxWalked.
 func (db *DB) step(
 	ctx context.Context, via way, w walkArgs, f inbox.Filter,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
@@ -509,7 +508,7 @@ func (db *DB) step(
 	if err != nil || len(candidates) == 0 {
 		return nil, rest, looked, err
 	}
-	// Their own span of time leaves out the partitions of other days.
+	// The candidates' time range prunes the partitions of other days.
 	first, last := candidates[0].at, candidates[0].at
 	for _, c := range candidates {
 		w.ids = append(w.ids, c.id)
@@ -531,8 +530,8 @@ func (db *DB) step(
 	return messages, rest, looked, err
 }
 
-// candidates returns what a step of the statement leads to, with rest and looked as those of step. counted says that a
-// candidate stands for several rows.
+// candidates runs one step of a statement and returns its matching candidates. rest and looked are as for step.
+// counted means that one candidate can represent several rows.
 func (db *DB) candidates(
 	ctx context.Context, w walkArgs, statement string, args pgx.StrictNamedArgs, counted bool,
 ) (candidates []candidate, rest int64, looked int, err error) {
@@ -545,7 +544,7 @@ func (db *DB) candidates(
 	}
 	if looked == w.step {
 		if counted && len(candidates) > 1 {
-			// The step may have ended among the rows of its last message.
+			// The step may have read only some of its last message's rows.
 			candidates = candidates[:len(candidates)-1]
 		}
 		rest = candidates[len(candidates)-1].id
@@ -558,7 +557,7 @@ func (db *DB) candidates(
 	return candidates, rest, max(looked/10, len(candidates)), nil
 }
 
-// readDeliveries reads the unfinished deliveries of messages and the latest outcomes.
+// readDeliveries reads the messages' unfinished deliveries and their latest outcomes.
 const readDeliveries = `
 SELECT d.*, coalesce((SELECT name FROM handler AS h WHERE h.id = d.handler_id), '')
 FROM (
@@ -580,7 +579,7 @@ FROM (
 ) AS d
 ORDER BY d.id DESC, d.handler_id DESC, d.finished_at DESC NULLS FIRST`
 
-// addDeliveries fills in the deliveries of messages, the highest handler first, and each message's status.
+// addDeliveries sets each message's status and its deliveries, in descending order of handler id.
 func addDeliveries(ctx context.Context, conn execer, messages []*inbox.MessageState) error {
 	if len(messages) == 0 {
 		return nil
@@ -609,9 +608,9 @@ func addDeliveries(ctx context.Context, conn execer, messages []*inbox.MessageSt
 		m.Deliveries = append(m.Deliveries, d)
 	}
 	for _, m := range messages {
-		m.Status = inbox.Done // if its ledger is gone already
+		m.Status = inbox.Done // the default if its outcomes have already expired
 		if last := len(m.Deliveries) - 1; last >= 0 && m.Deliveries[last].DeliveryID.Handler == 0 {
-			// It reached no handler, and gives way as soon as there is one.
+			// The message reached no handler on arrival. Any later delivery overrides this status.
 			m.CameToNone = true
 			m.Status, m.DupOf = m.Deliveries[last].Status, m.Deliveries[last].DupOf
 			m.Deliveries = m.Deliveries[:last]
@@ -760,7 +759,7 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 	return detail, nil
 }
 
-// orZero returns what p points at, or the zero value for NULL.
+// orZero returns *p, or the zero value if p is nil.
 func orZero[T any](p *T) T {
 	if p == nil {
 		var zero T
@@ -769,7 +768,7 @@ func orZero[T any](p *T) T {
 	return *p
 }
 
-// orInfinity is an open end of a range where the time is zero.
+// orInfinity converts t to a timestamp. A zero t becomes the given infinity, which leaves that end of a range open.
 func orInfinity(t time.Time, open pgtype.InfinityModifier) pgtype.Timestamptz {
 	if t.IsZero() {
 		return pgtype.Timestamptz{InfinityModifier: open, Valid: true}

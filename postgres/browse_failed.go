@@ -11,12 +11,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// failedOnly reports whether the filter wants deliveries of which an attempt has failed.
+// failedOnly reports whether the filter matches only deliveries that have a failed attempt.
 func failedOnly(f inbox.Filter) bool {
 	return f.ErrorClass != "" || f.ResponseStatus >= inbox.LeastFailed
 }
 
-// failedMatch are the arguments of the condition on a failed attempt that both statements below have.
+// failedMatch adds the arguments for the condition on failed attempts in walkFailed and readFailed.
 func failedMatch(f inbox.Filter, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args["class"], args["response_status"] = string(f.ErrorClass), 0
 	if f.ResponseStatus >= inbox.LeastFailed {
@@ -25,8 +25,8 @@ func failedMatch(f inbox.Filter, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	return args
 }
 
-// walkFailed goes through the failed attempts by number of the message. Attempts before @since are of
-// messages before the filter's time.
+// walkFailed scans the failed attempts by message id. Attempts before @since belong to messages that are older than
+// the filter's time range.
 const walkFailed = `
 SELECT id, max(finished_at),
        bool_or((@class::text = '' OR class = @class) AND (@response_status::int = 0 OR response_status = @response_status)
@@ -40,7 +40,7 @@ FROM (SELECT id, handler_id, source_id, finished_at, class, response_status FROM
 GROUP BY id
 ORDER BY id DESC`
 
-// stepFailed takes the next messages of which an attempt failed as the filter says. It returns what step does.
+// stepFailed is like step, for messages with a failed attempt that matches the filter.
 func (db *DB) stepFailed(
 	ctx context.Context, w walkArgs, f inbox.Filter,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
@@ -54,7 +54,8 @@ func (db *DB) stepFailed(
 	})))
 }
 
-// stepLater takes the next messages that a statement leads to by what happened to them later, at times that it gives.
+// stepByLaterEvent is like step, for a statement that returns the time of a later event instead of the time of
+// receipt.
 func (db *DB) stepLater(
 	ctx context.Context, w walkArgs, statement string, args pgx.StrictNamedArgs,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
@@ -69,7 +70,7 @@ func (db *DB) stepLater(
 			last = c.at
 		}
 	}
-	// Nothing happens to a message before it comes: this leaves out the partitions of later days.
+	// A message is received before any of its events, so this prunes the partitions of later days.
 	if last = last.Add(ledgerSlack); w.to.IsZero() || w.to.After(last) {
 		w.to = last
 	}
@@ -83,7 +84,7 @@ SELECT DISTINCT id, handler_id FROM attempt
 WHERE id = ANY (@ids) AND finished_at >= @since
   AND (@class::text = '' OR class = @class) AND (@response_status::int = 0 OR response_status = @response_status)`
 
-// keepFailed drops the deliveries of which no attempt failed as the filter says.
+// keepFailed removes the deliveries that have no failed attempt that matches the filter.
 func (db *DB) keepFailed(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
 	if len(messages) == 0 {
 		return nil

@@ -9,7 +9,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// What a job has moved or skipped, by number of the message, and which deliveries of some messages that is.
+// walkChosen scans the deliveries that a job has changed or skipped, by message id. readChosen reads them for given
+// messages.
 const (
 	walkChosen = `
 SELECT id, max(at),
@@ -31,8 +32,7 @@ UNION ALL
 SELECT id, handler_id FROM job_skipped WHERE job_id = @job AND @skipped AND id = ANY (@ids)`
 )
 
-// stepChosen takes the next messages of which the filter's job has moved or skipped deliveries. It returns what step
-// does.
+// stepChosen is like step, for messages with deliveries that the filter's job has changed or skipped.
 func (db *DB) stepChosen(
 	ctx context.Context, w walkArgs, f inbox.Filter,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
@@ -43,7 +43,7 @@ func (db *DB) stepChosen(
 	return db.stepLater(ctx, w, walkChosen, args)
 }
 
-// keepChosen drops the deliveries that the filter's job has not moved or, as it says, not skipped.
+// keepChosen removes the deliveries that the filter's job has not changed or, with f.Skipped, has not skipped.
 func (db *DB) keepChosen(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
 	ids := column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
 	args := pgx.StrictNamedArgs{"job": f.Job, "skipped": f.Skipped, "ids": ids}

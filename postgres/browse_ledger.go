@@ -11,18 +11,18 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Pages of a ledger walk from the latest row back, in steps. A statement returns the rows of a step that the
-// filter wants and, wanted or not, the last row of a full step, where the next one begins.
+// Lists of attempts and outcomes scan backwards from the newest row, in steps. A statement returns the step's matching
+// rows. If the step is full, it also returns the last row, matching or not, because the next step starts there.
 const (
-	ledgerStep   = 5_000  // rows of a step, if the filter may drop some
-	ledgerWalked = 20_000 // rows that one page may look at
+	ledgerStep   = 5_000  // rows per step, if the filter may drop some
+	ledgerWalked = 20_000 // the maximum number of rows scanned per page
 )
 
-// entry is a row of a step.
+// entry is a row that a step returns.
 type entry[T any] struct {
 	item   T
 	at     inbox.LedgerPosition
-	number int // within the step, from 1
+	number int // the position within the step, starting at 1
 	wanted bool
 }
 
@@ -32,7 +32,7 @@ func walkLedger[T any](ctx context.Context, db *DB, statement string, f inbox.Le
 ) (page inbox.LedgerPage[T], err error) {
 	step := ledgerStep
 	if f.SourceID == 0 && f.HandlerID == 0 && f.Class == "" && f.Result == "" && f.ResponseStatus == 0 && f.Within == nil {
-		step = limit + 1 // every row counts
+		step = limit + 1 // every row matches
 	}
 	for walked := 0; walked < ledgerWalked; walked += step {
 		rows, _ := db.pool.Query(ctx, statement, planned, ledgerArgs(f, after, step))
@@ -61,7 +61,7 @@ func walkLedger[T any](ctx context.Context, db *DB, statement string, f inbox.Le
 
 func ledgerArgs(f inbox.LedgerFilter, after inbox.LedgerPosition, step int) pgx.StrictNamedArgs {
 	if after.FinishedAt.IsZero() {
-		// PostgreSQL may begin its scan at the position, not at @to, and walk through all that came between.
+		// Otherwise PostgreSQL may start its scan at the cursor instead of at @to, and read all rows in between.
 		after.FinishedAt = f.To
 	}
 	return withReach(f.Within, pgx.StrictNamedArgs{
@@ -92,7 +92,7 @@ FROM (
 WHERE l.wanted OR l.n = @step
 ORDER BY l.n`
 
-// ListAttempts returns a page of failed attempts, the latest first.
+// ListAttempts returns a page of failed attempts, newest first.
 func (db *DB) ListAttempts(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.AttemptEntry], error) {
 	page, err := walkLedger(ctx, db, listAttempts, f, after, limit, scanAttemptEntry)
 	if err != nil {
@@ -135,7 +135,7 @@ FROM (
 WHERE l.wanted OR l.n = @step
 ORDER BY l.n`
 
-// ListOutcomes returns a page of outcomes, the latest first.
+// ListOutcomes returns a page of outcomes, newest first.
 func (db *DB) ListOutcomes(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.OutcomeEntry], error) {
 	page, err := walkLedger(ctx, db, listOutcomes, f, after, limit, scanOutcomeEntry)
 	if err != nil {

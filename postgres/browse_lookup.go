@@ -11,7 +11,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// lookUp takes the newest messages that have a key in any of three ways; each has its index.
+// lookUp finds the newest messages whose business key, ordering key or message id equals @key. Each has an index.
 const lookUp = `
 SELECT DISTINCT id
 FROM ((SELECT id FROM inbox_message WHERE biz_key = @key AND id < @before ORDER BY id DESC LIMIT @step)
@@ -22,11 +22,11 @@ FROM ((SELECT id FROM inbox_message WHERE biz_key = @key AND id < @before ORDER 
        WHERE k.id < @before)) AS found
 ORDER BY id DESC LIMIT @step`
 
-// lookUpLooks is how often a page may look for more where a reach leaves messages out.
+// lookUpQueries is the maximum number of queries per page when a Reach excludes some of the results.
 const lookUpLooks = 10
 
-// LookUp returns a page of the messages of any source within reach whose business key, ordering key or message id is
-// key, with their deliveries, the newest first.
+// LookUp returns a page of the messages whose business key, ordering key or message id equals key, newest first, with
+// their deliveries. It searches all sources that within allows.
 func (db *DB) LookUp(ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int) (page inbox.Page[*inbox.MessageState], err error) {
 	page.Next = after
 	for range lookUpLooks {
@@ -47,7 +47,7 @@ func (db *DB) LookUp(ctx context.Context, within *inbox.Reach, key string, after
 	return page, nil
 }
 
-// lookUp takes the next messages below a number, and returns the number to continue below, 0 at the end.
+// lookUp reads the next messages with ids below before. It returns the id to continue below, or 0 at the end.
 func (db *DB) lookUp(ctx context.Context, key string, before int64, limit int) (messages []*inbox.MessageState, next int64, err error) {
 	if before == 0 {
 		before = math.MaxInt64
@@ -60,7 +60,7 @@ func (db *DB) lookUp(ctx context.Context, key string, before int64, limit int) (
 		next = ids[limit-1]
 	}
 	if err == nil && len(ids) > 0 {
-		// A key outlives its message, so there may be fewer.
+		// A key is kept longer than its message, so there may be fewer messages than ids.
 		w := walkArgs{before: ids[0] + 1, first: slices.Min(ids), ids: ids, step: len(ids)}
 		if messages, _, _, err = stepMessages(ctx, db.pool, w); err == nil {
 			err = addDeliveries(ctx, db.pool, messages)

@@ -12,20 +12,20 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// What one page of a search may look into. Payloads have no index, so each is read; the connection is given back before
-// anything is looked for in them.
+// The limits for one page of a search. Payloads have no index, so each must be read. The connection is released before
+// the payloads are searched.
 const (
-	searchStep     = 1_000    // messages of a step
-	searchPiece    = 4 << 20  // bytes of bodies that are in memory at once, unless one body alone has more
-	searchMessages = 50_000   // messages of a page
-	searchBytes    = 64 << 20 // bytes of bodies of a page
+	searchStep     = 1_000    // messages per step
+	searchPiece    = 4 << 20  // bytes of bodies in memory at a time, unless a single body is larger
+	searchMessages = 50_000   // messages per page
+	searchBytes    = 64 << 20 // bytes of bodies per page
 
-	// Once a page has taken so long, it looks into no further message.
+	// A page searches no further message after this time.
 	searchTime = time.Second
 )
 
-// readPayloads looks each message up; readPayloadsNear reads one part of the index, and of that what is wanted, which
-// takes a seventh of the time where most of it is.
+// readPayloads looks up each message by id. readPayloadsNear scans a range of the index instead, which takes a seventh
+// of the time if most ids in the range are wanted.
 const (
 	readPayloads = `
 SELECT id, headers, body FROM inbox_message
@@ -36,14 +36,14 @@ SELECT id, headers, body FROM inbox_message
 WHERE id >= @first AND id <= @last AND id + 0 = ANY (@ids) AND received_at >= @from AND received_at <= @to`
 )
 
-// timeAt tells when the message with a number was received, or if it is gone, the next one that the search comes to.
+// timeAt returns when a message was received. If the message is gone, it uses the next message in the search's order.
 const (
 	timeAt        = `SELECT received_at FROM inbox_message WHERE id <= @id ORDER BY id DESC LIMIT 1`
 	timeAtUpwards = `SELECT received_at FROM inbox_message WHERE id >= @id ORDER BY id LIMIT 1`
 )
 
-// SearchMessages returns a page of the messages that ListMessages would list and for which find is true. Those that
-// find sees have their headers and bodies.
+// SearchMessages returns a page of the messages that ListMessages would list and for which find returns true. The
+// messages passed to find include their headers and bodies.
 func (db *DB) SearchMessages(
 	ctx context.Context, f inbox.Filter, find func(context.Context, *inbox.Message) (bool, error),
 	after inbox.DeliveryID, limit int,
@@ -66,7 +66,7 @@ func (db *DB) SearchMessages(
 			statement = timeAtUpwards
 		}
 		err = db.pool.QueryRow(ctx, statement, planned, pgx.StrictNamedArgs{"id": s.next}).Scan(&s.Until)
-		if errors.Is(err, pgx.ErrNoRows) { // all that was left is gone
+		if errors.Is(err, pgx.ErrNoRows) { // all remaining messages were deleted
 			s.next, err = 0, nil
 		}
 	}
@@ -77,7 +77,7 @@ func (db *DB) SearchMessages(
 	return page, s.Searched, nil
 }
 
-// search is a page that is being looked for.
+// search is the state of one page of a search.
 type search struct {
 	db      *DB
 	filter  inbox.Filter
@@ -86,9 +86,9 @@ type search struct {
 	started time.Time
 
 	found []*inbox.MessageState
-	next  int64 // where the search has come to; 0 at the end
+	next  int64 // the cursor; 0 at the end
 	bytes int
-	cut   bool // it has taken too long
+	cut   bool // the page has reached searchTime
 	inbox.Searched
 }
 
@@ -116,14 +116,14 @@ func (s *search) goesOn() bool {
 	return s.Messages < searchMessages && s.bytes < searchBytes && time.Since(s.started) < searchTime
 }
 
-// lookInto looks for messages that are wanted in a piece. There is no more if the page is full or has taken too long.
+// searchBatch searches a batch of messages. It returns false if the page is full or out of time.
 func (s *search) lookInto(ctx context.Context, piece []*inbox.MessageState) (more bool, err error) {
 	if err := s.db.addPayloads(ctx, piece); err != nil {
 		return false, err
 	}
 	looked := s.Messages
 	var found []*inbox.MessageState
-	place := make(map[int64]int) // of those that are found among all that the page has looked into
+	place := make(map[int64]int) // each match's position among the messages that the page has searched
 	for i, m := range piece {
 		if err := ctx.Err(); err != nil {
 			return false, err
@@ -157,7 +157,7 @@ func (s *search) lookInto(ctx context.Context, piece []*inbox.MessageState) (mor
 	return !s.cut, nil
 }
 
-// addPayloads adds headers and bodies to messages. One that is gone by now has none.
+// addPayloads reads the headers and bodies of messages. A message that was deleted in the meantime gets none.
 func (db *DB) addPayloads(ctx context.Context, messages []*inbox.MessageState) error {
 	var ids idSpan
 	byID := make(map[int64]*inbox.MessageState, len(messages))

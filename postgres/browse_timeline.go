@@ -7,16 +7,16 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// timelineEntries is how much of each ledger a timeline shows: the latest.
+// timelineEntries is the maximum number of attempts, outcomes and audit entries in a timeline. The newest are shown.
 const timelineEntries = 1000
 
-// Timeline tells what happened to a message, or fails with ErrNotFound.
+// Timeline returns the history of a message, or ErrNotFound.
 func (db *DB) Timeline(ctx context.Context, id int64) (*inbox.Timeline, error) {
 	m, err := db.Message(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	// The time leaves out the partitions of days before the message.
+	// The time prunes the partitions of days before the message.
 	f := inbox.LedgerFilter{Message: id, From: m.ReceivedAt.Add(-ledgerSlack)}
 	attempts, err := db.ListAttempts(ctx, f, inbox.LedgerPosition{}, timelineEntries)
 	if err != nil {

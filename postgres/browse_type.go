@@ -7,15 +7,15 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// Types have no index, as it would cost each message that comes in. So a walk for one looks at the narrow part of
-// many rows in a step, and reads what fits. The first step is small: a frequent type is found at once.
+// Message types have no index, because it would slow down every insert. So a scan by type reads only a few columns of
+// many rows, and then fetches the matches. The first step is small, because a frequent type is found quickly.
 const (
 	typeStep    = 20_000
-	typeStepsBy = 8 // each step is so many times the last one
+	typeStepsBy = 8 // the factor by which each step grows
 )
 
-// walkTypes goes through all messages, and walkTypesOf through those of some sources. A row that isn't wanted only
-// tells how far the step has come.
+// walkTypes scans all messages, and walkTypesOf those of some sources. A non-matching row is returned only to mark the
+// end of the step.
 const (
 	typesHead = `
 SELECT id, received_at, wanted, (n - lag(n, 1, 0) OVER (ORDER BY n))::int
@@ -53,9 +53,9 @@ func typeStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 	return walkTypes, args
 }
 
-// likeGlob returns a pattern for LIKE that has at least what inbox.Match finds with the glob.
+// likeGlob returns a LIKE pattern that matches at least everything that inbox.Match matches with the glob.
 func likeGlob(glob string) string {
-	before, _, open := strings.Cut(glob, "[") // a class, or the bracket itself
+	before, _, open := strings.Cut(glob, "[") // a character class or a literal bracket
 	escaped, _, more := strings.Cut(before, `\`)
 	pattern := strings.NewReplacer("%", `\%`, "_", `\_`, "*", "%", "?", "_").Replace(escaped)
 	if open || more {

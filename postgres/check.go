@@ -7,16 +7,16 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// CheckCount is how many rows of a kind there are.
+// CheckCount is the number of rows of one kind.
 type CheckCount struct {
 	Name string
 	Rows int64
 }
 
-// CheckViolation is an invariant that does not hold.
+// CheckViolation is an invariant that some rows violate.
 type CheckViolation struct {
 	Invariant string   // its letter and text, as in docs/design/states.md
-	Rows      int64    // how many rows break it
+	Rows      int64    // the number of violating rows
 	Examples  []string // up to five of their public ids
 }
 
@@ -31,19 +31,19 @@ UNION ALL SELECT 'attempts stale', count(*) FROM attempt WHERE stale
 UNION ALL SELECT 'deliveries due for over a minute', count(*) FROM delivery
           WHERE status IN ('PENDING', 'FAILED') AND next_retry_time < now() - interval '1 minute'`
 
-// invariants are those of docs/design/states.md that rows can show. Each statement returns the public ids of what
-// breaks it.
+// invariants lists the invariants of docs/design/states.md that can be checked in the data. Each statement returns the
+// public ids of the violations.
 var invariants = []struct{ text, statement string }{
 	{"(a) a message has a delivery or an outcome", `
 SELECT m.id::text FROM inbox_message AS m
 WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id)
   AND NOT EXISTS (SELECT FROM outcome AS o WHERE o.id = m.id)`},
-	{"(a) a delivery is live or ended, not both", `
+	{"(a) a delivery is either unfinished or finished, not both", `
 SELECT d.id || '.' || d.handler_id FROM delivery AS d
 JOIN outcome AS o ON (o.id, o.handler_id) = (d.id, d.handler_id) AND o.replay_no >= d.replay_no`},
-	{"(a) a delivery ends once", `
+	{"(a) a delivery finishes only once per run", `
 SELECT id || '.' || coalesce(handler_id, 0) FROM outcome GROUP BY id, handler_id, replay_no HAVING count(*) > 1`},
-	{"(b) PROCESSING if and only if claimed", `
+	{"(b) a delivery is PROCESSING if and only if it is claimed", `
 SELECT id || '.' || handler_id FROM delivery
 WHERE (status = 'PROCESSING') <> (claim_token IS NOT NULL) OR (status = 'PROCESSING') <> (claimed_at IS NOT NULL)
    OR (status = 'PROCESSING') <> (lease_until IS NOT NULL)`},
@@ -58,7 +58,7 @@ UNION
 SELECT o.id || '.' || o.handler_id FROM outcome AS o
 JOIN outcome AS n ON (n.id, n.handler_id) = (o.id, o.handler_id)
                  AND n.replay_no > o.replay_no AND n.claim_seq < o.claim_seq`},
-	{"(d) a claim ends once: it fails or succeeds", `
+	{"(d) a claim has only one result: failure or success", `
 SELECT o.id || '.' || o.handler_id FROM outcome AS o
 JOIN attempt AS a ON (a.id, a.handler_id) = (o.id, o.handler_id) AND NOT a.stale AND a.claim_token = o.claim_token
 UNION
@@ -66,62 +66,62 @@ SELECT id || '.' || handler_id FROM attempt WHERE NOT stale
 GROUP BY id, handler_id, claim_token HAVING count(*) > 1`},
 	{"(e) retries stay within their limit", `
 SELECT id || '.' || handler_id FROM delivery WHERE retry_count > max_retry_count`},
-	{"(e) a retry has its attempt", `
+	{"(e) each retry has a recorded failed attempt", `
 SELECT d.id || '.' || d.handler_id FROM delivery AS d
 WHERE d.retry_count > (SELECT count(*) FROM attempt AS a
                        WHERE (a.id, a.handler_id) = (d.id, d.handler_id) AND NOT a.stale)`},
-	{"(f) a lane has at most one delivery under way", `
+	{"(f) a lane has at most one active delivery", `
 SELECT min(id) || '.' || handler_id FROM delivery
 WHERE ordering_key IS NOT NULL AND status IN ('PENDING', 'FAILED', 'PROCESSING')
 GROUP BY handler_id, source_id, ordering_key HAVING count(*) > 1`},
-	{"(f) what waits in a lane has something to wait for", `
+	{"(f) a WAITING delivery is behind another delivery in its lane", `
 SELECT min(w.id) || '.' || w.handler_id FROM delivery AS w JOIN handler AS h ON h.id = w.handler_id AND h.deleted_at IS NULL
 WHERE w.status = 'WAITING' AND NOT EXISTS (
     SELECT FROM lane AS l JOIN delivery AS d ON (d.id, d.handler_id) = (l.head, l.handler_id) AND d.status <> 'WAITING'
     WHERE (l.handler_id, l.source_id, l.ordering_key) = (w.handler_id, w.source_id, w.ordering_key) AND l.next <= w.id)
 GROUP BY w.handler_id, w.source_id, w.ordering_key`},
-	{"(g) a key has its message", `
+	{"(g) each deduplication key has its message", `
 SELECT k.id::text FROM inbox_key AS k
 WHERE NOT EXISTS (SELECT FROM inbox_message AS m WHERE m.id = k.id)
   AND to_regclass('inbox_message' || to_char(k.received_at AT TIME ZONE 'UTC', '_YYYYMMDD')) IS NOT NULL
   AND NOT EXISTS (SELECT FROM partition_expiry AS e WHERE e.source_id = k.source_id
                   AND e.partition = 'inbox_message' || to_char(k.received_at AT TIME ZONE 'UTC', '_YYYYMMDD'))`},
-	{"(g) a message has the key that names it", `
+	{"(g) each message has its deduplication key", `
 SELECT m.id::text FROM inbox_message AS m
 WHERE NOT EXISTS (SELECT FROM inbox_key AS k WHERE (k.source_id, k.message_id) = (m.source_id, m.message_id) AND k.id = m.id)`},
-	{"(h) unfinished work has its message and its key", `
+	{"(h) an unfinished delivery has its message and its deduplication key", `
 SELECT d.id || '.' || d.handler_id FROM delivery AS d
 WHERE NOT EXISTS (SELECT FROM inbox_message AS m JOIN inbox_key AS k USING (source_id, message_id)
                   WHERE m.id = d.id AND m.received_at = d.received_at)`},
-	{"(i) a job counts what it moved", `
+	{"(i) a job's count equals the number of deliveries that it changed", `
 SELECT 'job ' || j.id FROM job AS j
 LEFT JOIN (SELECT job_id, count(*) AS moved FROM job_delivery GROUP BY job_id) AS d ON d.job_id = j.id
 WHERE j.moved <> coalesce(d.moved, 0)`},
-	{"(j) a business key is its message's", `
+	{"(j) a stored business key matches its message", `
 SELECT k.id::text FROM inbox_biz_key AS k JOIN inbox_message AS m USING (id)
 WHERE (k.scope, k.message_type, k.biz_key) IS DISTINCT FROM (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key)`},
-	{"(j) a business key goes with its message's key", `
+	{"(j) a business key exists only while its message's deduplication key does", `
 SELECT b.id::text FROM inbox_biz_key AS b WHERE NOT EXISTS (SELECT FROM inbox_key AS k WHERE k.id = b.id)`},
-	{"(j) of the messages of a business key, one reaches handlers, the others are duplicates", `
+	{"(j) only one message per business key reaches handlers; the rest are duplicates", `
 SELECT m.id::text FROM inbox_message AS m
 WHERE m.biz_key IS NOT NULL AND m.received_at >= (SELECT min(received_at) FROM inbox_biz_key)
   AND (EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id)
        OR EXISTS (SELECT FROM outcome AS o WHERE o.id = m.id AND o.result = 'DONE'))
   AND NOT EXISTS (SELECT FROM outcome AS o WHERE o.id = m.id AND o.result = 'DUPLICATE')
   AND NOT EXISTS (SELECT FROM inbox_biz_key AS k WHERE k.id = m.id)`},
-	{"(j) a business key is given up when all is discarded", `
+	{"(j) a business key is released when all deliveries of its message are discarded", `
 SELECT k.id::text FROM inbox_biz_key AS k JOIN inbox_message AS m USING (id)
 WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = k.id)
   AND NOT EXISTS (SELECT FROM outcome AS o WHERE o.id = k.id AND o.result = 'DONE')`},
-	{"(j) a duplicate is of another message with its business key", `
+	{"(j) a duplicate refers to another message with the same business key", `
 SELECT o.id::text FROM outcome AS o JOIN inbox_message AS m USING (id) JOIN inbox_message AS w ON w.id = o.dup_of
 WHERE o.result = 'DUPLICATE'
   AND (m.id = w.id OR (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key)
                       IS DISTINCT FROM (coalesce(w.biz_scope, w.source_id::text), w.message_type, w.biz_key))`},
 }
 
-// Check reads the whole database as of one moment, and returns what there is and which invariants are
-// broken. It is an audit and takes its time; it locks nothing.
+// Check reads the whole database in one snapshot, and returns the row counts and the violated invariants. It can take
+// a long time, but it blocks no writer.
 func (db *DB) Check(ctx context.Context) ([]CheckCount, []CheckViolation, error) {
 	var (
 		counts     []CheckCount

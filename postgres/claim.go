@@ -12,10 +12,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// claimReady claims the oldest ready deliveries of each handler that has free slots, from its lower bound
-// on. The bound is what keeps it fast: without one it would start at the head of the index, among the dead
-// entries of everything that was delivered before. SKIP LOCKED lets processors claim side by side, and LIMIT
-// inside LATERAL locks exactly the rows that it returns. The row of now() comes even if nothing is ready.
+// claimReady claims the oldest ready deliveries of each handler that has free slots, starting at the handler's lower
+// bound. Without the bound, the scan would start among the dead index entries of all earlier deliveries. SKIP LOCKED
+// lets processors claim concurrently. LIMIT inside LATERAL locks exactly the rows that are returned. The statement
+// returns a row with now() even if nothing is ready.
 const claimReady = `
 WITH ready AS (
     SELECT d.id, d.handler_id, h.lease
@@ -41,23 +41,27 @@ SELECT now(), id, handler_id, source_id, received_at, next_retry_time, retry_cou
 FROM (SELECT) AS one LEFT JOIN claimed ON true
 ORDER BY next_retry_time, id`
 
-// claimSettings go before a claim, in its transaction. The plan is kept, as keepPlans has it. A bitmap would fetch and sort the whole
-// backlog for each claim, rather than read the head of the index; it looks good to PostgreSQL after an ANALYZE that came while a
-// backlog wasn't committed yet and found a table of many pages and no rows.
+// claimSettings runs before a claim, in the same transaction. The plan is cached; see keepPlans. Bitmap scans are
+// disabled because they would fetch and sort the whole backlog for each claim. PostgreSQL prefers them after an
+// ANALYZE that ran during an uncommitted backlog and saw many pages but no rows.
 //
-// Without synchronous standbys the commit doesn't wait for the disk: the delivery of a claim that a crash loses comes
-// again, with a higher fence. With them it waits. A message whose own commit was never confirmed is visible on the
-// primary, and must not reach a handler while a failover can lose it. A confirmed claim confirms all earlier commits.
+// Without synchronous standbys, the commit doesn't wait for the disk. If a crash loses the claim, the delivery is
+// claimed again with a higher fence.
+//
+// With synchronous standbys, the commit waits. A message whose own commit was never confirmed is visible on the
+// primary, and must not reach a handler while a failover could lose it. Confirming the claim also confirms all earlier
+// commits.
 const claimSettings = `
 SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
        set_config('plan_cache_mode', 'force_generic_plan', true), guard_sequences(),
        CASE WHEN current_setting('synchronous_standby_names') = '' THEN set_config('synchronous_commit', 'off', true)
             ELSE ` + flushThis + ` END`
 
-// Claim takes ready deliveries, at most as many as each Want has free slots, the longest due first. It
-// returns the database's time as well: bounds are in that clock.
+// Claim claims up to Free ready deliveries for each Want, oldest due first. It also returns the database's time,
+// because the bounds refer to that clock.
 //
-// On ErrUnavailable the claims may have been committed. The next call releases them; without one their leases run out.
+// After ErrUnavailable, the claims may have been committed. The next call releases them. If there is no next call,
+// their leases expire.
 func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants []inbox.Want) ([]inbox.Claim, time.Time, error) {
 	var (
 		handlers = make([]int64, len(wants))
@@ -114,7 +118,7 @@ func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants 
 	return claims, now, nil
 }
 
-// readDueHandlers jumps from the first delivery of one handler to that of the next.
+// readDueHandlers finds the handlers whose earliest ready delivery is due. It reads one index entry per handler.
 const readDueHandlers = `
 WITH RECURSIVE first AS (
     (SELECT handler_id, next_retry_time FROM delivery WHERE status IN ('PENDING', 'FAILED')
@@ -138,8 +142,8 @@ func (db *DB) DueHandlers(ctx context.Context) ([]int64, error) {
 	return due, nil
 }
 
-// readMessages looks each message up by its primary key. LATERAL with LIMIT keeps the planner from scanning a
-// partition whose statistics are still missing; the range leaves it with the partitions of these days to plan for.
+// readMessages looks up each message by its primary key. LATERAL with LIMIT keeps the planner from scanning a
+// partition that has no statistics yet. The time range limits planning to the partitions of these days.
 const readMessages = `
 SELECT m.*
 FROM unnest(@ids::bigint[], @received::timestamptz[]) AS wanted (id, received_at)
@@ -150,7 +154,7 @@ CROSS JOIN LATERAL (
     WHERE id = wanted.id AND received_at = wanted.received_at AND received_at BETWEEN @first AND @last LIMIT 1
 ) AS m`
 
-// Messages reads the messages of claims, by number. One that is missing is left out.
+// Messages reads the claimed messages, keyed by id. Missing messages are omitted.
 func (db *DB) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error) {
 	if len(claims) == 0 {
 		return nil, nil

@@ -9,18 +9,18 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// releaseFailedClaims gives back what claims have taken whose commit failed for their caller. Nothing of it was sent,
-// so it must not cost a retry, as an expired lease would.
+// releaseFailedClaims releases claims that were committed although their caller got an error. Nothing was sent under
+// them, so they must not use up a retry, as an expired lease would.
 const releaseFailedClaims = `
 UPDATE delivery
 SET status = CASE WHEN retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END, next_retry_time = now(),
     claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
 WHERE status = 'PROCESSING' AND claim_token = ANY (@tokens::uuid[])`
 
-// maxFailedClaims bounds how many failed claims are remembered while the database is unreachable.
+// maxFailedClaims limits how many failed claims are remembered while the database is unreachable.
 const maxFailedClaims = 64
 
-// failedClaims has the tokens of claims that failed, but may have been committed.
+// failedClaims stores the tokens of claims that returned an error but may have been committed.
 type failedClaims struct {
 	mu     sync.Mutex
 	tokens []pgtype.UUID
@@ -33,8 +33,8 @@ func (f *failedClaims) take() (tokens []pgtype.UUID) {
 	return tokens
 }
 
-// add drops tokens from the middle. If the database is down, only the first claim can have reached it. If its standbys
-// are, each claim has released those before it.
+// add remembers tokens, and drops the middle ones if there are too many. If the database is down, only the first claim
+// can have reached it. If its standbys are down, each claim has released the earlier ones, so the last ones matter.
 func (f *failedClaims) add(tokens ...pgtype.UUID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -44,7 +44,7 @@ func (f *failedClaims) add(tokens ...pgtype.UUID) {
 	}
 }
 
-// addHolds adds the token with which a batch was to be claimed as it was stored, if it has one.
+// addHolds adds the token with which a batch's deliveries were to be claimed on insert, if there is one.
 func (f *failedClaims) addHolds(batch []inbox.Message) {
 	for i := range batch {
 		for _, r := range batch[i].Routes {

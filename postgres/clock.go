@@ -11,20 +11,20 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// PostgreSQL's clock may be ahead for a moment: a host starts with a wrong time, a standby takes over. What was
-// stored by then would hold for as long as the clock was ahead. So a time that is further ahead than it can have
-// been made counts as over: in the statements that read a lease or a pace, and, where that would cost each claim
-// something, by the leader, which sets such times anew (mendTimes).
+// PostgreSQL's clock may be ahead for a while, for example when a host boots with a wrong time or a standby takes
+// over. Leases and retry times that were stored then would last too long once the clock is corrected. So a time that
+// is impossibly far in the future counts as expired. Statements that read a leader lease or a rate limit check this
+// themselves. Where the check would slow down every claim, the leader resets such times instead (resetFutureTimes).
 
-// clockSlack is by how much the database's clock may go back without anybody taking it for wrong: NTP corrects by less.
+// clockSlack is how far the database's clock may step back without being considered wrong. NTP corrects by less.
 const clockSlack = `interval '1 s'`
 
-// longestLease is that of a handler with the longest timeout there may be.
+// longestLease is the lease of a handler with the maximum timeout.
 var longestLease = (&inbox.Handler{Timeout: 10 * time.Minute}).Lease()
 
 const (
-	// mendClaims gives claims that were made ahead of time the lease that they would get now: their processors may
-	// still be at work.
+	// resetFutureClaims gives claims with a future time a fresh lease. It doesn't release them, because their processors
+	// may still be working.
 	mendClaims = `
 WITH ahead AS (
     SELECT id, handler_id FROM delivery
@@ -37,14 +37,15 @@ UPDATE delivery AS d SET claimed_at = least(d.claimed_at, now()), lease_until = 
 FROM ahead AS a JOIN handler AS h ON h.id = a.handler_id
 WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])`
 
-	// readAhead tells whether a result was recorded ahead of time.
+	// anyFutureResult reports whether any result was recorded with a future time.
 	readAhead = `
 SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + clockSlack + `)
     OR EXISTS (SELECT FROM attempt WHERE finished_at > now() + ` + clockSlack + `)`
 
-	// mendPending makes deliveries due that wait for nothing: PENDING is due from the start. The index doesn't tell
-	// them from FAILED, and of a handler that is down very many of these lie ahead. So it reads few of each handler,
-	// and mendAllPending is for when the clock was ahead. Their limits are constants, or PostgreSQL would plan for all.
+	// resetFuturePending makes PENDING deliveries with a future time due now, because PENDING is always due. The index
+	// doesn't separate them from FAILED deliveries, and a handler that is down has many of those in the future. So it
+	// reads only a few rows per handler. resetAllFuturePending reads more, and runs only if the clock was ahead. The
+	// limits are constants, because PostgreSQL would otherwise plan for all rows.
 	mendPending    = pendingAhead + `100` + makeDue
 	mendAllPending = pendingAhead + `10000` + makeDue
 
@@ -63,8 +64,8 @@ WITH ahead AS (
 UPDATE delivery AS d SET next_retry_time = now()
 FROM ahead AS a WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id]) AND d.status = 'PENDING'`
 
-	// mendFailed lets a delivery wait from now on for what it was to wait after its failure. The ledger tells which
-	// failures have a time to come; it isn't changed, so those up to @mended are left out.
+	// resetFutureFailed restarts the backoff of deliveries whose failure was recorded with a future time. It finds them
+	// in the table attempt, which is never updated, so it skips the failures up to @reset_until.
 	mendFailed = `
 WITH ahead AS MATERIALIZED (
     SELECT id, handler_id, max(finished_at) AS at FROM attempt
@@ -85,10 +86,10 @@ UPDATE source_traffic SET minute = date_trunc('minute', now()), accepted_at = le
 WHERE minute > now() + ` + clockSlack + ` OR accepted_at > now() + ` + clockSlack
 )
 
-// mendPage bounds how many claims one look mends.
+// resetPage is the maximum number of claims that one call to resetFutureTimes resets.
 const mendPage = 10_000
 
-// mendTimes sets times anew that lie further ahead than they can have been made. Mostly there are none.
+// resetFutureTimes resets stored times that are impossibly far in the future. Usually there are none.
 func (db *DB) mendTimes(ctx context.Context) error {
 	db.expiry.mu.Lock()
 	defer db.expiry.mu.Unlock()
@@ -112,7 +113,7 @@ func (db *DB) mendTimes(ctx context.Context) error {
 		err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) { batch.Queue(mendAllPending) })
 	}
 	if err != nil {
-		return fmt.Errorf("mend times that are ahead: %w", mapError(err))
+		return fmt.Errorf("reset times that are in the future: %w", mapError(err))
 	}
 	db.expiry.mended = mended
 	return nil

@@ -22,8 +22,7 @@ LEFT JOIN pg_namespace AS n ON n.oid = coalesce(
     (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('leader')),
     to_regnamespace(quote_ident(current_schema())))`
 
-	// readForeign looks at the tables of which inboxd makes partitions, and at those that it vacuums: only their owner
-	// may.
+	// readForeign checks the tables that inboxd partitions or vacuums, because only a table's owner may do that.
 	readForeign = `
 SELECT c.relname, pg_get_userbyid(c.relowner)
 FROM unnest(ARRAY['inbox_message', 'outcome', 'attempt', 'delivery', 'lane']) AS t (name)
@@ -31,7 +30,7 @@ JOIN pg_class AS c ON c.oid = to_regclass(t.name)
 WHERE NOT pg_has_role(c.relowner, 'USAGE')
 ORDER BY c.relname`
 
-	// readTimeouts: these are in milliseconds.
+	// readTimeouts returns the values in milliseconds.
 	readTimeouts = `
 SELECT name, setting::bigint, source = 'client' FROM pg_settings
 WHERE name IN ('statement_timeout', 'transaction_timeout', 'idle_in_transaction_session_timeout') AND setting <> '0'
@@ -43,7 +42,8 @@ FROM pg_replication_slots
 WHERE NOT active AND wal_status <> 'reserved' AND NOT pg_is_in_recovery()
 ORDER BY slot_name`
 
-	// readLatestFailures looks at a few deliveries of each handler. Those that are due last have mostly just failed.
+	// readLatestFailures checks a few deliveries of each handler. Those that are due last have usually failed most
+	// recently.
 	readLatestFailures = `
 SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time
 FROM handler AS h
@@ -63,28 +63,28 @@ CROSS JOIN LATERAL (
 WHERE h.deleted_at IS NULL AND (@handlers::bigint[] IS NULL OR h.id = ANY (@handlers))`
 )
 
-// LatestFailures tells how deliveries fail, handler by handler.
+// LatestFailures returns each handler's most recently failed deliveries.
 func (db *DB) LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.LatestFailure, error) {
 	rows, _ := db.pool.Query(ctx, readLatestFailures, planned, withReach(within, pgx.StrictNamedArgs{"look": statsLeast}))
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.LatestFailure])
 	if err != nil {
-		return nil, fmt.Errorf("read how deliveries fail: %w", mapError(err))
+		return nil, fmt.Errorf("read the latest failures: %w", mapError(err))
 	}
 	return list, nil
 }
 
-// Condition tells what decides whether inboxd can work with the database. It looks through a connection of its
-// own, which has the settings as they are now; those of a pool may be older.
+// Condition reads the properties that decide whether inboxd can use the database. It opens a new connection, because
+// pooled connections may have outdated settings.
 func (db *DB) Condition(ctx context.Context) (*inbox.Condition, error) {
 	c, err := db.condition(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("look at the database: %w", mapError(err))
+		return nil, fmt.Errorf("inspect the database: %w", mapError(err))
 	}
 	return c, nil
 }
 
 func (db *DB) condition(ctx context.Context) (*inbox.Condition, error) {
-	db.looking.Lock() // whoever asks often must not take the connections of instances
+	db.looking.Lock() // frequent callers must not use up the connections that instances need
 	defer db.looking.Unlock()
 	cfg := db.pool.raw.Config().ConnConfig
 	db.server.route(cfg)
@@ -97,7 +97,7 @@ func (db *DB) condition(ctx context.Context) (*inbox.Condition, error) {
 	if c.Pooled, err = sharesSessions(ctx, conn); err != nil {
 		return nil, err
 	}
-	// The timeouts are read as the operator has set them, and the rest with inboxd's settings.
+	// Read the timeouts as the operator has configured them, and everything else with inboxd's own settings.
 	if _, err := conn.Exec(ctx, `BEGIN ISOLATION LEVEL READ COMMITTED`); err != nil {
 		return nil, err
 	}

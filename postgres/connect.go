@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/internal/dsn"
 )
 
-// parseURL reads a connection string in any format that package dsn knows. Its errors repeat no value of the string.
+// parseURL parses a connection string in any format that package dsn supports. Its errors never quote the string.
 func parseURL(url string) (*pgxpool.Config, error) {
 	cfg, err := dsn.ParsePostgreSQL(url)
 	if err != nil {
@@ -23,7 +23,7 @@ var advice = dberr.Advice{
 	Rights: "the role lacks a privilege: it must own inboxd's tables, and have CREATE on their schema",
 }
 
-// explain replaces an error of the server or the network by its cause and the fix.
+// explain converts a server or network error to one that states the cause and how to fix it.
 func explain(err error) error {
 	if address := dberr.Address(err); address != "" {
 		return fmt.Errorf("%s: %w", address, advice.Wrap(err))

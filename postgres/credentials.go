@@ -8,13 +8,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// What sealed credentials are bound to, before the name of their handler or source.
+// These prefixes, followed by the handler's or source's name, are the associated data for encrypting credentials.
 const (
 	handlerCredentials = "handler credentials/"
 	sourceCredentials  = "source credentials/"
 )
 
-// storedCredentials is what is sealed: as a whole, since a token's URL and a user's name are worth hiding, too.
+// storedCredentials is encrypted as a whole, because the token URL and the user name are also sensitive.
 type storedCredentials struct {
 	Headers []storedHeader `json:"headers,omitempty"`
 	Bearer  string         `json:"bearer,omitempty"`
@@ -49,8 +49,8 @@ type storedTLS struct {
 	CA          string `json:"ca,omitempty"`
 }
 
-// sealCredentials returns what is stored of credentials; nil if there are none. had is what there was: what can't be
-// opened stays as it is.
+// sealCredentials returns the encrypted form of credentials, or nil if there are none. had is the previous value. If
+// that could not be decrypted and is unchanged, it is kept.
 func (db *DB) sealCredentials(binding string, c, had *inbox.Credentials) (*string, error) {
 	if c.Empty() {
 		return nil, nil
@@ -85,13 +85,13 @@ func (db *DB) sealCredentials(binding string, c, had *inbox.Credentials) (*strin
 	}
 	text, err := json.Marshal(stored)
 	if err != nil {
-		return nil, errors.New("encode credentials") // the reason might repeat them
+		return nil, errors.New("encode credentials") // err might quote them
 	}
 	sealed, err := db.secrets.Keys.Seal(string(text), binding)
 	return &sealed, err
 }
 
-// openCredentials returns credentials, as they are stored where they can't be opened.
+// openCredentials decrypts credentials. If that fails, it returns them with only Sealed set.
 func (db *DB) openCredentials(binding string, sealed *string) *inbox.Credentials {
 	if sealed == nil {
 		return nil
@@ -128,7 +128,7 @@ func (db *DB) openCredentials(binding string, sealed *string) *inbox.Credentials
 	return c
 }
 
-// resolveCredentials is resolve for credentials.
+// resolveCredentials is like resolve, for credentials.
 func (db *DB) resolveCredentials(c *inbox.Credentials) (resolved *inbox.Credentials, fault string) {
 	if c.Empty() {
 		return nil, ""
@@ -141,7 +141,7 @@ func (db *DB) resolveCredentials(c *inbox.Credentials) (resolved *inbox.Credenti
 			return s, nil
 		}
 		if db.secrets.LookupCredential == nil {
-			return "", errors.New("references to secrets are not looked up here")
+			return "", errors.New("this process doesn't resolve references to secrets")
 		}
 		return db.secrets.LookupCredential(s.Reveal())
 	})
@@ -151,5 +151,5 @@ func (db *DB) resolveCredentials(c *inbox.Credentials) (resolved *inbox.Credenti
 	return resolved, ""
 }
 
-// handlerFault says why a handler's secrets or credentials can't be used.
+// handlerFault returns why a handler's secrets or credentials can't be used, or "".
 func (db *DB) handlerFault(h *inbox.Handler) string { return db.ResolveHandler(h).SecretFault }

@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// DB is a pool of connections to inboxd's database. Its methods may be called from many goroutines.
+// DB is a connection pool for inboxd's database. It is safe for concurrent use.
 type DB struct {
 	pool             settledPool
 	server           *server
@@ -26,28 +26,29 @@ type DB struct {
 	expiry           expiry
 	failedClaims     failedClaims
 	tallies          jobTallies
-	looking          sync.Mutex                // held by Condition
-	ahead            atomic.Int64              // of Go's clock, in nanoseconds: the database's, when a snapshot was last asked for
-	snapshots        atomic.Pointer[Snapshots] // nil if none were asked for
-	sessions         atomic.Int32              // a sessionKind
-	announced        atomic.Pointer[string]    // what sessions are called from now on; nil: as they were
-	toRead           bool                      // it may be read-only
-	secrets          Secrets
-	expressions      inbox.Expressions
+	looking          sync.Mutex // serializes Condition
+	// The database's clock minus Go's in nanoseconds, as of the last snapshot check.
+	ahead       atomic.Int64
+	snapshots   atomic.Pointer[Snapshots] // nil until Snapshots is called
+	sessions    atomic.Int32              // a sessionKind
+	announced   atomic.Pointer[string]    // the application_name of new sessions; nil keeps the default
+	toRead      bool                      // a read-only database is acceptable
+	secrets     Secrets
+	expressions inbox.Expressions
 }
 
-// connectTimeout bounds one attempt to connect, so that a host that swallows packets can't hold a flusher. A connect_timeout in the URL
-// wins.
+// connectTimeout limits one connection attempt, so that a host that drops packets can't block a flusher. A
+// connect_timeout in the URL overrides it.
 const connectTimeout = 3 * time.Second
 
-// sessionName is what sessions are called that neither the URL nor Announce names.
+// sessionName is the application_name unless the URL or Announce sets one.
 const sessionName = "inboxd"
 
 const maxConnLifetime = 5 * time.Minute
 
-// Open makes a pool of at most size connections. It connects when a connection is first needed, so it
-// succeeds while the database is away; it fails only on a URL that can't be read. Without WithSecrets it
-// can't store secrets, nor use those that are sealed or referred to.
+// Open creates a pool of at most size connections. It connects only when a connection is needed, so it succeeds while
+// the database is unreachable, and fails only on an invalid URL. Without WithSecrets, the DB can't store secrets,
+// decrypt them or resolve references.
 func Open(ctx context.Context, url string, size int, options ...Option) (*DB, error) {
 	cfg, err := parseURL(url)
 	if err != nil {
@@ -58,8 +59,8 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	if cfg.ConnConfig.RuntimeParams["application_name"] == "" {
 		cfg.ConnConfig.RuntimeParams["application_name"] = sessionName
 	}
-	// After a failover connections may still lead to the old server, which is read-only now. Who writes finds out, and all
-	// connect anew; a pool that only reads follows when its connections have had their time.
+	// After a failover, connections may still lead to the old server, which is now read-only. A failed write makes the
+	// whole pool reconnect. A pool that only reads moves when its connections reach their lifetime.
 	cfg.MaxConnLifetime = min(cfg.MaxConnLifetime, maxConnLifetime)
 	db := &DB{server: &server{}, settings: ownSettings}
 	keep := cfg.ConnConfig.OnPgError
@@ -69,11 +70,11 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 		}
 		return keep(conn, err)
 	}
-	if size == 1 { // a command's or a probe's, which gains nothing by plans that are kept
+	if size == 1 { // a command or a probe, which gains nothing from cached plans
 		cfg.ConnConfig.DefaultQueryExecMode = planned
 	}
 	cfg.BeforeConnect = db.chooseMode
-	// Not AfterRelease, with which a connection comes back too late for the next statement of whoever had it.
+	// Not AfterRelease, which returns a connection to the pool too late for its user's next statement.
 	cfg.PrepareConn = db.fitsSessions
 	cfg.ConnConfig.OnNotice = unconfirmed
 	for _, option := range options {
@@ -90,11 +91,11 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	return db, nil
 }
 
-// MissedPartitions returns how often a row met no partition, so that its writer made the day. The leader
-// makes them two weeks ahead: more than none says that no leader has been at work.
+// MissedPartitions returns how often a writer had to create a missing partition itself. The leader creates partitions
+// two weeks ahead, so any such case means that no leader has been working.
 func (db *DB) MissedPartitions() int64 { return db.missedPartitions.Load() }
 
-// Close closes the pool; it waits for the connections in use.
+// Close closes the pool, after waiting for the connections that are in use.
 func (db *DB) Close() { db.pool.raw.Close() }
 
 // reconnect replaces all connections, and tries the hosts in the URL's order again.
@@ -103,10 +104,11 @@ func (db *DB) reconnect() {
 	db.pool.raw.Reset()
 }
 
-// tryCommit fails where a message would: on a schema that is not migrated, and while synchronous standbys are silent.
+// tryCommit fails whenever storing a message would: if the schema isn't migrated, or synchronous standbys don't
+// respond.
 const tryCommit = `SELECT guard_sequences(), (SELECT count(*) FROM (` + awaitStandbys + `) AS w)`
 
-// Ready returns nil if the database answers and confirms commits, else ErrUnavailable.
+// Ready returns nil if the database responds and confirms commits. Otherwise it returns ErrUnavailable.
 func (db *DB) Ready(ctx context.Context) error {
 	var readOnly bool
 	err := db.pool.QueryRow(ctx, `SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'`).Scan(&readOnly)
@@ -114,31 +116,31 @@ func (db *DB) Ready(ctx context.Context) error {
 		_, err = db.pool.Exec(ctx, tryCommit, planned)
 	}
 	if err != nil {
-		return fmt.Errorf("ask the database: %w", mapError(err))
+		return fmt.Errorf("query the database: %w", mapError(err))
 	}
 	if readOnly && !db.toRead {
 		db.reconnect()
-		return fmt.Errorf("ask the database: %w: it is read-only", inbox.ErrUnavailable)
+		return fmt.Errorf("query the database: %w: it is read-only", inbox.ErrUnavailable)
 	}
 	return nil
 }
 
-// fault is what an error of PostgreSQL means for what was tried.
+// fault classifies an error from PostgreSQL by what the caller should do about it.
 type fault int
 
 const (
-	// faultUnavailable: the server is away, read-only, overloaded or in an unknown state, or the
-	// connection broke and nobody knows whether the commit happened.
+	// faultUnavailable means that the server is unreachable, read-only, overloaded or in an unknown state, or that the
+	// connection broke and the result of the commit is unknown.
 	faultUnavailable fault = iota
-	faultRefused           // the row itself: no retry can help
-	faultTransient         // deadlock, serialization, lock or statement timeout: once more may help
-	faultNoPartition       // nobody has made the day's partition
+	faultRefused           // the row itself is invalid; a retry can't help
+	faultTransient         // deadlock, serialization failure or timeout; a retry may help
+	faultNoPartition       // the day's partition doesn't exist
 	faultNameTaken
-	faultPooler // a pooler has changed the session: another connection does without
+	faultPooler // a pooler has switched the session; retry without prepared statements
 )
 
-// diagnose sorts err by its SQLSTATE. What it doesn't know is faultUnavailable: a sender that tries again
-// loses nothing, one that is told "stored" or "never" might.
+// diagnose classifies err by its SQLSTATE. An unknown error is faultUnavailable, which is the safe choice: a sender
+// that retries loses nothing, but a sender that gets a final answer might.
 func diagnose(err error) fault {
 	pgErr, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok {
@@ -147,7 +149,7 @@ func diagnose(err error) fault {
 	switch pgErr.Code {
 	case "23514":
 		if pgErr.ConstraintName == "" {
-			return faultNoPartition // PostgreSQL has no code of its own for it
+			return faultNoPartition // PostgreSQL has no specific code for a missing partition
 		}
 		return faultRefused
 	case "23505":
@@ -170,8 +172,8 @@ func diagnose(err error) fault {
 	return faultUnavailable
 }
 
-// mapError turns an error of pgx into one of package inbox. It keeps the SQLSTATE and the constraint, but
-// neither the server's message nor its detail: they can repeat a row.
+// mapError converts a pgx error to an error of package inbox. It keeps the SQLSTATE and the constraint name. It drops
+// the server's message and detail, because they can quote a row.
 func mapError(err error) error {
 	if err == nil {
 		return nil
@@ -192,19 +194,20 @@ func mapError(err error) error {
 	return fmt.Errorf("%w: %w", kind, explain(err))
 }
 
-// planned makes PostgreSQL plan a statement each time it runs. A cached plan that was made while the table
-// was empty scans it whole when it is not.
+// planned makes PostgreSQL plan a statement each time it runs. A plan that was cached while a table was empty would
+// scan the whole table later.
 const planned = pgx.QueryExecModeCacheDescribe
 
-// keepPlans runs statements whose plans are kept, since planning takes longer than what they do for a few rows. PostgreSQL may plan them
-// at any time, also when delivery has just been found empty; so they must have no other way to its rows than by index. The setting rules
-// out scans of the whole table, and the statements don't join it by id = r.id: as an equality that could be merged, it would
-// let PostgreSQL read all of the primary key, once for each result. id = ANY (ARRAY [r.id]) can only be looked up.
+// keepPlans runs statements with cached plans, because planning takes longer than processing a few rows.
+//
+// PostgreSQL may plan them while the table delivery is empty, so an index lookup must be the only way to reach its
+// rows. keepPlans disables sequential scans. The statements also join by id = ANY (ARRAY [r.id]), which forces a
+// lookup. A plain id = r.id would allow a merge join that reads the whole primary key for each result.
 func keepPlans(ctx context.Context, conn execer, queue func(*pgx.Batch)) error {
 	batch := &pgx.Batch{}
 	batch.Queue(`SELECT set_config('enable_seqscan', 'off', true), ` + flushThis)
 	queue(batch)
-	if _, goesOn := conn.(pgx.Tx); goesOn { // else PostgreSQL would log a warning
+	if _, goesOn := conn.(pgx.Tx); goesOn { // outside a transaction, SET LOCAL logs a warning
 		batch.Queue(`SET LOCAL enable_seqscan TO DEFAULT`)
 	}
 	return conn.SendBatch(ctx, batch).Close()

@@ -13,9 +13,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// awaitStandbys waits until synchronous standbys have what duplicates are duplicates of. A commit whose wait for them
-// was cut short, by a timeout or a restart, is seen by others and may be lost by a failover. A transaction that writes
-// nothing doesn't wait, and one that does has written later than that commit.
+// awaitStandbys waits until the synchronous standbys have the originals of a batch of duplicates. If a timeout or a
+// restart interrupted an original's wait for the standbys, that commit is visible but a failover can lose it. A
+// transaction that writes nothing doesn't wait, so this statement writes. Its confirmation covers all earlier commits.
 const awaitStandbys = `
 SELECT pg_logical_emit_message(true, 'inboxd', ''), ` + flushThis + `
 WHERE current_setting('synchronous_standby_names') <> ''`
@@ -34,23 +34,23 @@ FROM unnest(@nos::bigint[], @ids::bigint[], @received::timestamptz[]) AS d (no, 
 CROSS JOIN LATERAL (SELECT body FROM inbox_message WHERE id = d.id AND received_at = d.received_at LIMIT 1) AS m`
 )
 
-// firstOne is the message that has the id of a duplicate.
+// originalKey describes the stored message that has a duplicate's id.
 type firstOne struct {
-	no, id   int64 // no is the duplicate's place in its batch
+	no, id   int64 // no is the duplicate's index in its batch
 	received time.Time
 	hash     []byte
 }
 
-// compareDuplicates fills in what the duplicates are duplicates of, and whether their bodies differ. It is a statement
-// of its own, since the insert's snapshot doesn't show a key that was committed while it waited. That the messages are
-// duplicates is settled by then; those that it can't compare are left without a number.
+// compareDuplicates sets each duplicate's ID to that of the original, and checks whether their bodies differ. It is a
+// separate statement because the insert's snapshot doesn't include keys that were committed while it waited. If the
+// comparison fails, the messages are still duplicates, but their ID is 0.
 func compareDuplicates(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored []inbox.Stored) {
 	if compare(ctx, conn, batch, stored) != nil {
 		forget(stored)
 	}
 }
 
-// forget takes the numbers from duplicates: those of a message that was never stored.
+// clearDuplicateIDs clears the ids that the insert drew for duplicates, because no message was stored under them.
 func forget(stored []inbox.Stored) {
 	for i := range stored {
 		if stored[i].Duplicate {
@@ -84,7 +84,7 @@ func compare(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored 
 	if err != nil {
 		return err
 	}
-	var closer []firstOne // their hashes differ, but not every byte may count, and either may be compressed
+	var closer []firstOne // their hashes differ, but the decoded or compared parts may be equal
 	for _, f := range firsts {
 		m := &batch[f.no]
 		stored[f.no].ID, stored[f.no].DifferentBody = f.id, !bytes.Equal(f.hash, m.BodyHash[:])
@@ -111,7 +111,7 @@ func compare(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored 
 	return err
 }
 
-// countDifferent finds the rows in the order in which everybody locks them.
+// countDifferent locks the keys in the same order as all other statements, to avoid deadlocks.
 const countDifferent = `
 WITH other AS MATERIALIZED (
     SELECT k.source_id, k.message_id, d.count, d.stored
@@ -126,8 +126,8 @@ SET others = coalesce(k.others, 0) + o.count, other_at = CASE WHEN o.count > 0 T
     other_stored = coalesce(nullif(o.stored, 0), k.other_stored)
 FROM other AS o WHERE (k.source_id, k.message_id) = (o.source_id, o.message_id)`
 
-// CountDifferentBodies notes at messages what came under their ids with other bodies. Each message stands in the list
-// once.
+// CountDifferentBodies records, for stored messages, that requests arrived with their ids but different bodies. Each
+// message must appear in the list only once.
 func (db *DB) CountDifferentBodies(ctx context.Context, list []inbox.DifferentBodies) error {
 	if err := countDifferentBodies(ctx, db.pool, list); err != nil {
 		return fmt.Errorf("count different bodies of %d messages: %w", len(list), mapError(err))
@@ -149,8 +149,8 @@ const readDifferent = `
 SELECT coalesce(others, 0), coalesce(other_at, received_at), coalesce(other_stored, 0) FROM inbox_key
 WHERE source_id = @source AND message_id = @message_id AND id = @id`
 
-// differentBodies returns what is known of the requests that had the message's id and other bodies, and those of them
-// that are in quarantine, the latest first.
+// differentBodies summarizes the requests that had the message's id but a different body. It also returns those that
+// are still in quarantine, newest first.
 func (db *DB) differentBodies(
 	ctx context.Context, m *inbox.MessageState,
 ) (all inbox.DifferentBodies, kept []inbox.Quarantined, err error) {
@@ -158,8 +158,8 @@ func (db *DB) differentBodies(
 	err = db.pool.QueryRow(ctx, readDifferent, planned, pgx.StrictNamedArgs{
 		"source": m.SourceID, "message_id": m.MessageID, "id": m.ID,
 	}).Scan(&all.Count, &all.LatestAt, &all.Stored)
-	if err != nil && !errors.Is(err, pgx.ErrNoRows) { // without its key the message is about to go
-		return all, nil, fmt.Errorf("read what is known of other bodies: %w", mapError(err))
+	if err != nil && !errors.Is(err, pgx.ErrNoRows) { // a message without a key is about to be deleted
+		return all, nil, fmt.Errorf("read the count of different bodies: %w", mapError(err))
 	}
 	if all.Count == 0 {
 		return all, nil, nil

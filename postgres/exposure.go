@@ -15,11 +15,11 @@ import (
 	"github.com/inboxd/inboxd/migrations"
 )
 
-// ownTables returns the names of inboxd's tables and views. The schema may have others beside them.
+// ownTables returns the names of inboxd's tables and views. The schema may also contain other tables.
 var ownTables = sync.OnceValue(func() []string {
 	created := regexp.MustCompile(`(?m)^CREATE (?:UNLOGGED )?(?:TABLE|VIEW) (?:IF NOT EXISTS )?(\w+)`)
 	names := []string{"goose_db_version"}
-	files, _ := fs.Glob(migrations.FS, "*.sql") // they are part of the program
+	files, _ := fs.Glob(migrations.FS, "*.sql") // embedded files can't fail to be read
 	for _, file := range files {
 		text, _ := fs.ReadFile(migrations.FS, file)
 		for _, match := range created.FindAllSubmatch(text, -1) {
@@ -34,14 +34,14 @@ const (
 UPDATE outbox_state SET exposed_to = @roles, revoke_sql = @revoke
 WHERE source_id = @source AND (exposed_to, revoke_sql) <> (@roles, @revoke)`
 
-	// readExposedOutboxes returns what relays have found.
+	// readExposedOutboxes returns the exposures that relays have reported.
 	readExposedOutboxes = `
 SELECT s.name, true, o.exposed_to, o.revoke_sql
 FROM outbox_state AS o JOIN source AS s ON s.id = o.source_id
 WHERE s.deleted_at IS NULL AND s.enabled AND s.provider = @provider AND o.exposed_to <> ''
 ORDER BY s.name`
 
-	// readLocalOutboxes finds outboxes in inboxd's own database, also before a source reads them.
+	// readLocalOutboxes finds outboxes in inboxd's own database, even if no source reads them yet.
 	readLocalOutboxes = `
 SELECT format('%I.%I', n.nspname, c.relname)
 FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = c.relnamespace
@@ -49,7 +49,7 @@ WHERE c.relname IN ('outbox_task', 'outbox_relay') AND c.relkind IN ('r', 'p')
   AND has_schema_privilege(n.oid, 'USAGE')`
 )
 
-// Exposures returns the roles that have privileges on inboxd's tables or on an outbox, and shouldn't.
+// Exposures returns the roles that have unexpected privileges on inboxd's tables or on an outbox.
 func (db *DB) Exposures(ctx context.Context) ([]inbox.Exposure, error) {
 	list, err := db.exposures(ctx)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// readFormer finds the messages that an earlier release has stored under another id than they have now.
+// readFormer finds the messages that an earlier release has stored under a different id.
 const readFormer = `
 SELECT f.no
 FROM unnest(@nos::bigint[], @source_ids::bigint[], @message_ids::text[], @hashes::bytea[], @any_body::boolean[])
@@ -18,9 +18,9 @@ CROSS JOIN LATERAL (
 ) AS k
 WHERE f.any_body OR k.body_hash = f.body_hash`
 
-// takeFormerIDs gives each message its former id if the same body is stored under that, so that it is a duplicate. It
-// asks the database only if a message has a former id. One with a secret counts with any body, and is removed from the
-// batch afterwards, since handlers may get these messages.
+// takeFormerIDs replaces a message's id with its former id if the same body is stored under that id, which makes the
+// message a duplicate. It queries the database only if some message has a former id. A former id that contains a
+// secret matches any body. It is cleared afterwards, because these messages may be passed to handlers.
 func takeFormerIDs(ctx context.Context, conn execer, batch []inbox.Message) error {
 	var nos []int64
 	for i := range batch {

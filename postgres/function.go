@@ -10,12 +10,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// FinishWith runs work in the transaction that records a claimed delivery as done, so that both commit or neither. It fails
-// with ErrConflict, and takes the work back, if the claim was lost meanwhile. After ErrUnavailable nobody knows; Record then
-// finds out by the claim's token.
+// FinishWith runs work in the transaction that records a claimed delivery as done, so that both commit or neither
+// does. If the claim was lost, it rolls back and returns ErrConflict. After ErrUnavailable the result is unknown;
+// Record can then determine it from the claim's token.
 func (db *DB) FinishWith(ctx context.Context, done inbox.Result, work func(pgx.Tx) error) error {
 	started := time.Now()
-	var failed error // of the work: it goes back as it is
+	var failed error // the error of work, which is returned unchanged
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		if failed = work(tx); failed != nil {
 			return failed

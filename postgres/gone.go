@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// tookLately looks at the latest outcomes of all handlers, since no index has a handler's.
+	// acceptedRecently scans the newest outcomes of all handlers, because outcomes have no index by handler.
 	tookLately = `
 SELECT EXISTS (
     SELECT FROM (
@@ -26,11 +26,12 @@ WHERE id = @id AND updated_at = @updated AND NOT paused AND deleted_at IS NULL
 RETURNING updated_at`
 )
 
-// itself is who inboxd is in the audit when nobody asked for a change.
+// systemActor is the actor in the audit log for changes that inboxd makes on its own.
 var itself = inbox.Actor{Name: "inboxd"}
 
-// PauseGone pauses a handler for a reason, and tells operators, unless it was changed since it was read or took a
-// message, by any instance, within so long. It reports whether the handler has to be left alone.
+// PauseGone pauses a handler that has asked for no more messages, and sends a notice. It doesn't pause the handler if
+// it has changed since h was read, or has accepted a message from any instance during the last within. It reports
+// whether the caller should stop sending to the handler.
 func (db *DB) PauseGone(
 	ctx context.Context, h *inbox.Handler, within time.Duration, reason string,
 ) (gone bool, err error) {
@@ -59,13 +60,13 @@ func (db *DB) PauseGone(
 		db.tell(ctx, tx, inbox.Notice{
 			ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeHandlerPaused, h.ID, at.UTC().Format(time.RFC3339Nano)),
 			Type: inbox.NoticeHandlerPaused, Handler: h.Name,
-			Text: fmt.Sprintf("%s is paused, as %s. Its messages wait: inboxd handlers resume %s sends them. "+
-				"If the answer was about the message alone, add 410 to the handler's permanent statuses.", h.Name, reason, h.Name),
+			Text: fmt.Sprintf("%s is paused because %s. Its messages wait until you run inboxd handlers resume %s. If the "+
+				"response was only about one message, add 410 to the handler's permanent statuses.", h.Name, reason, h.Name),
 		})
 		return nil
 	})
 	if errors.Is(err, pgx.ErrNoRows) {
-		return true, nil // another instance was first, or an operator
+		return true, nil // another instance or an operator changed it first
 	}
 	if err != nil {
 		return false, fmt.Errorf("pause handler %q: %w", h.Name, mapError(err))

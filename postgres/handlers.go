@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Handlers returns all handlers that are not deleted, by name.
+// Handlers returns all handlers that are not deleted, sorted by name.
 func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	rows, _ := db.pool.Query(ctx, readHandlers)
 	handlers, err := pgx.CollectRows(rows, db.scanHandler)
@@ -22,7 +22,7 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	return handlers, nil
 }
 
-// handlerColumns is what scanHandler reads, and from where.
+// handlerColumns is the select list and FROM clause for scanHandler.
 var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, credentials, sealed_url,
        CASE WHEN paused THEN pause_reason ELSE '' END, open.since, open.reason,
        ` + handlerSettings.names + `
@@ -33,7 +33,7 @@ FROM handler CROSS JOIN LATERAL (
 
 var readHandler = `SELECT ` + handlerColumns + ` WHERE name = @name AND deleted_at IS NULL`
 
-// Handler returns the handler of that name, or ErrNotFound.
+// Handler returns the handler with this name, or ErrNotFound.
 func (db *DB) Handler(ctx context.Context, name string) (*inbox.Handler, error) {
 	rows, _ := db.pool.Query(ctx, readHandler, pgx.StrictNamedArgs{"name": name})
 	handler, err := pgx.CollectExactlyOneRow(rows, db.scanHandler)
@@ -48,8 +48,7 @@ INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, ` + ha
 VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, ` + handlerSettings.values + `)
 RETURNING id, created_at, updated_at`
 
-// CreateHandler stores a new handler and fills in its number and times. It fails with ErrNameTaken if
-// another has its name.
+// CreateHandler stores a new handler and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
 func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handler) error {
 	secrets, err := db.sealSecrets(handlerSecret, h.Name, h.Secrets, nil)
 	if err != nil {
@@ -93,12 +92,12 @@ SET secrets = @secrets, secret_info = @secret_info, credentials = @credentials, 
 WHERE id = @id
 RETURNING updated_at`
 
-// ChangeHandler is to a handler what ChangeSource is to a source.
+// ChangeHandler is like ChangeSource, for a handler.
 func (db *DB) ChangeHandler(ctx context.Context, by inbox.Actor, name string, edit func(*inbox.Handler) error) (*inbox.Handler, error) {
 	return db.changeHandler(ctx, by, inbox.HandlerChange, name, func(h *inbox.Handler, _ time.Time) error { return edit(h) })
 }
 
-// ChangeHandlerSecrets is to a handler what ChangeSourceSecrets is to a source.
+// ChangeHandlerSecrets is like ChangeSourceSecrets, for a handler.
 func (db *DB) ChangeHandlerSecrets(
 	ctx context.Context, by inbox.Actor, action inbox.Action, name string, edit func(h *inbox.Handler, now time.Time) error,
 ) (*inbox.Handler, error) {
@@ -178,8 +177,8 @@ UPDATE handler SET deleted_at = now(), secrets = '{deleted}', secret_info = '[]'
     url = @url, sealed_url = NULL, updated_at = now()
 WHERE id = @id`
 
-// DeleteHandler marks a handler as deleted; its name is free again. The leader ends its deliveries. Its
-// secrets are forgotten; a word stands in for them, since the row's CHECK wants one.
+// DeleteHandler marks a handler as deleted, which frees its name. The leader then discards its deliveries. The secrets
+// are erased. A placeholder replaces them, because the table's CHECK requires at least one.
 func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) error {
 	var refused error
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
@@ -191,7 +190,7 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 		if refused = checkDeliveriesInReach(ctx, tx, by, handler.ID); refused != nil {
 			return refused
 		}
-		args := pgx.StrictNamedArgs{"id": handler.ID, "url": handler.URL} // masked
+		args := pgx.StrictNamedArgs{"id": handler.ID, "url": handler.URL} // already masked
 		if _, err := tx.Exec(ctx, deleteHandler, args); err != nil {
 			return err
 		}

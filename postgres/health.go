@@ -10,10 +10,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Vitals measures what health is judged by, as far as the reach goes. No count walks through a whole backlog.
+// Vitals takes the measurements for the health of the sources and handlers that within allows. No count scans a whole
+// backlog.
 func (db *DB) Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, error) {
 	v := &inbox.Vitals{}
-	// The records come first: beside measurements that are older than they are, work would seem to have moved.
+	// Read the records first. If they were newer than the measurements, stalled work would seem to have progressed.
 	for _, read := range []func(context.Context, *inbox.Reach, *inbox.Vitals) error{
 		db.readHealthRecords, db.measureHandlers, db.measureSources, db.readUnrouted,
 	} {
@@ -54,8 +55,8 @@ func (db *DB) readHealthRecords(ctx context.Context, within *inbox.Reach, v *inb
 	return db.pool.QueryRow(ctx, readLed).Scan(&v.At, &v.Led)
 }
 
-// readBusyHandlers finds the handlers that have unfinished deliveries, by jumping from one handler to the next in each
-// partial index. So thousands of handlers that are owed nothing cost nothing.
+// readBusyHandlers finds the handlers that have unfinished deliveries. It reads one entry per handler from each
+// partial index, so thousands of idle handlers cost nothing.
 var readBusyHandlers = `
 WITH RECURSIVE ready AS (` + nextHandler("ready", "status IN ('PENDING', 'FAILED')") + `
 ), waiting AS (` + nextHandler("waiting", "status = 'WAITING'") + `
@@ -67,7 +68,8 @@ FROM (TABLE ready UNION TABLE waiting UNION TABLE parked
 WHERE id IS NOT NULL AND (@handlers::bigint[] IS NULL OR id = ANY (@handlers))
 ORDER BY id`
 
-// nextHandler is the body of a recursive query of that name, which lists the handlers of the deliveries in a condition.
+// nextHandler returns the body of a recursive query with the given name. The query lists the distinct handlers of the
+// deliveries that match condition.
 func nextHandler(name, condition string) string {
 	return fmt.Sprintf(`
     SELECT min(handler_id) AS id FROM delivery WHERE %[2]s
@@ -80,7 +82,7 @@ const readActivity = `
 SELECT handler_id, attempted_at, done_at, failed_at, recent FROM handler_activity
 WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)`
 
-// measureHandlers leaves out of v.Handlers those that have neither unfinished deliveries nor an open breaker.
+// measureHandlers omits from v.Handlers the handlers that have no unfinished deliveries and no open breaker.
 func (db *DB) measureHandlers(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
 	args := withReach(within, pgx.StrictNamedArgs{})
 	busy := &inbox.Reach{Sources: args["sources"].([]int64)}

@@ -6,28 +6,27 @@ import (
 	"time"
 )
 
-// hintChannel is where an instance tells the others that deliveries are ready.
+// hintChannel is the NOTIFY channel on which an instance signals to the others that deliveries are ready.
 const hintChannel = "inboxd_ready"
 
-// hintInterval is the least time between two NOTIFYs of an instance: each takes a lock that all commits
-// with a NOTIFY share.
+// hintInterval is the minimum time between an instance's NOTIFYs. Each takes a lock that all notifying commits share.
 const hintInterval = 100 * time.Millisecond
 
-// listenQuiet is how long the listener waits for a hint before it checks that its server still answers.
+// listenQuiet is how long the listener waits for a hint before it checks that its server still responds.
 const listenQuiet = 10 * time.Second
 
-// Hints carries "deliveries are ready" from the instance that committed them to the others. It is only a
-// hint: processors poll as well, so a lost one costs latency and nothing else.
+// Hints wakes up the processors of other instances when this instance has committed ready deliveries. Processors also
+// poll, so a lost hint only adds latency.
 type Hints struct {
 	db      *DB
 	pending atomic.Bool
 	wake    chan struct{}
 }
 
-// Hints makes the carrier; its Send and Listen do nothing lasting until Run and Listen run.
+// Hints creates a Hints. No hint is sent until its Run method is running.
 func (db *DB) Hints() *Hints { return &Hints{db: db, wake: make(chan struct{}, 1)} }
 
-// Send asks for a NOTIFY soon. It never waits, and is cheap enough to be called after every commit.
+// Send schedules a NOTIFY. It never blocks, and is cheap enough to call after every commit.
 func (h *Hints) Send() {
 	if h.pending.CompareAndSwap(false, true) {
 		select {
@@ -37,7 +36,7 @@ func (h *Hints) Send() {
 	}
 }
 
-// Run sends the hints, outside of anybody's transaction, until ctx is done.
+// Run sends the scheduled hints, outside any other transaction, until ctx is done.
 func (h *Hints) Run(ctx context.Context) error {
 	for {
 		select {
@@ -47,7 +46,7 @@ func (h *Hints) Run(ctx context.Context) error {
 		}
 		h.pending.Store(false)
 		timeout, cancel := context.WithTimeout(ctx, connectTimeout)
-		_, _ = h.db.pool.Exec(timeout, "NOTIFY "+hintChannel) // the processors' poll stands in for a lost one
+		_, _ = h.db.pool.Exec(timeout, "NOTIFY "+hintChannel) // polling makes up for a lost hint
 		cancel()
 		select {
 		case <-ctx.Done():
@@ -57,7 +56,7 @@ func (h *Hints) Run(ctx context.Context) error {
 	}
 }
 
-// Listen calls heard for each hint until ctx is done. It connects again whenever its connection breaks.
+// Listen calls heard for each hint until ctx is done. It reconnects whenever its connection breaks.
 func (h *Hints) Listen(ctx context.Context, heard func()) error {
 	for ctx.Err() == nil {
 		h.listen(ctx, heard)
@@ -76,9 +75,9 @@ func (h *Hints) listen(ctx context.Context, heard func()) {
 	}
 	if h.db.pooled() {
 		conn.Release()
-		return // the session that listens would be somebody else's by the next statement
+		return // a pooler would give the listening session to another client
 	}
-	// Out of the pool: the session must not carry its LISTEN back there.
+	// Take the connection out of the pool, so that its LISTEN doesn't affect other users.
 	listener := conn.Hijack()
 	defer func() {
 		timeout, cancel := context.WithTimeout(context.WithoutCancel(ctx), connectTimeout)

@@ -15,17 +15,17 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The parts of the two statements that store a batch.
+// The fragments of the two statements that store a batch, insertMessages and insertKeyed.
 //
-// Every step hangs on the version being the one that the routes were computed with, and version_ok says so:
-// no winner means "duplicate" only if it is true. The keys go in sorted, so that two batches that share keys
-// wait for each other and can't deadlock. A row's number is drawn before its key is tried: a duplicate burns
-// one. No number is drawn before guard_sequences has run.
+// Nothing is written unless the snapshot version is the one that the routes were computed from. The first result
+// column reports this, and a key that was not inserted means "duplicate" only if that column is true. Keys are
+// inserted in sorted order, so two batches with common keys can't deadlock. A message's id is drawn before its key is
+// inserted, so a duplicate uses up an id. No id is drawn before guard_sequences has run.
 //
-// The arrays stand in sub-selects, which hide their length: PostgreSQL then sees that planning anew for each
-// length gains nothing and keeps one plan. Planning took longer than storing a row. What only inbox_message
-// needs is taken from its array where it is stored, and not carried, bodies and all, through the steps before.
-// The parameters are numbered in the order of insertParams.
+// The arrays are wrapped in sub-selects, which hide their lengths. PostgreSQL then caches one plan instead of planning
+// for each length, which took longer than storing a row. Columns that only inbox_message needs, such as the body, are
+// read from their arrays at that INSERT instead of being passed through the earlier steps. The parameters are numbered
+// in the order of insertParams.
 const (
 	takeKeys = `
 WITH version AS MATERIALIZED (
@@ -50,7 +50,7 @@ WITH version AS MATERIALIZED (
            ($8::text[])[no], ($9::text[])[no], ($10::text[])[no],
            ($11::bytea[])[no], ($12::bytea[])[no]`
 
-	// A delivery with a lease is claimed from the start.
+	// A delivery with a lease is inserted as already claimed.
 	claimFields = `claim_seq, claim_token, claimed_at, lease_until, owner`
 	claimValues = `CASE WHEN r.lease IS NULL THEN 0 ELSE nextval('claim_fence') END, CASE WHEN r.lease IS NOT NULL THEN $17::uuid END,
            CASE WHEN r.lease IS NOT NULL THEN now() END, now() + r.lease, CASE WHEN r.lease IS NOT NULL THEN $18::text END`
@@ -69,8 +69,8 @@ WITH version AS MATERIALIZED (
     SELECT id, source_id, now(), now(), 'UNROUTED' FROM key JOIN incoming USING (id) WHERE NOT routed`
 )
 
-// insertMessages stores a batch without business keys and lanes as one transaction of one statement: keys, messages,
-// and for each message its deliveries or the outcome UNROUTED.
+// insertMessages stores a batch that has no business keys and no lanes, in a single statement. It inserts the keys,
+// the messages, and for each message either its deliveries or an UNROUTED outcome.
 const insertMessages = takeKeys + `, message AS (
     INSERT INTO inbox_message (` + messageFields + `)
     SELECT ` + messageValues + `
@@ -81,16 +81,16 @@ const insertMessages = takeKeys + `, message AS (
 SELECT version.ok, coalesce(i.no, 0), coalesce(i.id, 0), key.id IS NULL, now(), r.handler_id, r.claim_seq
 FROM version LEFT JOIN incoming AS i ON true LEFT JOIN key USING (id) ` + joinClaims
 
-// joinClaims adds a row for each further claim of a message.
+// joinClaims returns one result row for each claimed delivery of a message.
 const joinClaims = `LEFT JOIN (SELECT * FROM routed WHERE claim_seq > 0) AS r USING (id)`
 
-// Insert commits a batch and reports, message by message, stored or duplicate. version is that of the
-// snapshot the routes were computed with. It sets the ClaimSeq of routes that it stored with a Hold, and the ReceivedAt of their
-// messages.
+// Insert commits a batch and reports for each message whether it was stored or is a duplicate. version is the version
+// of the snapshot that the routes were computed from. For routes with a Hold, Insert sets ClaimSeq and the message's
+// ReceivedAt.
 //
-// It fails as a whole, with nothing written: ErrStaleSnapshot if sources or handlers have changed since,
-// ErrRefused if the database refuses one of the rows for its content. ErrUnavailable leaves open whether
-// the batch was committed; whoever sends it again meets its keys.
+// The batch is atomic. Insert writes nothing and returns ErrStaleSnapshot if sources or handlers have changed, or
+// ErrRefused if the database rejects a row's content. After ErrUnavailable the batch may or may not be committed.
+// Sending it again is safe, because committed messages are then duplicates.
 func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) ([]inbox.Stored, error) {
 	if err := takeFormerIDs(ctx, db.pool, batch); err != nil {
 		return nil, fmt.Errorf("look up the former ids of %d messages: %w", len(batch), mapError(err))
@@ -127,7 +127,7 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 	return stored, nil
 }
 
-// insertParams encodes the parameters of insertMessages, or those of insertKeyed if it takes steps.
+// insertParams encodes the parameters of insertMessages, or of insertKeyed if the batch needs a transaction.
 func insertParams(version int64, batch []inbox.Message) *params {
 	p := newParams()
 	p.int8(version)
@@ -189,15 +189,15 @@ func each(p *params, oid uint32, batch []inbox.Message, element func(*inbox.Mess
 	p.end()
 }
 
-var binary1 = []int16{pgx.BinaryFormatCode} // one code stands for all
+var binary1 = []int16{pgx.BinaryFormatCode} // a single format code applies to all columns
 
-// insert stores a batch without business keys and lanes.
+// insert stores a batch that has no business keys and no lanes.
 func insert(ctx context.Context, conn *pgx.Conn, p *params, batch []inbox.Message) ([]inbox.Stored, error) {
 	stored := make([]inbox.Stored, len(batch))
 	return stored, runInsert(ctx, conn, "inboxd_insert", insertMessages, p, func(row [][]byte) { readStored(row, batch, stored) })
 }
 
-// readStored reads a row of the two statements, and returns which message it is of.
+// readStored decodes a result row of insertMessages or insertKeyed, and returns the index of its message.
 func readStored(row [][]byte, batch []inbox.Message, stored []inbox.Stored) (no int) {
 	no = int(binary.BigEndian.Uint64(row[1])) - 1
 	m := &batch[no]
@@ -214,16 +214,16 @@ func readStored(row [][]byte, batch []inbox.Message, stored []inbox.Stored) (no 
 	return no
 }
 
-// runInsert runs one of the two statements: as a transaction of its own, which Sync commits, unless one is open. It
-// calls each with the row of each message.
+// runInsert runs insertMessages or insertKeyed, and calls each for every message's row. Unless a transaction is open,
+// the statement is its own transaction, which Sync commits.
 func runInsert(ctx context.Context, conn *pgx.Conn, name, sql string, p *params, each func(row [][]byte)) (err error) {
 	whole := isUnnamed(conn)
 	if !whole {
-		if _, err := conn.Prepare(ctx, name, sql); err != nil { // sent once for each connection
+		if _, err := conn.Prepare(ctx, name, sql); err != nil { // sent only once per connection
 			return err
 		}
 	}
-	var settings []string // a transaction that is open has them
+	var settings []string // an open transaction already has them
 	if whole && conn.PgConn().TxStatus() == 'I' {
 		settings = []string{readCommitted, ownSettings.transaction}
 	}
@@ -259,7 +259,7 @@ func runInsert(ctx context.Context, conn *pgx.Conn, name, sql string, p *params,
 	}
 	rows, ok := results.(*pgconn.ResultReader)
 	if !ok {
-		return fmt.Errorf("insert answered %T", results)
+		return fmt.Errorf("the insert returned an unexpected %T", results)
 	}
 	versionOK := false
 	for rows.NextRow() {
@@ -272,7 +272,7 @@ func runInsert(ctx context.Context, conn *pgx.Conn, name, sql string, p *params,
 	if _, err := rows.Close(); err != nil {
 		return err
 	}
-	// None of the rows counts before this: an error of the commit comes here.
+	// The rows are not final until here, because a commit error arrives last.
 	if _, err := pipeline.GetResults(); err != nil {
 		return err
 	}

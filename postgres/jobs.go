@@ -20,25 +20,25 @@ import (
 )
 
 const (
-	// maxRunningJobs bounds what the leader goes round, and maxScopedJobs what one token that is for some sources or
-	// handlers only may have of it, so that it leaves some to others.
+	// maxRunningJobs limits the number of jobs that the leader runs in turn. maxScopedJobs limits the share of one token
+	// with a restricted scope, so that other tokens can still create jobs.
 	maxRunningJobs = 100
 	maxScopedJobs  = 10
 
-	// A dry run counts so many deliveries, and takes so long, at most: somebody waits for it.
+	// The limits of a dry run, which an operator is waiting for.
 	planDeliveries = 100_000
 	planTime       = 15 * time.Second
 
-	// If there is nothing to move, so many others are counted.
+	// If a job would change nothing, a dry run counts up to this many deliveries with other statuses.
 	planInstead = 10_000
 
-	// planGroups is how many groups a dry run tells apart; what is left over is one more.
+	// planGroups is the maximum number of groups that a dry run returns.
 	planGroups = 1000
 )
 
 const (
-	// readJobStart reads where a job ends that is made now, and about where it will find something first: at the lowest
-	// message that is parked, isn't finished, or that there is.
+	// readJobStart reads the upper bound of a new job, and approximately where it will find its first match. That is the
+	// lowest parked message, the lowest unfinished one, or the lowest of all.
 	readJobStart = `
 SELECT now(), fence.last, message.last + 1,
        least(message.last + 1, greatest(@first, coalesce(CASE WHEN @unfinished THEN (
@@ -63,7 +63,7 @@ VALUES (@action, @filter, @to_handler, @pace, @actor, @token, @reason, @note, @c
 RETURNING id`
 )
 
-// startJob fills in where the job begins and what it will leave alone.
+// startJob sets the job's range of messages and the fence that excludes later changes.
 func (db *DB) startJob(ctx context.Context, conn execer, j *inbox.Job) error {
 	var first int64
 	if !j.Filter.From.IsZero() {
@@ -80,12 +80,12 @@ func (db *DB) startJob(ctx context.Context, conn execer, j *inbox.Job) error {
 		j.Top = min(j.Top, slices.Max(j.Filter.Messages)+1)
 		j.Bottom = min(j.Top, max(j.Bottom, slices.Min(j.Filter.Messages)))
 	}
-	// What is replayed or retried of an ordering key goes in its order.
+	// Oldest first, so that messages with the same ordering key are replayed or retried in order.
 	j.Status, j.Cursor, j.Filter.OldestFirst = inbox.JobRunning, 0, true
 	return err
 }
 
-// CreateJob stores a job, which whoever leads runs, and fills in its number and where it begins.
+// CreateJob stores a job for the leader to run, and sets its id and its range of messages.
 func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error {
 	j.By = by
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
@@ -103,7 +103,7 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 		if err := db.startJob(ctx, tx, j); err != nil {
 			return err
 		}
-		// The filter as it is, so that a field that it gets one day is not forgotten here.
+		// Store the whole filter, so that a field that is added later can't be forgotten here.
 		filter, err := json.Marshal(j.Filter)
 		if err != nil {
 			return err
@@ -138,7 +138,7 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 	return nil
 }
 
-// auditedJob is what the audit shows of a job.
+// auditedJob is a job as the audit log shows it.
 type auditedJob struct {
 	Action    inbox.JobAction   `json:"action"`
 	Filter    map[string]string `json:"filter"`
@@ -177,7 +177,7 @@ func auditJob(j *inbox.Job) *auditedJob {
 	return &auditedJob{Action: j.Action, Filter: filter, ToHandler: j.ToHandlerName, Pace: j.Pace}
 }
 
-// PlanJob counts what a job would move if it were created now. It changes nothing.
+// PlanJob counts the deliveries that a job would change if it were created now. It changes nothing.
 func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) {
 	var plan inbox.JobPlan
 	dry := *j
@@ -236,8 +236,8 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 	return plan, nil
 }
 
-// countUnfinished counts the unfinished deliveries that a job's filter leads to, whatever their status, in what
-// time is left of a dry run.
+// countUnfinished counts the unfinished deliveries that match a job's filter except for their status. It uses only the
+// time that is left of the dry run.
 func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Time) ([]inbox.Unfinished, error) {
 	counts := []inbox.Unfinished{
 		{Status: inbox.Failed},
@@ -280,7 +280,8 @@ func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Ti
 }
 
 const (
-	// jobWait is how long the next page waits for the pace. Whoever set that has written down when he did.
+	// jobWait is how long the next page must wait for the job's rate limit. An updated_at in the future means that the
+	// clock was ahead, so next_at is ignored.
 	jobWait = `CASE WHEN isfinite(next_at) AND updated_at <= now() + ` + clockSlack + `
             THEN greatest(next_at - now(), '0') ELSE '0' END`
 
@@ -320,7 +321,7 @@ func scanJob(row pgx.CollectableRow) (inbox.Job, error) {
 		return j, err
 	}
 	j.FinishedAt = orZero(finished)
-	// A filter with a field that this release doesn't know would choose more than was asked for.
+	// Ignoring a filter field from a newer release would select more deliveries than the operator asked for.
 	decoder := json.NewDecoder(bytes.NewReader(filter))
 	decoder.DisallowUnknownFields()
 	j.Broken = decoder.Decode(&j.Filter) != nil
@@ -337,8 +338,8 @@ func (db *DB) Job(ctx context.Context, id int64) (inbox.Job, error) {
 	return j, nil
 }
 
-// ListJobs returns up to limit jobs, the latest first, that come after the number, 0 for the first page. status
-// is that of the jobs, "" for any; token has created them, 0 for anybody.
+// ListJobs returns up to limit jobs, newest first, continuing after the given id (0 for the first page). It filters by
+// status unless that is "", and by the creating token unless that is 0.
 func (db *DB) ListJobs(ctx context.Context, status inbox.JobStatus, token, after int64, limit int) ([]inbox.Job, error) {
 	if after == 0 {
 		after = math.MaxInt64
@@ -355,8 +356,8 @@ const cancelJob = `
 UPDATE job SET status = 'cancelled', finished_at = now(), updated_at = now() WHERE id = @id AND status = 'running'
 RETURNING moved`
 
-// CancelJob ends a job. What it has moved stays moved; a page under way is finished first. It fails with
-// ErrConflict if the job has ended.
+// CancelJob stops a job after its current page. Changes that it has already made remain. It returns ErrConflict if the
+// job has already ended.
 func (db *DB) CancelJob(ctx context.Context, by inbox.Actor, id int64) (inbox.Job, error) {
 	ended := false
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {

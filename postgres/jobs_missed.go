@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// planMissedTime bounds the dry run of a replay of missed messages, which follows the creation of every handler.
+// planMissedTime limits the dry run of a replay of missed messages, which runs whenever a handler is created.
 const planMissedTime = 3 * time.Second
 
 const readSourceNames = `SELECT id, name FROM source WHERE deleted_at IS NULL ORDER BY id`
@@ -36,15 +36,15 @@ func (db *DB) missedFilter(ctx context.Context, f inbox.Filter, h *inbox.Handler
 	return f, err
 }
 
-// missedItems returns a first delivery to the handler if it subscribes to the message and has never had it. A message
-// that repeats a business key is left out, as it is when it arrives.
+// missedItems returns a first delivery to the handler if the handler subscribes to the message and has never had it. A
+// message with a duplicate business key is skipped, as it is on arrival.
 func (db *DB) missedItems(ctx context.Context, m *inbox.MessageState, h *inbox.Handler) ([]inbox.JobItem, error) {
 	had := func(d inbox.DeliveryState) bool { return d.DeliveryID.Handler == h.ID }
 	if m.DupOf != 0 || slices.ContainsFunc(m.Deliveries, had) {
 		return nil, nil
 	}
 	subscribed, err := db.subscribers(ctx, db.pool, m, []*inbox.Handler{h})
-	m.Headers, m.Body = nil, nil // a step has hundreds of messages
+	m.Headers, m.Body = nil, nil // free the memory: a step has hundreds of messages
 	if err != nil || len(subscribed) == 0 {
 		return nil, err
 	}

@@ -15,20 +15,20 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The outcome of a job is counted from the deliveries and their ledgers when it is read, so the delivery path writes
-// nothing for it. A read counts a bounded number of deliveries, in chunks of message numbers. The instance remembers
-// the chunks: the next read continues, and a chunk whose deliveries have all finished is never counted again.
+// A job's outcome is counted on demand from its deliveries, attempts and outcomes, so the delivery path writes nothing
+// for it. Each read counts a limited number of deliveries, in chunks of message ids. The instance caches the chunks,
+// so the next read continues. A chunk whose deliveries have all finished is never counted again.
 const (
 	outcomeChunkSize = 2_500
-	outcomeBudget    = 10_000 // deliveries that one read counts
-	outcomeQueryCost = 200    // the least that a chunk takes of the budget
-	outcomeProblems  = 20     // that an outcome shows
-	outcomeCacheSize = 1_000  // jobs
+	outcomeBudget    = 10_000 // deliveries counted per read
+	outcomeQueryCost = 200    // the minimum cost of a chunk against the budget
+	outcomeProblems  = 20     // the maximum number of problems in an outcome
+	outcomeCacheSize = 1_000  // the number of cached jobs
 )
 
 const (
-	// holdOf is what keeps the delivery d from its next attempt: one row of obstacle and error, or none. A breaker
-	// whose trial was requested is about to let a delivery through, so it holds nothing yet.
+	// obstacleOf selects what blocks the next attempt of delivery d: one row with the obstacle and its error, or no row.
+	// A breaker with a requested trial is about to let a delivery through, so it doesn't count.
 	holdOf = `
 (SELECT 'paused' AS obstacle, coalesce(h.pause_reason, '') AS error
  FROM handler AS h WHERE h.id = d.handler_id AND h.paused AND h.deleted_at IS NULL)
@@ -47,15 +47,15 @@ LIMIT 1`
 SELECT hold.obstacle, hold.error FROM delivery AS d CROSS JOIN LATERAL (` + holdOf + `) AS hold
 WHERE (d.id, d.handler_id) = (@id, @handler) AND d.status IN ('PENDING', 'WAITING', 'FAILED')`
 
-	// Statistics don't know the rows of a new job, so the planner would read and sort all of them to find the end of a
-	// chunk. Without a sort, only the index by job has the order that readChunkEnd asks for.
+	// The statistics don't include a new job's rows, so the planner would read and sort all of them to find the end of a
+	// chunk. With sorting disabled, only the index by job provides the order that readChunkEnd needs.
 	forbidSort   = `SELECT set_config('enable_sort', 'off', true)`
 	readChunkEnd = `
 SELECT coalesce((SELECT id FROM job_delivery WHERE (job_id, id) > (@job, @after) AND (job_id, id) <= (@job, @through)
                  ORDER BY job_id, id OFFSET @size - 1 LIMIT 1), @through)`
 
-	// countChunk groups what a job moved by its state. A delivery's run is the one with the job's replay_no, and its
-	// attempts since the job are those with a greater claim_seq. Each LIMIT keeps its join a lookup by index.
+	// countChunk groups a job's deliveries by their state. The relevant run of a delivery has the job's replay_no, and
+	// its attempts since the job have a greater claim_seq. Each LIMIT forces its join to be an index lookup.
 	countChunk = `
 WITH moved AS (
     SELECT j.id, j.handler_id, coalesce(d.source_id, 0) AS source_id, a.claim_seq AS failed_seq,
@@ -105,25 +105,25 @@ SELECT now(), e.failed, e.state, e.deliveries, e.id, e.handler_id, e.source_id,
 FROM examples AS e`
 )
 
-// outcomeChunk is the outcome of a job's messages with numbers above after, up to through.
+// outcomeChunk is the outcome of a job's messages with after < id <= through.
 type outcomeChunk struct {
 	inbox.JobOutcome
 	after, through int64
 	deliveries     int64
-	read           time.Time // by this instance's clock, to find the chunk that was counted longest ago
+	read           time.Time // when the chunk was counted, by this instance's clock
 }
 
 // final reports whether the chunk's counts can't change any more.
 func (c *outcomeChunk) final() bool { return c.Failed+c.Parked+c.Pending+c.Held == 0 }
 
-// jobTally is what an instance has counted of a job.
+// jobTally contains the counts that this instance has cached for a job.
 type jobTally struct {
-	job    inbox.Job      // as it was then
+	job    inbox.Job      // the job's state at the time of counting
 	chunks []outcomeChunk // in order, without gaps
 	used   time.Time
 }
 
-// upper is the message number up to which the job has moved all that it ever will.
+// upper returns the message id up to which the job will change nothing more.
 func (t *jobTally) upper() int64 {
 	if t.job.Status == inbox.JobEnded || !t.job.Filter.OldestFirst {
 		return math.MaxInt64
@@ -131,7 +131,7 @@ func (t *jobTally) upper() int64 {
 	return t.job.Cursor
 }
 
-// next returns the index of the chunk to count next, and when it was last counted; -1 if there is none.
+// next returns the index of the chunk to count next, or -1 if there is none, and when that chunk was last counted.
 func (t *jobTally) next() (index int, read time.Time) {
 	last := len(t.chunks) - 1
 	switch {
@@ -140,7 +140,7 @@ func (t *jobTally) next() (index int, read time.Time) {
 	case last < 0:
 		return 0, read
 	case t.chunks[last].through < t.upper() && t.chunks[last].deliveries < outcomeChunkSize:
-		return last, read // it grows
+		return last, read // the last chunk can still grow
 	case t.chunks[last].through < t.upper():
 		return last + 1, read
 	}
@@ -187,22 +187,22 @@ func largestProblems(problems []inbox.JobProblem) []inbox.JobProblem {
 	return slices.Clone(problems[:min(len(problems), outcomeProblems)])
 }
 
-// jobTallies remembers the tallies of the jobs that were read last. The zero value is empty.
+// jobTallies caches the tallies of the most recently read jobs. The zero value is an empty cache.
 type jobTallies struct {
 	mu    sync.Mutex
 	byJob map[int64]*jobTally
 }
 
-// get returns a copy of what is known of the job and still true.
+// get returns a copy of the job's cached tally, without the chunks that are no longer valid.
 func (c *jobTallies) get(j *inbox.Job) *jobTally {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := &jobTally{job: *j, used: time.Now()}
 	known := c.byJob[j.ID]
-	if known == nil || !known.job.CreatedAt.Equal(j.CreatedAt) { // a restored database gives numbers out again
+	if known == nil || !known.job.CreatedAt.Equal(j.CreatedAt) { // a restored database can reuse job ids
 		return t
 	}
-	// Retention removes rows from any chunk, and a job of an earlier release adds them from the top down.
+	// Any chunk may have changed: retention removes rows anywhere, and an earlier release's job runs from the top down.
 	if known.job.Moved != j.Moved && (known.job.Status != inbox.JobRunning || !j.Filter.OldestFirst) {
 		return t
 	}
@@ -228,8 +228,8 @@ func (c *jobTallies) put(t *jobTally) {
 	}
 }
 
-// JobOutcomes returns what became of the deliveries of each job, nil for a job that neither retries nor replays. One
-// call counts about 10,000 deliveries: first those that were never counted, then those that were counted longest ago.
+// JobOutcomes returns the results of each job's deliveries, or nil for a job that neither retries nor replays. One
+// call counts about 10,000 deliveries: first those that were never counted, then those with the oldest counts.
 func (db *DB) JobOutcomes(ctx context.Context, jobs []inbox.Job) ([]*inbox.JobOutcome, error) {
 	var tallies []*jobTally
 	byIndex := make([]*jobTally, len(jobs))
@@ -239,7 +239,7 @@ func (db *DB) JobOutcomes(ctx context.Context, jobs []inbox.Job) ([]*inbox.JobOu
 			tallies = append(tallies, byIndex[i])
 		}
 	}
-	// The small jobs go first, so that a large one doesn't leave them uncounted.
+	// Count small jobs first, so that a large job can't use up their budget.
 	slices.SortStableFunc(tallies, func(a, b *jobTally) int { return cmp.Compare(a.job.Moved, b.job.Moved) })
 	started := time.Now()
 	for budget := int64(outcomeBudget); budget > 0; {
@@ -268,7 +268,7 @@ func (db *DB) JobOutcomes(ctx context.Context, jobs []inbox.Job) ([]*inbox.JobOu
 	return outcomes, nil
 }
 
-// countChunk counts a chunk again, or adds the one after the last. The last one takes in what the job has moved since.
+// countChunk recounts a chunk, or appends a new one. The last chunk grows to include the job's newer deliveries.
 func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 	var c outcomeChunk
 	if index > 0 {
@@ -325,12 +325,12 @@ func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 	return nil
 }
 
-// DeliveryHold returns what keeps a delivery from its next attempt.
+// DeliveryHold returns what blocks a delivery's next attempt.
 func (db *DB) DeliveryHold(ctx context.Context, id inbox.DeliveryID) (hold inbox.DeliveryHold, err error) {
 	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler}
 	err = db.pool.QueryRow(ctx, readHold, planned, args).Scan(&hold.Obstacle, &hold.Error)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return hold, fmt.Errorf("read what holds delivery %s: %w", id, mapError(err))
+		return hold, fmt.Errorf("read what blocks delivery %s: %w", id, mapError(err))
 	}
 	return hold, nil
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// RunningJobs returns the jobs that are to be run, the oldest first.
+// RunningJobs returns the jobs that have not finished, oldest first.
 func (db *DB) RunningJobs(ctx context.Context) ([]inbox.Job, error) {
-	// Its plan is kept, since it is asked every second and may read all of a table that stays small.
+	// The plan is cached: this runs every second, and a full scan of this small table is fine.
 	rows, _ := db.pool.Query(ctx, runningJobs, pgx.StrictNamedArgs{"limit": 2 * maxRunningJobs})
 	jobs, err := pgx.CollectRows(rows, scanJob)
 	if err != nil {
@@ -23,7 +23,7 @@ func (db *DB) RunningJobs(ctx context.Context) ([]inbox.Job, error) {
 	return jobs, nil
 }
 
-// SelectForJob returns what the job acts on next: about limit deliveries after its cursor.
+// SelectForJob returns approximately limit of the deliveries after the job's cursor.
 func (db *DB) SelectForJob(ctx context.Context, j *inbox.Job, limit int) (inbox.JobSelection, error) {
 	registered, err := db.Handlers(ctx)
 	if err != nil {
@@ -71,8 +71,7 @@ func (db *DB) selectForJob(ctx context.Context, j *inbox.Job, limit int, registe
 	return s, cmp.Or(err, failed)
 }
 
-// jobItems returns what the job acts on of one message that its filter leads to. Handlers that were deleted get
-// nothing more.
+// jobItems returns the deliveries of one candidate message that the job acts on. It skips deleted handlers.
 func (db *DB) jobItems(ctx context.Context, j *inbox.Job, m *inbox.MessageState, registered []*inbox.Handler) ([]inbox.JobItem, error) {
 	var items []inbox.JobItem
 	if j.Filter.Status == inbox.Unrouted || j.Filter.Status == inbox.Duplicate {
@@ -94,7 +93,7 @@ func (db *DB) jobItems(ctx context.Context, j *inbox.Job, m *inbox.MessageState,
 	}
 	for _, d := range m.Deliveries {
 		id, replayNo := d.DeliveryID.Handler, d.ReplayNo
-		changed := d.ClaimSeq > j.Fence // since the job was made
+		changed := d.ClaimSeq > j.Fence // since the job was created
 		if j.Action == inbox.JobReplay {
 			changed = d.FinishedAt.After(j.CreatedAt)
 		}
@@ -102,7 +101,7 @@ func (db *DB) jobItems(ctx context.Context, j *inbox.Job, m *inbox.MessageState,
 			continue
 		}
 		if j.ToHandler != 0 && j.ToHandler != id {
-			// What the filter's handler has had is for another one, unless that has had it as well.
+			// Replay the message to ToHandler instead, unless that handler has already had it.
 			had := slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool { return d.DeliveryID.Handler == j.ToHandler })
 			if j.Filter.HandlerID == 0 || had {
 				continue
@@ -116,7 +115,7 @@ func (db *DB) jobItems(ctx context.Context, j *inbox.Job, m *inbox.MessageState,
 	return items, nil
 }
 
-// laneKey is a message's ordering key if the handler keeps the order, else "".
+// laneKey returns the message's ordering key if the handler uses ordered delivery, and "" otherwise.
 func laneKey(h *inbox.Handler, m *inbox.Message) string {
 	if h.KeepsOrder(m) {
 		return m.OrderingKey
@@ -125,10 +124,10 @@ func laneKey(h *inbox.Handler, m *inbox.Message) string {
 }
 
 const (
-	// lockJob makes pages of one job follow each other, and a cancellation wait for a page.
+	// lockJob serializes the pages of a job, and makes a cancellation wait for the current page.
 	lockJob = `SELECT FROM job WHERE id = @id AND status = 'running' AND cursor = @cursor FOR UPDATE`
 
-	// chosenParked finds what was chosen and is still as it was: it can't have failed again without another claim.
+	// chosenParked locks the selected deliveries that are unchanged. Any new failure would have changed claim_seq.
 	chosenParked = `
 WITH chosen AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @seqs::bigint[])) AS c (id, handler_id, claim_seq)
@@ -145,7 +144,7 @@ WITH chosen AS (
     SELECT id, handler_id, @job, claim_seq, replay_no FROM moved
 )`
 
-	// retryChosen is transition 14.
+	// retryChosen is transition 14 of docs/design/states.md.
 	retryChosen = chosenParked + `, moved AS (
     UPDATE delivery AS d SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0,
                            next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END
@@ -154,7 +153,7 @@ WITH chosen AS (
 )` + linkMoved + `, audited AS (` + auditParked + `)
 SELECT count(*) FROM moved`
 
-	// finishChosen is transition 15.
+	// finishChosen is transition 15 of docs/design/states.md.
 	finishChosen = chosenParked + `, moved AS (
     DELETE FROM delivery AS d USING parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
     RETURNING d.*
@@ -167,13 +166,14 @@ SELECT count(*) FROM moved`
 )
 SELECT count(*) FROM moved`
 
-	// lockReplays is lockReplay of many, in the order of their numbers, so that no two wait for each other.
+	// lockReplays is like lockReplay, for many messages. It locks them in order of id to avoid deadlocks.
 	lockReplays = `
 SELECT count(pg_advisory_xact_lock(hashtextextended('inboxd.replay', id)))
 FROM (SELECT id FROM unnest(@ids::bigint[]) AS id ORDER BY id) AS ordered`
 
-	// replayChosen is transitions 17 and 18. What has run since it was chosen has another replay_no; what was removed since
-	// has no message, and one that it sees stays, since the transaction has its partition locked.
+	// replayChosen is transitions 17 and 18 of docs/design/states.md. It skips a delivery that has run since it was
+	// selected, which has another replay_no, and one whose message was removed. A message that it sees can't be removed,
+	// because the transaction has locked its partition.
 	replayChosen = `
 WITH chosen AS (
     SELECT *
@@ -208,13 +208,13 @@ WITH chosen AS (
 )
 SELECT count(*) FROM moved`
 
-	// noteSkipped runs after linkMoved: what that has left out was skipped.
+	// noteSkipped records as skipped the selected deliveries that linkMoved did not record.
 	noteSkipped = `
 INSERT INTO job_skipped (job_id, id, handler_id)
 SELECT @job, c.id, c.handler_id FROM unnest(@ids::bigint[], @handlers::bigint[]) AS c (id, handler_id)
 WHERE NOT EXISTS (SELECT FROM job_delivery AS d WHERE (d.id, d.handler_id, d.job_id) = (c.id, c.handler_id, @job))`
 
-	// advanceJob also says when the pace allows the next page.
+	// advanceJob also stores when the job's rate limit allows the next page.
 	advanceJob = `
 UPDATE job
 SET cursor = @cursor::bigint, selected = selected + @selected::bigint, moved = moved + @moved::bigint,
@@ -226,10 +226,11 @@ SET cursor = @cursor::bigint, selected = selected + @selected::bigint, moved = m
 WHERE id = @id`
 )
 
-// MoveForJob acts on a page: its rows, what tells of them and the job's cursor are one transaction. It returns
-// how many deliveries it moved; the others have moved on since they were selected. It fails with ErrConflict if
-// the job has ended or is not where it was when it was read, and with ErrRefused if the database refuses a row;
-// nothing has changed then.
+// MoveForJob acts on a page of a job. It changes the deliveries, writes the audit entries and advances the cursor in
+// one transaction. It returns how many deliveries it changed; the others had changed since they were selected.
+//
+// It returns ErrConflict if the job has ended or its cursor has moved, and ErrRefused if the database rejects a row.
+// In both cases nothing is changed.
 func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) (moved int, err error) {
 	selected := 0
 	for _, m := range page.Messages {
@@ -273,12 +274,12 @@ func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) 
 		err = &inbox.ConflictError{Detail: "The job has ended, or another instance runs it."}
 	}
 	if err != nil {
-		return 0, fmt.Errorf("move a page of job %d: %w", j.ID, err)
+		return 0, fmt.Errorf("process a page of job %d: %w", j.ID, err)
 	}
 	return moved, nil
 }
 
-// deliveriesOf returns the numbers of the messages and handlers of all items.
+// deliveriesOf returns the message id and the handler id of every item.
 func deliveriesOf(messages []inbox.JobMessage) (ids, handlers []int64) {
 	for _, m := range messages {
 		for _, item := range m.Items {
@@ -288,7 +289,7 @@ func deliveriesOf(messages []inbox.JobMessage) (ids, handlers []int64) {
 	return ids, handlers
 }
 
-// lockChosen keeps other replays of the messages away, and returns the lanes of the deliveries.
+// lockChosen blocks concurrent replays of the messages, and returns the lanes of the deliveries.
 func lockChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage) (lanes []inbox.Lane, err error) {
 	ids, handlers := deliveriesOf(messages)
 	for _, m := range messages {
@@ -305,7 +306,7 @@ func lockChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.J
 	return lanes, err
 }
 
-// moveChosen moves what of the messages is still as it was chosen.
+// moveChosen applies the job's action to the selected deliveries that are unchanged.
 func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage) (moved int, err error) {
 	var all idSpan
 	for _, m := range messages {
@@ -354,14 +355,14 @@ func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.J
 	if err != nil {
 		return 0, err
 	}
-	// Those of what was discarded, and of what a replay found to have moved on.
+	// Release the keys of discarded messages, and of messages that a replay has skipped.
 	return moved, giveUpBizKeys(ctx, tx, all.ids)
 }
 
 const failJob = `
 UPDATE job SET status = 'failed', error = @error, finished_at = now(), updated_at = now() WHERE id = @id AND status = 'running'`
 
-// FailJob ends a job that can't go on.
+// FailJob marks a running job as failed, with the reason.
 func (db *DB) FailJob(ctx context.Context, id int64, why string) error {
 	args := pgx.StrictNamedArgs{"id": id, "error": inbox.ValidText(why)}
 	if _, err := db.pool.Exec(ctx, failJob, planned, args); err != nil {
@@ -370,8 +371,8 @@ func (db *DB) FailJob(ctx context.Context, id int64, why string) error {
 	return nil
 }
 
-// jobRooms counts what is due no further than it needs to: half of what an instance delivers at once. More
-// would make what comes in meanwhile wait behind it.
+// jobRooms counts due deliveries up to half of the handler's concurrency. If a job added more than that, new messages
+// would have to wait behind them.
 const jobRooms = `
 SELECT h.id, CASE WHEN h.paused THEN @most ELSE (h.concurrency + 1) / 2 - d.due END,
        EXISTS (SELECT FROM breaker AS b WHERE b.handler_id = h.id AND b.seen_at > now() - ` + breakerSeen + `)
@@ -384,12 +385,12 @@ CROSS JOIN LATERAL (
 ) AS d
 WHERE h.id = ANY (@handlers)`
 
-// JobRooms returns how many deliveries may be added to each of the handlers; most at one that is paused.
+// JobRooms returns how many deliveries may be added to each handler. For a paused handler, that is most.
 func (db *DB) JobRooms(ctx context.Context, handlers []int64, most int) ([]inbox.JobRoom, error) {
 	rows, _ := db.pool.Query(ctx, jobRooms, planned, pgx.StrictNamedArgs{"handlers": handlers, "most": most})
 	rooms, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.JobRoom])
 	if err != nil {
-		return nil, fmt.Errorf("count what is due: %w", mapError(err))
+		return nil, fmt.Errorf("count due deliveries: %w", mapError(err))
 	}
 	return rooms, nil
 }

@@ -10,41 +10,42 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// A lane is the unfinished deliveries of one ordering key at a handler that keeps the order. One of them, the head, is
-// under way or, where the handler wants that, parked; the others are WAITING, so that a claim finds only what may go and
-// never searches. A delivery belongs to a lane if it has an ordering_key.
+// A lane is the unfinished deliveries with one ordering key at a handler with ordered delivery. A delivery belongs to
+// a lane if it has an ordering_key. One delivery, the head, is active, or is parked if the handler blocks on parked
+// deliveries. The others are WAITING, so a claim finds only deliveries that may be sent and never has to search.
 //
-// Whoever makes, ends or parks such a delivery does it inLanes. The lanes are locked before anything else, sorted: before the
-// keys, the deliveries and the business keys. So nobody who waits for a lane holds what another needs, and a message's number,
-// drawn under the lock, is larger than all that are in the lane.
+// Code that creates, finishes or parks such a delivery must run through inLanes. Lanes are locked in sorted order and
+// before anything else: before message keys, deliveries and business keys. This prevents deadlocks. It also ensures
+// that a message id drawn under the lock is higher than all ids in the lane.
 
 const (
 	givenLanes = `
 SELECT DISTINCT handler_id, source_id, ordering_key
 FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[])) AS g (handler_id, source_id, ordering_key)`
 
-	// lockLanes makes those that are missing. An update whose condition fails locks the row and writes nothing. @again has
-	// the lane look through all that waits: a message comes whose number may be smaller.
+	// lockLanes locks the lanes and creates missing ones. An update whose condition is false locks the row without
+	// writing it. @again makes a lane rescan all its waiting deliveries, because a message with a lower id may join.
 	lockLanes = `
 INSERT INTO lane AS l (handler_id, source_id, ordering_key)` + givenLanes + `
 ORDER BY handler_id, source_id, ordering_key
 ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET next = 0 WHERE @again::boolean`
 
-	// laneHeld says whether the others of a lane l have to wait for its head.
+	// laneBlocked is true if the waiting deliveries of lane l must wait for its head.
 	laneHeld = `EXISTS (
     SELECT FROM delivery AS d
     WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.ordering_key = l.ordering_key
       AND (d.status IN ('PENDING', 'FAILED', 'PROCESSING')
            OR d.status = 'MANUAL_REQUIRED' AND (SELECT h.when_parked FROM handler AS h WHERE h.id = l.handler_id) = 'block'))`
 
-	// waitingInLane gives the key two bounds, so that only the index of what waits has the order that is asked for. By an equal
-	// key the primary key would seem to do as well, and lead through the deliveries of all other lanes.
+	// waitingInLane uses a range on the key, so that only the index of waiting deliveries provides the order. With an
+	// equality, the planner might choose the primary key and scan the deliveries of all other lanes.
 	waitingInLane = `handler_id = l.handler_id AND source_id = l.source_id AND status = 'WAITING'
           AND (ordering_key, id) >= (l.ordering_key, l.next) AND ordering_key <= l.ordering_key
         ORDER BY ordering_key, id`
 
-	// stepLanes is transition 16: where nothing holds a lane, the first that waits is next; where nothing waits, the lane
-	// ends. Nothing below l.next waits, so the search doesn't walk through the entries of all that went before.
+	// stepLanes is transition 16 of docs/design/states.md. In a lane that isn't blocked, the first waiting delivery
+	// becomes the head. If none is waiting, the lane is deleted. No delivery below l.next is waiting, so the search skips
+	// the dead index entries of earlier deliveries.
 	stepLanes = `
 WITH free AS MATERIALIZED (
     SELECT l.handler_id, l.source_id, l.ordering_key, w.id
@@ -69,16 +70,16 @@ DELETE FROM lane AS l USING free AS f
 WHERE l.handler_id = ANY (ARRAY [f.handler_id]) AND (l.source_id, l.ordering_key) = (f.source_id, f.ordering_key) AND f.id IS NULL`
 )
 
-// newcomers says how what comes into a lane is numbered.
+// laneArrival says which ids the deliveries that join a lane can have.
 type newcomers bool
 
 const (
-	inTurn newcomers = false // nothing comes, or with a number that was drawn under the lane's lock
-	anyAge newcomers = true  // a message comes again, or was numbered long ago
+	inTurn newcomers = false // none join, or their ids were drawn under the lane's lock
+	anyAge newcomers = true  // a replayed message joins, or one whose id was reserved earlier
 )
 
-// inLanes runs a part of a transaction that makes, ends or parks deliveries of lanes, and moves the lanes on. Nothing of
-// inboxd's may be locked before. Without lanes it only runs it.
+// inLanes locks the lanes, calls run, and then advances the lanes. run may create, finish or park their deliveries.
+// The transaction must not have locked any of inboxd's rows before. If lanes is empty, inLanes only calls run.
 func inLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, come newcomers, run func() error) error {
 	if len(lanes) == 0 {
 		return run()
@@ -106,7 +107,7 @@ func laneArgs(lanes []inbox.Lane) pgx.StrictNamedArgs {
 	}
 }
 
-// lanesOfMessages returns the lanes that new messages come into.
+// lanesOfMessages returns the lanes that the new messages join.
 func lanesOfMessages(batch []inbox.Message) (lanes []inbox.Lane) {
 	for i := range batch {
 		for _, r := range batch[i].Routes {
@@ -118,7 +119,7 @@ func lanesOfMessages(batch []inbox.Message) (lanes []inbox.Lane) {
 	return lanes
 }
 
-// lanesOfResults returns the lanes that results may move on: those of deliveries that end or are parked.
+// lanesOfResults returns the lanes that may advance, because a result finishes or parks one of their deliveries.
 func lanesOfResults(results []inbox.Result) (lanes []inbox.Lane) {
 	for _, r := range results {
 		if r.OrderingKey != "" && (r.Verdict == inbox.VerdictDone || mayPark(r)) {
@@ -134,14 +135,14 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[])) AS g (id, han
 JOIN delivery AS d USING (id, handler_id)
 WHERE d.ordering_key IS NOT NULL`
 
-// lanesOf returns the lanes of deliveries that exist.
+// lanesOf returns the lanes of existing deliveries.
 func lanesOf(ctx context.Context, tx pgx.Tx, ids, handlers []int64) ([]inbox.Lane, error) {
 	rows, _ := tx.Query(ctx, readLanes, planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers})
 	return pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Lane])
 }
 
 const (
-	// walkLanes takes the next lanes in the order of their key; more marks the last of a page that isn't the end.
+	// walkLanes reads the next lanes in key order. more marks the last row of a full page.
 	walkLanes = `
     SELECT *, row_number() OVER (ORDER BY handler_id, source_id, ordering_key) = @step AS more
     FROM (SELECT * FROM lane
@@ -155,7 +156,7 @@ FROM (SELECT l.*, ` + laneHeld + ` AS held FROM (` + walkLanes + `) AS l) AS l
 WHERE more OR NOT held
 ORDER BY handler_id, source_id, ordering_key`
 
-	// endOrphanLanes: what is left at a deleted handler is discarded in any order.
+	// endOrphanLanes deletes the lanes of deleted handlers, whose deliveries can be discarded in any order.
 	endOrphanLanes = `
 DELETE FROM lane AS l
 USING (SELECT l.handler_id, l.source_id, l.ordering_key
@@ -164,9 +165,9 @@ USING (SELECT l.handler_id, l.source_id, l.ordering_key
 WHERE (l.handler_id, l.source_id, l.ordering_key) = (o.handler_id, o.source_id, o.ordering_key)`
 )
 
-// SweepLanes looks at the next lanes after one, the zero Lane being before all, and moves those on that nothing holds:
-// their handler now skips what is parked, or somebody who knows no lanes has ended their head. It returns how many, and the lane to
-// go on from; the zero Lane again after the last.
+// SweepLanes checks a page of lanes and advances those that nothing blocks. That happens when a handler is changed to
+// skip parked deliveries, or when a release without lanes has finished a head. It returns the number of lanes advanced
+// and the cursor for the next page. The zero Lane is the cursor before the first lane and after the last.
 func (db *DB) SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved int, next inbox.Lane, err error) {
 	rows, _ := db.pool.Query(ctx, readFreeLanes, planned, pgx.StrictNamedArgs{
 		"handler": after.HandlerID, "source": after.SourceID, "key": after.OrderingKey, "step": page, "sources": nil,
@@ -191,18 +192,18 @@ func (db *DB) SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved
 		})
 	}
 	if err != nil {
-		return 0, after, fmt.Errorf("look for lanes that nothing holds: %w", mapError(err))
+		return 0, after, fmt.Errorf("advance unblocked lanes: %w", mapError(err))
 	}
 	return len(free), next, nil
 }
 
-// Bounds of a page of blocked keys.
+// The limits for one page of blocked keys.
 const (
-	blockedStep  = 20_000 // lanes that are looked at
-	blockedCount = 1000   // deliveries that are counted behind each
+	blockedStep  = 20_000 // lanes scanned
+	blockedCount = 1000   // waiting deliveries counted per lane
 )
 
-// listBlocked also returns the lane to go on from, where that isn't blocked itself.
+// listBlocked also returns the last lane of a full page, even if it isn't blocked, as the cursor.
 const listBlocked = `
 WITH blocked AS MATERIALIZED (
     SELECT l.handler_id, l.source_id, l.ordering_key, l.next, l.more, d.id, d.claim_seq, d.status, d.received_at, d.next_retry_time,
@@ -218,9 +219,9 @@ SELECT l.source_id, l.ordering_key, l.more, s.name, l.id, coalesce(l.claim_seq, 
 FROM blocked AS l JOIN source AS s ON s.id = l.source_id
 ORDER BY l.source_id, l.ordering_key`
 
-// BlockedKeys returns a page of the ordering keys of a handler that a failed delivery holds up, by source and key, from
-// the one after a lane on, and the lane to go on from; the zero Lane is before the first and after the last. Like
-// every list, a page may be short.
+// BlockedKeys returns a page of a handler's ordering keys that are blocked by a failed delivery, sorted by source and
+// key, and the cursor for the next page. The zero Lane is the cursor before the first key and after the last. A page
+// can be short even though more pages follow.
 func (db *DB) BlockedKeys(ctx context.Context, within *inbox.Reach, handler int64, after inbox.Lane, limit int) (keys []inbox.BlockedKey, next inbox.Lane, err error) {
 	args := withReach(within, pgx.StrictNamedArgs{
 		"handler": handler, "source": after.SourceID, "key": after.OrderingKey, "step": blockedStep, "limit": limit, "count": blockedCount,

@@ -10,17 +10,18 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The guard against late arrivals, for handlers that ask for it. last_delivered has the latest event of each ordering
-// key that such a handler took; a source's keys are its own, as two shops may both have an order 1001. It is written by
-// the statement that finishes the delivery, so only by who holds the claim, and read after a claim has committed:
-// whatever was done by then is seen. Of deliveries that overlap none is late when it is sent; that one was overtaken is
-// told by its outcome.
+// This file detects late arrivals for handlers that enable it. last_delivered stores the newest event that such a
+// handler has accepted, per source and ordering key. The source matters because two shops may both have an order 1001.
+//
+// The statement that finishes a delivery writes the row, so only the claim's owner can. The row is read after a claim
+// has committed, so all earlier results are visible. Of concurrent deliveries, none is late when it is sent; the
+// outcome records if one was overtaken.
 
-// hasHappened goes behind an event's time. Nothing that lies more than a day ahead has: were it the latest event of its
-// key, all others would be late.
+// isPlausible is appended to an event time. It rejects times more than a day in the future, because such an event
+// would make all others with its key late.
 const hasHappened = ` < now() + interval '1 day'`
 
-// recordDoneInOrder is recordDone for deliveries whose handler has the guard.
+// recordDoneInOrder is like recordDone, for handlers that detect late arrivals.
 const recordDoneInOrder = `
 WITH result AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]), (SELECT @statuses::integer[]),
@@ -57,8 +58,8 @@ func doneInOrderArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	return args
 }
 
-// readOvertaken looks each key up by the primary key, as readMessages does. A delivery is held once: who runs it again
-// wants it sent.
+// readOvertaken looks up each key by the primary key, as readMessages does. A late delivery is parked only once,
+// because an operator who retries it wants it to be sent.
 const readOvertaken = `
 SELECT e.id, e.handler_id, l.id,
        EXISTS (SELECT FROM attempt AS a
@@ -71,8 +72,8 @@ CROSS JOIN LATERAL (
 ) AS l
 WHERE l.event_time > e.event_time AND l.event_time` + hasHappened
 
-// Overtaken returns which of the claimed deliveries are late: their handler has taken a message of the same ordering
-// key that happened later.
+// Overtaken returns the claimed deliveries that are late, because their handler has already accepted a message with
+// the same ordering key and a later event time.
 func (db *DB) Overtaken(ctx context.Context, claims []inbox.Claim, events []inbox.InOrder) (map[inbox.DeliveryID]inbox.Overtaken, error) {
 	since := claims[0].ReceivedAt
 	args := pgx.StrictNamedArgs{}
@@ -97,7 +98,7 @@ func (db *DB) Overtaken(ctx context.Context, claims []inbox.Claim, events []inbo
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("look for late arrivals: %w", mapError(err))
+		return nil, fmt.Errorf("check for late arrivals: %w", mapError(err))
 	}
 	return late, nil
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// takeLead renews the lease of its owner, or takes one that has run out; each change of hands is a new term. One that
-// ends later than a new one would is from a time when the clock was ahead.
+// takeLead renews the owner's lease or takes over an expired one. Each change of owner starts a new term. It also
+// takes over a lease that ends later than a new one would, which happens after the clock was set back.
 const takeLead = `
 UPDATE leader
 SET owner = @owner, expires_at = now() + @lease::interval,
@@ -22,52 +22,51 @@ SET owner = @owner, expires_at = now() + @lease::interval,
 WHERE owner = @owner OR expires_at < now() OR expires_at > now() + @lease::interval + ` + clockSlack + `
 RETURNING term`
 
-// Lead takes or renews the leader's lease for owner. It returns the term, or 0 while another leads.
+// Lead acquires or renews the leader lease for owner. It returns the term, or 0 if another instance is the leader.
 func (db *DB) Lead(ctx context.Context, owner string, lease time.Duration) (term int64, err error) {
 	err = db.pool.QueryRow(ctx, takeLead, pgx.StrictNamedArgs{"owner": owner, "lease": lease}).Scan(&term)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return 0, fmt.Errorf("take the lead: %w", mapError(err))
+		return 0, fmt.Errorf("acquire the leader lease: %w", mapError(err))
 	}
 	return term, nil
 }
 
-// Yield ends owner's lease, so that another instance need not wait for it to run out.
+// Yield releases owner's lease, so that another instance needn't wait for it to expire.
 func (db *DB) Yield(ctx context.Context, owner string) error {
 	_, err := db.pool.Exec(ctx, `UPDATE leader SET expires_at = '-infinity' WHERE owner = @owner`,
 		pgx.StrictNamedArgs{"owner": owner})
 	if err != nil {
-		return fmt.Errorf("give up the lead: %w", mapError(err))
+		return fmt.Errorf("release the leader lease: %w", mapError(err))
 	}
 	return nil
 }
 
-// MakePartitions makes the partitions of today and of so many days ahead that are missing, and returns how
-// many it made.
+// MakePartitions creates the missing partitions for today and the next ahead days, and returns how many it created.
 func (db *DB) MakePartitions(ctx context.Context, ahead int) (made int, err error) {
 	err = db.pool.QueryRow(ctx, makePartition, pgx.StrictNamedArgs{"ahead": ahead}).Scan(&made)
 	if err != nil {
-		return 0, fmt.Errorf("make partitions: %w", mapError(err))
+		return 0, fmt.Errorf("create partitions: %w", mapError(err))
 	}
 	return made, nil
 }
 
 const (
-	// expiredWithin is a claim whose lease has run out since some time.
+	// expiredWithin matches the claims whose lease expired during the last @within.
 	expiredWithin = `status = 'PROCESSING' AND lease_until < now() AND lease_until > now() - @within::interval`
 
-	// anyExpired comes first: mostly there is none, and the rest takes a transaction.
+	// anyExpired runs first, because usually no claim has expired and the rest needs a transaction.
 	anyExpired = `SELECT EXISTS (SELECT FROM delivery WHERE ` + expiredWithin + `)`
 )
 
-// readExpiredLanes finds the lanes that a page of readExpired may move on. It need not be of the same page: in a
-// transaction now() stands still, so no lease runs out in between.
+// readExpiredLanes finds the lanes that may advance because of readExpired. now() is constant within a transaction, so
+// no further lease can expire between the two statements.
 const readExpiredLanes = `
 SELECT handler_id, source_id, ordering_key FROM delivery
 WHERE ` + expiredWithin + ` AND ordering_key IS NOT NULL`
 
-// readExpired locks a page of claims whose lease has run out. It waits for nobody: a row that is locked is
-// just being recorded. The last column is how much longer the delivery may be tried again, NULL for ever;
-// infinity can't be subtracted.
+// readExpired locks a page of expired claims. It skips locked rows, whose results are being recorded right now. The
+// last column is the time left under the handler's max_age, or NULL if there is no limit. received_at is clamped,
+// because infinity can't be subtracted.
 const readExpired = `
 SELECT id, handler_id, claim_token, retry_count,
        (SELECT nullif(h.max_age, '0') FROM handler AS h WHERE h.id = d.handler_id)
@@ -77,23 +76,24 @@ WHERE ` + expiredWithin + `
 ORDER BY lease_until LIMIT @page
 FOR UPDATE SKIP LOCKED`
 
-// The times of expiry.
+// The intervals of the scan for expired claims.
 const (
-	// expirySlack is how far a look reaches back behind the last one. That may have passed over a lease whose row was locked.
+	// expirySlack is how far a scan overlaps the previous one, which may have skipped a locked row.
 	expirySlack = 3 * time.Second
-	expiryEach  = 30 * time.Second           // everything is looked at so often
-	everExpired = 100 * 365 * 24 * time.Hour // reaches back to everything
+	expiryEach  = 30 * time.Second           // the interval between full scans
+	everExpired = 100 * 365 * 24 * time.Hour // the range of a full scan
 )
 
-// expiry remembers when Reclaim has looked. The index keeps an entry of each claim that has ended until VACUUM can remove it, and
-// while somebody holds an old snapshot that is not at all. So most looks leave out what ran out before the last one.
+// expiryScan remembers when Reclaim last scanned. The index keeps an entry for each finished claim until VACUUM
+// removes it, which is impossible while an old snapshot is held. So most scans skip the leases that expired before the
+// previous scan.
 type expiry struct {
 	mu        sync.Mutex
-	last, all time.Time // Go's clock; zero before the first look
-	mended    time.Time // up to when failures were looked at by mendTimes; the database's clock
+	last, all time.Time // the last scan and the last full scan, by Go's clock; zero before the first
+	mended    time.Time // resetFutureTimes has handled the failures up to this database time
 }
 
-// within returns how long ago the leases have run out that are to be looked at.
+// within returns how far back the next scan must look for expired leases.
 func (e *expiry) within(now time.Time) time.Duration {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -103,7 +103,7 @@ func (e *expiry) within(now time.Time) time.Duration {
 	return now.Sub(e.last) + expirySlack
 }
 
-// looked says that a look that began at a time has left nothing.
+// scanned records that a scan that started at the given time has released all expired claims.
 func (e *expiry) looked(at time.Time, within time.Duration) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -113,10 +113,10 @@ func (e *expiry) looked(at time.Time, within time.Duration) {
 	}
 }
 
-// Reclaim ends up to page claims whose lease has run out: each is a failed attempt of class lease_expired,
-// so it counts as a retry and is parked when none is left. delay gives a handler's backoff.
+// Reclaim releases up to page expired claims. Each is recorded as a failed attempt of class lease_expired, so it uses
+// up a retry, and the delivery is parked if none is left. delay returns a handler's backoff.
 //
-// Each look at all of them also mends times that are ahead.
+// Each full scan also resets stored times that are in the future.
 func (db *DB) Reclaim(ctx context.Context, owner string, page int, delay func(handler int64, retryCount int) time.Duration) ([]inbox.Recorded, error) {
 	within := db.expiry.within(time.Now())
 	reclaimed, err := db.reclaimExpired(ctx, owner, within, page, delay)
@@ -135,7 +135,7 @@ func (db *DB) reclaimExpired(
 	var found bool
 	err := db.pool.QueryRow(ctx, anyExpired, planned, pgx.StrictNamedArgs{"within": within}).Scan(&found)
 	if err != nil {
-		return nil, fmt.Errorf("look for leases that have run out: %w", mapError(err))
+		return nil, fmt.Errorf("find expired leases: %w", mapError(err))
 	}
 	if !found {
 		db.expiry.looked(started, within)
@@ -166,7 +166,7 @@ func (db *DB) reclaim(ctx context.Context, tx pgx.Tx, owner string, within time.
 	expired, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (inbox.Result, error) {
 		r := inbox.Result{
 			Verdict: inbox.VerdictRetry, Class: inbox.ClassLeaseExpired,
-			Error: "the processor did not report back before its lease ran out",
+			Error: "the processor did not report a result before its lease expired",
 		}
 		var (
 			token pgtype.UUID
@@ -194,9 +194,11 @@ func (db *DB) reclaim(ctx context.Context, tx pgx.Tx, owner string, within time.
 	return reclaimed, db.tellParked(ctx, tx, moved)
 }
 
-// discardOrphans ends deliveries of deleted handlers. Those in PROCESSING are left to their processor: what
-// it did is worth recording, and afterwards the next page finds them. One branch for each partial index. They are looked up to be removed
-// (keepPlans): a join that can be hashed or merged read the whole table, with all dead rows that a held snapshot keeps, to find that there are none.
+// discardOrphans discards the deliveries of deleted handlers, with one branch for each partial index. It leaves
+// PROCESSING deliveries to their processor, so that the result is recorded; a later page finds them if necessary.
+//
+// The DELETE uses index lookups (see keepPlans). A hash or merge join would read the whole table, including all dead
+// rows that an old snapshot keeps, only to find nothing.
 const discardOrphans = `
 WITH orphan AS (
     SELECT d.id, d.handler_id
@@ -226,11 +228,11 @@ SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retr
 FROM finished
 RETURNING id`
 
-// DiscardOrphans ends a page of deliveries of handlers that were deleted, and returns how many. Their lanes go first, so that
-// nothing has to be stepped.
+// DiscardOrphans discards a page of deliveries of deleted handlers, and returns how many. It deletes their lanes
+// first, so that no lane needs to be advanced.
 func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
 	if _, err := db.pool.Exec(ctx, endOrphanLanes, planned, pgx.StrictNamedArgs{"page": page}); err != nil {
-		return 0, fmt.Errorf("end lanes of deleted handlers: %w", mapError(err))
+		return 0, fmt.Errorf("delete the lanes of deleted handlers: %w", mapError(err))
 	}
 	var messages []int64
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) (err error) {
@@ -246,7 +248,7 @@ func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
 	return len(messages), nil
 }
 
-// readBacklogs counts by handler through the partial indexes, and stops at the cap.
+// readBacklogs counts by handler through the partial indexes, and stops at @cap.
 const readBacklogs = `
 SELECT h.id, ready.n, ready.age, parked.n
 FROM handler AS h
@@ -262,7 +264,7 @@ CROSS JOIN LATERAL (
 ) AS parked
 WHERE h.deleted_at IS NULL`
 
-// Backlogs counts what waits for each handler; no count goes beyond limit.
+// Backlogs counts each handler's waiting deliveries, up to limit.
 func (db *DB) Backlogs(ctx context.Context, limit int) ([]inbox.Backlog, error) {
 	rows, _ := db.pool.Query(ctx, readBacklogs, planned, pgx.StrictNamedArgs{"cap": limit})
 	backlogs, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Backlog])

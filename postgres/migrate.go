@@ -23,23 +23,23 @@ import (
 // Migration is one numbered step of the schema.
 type Migration struct {
 	Version   int64
-	Name      string    // of its file; "" where this build doesn't know it, since a newer release has applied it
-	AppliedAt time.Time // zero while it is pending
+	Name      string    // the file name; "" if a newer release has applied it and this build doesn't have it
+	AppliedAt time.Time // zero if it is pending
 }
 
-// Pending reports whether the database still lacks the migration.
+// Pending reports whether the migration has not been applied yet.
 func (m Migration) Pending() bool { return m.AppliedAt.IsZero() }
 
-// lockPeriod and lockTries: how often, in seconds, Migrate asks for the lock that another instance holds,
-// and how many times. An hour, since the other may be building an index on a large table.
+// While another instance holds the migration lock, Migrate retries every lockPeriod seconds, lockTries times. That is
+// an hour, because the other instance may be building an index on a large table.
 const (
 	lockPeriod = 1
 	lockTries  = 3600
 )
 
-// A change of a table waits for whoever reads it, and everybody else waits behind the change. So it gives up soon, and
-// tries again: instances that work are held up for moments, however long a backup takes. The work itself may take
-// long, such as an index of a large table, whatever the role's statements may.
+// A schema change waits for the table's readers, and all other statements queue behind it. So it gives up quickly and
+// retries, and running instances are blocked only briefly, even during a long backup. The change itself may take long,
+// such as an index on a large table, so the role's statement timeouts are disabled.
 const (
 	limitWait = `
 SELECT set_config('lock_timeout', CASE WHEN to_regclass('delivery') IS NULL THEN '0' ELSE '250ms' END, false),
@@ -48,12 +48,12 @@ SELECT set_config('lock_timeout', CASE WHEN to_regclass('delivery') IS NULL THEN
 	waitAgain = time.Second
 )
 
-// Migrate brings the schema of the database at url up to date. Any number of instances may call it at
-// once: one does the work, the others wait for it. Each migration is one transaction, so that one which
-// was interrupted leaves nothing and runs again. A database that a newer release has migrated is left as
-// it is: the release before must run on it.
+// Migrate brings the schema of the database at url up to date. Several instances may call it concurrently: one does
+// the work, and the others wait. Each migration is one transaction, so an interrupted migration leaves nothing behind
+// and runs again. A database that a newer release has migrated is left unchanged, because the previous release must
+// still run on it.
 //
-// The lock belongs to the session, so it refuses to work through a pooler that shares sessions.
+// The migration lock belongs to a session, so Migrate refuses to work through a pooler that shares sessions.
 func Migrate(ctx context.Context, url string) error { return migrate(ctx, url, migrations.FS) }
 
 func migrate(ctx context.Context, url string, files fs.FS) error {
@@ -81,7 +81,7 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 		select {
 		case <-time.After(waitAgain):
 		case <-ctx.Done():
-			return fmt.Errorf("migrate the database: %w: somebody reads its tables: %w",
+			return fmt.Errorf("migrate the database: %w: another session is using its tables: %w",
 				context.Cause(ctx), explain(err))
 		}
 	}
@@ -100,7 +100,7 @@ func throughPooler(ctx context.Context, db *sql.DB) (shared bool, err error) {
 	return shared, err
 }
 
-// refusePooled is content with a schema that needs nothing.
+// refusePooled returns an error if any migration is pending, and nil if the schema is up to date.
 func refusePooled(ctx context.Context, db *sql.DB, provider *goose.Provider) error {
 	applied, err := appliedAt(ctx, db)
 	if err != nil {
@@ -115,7 +115,7 @@ func refusePooled(ctx context.Context, db *sql.DB, provider *goose.Provider) err
 	return nil
 }
 
-// appliedMigrations reads goose's ledger. A version that was rolled back and applied again has several rows.
+// appliedMigrations reads goose's version table. A version that was rolled back and reapplied has several rows.
 const appliedMigrations = `
 SELECT version_id, max(tstamp)::timestamptz
 FROM goose_db_version
@@ -123,8 +123,8 @@ WHERE version_id > 0 AND is_applied
 GROUP BY version_id
 ORDER BY version_id`
 
-// MigrationStatus lists the migrations that this build or the database knows, oldest first. It changes
-// nothing, so it also works on an empty database and on a read-only one.
+// MigrationStatus lists the migrations that this build or the database knows, oldest first. It changes nothing, so it
+// also works on an empty or read-only database.
 func MigrationStatus(ctx context.Context, url string) ([]Migration, error) {
 	db, provider, err := openMigrations(url, migrations.FS)
 	if err != nil {
@@ -153,7 +153,7 @@ func MigrationStatus(ctx context.Context, url string) ([]Migration, error) {
 	return list, nil
 }
 
-// appliedAt returns the applied migrations, without their names; none where goose has never run.
+// appliedAt returns the applied migrations, without their names. The list is empty if goose has never run.
 func appliedAt(ctx context.Context, db *sql.DB) ([]Migration, error) {
 	var exists bool
 	if err := db.QueryRowContext(ctx, `SELECT to_regclass('goose_db_version') IS NOT NULL`).Scan(&exists); err != nil {
@@ -178,7 +178,7 @@ func appliedAt(ctx context.Context, db *sql.DB) ([]Migration, error) {
 	return list, rows.Err()
 }
 
-// openMigrations gives goose the files and a database/sql pool, which the caller closes. It
+// openMigrations creates a goose provider for the files, and a database/sql pool that the caller must close. It
 // doesn't connect yet.
 func openMigrations(url string, files fs.FS) (*sql.DB, *goose.Provider, error) {
 	pool, err := parseURL(url)
@@ -190,16 +190,16 @@ func openMigrations(url string, files fs.FS) (*sql.DB, *goose.Provider, error) {
 	if cfg.RuntimeParams["application_name"] == "" {
 		cfg.RuntimeParams["application_name"] = "inboxd migrate"
 	}
-	// An instance that waits asks again and again, rather than in one blocking call: a statement that
-	// waits holds a snapshot, for which CREATE INDEX CONCURRENTLY in the working instance would wait in turn.
+	// A waiting instance polls for the lock instead of blocking on it. A blocked statement holds a snapshot, and CREATE
+	// INDEX CONCURRENTLY in the migrating instance would wait for that snapshot forever.
 	locker, err := lock.NewPostgresSessionLocker(lock.WithLockTimeout(lockPeriod, lockTries))
 	if err != nil {
-		return nil, nil, fmt.Errorf("make the migrations' lock: %w", err)
+		return nil, nil, fmt.Errorf("create the migration lock: %w", err)
 	}
 	cfg.OnNotice = unconfirmed
 	cfg.DefaultQueryExecMode = planned
 	db := stdlib.OpenDB(*cfg, stdlib.OptionAfterConnect(func(ctx context.Context, conn *pgx.Conn) error {
-		// No migration runs through a pooler, whose other clients would inherit the settings.
+		// No migration runs through a pooler, and the pooler's other clients would inherit the settings.
 		if shared, err := sharesSessions(ctx, conn); err != nil || shared {
 			return err
 		}

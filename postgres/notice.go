@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// makeOwnSource: see migration 16.
+	// makeOwnSource creates the row of inboxd's own source. Migration 16 explains it.
 	makeOwnSource = `
 INSERT INTO source (name, provider, enabled, deleted_at) VALUES (@name, @name, false, 'infinity')
 ON CONFLICT (name) WHERE deleted_at = 'infinity' DO NOTHING`
@@ -22,7 +22,7 @@ ON CONFLICT (name) WHERE deleted_at = 'infinity' DO NOTHING`
 	readOwnSource = `
 SELECT now(), version, coalesce((SELECT id FROM source WHERE name = @name AND deleted_at = 'infinity'), 0) FROM snapshot_version`
 
-	// readParked leaves out the deliveries of notices: one that told of another would go round for ever.
+	// readParked omits the deliveries of notices, because notices about parked notices could loop forever.
 	readParked = `
 SELECT d.id, d.handler_id, h.name, d.claim_seq, coalesce(d.last_error, '')
 FROM unnest(@ids::bigint[], @handlers::bigint[]) AS p (id, handler_id)
@@ -32,7 +32,7 @@ WHERE d.source_id <> coalesce((SELECT id FROM source WHERE name = @name AND dele
 ORDER BY d.handler_id, d.id`
 )
 
-// subscribeToOwn makes inboxd's own source if one of the names is its.
+// subscribeToOwn creates inboxd's own source if sources names it.
 func subscribeToOwn(ctx context.Context, tx pgx.Tx, sources []string) error {
 	if !slices.Contains(sources, inbox.OwnSource) {
 		return nil
@@ -41,7 +41,7 @@ func subscribeToOwn(ctx context.Context, tx pgx.Tx, sources []string) error {
 	return err
 }
 
-// heard reports whether a handler subscribes to notices of a type; none does if this DB keeps no snapshot.
+// hasSubscriber reports whether any handler subscribes to notices of type t. It is false if this DB has no snapshot.
 func (db *DB) heard(t inbox.NoticeType) bool {
 	snapshots := db.snapshots.Load()
 	return snapshots != nil && slices.ContainsFunc(snapshots.Current().Handlers, func(h *inbox.Handler) bool {
@@ -52,8 +52,8 @@ func (db *DB) heard(t inbox.NoticeType) bool {
 // LostNotices returns how many notices could not be stored.
 func (db *DB) LostNotices() int64 { return db.lostNotices.Load() }
 
-// Tell stores a notice as a message of inboxd's own source, if a handler gets such ones. It is for what has no transaction of
-// its own; whatever has one passes it to tell.
+// Tell stores a notice as a message of inboxd's own source, if any handler subscribes to it. It uses its own
+// transaction. Code that already has a transaction calls notify instead.
 func (db *DB) Tell(ctx context.Context, notice inbox.Notice) error {
 	if !db.heard(notice.Type) {
 		return nil
@@ -61,12 +61,12 @@ func (db *DB) Tell(ctx context.Context, notice inbox.Notice) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error { return db.store(ctx, tx, []inbox.Notice{notice}) })
 	if err != nil {
 		db.lostNotices.Add(1)
-		return fmt.Errorf("tell %s: %w", notice.Type, mapError(err))
+		return fmt.Errorf("store the notice %s: %w", notice.Type, mapError(err))
 	}
 	return nil
 }
 
-// tell stores notices in the transaction of what they are about. That goes on if they can't be stored.
+// notify stores notices in the transaction that caused them. If that fails, the transaction continues without them.
 func (db *DB) tell(ctx context.Context, tx pgx.Tx, notices ...inbox.Notice) {
 	notices = slices.DeleteFunc(notices, func(n inbox.Notice) bool { return !db.heard(n.Type) })
 	if len(notices) == 0 {
@@ -98,7 +98,7 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 			}
 			db.snapshots.Load().Current().Route(&inbox.Source{ID: source, Name: inbox.OwnSource}, &messages[i])
 		}
-		// One that no expression wants is not kept; one that an expression fails on is.
+		// Drop a notice that every expression rejected. Keep one on which an expression failed, which has a note.
 		messages = slices.DeleteFunc(messages, func(m inbox.Message) bool { return len(m.Routes) == 0 && len(m.Headers) == 0 })
 		if len(messages) == 0 {
 			return nil
@@ -106,14 +106,14 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 		params := insertParams(version, messages)
 		_, err = insert(ctx, tx.Conn(), params, messages)
 		params.free()
-		if !errors.Is(err, inbox.ErrStaleSnapshot) { // else something was registered in between
+		if !errors.Is(err, inbox.ErrStaleSnapshot) { // a stale snapshot is retried
 			return err
 		}
 	}
 	return inbox.ErrStaleSnapshot
 }
 
-// shownDeliveries is how many deliveries a notice names.
+// shownDeliveries is the maximum number of deliveries that a notice lists.
 const shownDeliveries = 100
 
 // parked is a row of readParked.
@@ -124,7 +124,7 @@ type parked struct {
 	reason   string
 }
 
-// tellParked tells of deliveries that this transaction has parked, in one notice for each handler.
+// notifyParked stores one notice per handler about the deliveries that this transaction has parked.
 func (db *DB) tellParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.DeliveryID]inbox.Status) error {
 	var ids, handlers []int64
 	for id, status := range statuses {

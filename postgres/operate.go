@@ -13,9 +13,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// retryOne is transition 14. One of a lane, its head too if that is FAILED, comes back into it, and the lane's
-// smallest number is next. The claim_seq says which run was looked at: a delivery that has failed again since is
-// another case.
+// retryOne is transition 14 of docs/design/states.md. A delivery in a lane, even a FAILED head, goes back to WAITING,
+// and the lane continues with its lowest id. claim_seq identifies the failure that the operator saw, so a delivery
+// that has failed again since doesn't match.
 const retryOne = `
 WITH parked AS (
     SELECT * FROM delivery AS d
@@ -30,7 +30,7 @@ WITH parked AS (
     RETURNING d.id
 )` + auditParked + `WHERE EXISTS (SELECT FROM moved)`
 
-// auditParked writes down what became of the row of parked.
+// auditParked writes an audit entry for each row of the CTE parked.
 const auditParked = `
 INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, message, job_id, reason, note, before, after)
 SELECT @actor, @token, @action, p.id || '.' || p.handler_id, p.source_id, p.handler_id, p.id, @job::bigint, @reason, @note,
@@ -39,9 +39,8 @@ SELECT @actor, @token, @action, p.id || '.' || p.handler_id, p.source_id, p.hand
 FROM parked AS p
 `
 
-// Retry makes a delivery that is parked or FAILED PENDING again, with all its retries. The last error stays until
-// another attempt has one. It fails with ErrConflict unless the delivery is either, and its claim_seq the given
-// one.
+// Retry makes a parked or FAILED delivery ready again and resets its retry count. The last error is kept until another
+// attempt fails. Retry returns ErrConflict if the delivery has another status or another claim_seq.
 func (db *DB) Retry(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64) (inbox.DeliveryState, error) {
 	args := pgx.StrictNamedArgs{
 		"id": id.Message, "handler": id.Handler, "claim_seq": claimSeq, "result": string(inbox.Pending),
@@ -54,7 +53,7 @@ func (db *DB) Retry(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, cl
 	return d, err
 }
 
-// finishParked is transition 15: the row goes, its outcome comes, as one statement.
+// finishParked is transition 15 of docs/design/states.md. It replaces the delivery by its outcome in one statement.
 const finishParked = `
 WITH parked AS (
     DELETE FROM delivery
@@ -67,8 +66,8 @@ SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retr
        @result, ordering_key, coalesce(nullif(@error::text, ''), last_error)
 FROM parked`
 
-// Finish ends a parked delivery as DONE or DISCARDED. The actor's reason takes the place of the outcome's
-// last error; the attempts keep theirs. It fails with ErrConflict as Retry does.
+// Finish ends a parked delivery as DONE or DISCARDED. The actor's reason replaces the last error in the outcome; the
+// attempts keep their errors. Finish returns ErrConflict as Retry does.
 func (db *DB) Finish(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status) (inbox.DeliveryState, error) {
 	action := inbox.DeliveryDiscard
 	if result == inbox.Done {
@@ -81,8 +80,8 @@ func (db *DB) Finish(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, c
 	return db.act(ctx, "finish", id, claimSeq, finishParked, withActor(by, args))
 }
 
-// act runs a statement on one delivery that is parked or failed, and returns what the delivery is then, or says why the
-// statement changed nothing.
+// act runs a statement on one parked or failed delivery and returns the delivery's new state. If the statement changed
+// nothing, the error explains why.
 func (db *DB) act(ctx context.Context, what string, id inbox.DeliveryID, claimSeq int64, statement string, args pgx.StrictNamedArgs) (inbox.DeliveryState, error) {
 	var changed int64
 	err := db.persist(ctx, func(conn *pgx.Conn) error {
@@ -121,18 +120,21 @@ func whyNot(what string, d inbox.DeliveryState, claimSeq int64) error {
 	case what != "retry" && d.Status != inbox.ManualRequired:
 		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery isn't parked: it is %s.", standing(d))}
 	case d.ClaimSeq != claimSeq:
-		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery has moved on: its claim_seq is %d, not %d.", d.ClaimSeq, claimSeq)}
+		return &inbox.ConflictError{
+			Detail: fmt.Sprintf("The delivery has changed: its claim_seq is %d, not %d.", d.ClaimSeq, claimSeq),
+		}
 	}
 	return &inbox.ConflictError{Detail: "The delivery's handler was deleted."}
 }
 
 const (
-	// lockReplay lets one replay of a message run at a time. Two at once could each read the same latest
-	// outcome, the second after the first's delivery has ended again, and give two runs one number.
+	// lockReplay serializes the replays of a message. Otherwise two replays could read the same latest outcome and give
+	// two runs the same replay_no.
 	lockReplay = `SELECT pg_advisory_xact_lock(hashtextextended('inboxd.replay', @id))`
 
-	// insertReplay is transitions 17 and 18. A handler's new run continues its latest outcome, or the one
-	// that says that the message reached no handler. One that never had the message has neither.
+	// insertReplay is transitions 17 and 18 of docs/design/states.md. A handler's new run continues the numbering of its
+	// latest outcome, or of the outcome that says that the message reached no handler. A handler that never had the
+	// message has neither.
 	insertReplay = `
 WITH ended AS (
     SELECT DISTINCT ON (h.id) h.id AS handler_id, h.max_retry_count, coalesce(o.replay_no, 0) AS replay_no, coalesce(o.claim_seq, 0) AS claim_seq,
@@ -156,24 +158,27 @@ SELECT @actor, @token, @action, r.id || '.' || r.handler_id, r.source_id, r.hand
 FROM replayed AS r`
 )
 
-// Replay delivers a message again: to the given handlers, whether they had it before or not, else to those of its finished deliveries, else,
-// if it has reached no handler, to those that subscribe to it now; of those, to the ones within the actor's
-// reach. It returns the new deliveries. It fails with ErrNotFound if there is no such message, and with
-// ErrConflict, having changed nothing, if a given handler's delivery isn't finished, if there is nothing to
-// replay, or if another message has taken the business key that this one gave up.
+// Replay delivers a message again and returns the new deliveries. It chooses among the handlers that the actor may
+// access:
+//   - the given handlers, whether or not they had the message before;
+//   - if none are given, the handlers of the message's finished deliveries;
+//   - if the message reached no handler, the handlers that subscribe to it now.
+//
+// It returns ErrNotFound if the message doesn't exist. It returns ErrConflict and changes nothing if a given handler's
+// delivery is unfinished, if there is nothing to replay, or if another message now owns the business key.
 func (db *DB) Replay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error) {
 	return db.replay(ctx, by, message, handlers, nil)
 }
 
-// errDryRun takes back what a dry run did.
+// errDryRun rolls back the transaction of a dry run.
 var errDryRun = errors.New("dry run")
 
-// PlanReplay returns what Replay would now, and changes nothing.
+// PlanReplay returns what Replay would return now, but changes nothing.
 func (db *DB) PlanReplay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error) {
 	return db.replay(ctx, by, message, handlers, errDryRun)
 }
 
-// replay ends its transaction with the error.
+// replay implements Replay and PlanReplay. If end is not nil, the transaction is rolled back.
 func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handlers []int64, end error) (made []inbox.DeliveryState, err error) {
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, lockReplay, pgx.StrictNamedArgs{"id": message}); err != nil {
@@ -221,14 +226,16 @@ func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handler
 	return nil, fmt.Errorf("replay message %d: %w", message, mapError(err))
 }
 
-// makeReplay makes the new deliveries; those of lanes wait there.
+// makeReplay inserts the new deliveries. Deliveries in lanes start as WAITING.
 func makeReplay(ctx context.Context, tx pgx.Tx, by inbox.Actor, m *inbox.Message, handlers []int64, lanes []inbox.Lane) error {
 	taken, err := takeBizKeysAgain(ctx, tx, idSpan{ids: []int64{m.ID}, first: m.ReceivedAt, last: m.ReceivedAt})
 	if err != nil {
 		return err
 	}
 	if holder := taken[m.ID]; holder != 0 {
-		return &inbox.ConflictError{Detail: fmt.Sprintf("Message %d has the business key now: it was delivered as the same fact.", holder)}
+		return &inbox.ConflictError{
+			Detail: fmt.Sprintf("Message %d has the business key now, so a replay would deliver a duplicate.", holder),
+		}
 	}
 	tag, err := tx.Exec(ctx, insertReplay, planned, withActor(by, pgx.StrictNamedArgs{
 		"id": m.ID, "handlers": handlers, "source": m.SourceID, "received_at": m.ReceivedAt, "ordering_key": m.OrderingKey,
@@ -236,12 +243,12 @@ func makeReplay(ctx context.Context, tx pgx.Tx, by inbox.Actor, m *inbox.Message
 		"since":    m.ReceivedAt.Add(-ledgerSlack), "action": string(inbox.DeliveryReplay),
 	}))
 	if err == nil && int(tag.RowsAffected()) != len(handlers) {
-		return &inbox.ConflictError{Detail: "The message's deliveries or handlers changed meanwhile."}
+		return &inbox.ConflictError{Detail: "The message's deliveries or handlers changed during the replay. Try again."}
 	}
 	return err
 }
 
-// replayTargets returns the handlers that a replay goes to, or says why it can't go to one that was named.
+// replayTargets returns the handlers for a replay, or an error that explains why the replay isn't possible.
 func replayTargets(m *inbox.MessageState, registered []*inbox.Handler, named []int64, subscribers func() ([]*inbox.Handler, error)) ([]int64, error) {
 	deliveries := make(map[int64]inbox.DeliveryState, len(m.Deliveries))
 	for _, d := range m.Deliveries {
@@ -276,18 +283,21 @@ func replayTargets(m *inbox.MessageState, registered []*inbox.Handler, named []i
 	case len(targets) > 0:
 		return targets, nil
 	case unrouted:
-		return nil, &inbox.ConflictError{Detail: "No handler subscribes to the message. Name the handlers that are to get it."}
+		return nil, &inbox.ConflictError{
+			Detail: "No handler subscribes to the message. Specify the handlers that should get it.",
+		}
 	}
-	detail := []string{"No delivery of the message is finished, at a handler that still exists."}
+	detail := []string{"The message has no finished delivery to a handler that still exists."}
 	for _, h := range registered {
 		if d, ok := deliveries[h.ID]; ok {
-			detail = append(detail, fmt.Sprintf("At %s it is %s.", d.Handler, standing(d)))
+			detail = append(detail, fmt.Sprintf("The delivery to %s is %s.", d.Handler, standing(d)))
 		}
 	}
 	return nil, &inbox.ConflictError{Detail: strings.Join(detail, " ")}
 }
 
-// standing says how an unfinished delivery stands, until when it waits, and what sends it now.
+// describeUnfinished describes an unfinished delivery: its status, when it is due, and the command that retries it
+// now.
 func standing(d inbox.DeliveryState) string {
 	text := string(d.Status)
 	if d.Status == inbox.Failed {

@@ -23,7 +23,7 @@ SET counted_at = now(), pending = @pending, more_pending = @more_pending, oldest
 INSERT INTO outbox_state (source_id, count_error) VALUES (@source, @error)
 ON CONFLICT (source_id) DO UPDATE SET problem = '', count_error = @error`
 
-	// saveOutboxProblem believes an instance that has just counted more than one that can't reach the outbox.
+	// saveOutboxProblem ignores the problem if another instance has counted the outbox recently, and so can reach it.
 	saveOutboxProblem = `
 INSERT INTO outbox_state AS o (source_id, problem) VALUES (@source, @problem)
 ON CONFLICT (source_id) DO UPDATE SET problem = @problem
@@ -37,11 +37,11 @@ WHERE s.deleted_at IS NULL AND s.enabled AND s.provider = @provider AND (@source
 ORDER BY s.name`
 )
 
-// outboxRecent is for how long a count is recent: two turns of counting.
+// outboxRecent is how long a count is considered recent: two counting intervals.
 const outboxRecent = 12 * time.Second
 
-// SaveOutboxState keeps how the outbox of a source does. Of a state with a problem it keeps that alone, and not if another instance
-// has just counted.
+// SaveOutboxState stores the state of a source's outbox. If the state has a Problem, only the problem is stored, and
+// only if no instance has counted the outbox recently.
 func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.OutboxState) error {
 	statement, args := saveOutboxState, pgx.StrictNamedArgs{
 		"source": sourceID, "pending": o.Pending.N, "more_pending": o.Pending.AtLeast, "oldest_due": orNullTime(o.OldestDue),
@@ -61,12 +61,12 @@ func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.Outbo
 		_, err = db.pool.Exec(ctx, saveOutboxExposure, args)
 	}
 	if err != nil {
-		return fmt.Errorf("keep an outbox's state: %w", mapError(err))
+		return fmt.Errorf("store an outbox's state: %w", mapError(err))
 	}
 	return nil
 }
 
-// outboxStates returns how the outboxes within reach do, those of disabled sources left out.
+// outboxStates returns the states of the outboxes that within allows, except those of disabled sources.
 func (db *DB) outboxStates(ctx context.Context, within *inbox.Reach) ([]inbox.OutboxState, error) {
 	args := withReach(within, pgx.StrictNamedArgs{"provider": inbox.ProviderOutbox})
 	delete(args, "handlers")
@@ -80,8 +80,8 @@ func (db *DB) outboxStates(ctx context.Context, within *inbox.Reach) ([]inbox.Ou
 	})
 }
 
-// AuditTask writes down what an operator does with a parked task of an outbox. The task is in another database, so this comes
-// first: there may be an entry without its change, but no change without its entry.
+// AuditTask records an operator's action on a parked outbox task. The task is in another database, so call this first.
+// Then an entry may exist without its change, but never a change without its entry.
 func (db *DB) AuditTask(ctx context.Context, by inbox.Actor, action inbox.Action, source *inbox.Source, task int64) error {
 	object := source.Name + "/" + strconv.FormatInt(task, 10)
 	return db.auditAlone(ctx, by, change{action: action, object: object, source: source.ID})

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// giveAttempts counts in time: given_until moves on by what the given attempts last at the handler's rate, and up to now at
-	// most. What nobody asked for is lost but for a quarter of a second's, so that an idle handler isn't flooded afterwards.
+	// giveAttempts is a token bucket that counts in time. Each granted attempt advances given_until by 1/rate, but never
+	// beyond now. Unused capacity is kept for only a quarter of a second, so that an idle handler doesn't get a burst.
 	giveAttempts = `
 WITH held AS (
     SELECT p.handler_id, a.n, a.rate,
@@ -21,7 +21,7 @@ WITH held AS (
     JOIN unnest(@handlers::bigint[], @wanted::integer[], @rates::double precision[]) AS a (handler_id, n, rate) USING (handler_id)
     ORDER BY p.handler_id FOR UPDATE OF p
 ), given AS (
-    -- A microsecond that rounding took must not cost an attempt.
+    -- The 0.001 keeps a rounding error of a microsecond from costing an attempt.
     SELECT handler_id, rate, since, greatest(least(n, floor(extract(epoch FROM now() - since)::double precision * rate + 0.001)), 0) AS n FROM held
 )
 UPDATE handler_pace AS p SET given_until = g.since + make_interval(secs => g.n / g.rate)
@@ -32,7 +32,7 @@ RETURNING p.handler_id, g.n::integer, greatest(p.given_until + make_interval(sec
 INSERT INTO handler_pace (handler_id, given_until) SELECT unnest(@handlers::bigint[]), '-infinity' ON CONFLICT DO NOTHING`
 )
 
-// Pace gives out attempts at handlers with a rate limit, of which all instances together get as many as it allows.
+// Pace grants attempts to handlers that have a rate limit. The limit applies to all instances together.
 func (db *DB) Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, error) {
 	handlers, wanted, rates := make([]int64, len(asks)), make([]int32, len(asks)), make([]float64, len(asks))
 	for i, a := range asks {
@@ -44,13 +44,13 @@ func (db *DB) Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, err
 			err = row.Scan(&p.HandlerID, &p.Given, &p.Next)
 			return p, err
 		})
-		if err == nil && len(given) < len(asks) { // a handler's first time
+		if err == nil && len(given) < len(asks) { // a handler has no row yet
 			if _, err = db.pool.Exec(ctx, beginPace, pgx.StrictNamedArgs{"handlers": handlers}); err == nil {
 				continue
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("ask for attempts: %w", mapError(err))
+			return nil, fmt.Errorf("request attempts under a rate limit: %w", mapError(err))
 		}
 		return given, nil
 	}

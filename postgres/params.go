@@ -6,11 +6,10 @@ import (
 	"time"
 )
 
-// params encodes a statement's parameters in PostgreSQL's binary form into one buffer that is used again.
-// pgx's own encoding took a sixth of the gateway's CPU on the ingest path, most of it for growing buffers of
-// megabytes a second; everywhere else pgx encodes.
+// params encodes a statement's parameters in PostgreSQL's binary format into one reusable buffer. It is used only on
+// the ingest path, where pgx's own encoding took a sixth of the gateway's CPU, mostly for growing buffers.
 //
-// An array is written by array, one call for each element, and end; a scalar by its call and end.
+// To write an array, call array, then one method per element, then end. To write a scalar, call its method, then end.
 type params struct {
 	buf  []byte
 	ends []int // where each parameter ends in buf
@@ -20,10 +19,10 @@ var paramsPool = sync.Pool{New: func() any { return new(params) }}
 
 func newParams() *params { return paramsPool.Get().(*params) }
 
-// keptParams is what a buffer may hold to be kept: a batch of the usual size, not the body of a large one.
+// keptParams is the largest buffer that is reused. It fits a typical batch, but not one with a large body.
 const keptParams = 2 << 20
 
-// free gives the buffer back; the values are then no longer valid.
+// free returns the buffer to the pool. The values are invalid afterwards.
 func (p *params) free() {
 	if cap(p.buf) > keptParams {
 		return
@@ -43,7 +42,7 @@ func (p *params) values() [][]byte {
 	return values
 }
 
-// end ends a parameter.
+// end finishes the current parameter.
 func (p *params) end() { p.ends = append(p.ends, len(p.buf)) }
 
 // array begins a one-dimensional array of n elements (array_recv in PostgreSQL's arrayfuncs.c).
@@ -103,7 +102,7 @@ func (p *params) textOrNull(v string) {
 	p.text(v)
 }
 
-// epoch is where PostgreSQL's timestamps begin; they count microseconds.
+// epoch is the origin of PostgreSQL's timestamps, which count microseconds.
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // time encodes a timestamptz; the zero time is NULL.

@@ -11,30 +11,30 @@ import (
 )
 
 const (
-	causesParked = 50_000 // deliveries of all handlers that are counted; each handler gets its share
-	causesLeast  = 1_000  // a handler's least share
+	causesParked = 50_000 // the total number of deliveries counted, shared equally among the handlers
+	causesLeast  = 1_000  // the minimum share of a handler
 
-	causesExamples = 20 // deliveries of a cause whose types are looked up
+	causesExamples = 20 // the number of deliveries per cause whose message types are read
 )
 
 const (
-	// lastClass and lastStatus are the cause of a delivery that has failed.
+	// lastClass and lastStatus together are the cause of a delivery's failure.
 	lastClass  = `coalesce(last_class, 'unknown')`
 	lastStatus = `coalesce(last_response_status, 0)`
 
-	// ofCause compares them with a filter's.
+	// ofCause compares the cause with a filter.
 	ofCause = `(@last_class::text = '' OR ` + lastClass + ` = @last_class)
                AND (@last_status::int = 0 OR ` + lastStatus + ` = greatest(@last_status, 0))`
 )
 
-// causeArgs adds what ofCause asks for.
+// causeArgs adds the arguments for ofCause.
 func causeArgs(w *walkArgs, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args["last_class"], args["last_status"] = string(w.lastClass), w.lastStatus
 	return args
 }
 
 const (
-	// readCauses counts the latest parked deliveries of each handler that has some.
+	// readCauses counts the newest parked deliveries of each handler by cause.
 	readCauses = `
 WITH holding AS MATERIALIZED (
     SELECT id, name FROM handler AS h
@@ -60,7 +60,7 @@ CROSS JOIN LATERAL (
 WHERE c.n > 0
 ORDER BY h.name, c.n DESC, c.class, c.response_status`
 
-	// readExamples has the latest deliveries of each cause, as far as they are among the next few that are parked.
+	// readExamples finds the newest deliveries of each cause among the next @next parked deliveries.
 	readExamples = `
 SELECT c.no, d.id, coalesce(d.last_error, '')
 FROM unnest((SELECT @numbers::int[]), (SELECT @ids::bigint[]), (SELECT @handler_ids::bigint[]),
@@ -84,7 +84,7 @@ ORDER BY id, handler_id, claim_seq DESC`
 	readTypes = `SELECT id, message_type FROM inbox_message WHERE id = ANY (@ids) AND received_at >= @since`
 )
 
-// ParkedCauses tells why deliveries are parked, by handler, the commonest cause first; of one handler, or of all for 0.
+// ParkedCauses groups parked deliveries by handler and cause, most frequent cause first. A handler of 0 means all.
 func (db *DB) ParkedCauses(ctx context.Context, within *inbox.Reach, handler int64) ([]inbox.ParkedCause, error) {
 	rows, _ := db.pool.Query(ctx, readCauses, planned, withReach(within, pgx.StrictNamedArgs{
 		"handler": handler, "cap": causesParked, "least": causesLeast,
@@ -103,8 +103,8 @@ func (db *DB) ParkedCauses(ctx context.Context, within *inbox.Reach, handler int
 	return causes, nil
 }
 
-// describeCauses fills in what a few deliveries of each cause tell. These are statements of their own, with the numbers
-// in hand: as one, PostgreSQL would plan for all partitions, and spend seconds on compiling that.
+// describeCauses adds details from a few example deliveries of each cause. It uses separate statements with known ids.
+// A single statement would be planned for all partitions and take seconds to compile.
 func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []inbox.ParkedCause) error {
 	numbers, since := make([]int32, len(causes)), causes[0].Oldest
 	for i, c := range causes {
@@ -127,7 +127,7 @@ func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []
 		id    int64
 		text  string
 		ids   []int64
-		known = make(map[int64][]int) // the causes of which a message is an example
+		known = make(map[int64][]int) // the causes for which each message is an example
 	)
 	rows, _ := db.pool.Query(ctx, readExamples, planned, args)
 	_, err := pgx.ForEachRow(rows, []any{&no, &id, &text}, func() error {

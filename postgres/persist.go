@@ -13,10 +13,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// persist runs a statement that can be repeated if it failed as a whole. A missing partition is made and
-// the statement run again; a deadlock or timeout gets one more try. A connection whose error is
-// none of the row's or the moment's is dropped: after a failover it may still lead to the old,
-// read-only server.
+// persist runs an atomic write, and retries it where that can help. After a missing partition, it creates the
+// partition and retries. After a deadlock or a timeout, it retries once. After a connection or server error, it closes
+// the connection, which may still lead to the old, read-only server after a failover.
 func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 	conn, err := db.pool.raw.Acquire(ctx)
 	if err != nil {
@@ -30,7 +29,7 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 			return err
 		}
 		if errors.Is(err, errKeyGivenUp) {
-			continue // each time somebody has discarded something
+			continue // this ends, because each retry needs another concurrent discard
 		}
 		switch diagnose(err) {
 		case faultNoPartition:
@@ -70,13 +69,13 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 	}
 }
 
-// makePartition makes one day of one table; the function takes the advisory lock under which two writers
-// that miss the same day make it once.
+// makePartition creates the daily partitions from today to @ahead days later. The SQL function takes an advisory lock,
+// so two writers that miss the same day create it only once.
 const makePartition = `
 SELECT count(*) FILTER (WHERE make_partition(t, (now() AT TIME ZONE 'UTC')::date + d))
 FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t, generate_series(0, @ahead::integer) AS d`
 
-// makeMissedDay makes the partitions of today, and tells that nobody else has.
+// makeMissedDay creates today's partitions, and sends a notice that they were missing.
 func (db *DB) makeMissedDay(ctx context.Context, conn *pgx.Conn) error {
 	return pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, makePartition, pgx.StrictNamedArgs{"ahead": 0}); err != nil {
@@ -89,14 +88,14 @@ func (db *DB) makeMissedDay(ctx context.Context, conn *pgx.Conn) error {
 		day := now.UTC().Format(time.DateOnly)
 		db.tell(ctx, tx, inbox.Notice{
 			ID: fmt.Sprintf("%s/%s", inbox.NoticePartitionMissing, day), Type: inbox.NoticePartitionMissing,
-			Text: "Nobody had made the partitions of " + day + ", so a message had to wait for them. " +
-				"Does an instance with the role processor run?",
+			Text: "The partitions for " + day + " were missing, so a message had to wait for them. " +
+				"Check that an instance with the processor role is running.",
 		})
 		return nil
 	})
 }
 
-// execer is what a connection, a pool and a transaction have in common.
+// execer is the interface that a connection, a pool and a transaction have in common.
 type execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)

@@ -8,10 +8,10 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// sessionKind is whether a connection has a session of PostgreSQL to itself. A pooler in transaction mode gives each
-// transaction any session: statements that one has prepared are missing in the next, or are there already. So behind
-// such a pooler each statement is sent whole and planned anew. The first connection finds out before it is used, and
-// then gives way to one that does so.
+// sessionKind says whether each connection has its own PostgreSQL session. A pooler in transaction mode may give each
+// transaction a different session, so prepared statements go missing or already exist. Behind such a pooler, each
+// statement is therefore sent and planned every time. The first connection detects the pooler before it is used, and
+// is then replaced.
 type sessionKind int32
 
 const (
@@ -20,12 +20,11 @@ const (
 	sessionsShared
 )
 
-// flushThis makes this transaction's commit wait for the disk. Where sessions are one's own, that is settled
-// (commitSettings).
+// flushThis makes this transaction's commit wait for the disk. Without a pooler, commitSettings already ensures that.
 const flushThis = `
        CASE WHEN current_setting('synchronous_commit') = 'off' THEN set_config('synchronous_commit', 'on', true) END`
 
-// chooseMode is called before each connection is made.
+// chooseMode configures each new connection before it is opened.
 func (db *DB) chooseMode(_ context.Context, cfg *pgx.ConnConfig) error {
 	db.server.route(cfg)
 	if db.pooled() && cfg.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement {
@@ -37,7 +36,8 @@ func (db *DB) chooseMode(_ context.Context, cfg *pgx.ConnConfig) error {
 	return nil
 }
 
-// fitsSessions is asked before each use of a connection.
+// fitsSessions is called before each use of a connection. Behind a pooler, it rejects connections that prepare
+// statements.
 func (db *DB) fitsSessions(_ context.Context, conn *pgx.Conn) (bool, error) {
 	return !db.pooled() || isUnnamed(conn), nil
 }
@@ -45,7 +45,7 @@ func (db *DB) fitsSessions(_ context.Context, conn *pgx.Conn) (bool, error) {
 // pooled reports whether sessions are known to be shared.
 func (db *DB) pooled() bool { return sessionKind(db.sessions.Load()) == sessionsShared }
 
-// learnSessions finds out, at the first connection, whether sessions are shared.
+// learnSessions detects on the first connection whether sessions are shared.
 func (db *DB) learnSessions(ctx context.Context, conn *pgx.Conn) error {
 	if sessionKind(db.sessions.Load()) != sessionsUnknown {
 		return nil
@@ -62,9 +62,9 @@ func (db *DB) learnSessions(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// sharesSessions reports whether a pooler gives other connections the session of this one. PostgreSQL tells a client
-// its session's process, and a pooler tells a number of its own. Only then another connection is made, whose
-// transaction takes the session of this one if it can.
+// sharesSessions reports whether a pooler gives this connection's session to other connections. PostgreSQL sends a
+// client the real process id at startup, and a pooler sends its own. Only if the ids differ, it opens a second
+// connection and checks whether that one's transaction takes over the session.
 func sharesSessions(ctx context.Context, conn *pgx.Conn) (bool, error) {
 	before, err := sessionPID(ctx, conn)
 	if err != nil || before == strconv.FormatUint(uint64(conn.PgConn().PID()), 10) {
@@ -82,14 +82,14 @@ func sharesSessions(ctx context.Context, conn *pgx.Conn) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if taken == before { // don't ask again: a pooler with a single session would have none to answer with
+	if taken == before { // don't query again: a pooler with a single session would block
 		return true, nil
 	}
 	after, err := sessionPID(ctx, conn)
 	return after != before, err
 }
 
-// sessionPID returns the process of the connection's session. It runs before the session has inboxd's settings.
+// sessionPID returns the process id of the connection's session. It runs before the session has inboxd's settings.
 func sessionPID(ctx context.Context, conn *pgx.Conn) (string, error) {
 	const ask = readCommitted + `; SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0;
 SELECT pg_backend_pid()`
@@ -100,16 +100,17 @@ SELECT pg_backend_pid()`
 	return string(results[len(results)-1].Rows[0][0]), nil
 }
 
-// seesPooler reports whether err is the first that tells of shared sessions, which a busy pooler may have hidden.
+// seesPooler reports whether err is the first evidence of shared sessions, which a busy pooler may have hidden from
+// learnSessions.
 func (db *DB) seesPooler(err *pgconn.PgError) bool {
 	return (err.Code == "42P05" || err.Code == "26000") &&
 		sessionKind(db.sessions.Swap(int32(sessionsShared))) != sessionsShared
 }
 
-// unnamed marks a connection that does without named statements.
+// unnamed marks a connection that doesn't use named prepared statements.
 const unnamed = "inboxd.unnamed"
 
-// markUnnamed is called once for each connection; the URL may say so, too, by default_query_exec_mode.
+// markUnnamed is called once for each connection. The URL can also select this mode, with default_query_exec_mode.
 func markUnnamed(conn *pgx.Conn) {
 	if conn.Config().DefaultQueryExecMode != pgx.QueryExecModeCacheStatement {
 		conn.PgConn().CustomData()[unnamed] = true

@@ -14,15 +14,14 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// quarantinedHead is what the sealed head of a quarantined request is bound to, before its source's number.
+// quarantinedHead, followed by the source's id, is the associated data for encrypting a quarantined request's head.
 const quarantinedHead = "quarantined request/"
 
-// maxNumbers is how many numbers are drawn for the messages of one request: anybody can send a long list.
+// maxNumbers limits the message ids reserved for one request, because anyone can send a long list of events.
 const maxNumbers = 1000
 
-// insertQuarantine draws the numbers of the messages that a request may become, so that they are found where they
-// belong: lists and their times go by number. An array of arrays has to be even, so the messages that a request differs
-// from come as text.
+// insertQuarantine reserves ids for the messages that a request may become, because lists assume that ids follow the
+// time of receipt. different_from is passed as text, because PostgreSQL's nested arrays must be rectangular.
 const insertQuarantine = `
 INSERT INTO quarantine (id, numbers, source_id, received_at, refused_for, client, method, query, headers, sealed, body,
                         different_from, difference, held)
@@ -38,8 +37,8 @@ WHERE (SELECT guard_sequences())
 ORDER BY i.no
 ON CONFLICT (source_id, difference) WHERE difference IS NOT NULL DO NOTHING`
 
-// Quarantine stores refused requests. Without a key to seal with their heads are not stored, so they can be looked
-// at and not be verified again.
+// Quarantine stores refused requests. Without an encryption key their heads are not stored, so the requests can be
+// viewed but not verified again.
 func (db *DB) Quarantine(ctx context.Context, batch []inbox.Quarantined) error {
 	if _, err := db.quarantine(ctx, db.pool, batch); err != nil {
 		return fmt.Errorf("quarantine %d requests: %w", len(batch), mapError(err))
@@ -47,7 +46,8 @@ func (db *DB) Quarantine(ctx context.Context, batch []inbox.Quarantined) error {
 	return nil
 }
 
-// quarantine returns how many it has stored: a request that differs from messages is stored once.
+// quarantine returns the number of requests that it stored. A repeated request with a different body is stored only
+// once.
 func (db *DB) quarantine(ctx context.Context, conn execer, batch []inbox.Quarantined) (stored int64, err error) {
 	sealed := make([]*string, len(batch))
 	for i := range batch {
@@ -79,8 +79,9 @@ func (db *DB) quarantine(ctx context.Context, conn execer, batch []inbox.Quarant
 	return tag.RowsAffected(), err
 }
 
-// QuarantineDifferent keeps a request that was taken although it differs from the messages that have its ids, and notes
-// it there. What is kept already, or is stored as messages of their own, stays as it is.
+// QuarantineDifferent stores an acknowledged request whose messages have the ids of stored messages but different
+// bodies, and counts it on those messages. It does nothing if the request is already in quarantine, or is already
+// stored as separate messages.
 func (db *DB) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		known, err := storedApart(ctx, tx, q.SourceID, q.Differences)
@@ -100,12 +101,13 @@ func (db *DB) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) erro
 		return countDifferentBodies(ctx, tx, inbox.CountDifferences(q.SourceID, q.Differences))
 	})
 	if err != nil {
-		return fmt.Errorf("keep a request with another body: %w", mapError(err))
+		return fmt.Errorf("quarantine a request with a different body: %w", mapError(err))
 	}
 	return nil
 }
 
-// differentFrom writes the messages that a request differs from as PostgreSQL writes an array; nil for none.
+// differentFrom formats the ids of the stored messages as a PostgreSQL array literal. It returns nil if there are
+// none.
 func differentFrom(differences []inbox.Difference) *string {
 	if len(differences) == 0 {
 		return nil
@@ -120,7 +122,7 @@ func differentFrom(differences []inbox.Difference) *string {
 	return new(string(append(text, '}')))
 }
 
-// onceOnly returns what a request has in common with itself when it comes again; nil for one that is kept each time.
+// dedupHash returns the hash that identifies a repetition of the request. It returns nil if each repetition is stored.
 func onceOnly(q *inbox.Quarantined) []byte {
 	if q.Position != "" {
 		hash := sha256.Sum256([]byte("position/" + q.Position))
@@ -129,7 +131,8 @@ func onceOnly(q *inbox.Quarantined) []byte {
 	return hashDifferences(q.Differences)
 }
 
-// hashDifferences returns what the same request has whenever it comes; nil for one that differs from no message.
+// hashDifferences returns a hash that is the same for each repetition of a request, or nil if there are no
+// differences.
 func hashDifferences(differences []inbox.Difference) []byte {
 	if len(differences) == 0 {
 		return nil
@@ -145,7 +148,7 @@ const knownAll = `
 SELECT NOT EXISTS (SELECT FROM unnest(@message_ids::text[]) AS d (id)
                    WHERE NOT EXISTS (SELECT FROM inbox_key WHERE source_id = @source AND message_id = d.id))`
 
-// storedApart reports whether all of the differences are messages of their own by now.
+// storedApart reports whether all of the differences have been stored as separate messages.
 func storedApart(
 	ctx context.Context, conn execer, source int64, differences []inbox.Difference,
 ) (known bool, err error) {
@@ -164,8 +167,8 @@ func orEmpty(b []byte) []byte {
 }
 
 const (
-	// trimSources keeps the newest of each reason alike, as a share of what is allowed: a flood for one reason can't push
-	// out what was refused for another.
+	// trimSources shares a source's limits equally among the reasons, and keeps the newest requests of each. So a flood
+	// of one reason can't evict the requests of another.
 	trimSources = `
 WITH kept AS (
     SELECT id, source_id, size,
@@ -179,16 +182,17 @@ WITH kept AS (
 )
 DELETE FROM quarantine AS q USING counted AS c WHERE q.id = c.id AND (c.n > @count OR c.bytes > @bytes)`
 
-	// trimOld looks at the oldest alone.
+	// trimOld checks only the oldest requests.
 	trimOld = `
 DELETE FROM quarantine
 WHERE id IN (SELECT id FROM quarantine WHERE NOT held ORDER BY id LIMIT @page) AND received_at < now() - @age::interval`
 )
 
-// trimPage is how many requests that are too old go at once, and how many are sealed again.
+// trimPage is the number of requests that one statement deletes or re-encrypts.
 const trimPage = 1000
 
-// TrimQuarantine removes what the sources have beyond the limits, and of all sources what is too old.
+// TrimQuarantine deletes the given sources' requests that exceed the limits, and every source's requests that are too
+// old.
 func (db *DB) TrimQuarantine(ctx context.Context, sources []int64, limits inbox.QuarantineLimits) error {
 	if len(sources) > 0 {
 		_, err := db.pool.Exec(ctx, trimSources, planned, pgx.StrictNamedArgs{"sources": sources, "count": limits.Count, "bytes": limits.Bytes})
@@ -214,7 +218,7 @@ SELECT id, source_id, sealed FROM quarantine WHERE sealed IS NOT NULL AND id > @
 UPDATE quarantine AS q SET sealed = n.sealed FROM unnest(@ids::bigint[], @sealed::text[]) AS n (id, sealed) WHERE q.id = n.id`
 )
 
-// rekeyQuarantine seals heads under the first key. One that can't be opened is of no use to anybody, and stays.
+// rekeyQuarantine re-encrypts the heads with the first key. A head that can't be decrypted is left unchanged.
 func (db *DB) rekeyQuarantine(ctx context.Context) error {
 	var after int64
 	for {
@@ -257,7 +261,7 @@ const (
 	listQuarantine     = listedColumns + quarantineFilter + `AND id < @after ORDER BY id DESC LIMIT @limit`
 	listQuarantineFrom = listedColumns + quarantineFilter + `AND id > @after ORDER BY id LIMIT @limit`
 
-	// Of the headers a list has the first line if that is a remark, which says why the request was refused.
+	// A list includes only the first header line, if it is a remark that explains why the request was refused.
 	listedColumns = quarantineColumns + `,
        CASE WHEN substring(headers FOR 8) = ':remark:' THEN substring(headers FOR position('\x0a' IN headers)) END`
 
@@ -271,8 +275,8 @@ WHERE (@ids::bigint[] IS NULL OR id = ANY (@ids)) AND (@source::bigint = 0 OR so
 `
 )
 
-// ListQuarantine returns quarantined requests without headers and body, the newest first, below the number after, or
-// from the newest if it is 0.
+// ListQuarantine returns quarantined requests without their headers and bodies, newest first. It continues below the
+// id after, or starts at the newest if after is 0.
 func (db *DB) ListQuarantine(ctx context.Context, f inbox.QuarantineFilter, after int64, limit int) ([]inbox.Quarantined, error) {
 	if after == 0 {
 		after = math.MaxInt64
@@ -280,12 +284,13 @@ func (db *DB) ListQuarantine(ctx context.Context, f inbox.QuarantineFilter, afte
 	return db.listQuarantine(ctx, listQuarantine, f, 0, after, limit)
 }
 
-// ListQuarantineFrom does the same with the oldest first, above the number after.
+// ListQuarantineFrom is like ListQuarantine, but lists the oldest first, above the id after.
 func (db *DB) ListQuarantineFrom(ctx context.Context, f inbox.QuarantineFilter, after int64, limit int) ([]inbox.Quarantined, error) {
 	return db.listQuarantine(ctx, listQuarantineFrom, f, 0, after, limit)
 }
 
-// listQuarantine lists only the requests that have the id of a message and another body, if a message is given.
+// listQuarantine runs a list statement. If differentFrom is not 0, it lists only the requests that have that message's
+// id and a different body.
 func (db *DB) listQuarantine(
 	ctx context.Context, sql string, f inbox.QuarantineFilter, differentFrom, after int64, limit int,
 ) ([]inbox.Quarantined, error) {
@@ -316,7 +321,7 @@ func differencesFrom(messages []int64) []inbox.Difference {
 
 const readQuarantined = quarantineColumns + `, headers, body, coalesce(sealed, '') FROM quarantine AS q WHERE id = @id`
 
-// Quarantined returns one request with all that is kept of it, or ErrNotFound.
+// Quarantined returns one request with all its stored data, or ErrNotFound.
 func (db *DB) Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, error) {
 	var (
 		q      inbox.Quarantined
@@ -336,18 +341,18 @@ func (db *DB) Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, er
 }
 
 const (
-	// A trigger keeps held rows from whoever doesn't know them.
+	// A trigger prevents deleting a held row, to protect it from releases that don't know the column. So clear it first.
 	releaseHeld       = `UPDATE quarantine SET held = false WHERE id = @id AND held`
 	deleteQuarantined = `DELETE FROM quarantine WHERE id = @id RETURNING source_id, refused_for, received_at`
 )
 
-// auditedQuarantined is what the audit shows of a request that leaves the quarantine.
+// auditedQuarantined is a request that leaves the quarantine, as the audit log shows it.
 type auditedQuarantined struct {
 	RefusedFor string    `json:"refused_for"`
 	ReceivedAt time.Time `json:"received_at"`
 }
 
-// DeleteQuarantined removes a request for good, or fails with ErrNotFound.
+// DeleteQuarantined permanently deletes a request, or returns ErrNotFound.
 func (db *DB) DeleteQuarantined(ctx context.Context, by inbox.Actor, id int64) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var (
@@ -369,9 +374,9 @@ func (db *DB) DeleteQuarantined(ctx context.Context, by inbox.Actor, id int64) e
 }
 
 const (
-	// reasonsLook is how many requests of all sources are counted; each source has its share, or reasonsLeast.
+	// reasonsLook is the total number of requests counted. Each source gets an equal share, at least reasonsLeast.
 	reasonsLook, reasonsLeast = 20_000, 200
-	// reasonsMost is how many sources and reasons are told.
+	// reasonsMost is the maximum number of rows in the result.
 	reasonsMost = 500
 )
 
@@ -392,7 +397,7 @@ CROSS JOIN LATERAL (
 ) AS r
 ORDER BY r.n DESC, r.latest DESC LIMIT @most`
 
-// RefusalReasons counts refused requests by source and reason, the commonest first; source 0 is all of them.
+// RefusalReasons counts quarantined requests by source and reason, most frequent first. A source of 0 means all.
 func (db *DB) RefusalReasons(ctx context.Context, source int64, within *inbox.Reach) ([]inbox.RefusalReason, error) {
 	args := withReach(within, pgx.StrictNamedArgs{
 		"source": source, "look": reasonsLook, "least": reasonsLeast, "most": reasonsMost,

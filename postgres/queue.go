@@ -19,7 +19,7 @@ ON CONFLICT (source_id) DO UPDATE SET counted_at = now(), lag = @lag, oldest = @
 INSERT INTO queue_state (source_id, count_error) VALUES (@source, @error)
 ON CONFLICT (source_id) DO UPDATE SET problem = '', count_error = @error`
 
-	// saveQueueProblem believes an instance that has just counted more than one that can't reach the queue.
+	// saveQueueProblem ignores the problem if another instance has counted the queue recently, and so can reach it.
 	saveQueueProblem = `
 INSERT INTO queue_state AS q (source_id, problem) VALUES (@source, @problem)
 ON CONFLICT (source_id) DO UPDATE SET problem = @problem
@@ -39,14 +39,14 @@ WHERE s.deleted_at IS NULL AND s.enabled AND s.queue <> '' AND (@sources::bigint
 ORDER BY s.name`
 )
 
-// heldLimit is how far messages that are held are counted.
+// heldLimit is the limit up to which a queue's quarantined messages are counted.
 const heldLimit = 100_000
 
-// queueRecent is for how long a count is recent: two turns of counting.
+// queueRecent is how long a count is considered recent: two counting intervals.
 const queueRecent = 12 * time.Second
 
-// SaveQueueState keeps how the queue of a source does, and returns what of it is held in quarantine. Of a state with a
-// problem it keeps that alone, and not if another instance has just counted.
+// SaveQueueState stores the state of a source's queue, and returns the count of its messages in quarantine. If the
+// state has a Problem, only the problem is stored, and only if no instance has counted the queue recently.
 func (db *DB) SaveQueueState(
 	ctx context.Context, sourceID int64, q inbox.QueueState,
 ) (held inbox.HeldMessages, err error) {
@@ -63,12 +63,13 @@ func (db *DB) SaveQueueState(
 		err = db.pool.QueryRow(ctx, countHeld, args).Scan(&held.N, &held.Oldest)
 	}
 	if err != nil {
-		return held, fmt.Errorf("keep a queue's state: %w", mapError(err))
+		return held, fmt.Errorf("store a queue's state: %w", mapError(err))
 	}
 	return held, nil
 }
 
-// QueueStates returns how the queues within reach do, by their sources' names, those of disabled sources left out.
+// QueueStates returns the states of the queues that within allows, sorted by source name, except those of disabled
+// sources.
 func (db *DB) QueueStates(ctx context.Context, within *inbox.Reach) ([]inbox.QueueState, error) {
 	args := withReach(within, pgx.StrictNamedArgs{"most": heldLimit, "shown": inbox.QueueGapShown})
 	delete(args, "handlers")
@@ -88,7 +89,7 @@ func (db *DB) QueueStates(ctx context.Context, within *inbox.Reach) ([]inbox.Que
 
 const readFirstCreated = `SELECT min(created_at) FROM source WHERE name = @name`
 
-// SourceFirstCreated returns when the first source of a name was created, deleted ones included.
+// SourceFirstCreated returns when the first source with this name was created, including deleted sources.
 func (db *DB) SourceFirstCreated(ctx context.Context, name string) (first time.Time, err error) {
 	if err := db.pool.QueryRow(ctx, readFirstCreated, pgx.StrictNamedArgs{"name": name}).Scan(&first); err != nil {
 		return first, fmt.Errorf("read when a source was created: %w", mapError(err))

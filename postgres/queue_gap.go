@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// saveQueueGap stores the part of a gap that isn't known yet: after a takeover or a restart a gap is reported again,
-// and may have grown. It also removes the source's gaps that are no longer shown.
+// saveQueueGap stores only the new part of a gap, because a gap is reported again after a takeover or a restart, and
+// may have grown. It also deletes the source's gaps that are no longer reported.
 const saveQueueGap = `
 WITH expired AS (
     DELETE FROM queue_gap WHERE source_id = @source AND seen_at < now() - @shown::interval
@@ -34,7 +34,7 @@ func (db *DB) SaveQueueGap(ctx context.Context, sourceID int64, gap inbox.QueueG
 	return nil
 }
 
-// sumQueueGaps is followed by the source's id.
+// sumQueueGaps must be followed by the source's id.
 const sumQueueGaps = `
 SELECT coalesce(sum(to_position - from_position), 0)::bigint AS skipped, max(seen_at) AS skipped_at
 FROM queue_gap WHERE seen_at >= now() - @shown::interval AND source_id = `

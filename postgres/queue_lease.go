@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// queueLeaseIsFree also holds for a lease that ends later than a new one would: it is from a time when the clock was
-// ahead.
+// queueLeaseIsFree is also true for a lease that ends later than a new one would, which happens after the clock was
+// set back.
 const queueLeaseIsFree = `(l.expires_at < now() OR l.expires_at > now() + @length::interval + ` + clockSlack + `)`
 
 const readQueueLease = `
@@ -17,8 +17,8 @@ SELECT NOT EXISTS (SELECT FROM queue_lease AS l
                    WHERE source_id = @source AND owner <> @owner AND NOT ` + queueLeaseIsFree + `),
        coalesce((SELECT problem FROM queue_state WHERE source_id = @source), '')`
 
-// QueueLease reports whether owner could take the lease on a source's queue, and the problem that its reader has
-// reported last.
+// QueueLease reports whether owner could take the lease on a source's queue. It also returns the problem that the
+// queue's reader last reported.
 func (db *DB) QueueLease(
 	ctx context.Context, sourceID int64, owner string, length time.Duration,
 ) (free bool, problem string, err error) {
@@ -29,7 +29,7 @@ func (db *DB) QueueLease(
 	return free, problem, nil
 }
 
-// takeQueueLease waits neither for the disk nor for standbys. A lease that a crash loses costs a takeover at most.
+// takeQueueLease commits asynchronously. If a crash loses the lease, the worst result is a takeover.
 const takeQueueLease = `
 INSERT INTO queue_lease AS l (source_id, owner, expires_at)
 SELECT @source, @owner, now() + @length::interval FROM set_config('synchronous_commit', 'off', true)
@@ -48,7 +48,7 @@ func (db *DB) TakeQueueLease(ctx context.Context, sourceID int64, owner string, 
 
 const releaseQueueLease = `UPDATE queue_lease SET expires_at = '-infinity' WHERE source_id = @source AND owner = @owner`
 
-// ReleaseQueueLease ends owner's lease, so that another instance need not wait for it to run out.
+// ReleaseQueueLease releases owner's lease, so that another instance needn't wait for it to expire.
 func (db *DB) ReleaseQueueLease(ctx context.Context, sourceID int64, owner string) error {
 	args := pgx.StrictNamedArgs{"source": sourceID, "owner": owner}
 	if _, err := db.pool.Exec(ctx, releaseQueueLease, args); err != nil {

@@ -10,13 +10,13 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// PostgreSQL has times and numbers that JSON can't write, and some that Go can't hold. One of them in a row would fail
-// the whole list that the row is in, so they are read as the nearest that can be shown.
+// PostgreSQL can store times and numbers that JSON or Go can't represent, such as infinity. One such value would fail
+// the whole list that contains it. So the codecs in this file read them as the nearest representable value.
 
-// lastTime is the last microsecond that RFC 3339 can write.
+// lastTime is the last microsecond that RFC 3339 can represent.
 var lastTime = time.Date(9999, time.December, 31, 23, 59, 59, 999_999_000, time.UTC)
 
-// readable returns t, or the nearest time that can be written. What lies before all of them is none.
+// clampTime returns t, or the nearest representable time. A time that is too early becomes the zero time.
 func readable(t pgtype.Timestamptz) time.Time {
 	switch {
 	case t.InfinityModifier == pgtype.Infinity || t.InfinityModifier == pgtype.Finite && t.Time.After(lastTime):
@@ -27,7 +27,7 @@ func readable(t pgtype.Timestamptz) time.Time {
 	return t.Time
 }
 
-// readAnything prepares a connection for values of all kinds.
+// registerClampingCodecs makes a connection use the codecs of this file.
 func readAnything(_ context.Context, conn *pgx.Conn) error {
 	conn.TypeMap().RegisterType(&pgtype.Type{Name: "timestamptz", OID: pgtype.TimestamptzOID, Codec: &timeCodec{}})
 	conn.TypeMap().RegisterType(&pgtype.Type{Name: "float8", OID: pgtype.Float8OID, Codec: numberCodec{}})
@@ -74,7 +74,7 @@ func (c numberCodec) PlanScan(m *pgtype.Map, oid uint32, format int16, target an
 
 type scanNumber struct{ any pgtype.ScanPlan }
 
-// Scan implements pgtype.ScanPlan. No limit that is stored means one without end, and 0 is none.
+// Scan implements pgtype.ScanPlan. It reads NaN and infinity as 0, which means "no limit" in the stored rate limits.
 func (s scanNumber) Scan(src []byte, target any) error {
 	if err := s.any.Scan(src, target); err != nil {
 		return err

@@ -12,15 +12,16 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Each of the statements below repeats the claim: a row whose token has changed is left alone.
+// Each statement below checks the claim's token, and leaves a row with another token unchanged.
 //
-// They find their rows by primary key, whatever the planner knows of the table, for the statistics of a table
-// that fills and empties all day are never right. Hence three oddities. They join it as keepPlans wants it. They don't say
-// status = 'PROCESSING', which a CHECK ties to the token: it would make the index of leases look good, with a dead entry of
-// every delivery since the last VACUUM. And their arrays stand in sub-selects, which hide the length, so that planning anew
-// for each gains nothing.
+// The statements must find their rows by primary key regardless of the statistics, which are never accurate for a
+// table that constantly fills and empties. This explains three unusual choices:
+//   - They join delivery in the form that keepPlans requires.
+//   - They omit status = 'PROCESSING', which a CHECK already ties to the token. The condition would attract the
+//     planner to the lease index, which has a dead entry for every delivery since the last VACUUM.
+//   - Their arrays are wrapped in sub-selects, which hide the lengths, so that PostgreSQL caches one plan.
 const (
-	// recordDone finishes deliveries: the row goes, its outcome comes, as one statement.
+	// recordDone finishes deliveries. It replaces each row by its outcome in one statement.
 	recordDone = `
 WITH result AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]), (SELECT @statuses::integer[]),
@@ -38,8 +39,8 @@ WITH result AS (
 )
 SELECT id, handler_id, 'DONE' FROM finished`
 
-	// recordFailed moves deliveries to FAILED, or to MANUAL_REQUIRED where no retry is left or none can help. What is
-	// uncounted costs no retry.
+	// recordFailed sets deliveries to FAILED, or to MANUAL_REQUIRED if no retries are left or the failure is permanent.
+	// An uncounted failure doesn't use up a retry.
 	recordFailed = `
 WITH result AS (
     SELECT *
@@ -70,7 +71,7 @@ WITH result AS (
 )
 SELECT id, handler_id, status FROM moved`
 
-	// recordReleased gives deliveries back that were not sent, as they were before the claim.
+	// recordReleased releases the claims of deliveries that were not sent, and restores their previous status.
 	recordReleased = `
 UPDATE delivery AS d
 SET status = CASE WHEN d.retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END, next_retry_time = now(),
@@ -79,8 +80,9 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @toke
 WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.claim_token = r.token
 RETURNING d.id, d.handler_id, d.status`
 
-	// recordLost looks at results that moved no row. One whose token is in the ledger was recorded before, by
-	// a commit whose answer never came. The others lost their claim: they go into the ledger as stale, once.
+	// recordLost handles the results that changed no row. If a result's token is already in outcome or attempt, an
+	// earlier commit recorded it but its response was lost. Otherwise the claim was lost, and the result is recorded once
+	// as a stale attempt.
 	recordLost = `
 WITH result AS (
     SELECT *
@@ -106,8 +108,8 @@ WITH result AS (
 SELECT id, handler_id, max(status) FROM known GROUP BY id, handler_id`
 )
 
-// Record writes results back, each under its claim, and reports result by result what came of it. It may
-// be repeated after ErrUnavailable: what a lost commit recorded is found by its token.
+// Record stores each result if its claim is still valid, and reports the effect of each. It is safe to repeat after
+// ErrUnavailable, because results that were already committed are recognized by their tokens.
 func (db *DB) Record(ctx context.Context, owner string, results []inbox.Result) ([]inbox.Recorded, error) {
 	recorded := make([]inbox.Recorded, len(results))
 	err := db.persist(ctx, func(conn *pgx.Conn) error {
@@ -117,7 +119,7 @@ func (db *DB) Record(ctx context.Context, owner string, results []inbox.Result) 
 		}
 		var lost []inbox.Result
 		for _, r := range results {
-			// A release that moved nothing has nothing to tell: the delivery was not sent.
+			// A release that changed no row needs no record, because nothing was sent.
 			if _, ok := at[r.DeliveryID]; !ok && r.Verdict != inbox.VerdictRelease {
 				lost = append(lost, r)
 			}
@@ -151,7 +153,8 @@ func (db *DB) Record(ctx context.Context, owner string, results []inbox.Result) 
 	return recorded, nil
 }
 
-// recordAndTell takes a transaction of several steps only if something may be parked and somebody wants to hear of it.
+// recordAndNotify records results. It uses an explicit transaction only if a delivery may be parked and a handler
+// subscribes to that notice.
 func (db *DB) recordAndTell(ctx context.Context, conn *pgx.Conn, owner string, results []inbox.Result) (at map[inbox.DeliveryID]inbox.Status, err error) {
 	if !slices.ContainsFunc(results, mayPark) || !db.heard(inbox.NoticeParked) {
 		return record(ctx, db.on(conn), owner, results)
@@ -169,7 +172,7 @@ func mayPark(r inbox.Result) bool {
 	return r.Verdict == inbox.VerdictPermanent || r.Verdict == inbox.VerdictRetry && r.RetryCount >= r.MaxRetryCount
 }
 
-// record runs the statement of each kind of result and moves their lanes on, all in one transaction and one way to the database.
+// record runs one statement for each kind of result and advances their lanes, in one transaction and one round trip.
 func record(ctx context.Context, conn execer, owner string, results []inbox.Result) (map[inbox.DeliveryID]inbox.Status, error) {
 	var done, inOrder, failed, released []inbox.Result
 	for _, r := range results {
@@ -221,7 +224,7 @@ func readStatuses(rows pgx.Rows, at map[inbox.DeliveryID]inbox.Status) error {
 	return err
 }
 
-// column collects one field of each result.
+// column returns one field of each row.
 func column[R, T any](rows []R, field func(*R) T) []T {
 	values := make([]T, len(rows))
 	for i := range rows {
@@ -245,7 +248,7 @@ func doneArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	return args
 }
 
-// attemptDuration is NULL where nobody knows how long the attempt took.
+// attemptDuration returns nil (NULL) if the attempt's duration is unknown.
 func attemptDuration(r *inbox.Result) *time.Duration {
 	if r.Class == inbox.ClassLeaseExpired {
 		return nil

@@ -12,20 +12,21 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Retention removes a day at once where all its sources allow it, and deletes rows where only some do. Both have the
-// partition for themselves while they look which work is unfinished and remove the rest: a replay has read the message
-// in its own transaction, so it either comes before, and is seen, or finds no message.
+// Retention drops a day's partition if it has expired for all sources, and deletes rows if it has expired for only
+// some. Both lock the partition exclusively while they check for unfinished deliveries and remove the rest. A replay
+// reads the message in its own transaction, so either it commits first and is seen, or it finds no message.
 
-// What retention may cost those who read an old day.
+// These limit how long retention can block the readers of an old day.
 const (
-	dayLockWait = 250 * time.Millisecond // for a partition; who comes after waits as long
+	dayLockWait = 250 * time.Millisecond // for a partition's lock; later statements queue behind it
 	dayLockHold = 5 * time.Second
-	sweepBlocks = 256 // of a table, 8 KiB each, that a page of a sweep goes through
+	sweepBlocks = 256 // table blocks (8 KiB each) per page of a sweep
 )
 
-// readExpiredDays lists the days with something to remove, messages first, so that none is left without its outcome. A
-// ledger is kept a day longer: its finished_at may be before received_at (ledgerSlack). A source that was deleted before a day
-// has no messages in it; one that was registered later may, if somebody has moved them here.
+// readExpiredDays lists the days with expired rows. Messages come first, so that none is left without its outcomes.
+// Attempts and outcomes are kept a day longer, because finished_at may precede received_at (see ledgerSlack). A source
+// that was deleted before a day has no messages in it. A source that was created after it may have some, if they were
+// imported.
 const readExpiredDays = `
 WITH day AS (
     SELECT left(c.relname, -9) AS parent, c.relname AS name, to_date(right(c.relname, 8), 'YYYYMMDD') AS day,
@@ -55,12 +56,12 @@ SELECT parent, name, day, whole, sources, attached, detaching, NULL::bigint[] FR
 WHERE whole OR sources <> '{}' OR NOT attached OR detaching
 ORDER BY parent <> 'inbox_message', day, parent`
 
-// ExpiredDays lists the days in which something is past its days: messages first, then the oldest.
+// ExpiredDays lists the daily partitions with expired rows: those of messages first, and oldest first.
 func (db *DB) ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error) {
 	rows, _ := db.pool.Query(ctx, readExpiredDays, planned)
 	days, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.ExpiredDay])
 	if err != nil {
-		return nil, fmt.Errorf("list what is past its days: %w", mapError(err))
+		return nil, fmt.Errorf("list expired partitions: %w", mapError(err))
 	}
 	return days, nil
 }
@@ -68,7 +69,8 @@ func (db *DB) ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error) {
 const (
 	limitDayLock = `SELECT set_config('lock_timeout', @wait, true), set_config('statement_timeout', @hold, true)`
 
-	// keepUnfinished goes from the unfinished work to its rows: nearly all of the partition is none of it.
+	// keepUnfinished starts from the unfinished deliveries and looks up their rows, which are a tiny part of the
+	// partition.
 	keepUnfinished = `
 INSERT INTO kept
 SELECT r.*
@@ -85,12 +87,12 @@ SELECT @partition, s.id, coalesce(now() + @after::interval, 'infinity') FROM unn
 ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
 )
 
-// RemoveDay removes a partition that is whole, but for the rows of unfinished work: with those it stays, and kept says how
-// many they are. It fails with ErrBusy while somebody reads the day, and with ErrUnfinished if there are too many of them;
-// all messages that have ended are still there then.
+// RemoveDay removes a partition that has expired for all sources. If it has rows of unfinished deliveries, the
+// partition stays with only those rows, and kept is their number. RemoveDay returns ErrBusy if another session is
+// using the partition, and ErrUnfinished if there are too many such rows. Nothing is removed in those cases.
 //
-// It can be interrupted anywhere and goes on where it was: first the partition is emptied, then detached, then dropped,
-// and nothing is dropped that has rows.
+// It can be interrupted at any point and resumed. It empties the partition, then detaches it, then drops it. It never
+// drops a partition that has rows.
 func (db *DB) RemoveDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
 	if kept, err = db.removeDay(ctx, day); err != nil {
 		return 0, fmt.Errorf("remove %s: %w", day.Partition, busyOr(err))
@@ -106,7 +108,7 @@ func (db *DB) removeDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64,
 		}
 	}
 	if day.Attached {
-		// Neither waits for the readers of other days, nor has anybody wait. It is no part of a transaction.
+		// Neither form blocks the readers of other days. Neither can run inside a transaction.
 		how := "CONCURRENTLY"
 		if day.Detaching {
 			how = "FINALIZE"
@@ -121,7 +123,7 @@ func (db *DB) removeDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64,
 		if err := tx.QueryRow(ctx, `SELECT count(*) FROM (SELECT FROM `+partition+` LIMIT 1) AS r`).Scan(&rows); err != nil {
 			return err
 		}
-		if rows > 0 { // they came after it was emptied: a request from the quarantine
+		if rows > 0 { // a quarantined request was accepted after the partition was emptied
 			_, err := tx.Exec(ctx, fmt.Sprintf(`ALTER TABLE %s ATTACH PARTITION %s FOR VALUES FROM ('%s') TO ('%s')`, table, partition,
 				day.Day.Format(utcDay), day.Day.AddDate(0, 0, 1).Format(utcDay)))
 			return err
@@ -134,11 +136,11 @@ func (db *DB) removeDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64,
 	})
 }
 
-// utcDay is how a partition's bounds are written.
+// utcDay is the time format of a partition's bounds.
 const utcDay = "2006-01-02 00:00:00+00"
 
-// emptyDay removes all rows but those of unfinished work, at once. It looks without a lock first, since a partition
-// that holds nothing else comes up again and again.
+// emptyDay removes all rows except those of unfinished deliveries, by truncating the partition. It checks without a
+// lock first, because a partition that has only such rows is listed again on every pass.
 func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
 	partition := quoteName(day.Partition)
 	var rows int64
@@ -170,7 +172,8 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 	return kept, err
 }
 
-// ownDay runs a transaction in which nobody else reads or writes a partition, or fails soon.
+// withDayLocked runs a transaction that has an exclusive lock on a partition. It fails quickly if it can't get the
+// lock.
 func (db *DB) ownDay(ctx context.Context, partition string, run func(pgx.Tx) error) error {
 	return pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, limitDayLock, pgx.StrictNamedArgs{
@@ -190,7 +193,7 @@ const readRestored = `
 SELECT EXISTS (SELECT FROM partition_expiry
                WHERE partition = @partition AND again_at > now() AND again_at < 'infinity' AND (@whole OR source_id = ANY (@sources)))`
 
-// stillExpired fails with ErrBusy if somebody has restored rows of the day since it was listed, which may be hours ago.
+// stillExpired returns ErrBusy if rows of the day were restored after it was listed, which may be hours ago.
 func stillExpired(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay) error {
 	restored := false
 	err := tx.QueryRow(ctx, readRestored, pgx.StrictNamedArgs{"partition": day.Partition, "whole": day.Whole, "sources": day.Sources}).Scan(&restored)
@@ -200,8 +203,8 @@ func stillExpired(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay) error {
 	return err
 }
 
-// markDay writes down that what is left of the day's sources is unfinished work, to be looked at again after a while; nil if
-// nothing is left.
+// markDay records that the day's remaining rows for its sources belong to unfinished deliveries, and when to check
+// them again. after is nil if no rows remain.
 func markDay(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay, after *time.Duration) error {
 	_, err := tx.Exec(ctx, markExpired, pgx.StrictNamedArgs{"partition": day.Partition, "sources": day.Sources, "after": after})
 	return err
@@ -210,7 +213,7 @@ func markDay(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay, after *time.
 const (
 	readBlocks = `SELECT pg_relation_size(to_regclass(@table)) / current_setting('block_size')::bigint`
 
-	// inBlocks makes a page of a sweep a scan of so many blocks. A table needs no index for it.
+	// inBlocks limits a page of a sweep to a range of table blocks, which needs no index.
 	inBlocks = `ctid >= ('(' || @from::bigint || ',0)')::tid AND ctid < ('(' || @to::bigint || ',0)')::tid`
 
 	countExpired = `SELECT count(*) FROM %s WHERE ` + inBlocks + ` AND source_id = ANY (@sources)`
@@ -221,11 +224,11 @@ WHERE ` + inBlocks + ` AND source_id = ANY (@sources) AND NOT EXISTS (SELECT FRO
   AND id <> ALL (coalesce(@keep::bigint[], '{}'))`
 )
 
-// unfinishedAgain is when rows that a sweep has left to unfinished work are looked at again.
+// unfinishedAgain is how long until the rows that a sweep kept for unfinished deliveries are checked again.
 const unfinishedAgain = 24 * time.Hour
 
-// SweepDay deletes a page of the rows of the day's sources, but for those of unfinished work. It fails with ErrBusy while
-// somebody reads the day.
+// SweepDay deletes one page of the rows of the day's sources, except those of unfinished deliveries. It returns
+// ErrBusy if another session is using the partition.
 func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error {
 	partition := quoteName(day.Partition)
 	err := db.ownDay(ctx, partition, func(tx pgx.Tx) error {
@@ -260,7 +263,7 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 	return nil
 }
 
-// nextBlocks moves a sweep on by a page, whose bounds it adds to the arguments, and reports whether it is the last.
+// nextBlocks advances a sweep by one page, adds the page's bounds to args, and reports whether it is the last page.
 func nextBlocks(ctx context.Context, tx pgx.Tx, table string, sweep *inbox.Sweep, args pgx.NamedArgs) (last bool, err error) {
 	var blocks int64
 	if err := tx.QueryRow(ctx, readBlocks, pgx.StrictNamedArgs{"table": table}).Scan(&blocks); err != nil {
@@ -272,10 +275,11 @@ func nextBlocks(ctx context.Context, tx pgx.Tx, table string, sweep *inbox.Sweep
 	return sweep.Next >= blocks, nil
 }
 
-// sweeps are the tables that are swept: whether there is anything old at all, and what deletes it from a page. The latter needs
-// neither join nor index, so that two leaders at once delete in the same order.
+// sweeps has two statements for each swept table: one checks whether any row has expired, and one deletes the expired
+// rows of a page. The latter uses no join and no index, so that two concurrent leaders delete in the same order.
 var sweeps = map[inbox.SweptTable]struct{ worthwhile, page string }{
-	// A key goes when its message has gone, so it outlives all unfinished work; its business key goes with it.
+	// A key is deleted only after its message, so it outlives all unfinished deliveries. Its business key is deleted with
+	// it.
 	inbox.SweptKeys: {`
 SELECT EXISTS (SELECT FROM source WHERE key_days > 0 AND created_at < now() - make_interval(days => key_days))`, `
 WITH gone AS (
@@ -303,7 +307,7 @@ WITH gone AS (
 )
 SELECT count(*) FROM gone`},
 
-	// The job counts what is left of it.
+	// The job's counts are reduced to match the remaining rows.
 	inbox.SweptMoves: {oldJobs, `
 WITH gone AS (
     DELETE FROM job_delivery AS d
@@ -335,8 +339,7 @@ SELECT count(*) FROM gone`},
 
 const oldJobs = `SELECT EXISTS (SELECT FROM job WHERE finished_at < now() - make_interval(days => @days))`
 
-// Sweep deletes what is older than so many days from the next page of a table. Of the keys each source says itself how long
-// they are kept.
+// Sweep deletes the rows older than days from the next page of a table. Keys use their source's retention instead.
 func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep *inbox.Sweep) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		args := pgx.NamedArgs{"days": days}
@@ -351,7 +354,7 @@ func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep
 		if err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, `SET LOCAL inboxd.expiring = 'on'`); err != nil { // the audit asks for it
+		if _, err := tx.Exec(ctx, `SET LOCAL inboxd.expiring = 'on'`); err != nil { // required to delete audit rows
 			return err
 		}
 		var deleted int64
@@ -369,7 +372,7 @@ func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep
 
 func quoteName(name string) string { return pgx.Identifier{name}.Sanitize() }
 
-// busyOr tells a lock that could not be had in time from other errors.
+// busyOr returns ErrBusy for a lock or statement timeout, and maps all other errors.
 func busyOr(err error) error {
 	if errors.Is(err, inbox.ErrUnfinished) || errors.Is(err, inbox.ErrBusy) {
 		return err

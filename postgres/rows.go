@@ -11,24 +11,24 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// rows is what Snapshots knows of a table, of sources or of handlers, by their numbers.
+// rowCache is the cache of sources or handlers that Snapshots keeps, keyed by id.
 type rows[T any] struct {
 	rowKind[T]
-	known   map[int64]*T   // with references as they are stored
-	listed  map[int64]*T   // as the latest list has them
-	changed map[int64]bool // since that list
-	moving  map[int64]bool // those that change by themselves
+	known   map[int64]*T   // as stored, with references unresolved
+	listed  map[int64]*T   // as in the latest list, with references resolved
+	changed map[int64]bool // changed since that list
+	moving  map[int64]bool // rows that can change without a database update
 }
 
-// rowKind is what sources and handlers have each of their own.
+// rowKind contains the parts of a rowCache that differ between sources and handlers.
 type rowKind[T any] struct {
-	read    string // begins the statement that reads them
+	read    string // the start of the statement that reads the rows
 	table   string
 	scan    func(pgx.CollectableRow) (*T, error)
 	key     func(*T) (id int64, name string)
-	look    func(stored *T, now time.Time) *T // with what its references lead to, and without what has ended
-	changes func(stored *T) bool              // by itself: it has such a reference or end
-	same    func(a, b *T) bool                // of two looks at one row
+	look    func(stored *T, now time.Time) *T // resolves references and drops expired secrets
+	changes func(stored *T) bool              // whether the row has a reference or an expiry
+	same    func(a, b *T) bool                // compares two resolved versions of a row
 }
 
 func (db *DB) sourceRows() rows[inbox.Source] {
@@ -90,10 +90,10 @@ func newRows[T any](kind rowKind[T]) rows[T] {
 	}
 }
 
-// allRows is before every version.
+// allRows is lower than every version.
 const allRows = -1
 
-// queue reads what has changed since a version.
+// queue adds the statements that read the rows changed since a version to the batch.
 func (r *rows[T]) queue(batch *pgx.Batch, since int64) {
 	if since == allRows {
 		for id := range r.known {
@@ -125,10 +125,10 @@ func (r *rows[T]) forget(id int64) {
 	r.changed[id] = true
 }
 
-// mostMoved is how many rows are worth a place of their own in a list; for more, it is sorted as a whole.
+// maxListEdits is the number of changed rows above which a list is sorted again instead of edited in place.
 const mostMoved = 64
 
-// list returns the rows by name, as of now, and whether they differ from those before.
+// list returns the rows as of now, sorted by name, and whether they differ from before.
 func (r *rows[T]) list(before []*T, now time.Time) (list []*T, differs bool) {
 	var gone, come []*T
 	look := func(id int64, changed bool) {

@@ -14,28 +14,28 @@ import (
 	"github.com/inboxd/inboxd/internal/seal"
 )
 
-// Secrets is what secrets are stored and used with.
+// Secrets contains what the DB needs to encrypt secrets and to resolve references to them.
 type Secrets struct {
-	Keys *seal.Keyring // without one no secret is stored
-	// Lookup returns what a reference (env:NAME, file:/path) stands for. Its errors name the reference only.
+	Keys *seal.Keyring // if empty, no secret can be stored
+	// Lookup resolves a reference (env:NAME or file:/path). Its errors contain only the reference, never the value.
 	Lookup func(reference string) (inbox.Secret, error)
-	// LookupCredential is Lookup for what is shown to handlers: whoever may register a handler could read what it
-	// returns, so it must not be any file.
+	// LookupCredential is like Lookup, for credentials that are sent to handlers. Anyone who may register a handler could
+	// read its result, so it must not allow arbitrary files.
 	LookupCredential func(reference string) (inbox.Secret, error)
 }
 
 // Option changes how a database is opened.
 type Option func(*DB)
 
-// WithSecrets gives the database what it seals and opens secrets with.
+// WithSecrets sets the keys and functions with which the DB encrypts, decrypts and resolves secrets.
 func WithSecrets(s Secrets) Option { return func(db *DB) { db.secrets = s } }
 
-// ToRead is for a database that need not take changes to be ready, such as a hot standby.
+// ToRead makes Ready accept a read-only database, such as a hot standby.
 func ToRead() Option { return func(db *DB) { db.toRead = true } }
 
-// What a sealed secret is bound to, before its row's name: a copy of it in another row or table opens
-// nothing. The name, and not the number, is known before the row is written, never changes, and survives
-// dump and restore.
+// These prefixes, followed by the row's name, are the associated data for encrypting a secret. A ciphertext that is
+// copied to another row or table can't be decrypted. The name is used instead of the id because it is known before the
+// insert, never changes, and survives a dump and restore.
 const (
 	sourceSecret  = "source secret/"
 	handlerSecret = "handler secret/"
@@ -48,15 +48,15 @@ type storedInfo struct {
 	NotAfter *time.Time `json:"not_after,omitempty"`
 }
 
-// storedSecrets are the columns of a row that hold its secrets, and the database's time.
+// storedSecrets contains a row's secret columns, and the database's time.
 type storedSecrets struct {
 	texts []string
 	info  []storedInfo
 	now   time.Time
 }
 
-// openSecrets returns the secrets of a row that have not ended. References stay, and so does what can't be
-// opened: a change of another field must not lose it. resolve refuses the latter.
+// openSecrets decrypts a row's unexpired secrets. References stay unresolved. A secret that can't be decrypted keeps
+// its stored form, so that changing another field doesn't lose it; resolve rejects such a secret.
 func (db *DB) openSecrets(kind, name string, stored storedSecrets, updated time.Time) ([]inbox.Secret, []inbox.SecretInfo) {
 	secrets := make([]inbox.Secret, 0, len(stored.texts))
 	info := make([]inbox.SecretInfo, 0, len(stored.texts))
@@ -74,7 +74,7 @@ func (db *DB) openSecrets(kind, name string, stored storedSecrets, updated time.
 	return inForce(secrets, info, stored.now)
 }
 
-// open returns the secret that is stored as the text, or the text itself if it can't be opened.
+// open decrypts a stored secret. It returns the text unchanged if it isn't encrypted or can't be decrypted.
 func (db *DB) open(text, context string) inbox.Secret {
 	if seal.Sealed(text) {
 		if opened, err := db.secrets.Keys.Open(text, context); err == nil {
@@ -84,7 +84,7 @@ func (db *DB) open(text, context string) inbox.Secret {
 	return inbox.Secret(text)
 }
 
-// inForce leaves out the secrets that have ended.
+// inForce returns the secrets that have not expired.
 func inForce(secrets []inbox.Secret, info []inbox.SecretInfo, now time.Time) ([]inbox.Secret, []inbox.SecretInfo) {
 	ended := func(i inbox.SecretInfo) bool { return !i.NotAfter.IsZero() && !i.NotAfter.After(now) }
 	if !slices.ContainsFunc(info, ended) {
@@ -110,7 +110,7 @@ func kindOf(text string) inbox.SecretKind {
 	return inbox.SecretPlain
 }
 
-// storeInfo completes the info of secrets that are about to be stored as texts, and returns what is stored of it.
+// storeInfo completes the metadata of secrets that are about to be stored as texts, and also returns its stored form.
 func storeInfo(secrets []inbox.Secret, known []inbox.SecretInfo, texts []string, now time.Time) ([]inbox.SecretInfo, []storedInfo) {
 	info := inbox.DescribeSecrets(secrets, known, now)
 	stored := make([]storedInfo, len(info))
@@ -124,8 +124,8 @@ func storeInfo(secrets []inbox.Secret, known []inbox.SecretInfo, texts []string,
 	return info, stored
 }
 
-// sealSecrets returns what is stored of a row's secrets. before are those that it had: they may stay as they
-// are where nothing can be sealed.
+// sealSecrets returns the stored form of a row's secrets. before is the row's previous secrets, which are kept as they
+// are if they can't be encrypted.
 func (db *DB) sealSecrets(kind, name string, secrets, before []inbox.Secret) ([]string, error) {
 	texts := make([]string, len(secrets))
 	for i, secret := range secrets {
@@ -152,7 +152,7 @@ func (db *DB) sealSecrets(kind, name string, secrets, before []inbox.Secret) ([]
 	return texts, nil
 }
 
-// resolve returns the secrets with references looked up, or no secret and why one of them can't be used.
+// resolve returns the secrets with their references resolved. If any secret is unusable, it returns only the reason.
 func (db *DB) resolve(secrets []inbox.Secret) (resolved []inbox.Secret, fault string) {
 	resolved = slices.Clone(secrets)
 	for i, secret := range secrets {
@@ -161,7 +161,7 @@ func (db *DB) resolve(secrets []inbox.Secret) (resolved []inbox.Secret, fault st
 			return nil, db.sealFault(secret.Reveal())
 		case secret.Reference():
 			if db.secrets.Lookup == nil {
-				return nil, "references to secrets are not looked up here"
+				return nil, "this process doesn't resolve references to secrets"
 			}
 			var err error
 			if resolved[i], err = db.secrets.Lookup(secret.Reveal()); err != nil {
@@ -172,16 +172,17 @@ func (db *DB) resolve(secrets []inbox.Secret) (resolved []inbox.Secret, fault st
 	return resolved, ""
 }
 
-// sealFault says why a sealed text wasn't opened. In no context does it open, so only a missing key is told apart.
+// sealFault explains why a text could not be decrypted. It decrypts without associated data, which always fails, so it
+// can distinguish only a missing key.
 func (db *DB) sealFault(sealed string) string {
 	_, err := db.secrets.Keys.Open(sealed, "")
 	if errors.Is(err, seal.ErrUnknownKey) {
-		return "a secret is " + err.Error() + "; --secret-keys must have it"
+		return "a secret is " + err.Error() + "; add that key to --secret-keys"
 	}
-	return "a secret can't be opened: " + seal.ErrBroken.Error()
+	return "a secret can't be decrypted: " + seal.ErrBroken.Error()
 }
 
-// ResolveSource returns a copy of the source with its references looked up, for whoever compiles it.
+// ResolveSource returns a copy of the source with its references resolved, ready to be used.
 func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 	resolved := *s
 	resolved.Secrets, resolved.SecretFault = db.resolve(s.Secrets)
@@ -197,7 +198,7 @@ func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 	return &resolved
 }
 
-// ResolveHandler is to a handler what ResolveSource is to a source.
+// ResolveHandler is like ResolveSource, for a handler.
 func (db *DB) ResolveHandler(h *inbox.Handler) *inbox.Handler {
 	resolved := *h
 	resolved.Secrets, resolved.SecretFault = db.resolve(h.Secrets)
@@ -217,7 +218,7 @@ SELECT count(*) FROM (
 ) AS stored
 WHERE secret !~ '^(sealed|env|file):'`
 
-// PlainSecrets counts the secrets that an earlier release stored as they were given.
+// PlainSecrets counts the secrets that an earlier release stored unencrypted.
 func (db *DB) PlainSecrets(ctx context.Context) (n int, err error) {
 	if err := db.pool.QueryRow(ctx, countPlain).Scan(&n); err != nil {
 		return 0, fmt.Errorf("count plain secrets: %w", mapError(err))
@@ -252,22 +253,22 @@ SELECT name, ARRAY[credentials] FROM source
 WHERE id = @id AND deleted_at IS NULL AND credentials IS NOT NULL FOR UPDATE`
 	writeQueueCredentials = `UPDATE source SET credentials = (@secrets::text[])[1] WHERE id = @id`
 
-	// Earlier releases left a deleted handler its secrets.
+	// Earlier releases kept the secrets of deleted handlers.
 	forgetDeleted = `
 UPDATE handler SET secrets = '{deleted}', secret_info = '[]', credentials = NULL
 WHERE deleted_at IS NOT NULL AND (secrets <> '{deleted}' OR credentials IS NOT NULL)`
 )
 
-// Rekey seals every secret that is not yet sealed under the first key, those stored plain included, and returns
-// how many there were. Each row is a transaction of its own, under the row's lock; doing it again changes
-// nothing. A secret that can't be opened ends it with an error that names the row. What is sealed of quarantined requests
-// follows, uncounted.
+// Rekey encrypts with the first key every secret that isn't encrypted with it yet, including unencrypted ones, and
+// returns their number. Each row is updated in its own transaction under a row lock, and repeating Rekey changes
+// nothing. If a secret can't be decrypted, Rekey stops with an error that names the row. Finally it re-encrypts the
+// quarantined requests, which are not counted.
 func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err error) {
 	if db.secrets.Keys.Empty() {
 		return 0, inbox.ErrNoSealingKey
 	}
 	if _, err := db.pool.Exec(ctx, forgetDeleted); err != nil {
-		return 0, fmt.Errorf("forget secrets of deleted handlers: %w", mapError(err))
+		return 0, fmt.Errorf("erase the secrets of deleted handlers: %w", mapError(err))
 	}
 	for _, table := range []struct{ kind, list, lock, write string }{
 		{sourceSecret, listSourceSecrets, lockSourceSecrets, writeSourceSecrets},
@@ -296,7 +297,7 @@ func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err erro
 		}
 	}
 	if err := db.rekeyQuarantine(ctx); err != nil {
-		return resealed, fmt.Errorf("seal the quarantine again: %w", mapError(err))
+		return resealed, fmt.Errorf("re-encrypt the quarantine: %w", mapError(err))
 	}
 	return resealed, nil
 }
@@ -310,7 +311,7 @@ func (db *DB) rekeyRow(ctx context.Context, by inbox.Actor, kind, lock, write st
 		)
 		err := tx.QueryRow(ctx, lock, pgx.StrictNamedArgs{"id": id}).Scan(&name, &texts)
 		if errors.Is(err, pgx.ErrNoRows) {
-			return nil // deleted meanwhile
+			return nil // deleted concurrently
 		}
 		if err != nil {
 			return err
@@ -343,7 +344,7 @@ func (db *DB) rekeyRow(ctx context.Context, by inbox.Actor, kind, lock, write st
 		return 0, broken
 	}
 	if err != nil {
-		return 0, fmt.Errorf("seal a row's secrets again: %w", mapError(err))
+		return 0, fmt.Errorf("re-encrypt a row's secrets: %w", mapError(err))
 	}
 	return resealed, nil
 }

@@ -15,27 +15,27 @@ import (
 )
 
 const (
-	// closeGrace is how long the server has to acknowledge the end of a broken connection. pgx would wait 15 s, and
-	// keep the connection's place in the pool meanwhile.
+	// closeGrace is how long the server has to acknowledge the closing of a broken connection. pgx would wait 15 s,
+	// during which the connection would occupy its slot in the pool.
 	closeGrace  = time.Second
 	pingTimeout = 2 * time.Second
 	pingIdle    = time.Second            // a connection that was idle for longer is pinged before use
-	slowHost    = 250 * time.Millisecond // hosts that take longer to fail are not tried first again
+	slowHost    = 250 * time.Millisecond // if the earlier hosts take longer to fail, they are not tried first again
 )
 
-// server is what the pools of one instance know about the server behind their URL. What one pool finds out about a
-// crash or a failover spares the others from finding it out with each of their connections.
+// server is what an instance's pools know about the server behind their URL. When one pool detects a crash or a
+// failover, the others needn't detect it again on each of their connections.
 type server struct {
-	breaks    atomic.Int64             // how many connections have broken
-	preferred atomic.Pointer[endpoint] // answered after the hosts before it did not; nil for the URL's order
+	breaks    atomic.Int64             // the number of connections that have broken
+	preferred atomic.Pointer[endpoint] // the host to try first; nil uses the URL's order
 	sweeping  atomic.Bool
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	pools []*pgxpool.Pool
-	links map[*link]time.Time // open connections to a primary, and when that server was started
+	links map[*link]time.Time // open connections to a primary, with that server's start time
 }
 
-// Beside makes a pool share with another pool of the same URL what they find out about failures of the server.
+// Beside makes a pool share its knowledge of server failures with another pool for the same URL.
 func Beside(other *DB) Option { return func(db *DB) { db.server = other.server } }
 
 func (s *server) add(pool *pgxpool.Pool) {
@@ -44,25 +44,25 @@ func (s *server) add(pool *pgxpool.Pool) {
 	s.pools = append(s.pools, pool)
 }
 
-// endpoint is a host of the URL, and the one of its addresses that was dialled.
+// endpoint is a host of the URL, with the address that was dialed.
 type endpoint struct{ host, address string }
 
 // link is the network side of one connection: its socket, and the sockets of its cancel requests.
 type link struct {
-	cut    context.CancelFunc // closes the sockets, and ends dials
-	breaks int64              // server.breaks when it was last known to work; for the holder of the connection
+	cut    context.CancelFunc // closes the sockets and cancels dials
+	breaks int64              // server.breaks when it last worked; used only by the connection's user
 
-	mu          sync.Mutex // guards what follows
-	first, last time.Time  // of its dials
-	reached     endpoint   // by the last dial
+	mu          sync.Mutex // guards the fields below
+	first, last time.Time  // the times of the first and the last dial
+	reached     endpoint   // the target of the last dial
 }
 
 const linkKey = "inboxd.link"
 
 func linkOf(conn *pgx.Conn) *link { return conn.PgConn().CustomData()[linkKey].(*link) }
 
-// route is called before each connection is made. It gives the connection a link, and has the preferred address
-// tried first. Otherwise each new connection would wait for a dead primary that stands first in the URL.
+// route is called before each connection is opened. It gives the connection a link, and moves the preferred address to
+// the front. Otherwise each new connection would first wait for a dead primary at the start of the URL.
 func (s *server) route(cfg *pgx.ConnConfig) {
 	open, cut := context.WithCancel(context.Background())
 	l := &link{cut: cut, breaks: s.breaks.Load()}
@@ -121,11 +121,11 @@ func moveToFront[T any](list []T, wanted func(T) bool) {
 	copy(list, append(front, slices.DeleteFunc(slices.Clone(list), wanted)...))
 }
 
-// readPrimary identifies a server that can be written to. A standby has no row.
+// readPrimary identifies a writable server by its start time. On a standby it returns no row.
 const readPrimary = `SELECT pg_postmaster_start_time() WHERE current_setting('transaction_read_only') = 'off'`
 
-// meet is called for each new connection with a session of its own. If it has reached another primary than older
-// connections, those are cut, even in the middle of a statement: their server may never answer again.
+// trackPrimary is called for each new connection that has its own session. If the connection has reached a different
+// primary than older connections, those are closed, even during a statement, because their server may never respond.
 func (s *server) meet(ctx context.Context, conn *pgx.Conn) error {
 	rows, _ := conn.Query(ctx, readPrimary, pgx.QueryExecModeExec)
 	started, err := pgx.CollectRows(rows, pgx.RowTo[time.Time])
@@ -148,7 +148,7 @@ func (s *server) meet(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// shouldPing has a connection checked before use if it was idle, or if another one has broken since its last check.
+// shouldPing checks a connection before use if it was idle, or if another connection has broken since its last check.
 func (s *server) shouldPing(_ context.Context, p pgxpool.ShouldPingParams) bool {
 	l, breaks := linkOf(p.Conn), s.breaks.Load()
 	doubtful := l.breaks != breaks
@@ -156,7 +156,7 @@ func (s *server) shouldPing(_ context.Context, p pgxpool.ShouldPingParams) bool 
 	return doubtful || p.IdleDuration > pingIdle
 }
 
-// closing is called before a connection is closed for good.
+// closing is called before a connection is closed.
 func (s *server) closing(conn *pgx.Conn) {
 	l := linkOf(conn)
 	s.mu.Lock()
@@ -170,12 +170,12 @@ func (s *server) closing(conn *pgx.Conn) {
 	case <-conn.PgConn().CleanupDone():
 	case <-time.After(closeGrace):
 		l.cut()
-		go s.sweep() // closing a pool waits for the connections that it holds
+		go s.sweep() // in the background, because closing a pool waits for acquired connections
 	}
 }
 
-// sweep pings all idle connections at the same time, after the server was silent on one. The pools drop those that
-// fail. Otherwise each of them would cost a caller its timeout.
+// pingIdleConns pings all idle connections concurrently after the server has stopped responding on one. The pools drop
+// those that fail. Otherwise each would cost some caller a timeout.
 func (s *server) sweep() {
 	if !s.sweeping.CompareAndSwap(false, true) {
 		return

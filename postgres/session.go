@@ -12,28 +12,28 @@ import (
 // readCommitted must be the first statement of its transaction. SET TRANSACTION would log a warning in a batch.
 const readCommitted = `SET transaction_isolation = 'read committed'`
 
-// commitSettings are needed by every transaction, whatever the server, the database, the role and the URL say now or
-// later. $local stands for whether they end with the transaction.
-//   - A commit is on disk before it is reported. Otherwise a crash of PostgreSQL loses what was acknowledged. "local"
-//     and "remote_write" wait for the disk, and for standbys as the operator has chosen.
-//   - The session gets warnings: see unconfirmed.
-//   - Statements wait for each other's rows, where a stricter isolation fails.
-//   - No statement is compiled. One whose cost PostgreSQL overrates, as it does with many partitions or under
-//     keepPlans, would take far longer to compile than to run.
+// commitSettings are required by every transaction, regardless of the server's, database's, role's and URL's settings.
+// $local is replaced by whether they apply to one transaction only.
+//   - A commit is on disk before it is reported. Otherwise a PostgreSQL crash loses acknowledged messages. "local" and
+//     "remote_write" are kept: they wait for the disk, and for standbys as the operator has chosen.
+//   - The session receives warnings; see closeIfUnconfirmed.
+//   - Statements wait for each other's row locks, where a stricter isolation level would fail.
+//   - JIT is off. PostgreSQL overestimates costs with many partitions or under keepPlans, and compiling would then
+//     take far longer than running.
 //
-// default_transaction_read_only stays: it is how an operator fences off a primary.
+// default_transaction_read_only is not overridden, because operators use it to fence off a primary.
 const commitSettings = `
 SELECT set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), $local),
        set_config('client_min_messages', 'warning', $local),
        set_config('default_transaction_isolation', 'read committed', $local),
        set_config('jit', 'off', $local)`
 
-// statementSettings are needed by inboxd's own statements.
+// statementSettings are required by inboxd's own statements.
 //   - Text is stored as it is sent, without conversion.
-//   - Archives, bounds of partitions and results in text format are written and read in one notation.
-//   - A row-level policy that would hide messages raises an error.
-//   - Timeouts below 5 s are raised to that. Longer ones are the operator's safeguard, and stay. A running
-//     transaction_timeout (PostgreSQL 17) starts again only if it is turned off first.
+//   - Archives, partition bounds and text-format results always use the same notation.
+//   - A row-level security policy that would hide messages raises an error.
+//   - Timeouts below 5 s are raised to 5 s. Longer ones are kept as the operator's safeguard. A running
+//     transaction_timeout (PostgreSQL 17) restarts only if it is first disabled.
 const statementSettings = `,
        set_config('client_encoding', current_setting('server_encoding'), $local),
        set_config('DateStyle', 'ISO, MDY', $local), set_config('IntervalStyle', 'postgres', $local),
@@ -47,7 +47,7 @@ const statementSettings = `,
                       transaction_timeout}'::text[]) AS name
         WHERE current_setting(name, true)::interval BETWEEN '1 ms' AND '4999 ms')`
 
-// sessionSettings is a statement that sets variables: for a session, and for one transaction.
+// sessionSettings is a statement that sets variables, in two versions: for the session and for one transaction.
 type sessionSettings struct{ session, transaction string }
 
 func newSettings(sql string) sessionSettings {
@@ -56,19 +56,19 @@ func newSettings(sql string) sessionSettings {
 
 var ownSettings = newSettings(commitSettings + statementSettings)
 
-// ForFunctions is for connections on which a program's own statements run. They keep the database's time zone,
+// ForFunctions is for connections that run an embedding program's own statements. They keep the database's time zone,
 // formats, timeouts and row-level security.
 func ForFunctions() Option { return func(db *DB) { db.settings = newSettings(commitSettings) } }
 
-// settleSession is called once for each connection that has a session of its own.
+// configureSession applies the settings once to each connection that has its own session.
 func settleSession(ctx context.Context, conn *pgx.Conn, settings sessionSettings) error {
 	_, err := conn.Exec(ctx, readCommitted+";"+settings.session)
 	return err
 }
 
-// connected prepares a new connection of the pool. It leaves a pooler's sessions as they are: other clients get them.
+// connected prepares a new connection of the pool. It doesn't change a pooler's sessions, which other clients share.
 func (db *DB) connected(ctx context.Context, conn *pgx.Conn) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*conn.Config().ConnectTimeout) // learnSessions may connect once more
+	ctx, cancel := context.WithTimeout(ctx, 2*conn.Config().ConnectTimeout) // learnSessions may open a second connection
 	defer cancel()
 	markUnnamed(conn)
 	if err := errors.Join(readAnything(ctx, conn), db.learnSessions(ctx, conn)); err != nil || db.pooled() {
@@ -80,10 +80,10 @@ func (db *DB) connected(ctx context.Context, conn *pgx.Conn) error {
 	return db.server.meet(ctx, conn)
 }
 
-// unconfirmed makes an error of a commit that no standby has confirmed. If the wait for synchronous standbys is
-// cancelled, PostgreSQL reports success and a warning: the commit is there, and a failover may lose it. The warning
-// comes before the statement's end, so that whoever waits for that finds a closed connection: nobody knows whether
-// he has committed. The text may be translated; the place is not.
+// closeIfUnconfirmed turns a commit that no standby has confirmed into an error. If the wait for synchronous standbys
+// is cancelled, PostgreSQL reports success with a warning, although a failover may lose the commit. The warning
+// arrives before the statement completes, so closing the connection makes the caller see an unknown commit result. The
+// warning is recognized by its source file, because its text may be translated.
 func unconfirmed(conn *pgconn.PgConn, notice *pgconn.Notice) {
 	if notice.File == "syncrep.c" {
 		_ = conn.Close(context.Background())

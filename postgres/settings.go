@@ -11,11 +11,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// settingColumns are the parts of statements that the settings of a table are.
+// settingColumns contains the SQL fragments for a table's settings.
 type settingColumns struct {
-	names   string // of SELECT and INSERT
-	values  string // of VALUES
-	changes string // of UPDATE
+	names   string // for SELECT and INSERT
+	values  string // for VALUES
+	changes string // for UPDATE
 }
 
 var (
@@ -33,7 +33,7 @@ func columnsOf(settings []inbox.Setting) settingColumns {
 	}
 }
 
-// fields returns where a row's settings are read to, in the order of the columns.
+// fields returns the scan targets for a row's settings, in column order.
 func fields(settings []inbox.Setting) []any {
 	list := make([]any, len(settings))
 	for i, s := range settings {
@@ -50,7 +50,7 @@ func settingArgs(settings []inbox.Setting) pgx.StrictNamedArgs {
 	return args
 }
 
-// audited returns settings as the audit has them.
+// audited returns settings as the audit log shows them.
 func audited(settings []inbox.Setting) map[string]any {
 	shown := make(map[string]any, len(settings))
 	for _, s := range settings {
@@ -62,7 +62,7 @@ func audited(settings []inbox.Setting) map[string]any {
 	return shown
 }
 
-// storedSource returns a source's settings as its row has them.
+// storedSource returns a source's settings in their stored form.
 func storedSource(s *inbox.Source) []inbox.Setting {
 	stored := *s
 	if len(s.Settings) == 0 {
@@ -72,7 +72,7 @@ func storedSource(s *inbox.Source) []inbox.Setting {
 	return inbox.SourceSettings(&stored)
 }
 
-// storedHandler returns a handler's settings as its row has them.
+// storedHandler returns a handler's settings in their stored form.
 func storedHandler(h *inbox.Handler) []inbox.Setting {
 	stored := *h
 	stored.Backoff.Factor = cmp.Or(h.Backoff.Factor, 2)

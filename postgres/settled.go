@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// settled runs statements with inboxd's settings. A session of one's own has them already. Behind a pooler in
-// transaction mode they go before each transaction, in the same round trip.
+// configuredConn runs statements with inboxd's session settings. A dedicated session already has them. Behind a pooler
+// in transaction mode, they are sent before each transaction, in the same round trip.
 type settled struct {
 	db *DB
 	on interface {
@@ -19,16 +19,16 @@ type settled struct {
 	}
 }
 
-// on returns conn, which must be in no transaction, with inboxd's settings.
+// on wraps conn so that its statements have inboxd's settings. conn must not be in a transaction.
 func (db *DB) on(conn *pgx.Conn) settled { return settled{db, conn} }
 
-// settledPool is a pool whose statements have inboxd's settings. Those of raw have them only in sessions of one's own.
+// configuredPool is a pool whose statements have inboxd's settings. Statements on raw have them only without a pooler.
 type settledPool struct {
 	settled
 	raw *pgxpool.Pool
 }
 
-// own is false until the first connection has found out.
+// own reports whether each connection has its own session. It is false until the first connection has checked.
 func (s settled) own() bool { return sessionKind(s.db.sessions.Load()) == sessionsOwn }
 
 func (s settled) Begin(ctx context.Context) (pgx.Tx, error) { return s.BeginTx(ctx, pgx.TxOptions{}) }
@@ -52,12 +52,12 @@ func (s settled) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResul
 	all.QueuedQueries = append(all.QueuedQueries, batch.QueuedQueries...)
 	results := s.on.SendBatch(ctx, all)
 	for range 2 {
-		_, _ = results.Exec() // results keeps an error for whatever is read next
+		_, _ = results.Exec() // results returns any error again on the next read
 	}
 	return results
 }
 
-// send sends one statement as a batch, which has no mode of its own.
+// send sends one statement as a batch. It drops a QueryExecMode argument, which batches don't support.
 func (s settled) send(ctx context.Context, sql string, args []any) pgx.BatchResults {
 	if len(args) > 0 {
 		if _, isMode := args[0].(pgx.QueryExecMode); isMode {
@@ -98,7 +98,7 @@ func (s settled) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row 
 	return batchRow{s.send(ctx, sql, args)}
 }
 
-// batchRows are the rows of a batch's last statement. They end with its commit.
+// batchRows are the rows of a batch's last statement. Closing them waits for the batch's commit.
 type batchRows struct {
 	pgx.Rows
 	results pgx.BatchResults // nil once closed

@@ -11,12 +11,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// createSession also removes the sessions that have ended, so nobody else has to.
+// createSession also deletes expired sessions, so they need no separate cleanup.
 const createSession = `
 WITH ended AS (DELETE FROM session WHERE expires_at < now())
 INSERT INTO session (hash, token_id, expires_at, once) VALUES (@hash, @token, now() + @life, @once)`
 
-// CreateSession stores a session, or a link that signs in.
+// CreateSession stores a session or a one-time login link.
 func (db *DB) CreateSession(ctx context.Context, s inbox.Session) error {
 	if _, err := db.pool.Exec(ctx, createSession, sessionArgs(s)); err != nil {
 		return fmt.Errorf("sign in: %w", mapError(err))
@@ -28,9 +28,9 @@ func sessionArgs(s inbox.Session) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"hash": s.Hash[:], "token": s.TokenID, "life": s.Life, "once": s.Once}
 }
 
-// signInPerson gives a person whose name another token has the id of the provider behind it, so that the audit means
-// one of them. A person who was revoked may come back as long as the provider says who it is, and a group has a role;
-// the sessions of before don't.
+// signInPerson creates or updates a person's token. If another token has the person's name, the provider's id is
+// appended, so that the audit log is unambiguous. A revoked person can sign in again as long as the provider
+// authenticates them and one of their groups has a role. Their earlier sessions are deleted.
 const signInPerson = `
 WITH revoked AS (
     DELETE FROM session WHERE token_id = (SELECT id FROM token WHERE subject = @subject AND revoked_at IS NOT NULL)
@@ -44,9 +44,9 @@ ON CONFLICT (subject) DO UPDATE SET
     expires_at = excluded.expires_at, revoked_at = NULL, groups = excluded.groups
 RETURNING id, name, expires_at`
 
-// SignInPerson stores what a person may do, and a session.
+// SignInPerson stores a person's permissions and a session.
 func (db *DB) SignInPerson(ctx context.Context, t *inbox.OperatorToken, s inbox.Session) error {
-	var nobody [sha256.Size]byte // of no text that anybody knows
+	var nobody [sha256.Size]byte // random, so that no token text matches it
 	rand.Read(nobody[:])         // never fails
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		err := tx.QueryRow(ctx, signInPerson, pgx.StrictNamedArgs{
@@ -69,7 +69,7 @@ func (db *DB) SignInPerson(ctx context.Context, t *inbox.OperatorToken, s inbox.
 	return nil
 }
 
-// tokenBySession shows a token that outlives the session with the session's end.
+// tokenBySession reports the session's expiry if it is earlier than the token's.
 const tokenBySession = `
 SELECT t.id, name, role, sources, handlers, created_at, least(t.expires_at, s.expires_at), revoked_at, subject, groups
 FROM session AS s JOIN (SELECT * FROM token WHERE ` + tokenIsValid + `) AS t ON t.id = s.token_id
@@ -84,7 +84,7 @@ const useLink = `
 WITH link AS (DELETE FROM session WHERE hash = @hash AND once AND expires_at > now() RETURNING token_id)
 ` + tokenColumns + `WHERE id = (SELECT token_id FROM link) AND ` + tokenIsValid
 
-// UseLink returns the valid token that a link signs in with, this once, or ErrNotFound.
+// UseLink consumes a one-time login link and returns its valid token, or ErrNotFound.
 func (db *DB) UseLink(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
 	return db.findToken(ctx, useLink, hash)
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// pollInterval is how often an instance looks for a change that another one made. With the reload's own
-// time it keeps the promise that a change is effective everywhere within a second.
+// pollInterval is how often an instance polls for changes made by other instances. Together with the time to reload,
+// it ensures that a change takes effect everywhere within a second.
 const pollInterval = 800 * time.Millisecond
 
 // Snapshots keeps the current sources and handlers in memory.
@@ -21,13 +21,13 @@ type Snapshots struct {
 	db      *DB
 	current atomic.Pointer[inbox.Snapshot]
 
-	loading  sync.Mutex // held while one caller loads; the others wait for its result. It guards the rows
+	loading  sync.Mutex // serializes loads; guards the fields below
 	sources  rows[inbox.Source]
 	handlers rows[inbox.Handler]
-	doubted  bool // the database was away: another server may be there now, with another history
+	doubted  bool // the database was unreachable, so it may now be a server with another history
 }
 
-// Snapshots makes an empty one, of version 0. Refresh loads it, Run keeps it current.
+// Snapshots creates a cache with an empty snapshot of version 0. Refresh loads it, and Run keeps it current.
 func (db *DB) Snapshots() *Snapshots {
 	s := &Snapshots{db: db, sources: db.sourceRows(), handlers: db.handlerRows()}
 	s.current.Store(&inbox.Snapshot{})
@@ -35,19 +35,19 @@ func (db *DB) Snapshots() *Snapshots {
 	return s
 }
 
-// WithSnapshots lets the database tell handlers of notices, as that of the snapshots does.
+// WithSnapshots lets this DB send notices, using another DB's snapshots to find their subscribers.
 func WithSnapshots(s *Snapshots) Option { return func(db *DB) { db.snapshots.Store(s) } }
 
-// Current returns the latest snapshot that was loaded; never nil. Its version is 0 until one was.
+// Current returns the latest loaded snapshot, which is never nil. Its version is 0 before the first load.
 func (s *Snapshots) Current() *inbox.Snapshot { return s.current.Load() }
 
-// Now returns the database's time, as well as the last look at it tells: the clocks of instances may differ, by an hour if one
-// is set wrongly.
+// Now estimates the database's current time from the last poll. The clocks of instances may differ from it, even by an
+// hour if one is set wrongly.
 func (s *Snapshots) Now() time.Time { return time.Now().Add(time.Duration(s.db.ahead.Load())) }
 
-// Refresh reads the sources and handlers that have changed, looks up what secrets refer to, and leaves out those
-// that have ended: a file that has changed, or a secret's end, makes a new snapshot of the same version. Sources
-// and handlers that are as they were stay the same pointers.
+// Refresh reads the changed sources and handlers, resolves references to secrets, and drops expired secrets. A changed
+// file or an expired secret produces a new snapshot with the same version. Unchanged sources and handlers keep their
+// pointers.
 func (s *Snapshots) Refresh(ctx context.Context) error {
 	s.loading.Lock()
 	defer s.loading.Unlock()
@@ -69,16 +69,16 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 	return nil
 }
 
-// Hold is Refresh, and keeps all sources and handlers from being changed until release is called, for moments: a
-// batch that meets one change after the other gets through with it.
+// Hold is like Refresh, but also blocks all changes to sources and handlers until release is called. Call release
+// promptly. It lets a batch succeed that would otherwise hit one change after another.
 func (s *Snapshots) Hold(ctx context.Context) (release func(), err error) {
 	tx, err := s.db.pool.Begin(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("hold changes: %w", mapError(err))
+		return nil, fmt.Errorf("block changes to sources and handlers: %w", mapError(err))
 	}
 	release = func() { _ = tx.Rollback(context.WithoutCancel(ctx)) }
 	if _, err = tx.Exec(ctx, holdVersion); err != nil {
-		err = fmt.Errorf("hold changes: %w", mapError(err))
+		err = fmt.Errorf("block changes to sources and handlers: %w", mapError(err))
 	} else {
 		err = s.Refresh(ctx)
 	}
@@ -89,8 +89,8 @@ func (s *Snapshots) Hold(ctx context.Context) (release func(), err error) {
 	return release, nil
 }
 
-// Run polls until ctx is done. While the database is away the last snapshot stays: ingest can't commit
-// with a wrong one, since the statement compares the version.
+// Run polls until ctx is done. While the database is unreachable, the last snapshot stays in use. That is safe,
+// because the insert compares the version and rejects a stale snapshot.
 func (s *Snapshots) Run(ctx context.Context) error {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -100,7 +100,7 @@ func (s *Snapshots) Run(ctx context.Context) error {
 			return nil
 		case <-ticker.C:
 			timeout, cancel := context.WithTimeout(ctx, connectTimeout)
-			_ = s.Refresh(timeout) // readiness reports the database; here it would only be said again
+			_ = s.Refresh(timeout) // the readiness check already reports database errors
 			cancel()
 		}
 	}
@@ -128,8 +128,8 @@ func (db *DB) readVersion(ctx context.Context) (version int64, now time.Time, er
 	return version, now, nil
 }
 
-// load reads the rows that have changed since a version, in one REPEATABLE READ transaction, so that the version is
-// theirs. It reads all if rows were removed, or the server may have another history than the one before.
+// load reads the rows that have changed since a version. It uses one REPEATABLE READ transaction, so that the returned
+// version matches the rows. It reads all rows if any were removed, or if the server may have another history.
 func (s *Snapshots) load(ctx context.Context, known int64) (version int64, now time.Time, err error) {
 	options := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
 	err = pgx.BeginTxFunc(ctx, s.db.pool, options, func(tx pgx.Tx) error {
@@ -148,7 +148,7 @@ func (s *Snapshots) load(ctx context.Context, known int64) (version int64, now t
 	return version, now, err
 }
 
-// registered reads all sources and handlers, with references as they are stored.
+// registered reads all sources and handlers, with their references unresolved.
 func (db *DB) registered(ctx context.Context) (*inbox.Snapshot, error) {
 	sources, err := db.Sources(ctx)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Sources returns all sources that are not deleted, by name.
+// Sources returns all sources that are not deleted, sorted by name.
 func (db *DB) Sources(ctx context.Context) ([]*inbox.Source, error) {
 	rows, _ := db.pool.Query(ctx, readSources)
 	sources, err := pgx.CollectRows(rows, db.scanSource)
@@ -23,14 +23,14 @@ func (db *DB) Sources(ctx context.Context) ([]*inbox.Source, error) {
 	return sources, nil
 }
 
-// sourceColumns are those that scanSource reads.
+// sourceColumns is the select list for scanSource.
 var sourceColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, access_keys, access_info, networks,
     credentials, sealed_url, ` + sourceSettings.names
 
 var readSource = `SELECT ` + sourceColumns + `
 FROM source WHERE name = @name AND deleted_at IS NULL`
 
-// Source returns the source of that name, or ErrNotFound.
+// Source returns the source with this name, or ErrNotFound.
 func (db *DB) Source(ctx context.Context, name string) (*inbox.Source, error) {
 	rows, _ := db.pool.Query(ctx, readSource, pgx.StrictNamedArgs{"name": name})
 	source, err := pgx.CollectExactlyOneRow(rows, db.scanSource)
@@ -43,7 +43,7 @@ func (db *DB) Source(ctx context.Context, name string) (*inbox.Source, error) {
 var readSourceByID = `SELECT ` + sourceColumns + `
 FROM source WHERE id = @id`
 
-// SourceByID returns the source of that number, a deleted one too, or ErrNotFound.
+// SourceByID returns the source with this id, even if it is deleted, or ErrNotFound.
 func (db *DB) SourceByID(ctx context.Context, id int64) (*inbox.Source, error) {
 	source, err := db.sourceByID(ctx, db.pool, id)
 	if err != nil {
@@ -64,8 +64,7 @@ VALUES (@name, @secrets, @secret_info, @access_keys, @access_info, @networks, @c
     ` + sourceSettings.values + `)
 RETURNING id, created_at, updated_at`
 
-// CreateSource stores a new source and fills in its number and times. It fails with ErrNameTaken if
-// another has its name.
+// CreateSource stores a new source and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
 func (db *DB) CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source) error {
 	secrets, err := db.sealSecrets(sourceSecret, s.Name, s.Secrets, nil)
 	if err != nil {
@@ -114,16 +113,16 @@ SET secrets = @secrets, secret_info = @secret_info, access_keys = @access_keys, 
 WHERE id = @id
 RETURNING updated_at`
 
-// ChangeSource reads a source, lets edit work on it and stores it, under the row's lock: of two changes
-// at once the later one sees the earlier. An error of edit is returned as it is and nothing stored. The
-// name stays. Secrets that have ended are forgotten. edit is told the database's time.
+// ChangeSource locks a source, calls edit with it and the database's time, and stores the result. Concurrent changes
+// are serialized. If edit returns an error, nothing is stored and that error is returned unchanged. The name can't be
+// changed. Expired secrets are removed.
 func (db *DB) ChangeSource(
 	ctx context.Context, by inbox.Actor, name string, edit func(s *inbox.Source, now time.Time) error,
 ) (*inbox.Source, error) {
 	return db.changeSource(ctx, by, inbox.SourceChange, name, edit)
 }
 
-// ChangeSourceSecrets is ChangeSource for an edit of the secrets, which is written down as the action.
+// ChangeSourceSecrets is like ChangeSource, for an edit of the secrets. The audit log records it as action.
 func (db *DB) ChangeSourceSecrets(
 	ctx context.Context, by inbox.Actor, action inbox.Action, name string, edit func(s *inbox.Source, now time.Time) error,
 ) (*inbox.Source, error) {
@@ -198,7 +197,7 @@ func (db *DB) changeSource(
 	return source, nil
 }
 
-// databaseTime is when the transaction began.
+// databaseTime returns the time at which the transaction began.
 func databaseTime(ctx context.Context, tx pgx.Tx) (now time.Time, err error) {
 	err = tx.QueryRow(ctx, `SELECT now()`).Scan(&now)
 	return now, err
@@ -210,7 +209,7 @@ SET deleted_at = now(), enabled = false, secrets = '{}', secret_info = '[]', acc
     credentials = NULL, queue = @queue, sealed_url = NULL, updated_at = now()
 WHERE id = @id`
 
-// DeleteSource marks a source as deleted and forgets its secrets. Its name is free again.
+// DeleteSource marks a source as deleted, erases its secrets, and frees its name.
 func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, readSource+" FOR UPDATE", pgx.StrictNamedArgs{"name": name})
@@ -218,7 +217,7 @@ func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) err
 		if err != nil {
 			return err
 		}
-		args := pgx.StrictNamedArgs{"id": source.ID, "queue": source.Queue} // masked
+		args := pgx.StrictNamedArgs{"id": source.ID, "queue": source.Queue} // already masked
 		if _, err := tx.Exec(ctx, deleteSource, args); err != nil {
 			return err
 		}
@@ -238,13 +237,13 @@ func sourceArgs(s *inbox.Source, secrets []string) pgx.StrictNamedArgs {
 	return args
 }
 
-// named finds the row of a name for a filter: the live one, else the one that was deleted last.
+// These find the row for a name in a filter: the current one, or else the most recently deleted one.
 const (
 	sourceNamed  = `SELECT id FROM source WHERE name = @name ORDER BY deleted_at DESC NULLS FIRST LIMIT 1`
 	handlerNamed = `SELECT id FROM handler WHERE name = @name ORDER BY deleted_at DESC NULLS FIRST LIMIT 1`
 )
 
-// SourceNamed returns the number of the source of that name, or of the one with it that was deleted last.
+// SourceNamed returns the id of the source with this name, or else of the most recently deleted source that had it.
 func (db *DB) SourceNamed(ctx context.Context, name string) (id int64, err error) {
 	if err := db.pool.QueryRow(ctx, sourceNamed, pgx.StrictNamedArgs{"name": name}).Scan(&id); err != nil {
 		return 0, fmt.Errorf("find source %q: %w", name, mapError(err))
@@ -252,7 +251,7 @@ func (db *DB) SourceNamed(ctx context.Context, name string) (id int64, err error
 	return id, nil
 }
 
-// HandlerNamed does the same for a handler.
+// HandlerNamed is like SourceNamed, for a handler.
 func (db *DB) HandlerNamed(ctx context.Context, name string) (id int64, err error) {
 	if err := db.pool.QueryRow(ctx, handlerNamed, pgx.StrictNamedArgs{"name": name}).Scan(&id); err != nil {
 		return 0, fmt.Errorf("find handler %q: %w", name, mapError(err))
@@ -260,7 +259,7 @@ func (db *DB) HandlerNamed(ctx context.Context, name string) (id int64, err erro
 	return id, nil
 }
 
-// sourcesNotOf also finds its way in the schema of an earlier release.
+// sourcesNotOf also works on the schema of an earlier release.
 const sourcesNotOf = `
 SELECT s.name FROM source AS s
 WHERE s.deleted_at IS NULL AND NOT EXISTS (
@@ -269,8 +268,8 @@ WHERE s.deleted_at IS NULL AND NOT EXISTS (
 )
 ORDER BY s.name`
 
-// SourcesNotOf returns the names of the sources that no token has made whose name begins like this. A database without
-// a schema has none.
+// SourcesNotOf returns the names of the sources that were not created by a token whose name starts with token. It
+// returns none if the database has no schema yet.
 func (db *DB) SourcesNotOf(ctx context.Context, token string) ([]string, error) {
 	var made bool
 	err := db.pool.QueryRow(ctx,
@@ -281,12 +280,12 @@ func (db *DB) SourcesNotOf(ctx context.Context, token string) ([]string, error) 
 	rows, _ := db.pool.Query(ctx, sourcesNotOf, pgx.StrictNamedArgs{"token": token})
 	names, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("look for sources: %w", mapError(err))
+		return nil, fmt.Errorf("list sources: %w", mapError(err))
 	}
 	return names, nil
 }
 
-// AuditTest writes down that a source is sent a test event.
+// AuditTest records in the audit log that a test event is sent to a source.
 func (db *DB) AuditTest(ctx context.Context, by inbox.Actor, source *inbox.Source) error {
 	return db.auditAlone(ctx, by, change{action: inbox.SourceTest, object: source.Name, source: source.ID})
 }

@@ -12,27 +12,28 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// What the statistics may look at. Counts stop there and say so.
+// The limits of the statistics. A count that reaches its limit reports that it did.
 const (
-	statsSample  = 10_000 // of messages, outcomes and attempts each: the latest of the window
-	statsBacklog = 60_000 // deliveries of all handlers; each handler gets its share
-	statsLeast   = 200    // a handler's least share
-	statsPlace   = 1_000  // messages that are UNROUTED
-	statsRefused = 5_000  // refused requests of all sources; each gets its share, or statsLeast
+	statsSample  = 10_000 // the newest messages, outcomes and attempts of the window, each
+	statsBacklog = 60_000 // deliveries in total, shared equally among the handlers
+	statsLeast   = 200    // the minimum share of a handler
+	statsPlace   = 1_000  // UNROUTED messages
+	statsRefused = 5_000  // quarantined requests in total; each source gets at least statsLeast
 )
 
-// expiredGrace is how long a lease may have run out before it is worth telling: the leader takes it back
-// within seconds, or 15 s after it began to lead.
+// expiredGrace is how long a lease must have been expired before it is reported. The leader normally releases it
+// within seconds, or 15 s after becoming the leader.
 const expiredGrace = time.Minute
 
-// sampleMessages looks at the latest messages of the window; @first is about where it begins.
+// sampleMessages samples the newest messages of the window. @first is approximately the window's first id.
 const sampleMessages = `
 SELECT now(), count(*), min(received_at), count(*) FILTER (WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources))
 FROM (SELECT received_at, source_id FROM inbox_message
       WHERE id >= @first AND received_at > now() - @window::interval
       ORDER BY id DESC LIMIT @sample) AS m`
 
-// sampleOutcomes looks at the latest outcomes of the window, and says which are within reach. A DONE without a claim was not the handler's doing.
+// sampleOutcomes samples the newest outcomes of the window, and marks those that the caller may see. A DONE outcome
+// without a claim was set by an operator, not by the handler.
 const sampleOutcomes = `
 WITH ended AS MATERIALIZED (
     SELECT handler_id, result, claimed_at IS NOT NULL AND isfinite(received_at) AS tried, replay_no,
@@ -52,7 +53,7 @@ SELECT seen, coalesce(handler_id, 0), min(finished_at), count(*), count(*) FILTE
            FILTER (WHERE tried AND duration IS NOT NULL)
 FROM ended GROUP BY handler_id, seen`
 
-// sampleAttempts looks at the latest failed attempts of the window.
+// sampleAttempts samples the newest failed attempts of the window.
 const sampleAttempts = `
 SELECT seen, handler_id, min(finished_at), count(*)
 FROM (SELECT handler_id, finished_at,
@@ -63,12 +64,12 @@ FROM (SELECT handler_id, finished_at,
       ORDER BY finished_at DESC, id DESC LIMIT @sample) AS a
 GROUP BY handler_id, seen`
 
-// readWaiting counts what is not finished, by handler through the partial indexes. All counts but that of claims,
-// which handlers' concurrency keeps few, stop when as many as the handler's share were looked at; what is out of reach
-// is looked at and not counted.
+// readWaiting counts each handler's unfinished deliveries through the partial indexes. Each count stops at the
+// handler's share, except the count of claims, which concurrency limits keep small. Rows that the caller may not see
+// are scanned but not counted.
 //
-// With ANY, only delivery_parked has the order of the parked ones. After handler_id = h.id, PostgreSQL may take the
-// primary key instead, and read all of it for each handler that has none.
+// With ANY, only the index delivery_parked provides the order of parked deliveries. With handler_id = h.id, PostgreSQL
+// may choose the primary key instead, and read all of it for each handler that has none.
 const readWaiting = `
 WITH claimed AS MATERIALIZED (
     SELECT handler_id, count(*) AS n, count(*) FILTER (WHERE lease_until < now() - @grace::interval) AS expired,
@@ -114,7 +115,7 @@ ORDER BY h.name, h.id`
 type waiting struct {
 	inbox.HandlerStats
 	oldest, oldestExpired time.Time
-	blocked               int64 // ordering keys that a parked delivery holds up
+	blocked               int64 // ordering keys that a parked delivery blocks
 	oldestBlocked         time.Time
 }
 
@@ -127,7 +128,7 @@ func (w waiting) empty() bool {
 	return true
 }
 
-// readWaiting leaves out deleted handlers that nothing waits for.
+// readWaiting omits deleted handlers that have no unfinished deliveries.
 func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, error) {
 	rows, _ := db.pool.Query(ctx, readWaiting, planned, withReach(within, pgx.StrictNamedArgs{
 		"cap": statsBacklog, "least": statsLeast, "grace": expiredGrace,
@@ -156,7 +157,7 @@ func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, 
 	return slices.DeleteFunc(list, func(w waiting) bool { return w.Deleted && w.empty() }), err
 }
 
-// Stats tells how the inbox does, as far as the reach goes; rates and latencies are of the last window.
+// Stats returns statistics for the sources and handlers that within allows. Rates and latencies cover the last window.
 func (db *DB) Stats(ctx context.Context, within *inbox.Reach, window time.Duration) (*inbox.Stats, error) {
 	s, err := db.stats(ctx, within, window)
 	if err != nil {
@@ -183,7 +184,7 @@ func (db *DB) stats(ctx context.Context, within *inbox.Reach, window time.Durati
 		}
 	}
 	if s.Unfinished.AtLeast && within == nil {
-		// The statistics of PostgreSQL know better how many there are in all.
+		// The count hit its limit, so PostgreSQL's estimate of the total is more accurate.
 		estimate, err := db.estimateRows(ctx, "delivery")
 		if err != nil {
 			return nil, err
@@ -221,8 +222,8 @@ func (db *DB) stats(ctx context.Context, within *inbox.Reach, window time.Durati
 var readHandlersOf = `SELECT ` + handlerColumns + `
 WHERE deleted_at IS NULL AND id IN (SELECT unnest(@ids::bigint[]) UNION SELECT handler_id FROM breaker)`
 
-// busyHandlers returns the handlers that have a backlog or a breaker. Opening the secrets of thousands of idle ones
-// would take longer than all the counting.
+// busyHandlers returns the handlers that have a backlog or an open breaker. Decrypting the secrets of thousands of
+// idle handlers would take longer than all the counting.
 func (db *DB) busyHandlers(ctx context.Context, list []waiting) ([]*inbox.Handler, error) {
 	var ids []int64
 	for _, w := range list {
@@ -242,7 +243,7 @@ func statsByHandler(s *inbox.Stats) map[int64]*inbox.HandlerStats {
 	return byID
 }
 
-// sampleReceived fills in the time and what was received.
+// sampleReceived sets the time and the rate of received messages.
 func (db *DB) sampleReceived(ctx context.Context, within *inbox.Reach, s *inbox.Stats) error {
 	var now time.Time
 	if err := db.pool.QueryRow(ctx, `SELECT now()`).Scan(&now); err != nil {
@@ -261,13 +262,13 @@ func (db *DB) sampleReceived(ctx context.Context, within *inbox.Reach, s *inbox.
 	return err
 }
 
-// sampled is a sample of the latest, which may be all of the window.
+// sampled describes a sample of the newest rows, which may cover the whole window.
 type sampled struct {
 	looked int
-	span   time.Duration // from the first of the sample until now
+	span   time.Duration // from the oldest row of the sample until now
 }
 
-// of returns how often n of the sample happen.
+// of returns the rate that n rows of the sample correspond to.
 func (a sampled) of(n int, window time.Duration) inbox.Rate {
 	if a.looked < statsSample {
 		return inbox.Rate{PerMinute: float64(n) / window.Minutes()}
@@ -275,7 +276,7 @@ func (a sampled) of(n int, window time.Duration) inbox.Rate {
 	return inbox.Rate{PerMinute: float64(n) / max(a.span, time.Millisecond).Minutes(), Estimated: true}
 }
 
-// sampleEnded fills in what ended and what failed.
+// sampleEnded sets the rates and latencies of outcomes and failed attempts.
 func (db *DB) sampleEnded(ctx context.Context, within *inbox.Reach, s *inbox.Stats) error {
 	type ended struct {
 		seen                                              bool
@@ -301,7 +302,7 @@ func (db *DB) sampleEnded(ctx context.Context, within *inbox.Reach, s *inbox.Sta
 	if err != nil {
 		return err
 	}
-	// The sample is of all, whoever asks; the sum of what they may see.
+	// The sample includes all rows. The sum includes only the rows that the caller may see.
 	whole := func(list []ended) (seen []ended, sum int, sample sampled) {
 		for _, e := range list {
 			sample.looked += e.all
@@ -317,7 +318,7 @@ func (db *DB) sampleEnded(ctx context.Context, within *inbox.Reach, s *inbox.Sta
 		if h := byID[id]; h != nil {
 			return h
 		}
-		return &inbox.HandlerStats{} // of no handler, or one that is deleted
+		return &inbox.HandlerStats{} // no handler, or a deleted one
 	}
 	outcomes, all, sample := whole(outcomes)
 	s.Ended = sample.of(all, s.Window)
@@ -339,7 +340,7 @@ func (db *DB) sampleEnded(ctx context.Context, within *inbox.Reach, s *inbox.Sta
 	return nil
 }
 
-// percentiles takes seconds; none of an empty sample.
+// percentiles converts percentiles in seconds. It returns the zero value for an empty sample.
 func percentiles(n int, seconds []float64) inbox.Percentiles {
 	if n == 0 || len(seconds) != 3 {
 		return inbox.Percentiles{}
@@ -348,8 +349,8 @@ func percentiles(n int, seconds []float64) inbox.Percentiles {
 	return inbox.Percentiles{Sample: n, P50: duration(seconds[0]), P95: duration(seconds[1]), P99: duration(seconds[2])}
 }
 
-// countUnrouted looks at the newest messages that reached no handler when they came, and leaves out those that a
-// replay has brought to one. These are looked up together: one by one, each would be looked for in all days since.
+// countUnrouted checks the newest messages that reached no handler on arrival, and omits those that were replayed
+// since. It looks them up together, because separate lookups would each search all later partitions.
 const countUnrouted = `
 WITH newest AS MATERIALIZED (
     SELECT id, finished_at, source_id FROM outcome WHERE result = 'UNROUTED' ORDER BY id DESC LIMIT @cap
@@ -362,8 +363,8 @@ WITH newest AS MATERIALIZED (
 SELECT count(*), count(*) FILTER (WHERE lost), min(finished_at) FILTER (WHERE lost)
 FROM (SELECT finished_at, (@sources::bigint[] IS NULL OR source_id = ANY (@sources)) AND id NOT IN (SELECT id FROM replayed) AS lost FROM newest) AS u`
 
-// countQuarantine looks at the oldest refused requests of each source; deleted ones keep theirs until they are too old.
-// What a queue handed over is counted apart: it never gets too old.
+// countQuarantine counts each source's oldest quarantined requests. A deleted source's requests stay until they
+// expire. Queue messages are counted separately, because they never expire.
 const countQuarantine = `
 WITH share AS MATERIALIZED (SELECT greatest(@least::bigint, @cap / greatest(count(*), 1)) AS n FROM source)
 SELECT q.place, s.name, q.n, q.looked >= share.n, q.oldest
@@ -392,7 +393,7 @@ func (db *DB) countQuarantine(ctx context.Context, within *inbox.Reach) ([]inbox
 	})
 }
 
-// Parking lists the places where something stays until somebody acts, those that are empty left out.
+// Parking lists the non-empty places where messages, deliveries or requests wait for an operator.
 func (db *DB) Parking(ctx context.Context) ([]inbox.ParkingPlace, error) {
 	list, err := db.readWaiting(ctx, nil)
 	var (
@@ -406,7 +407,7 @@ func (db *DB) Parking(ctx context.Context) ([]inbox.ParkingPlace, error) {
 		places, err = db.parking(ctx, nil, handlers, list)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("count what is parked: %w", mapError(err))
+		return nil, fmt.Errorf("count the items that wait for an operator: %w", mapError(err))
 	}
 	return places, nil
 }

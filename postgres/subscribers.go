@@ -10,11 +10,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// WithExpressions gives the database what evaluates handlers' expressions. Without it none may have one.
+// WithExpressions sets the evaluator for handlers' expressions. Without it, no handler may have an expression.
 func WithExpressions(e inbox.Expressions) Option { return func(db *DB) { db.expressions = e } }
 
-// subscribers returns those of the handlers that want a stored message. Its headers and body are read only if an expression
-// is to look at them.
+// subscribers returns the handlers whose subscription matches a stored message. It reads the message's headers and
+// body only if an expression needs them.
 func (db *DB) subscribers(ctx context.Context, conn execer, m *inbox.MessageState, registered []*inbox.Handler) ([]*inbox.Handler, error) {
 	var subscribed []*inbox.Handler
 	asks := false
@@ -32,7 +32,7 @@ func (db *DB) subscribers(ctx context.Context, conn execer, m *inbox.MessageStat
 		return nil, err
 	}
 	if err := addPayload(ctx, conn, m); errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil // it was removed meanwhile
+		return nil, nil // the message was deleted concurrently
 	} else if err != nil {
 		return nil, err
 	}

@@ -22,21 +22,21 @@ const (
 
 	latestMigration = `coalesce((SELECT max(version_id) FROM goose_db_version WHERE is_applied), 0)`
 
-	// readSystem: a database that is not migrated has none of these tables, and is not served anyway.
+	// readSystem requires a migrated database, as the API does anyway.
 	readSystem = `
 SELECT now(), current_setting('server_version'), ` + durabilityColumns + `,
        ` + latestMigration + `,
        owner, term, CASE WHEN isfinite(expires_at) THEN expires_at ELSE 'epoch' END
 FROM leader`
 
-	// readInstances: handlers' concurrency keeps claims few.
+	// readInstances scans the claims, whose number the handlers' concurrency limits keep small.
 	readInstances = `
 SELECT owner, count(*)
 FROM (SELECT coalesce(owner, '') AS owner FROM delivery WHERE status = 'PROCESSING' LIMIT @cap) AS d
 GROUP BY owner ORDER BY owner`
 
-	// readTables takes every table of the schema that leader is in. The rows are those of the last ANALYZE or VACUUM, or
-	// what was counted since, if that is more: nothing counts them.
+	// readTables lists every table in the schema of the table leader. Row counts are estimates: the larger of the last
+	// ANALYZE or VACUUM and the live statistics.
 	readTables = `
 SELECT c.relname, c.relkind = 'p', coalesce(p.relname, ''),
        greatest(c.reltuples, pg_stat_get_live_tuples(c.oid), 0)::bigint,
@@ -52,8 +52,8 @@ CROSS JOIN LATERAL (
 WHERE c.relkind IN ('r', 'p') AND c.relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'leader'::regclass)
 ORDER BY p.relname IS NOT NULL, c.relname`
 
-	// readOldest finds who holds the oldest snapshot of this database, this session apart. No query text: it may hold
-	// a payload.
+	// readOldest finds the holder of this database's oldest snapshot, other than this session. It omits the query text,
+	// which may contain a payload.
 	readOldest = `
 SELECT kind, name, age, coalesce(open, '0')
 FROM (
@@ -67,12 +67,12 @@ FROM (
     FROM pg_prepared_xacts WHERE database = current_database()
     UNION ALL
     SELECT 'replication slot', slot_name, age(xmin), NULL
-    FROM pg_replication_slots WHERE xmin IS NOT NULL -- catalog_xmin holds system tables alone
+    FROM pg_replication_slots WHERE xmin IS NOT NULL -- catalog_xmin affects only system tables
 ) AS h
 ORDER BY age DESC, open DESC NULLS LAST LIMIT 1`
 )
 
-// estimateRows returns how many rows a table has by PostgreSQL's statistics.
+// estimateRows returns a table's number of rows according to PostgreSQL's statistics.
 func (db *DB) estimateRows(ctx context.Context, table string) (n int64, err error) {
 	err = db.pool.QueryRow(ctx, `
 SELECT greatest(reltuples, pg_stat_get_live_tuples(oid), 0)::bigint FROM pg_class WHERE oid = @table::text::regclass`,
@@ -80,7 +80,7 @@ SELECT greatest(reltuples, pg_stat_get_live_tuples(oid), 0)::bigint FROM pg_clas
 	return n, err
 }
 
-// System tells what the instances and the database are at.
+// System returns the state of the instances and the database.
 func (db *DB) System(ctx context.Context) (*inbox.System, error) {
 	s, err := db.system(ctx)
 	if err != nil {
@@ -124,7 +124,7 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 	return s, err
 }
 
-// Schema tells which migrations the database has and this build knows.
+// Schema returns the latest migration of the database and of this build.
 func (db *DB) Schema(ctx context.Context) (s inbox.Schema, err error) {
 	if s.Known, err = knownMigration(); err != nil {
 		return s, err
@@ -135,7 +135,7 @@ func (db *DB) Schema(ctx context.Context) (s inbox.Schema, err error) {
 	return s, nil
 }
 
-// Durability tells which of PostgreSQL's settings decide what a crash loses.
+// Durability returns the PostgreSQL settings that determine what a crash can lose.
 func (db *DB) Durability(ctx context.Context) (d inbox.Durability, err error) {
 	err = db.pool.QueryRow(ctx, `SELECT `+durabilityColumns).Scan(&d.SynchronousCommit, &d.Fsync, &d.FullPageWrites)
 	if err != nil {
@@ -153,7 +153,7 @@ func (db *DB) oldestHolder(ctx context.Context) (*inbox.Holder, error) {
 	return holders[0], nil
 }
 
-// tables returns the tables with their partitions, those without a range first.
+// tables returns the tables with their partitions. Partitions without a range come first.
 func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
 	rows, err := db.pool.Query(ctx, readTables, planned)
 	if err != nil {
@@ -171,7 +171,7 @@ func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
 		if parent == "" || i < 0 {
 			t := inbox.Table{Name: p.Name, Rows: p.Rows, Bytes: p.Bytes}
 			if partitioned {
-				t.Rows.N = 0 // the partitions' sum
+				t.Rows.N = 0 // summed from the partitions below
 			}
 			tables = append(tables, t)
 			return nil

@@ -13,59 +13,59 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The tail tells what has become visible since a snapshot of PostgreSQL. Numbers and times are given before the
-// commit, so "everything after the last one" would lose what a transaction commits late. What a snapshot doesn't show and a
-// later one does is exactly what was committed between the two, whenever it was written.
+// A tail reports the rows that have become visible since a PostgreSQL snapshot. Ids and times are assigned before the
+// commit, so "everything after the last row" would miss transactions that commit late. The rows that a later snapshot
+// shows and an earlier one doesn't are exactly those committed in between.
 //
-// No index has the transaction of a row, so rows are looked at from a mark on: a number and a time that every transaction
-// the snapshot doesn't show has begun after. Marks are a second or two old; a transaction that has been open for longer
-// is kept with a mark of its own, and what it may have written is looked for, once, when it has ended.
+// A row's transaction id has no index, so the scan starts at a mark. A mark is an id and a time that precede the start
+// of every transaction that the snapshot doesn't show. Marks are one or two seconds old. A transaction that has been
+// open for longer is tracked with its own mark, and its rows are searched for once after it ends.
 //
-// PostgreSQL shows a role its own transactions; those of other roles, which inboxd doesn't need, only to members of
-// pg_read_all_stats. What another role commits later than tailSlack after it began can be missed without.
+// PostgreSQL shows other roles' transactions only to members of pg_read_all_stats, which inboxd doesn't need. Without
+// that role, a tail can miss rows that another role commits more than tailSlack after its transaction began.
 
-// tailSlack is how long after its begin a transaction is sure to be listed by PostgreSQL.
+// tailSlack is how long after its start a transaction is certain to be listed in pg_stat_activity.
 const tailSlack = time.Second
 
-// tailStep is how many rows of a table one look goes through.
+// tailStep is the number of rows of a table that one poll scans.
 const tailStep = 2_000
 
-// tailMark is a point that every transaction which began at At or later is after: its rows have higher numbers
-// and no earlier times.
+// tailMark is a lower bound. Every transaction that began at or after At writes rows with higher ids and no earlier
+// times.
 type tailMark struct {
 	At time.Time `json:"t"`
 	ID int64     `json:"n"`
 }
 
-// openTransaction is one that was open when a snapshot was taken and began before the snapshot's mark.
+// openTransaction is a transaction that began before a snapshot's mark and was still open when the snapshot was taken.
 type openTransaction struct {
 	PID   int32     `json:"p"`
 	Began time.Time `json:"b"`
 	Mark  tailMark  `json:"m"`
 
-	wrote bool // when it was listed
+	wrote bool // it had written something when it was listed
 }
 
-// tailView is a snapshot, and where to look for what it doesn't show: from the mark on, and from the mark of each
-// open transaction.
+// tailView is a snapshot, with the marks from which to search for the rows that it doesn't show: its own mark, and the
+// mark of each open transaction.
 type tailView struct {
 	Snapshot string            `json:"s"`
 	Mark     tailMark          `json:"m"`
-	Young    tailMark          `json:"y"` // becomes the mark when it is older than tailSlack
+	Young    tailMark          `json:"y"` // becomes Mark once it is older than tailSlack
 	Open     []openTransaction `json:"o,omitempty"`
-	Since    time.Time         `json:"q,omitzero"` // nothing before is told, if it shows nothing
+	Since    time.Time         `json:"q,omitzero"` // for an empty snapshot: report nothing earlier
 }
 
-// tailSpan is what came between two snapshots, and how far it has been told.
+// tailSpan is the range of rows committed between two snapshots, and how much of it has been reported.
 type tailSpan struct {
 	Until tailView   `json:"u"`
 	From  tailMark   `json:"f"`
-	To    tailMark   `json:"t"` // nothing that Until shows is later
-	Table int        `json:"k"` // of tailTables
+	To    tailMark   `json:"t"` // Until shows no later row
+	Table int        `json:"k"` // an index into tailTables
 	After tailRowKey `json:"a"`
 }
 
-// tailRowKey is a row's place in the order in which its table is told. A message has only its number.
+// tailRowKey is a row's position in the order in which its table is reported. A message needs only its id.
 type tailRowKey struct {
 	At       time.Time `json:"t,omitzero"`
 	ID       int64     `json:"n"`
@@ -73,18 +73,18 @@ type tailRowKey struct {
 	ClaimSeq int64     `json:"c,omitempty"`
 }
 
-// tailPosition is all that a tail remembers, so that it can be continued anywhere.
+// tailPosition is the complete state of a tail, so that any instance can continue it.
 type tailPosition struct {
 	Seen tailView  `json:"v"`
-	Span *tailSpan `json:"d,omitempty"` // nil: everything that Seen shows has been told, and nothing else
+	Span *tailSpan `json:"d,omitempty"` // nil if exactly the rows that Seen shows have been reported
 }
 
 func (p tailPosition) String() string {
-	text, _ := json.Marshal(p) // numbers, times and texts
+	text, _ := json.Marshal(p) // numbers, times and strings always encode
 	return string(text)
 }
 
-// snapshotPattern is the form of a pg_snapshot; what it matches can still make no sense.
+// snapshotPattern checks the syntax of a pg_snapshot. A match can still be an invalid snapshot.
 var snapshotPattern = regexp.MustCompile(`^[0-9]{1,19}:[0-9]{1,19}:([0-9]{1,19}(,[0-9]{1,19})*)?$`)
 
 func parseTailPosition(text string) (p tailPosition, err error) {
@@ -95,7 +95,7 @@ func parseTailPosition(text string) (p tailPosition, err error) {
 	return p, nil
 }
 
-// TailFrom returns the position from which a tail tells what happens from now on, or what has happened since a time.
+// TailFrom returns the position at which to start a tail: at since, or now if since is zero.
 func (db *DB) TailFrom(ctx context.Context, since time.Time) (string, error) {
 	if since.IsZero() {
 		view, err := db.firstView(ctx)
@@ -109,13 +109,13 @@ func (db *DB) TailFrom(ctx context.Context, since time.Time) (string, error) {
 		return "", fmt.Errorf("begin a tail: %w", mapError(err))
 	}
 	mark := tailMark{At: since, ID: id}
-	// This snapshot shows nothing.
+	// This snapshot shows no rows.
 	return tailPosition{Seen: tailView{Snapshot: "3:3:", Mark: mark, Young: mark, Since: since}}.String(), nil
 }
 
-// Tail returns what happened after a position, oldest first: of what came between two looks, first the messages, then
-// the failures, then the ends. Of the filter it heeds status, source, handler, message type and reach. It fails with
-// ErrRefused if the position is none.
+// Tail returns the events after a position, oldest first. Within one poll, messages come first, then failed attempts,
+// then outcomes. It uses only the filter's statuses, source, handler, message type and Within. It returns ErrRefused
+// if the position is invalid.
 func (db *DB) Tail(ctx context.Context, f inbox.Filter, position string) (page inbox.TailPage, err error) {
 	p, err := parseTailPosition(position)
 	if err != nil {
@@ -123,14 +123,14 @@ func (db *DB) Tail(ctx context.Context, f inbox.Filter, position string) (page i
 	}
 	if p.Span == nil {
 		if p.Span, err = db.nextSpan(ctx, p.Seen); err != nil {
-			return page, fmt.Errorf("look for what is new: %w", err)
+			return page, fmt.Errorf("poll for new events: %w", err)
 		}
 	}
 	return db.tellSpan(ctx, f, p)
 }
 
-// TailUntil is Tail as far as another tail has come, which has looked after the position was reached: where there is no
-// more, Next is that place, and both go on from there in the same way.
+// TailUntil is like Tail, but stops at until, the later position of another tail. Once the page has no More, its Next
+// is that position, and both tails continue identically.
 func (db *DB) TailUntil(ctx context.Context, f inbox.Filter, position, until string) (page inbox.TailPage, err error) {
 	p, err := parseTailPosition(position)
 	if err != nil {
@@ -142,14 +142,14 @@ func (db *DB) TailUntil(ctx context.Context, f inbox.Filter, position, until str
 	}
 	if p.Span == nil {
 		if p.Span, err = db.spanUntil(ctx, p.Seen, other.Seen); err != nil {
-			return page, fmt.Errorf("look for what is new: %w", mapError(err))
+			return page, fmt.Errorf("poll for new events: %w", mapError(err))
 		}
 	}
 	return db.tellSpan(ctx, f, p)
 }
 
-// spanUntil returns what came between two views. Nobody has noted which of the transactions that were open at the first
-// one had ended at the other, so it looks from the mark of each on.
+// spanUntil returns the span between two views. It is unknown which of the first view's open transactions had ended by
+// the second, so the span starts at the earliest of their marks.
 func (db *DB) spanUntil(ctx context.Context, seen, until tailView) (*tailSpan, error) {
 	now, err := db.look(ctx)
 	if err != nil {
@@ -162,12 +162,12 @@ func (db *DB) spanUntil(ctx context.Context, seen, until tailView) (*tailSpan, e
 	return &tailSpan{Until: until, From: from, To: now.mark}, nil
 }
 
-// tellSpan tells the next part of a position's span.
+// readSpan returns the next events of a position's span.
 func (db *DB) tellSpan(ctx context.Context, f inbox.Filter, p tailPosition) (page inbox.TailPage, err error) {
 	for span := p.Span; span.Table < len(tailTables); {
 		part, err := tailTables[span.Table](ctx, db, f, p.Seen, span)
 		if err != nil {
-			return page, fmt.Errorf("read what is new: %w", mapError(err))
+			return page, fmt.Errorf("read new events: %w", mapError(err))
 		}
 		for _, e := range part.events {
 			span.After = e.key
@@ -185,8 +185,8 @@ func (db *DB) tellSpan(ctx context.Context, f inbox.Filter, p tailPosition) (pag
 	return page, nil
 }
 
-// tailLook takes a snapshot, and then lists the open transactions and reads the last number. Of the time and the number
-// the latter may be the older one, by far less than tailSlack.
+// readTailMoment takes a snapshot, and then lists the open transactions and reads the last message id. The id may be
+// slightly older than the time, by far less than tailSlack.
 const tailLook = `
 SELECT pg_current_snapshot()::text, s.id, clock_timestamp(), o.pids, o.began, o.wrote
 FROM (SELECT CASE WHEN is_called THEN last_value ELSE last_value - 1 END AS id FROM inbox_message_id) AS s
@@ -196,14 +196,14 @@ CROSS JOIN (SELECT coalesce(array_agg(pid), '{}') AS pids, coalesce(array_agg(xa
             WHERE datname = current_database() AND backend_type = 'client backend' AND xact_start IS NOT NULL
               AND pid <> pg_backend_pid()) AS o`
 
-// tailMoment is what a look saw.
+// tailMoment is the result of readTailMoment.
 type tailMoment struct {
 	snapshot string
-	mark     tailMark // of the moment after the snapshot
+	mark     tailMark // taken just after the snapshot
 	open     []openTransaction
 }
 
-// find returns the transaction as it was listed then, or nil.
+// find returns the transaction as it was listed at this moment, or nil.
 func (m *tailMoment) find(t openTransaction) *openTransaction {
 	if i := slices.IndexFunc(m.open, t.same); i >= 0 {
 		return &m.open[i]
@@ -211,8 +211,8 @@ func (m *tailMoment) find(t openTransaction) *openTransaction {
 	return nil
 }
 
-// over reports whether a transaction may have ended between two looks. PostgreSQL still lists one for a moment that others
-// see as ended, but no longer as one that has written.
+// mayHaveEnded reports whether a transaction may have ended between two moments. PostgreSQL briefly keeps listing a
+// transaction that other sessions already see as ended, but no longer as one that has written.
 func over(t openTransaction, before, after *tailMoment) bool {
 	was, is := before.find(t), after.find(t)
 	return is == nil || was == nil || was.wrote && !is.wrote
@@ -236,7 +236,8 @@ func (db *DB) look(ctx context.Context) (*tailMoment, error) {
 	return &m, err
 }
 
-// lookTwice takes the snapshot of the second look. A transaction that ends between the two may be in the snapshot or not.
+// twoMoments reads two moments, and the caller uses the second one's snapshot. A transaction that ends between them
+// may or may not be in that snapshot.
 func (db *DB) lookTwice(ctx context.Context) (before, after *tailMoment, err error) {
 	if before, err = db.look(ctx); err == nil {
 		after, err = db.look(ctx)
@@ -244,8 +245,7 @@ func (db *DB) lookTwice(ctx context.Context) (before, after *tailMoment, err err
 	return before, after, err
 }
 
-// firstView is a view of this moment. Nobody has noted the numbers of the past, so its marks are estimates that lie
-// well before.
+// firstView returns a view of the present. No earlier marks were recorded, so its marks are conservative estimates.
 func (db *DB) firstView(ctx context.Context) (tailView, error) {
 	before, after, err := db.lookTwice(ctx)
 	if err != nil {
@@ -267,13 +267,13 @@ func (db *DB) firstView(ctx context.Context) (tailView, error) {
 	return view, nil
 }
 
-// numberBefore returns a number that those who begin at the time or later are above.
+// numberBefore returns a message id below the ids of all transactions that began at t or later.
 func (db *DB) numberBefore(ctx context.Context, t time.Time) (int64, error) {
 	id, err := db.firstAt(ctx, t.Add(-clockSkew))
 	return id - 1, err
 }
 
-// nextSpan looks for what has come since a view.
+// nextSpan returns the span from a view to the present.
 func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	before, after, err := db.lookTwice(ctx)
 	if err != nil {
@@ -288,7 +288,7 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	}
 	from := seen.Mark
 	if now := before.mark.At; now.Before(seen.Young.At) {
-		// The clock was set back, so times begin anew.
+		// The clock was set back, so restart the times from now.
 		from.At = now.Add(-tailSlack)
 		until.Mark.At, until.Young.At = from.At, now
 	}
@@ -299,7 +299,7 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	}
 	for _, t := range before.open {
 		if t.Began.Before(until.Mark.At) {
-			t.Mark = seen.Mark // it began after this mark, or it would have been noted
+			t.Mark = seen.Mark // it began after this mark, or it would already be tracked
 			if i := slices.IndexFunc(seen.Open, t.same); i >= 0 {
 				t.Mark = seen.Open[i].Mark
 			}
@@ -309,11 +309,11 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	return &tailSpan{Until: until, From: from, To: after.mark}, nil
 }
 
-// errForeign is of a position whose transactions the database doesn't know yet: it was restored to an earlier state, or
-// is another.
-var errForeign = fmt.Errorf("the position isn't of this database: %w", inbox.ErrRefused)
+// errForeignPosition means that a position refers to transactions that the database hasn't reached. The database was
+// restored to an earlier state, or is a different one.
+var errForeign = fmt.Errorf("the position doesn't belong to this database: %w", inbox.ErrRefused)
 
-// latest returns the number that a snapshot's transactions are below.
+// snapshotXmax returns the transaction id below which all of a snapshot's transactions lie.
 func latest(snapshot string) uint64 {
 	_, rest, _ := strings.Cut(snapshot, ":")
 	text, _, _ := strings.Cut(rest, ":")

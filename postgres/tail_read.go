@@ -12,26 +12,26 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// tailed is an event with its row's place.
+// tailed is an event with the position of its row.
 type tailed struct {
 	inbox.TailEvent
 	key tailRowKey
 }
 
-// tailPart is what the next rows of a table tell.
+// tailPart contains the events from the next rows of a table.
 type tailPart struct {
 	events []tailed
-	last   tailRowKey // of the last row that was looked at
+	last   tailRowKey // the last row that was scanned
 	full   bool       // there may be more rows
 }
 
-// tailTables read the next rows of a span, in this order.
+// tailTables are the functions that read the next rows of a span, in the order in which they run.
 var tailTables = []func(ctx context.Context, db *DB, f inbox.Filter, seen tailView, span *tailSpan) (tailPart, error){
 	tailMessages, tailAttempts, tailOutcomes,
 }
 
-// tailNew is true of a row that the later snapshot shows and the earlier one doesn't. A row has only the lower half of its
-// writer's number; tailWriter makes it whole.
+// tailNew is true for a row that the later snapshot shows and the earlier one doesn't. A row stores only the low 32
+// bits of its transaction id, and tailWriter restores the rest.
 const tailNew = `
     pg_visible_in_snapshot(w.writer, @until::text::pg_snapshot) AND NOT pg_visible_in_snapshot(w.writer, @seen::text::pg_snapshot)`
 
@@ -84,10 +84,10 @@ func tailMessages(ctx context.Context, db *DB, f inbox.Filter, seen tailView, sp
 	return part, nil
 }
 
-// idSpan is messages by number, and when they were received, which leaves the partitions of other days out.
+// idSpan is a list of message ids with the range of their receipt times, which prunes the partitions of other days.
 type idSpan struct {
 	ids         []int64
-	first, last time.Time // zero: unknown
+	first, last time.Time // zero if unknown
 }
 
 func (s *idSpan) add(id int64, at time.Time) {
@@ -100,7 +100,7 @@ func (s *idSpan) add(id int64, at time.Time) {
 	s.ids = append(s.ids, id)
 }
 
-// messagesOf reads messages with their deliveries, the highest number first.
+// messagesOf reads messages with their deliveries, highest id first.
 func (db *DB) messagesOf(ctx context.Context, s idSpan) ([]*inbox.MessageState, error) {
 	if len(s.ids) == 0 {
 		return nil, nil
@@ -116,7 +116,7 @@ func (db *DB) messagesOf(ctx context.Context, s idSpan) ([]*inbox.MessageState, 
 	return messages, err
 }
 
-// newAttempts are failures. One that was reported after its claim was lost changed nothing.
+// newAttempts reads failed attempts. It skips stale ones, which changed nothing.
 const newAttempts = `
 SELECT id, handler_id, coalesce((SELECT name FROM handler AS h WHERE h.id = c.handler_id), ''),
        source_id, coalesce((SELECT name FROM source AS s WHERE s.id = c.source_id), ''),
@@ -133,7 +133,7 @@ FROM (
 WHERE wanted OR n = @step
 ORDER BY n`
 
-// newOutcomes are ends. What reached no handler is told as a message.
+// newOutcomes reads finished deliveries. A message that reached no handler is reported only as a message.
 const newOutcomes = `
 SELECT id, coalesce(handler_id, 0), coalesce((SELECT name FROM handler AS h WHERE h.id = c.handler_id), ''),
        source_id, coalesce((SELECT name FROM source AS s WHERE s.id = c.source_id), ''),
@@ -151,7 +151,7 @@ FROM (
 WHERE wanted OR n = @step
 ORDER BY n`
 
-// ledgerRow is a row of either, and its place.
+// ledgerRow is a row of newAttempts or newOutcomes, with its position.
 type ledgerRow struct {
 	inbox.DeliveryState
 	key      tailRowKey
@@ -237,8 +237,8 @@ func tailLedger(ctx context.Context, db *DB, statement string, scan pgx.RowToFun
 	return part, nil
 }
 
-// failed fills in what an attempt's row doesn't have from the delivery as it is now. If that has moved on already, it
-// was FAILED for all that is known.
+// failed fills in the fields that an attempt's row lacks from the delivery's current state. If the delivery has
+// changed since the attempt, its status at the time is assumed to be FAILED.
 func (r *ledgerRow) failed(m *inbox.MessageState) {
 	r.Status = inbox.Failed
 	i := slices.IndexFunc(m.Deliveries, func(d inbox.DeliveryState) bool { return d.DeliveryID == r.DeliveryID })

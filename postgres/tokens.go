@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// tokenPrefix lets people and secret scanners tell what they have found.
+// tokenPrefix lets people and secret scanners recognize an inboxd token.
 const tokenPrefix = "inboxd_"
 
 const insertToken = `
@@ -21,8 +21,8 @@ INSERT INTO token (name, hash, role, expires_at, sources, handlers)
 VALUES (@name, @hash, @role, @expires_at, @sources, @handlers)
 RETURNING id, created_at`
 
-// CreateToken makes an operators' token, fills in its number and time, and returns its text, which is stored
-// nowhere: the table has its SHA-256. A name is used once, even if its token is revoked.
+// CreateToken creates an operator token, sets its id and creation time, and returns its text. Only the text's SHA-256
+// is stored. A name can't be reused, even after its token is revoked.
 func (db *DB) CreateToken(ctx context.Context, by inbox.Actor, t *inbox.OperatorToken) (string, error) {
 	var random [32]byte
 	rand.Read(random[:]) // never fails
@@ -44,7 +44,7 @@ func (db *DB) CreateToken(ctx context.Context, by inbox.Actor, t *inbox.Operator
 	return text, nil
 }
 
-// auditedToken is what the audit shows of a token.
+// auditedToken is a token as the audit log shows it.
 type auditedToken struct {
 	Role      inbox.Role `json:"role"`
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`
@@ -72,7 +72,7 @@ SELECT id, name, role, sources, handlers, created_at, expires_at, revoked_at, su
 	readToken = tokenColumns + `WHERE hash = @hash AND ` + tokenIsValid
 )
 
-// TokenByHash returns the token whose text has this SHA-256, or ErrNotFound if there is none, or it is
+// TokenByHash returns the token whose text has this SHA-256. It returns ErrNotFound if the token doesn't exist, is
 // revoked or has expired.
 func (db *DB) TokenByHash(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
 	return db.findToken(ctx, readToken, hash)
@@ -82,7 +82,7 @@ func (db *DB) findToken(ctx context.Context, statement string, hash [sha256.Size
 	rows, _ := db.pool.Query(ctx, statement, pgx.StrictNamedArgs{"hash": hash[:]})
 	token, err := pgx.CollectExactlyOneRow(rows, scanToken)
 	if err != nil {
-		return nil, fmt.Errorf("look a token up: %w", mapError(err))
+		return nil, fmt.Errorf("look up a token: %w", mapError(err))
 	}
 	return token, nil
 }
@@ -92,15 +92,16 @@ const (
 	handlerNames = `SELECT id, name FROM handler ORDER BY id`
 )
 
-// Reach returns what a scope comes to now: deleted sources and handlers count by the names that they had. It is nil
-// for a scope that leaves nothing out. inboxd's own messages are in no other: they tell of all handlers.
+// Reach resolves a scope to the ids that it currently matches. Deleted sources and handlers match by their former
+// names. It returns nil for a scope that includes everything. No other scope includes inboxd's own source, because
+// notices concern all handlers.
 func (db *DB) Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error) {
 	if scope.Everything() {
 		return nil, nil
 	}
 	hasOwn := false
 	if err := db.pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM source WHERE deleted_at = 'infinity')`).Scan(&hasOwn); err != nil {
-		return nil, fmt.Errorf("look up what a token is for: %w", mapError(err))
+		return nil, fmt.Errorf("resolve a token's scope: %w", mapError(err))
 	}
 	reach := &inbox.Reach{}
 	for _, part := range []struct {
@@ -128,13 +129,13 @@ func (db *DB) Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error
 			return nil
 		})
 		if err != nil {
-			return nil, fmt.Errorf("look up what a token is for: %w", mapError(err))
+			return nil, fmt.Errorf("resolve a token's scope: %w", mapError(err))
 		}
 	}
 	return reach, nil
 }
 
-// SourceOf returns the number of a message's source, or ErrNotFound.
+// SourceOf returns the id of a message's source, or ErrNotFound.
 func (db *DB) SourceOf(ctx context.Context, message int64) (id int64, err error) {
 	err = db.pool.QueryRow(ctx, `SELECT source_id FROM inbox_message WHERE id = @id`, planned, pgx.StrictNamedArgs{"id": message}).Scan(&id)
 	if err != nil {
@@ -145,7 +146,7 @@ func (db *DB) SourceOf(ctx context.Context, message int64) (id int64, err error)
 
 const readTokens = tokenColumns + `ORDER BY id`
 
-// Tokens returns all tokens, those that are revoked or have expired as well, oldest first.
+// Tokens returns all tokens, including revoked and expired ones, oldest first.
 func (db *DB) Tokens(ctx context.Context) ([]*inbox.OperatorToken, error) {
 	rows, _ := db.pool.Query(ctx, readTokens)
 	tokens, err := pgx.CollectRows(rows, scanToken)
@@ -157,7 +158,7 @@ func (db *DB) Tokens(ctx context.Context) ([]*inbox.OperatorToken, error) {
 
 const revokeToken = `UPDATE token SET revoked_at = coalesce(revoked_at, now()) WHERE name = @name`
 
-// RevokeToken ends a token's validity at once; ErrNotFound if there is none of that name.
+// RevokeToken invalidates a token immediately. It returns ErrNotFound if no token has this name.
 func (db *DB) RevokeToken(ctx context.Context, by inbox.Actor, name string) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		tag, err := tx.Exec(ctx, revokeToken, pgx.StrictNamedArgs{"name": name})

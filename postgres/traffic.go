@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// addTraffic adds to the history of this minute.
+	// addTraffic adds counts to the history row of the current minute.
 	addTraffic = `
 INSERT INTO traffic AS t (minute, source_id, handler_id, accepted, refused, done, failed, parked)
 SELECT date_trunc('minute', now()), c.*
@@ -44,8 +44,8 @@ WHERE minute >= @from AND minute < @to
   AND (@handlers::bigint[] IS NULL OR handler_id = 0 OR handler_id = ANY (@handlers))
 GROUP BY 1 ORDER BY 1`
 
-	// countRequests uses the slot of the minute, and begins it anew if it holds another minute. A minute more than the
-	// window has slots, so that one that is still looked at isn't used again.
+	// countRequests adds to the current minute's slot, and resets the slot first if it contains an older minute. There is
+	// one slot more than the window has minutes, so a slot that is still being read is not reused.
 	countRequests = `
 INSERT INTO source_traffic AS t (source_id, slot, minute, accepted, refused, accepted_at)
 SELECT c.source_id, extract(epoch FROM m.minute)::bigint / 60 % @slots, m.minute, c.accepted, c.refused, CASE WHEN c.accepted > 0 THEN now() END
@@ -57,8 +57,8 @@ SET accepted = excluded.accepted + CASE WHEN t.minute = excluded.minute THEN t.a
     refused = excluded.refused + CASE WHEN t.minute = excluded.minute THEN t.refused ELSE 0 END,
     minute = excluded.minute, accepted_at = coalesce(excluded.accepted_at, t.accepted_at)`
 
-	// readTraffic asks the messages only where the counts say that a source was never heard, or is silent: an instance that
-	// was killed has not told what it accepted last. What a queue handed over and can't be read is held, not refused.
+	// readTraffic reads the messages only for a source whose counts say that it is silent or never accepted a request. An
+	// instance that was killed may not have saved its last counts. Unreadable queue messages don't count as refused.
 	readTraffic = `
 SELECT s.id, s.name, coalesce(t.accepted, 0), coalesce(t.refused, 0), greatest(t.accepted_at, m.received_at),
        now() - greatest(least(greatest(t.accepted_at, m.received_at, s.created_at), now()), 'epoch'), s.silent_after,
@@ -87,7 +87,7 @@ WHERE s.deleted_at IS NULL AND s.enabled AND (@sources::bigint[] IS NULL OR s.id
 ORDER BY s.name`
 )
 
-// CountRequests adds to what the sources have accepted and refused in this minute.
+// CountRequests adds to the sources' counts of accepted and refused requests for the current minute.
 func (db *DB) CountRequests(ctx context.Context, counts []inbox.Traffic) error {
 	sources := column(counts, func(c *inbox.Traffic) int64 { return c.SourceID })
 	accepted := column(counts, func(c *inbox.Traffic) int64 { return c.Accepted })
@@ -108,7 +108,7 @@ func (db *DB) CountRequests(ctx context.Context, counts []inbox.Traffic) error {
 	return nil
 }
 
-// CountResults adds to what became of attempts in this minute, and to the handlers' activity.
+// CountResults adds to the counts of attempts for the current minute, and updates the handlers' activity.
 func (db *DB) CountResults(ctx context.Context, results []inbox.Results) error {
 	none := make([]int64, len(results))
 	handlers := column(results, func(r *inbox.Results) int64 { return r.HandlerID })
@@ -130,7 +130,7 @@ func (db *DB) CountResults(ctx context.Context, results []inbox.Results) error {
 	return nil
 }
 
-// History tells what came and what became of it, the oldest step first. Steps without anything are left out.
+// History returns the counts of requests and attempts per interval, oldest first. Empty intervals are omitted.
 func (db *DB) History(ctx context.Context, f inbox.HistoryFilter) ([]inbox.HistoryStep, error) {
 	rows, _ := db.pool.Query(ctx, readHistory, planned, withReach(f.Within, pgx.StrictNamedArgs{
 		"from": f.From, "to": f.To, "step": f.Step, "source": f.SourceID, "handler": f.HandlerID,
@@ -145,7 +145,7 @@ func (db *DB) History(ctx context.Context, f inbox.HistoryFilter) ([]inbox.Histo
 	return steps, nil
 }
 
-// SourceStats tells what the sources that are enabled have accepted and refused of late, by all instances.
+// SourceStats returns each enabled source's recently accepted and refused requests, across all instances.
 func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.SourceStats, error) {
 	args := withReach(within, pgx.StrictNamedArgs{
 		"window": inbox.TrafficWindow, "different": inbox.DifferentBody, "run": inbox.RefusedRun,
@@ -168,7 +168,7 @@ func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.Sou
 		return s, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read what sources accept: %w", mapError(err))
+		return nil, fmt.Errorf("read the sources' traffic: %w", mapError(err))
 	}
 	return list, nil
 }

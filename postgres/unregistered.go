@@ -26,8 +26,8 @@ SET likelihood = greatest(u.likelihood, excluded.likelihood), requests = u.reque
     last_at = greatest(u.last_at, excluded.last_at), method = excluded.method, client = excluded.client,
     network = excluded.network, user_agent = excluded.user_agent`
 
-	// trimUnregistered keeps of each client the likeliest path first, then the one that came again most often. So a
-	// client that tries one path after the other pushes out its own.
+	// trimUnregistered keeps each client's most likely path first, then the path that recurred most often. So a client
+	// that scans many paths evicts only its own.
 	trimUnregistered = `
 WITH ranked AS (
     SELECT path, reason, likelihood, last_at,
@@ -48,13 +48,13 @@ FROM unregistered_path WHERE last_at >= now() - @age::interval
 ORDER BY likelihood DESC, last_at DESC, path LIMIT @count`
 )
 
-// What is kept of the paths that strangers call.
+// The limits on the stored unregistered paths.
 const (
 	unregisteredCount = 200
 	unregisteredAge   = 14 * 24 * time.Hour // since the latest request
 )
 
-// CountUnregistered adds up requests that no source took for their path. Their times are Go's.
+// CountUnregistered adds to the counts of requests to paths that no source accepts. The times are by Go's clock.
 func (db *DB) CountUnregistered(ctx context.Context, paths []inbox.UnregisteredPath) error {
 	now := time.Now()
 	type path = inbox.UnregisteredPath
@@ -73,14 +73,14 @@ func (db *DB) CountUnregistered(ctx context.Context, paths []inbox.UnregisteredP
 	if err != nil {
 		return fmt.Errorf("count requests to unregistered paths: %w", mapError(err))
 	}
-	// They are counted: an error that made them count again would be worse than rows that go 5 s later.
+	// Ignore the error. The requests are already counted, a retry would count them twice, and the next call trims.
 	_, _ = db.pool.Exec(ctx, trimUnregistered, planned, pgx.StrictNamedArgs{
 		"count": unregisteredCount, "age": unregisteredAge,
 	})
 	return nil
 }
 
-// UnregisteredPaths returns the paths to which requests came that no source took for it, the likeliest first.
+// UnregisteredPaths returns the requested paths that no source accepts, most likely providers first.
 func (db *DB) UnregisteredPaths(ctx context.Context) ([]inbox.UnregisteredPath, error) {
 	rows, _ := db.pool.Query(ctx, listUnregistered, planned, pgx.StrictNamedArgs{
 		"count": unregisteredCount, "age": unregisteredAge,

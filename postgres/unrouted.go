@@ -10,13 +10,14 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// The outcomes have neither the type of a message nor an index by source. Counted there, a source that leaves many
-// messages unrouted on purpose would hide the few of another. So the leader copies a selection into the table unrouted.
+// Outcomes have neither a message type nor an index by source. If unrouted messages were counted there, a source with
+// many intentionally unrouted messages would hide the few of another source. So the leader copies a sample into the
+// table unrouted.
 const (
-	unroutedLook   = 10_000           // outcomes that one collection reads, the newest first
-	unroutedKept   = 2_000            // messages of a source, shared equally among its types
-	unroutedSettle = time.Minute      // until no smaller number can be committed any more
-	unroutedCheck  = 10 * time.Minute // between two look-ups of all, which find what retention has removed
+	unroutedLook   = 10_000           // outcomes read per collection, newest first
+	unroutedKept   = 2_000            // messages kept per source, shared equally among its types
+	unroutedSettle = time.Minute      // after this time, no lower id can still be committed
+	unroutedCheck  = 10 * time.Minute // between full rechecks, which notice what retention has removed
 )
 
 const (
@@ -39,8 +40,8 @@ SELECT coalesce(max(id) FILTER (WHERE finished_at < now() - @settle::interval), 
        coalesce((SELECT max(id) FROM audit), 0) + coalesce((SELECT sum(moved)::bigint FROM job), 0)
 FROM newest`
 
-	// pruneUnrouted removes the messages that a replay has brought to a handler, and those that retention has removed.
-	// They are looked up together: one by one, each would be looked for in all days.
+	// pruneUnrouted removes the messages that were replayed to a handler or removed by retention. It looks them up
+	// together, because separate lookups would each search all partitions.
 	pruneUnrouted = `
 WITH listed AS MATERIALIZED (SELECT array_agg(id) AS ids, min(received_at) AS oldest FROM unrouted WHERE id > @after)
 DELETE FROM unrouted
@@ -54,7 +55,7 @@ WHERE id > @after AND id NOT IN (
     WHERE id = ANY ((SELECT ids FROM listed)::bigint[]) AND handler_id IS NOT NULL
       AND finished_at >= (SELECT oldest FROM listed))`
 
-	// trimUnrouted keeps the newest of each type. A replay goes from the oldest up, so they are the last to leave.
+	// trimUnrouted keeps the newest messages of each type. A replay starts with the oldest, so these remain the longest.
 	trimUnrouted = `
 DELETE FROM unrouted
 WHERE id IN (
@@ -73,7 +74,8 @@ GROUP BY source_id, message_type
 ORDER BY source_id, count(*) DESC, message_type`
 )
 
-// CollectUnrouted updates the selection of unrouted messages that Vitals counts, and returns where to go on from.
+// CollectUnrouted updates the sample of unrouted messages that Vitals counts, and returns the cursor for the next
+// call.
 func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error) {
 	next := from
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
@@ -87,7 +89,7 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 		if err != nil {
 			return err
 		}
-		// To look up thousands takes a tenth of a second, so the earlier ones are left alone while nothing has happened.
+		// Rechecking thousands of messages takes a tenth of a second, so skip the old ones unless something has changed.
 		check := from.After
 		if next.Changes != from.Changes || now.Sub(from.CheckedAt).Abs() > unroutedCheck {
 			check, next.CheckedAt = 0, now

@@ -11,9 +11,9 @@ import (
 	"github.com/inboxd/inboxd/internal/seal"
 )
 
-// urlColumn is a column with URLs that may have secrets. It holds them masked, and the table's sealed_url holds the
-// whole URL. Rows of earlier releases have the whole URL in the column. They stay so until the URL is set again or
-// Rekey runs, since such a release may still be running.
+// urlColumn is a column of URLs that may contain secrets. The column stores the masked URL, and the table's sealed_url
+// stores the encrypted complete URL. Rows from earlier releases have the complete URL in the column. They stay that
+// way until the URL is changed or Rekey runs, because such a release may still be running.
 type urlColumn struct{ table, name, credentials string }
 
 var (
@@ -21,18 +21,20 @@ var (
 	queueURLs   = urlColumn{"source", "queue", sourceCredentials}
 )
 
-// storedURL is what a row has of a URL.
+// storedURL is the stored form of a URL.
 type storedURL struct {
 	text   string
 	sealed *string
 }
 
-// binding has the masked URL, so the secrets aren't used once psql or an earlier release has changed that.
+// binding returns the associated data for encrypting a URL. It includes the masked URL, so the secrets become unusable
+// if psql or an earlier release changes that.
 func (c urlColumn) binding(name, masked string) string {
 	return c.table + " url/" + name + " " + masked
 }
 
-// openURL returns a row's URL masked, and whole if that differs. What can't be opened is returned sealed.
+// openURL returns a row's masked URL, and the complete URL if it differs. If that can't be decrypted, it is returned
+// encrypted.
 func (db *DB) openURL(c urlColumn, name string, stored storedURL, auth *inbox.Credentials) (string, inbox.Secret) {
 	if stored.sealed != nil && inbox.IsMaskedURL(stored.text) {
 		return stored.text, db.open(*stored.sealed, c.binding(name, stored.text))
@@ -43,7 +45,7 @@ func (db *DB) openURL(c urlColumn, name string, stored storedURL, auth *inbox.Cr
 	return stored.text, ""
 }
 
-// sealURL returns what is stored of a whole URL.
+// sealURL returns the stored form of a complete URL.
 func (db *DB) sealURL(c urlColumn, name, whole string, auth *inbox.Credentials) (storedURL, error) {
 	return db.sealURLAs(c, name, whole, inbox.MaskURL(whole, auth))
 }
@@ -59,7 +61,7 @@ func (db *DB) sealURLAs(c urlColumn, name, whole, masked string) (storedURL, err
 	return storedURL{masked, &sealed}, err
 }
 
-// changedURL returns what is stored of a row's URL after an edit. was is the URL before the edit, masked.
+// changedURL returns the stored form of a row's URL after an edit. was is the masked URL before the edit.
 func (db *DB) changedURL(
 	ctx context.Context, tx pgx.Tx, c urlColumn, id int64, was, now string, auth *inbox.Credentials,
 ) (storedURL, error) {
@@ -67,13 +69,13 @@ func (db *DB) changedURL(
 	if err != nil {
 		return storedURL{}, err
 	}
-	// A repeated URL leaves the row as it is, since an earlier release may still read the whole URL from it.
+	// If the URL is unchanged, keep the row as it is, because an earlier release may still read the complete URL from it.
 	_, whole := db.openURL(c, row.name, row.storedURL, row.credentials)
 	if now != was && (whole == "" || now != whole.Reveal()) {
 		return db.sealURL(c, row.name, now, auth)
 	}
 	if masked, _ := db.openURL(c, row.name, row.storedURL, auth); masked != was && inbox.IsMaskedURL(was) {
-		// New credentials must not turn a token that was masked into a user that is shown.
+		// New credentials must not turn a masked token into a visible user name.
 		return db.sealURLAs(c, row.name, row.text, was)
 	}
 	return row.storedURL, nil
@@ -82,7 +84,7 @@ func (db *DB) changedURL(
 // resolveURL returns the URL to connect to, or why it can't be used.
 func (db *DB) resolveURL(masked string, whole inbox.Secret) (resolved, fault string) {
 	switch {
-	case whole == "" || !inbox.IsMaskedURL(masked): // also while a new URL is being checked
+	case whole == "" || !inbox.IsMaskedURL(masked): // the latter also applies while a new URL is validated
 		return masked, ""
 	case seal.Sealed(whole.Reveal()):
 		return masked, db.sealFault(whole.Reveal())
@@ -90,7 +92,7 @@ func (db *DB) resolveURL(masked string, whole inbox.Secret) (resolved, fault str
 	return whole.Reveal(), ""
 }
 
-// urlRow is a row with what decides which parts of its URL are secret.
+// urlRow is a row's URL, with the credentials that determine which of its parts are secret.
 type urlRow struct {
 	storedURL
 	id          int64
@@ -128,7 +130,7 @@ func (c urlColumn) write(ctx context.Context, conn execer, id int64, stored stor
 
 func (r urlRow) isPlain() bool { return inbox.MaskURL(r.text, r.credentials) != r.text }
 
-// plainURLs counts the URLs whose secrets an earlier release stored as they were given.
+// plainURLs counts the URLs whose secrets an earlier release stored unencrypted.
 func (db *DB) plainURLs(ctx context.Context) (n int, err error) {
 	for _, c := range []urlColumn{handlerURLs, queueURLs} {
 		rows, err := db.readURLs(ctx, db.pool, c, `deleted_at IS NULL AND `+c.name+` <> ''`)
@@ -144,7 +146,7 @@ func (db *DB) plainURLs(ctx context.Context) (n int, err error) {
 	return n, nil
 }
 
-// rekeyURLs is Rekey for URLs. Deleted rows forget the secrets in theirs.
+// rekeyURLs is the part of Rekey that handles URLs. It also erases the secrets in the URLs of deleted rows.
 func (db *DB) rekeyURLs(ctx context.Context, by inbox.Actor, c urlColumn) (resealed int, err error) {
 	deleted, errDeleted := db.readURLs(ctx, db.pool, c, `deleted_at IS NOT NULL`)
 	live, errLive := db.readURLs(ctx, db.pool, c, `deleted_at IS NULL`)
@@ -154,7 +156,7 @@ func (db *DB) rekeyURLs(ctx context.Context, by inbox.Actor, c urlColumn) (resea
 	for _, row := range deleted {
 		if row.isPlain() || row.sealed != nil {
 			if err := c.write(ctx, db.pool, row.id, storedURL{text: inbox.MaskURL(row.text, nil)}); err != nil {
-				return 0, fmt.Errorf("forget the URL of a deleted %s: %w", c.table, mapError(err))
+				return 0, fmt.Errorf("erase the URL of a deleted %s: %w", c.table, mapError(err))
 			}
 		}
 	}
@@ -163,9 +165,9 @@ func (db *DB) rekeyURLs(ctx context.Context, by inbox.Actor, c urlColumn) (resea
 			continue
 		}
 		switch fault, err := db.rekeyURL(ctx, by, c, row.id); {
-		case errors.Is(err, pgx.ErrNoRows): // deleted meanwhile
+		case errors.Is(err, pgx.ErrNoRows): // deleted concurrently
 		case err != nil:
-			return resealed, fmt.Errorf("seal the URL of the %s %s: %w", c.table, row.name, mapError(err))
+			return resealed, fmt.Errorf("encrypt the URL of the %s %s: %w", c.table, row.name, mapError(err))
 		case fault != "":
 			return resealed, fmt.Errorf("the URL of the %s %s: %s", c.table, row.name, fault)
 		default:

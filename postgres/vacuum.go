@@ -9,20 +9,20 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// readHorizon: a snapshot's transactions are numbered by the next one.
+// readHorizon returns the next transaction id, and the tables that have enough dead rows for a VACUUM.
 const readHorizon = `
 SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint,
        coalesce((SELECT array_agg(relname::text ORDER BY relname)
                  FROM pg_stat_user_tables
                  WHERE relid = ANY (@tables::text[]::regclass[]) AND n_dead_tup > @least::bigint + n_live_tup / 5), '{}')`
 
-// hotTables are emptied and filled all day.
+// hotTables have constant inserts and deletes.
 var hotTables = []string{"delivery", "lane"}
 
-// hotDead is how many dead rows of a hot table are worth a VACUUM, beside a fifth of the live ones.
+// hotDead is the number of dead rows, in addition to a fifth of the live rows, at which a hot table needs a VACUUM.
 const hotDead = 10_000
 
-// Horizon tells how far VACUUM would come, and which hot tables are worth one.
+// Horizon reports which dead rows VACUUM could remove, and which hot tables need it.
 func (db *DB) Horizon(ctx context.Context) (*inbox.Horizon, error) {
 	var h inbox.Horizon
 	err := db.pool.QueryRow(ctx, readHorizon, planned, pgx.StrictNamedArgs{"tables": hotTables, "least": hotDead}).Scan(&h.Next, &h.Dirty)
@@ -30,13 +30,13 @@ func (db *DB) Horizon(ctx context.Context) (*inbox.Horizon, error) {
 		h.Oldest, err = db.oldestHolder(ctx)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read who holds the oldest snapshot: %w", mapError(err))
+		return nil, fmt.Errorf("find the oldest snapshot: %w", mapError(err))
 	}
 	return &h, nil
 }
 
-// Vacuum removes the dead rows of a table. It gives way to whoever has the table locked, and doesn't shorten the file, for
-// which all others would have to wait.
+// Vacuum removes the dead rows of a table. It skips the table if it is locked. It doesn't truncate the file, because
+// that would block all other sessions.
 func (db *DB) Vacuum(ctx context.Context, table string) error {
 	// VACUUM can't share a transaction with settings.
 	if _, err := db.pool.raw.Exec(ctx, `VACUUM (SKIP_LOCKED, TRUNCATE false, PARALLEL 0) `+quoteName(table)); err != nil {

@@ -16,20 +16,20 @@ import (
 	"github.com/inboxd/inboxd/internal/devpg"
 )
 
-// folder is what the test processes of one run have in common: the servers' files and the locks.
+// folder is the directory that the test processes of one run share. It contains the servers' files and the locks.
 type folder struct{ dir string }
 
-// runFolder returns the folder of this run, and sees to it that someone removes it. A run is what one go
-// command starts; a test binary that was started in another way is a run of its own.
+// runFolder returns this run's folder, and starts the supervisor that removes it. A run is everything that one go
+// command starts. A test binary that was started in another way is its own run.
 var runFolder = sync.OnceValues(func() (folder, error) {
 	f, err := openFolder(os.TempDir(), runOwner())
 	if err != nil {
-		return folder{}, fmt.Errorf("make the folder of the test server: %w", err)
+		return folder{}, fmt.Errorf("create the folder of the test server: %w", err)
 	}
 	return f, nil
 })
 
-// runOwner returns the process whose end is the run's.
+// runOwner returns the process whose exit ends the run.
 func runOwner() int {
 	if parent := os.Getppid(); programName(parent) == "go" {
 		return parent
@@ -37,7 +37,7 @@ func runOwner() int {
 	return os.Getpid()
 }
 
-// programName returns the name of a process's program, "" if it can't be told.
+// programName returns the name of a process's program, or "" if it is unknown.
 func programName(pid int) string {
 	if text, err := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid)); err == nil {
 		return strings.TrimSpace(string(text))
@@ -49,13 +49,13 @@ func programName(pid int) string {
 	return filepath.Base(strings.TrimSpace(string(out)))
 }
 
-// folderPrefix begins the name of a user's folders.
+// folderPrefix returns the prefix of the current user's folder names.
 func folderPrefix() string { return fmt.Sprintf("inboxd-pgtest-%d-", os.Geteuid()) }
 
-// openFolder makes the folder of the run that owner began, or opens it.
+// openFolder creates or opens the folder of the run that owner started.
 func openFolder(parent string, owner int) (folder, error) {
 	f := folder{dir: filepath.Join(parent, folderPrefix()+strconv.Itoa(owner))}
-	// Others may pass, not look: as root, the server runs as another user.
+	// Other users may traverse the folder but not list it. Under root, the server runs as another user.
 	if err := os.Mkdir(f.dir, 0o711); err != nil && !errors.Is(err, os.ErrExist) {
 		return folder{}, err
 	}
@@ -63,17 +63,17 @@ func openFolder(parent string, owner int) (folder, error) {
 	if err != nil {
 		return folder{}, err
 	}
-	// Its name can be guessed, and everybody can write to the folder for temporary files.
+	// The name is predictable, and any user can write to the temporary directory.
 	if stat, ok := info.Sys().(*syscall.Stat_t); !info.IsDir() || ok && int(stat.Uid) != os.Geteuid() {
 		return folder{}, fmt.Errorf("%s belongs to someone else", f.dir)
 	}
-	if err := os.Chmod(f.dir, 0o711); err != nil { // whatever the umask
+	if err := os.Chmod(f.dir, 0o711); err != nil { // regardless of the umask
 		return folder{}, err
 	}
 	return f, f.supervise(owner)
 }
 
-// lock waits for the named lock, which lives as long as this process does.
+// lock acquires the named lock. The lock is also released when this process exits.
 func (f folder) lock(name string) (unlock func(), err error) {
 	file, err := os.OpenFile(filepath.Join(f.dir, name+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -83,18 +83,18 @@ func (f folder) lock(name string) (unlock func(), err error) {
 		return nil, fmt.Errorf("lock %s: %w", name, errors.Join(err, file.Close()))
 	}
 	return func() {
-		// Not by closing alone: a child that is just being forked has the file too, until it runs its program.
+		// Closing isn't enough: a child that was just forked shares the file until it calls exec.
 		_ = syscall.Flock(int(file.Fd()), syscall.LOCK_UN)
 		_ = file.Close()
 	}, nil
 }
 
-// supervisor waits for the end of process $1, ends the servers in folder $2 and removes it. It is a shell's
-// work, since no test process lives to the end of the run.
+// supervisor waits for process $1 to exit, stops the servers in folder $2, and removes the folder. It is a shell
+// script because no test process lives until the end of the run.
 //
-// A number in a postmaster.pid may be another program's by now, so its command line has to name the
-// folder; a zombie has none. SIGQUIT is PostgreSQL's immediate shutdown. A test may have left its server
-// paused, with its children, for whose end it would wait.
+// The id in a postmaster.pid may have been reused, so the process's command line must name the folder; a zombie has no
+// command line. SIGQUIT is PostgreSQL's immediate shutdown. A test may have left its server and the server's children
+// paused, so they are resumed to let them exit.
 const supervisor = `
 folder=$2 servers=
 ours() { # process
@@ -129,26 +129,26 @@ done
 rm -rf "$folder"
 `
 
-// supervise starts the supervisor unless there is one. It holds a lock as long as it lives, by a file that
-// it inherits, so that neither a process number that is used again nor its own death can mislead.
+// supervise starts the supervisor unless one is running. The supervisor holds a lock through an inherited file for as
+// long as it lives. So a reused process id or a dead supervisor can't be mistaken for a running one.
 func (f folder) supervise(owner int) error {
 	file, err := tryLock(f.dir)
 	if err != nil || file == nil {
 		return err
 	}
 	defer file.Close()
-	dir, err := filepath.EvalSymlinks(f.dir) // as it stands in the servers' command lines
+	dir, err := filepath.EvalSymlinks(f.dir) // as it appears in the servers' command lines
 	if err != nil {
 		return err
 	}
 	cmd := exec.Command("/bin/sh", "-c", supervisor, "pgtest", strconv.Itoa(owner), dir)
 	cmd.Dir = "/"
 	cmd.ExtraFiles = []*os.File{file}
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // a Ctrl-C is not for it
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // so that Ctrl-C doesn't reach it
 	if err := cmd.Start(); err != nil {
-		return fmt.Errorf("start what removes %s: %w", f.dir, err)
+		return fmt.Errorf("start the supervisor that removes %s: %w", f.dir, err)
 	}
-	// Nobody waits for it: it ends after this process.
+	// Don't wait for it, because it outlives this process.
 	if err := cmd.Process.Release(); err != nil {
 		return err
 	}
@@ -156,7 +156,7 @@ func (f folder) supervise(owner int) error {
 	return nil
 }
 
-// tryLock takes the supervisor's lock of a folder; nil means that a supervisor has it.
+// tryLock takes a folder's supervisor lock. It returns nil if a supervisor holds the lock.
 func tryLock(dir string) (*os.File, error) {
 	file, err := os.OpenFile(filepath.Join(dir, "supervisor.lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -172,11 +172,10 @@ func tryLock(dir string) (*os.File, error) {
 	return file, nil
 }
 
-// sweepAge keeps sweep away from a folder whose supervisor is just about to start.
+// sweepAge keeps sweep from removing a new folder whose supervisor is about to start.
 const sweepAge = time.Hour
 
-// sweep removes what runs left behind whose supervisor was killed, when the machine went down for
-// instance. Best effort.
+// sweep removes the folders of runs whose supervisor was killed, for example by a reboot. It ignores errors.
 func sweep(parent string) {
 	old, _ := filepath.Glob(filepath.Join(parent, folderPrefix()+"*"))
 	for _, dir := range old {

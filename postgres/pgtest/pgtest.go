@@ -1,10 +1,10 @@
-// Package pgtest gives a test a PostgreSQL database of its own, with inboxd's schema.
+// Package pgtest gives a test its own PostgreSQL database, with inboxd's schema.
 //
-// All packages of one `go test ./...` share one private server, which is started by the first test that
-// asks and ends, with its files, soon after the go command does. No TestMain is needed. With
-// TEST_DATABASE_URL set, the databases are made on that server instead, whose role must be allowed to.
+// All packages of one `go test ./...` share a private server. The first test that needs it starts it, and it is
+// removed soon after the go command exits. No TestMain is needed. If TEST_DATABASE_URL is set, the databases are
+// created on that server instead, and its role needs the CREATEDB privilege.
 //
-// It imports package postgres, so tests of that package live in postgres_test.
+// This package imports package postgres, so the tests of that package are in postgres_test.
 package pgtest
 
 import (
@@ -36,7 +36,7 @@ type DB struct {
 	Name string
 }
 
-// cleanupTimeout bounds what is done after a test, whose own context has ended by then.
+// cleanupTimeout limits the cleanup after a test, whose own context is already cancelled.
 const cleanupTimeout = 5 * time.Minute
 
 // New returns a fresh database with inboxd's schema. It is dropped when the test ends, even if connections
@@ -61,9 +61,9 @@ func New(t testing.TB) *DB {
 	return db
 }
 
-// Cluster starts a PostgreSQL server for this test alone, to be stopped, killed or paused by it. URL("") is
-// a database with inboxd's schema. Settings win over those for tests (fsync is off, for instance). The
-// server and its files are gone when the test ends.
+// Cluster starts a dedicated PostgreSQL server that the test may stop, kill or pause. URL("") is a database with
+// inboxd's schema. settings override the test defaults, such as fsync=off. The server and its files are removed when
+// the test ends.
 func Cluster(t testing.TB, settings map[string]string) *devpg.Cluster {
 	t.Helper()
 	c, err := ownCluster(t.Context(), settings)
@@ -77,8 +77,8 @@ func Cluster(t testing.TB, settings map[string]string) *devpg.Cluster {
 	return c
 }
 
-// Standby starts a server that follows the primary, a Cluster, by streaming replication; pg_promote() makes it one to write to.
-// The primary is restarted for it.
+// Standby starts a streaming replica of primary, which must come from Cluster. pg_promote() makes it writable. Standby
+// restarts the primary.
 func Standby(t testing.TB, primary *devpg.Cluster) *devpg.Cluster {
 	t.Helper()
 	c, err := standbyOf(t.Context(), primary)
@@ -103,9 +103,9 @@ func removeAfter(t testing.TB, c *devpg.Cluster) {
 // urlVariable names a server to use instead of a private one.
 const urlVariable = "TEST_DATABASE_URL"
 
-// server is where this process makes its databases; its template exists. It is found once.
+// server returns the server on which this process creates its databases, after ensuring that the template exists.
 var server = sync.OnceValues(func() (*admin, error) {
-	// Not a test's context: the first test's end must not fail the others.
+	// Don't use a test's context, or the end of the first test would fail the others.
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	a := &admin{url: os.Getenv(urlVariable)}
@@ -122,8 +122,8 @@ var server = sync.OnceValues(func() (*admin, error) {
 			return fmt.Errorf("read the test server's version: %w", err)
 		}
 		if private && version >= 15 {
-			// To copy the files takes half the time of logging them page by page, where the checkpoints that
-			// it needs don't wait for the disk.
+			// Copying the files takes half as long as logging them page by page, if the checkpoints that it needs don't wait
+			// for the disk.
 			a.copyOptions = " STRATEGY file_copy"
 		}
 		return makeTemplate(ctx, conn, a.url)
@@ -133,13 +133,13 @@ var server = sync.OnceValues(func() (*admin, error) {
 // admin runs statements on the server itself.
 type admin struct {
 	url         string
-	copyOptions string // of CREATE DATABASE
+	copyOptions string // for CREATE DATABASE
 
 	mu   sync.Mutex
-	idle []*pgx.Conn // to connect takes a good part of the time that a test waits for its database
+	idle []*pgx.Conn // reused, because connecting is a large part of a test's setup time
 }
 
-// run calls f with a connection that nobody else uses meanwhile.
+// run calls f with a connection for its exclusive use.
 func (a *admin) run(ctx context.Context, f func(*pgx.Conn) error) error {
 	a.mu.Lock()
 	var conn *pgx.Conn
@@ -171,7 +171,7 @@ func (a *admin) exec(ctx context.Context, statement string) error {
 	})
 }
 
-// create copies the template into a database with a name of its own.
+// create copies the template to a database with a unique name.
 func (a *admin) create(ctx context.Context) (*DB, error) {
 	db := &DB{Name: testPrefix + strings.ToLower(rand.Text()[:16])}
 	var err error
@@ -184,7 +184,7 @@ func (a *admin) create(ctx context.Context) (*DB, error) {
 	return db, nil
 }
 
-// drop removes the database, whoever is connected to it.
+// drop removes the database, even if it has connections.
 func (a *admin) drop(ctx context.Context, db *DB) error {
 	if err := a.exec(ctx, `DROP DATABASE IF EXISTS `+quote(db.Name)+` WITH (FORCE)`); err != nil {
 		return fmt.Errorf("drop the test's database: %w", err)
@@ -192,8 +192,8 @@ func (a *admin) drop(ctx context.Context, db *DB) error {
 	return nil
 }
 
-// template is the name of the migrated database that tests get copies of. It changes with the migrations,
-// and with the day, since they make the partitions of the days to come.
+// template returns the name of the migrated database that tests copy. The name depends on the migrations, and on the
+// date, because the migrations create the partitions for the coming days.
 var template = sync.OnceValue(func() string {
 	h := sha256.New()
 	err := fs.WalkDir(migrations.FS, ".", func(path string, d fs.DirEntry, err error) error {
@@ -205,7 +205,7 @@ var template = sync.OnceValue(func() string {
 		return err
 	})
 	if err != nil {
-		panic(err) // embedded files can be read
+		panic(err) // embedded files can't fail to be read
 	}
 	return templatePrefix + day(0) + hex.EncodeToString(h.Sum(nil)[:6])
 })
@@ -214,22 +214,22 @@ const (
 	templatePrefix = "inboxd_template_"
 	testPrefix     = "inboxd_test_"
 
-	// templateLock is the advisory lock under which the template is made; any number will do.
+	// templateLock is the advisory lock for creating the template. Its value is arbitrary.
 	templateLock = 7_305_794_912
 )
 
-// makeTemplate makes the template unless it is there. It is migrated under another name and renamed, so
-// that one that was interrupted is never taken for whole.
+// makeTemplate creates the template unless it exists. It migrates the database under a temporary name and then renames
+// it, so that an incomplete template is never used.
 func makeTemplate(ctx context.Context, conn *pgx.Conn, url string) error {
 	if _, err := conn.Exec(ctx, `SELECT pg_advisory_lock($1)`, templateLock); err != nil {
 		return fmt.Errorf("wait for the template database: %w", err)
 	}
-	// After an error the connection is closed, which gives up the lock too.
+	// After an error the connection is closed, which also releases the lock.
 	if err := makeTemplateLocked(ctx, conn, url); err != nil {
 		return err
 	}
 	if _, err := conn.Exec(ctx, `SELECT pg_advisory_unlock($1)`, templateLock); err != nil {
-		return fmt.Errorf("give up the template's lock: %w", err)
+		return fmt.Errorf("release the template's lock: %w", err)
 	}
 	return nil
 }
@@ -260,7 +260,7 @@ func makeTemplateLocked(ctx context.Context, conn *pgx.Conn, url string) error {
 	if err := postgres.Migrate(ctx, target); err != nil {
 		return err
 	}
-	// Nobody may connect to it any more: CREATE DATABASE refuses a template that is in use.
+	// Forbid connections, because CREATE DATABASE rejects a template that is in use.
 	if _, err := conn.Exec(ctx, `ALTER DATABASE `+quote(fresh)+` WITH ALLOW_CONNECTIONS false`); err != nil {
 		return fmt.Errorf("close the template database: %w", err)
 	}
@@ -270,8 +270,7 @@ func makeTemplateLocked(ctx context.Context, conn *pgx.Conn, url string) error {
 	return nil
 }
 
-// dropStale drops the templates of the days before yesterday; a run that began before midnight may still
-// copy yesterday's.
+// dropStale drops the templates from before yesterday. A run that started before midnight may still use yesterday's.
 func dropStale(ctx context.Context, conn *pgx.Conn) error {
 	rows, err := conn.Query(ctx, `SELECT datname FROM pg_database WHERE starts_with(datname, $1) AND datname < $2`,
 		templatePrefix, templatePrefix+day(-1))
@@ -290,7 +289,7 @@ func dropStale(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// day is how names say the day that is n days after today.
+// day formats the date n days after today for use in a name.
 func day(n int) string { return time.Now().UTC().AddDate(0, 0, n).Format("20060102_") }
 
 func quote(name string) string { return pgx.Identifier{name}.Sanitize() }
@@ -302,7 +301,7 @@ func withDatabase(admin, name string) (string, error) {
 		return "", errors.New(urlVariable + " isn't a postgres:// URL")
 	}
 	u.Path = "/" + name
-	// A test that asks once wants an answer, however busy the machine is.
+	// Use a long timeout, so that a test that connects only once succeeds on a busy machine.
 	query := u.Query()
 	query.Set("connect_timeout", "120")
 	u.RawQuery = query.Encode()

@@ -14,20 +14,19 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// settings are those of every server here. What they hold is thrown away, so nothing waits for the disk.
-// synchronous_commit stays on, though: what was committed must outlive a killed server, if not a killed
-// machine.
+// settings apply to every test server. The data is disposable, so nothing waits for the disk. synchronous_commit stays
+// on, because commits must survive a killed server, though not a crashed machine.
 var settings = map[string]string{
-	"autovacuum":       "off", // it would go round through hundreds of databases that are gone in seconds
+	"autovacuum":       "off", // it would visit hundreds of databases that exist for only seconds
 	"fsync":            "off",
 	"full_page_writes": "off",
-	"jit":              "off", // for the tests' own queries, as for inboxd's
+	"jit":              "off", // for the tests' own queries too
 	"max_connections":  "300",
 	"shared_buffers":   "64MB",
 }
 
-// sharedServer returns the URL of the server that all test processes of this run share, after starting it
-// if no other process has.
+// sharedServer returns the URL of the server that all test processes of this run share. It starts the server if
+// needed.
 func sharedServer(ctx context.Context) (string, error) {
 	f, err := runFolder()
 	if err != nil {
@@ -46,7 +45,7 @@ func sharedServer(ctx context.Context) (string, error) {
 	if err := devpg.Remove(ctx, dir); err != nil {
 		return "", err
 	}
-	// It is never stopped from here: it outlives this process and ends with the run.
+	// Don't stop it here. It outlives this process, and the supervisor stops it when the run ends.
 	c, err := devpg.Start(ctx, devpg.Options{Dir: dir, Settings: settings, Database: "postgres"})
 	if err != nil {
 		return "", err
@@ -57,13 +56,13 @@ func sharedServer(ctx context.Context) (string, error) {
 	return c.URL(""), nil
 }
 
-// answers reports whether there is a server at url.
+// answers reports whether a server accepts connections at url.
 func answers(ctx context.Context, url string) bool {
 	conn, err := pgx.Connect(ctx, url)
 	return err == nil && conn.Close(ctx) == nil
 }
 
-// ownCluster starts a server of the caller's own, on a copy of the run's migrated cluster.
+// ownCluster starts a dedicated server on a copy of the run's migrated cluster.
 func ownCluster(ctx context.Context, own map[string]string) (*devpg.Cluster, error) {
 	f, err := runFolder()
 	if err != nil {
@@ -75,21 +74,21 @@ func ownCluster(ctx context.Context, own map[string]string) (*devpg.Cluster, err
 	}
 	dir, err := os.MkdirTemp(f.dir, "own-")
 	if err != nil {
-		return nil, fmt.Errorf("make the server's folder: %w", err)
+		return nil, fmt.Errorf("create the server's folder: %w", err)
 	}
 	set := maps.Clone(settings)
 	maps.Copy(set, own)
 	return devpg.Start(ctx, devpg.Options{Dir: dir, Settings: set, From: pristine})
 }
 
-// standbyOf starts a server of the caller's own on a copy of the primary, which is stopped meanwhile.
+// standbyOf starts a dedicated server on a copy of the primary, which is stopped during the copy.
 func standbyOf(ctx context.Context, primary *devpg.Cluster) (*devpg.Cluster, error) {
 	if err := primary.Stop(ctx); err != nil {
 		return nil, err
 	}
 	dir, err := os.MkdirTemp(filepath.Dir(primary.Dir()), "own-")
 	if err != nil {
-		return nil, fmt.Errorf("make the standby's folder: %w", err)
+		return nil, fmt.Errorf("create the standby's folder: %w", err)
 	}
 	c, err := devpg.Start(ctx, devpg.Options{Dir: dir, Settings: settings, From: primary.Dir(), Primary: primary.URL("")})
 	if err != nil {
@@ -101,8 +100,8 @@ func standbyOf(ctx context.Context, primary *devpg.Cluster) (*devpg.Cluster, err
 	return c, nil
 }
 
-// pristineCluster returns the folder of a stopped cluster whose usual database is migrated. It is made once
-// in a run: to copy it takes a fraction of the time.
+// pristineCluster returns the folder of a stopped cluster whose default database is migrated. It is created once per
+// run, because copying it is much faster.
 func pristineCluster(ctx context.Context, f folder) (string, error) {
 	unlock, err := f.lock("pristine")
 	if err != nil {
