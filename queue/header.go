@@ -10,11 +10,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// cloudEvents are the prefixes that attributes of CloudEvents have in queues: AMQP's two and Kafka's. NATS has them as
-// HTTP does, ce-id.
+// cloudEvents are the prefixes of CloudEvents attributes in queues: two for AMQP and one for Kafka. NATS uses the HTTP
+// form, such as ce-id.
 var cloudEvents = []string{"cloudEvents:", "cloudEvents_", "ce_"}
 
-// HeaderName returns the name under which sheets and HTTP handlers find a producer's header.
+// HeaderName returns the name under which sheets and HTTP handlers see a producer's header.
 func HeaderName(name string) string {
 	for _, prefix := range cloudEvents {
 		if rest, ok := strings.CutPrefix(name, prefix); ok {
@@ -26,15 +26,15 @@ func HeaderName(name string) string {
 	return textproto.CanonicalMIMEHeaderKey(name)
 }
 
-// AddHeader adds a producer's header as sheets and HTTP handlers get it: under its HeaderName, and escaped if its value
-// would break a line.
+// AddHeader adds a producer's header in the form that sheets and HTTP handlers see: under its HeaderName, and escaped
+// if its value contains a line break.
 func AddHeader(h http.Header, name, value string) {
 	name, value = inbox.StorableHeader(HeaderName(name), value)
 	h[name] = append(h[name], value)
 }
 
-// NewMessage returns a message with the producer's headers in both forms. The driver then sets what its queue knows of
-// the message in Header, such as inbox.HeaderQueueID.
+// NewMessage returns a message with the producer's headers in both their original and their HTTP form. The driver then
+// adds the queue's metadata to Header, such as inbox.HeaderQueueID.
 func NewMessage(original *inbox.QueueOriginal, body []byte) inbox.QueueMessage {
 	h := make(http.Header, len(original.Headers)+6)
 	for _, header := range original.Headers {
@@ -43,11 +43,11 @@ func NewMessage(original *inbox.QueueOriginal, body []byte) inbox.QueueMessage {
 	return inbox.QueueMessage{Header: h, Body: body, Original: original}
 }
 
-// displacedPrefix precedes the name of a producer's header that a driver needs for what its queue knows of the message.
+// displacedPrefix is added to a producer's header whose name the driver needs for the queue's metadata.
 const displacedPrefix = "Producer-Header-"
 
-// SetHeader sets what the queue knows of a message, or with an empty value only frees the name. A producer's header of
-// that name with another value is kept under displacedPrefix. The name is in canonical form.
+// SetHeader sets a header with the queue's metadata. An empty value only removes the header. If the producer wrote a
+// header with this name and another value, it is kept under displacedPrefix. name must be in canonical form.
 func SetHeader(h http.Header, name, value string) {
 	_, value = inbox.StorableHeader(name, value)
 	if values := h[name]; slices.ContainsFunc(values, func(v string) bool { return v != value }) {
@@ -58,26 +58,27 @@ func SetHeader(h http.Header, name, value string) {
 	}
 }
 
-// Attribute is a header by which a driver tells consumers about a message, such as its id or type. It replaces the
-// header of that name in Outgoing.Header; with an empty Value it only removes that one.
+// Attribute is a header that a driver adds for consumers, such as the message's id or type. It replaces the header
+// with the same name in Outgoing.Header. If Value is empty, it only removes that header.
 type Attribute struct {
 	Name, Value string
-	// Overrides says what happens if the producer wrote a header of exactly this name. If true, the producer's is
-	// renamed by OriginalPrefix. If false, the producer's stays and the attribute is left out.
+	// Overrides applies if the producer wrote a header with exactly this name. If it is true, the producer's header is
+	// renamed with OriginalPrefix. If it is false, the producer's header stays and the attribute is omitted.
 	Overrides bool
 }
 
-// OriginalPrefix stands before the name of a producer's header that inboxd needs for a header of its own.
+// OriginalPrefix is added to a producer's header whose name inboxd needs for one of its own headers.
 const OriginalPrefix = "inbox-original-"
 
-// Headers returns the headers to write. The producer's come first, as it wrote them. Then follow the rest of m.Header,
-// sorted, and the attributes. Queues compare names exactly, so inboxd's own are in lower case, as documented.
+// Headers returns the headers to write. The producer's headers come first, unchanged. The rest of m.Header follows in
+// sorted order, and then the attributes. Queues compare names exactly, so inboxd's own are in lower case, as
+// documented.
 //
-// system is the driver's. Another system than the producer's has no place but headers for what the first queue knew of
-// the message, so there a producer's header that SetHeader has displaced keeps its prefix.
+// system names the writing driver. If it differs from the producer's system, the first queue's metadata can only be
+// passed on as headers. A producer's header that SetHeader has displaced then keeps its prefix.
 func (m *Outgoing) Headers(system string, attributes ...Attribute) []inbox.QueueHeader {
 	all := make([]inbox.QueueHeader, 0, len(m.Header)+len(attributes))
-	done := make(map[string]bool, len(m.Header)) // names in m.Header that are written otherwise
+	done := make(map[string]bool, len(m.Header)) // names in m.Header that are already handled
 	if m.Original != nil {
 		for _, h := range m.Original.Headers {
 			name := textproto.CanonicalMIMEHeaderKey(inbox.HTTPHeaderName(HeaderName(h.Name)))
@@ -119,14 +120,14 @@ func (m *Outgoing) Headers(system string, attributes ...Attribute) []inbox.Queue
 	return all
 }
 
-// isReserved reports whether consumers trust a header to be inboxd's. The name is in canonical form.
+// isReserved reports whether consumers trust a header to come from inboxd. name must be in canonical form.
 func isReserved(name string) bool {
 	return strings.HasPrefix(name, "Inbox-") ||
 		name == "Webhook-Id" || name == "Webhook-Timestamp" || name == "Webhook-Signature"
 }
 
-// KeepsMessageID reads the parameter message_id of a handler's URL. It reports whether the queue's own id of a message
-// stays the producer's, instead of becoming the webhook-id.
+// KeepsMessageID reads the parameter message_id of a handler's URL. It reports whether a message keeps the producer's
+// id in the queue, instead of getting the webhook-id.
 func KeepsMessageID(u *inbox.QueueURL) (bool, error) {
 	switch u.Query.Get("message_id") {
 	case "", "webhook-id":

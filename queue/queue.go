@@ -1,6 +1,8 @@
-// Package queue says what inboxd needs of a message queue: a reader brings its messages into the inbox, a writer takes
-// deliveries to it. Each folder below is the driver of one system, and alone imports its client. The gateway has the
-// table from a URL's scheme to its driver; package queuetest holds all of them to the same contract.
+// Package queue defines the interface between inboxd and message queues. A Reader brings a queue's messages into the
+// inbox, and a Writer delivers messages to a queue.
+//
+// The subpackages kafka, nats and rabbit are the drivers, and each is the only importer of its client library. Package
+// gateway maps URL schemes to drivers. Package queuetest checks that every driver follows the same contract.
 package queue
 
 import (
@@ -15,56 +17,59 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Config says which queue, and how to reach it.
+// Config identifies a queue and says how to connect to it.
 type Config struct {
 	URL         *inbox.QueueURL
-	Credentials *inbox.Credentials // nil for none. References are resolved
-	// Token returns a token that hasn't ended, if the credentials are OAuth 2. Each connection asks for it.
+	Credentials *inbox.Credentials // nil for none; references are already resolved
+	// Token returns an unexpired token if the credentials are OAuth 2. It is called for each connection.
 	Token func(ctx context.Context) (string, error)
-	// Dial makes every connection: it knows where inboxd must not go. A broker may name other hosts, which count, too.
+	// Dial must be used for every connection, because it enforces the egress rules. That includes the other hosts that a
+	// broker names.
 	Dial     func(ctx context.Context, network, address string) (net.Conn, error)
-	Instance string // this instance's name, unique among the instances, and another one after a restart
+	Instance string // this instance's unique name, which changes at each restart
 	Logger   zerolog.Logger
 }
 
-// Driver is a system of message queues. Both methods only look at the configuration, and fail with an
-// *inbox.InvalidError if no queue could be reached by it; connecting is the business of what they return.
+// Driver creates readers and writers for one kind of broker. Both methods only validate the configuration, and return
+// an *inbox.InvalidError if it is unusable. The returned Reader or Writer connects later.
 type Driver interface {
 	Reader(cfg Config) (Reader, error)
 	Writer(cfg Config) (Writer, error)
 }
 
-// Reader reads one queue, a batch at a time. It is used by one goroutine, but for Close.
+// Reader reads one queue in batches. Except for Close, it is used by one goroutine.
 //
-// A connection that breaks is made again by Next. What the queue gives again then is no error: the inbox knows its ids.
+// Next reconnects after a broken connection. Redelivered messages are not an error, because the inbox detects
+// duplicates.
 //
-// Unless it is Balanced, a Reader is used only by the instance that has the source's lease. The instance that had the
-// lease before may be frozen or cut off, with messages that it hasn't settled. The new reader never overtakes these: it
-// gets them first, or returns an error that says what it waits for.
+// Unless it is Balanced, a Reader is used only by the instance that owns the source's lease. The previous owner may be
+// frozen or disconnected, and still have unsettled messages. The new reader never overtakes them: it either receives
+// them first, or returns an error that says what it is waiting for.
 type Reader interface {
-	// Next waits for messages and returns up to n, in the queue's order, as many as are there. Those of the last call
-	// that were not settled come again first. It returns an error as soon as it knows that the queue can't be
-	// read; called again, it tries again. If ctx ends, it returns context's error, unless the queue can't be read.
-	// A batch ends with the message by which it reaches BatchBytes. Messages that the queue removed unread are reported
-	// by a *GapError, before any message behind them is returned; the next call goes on behind the gaps.
+	// Next waits for messages and returns up to n of those available, in the queue's order. Unsettled messages from the
+	// previous call come first. A batch ends with the message that makes it reach BatchBytes.
+	//
+	// Next returns an error as soon as it knows that the queue can't be read; the next call tries again. If ctx ends and
+	// the queue is readable, it returns the context's error. If the queue has removed unread messages, Next returns a
+	// *GapError before any later message, and the next call continues after the gaps.
 	Next(ctx context.Context, n int) ([]inbox.QueueMessage, error)
-	// Settle tells the queue that all that Next returned last is stored. After an error they may come again.
-	// ctx needs a deadline, since the answer may be lost.
+	// Settle acknowledges the messages from the last call to Next, after they are stored. After an error they may be
+	// redelivered. ctx must have a deadline, because the broker's response may be lost.
 	Settle(ctx context.Context) error
-	// Hold tells the queue that they aren't stored yet, as often as it wants to hear it, so that it gives them to
-	// nobody else. They are never given back: brokers count that, and drop a message that comes back too often.
+	// Hold tells the queue that the messages are still being processed, if it needs that to not redeliver them elsewhere.
+	// Messages are never rejected, because brokers count redeliveries and drop a message after too many.
 	Hold(ctx context.Context) error
-	// State counts what isn't settled. Lag and Oldest alone are set, and CountError if Lag may be too low.
+	// State counts the unsettled messages. It sets only Lag and Oldest, and CountError if Lag may be too low.
 	State(ctx context.Context) (inbox.QueueState, error)
-	// Close ends the connection, also beside a call that waits. What isn't settled comes again.
+	// Close closes the connection and interrupts a waiting call. Unsettled messages are redelivered.
 	Close()
 }
 
-// BatchBytes bounds the bodies and headers of a batch. What a reader fetches ahead is bounded by a small multiple.
+// BatchBytes limits the size of a batch's bodies and headers. A reader prefetches at most a small multiple of it.
 const BatchBytes = 16 << 20
 
 // Balanced is a Reader whose broker divides the queue among the instances and keeps each part in order. All instances
-// read at once, and none needs the source's lease.
+// read concurrently, and none needs the source's lease.
 type Balanced interface {
 	Reader
 	Balanced()
@@ -83,35 +88,36 @@ func (e *GapError) Error() string {
 	return fmt.Sprintf("the queue removed up to %d messages before they were read", n)
 }
 
-// Outgoing is a delivery on its way to a queue.
+// Outgoing is a delivery to be written to a queue.
 type Outgoing struct {
-	ID string // webhook-id: the same on each attempt and replay
-	// Delivery is for queues that drop repetitions: the same on each attempt, and another one for all else. ID is also
-	// that of the message's replays and other handlers, and may be that of another installation's message.
+	ID string // the webhook-id, which is the same for every attempt and replay
+	// Delivery is the id for queues that drop duplicates. It is the same for every attempt of one run, and unique
+	// otherwise. ID isn't: replays and other handlers share it, and another installation may use it too.
 	Delivery string
-	Type     string      // of the message; may be ""
-	Key      string      // its ordering key; "" for none
-	Header   http.Header // as an HTTP handler would get them. Drivers write what Headers returns
+	Type     string      // the message type; may be ""
+	Key      string      // the ordering key; "" for none
+	Header   http.Header // as an HTTP handler would receive them; drivers write the result of Headers
 	Body     []byte
-	Original *inbox.QueueOriginal // what the producer wrote; nil if Header says everything
+	Original *inbox.QueueOriginal // as the producer wrote it; nil if Header loses no information
 }
 
-// Writer takes deliveries to one queue. It is used by many goroutines at once.
+// Writer delivers messages to one queue. It is safe for concurrent use.
 type Writer interface {
-	// Write returns nil once the queue has confirmed that it has the message for good. After an error that is none of
-	// those below the queue may have it all the same. It never takes longer than ctx, even if the broker is frozen.
+	// Write returns nil once the queue has confirmed that it has stored the message. After an error other than those
+	// below, the queue may or may not have the message. Write returns when ctx ends, even if the broker is frozen.
 	Write(ctx context.Context, m *Outgoing) error
-	// Check returns why nothing could be written, such as a missing exchange, topic or stream. It writes nothing.
+	// Check returns an error if writing can't succeed, for example because the exchange, topic or stream is missing. It
+	// writes nothing.
 	Check(ctx context.Context) error
 	Close()
 }
 
-// What Write says beside any other error. They are wrapped by errors that say more.
+// The errors for which Write knows that the queue doesn't have the message. Write wraps them with details.
 var (
-	// ErrNotSent is no fault of the message: the broker is away, or takes nothing now.
+	// ErrNotSent means that the broker is unreachable or accepts nothing now. The message is not at fault.
 	ErrNotSent = errors.New("nothing was sent")
-	// ErrRefused is for good, such as for a message that is too large.
+	// ErrRefused is permanent, for example for a message that is too large.
 	ErrRefused = errors.New("the queue refuses the message")
-	// ErrUnroutable lasts until somebody mends a binding, stream or topic.
+	// ErrUnroutable persists until an operator fixes a binding, stream or topic.
 	ErrUnroutable = errors.New("no queue takes the message")
 )

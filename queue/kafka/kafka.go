@@ -1,7 +1,7 @@
 //go:build !nokafka
 
-// Package kafka reads and writes topics of Kafka, and of other brokers that speak its protocol. It makes no topics; the
-// offsets of its consumer group are all that it leaves at the broker.
+// Package kafka reads and writes topics of Kafka and of brokers that use its protocol. It never creates topics. The
+// only state that it stores on the broker is its consumer group's offsets.
 package kafka
 
 import (
@@ -29,21 +29,21 @@ type Driver struct{}
 
 const (
 	handshakeTime = 10 * time.Second
-	closeTime     = 3 * time.Second // for the goodbye; a broker that is away can't hold a stop up
-	tries         = 3               // of a request that needs no particular broker, within about a second
+	closeTime     = 3 * time.Second // for leaving the group, so that an unreachable broker can't block shutdown
+	tries         = 3               // for a request that any broker can answer; about a second in total
 )
 
 var (
-	topicName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`) // as Kafka wants it
+	topicName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`) // Kafka's rule for topic names
 	errTopic  = invalid("must name a topic, as in kafka://host:9092?topic=orders")
 )
 
-// client is a connection to all brokers of a cluster, and what both directions ask them.
+// client is a connection to a cluster's brokers, with the requests that readers and writers share.
 type client struct {
 	*kgo.Client // nil until open
 	options     []kgo.Opt
-	who         string // as errors name it
-	asksRights  bool   // find returns what the user may do with the topic
+	who         string // describes the credentials in errors
+	asksRights  bool   // find also returns the user's permissions on the topic
 	cancel      context.CancelFunc
 }
 
@@ -58,10 +58,10 @@ func configure(cfg queue.Config, more ...kgo.Opt) (*client, error) {
 	}
 	options := append([]kgo.Opt{
 		kgo.SeedBrokers(cfg.URL.Hosts...),
-		kgo.ClientID("inboxd"), // quotas go by it
+		kgo.ClientID("inboxd"), // brokers apply quotas by client id
 		kgo.RequestRetries(tries),
 		kgo.MetadataMinAge(time.Second),
-		kgo.MetadataMaxAge(time.Minute), // after which new partitions are found
+		kgo.MetadataMaxAge(time.Minute), // the delay until new partitions are found
 		kgo.DisableClientMetrics(),
 		kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
 			conn, err := cfg.Dial(ctx, network, address)
@@ -80,7 +80,7 @@ func configure(cfg queue.Config, more ...kgo.Opt) (*client, error) {
 	return &client{options: options, who: who}, nil
 }
 
-// open starts the client, which connects when it has to. One with a group and a topic joins the group now.
+// open starts the client, which connects on demand. A client with a group and a topic joins the group immediately.
 func (c *client) open(more ...kgo.Opt) (err error) {
 	if c.Client != nil {
 		return nil
@@ -118,7 +118,7 @@ func tlsConfig(cfg queue.Config) (*tls.Config, error) {
 	return &tls.Config{}, nil
 }
 
-// onlyParameters refuses the parameters of a URL that are neither named nor about the login.
+// onlyParameters rejects URL parameters other than the given names and the login parameters.
 func onlyParameters(u *inbox.QueueURL, names ...string) error {
 	names = append(names, "sasl", extensionPrefix+"NAME")
 	for name := range u.Query {
@@ -134,7 +134,7 @@ func onlyParameters(u *inbox.QueueURL, names ...string) error {
 
 func invalid(detail string) error { return &inbox.InvalidError{Field: "url", Detail: detail} }
 
-// close ends the client. The group hears of it, if a broker listens.
+// close closes the client, and leaves the group if a broker is reachable.
 func (c *client) close() {
 	if c.Client == nil {
 		return
@@ -144,7 +144,7 @@ func (c *client) close() {
 	c.cancel()
 }
 
-// find returns a topic, or why there is none. Without a name it only asks whether the broker answers.
+// find returns a topic's metadata. With an empty name, it only checks that the broker responds.
 func (c *client) find(ctx context.Context, name string) (topic kmsg.MetadataResponseTopic, err error) {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics, request.IncludeTopicAuthorizedOperations = []kmsg.MetadataRequestTopic{}, c.asksRights
@@ -161,7 +161,7 @@ func (c *client) find(ctx context.Context, name string) (topic kmsg.MetadataResp
 	return topic, c.explain(err, name)
 }
 
-// explain says what to do about what the broker refuses.
+// explain adds the cause and how to fix it to a broker's error.
 func (c *client) explain(err error, topic string) error {
 	switch {
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
@@ -170,14 +170,14 @@ func (c *client) explain(err error, topic string) error {
 		const why = "the broker closes the connection. It may want TLS, as in kafka+tls://, or other credentials"
 		return fmt.Errorf(why+": %w", err)
 	case isGone(err):
-		return fmt.Errorf("there is no topic %q. Make it: inboxd makes none: %w", topic, err)
+		return fmt.Errorf("there is no topic %q. Create it, because inboxd doesn't create topics: %w", topic, err)
 	case errors.Is(err, kerr.TopicAuthorizationFailed):
-		return fmt.Errorf("%s don't allow the topic %q: %w", c.who, topic, err)
+		return fmt.Errorf("%s don't allow access to the topic %q: %w", c.who, topic, err)
 	}
 	return err
 }
 
-// isGone reports whether a topic is missing, or is another one than the client knew by its name.
+// isGone reports whether a topic is missing, or was recreated under the same name.
 func isGone(err error) bool {
 	return errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.UnknownTopicID)
 }

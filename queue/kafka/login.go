@@ -18,7 +18,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// login returns how connections say who they are, nil if they don't, and what errors call that.
+// login returns the SASL mechanism, or nil if there is none, and a description of the credentials for errors.
 func login(cfg queue.Config) (who string, mechanism sasl.Mechanism, err error) {
 	c, kind := cfg.Credentials, cfg.URL.Query.Get("sasl")
 	who = "the credentials"
@@ -28,7 +28,7 @@ func login(cfg queue.Config) (who string, mechanism sasl.Mechanism, err error) {
 	case len(extensions) > 0 && (c == nil || c.Basic != nil || c.Bearer == "" && c.OAuth2 == nil):
 		err = invalid("has SASL extensions, which need the credentials bearer or oauth2")
 	case c != nil && len(c.Headers) > 0:
-		err = &inbox.InvalidError{Field: "credentials.headers", Detail: "mean nothing to a queue"}
+		err = &inbox.InvalidError{Field: "credentials.headers", Detail: "can't be used with a queue"}
 	case c != nil && c.Basic != nil:
 		user, password := cmp.Or(c.Basic.Username, cfg.URL.User), c.Basic.Password.Reveal()
 		who = fmt.Sprintf("the credentials of user %q", user)
@@ -55,16 +55,16 @@ func login(cfg queue.Config) (who string, mechanism sasl.Mechanism, err error) {
 	return who, mechanism, err
 }
 
-// extensionPrefix begins the parameters that are SASL extensions (KIP-342), as it does in Java's JAAS configuration.
+// extensionPrefix marks the URL parameters that are SASL extensions (KIP-342), as in Java's JAAS configuration.
 const extensionPrefix = "extension_"
 
-// The grammar of RFC 7628, section 3.1. Brokers refuse the login for anything else.
+// The grammar of RFC 7628, section 3.1. Brokers reject a login with anything else.
 var (
 	extensionName  = regexp.MustCompile(`^[A-Za-z]+$`)
 	extensionValue = regexp.MustCompile(`^[\x21-\x7e \t\r\n]+$`)
 )
 
-// saslExtensions returns those that are sent with a token.
+// saslExtensions returns the extensions that are sent with a token.
 func saslExtensions(u *inbox.QueueURL) (map[string]string, error) {
 	extensions := map[string]string{}
 	for parameter := range u.Query {
@@ -72,7 +72,8 @@ func saslExtensions(u *inbox.QueueURL) (map[string]string, error) {
 		switch value := u.Query.Get(parameter); {
 		case !ok:
 		case !extensionName.MatchString(name) || name == "auth":
-			return nil, invalid("has the parameter " + parameter + "; an extension's name has only letters, and isn't auth")
+			return nil, invalid("has the parameter " + parameter + "; an extension's name must have only letters, and must " +
+				"not be auth")
 		case !extensionValue.MatchString(value):
 			return nil, invalid("has the parameter " + parameter + ", whose value must be printable ASCII and not empty")
 		default:

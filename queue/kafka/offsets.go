@@ -18,10 +18,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// labelPrefix stands before the topic's id in the metadata of a committed offset.
+// labelPrefix precedes the topic's id in the metadata of a committed offset.
 //
-// Before Kafka 4.2 a commit names its topic only by name, so an offset of a deleted topic can land on its successor.
-// No check before the commit can prevent that. The label lets the next reader see it.
+// Before Kafka 4.2, a commit identifies its topic only by name, so an offset of a deleted topic can be applied to a
+// recreated one. No check before the commit can prevent that. The label lets the next reader detect it.
 const labelPrefix = "inboxd-topic-id:"
 
 // label returns the topic id in a commit's metadata, or "" if the commit has none.
@@ -41,25 +41,25 @@ func isForeign(metadata *string, id topicID) bool {
 	return id.known() && other != "" && other != id.String()
 }
 
-// offsets tracks how far this member of the group has read one topic, and commits that.
+// offsets tracks and commits this group member's progress in one topic.
 type offsets struct {
 	topic     string
 	id        topicID
-	recreated bool // the reader has seen an earlier topic of this name, so it is owed all records of this one
+	recreated bool // the reader saw an earlier topic with this name, so it must read this one from offset 0
 	log       zerolog.Logger
 
-	// mu is held during a commit, too. So a partition isn't revoked while its offset is on the way.
+	// mu is also held during a commit, so a partition isn't revoked while its offset is being committed.
 	mu         sync.Mutex
-	partitions map[int32]*partition // those that are assigned
+	partitions map[int32]*partition // the assigned partitions
 }
 
 // partition is the progress in one partition. Offsets are -1 while they are unknown.
 type partition struct {
-	next      kgo.EpochOffset // follows what was polled
-	stored    kgo.EpochOffset // follows what is settled
+	next      kgo.EpochOffset // the offset after the polled records
+	stored    kgo.EpochOffset // the offset after the settled records
 	committed kgo.EpochOffset
 	end       int64 // the last stable offset, as last seen in a fetch with the topic's id
-	verified  bool  // next is known to count in the topic with this id
+	verified  bool  // next is known to be an offset of the topic with this id
 }
 
 func at(offset int64) kgo.EpochOffset { return kgo.EpochOffset{Epoch: -1, Offset: offset} }
@@ -68,7 +68,7 @@ func after(r *kgo.Record) kgo.EpochOffset {
 	return kgo.EpochOffset{Epoch: r.LeaderEpoch, Offset: r.Offset + 1}
 }
 
-// options returns the callbacks by which the client reports what the group assigns.
+// options returns the callbacks through which the client reports the group's assignments.
 func (o *offsets) options() []kgo.Opt {
 	return []kgo.Opt{
 		kgo.OnOffsetsFetched(o.fetched), kgo.AdjustFetchOffsetsFn(o.assigned),
@@ -100,8 +100,8 @@ func (o *offsets) fetched(ctx context.Context, client *kgo.Client, response *kms
 			unread = append(unread, c.Partition)
 		}
 	}
-	// The first offset is committed before any record is read. Otherwise records could come and expire unnoticed.
-	// A partition without a leader must not hold up the others: it starts wherever the client finds its beginning.
+	// Commit the first offset before any record is read. Otherwise records could arrive and expire unnoticed. A partition
+	// without a leader must not block the others, so it starts wherever the client finds its beginning.
 	var starts map[int32]int64
 	if len(unread) > 0 && !o.recreated {
 		ctx, cancel := context.WithTimeout(ctx, answerTime)
@@ -131,7 +131,7 @@ func (o *offsets) fetched(ctx context.Context, client *kgo.Client, response *kms
 	return nil
 }
 
-// assigned hands the client the starts that fetched has chosen.
+// assigned gives the client the start offsets that fetched has chosen.
 func (o *offsets) assigned(
 	_ context.Context, starts map[string]map[int32]kgo.Offset,
 ) (map[string]map[int32]kgo.Offset, error) {
@@ -149,7 +149,7 @@ func (o *offsets) revoked(ctx context.Context, client *kgo.Client, partitions ma
 	ctx, cancel := context.WithTimeout(ctx, closeTime)
 	defer cancel()
 	if err := o.commit(ctx, client); err != nil {
-		o.log.Debug().Err(err).Msg("the last offsets aren't committed, so some records will be read again")
+		o.log.Debug().Err(err).Msg("can't commit the last offsets, so some records will be read again")
 	}
 	o.lost(ctx, client, partitions)
 }
@@ -162,7 +162,7 @@ func (o *offsets) lost(_ context.Context, _ *kgo.Client, partitions map[string][
 	}
 }
 
-// polled notes records that the client has handed over.
+// polled records that the client has returned records.
 func (o *offsets) polled(fetched *kgo.FetchPartition, id topicID) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -173,7 +173,7 @@ func (o *offsets) polled(fetched *kgo.FetchPartition, id topicID) {
 	}
 }
 
-// settled notes records that are in the inbox.
+// settled records that records are stored in the inbox.
 func (o *offsets) settled(records []record) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -182,7 +182,7 @@ func (o *offsets) settled(records []record) {
 	}
 }
 
-// caughtUp notes that all polled records are settled and all gaps are reported.
+// caughtUp records that all polled records are settled and all gaps are reported.
 func (o *offsets) caughtUp() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -191,7 +191,7 @@ func (o *offsets) caughtUp() {
 	}
 }
 
-// commit commits what is stored and not committed yet.
+// commit commits the offsets of the settled records that are not committed yet.
 func (o *offsets) commit(ctx context.Context, client *kgo.Client) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -251,17 +251,17 @@ func (o *offsets) gap(number int32, from, to int64) []inbox.QueueGap {
 	return []inbox.QueueGap{{Part: fmt.Sprintf("%s/%d", topic, number), From: from, To: to}}
 }
 
-// outOfRange moves a partition to its start, after the broker has said that it has no record at the next offset.
+// outOfRange moves a partition to its start after the broker has reported that the next offset is out of range.
 func (o *offsets) outOfRange(number int32, start, end int64, compactOnly bool) (gaps []inbox.QueueGap) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	p := o.of(number)
 	if p.next.Offset < start {
-		if !compactOnly { // compaction may move the start, too
+		if !compactOnly { // compaction also moves the start, without losing anything
 			gaps = o.gap(number, p.next.Offset, start)
 		}
 	} else {
-		// The log has become shorter, and it isn't known where it was cut.
+		// The log was truncated at an unknown offset.
 		o.warnShorter(number, p.next.Offset, start)
 		if p.verified {
 			gaps = o.gap(number, min(end, p.next.Offset), max(p.end, p.next.Offset))
@@ -272,8 +272,9 @@ func (o *offsets) outOfRange(number int32, start, end int64, compactOnly bool) (
 	return gaps
 }
 
-// truncated notes that the client has found where a partition's log was cut, and has gone back to there. If the offset
-// may have counted in an earlier topic, that place means nothing, and the caller has to rewind the partition to 0.
+// truncated records that the client has detected where a partition's log was truncated, and has moved back to there.
+// If the offset may belong to an earlier topic, that position is meaningless, and the caller must rewind the partition
+// to 0.
 func (o *offsets) truncated(loss *kgo.ErrDataLoss) (gaps []inbox.QueueGap, rewind bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -294,8 +295,7 @@ func (o *offsets) warnShorter(number int32, from, to int64) {
 		Msg("the partition was truncated or recreated")
 }
 
-// abandon forgets all partitions, so that nothing more is committed. It returns the records that are known to be
-// there and aren't settled.
+// abandon forgets all partitions, so that nothing more is committed. It returns the known ranges of unsettled records.
 func (o *offsets) abandon() (unread []inbox.QueueGap) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -306,13 +306,13 @@ func (o *offsets) abandon() (unread []inbox.QueueGap) {
 	return unread
 }
 
-// The times that stand for the ends of a partition in a ListOffsets request.
+// The special timestamps for the end and the start of a partition in a ListOffsets request.
 const (
 	latest   = -1
 	earliest = -2
 )
 
-// listOffsets returns the offsets of partitions at a time. With an error it returns those that it has got.
+// listOffsets returns the partitions' offsets at a timestamp. On error, it also returns the offsets that it did get.
 func listOffsets(
 	ctx context.Context, client *kgo.Client, name string, partitions []int32, time int64,
 ) (map[int32]int64, error) {

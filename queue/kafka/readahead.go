@@ -14,20 +14,20 @@ import (
 )
 
 const (
-	aheadTarget = queue.BatchBytes     // that the fetches from all brokers together should take in memory
-	aheadLimit  = 2 * queue.BatchBytes // from which on no further batch is decompressed
-	recordBytes = 200                  // that the client needs for a record beside its content
-	ratioWindow = 4 << 20              // bytes in memory, over which the compression ratio is averaged
+	aheadTarget = queue.BatchBytes     // the intended memory for the fetches from all brokers together
+	aheadLimit  = 2 * queue.BatchBytes // no further batch is decompressed above this
+	recordBytes = 200                  // the client's overhead per record
+	ratioWindow = 4 << 20              // the bytes in memory over which the compression ratio is averaged
 
 	minFetchBytes       = 1 << 10 // a broker sends one batch even if it is larger
 	maxFetchBytes       = 8 << 20
 	partitionFetchBytes = 1 << 20
 )
 
-var errAheadFull = errors.New("enough is read ahead")
+var errAheadFull = errors.New("the read-ahead buffer is full")
 
-// readAhead bounds the memory of what the client has fetched. Kafka's limits count compressed bytes, and the client
-// decompresses a whole response at once. So readAhead does two things:
+// readAhead limits the memory of fetched records. Kafka's limits count compressed bytes, and the client decompresses a
+// whole response at once. So readAhead does two things:
 //
 //   - It refuses to decompress beyond aheadLimit. The client keeps the batches before, and fetches the rest again.
 //   - It sizes fetches by the recent compression ratio, so that refusals are rare.
@@ -37,10 +37,10 @@ type readAhead struct {
 	decompressor kgo.Decompressor
 
 	mu       sync.Mutex
-	byBroker map[int32]int // memory of the latest response
+	byBroker map[int32]int // the memory of each broker's latest response
 	total    int           // the sum of byBroker
-	wire     float64       // bytes of the recent batches as they were sent
-	memory   float64       // and what they took in memory
+	wire     float64       // the compressed size of the recent batches
+	memory   float64       // their size in memory
 }
 
 var (
@@ -66,7 +66,7 @@ func (a *readAhead) Decompress(src []byte, codec kgo.CompressionCodecType) ([]by
 // OnFetchBatchRead is called by the client after each batch, before it decompresses the next one.
 func (a *readAhead) OnFetchBatchRead(broker kgo.BrokerMetadata, _ string, _ int32, batch kgo.FetchBatchMetrics) {
 	if batch.NumRecords == 0 {
-		return // it was refused, or is empty
+		return // the batch was refused, or is empty
 	}
 	size := batch.UncompressedBytes + batch.NumRecords*recordBytes
 	a.mu.Lock()
@@ -78,8 +78,8 @@ func (a *readAhead) OnFetchBatchRead(broker kgo.BrokerMetadata, _ string, _ int3
 	a.memory = a.memory*decay + float64(size)
 }
 
-// OnBrokerWrite is called by the client, which fetches from a broker again only when nothing of its last response is
-// left in the buffer.
+// OnBrokerWrite is called by the client. The client fetches from a broker again only after the broker's previous
+// response has left the buffer.
 func (a *readAhead) OnBrokerWrite(broker kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
 	if key != kmsg.Fetch.Int16() {
 		return
@@ -90,7 +90,8 @@ func (a *readAhead) OnBrokerWrite(broker kgo.BrokerMetadata, key int16, _ int, _
 	delete(a.byBroker, broker.NodeID)
 }
 
-// reset is for an empty buffer. It forgets the responses of brokers that the client no longer fetches from.
+// reset must be called only when the buffer is empty. It forgets the responses of brokers that are no longer fetched
+// from.
 func (a *readAhead) reset() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -98,7 +99,7 @@ func (a *readAhead) reset() {
 	a.total = 0
 }
 
-// fetchBytes returns how many compressed bytes to ask of each of so many brokers.
+// fetchBytes returns how many compressed bytes to request from each broker, given the number of brokers.
 func (a *readAhead) fetchBytes(brokers int) int32 {
 	a.mu.Lock()
 	defer a.mu.Unlock()

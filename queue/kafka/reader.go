@@ -18,12 +18,12 @@ import (
 
 const (
 	defaultGroup = "inboxd"
-	// sessionTime is how long the partitions of an instance that was killed wait for the others. Kafka's own default is
-	// 45 s: it has to avoid that a message is read twice, which the inbox recognises. Brokers allow 6 s and more.
+	// sessionTime is how long until a killed instance's partitions are reassigned. Kafka's default is 45 s, to avoid
+	// reading messages twice, but the inbox detects duplicates. Brokers allow 6 s or more.
 	sessionTime = 10 * time.Second
 	heartbeat   = 3 * time.Second
-	quietTime   = 2 * time.Second // without messages, after which the topic is looked for again
-	answerTime  = 4 * time.Second // for that; the relay doesn't wait for much longer
+	quietTime   = 2 * time.Second // after this time without messages, the topic is checked again
+	answerTime  = 4 * time.Second // the timeout of that check; the relay doesn't wait much longer
 )
 
 var (
@@ -31,36 +31,36 @@ var (
 	errSilent = errors.New("the broker doesn't answer")
 )
 
-// reader is a queue.Reader. The client reads ahead, and divides the partitions among the members of the group.
+// reader implements queue.Reader. The client prefetches records and divides the partitions among the group's members.
 //
-// A client reads one topic, which is known by its id. A recreated topic gets a new client.
+// A client reads one topic, identified by its id. A recreated topic gets a new client.
 type reader struct {
 	*client
 	topic, group string
 	log          zerolog.Logger
 
-	turn       sync.Mutex       // held by each call. Close ends the call before it takes its turn
-	offsets    *offsets         // of the topic that the client reads; nil until one is found
-	ahead      *readAhead       // of that client
-	leaders    int              // how many brokers lead partitions of the topic
-	found      bool             // the topic needn't be looked for before the next fetch
-	stale      bool             // the client has to be replaced, even if the topic's id seems unchanged
-	held       []record         // fetched and not settled. While there are any, no partition goes to another member
-	unverified bool             // they came without a topic id, and the topic wasn't looked for since
+	turn       sync.Mutex       // held by each call; Close cancels the running call before it locks this
+	offsets    *offsets         // for the current topic; nil until the topic is found
+	ahead      *readAhead       // for the current client
+	leaders    int              // the number of brokers that lead partitions of the topic
+	found      bool             // the topic needn't be checked before the next fetch
+	stale      bool             // the client must be replaced, even if the topic's id seems unchanged
+	held       []record         // fetched but not settled; no rebalance happens while there are any
+	unverified bool             // held was fetched without a topic id, and the topic wasn't checked since
 	gaps       []inbox.QueueGap // not reported yet
-	handed     int              // how many of held Next returned last
-	batch      int              // how many Next was asked for
+	handed     int              // the number of held records that the last Next returned
+	batch      int              // the n of the last Next
 
-	unread map[int32]firstUnread // by partition, as State saw them last
+	unread map[int32]firstUnread // by partition, as of the last call to State
 
 	mu     sync.Mutex
-	cancel context.CancelCauseFunc // ends the call that has its turn
+	cancel context.CancelCauseFunc // cancels the running call
 	closed bool
 }
 
 var _ queue.Balanced = (*reader)(nil)
 
-// Balanced says that the consumer group gives each partition to one instance.
+// Balanced marks the reader as a queue.Balanced: the consumer group assigns each partition to one instance.
 func (r *reader) Balanced() {}
 
 // Reader returns a reader of the topic that the URL names.
@@ -80,16 +80,16 @@ func (Driver) Reader(cfg queue.Config) (queue.Reader, error) {
 		kgo.ConsumerGroup(r.group),
 		kgo.SessionTimeout(sessionTime), kgo.HeartbeatInterval(heartbeat),
 		kgo.BlockRebalanceOnPoll(),
-		kgo.DisableAutoCommit(), // its commits wouldn't have the topic's id
-		// The client would jump over removed records in silence.
+		kgo.DisableAutoCommit(), // automatic commits wouldn't include the topic's id
+		// By default the client would silently skip removed records.
 		kgo.ConsumeStartOffset(kgo.NewOffset().AtStart()), kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.KeepControlRecords(), // the ends of transactions. They are settled, too, or State would count them for ever
+		kgo.KeepControlRecords(), // transaction markers must be settled too, or State would count them forever
 	)
 	return r, err
 }
 
-// begin waits for the turn of a call, and returns a context that ends with Close, too. end has to be called.
+// begin waits until no other call is running, and returns a context that Close also cancels. The caller must call end.
 func (r *reader) begin(ctx context.Context) (_ context.Context, end func(), err error) {
 	r.turn.Lock()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -127,13 +127,13 @@ func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) 
 			if messages := r.hand(n); len(messages) > 0 {
 				return messages, nil
 			}
-			err = r.settle(ctx) // they were all ends of transactions
+			err = r.settle(ctx) // the records were all transaction markers
 		}
 	}
 	return nil, err
 }
 
-// hand returns the messages among the first of the held records.
+// nextBatch returns the messages among the first held records.
 func (r *reader) hand(n int) []inbox.QueueMessage {
 	messages := make([]inbox.QueueMessage, 0, min(n, len(r.held)))
 	for size := 0; r.handed < min(n, len(r.held)) && size < queue.BatchBytes; r.handed++ {
@@ -145,8 +145,8 @@ func (r *reader) hand(n int) []inbox.QueueMessage {
 	return messages
 }
 
-// look looks for the topic, and starts to read it if it is new. The client itself waits in silence for a topic that is
-// missing and for a broker that is unreachable.
+// checkTopic looks up the topic, and subscribes to it if it is new. The client itself would wait silently for a
+// missing topic or an unreachable broker.
 func (r *reader) look(ctx context.Context) error {
 	if len(r.held) == 0 {
 		r.AllowRebalance()
@@ -177,12 +177,12 @@ func (r *reader) look(ctx context.Context) error {
 	return nil
 }
 
-// noteFailure notes an error that may mean that the topic was deleted. Without ids nothing else shows that.
+// noteFailure records an error that may mean that the topic was deleted. Without topic ids, nothing else shows that.
 func (r *reader) noteFailure(err error) {
 	r.stale = r.stale || isGone(err) && r.offsets != nil && !r.offsets.id.known()
 }
 
-// subscribe replaces the client by one that reads the topic with an id.
+// subscribe replaces the client by one that reads the topic with the given id.
 func (r *reader) subscribe(id topicID) error {
 	next := &offsets{topic: r.topic, id: id, log: r.log, partitions: map[int32]*partition{}}
 	if old := r.offsets; old != nil {
@@ -202,7 +202,7 @@ func (r *reader) subscribe(id topicID) error {
 	return err
 }
 
-// fetch waits a while for records and holds them.
+// fetch waits up to quietTime for records and adds them to held.
 func (r *reader) fetch(ctx context.Context) error {
 	r.AllowRebalance()
 	r.offsets.caughtUp()
@@ -216,7 +216,7 @@ func (r *reader) fetch(ctx context.Context) error {
 	failed := r.hold(ctx, r.PollRecords(quiet, r.batch))
 	if len(r.held) > 0 || len(r.gaps) > 0 {
 		if failed != nil {
-			r.log.Warn().Err(failed).Msg("a part of the topic can't be read")
+			r.log.Warn().Err(failed).Msg("some partitions of the topic can't be read")
 		}
 		return nil
 	}
@@ -227,7 +227,7 @@ func (r *reader) fetch(ctx context.Context) error {
 	return failed
 }
 
-// hold holds what the client has fetched, and returns what it couldn't fetch. Nothing is held before it.
+// buffer adds the fetched records to held, which must be empty, and returns the fetch error, if any.
 func (r *reader) hold(ctx context.Context, fetches kgo.Fetches) (failed error) {
 	r.UpdateFetchMaxBytes(r.ahead.fetchBytes(r.leaders), partitionFetchBytes)
 	var outOfRange []int32
@@ -263,11 +263,11 @@ func (r *reader) hold(ctx context.Context, fetches kgo.Fetches) (failed error) {
 	return failed
 }
 
-// holdTopic holds the records of one response, except those of partitions that are being rewound.
+// bufferTopic adds the records of one response to held, except those of partitions that are being rewound.
 func (r *reader) holdTopic(topic kgo.FetchTopic, rewound map[int32]kgo.EpochOffset) {
 	id := topicID(topic.TopicID)
 	if id.known() && r.offsets.id.known() && id != r.offsets.id {
-		r.stale, r.found = true, false // it was recreated between look and the client's own metadata request
+		r.stale, r.found = true, false // recreated between checkTopic and the client's own metadata request
 		return
 	}
 	for i, p := range topic.Partitions {
@@ -282,8 +282,8 @@ func (r *reader) holdTopic(topic kgo.FetchTopic, rewound map[int32]kgo.EpochOffs
 	}
 }
 
-// skipRemoved moves partitions whose next offset is out of range to their start. After an error the client fetches
-// them again, and so this is called again.
+// skipRemoved moves the partitions whose next offset is out of range to their start. After an error, the client
+// fetches them again, which leads to another call.
 func (r *reader) skipRemoved(ctx context.Context, partitions []int32) error {
 	limited, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
@@ -291,13 +291,13 @@ func (r *reader) skipRemoved(ctx context.Context, partitions []int32) error {
 	if err != nil {
 		return err
 	}
-	// Offsets are listed by the topic's name, so they may be those of its successor.
+	// Offsets are listed by topic name, so they may belong to a recreated topic.
 	topic, err := r.find(limited, r.topic)
 	if id := topicID(topic.TopicID); err != nil || id.known() && id != r.offsets.id {
 		r.found = false
 		return err
 	}
-	config, _ := r.describe(limited, r.topic) // if it is unknown, the gap is reported
+	config, _ := r.describe(limited, r.topic) // if the configuration is unknown, the gap is reported
 	seek := map[int32]kgo.EpochOffset{}
 	for _, p := range partitions {
 		r.gaps = append(r.gaps, r.offsets.outOfRange(p, starts[p], ends[p], config.compactOnly)...)
@@ -323,17 +323,17 @@ func (r *reader) Settle(ctx context.Context) error {
 	return r.settle(ctx)
 }
 
-// settle commits what was handed out. After an error, the next fetch or settle commits it.
+// settle commits the records that Next returned. After an error, the next fetch or settle commits them.
 func (r *reader) settle(ctx context.Context) error {
 	r.offsets.settled(r.held[:r.handed])
-	clear(r.held[:r.handed]) // or they would stay in memory
+	clear(r.held[:r.handed]) // release their memory
 	r.held, r.handed = r.held[r.handed:], 0
 	err := r.offsets.commit(ctx, r.Client)
 	r.found = r.found && err == nil
 	return r.explain(err, r.topic)
 }
 
-// Hold has nothing to do: the client goes on telling the group that it is there.
+// Hold does nothing, because the client keeps sending heartbeats to the group.
 func (r *reader) Hold(context.Context) error { return nil }
 
 func (r *reader) Close() {

@@ -20,15 +20,16 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// system is the System of an inbox.QueueOriginal. Its Native is the record's timestamp, as 8 bytes of Unix
-// milliseconds in big-endian order, or empty if the record has none.
+// system is this driver's name in an inbox.QueueOriginal. Native is the record's timestamp in Unix milliseconds, as 8
+// big-endian bytes, or empty if the record has none.
 const system = "kafka"
 
-// headerTimestamp has the producer's timestamp, in Unix milliseconds, where the copy of a record gets a new one.
+// headerTimestamp carries the producer's timestamp, in Unix milliseconds, when a forwarded record gets a new
+// timestamp.
 const headerTimestamp = "inbox-record-timestamp"
 
-// topicID tells a topic from an earlier one of the same name. Brokers report it in metadata from Kafka 2.8 on, and in
-// fetches from 3.1 on. Otherwise it is zero.
+// topicID distinguishes a topic from an earlier one with the same name. Brokers report it in metadata since Kafka 2.8,
+// and in fetches since 3.1. Otherwise it is zero.
 type topicID [16]byte
 
 func (id topicID) known() bool { return id != topicID{} }
@@ -76,14 +77,14 @@ func (r record) message() inbox.QueueMessage {
 	return m
 }
 
-// producerID returns the header Message-Id, if it has one value and that can be a message's id. The result must never
-// change for a record: stored messages have it.
+// producerID returns the header Message-Id if it has a single value that is a valid message id. The result for a given
+// record must never change, because stored messages use it.
 func (r record) producerID() (id string, ok bool) {
 	for _, h := range r.Headers {
 		if !isNamed(h.Key, inbox.HeaderQueueID) {
 			continue
 		}
-		// A value that would break a line doesn't count, not even as a repetition.
+		// A value with a line break or NUL is ignored entirely.
 		switch value := string(h.Value); {
 		case strings.ContainsAny(value, "\r\n\x00"):
 		case ok && value != id:
@@ -95,13 +96,13 @@ func (r record) producerID() (id string, ok bool) {
 	return id, ok && strings.TrimSpace(id) != "" && inbox.WhyUnstorable(id) == ""
 }
 
-// isNamed reports whether a header has a name in any ASCII spelling. The lengths rule out other Unicode letters.
+// isNamed compares header names, ignoring ASCII case. The length check rules out Unicode case folding.
 func isNamed(spelled, name string) bool {
 	return len(spelled) == len(name) && strings.EqualFold(spelled, name)
 }
 
-// position tells the record from those of an earlier topic of the same name, which also counted from 0. Where fetches
-// have no topic id, the record's timestamp does that.
+// position returns a unique position for the record. The topic id distinguishes it from the records of an earlier
+// topic with the same name. If fetches have no topic id, the record's timestamp is used instead.
 func (r record) position() string {
 	if !r.topicID.known() {
 		return fmt.Sprintf("%s/%d/%d/%d", r.Topic, r.Partition, r.Offset, r.Timestamp.UnixMilli())
@@ -109,9 +110,11 @@ func (r record) position() string {
 	return fmt.Sprintf("%s/%d/%d", r.topicID, r.Partition, r.Offset)
 }
 
-// keyText returns a key as a header can hold it. Many are numbers in binary, and a sheet ignores a blank one.
+// keyText returns a key in a form that a header can carry. Binary keys are common, and a sheet ignores a blank key, so
+// both are written in hexadecimal.
 //
-// A binary key and the text of its hexadecimal form get the same ordering key. That only keeps them in order together.
+// A binary key and a text key that spells its hexadecimal form get the same ordering key. That only orders them
+// together.
 func keyText(key []byte) string {
 	text := string(key)
 	if utf8.ValidString(text) && !strings.ContainsFunc(text, unicode.IsControl) && strings.TrimSpace(text) != "" {
@@ -120,11 +123,11 @@ func keyText(key []byte) string {
 	return "0x" + hex.EncodeToString(key)
 }
 
-// recordFormat says how a handler's deliveries become records.
+// recordFormat says how a handler's deliveries are converted to records.
 type recordFormat struct {
-	topic          string // with typeMark
-	keepsID        bool   // Message-Id stays the producer's
-	keepsTimestamp bool   // the record's timestamp stays the producer's
+	topic          string // may contain typeMark
+	keepsID        bool   // keep the producer's Message-Id
+	keepsTimestamp bool   // keep the producer's timestamp
 }
 
 func (f recordFormat) record(m *queue.Outgoing) *kgo.Record {
@@ -146,7 +149,7 @@ func (f recordFormat) record(m *queue.Outgoing) *kgo.Record {
 	attributes := f.idAttributes(m, original.Headers)
 	kind := queue.Attribute{Name: inbox.HeaderQueueType, Value: m.Type}
 	if slices.ContainsFunc(original.Headers, func(h inbox.QueueHeader) bool { return isNamed(h.Name, kind.Name) }) {
-		kind.Value = "" // beside the producer's "type", a reader that ignores case would see two
+		kind.Value = "" // with the producer's "type", a case-insensitive consumer would see two
 	}
 	attributes = append(attributes, kind)
 	if original.System == system && len(original.Native) == 8 {
@@ -165,7 +168,8 @@ func (f recordFormat) record(m *queue.Outgoing) *kgo.Record {
 	return record
 }
 
-// idAttributes returns those that leave a record with either the producer's Message-Id or the webhook-id, never both.
+// idAttributes returns the attributes that give a record either the producer's Message-Id or the webhook-id, never
+// both.
 func (f recordFormat) idAttributes(m *queue.Outgoing, producers []inbox.QueueHeader) (all []queue.Attribute) {
 	for _, h := range producers {
 		if isNamed(h.Name, inbox.HeaderQueueID) {

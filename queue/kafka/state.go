@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// State counts the messages of all partitions, also of those that other instances read.
+// State counts the messages of all partitions, including those that other instances read.
 func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) {
 	ctx, end, err := r.begin(ctx)
 	defer end()
@@ -42,7 +42,7 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 			continue
 		}
 		state.Lag += end - first.offset
-		// No record shows the age of a partition that nobody reads. It is at least the time since it was first counted.
+		// This instance has no record that shows the partition's age. It is at least the time since it was first counted.
 		if before, ok := r.unread[p]; ok && before.offset == first.offset {
 			first = before
 			state.Oldest = earlier(state.Oldest, first.seen)
@@ -53,7 +53,7 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 	if len(r.held) == 0 && r.offsets != nil {
 		//nolint:staticcheck // without a context it returns what was read ahead, which the next call of Next returns
 		if err := r.hold(ctx, r.PollRecords(nil, r.batch)); err != nil {
-			r.log.Warn().Err(err).Msg("a part of the topic can't be read")
+			r.log.Warn().Err(err).Msg("some partitions of the topic can't be read")
 		}
 	}
 	for _, m := range r.held {
@@ -62,7 +62,7 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 	return state, nil
 }
 
-// bounds returns the first offset that each partition still has, and the one after its last committed record.
+// bounds returns each partition's first remaining offset, and the offset after its last committed record.
 func (r *reader) bounds(ctx context.Context, partitions []int32) (starts, ends map[int32]int64, err error) {
 	if starts, err = listOffsets(ctx, r.Client, r.topic, partitions, earliest); err == nil {
 		ends, err = listOffsets(ctx, r.Client, r.topic, partitions, latest)
@@ -70,7 +70,7 @@ func (r *reader) bounds(ctx context.Context, partitions []int32) (starts, ends m
 	return starts, ends, r.explain(err, r.topic)
 }
 
-// committed returns up to where the group has settled each partition.
+// committed returns the group's committed offset for each partition.
 func (r *reader) committed(ctx context.Context, id topicID, partitions []int32) (map[int32]int64, error) {
 	request := kmsg.NewPtrOffsetFetchRequest()
 	request.Group = r.group
@@ -98,13 +98,13 @@ func (r *reader) committed(ctx context.Context, id topicID, partitions []int32) 
 	return found, nil
 }
 
-// firstUnread is the first offset of a partition that isn't settled, and when State first saw that.
+// firstUnread is a partition's first unsettled offset, and when State first saw it.
 type firstUnread struct {
 	offset int64
 	seen   time.Time
 }
 
-// earlier returns the earlier time; a may be zero for none.
+// earlier returns the earlier of two times. A zero a is ignored.
 func earlier(a, b time.Time) time.Time {
 	if a.IsZero() || b.Before(a) {
 		return b

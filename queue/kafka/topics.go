@@ -18,19 +18,19 @@ import (
 )
 
 const (
-	defaultSize = 1_000_012 // bytes of a batch, which brokers take unless they are told otherwise
-	minSize     = 512       // that the client takes as a limit
+	defaultSize = 1_000_012 // the brokers' default maximum batch size in bytes
+	minSize     = 512       // the lowest limit that the client accepts
 	maxSize     = 64 << 20
 )
 
-// topicConfig is what inboxd needs of a topic's configuration.
+// topicConfig is the part of a topic's configuration that inboxd uses.
 type topicConfig struct {
 	size        int32 // max.message.bytes
 	minInSync   int   // min.insync.replicas
-	compactOnly bool  // cleanup.policy is compact alone, so only records that a later one replaces are removed
+	compactOnly bool  // cleanup.policy is only "compact", so only superseded records are removed
 }
 
-// describe returns a topic's configuration. It returns the defaults with an error, and to a user who may not ask.
+// describe returns a topic's configuration. It returns the defaults on error, and if the user may not read it.
 func (c *client) describe(ctx context.Context, topic string) (topicConfig, error) {
 	found := topicConfig{size: defaultSize}
 	asked := kmsg.NewDescribeConfigsRequestResource()
@@ -64,7 +64,7 @@ func (c *client) describe(ctx context.Context, topic string) (topicConfig, error
 	return found, nil
 }
 
-// checkReplicas returns an error if no partition of a topic can take a record.
+// checkReplicas returns an error if no partition of a topic can accept a record.
 func checkReplicas(topic kmsg.MetadataResponseTopic, config topicConfig) error {
 	led := slices.DeleteFunc(slices.Clone(topic.Partitions), func(p kmsg.MetadataResponseTopicPartition) bool {
 		return p.Leader < 0
@@ -76,21 +76,21 @@ func checkReplicas(topic kmsg.MetadataResponseTopic, config topicConfig) error {
 	case len(led) == 0:
 		return errors.New("no partition has a leader")
 	case config.minInSync > 1 && !slices.ContainsFunc(led, inSync):
-		return fmt.Errorf("no partition has %d replicas in sync, as min.insync.replicas demands", config.minInSync)
+		return fmt.Errorf("no partition has %d replicas in sync, as min.insync.replicas requires", config.minInSync)
 	}
 	return nil
 }
 
-// lacksWrite reports whether the broker has listed the user's rights on a topic (KIP-430), and Write isn't among them.
+// lacksWrite reports whether the broker has listed the user's permissions on a topic (KIP-430) without Write.
 func lacksWrite(topic kmsg.MetadataResponseTopic) bool {
 	return topic.AuthorizedOperations > 0 && topic.AuthorizedOperations&(1<<kmsg.ACLOperationWrite) == 0
 }
 
-// known is what a writer remembers of its topics.
+// topicCache is what a writer remembers about its topics.
 type known struct {
 	mu    sync.Mutex
-	found map[string]bool  // since the last connection ended
-	sizes map[string]int32 // the client keeps the first one that it has got, so only a new client gets another
+	found map[string]bool  // cleared when a connection ends
+	sizes map[string]int32 // the client caches a topic's limit, so a change needs a new client
 }
 
 func newKnown() *known { return &known{found: map[string]bool{}, sizes: map[string]int32{}} }
@@ -131,7 +131,7 @@ func (k *known) limit(topic string) int32 {
 	return defaultSize
 }
 
-// OnBrokerConnect is called by the client after each attempt.
+// OnBrokerConnect is called by the client after each connection attempt.
 func (k *known) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
 	if err != nil {
 		k.forget()

@@ -1,6 +1,6 @@
 //go:build nokafka
 
-// Package kafka is left out of this program by the build tag nokafka.
+// Package kafka is a stub in this build, because of the build tag nokafka.
 package kafka
 
 import (
@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// Driver stands for the one that was left out.
+// Driver replaces the real driver. It rejects every configuration.
 type Driver struct{}
 
 var errLeftOut = &inbox.InvalidError{Field: "url", Detail: "names Kafka, which this inboxd was built without"}

@@ -17,27 +17,27 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// typeMark stands for the message's type in the name of a topic.
+// typeMark is the placeholder for the message's type in a topic name.
 const typeMark = "{message_type}"
 
-const everyone = 1 << 30 // more than there are messages on their way
+const everyone = 1 << 30 // the semaphore weight for exclusive use; more than can ever be in flight
 
-// codecs are the values of the parameter compression. Every consumer and every broker can do without one.
+// codecs are the values of the parameter compression. The default is none, which every consumer and broker supports.
 var codecs = map[string]kgo.CompressionCodec{
 	"": kgo.NoCompression(), "none": kgo.NoCompression(), "gzip": kgo.GzipCompression(),
 	"snappy": kgo.SnappyCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
 }
 
-// writer is a queue.Writer. Its client sends the messages of a partition in the order in which they came, so a retry
-// stands behind the copy that ran into its timeout.
+// writer implements queue.Writer. Its client sends a partition's messages in the order of the calls, so a retry is
+// written after the attempt that timed out.
 type writer struct {
-	*client // used by those who have a turn; replaced with everyone's turn and mu
+	*client // used under turns; replaced under exclusive use and mu
 	format  recordFormat
 	known   *known
-	turns   *semaphore.Weighted // each call takes one, and a message that has to be alone takes everyone's
-	sent    atomic.Int64        // messages that the client has, also after Write has returned
-	denied  atomic.Bool         // a write was refused for lack of the right, which wasn't seen to be granted since
-	stale   atomic.Bool         // a topic of the client is gone, and it would not write to one that is recreated
+	turns   *semaphore.Weighted // each call acquires 1; a call that needs exclusive use acquires everyone
+	sent    atomic.Int64        // messages that the client is still sending, even after Write has returned
+	denied  atomic.Bool         // a write was denied, and the permission hasn't been seen since
+	stale   atomic.Bool         // a topic was deleted, and the client wouldn't write to a recreated one
 
 	mu     sync.Mutex
 	closed bool
@@ -59,12 +59,12 @@ func (Driver) Writer(cfg queue.Config) (queue.Writer, error) {
 	w := &writer{format: format, known: newKnown(), turns: semaphore.NewWeighted(everyone)}
 	w.client, err = configure(cfg,
 		kgo.WithHooks(w.known),
-		// Each attempt waits for its answer, so the 10 ms of the default would bound a handler to 100 a second and slot.
+		// Each attempt waits for its response, so the default linger of 10 ms would limit each slot to 100 per second.
 		kgo.ProducerLinger(0),
 		kgo.ProducerBatchMaxBytesFn(w.known.limit),
 		kgo.ProducerBatchCompression(codec),
-		// What has run into its timeout is given up, and not sent hours later when the broker is back. The client then
-		// begins a new epoch, and the broker refuses what still comes from the one before.
+		// Abandon a record that has timed out, instead of sending it hours later when the broker is back. The client then
+		// starts a new producer epoch, and the broker rejects late records from the old one.
 		kgo.AllowIdempotentProduceCancellation(),
 	)
 	if err != nil {
@@ -92,7 +92,7 @@ func parseFormat(cfg queue.Config) (f recordFormat, err error) {
 func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 	record := w.format.record(m)
 	if !topicName.MatchString(record.Topic) {
-		return fmt.Errorf("%w: its type makes no name for a topic: %q", queue.ErrRefused, record.Topic)
+		return fmt.Errorf("%w: its type doesn't form a valid topic name: %q", queue.ErrRefused, record.Topic)
 	}
 	if w.stale.Load() {
 		if err := w.withTurns(ctx, everyone, w.replaceIfStale); err != nil {
@@ -106,7 +106,7 @@ func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 		return w.send(ctx, record)
 	})
 	if whyRefused(err) != "" {
-		// The broker refuses a batch as a whole. Alone the message shows whether it was the one.
+		// The broker rejects a whole batch. Sending the message alone shows whether it was the cause.
 		err = w.withTurns(ctx, everyone, func() error { return w.sendAlone(ctx, record) })
 	}
 	return err
@@ -120,7 +120,7 @@ func (w *writer) withTurns(ctx context.Context, n int64, call func() error) erro
 	return call()
 }
 
-// whyRefused explains an error that a record of the batch has caused. It returns "" for any other error.
+// whyRefused explains an error that was caused by a record in the batch. It returns "" for any other error.
 func whyRefused(err error) string {
 	switch {
 	case errors.Is(err, kerr.MessageTooLarge), errors.Is(err, kerr.RecordListTooLarge):
@@ -133,8 +133,8 @@ func whyRefused(err error) string {
 	return ""
 }
 
-// look looks for a topic before the first message to it, and after a connection has ended or a write has failed. So a
-// broker that takes nothing is noticed before anything is sent.
+// checkTopic checks a topic before the first message to it, and again after a connection has ended or a write has
+// failed. So a broker that accepts nothing is detected before anything is sent.
 func (w *writer) look(ctx context.Context, topic string) error {
 	if w.known.has(topic) {
 		return nil
@@ -146,8 +146,8 @@ func (w *writer) look(ctx context.Context, topic string) error {
 	return err
 }
 
-// ask returns a topic's configuration, or why nothing can be written to it. Without a name it only asks whether the
-// broker answers.
+// ask returns a topic's configuration, or an error if it can't be written to. With an empty name, it only checks that
+// the broker responds.
 func (w *writer) ask(ctx context.Context, name string) (config topicConfig, err error) {
 	topic, err := w.find(ctx, name)
 	switch {
@@ -158,11 +158,11 @@ func (w *writer) ask(ctx context.Context, name string) (config topicConfig, err 
 	case name == "":
 		return config, nil
 	}
-	config, _ = w.describe(ctx, name) // the defaults do until a message is too large for them
+	config, _ = w.describe(ctx, name) // the defaults are fine until a message exceeds them
 	if !w.hasOneTopic() {
 		return config, nil // messages of other types mustn't wait for this topic
 	}
-	// Not every broker lists rights correctly, so the list counts only after a refusal.
+	// Not every broker lists permissions correctly, so trust the list only after a write was denied.
 	if w.denied.Load() && lacksWrite(topic) {
 		return config, fmt.Errorf("%w: %w", queue.ErrNotSent, w.explain(kerr.TopicAuthorizationFailed, name))
 	}
@@ -175,10 +175,10 @@ func (w *writer) ask(ctx context.Context, name string) (config topicConfig, err 
 
 func (w *writer) hasOneTopic() bool { return !strings.Contains(w.format.topic, typeMark) }
 
-// sendAlone sends a record whose batch was refused. The caller has everyone's turn.
+// sendAlone sends a record whose batch was rejected. The caller must have exclusive use of the writer.
 func (w *writer) sendAlone(ctx context.Context, record *kgo.Record) error {
 	if w.sent.Load() > 0 {
-		return w.send(ctx, record) // others that were given up may share its batch, so a refusal proves nothing
+		return w.send(ctx, record) // abandoned records may share its batch, so a rejection proves nothing
 	}
 	config, unknown := w.describe(ctx, record.Topic)
 	if unknown == nil && config.size != w.known.limit(record.Topic) {
@@ -192,7 +192,7 @@ func (w *writer) sendAlone(ctx context.Context, record *kgo.Record) error {
 	if why == "" {
 		return err
 	}
-	// The limit that the client has applied may be outdated, unless the broker has no way to report it.
+	// The client's size limit may be outdated, unless the broker can't report the limit at all.
 	if _, retriable := errors.AsType[*kerr.Error](unknown); unknown != nil && (retriable || w.isUnreachable(ctx)) {
 		return fmt.Errorf("%s for the topic %q, whose configuration can't be read: %w", why, record.Topic, unknown)
 	}
@@ -206,13 +206,13 @@ func (w *writer) isUnreachable(ctx context.Context) bool {
 
 func (w *writer) replaceIfStale() error {
 	if !w.stale.Load() {
-		return nil // another call was first
+		return nil // another call has already replaced it
 	}
 	return w.replaceClient()
 }
 
-// replaceClient makes the writer forget what its client knows of topics. The caller has everyone's turn. Purging a
-// topic from the client would restart its sequence numbers under the same producer id, and the broker would drop new
+// replaceClient discards the client and its cached topic data. The caller must have exclusive use of the writer.
+// Purging only the topic would restart its sequence numbers under the same producer id, and the broker would drop new
 // records as duplicates.
 func (w *writer) replaceClient() error {
 	w.mu.Lock()
@@ -225,17 +225,17 @@ func (w *writer) replaceClient() error {
 	if err := next.open(); err != nil {
 		return fmt.Errorf("%w: %w", queue.ErrNotSent, err)
 	}
-	w.cancel() // no call waits for what the client may still have
+	w.cancel() // no call is waiting for the client's remaining records
 	w.close()
 	w.client = &next
 	w.stale.Store(false)
 	return nil
 }
 
-// send waits until the broker has the record.
+// send waits until the broker has confirmed the record.
 func (w *writer) send(ctx context.Context, record *kgo.Record) error {
 	for {
-		own := *record // the client writes into it, for longer than ctx
+		own := *record // the client modifies the record, even after ctx ends
 		result := make(chan error, 1)
 		w.sent.Add(1)
 		w.Produce(ctx, &own, func(_ *kgo.Record, err error) {
@@ -244,7 +244,7 @@ func (w *writer) send(ctx context.Context, record *kgo.Record) error {
 		})
 		select {
 		case err := <-result:
-			// The client gives up all that waits for a partition when the first of them has run into its timeout.
+			// When one record times out, the client fails all records that wait for its partition. Send those again.
 			other := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 			if !other || ctx.Err() != nil {
 				return w.failed(err, record.Topic)
@@ -255,7 +255,7 @@ func (w *writer) send(ctx context.Context, record *kgo.Record) error {
 	}
 }
 
-// failed returns what the result of a send means for a delivery.
+// failed converts the error of a send to an error of package queue.
 func (w *writer) failed(err error, topic string) error {
 	if err == nil || whyRefused(err) != "" {
 		return err
@@ -271,12 +271,12 @@ func (w *writer) failed(err error, topic string) error {
 	case errors.Is(err, kerr.ClusterAuthorizationFailed):
 		return fmt.Errorf("%w: %s lack the right IdempotentWrite on the cluster: %w", queue.ErrNotSent, w.who, err)
 	case errors.Is(err, kerr.UnsupportedCompressionType):
-		return fmt.Errorf("the broker doesn't take this compression; remove compression= from the URL: %w", err)
+		return fmt.Errorf("the broker doesn't support this compression; remove compression= from the URL: %w", err)
 	}
 	return w.explain(err, topic)
 }
 
-// Check looks for the topic. One whose name depends on the message can't be looked for.
+// Check checks that the topic is writable. If its name depends on the message, Check only contacts the broker.
 func (w *writer) Check(ctx context.Context) error {
 	topic := ""
 	if w.hasOneTopic() {

@@ -14,19 +14,19 @@ import (
 )
 
 const (
-	// maxUnsettled is how many messages the server hands over before the first of them is settled, unless the stream,
-	// the account or the server allows fewer.
+	// maxUnsettled is the maximum number of unacknowledged messages, unless the stream, the account or the server has a
+	// lower limit.
 	maxUnsettled = 512
-	// ackWait is when the server sends again what isn't settled. Nobody waits for it: a takeover shortens it.
+	// ackWait is the time after which the server redelivers an unacknowledged message. A takeover shortens it.
 	ackWait      = 5 * time.Minute
 	takeoverWait = 250 * time.Millisecond
-	// heartbeat is how often an idle server shows that it knows the reader. A consumer that exists can't change it.
+	// heartbeat is how often an idle server signals the reader. It can't be changed for an existing consumer.
 	heartbeat = time.Second
 )
 
-// What readers write into the consumer. Servers before version 2.10 keep no metadata.
+// The values that readers store in the consumer. Servers before version 2.10 don't store metadata.
 const (
-	ownerPrefix = "inboxd reads this for " // in the description, before the source that the consumer belongs to
+	ownerPrefix = "inboxd reads this for " // starts the description, followed by the owning source
 	keyReader   = "inboxd-reader"          // the id of the latest reader
 	keyBookmark = "inboxd-bookmark"
 )
@@ -34,18 +34,18 @@ const (
 // session is a reader's subscription to its consumer.
 type session struct {
 	*feed
-	config jetstream.ConsumerConfig // as the server has it
-	gaps   *gapFinder               // nil if the stream doesn't show gaps
+	config jetstream.ConsumerConfig // as stored on the server
+	gaps   *gapFinder               // nil if gaps can't be detected in this stream
 
 	began    time.Time
-	awaited  int       // messages that the takeover waited for at progress
+	awaited  int       // the number of messages that the takeover was waiting for at progress
 	progress time.Time // when that number last changed, or the server was last asked
 
-	unconfirmed string // the subject of the last ack, until the server has confirmed it
-	mayAck      bool   // the server has confirmed an ack, so the user has the right
+	unconfirmed string // the subject of the last ack, until the server confirms it
+	mayAck      bool   // the server has confirmed an ack, so the user has that permission
 }
 
-// subscribe creates the consumer if there is none, and listens to it.
+// subscribe creates the consumer if it doesn't exist, and subscribes to it.
 func (r *reader) subscribe(ctx context.Context) (*session, error) {
 	owner := ownerPrefix + r.owner
 	ctx, cancel := context.WithTimeout(ctx, askTime)
@@ -58,17 +58,17 @@ func (r *reader) subscribe(ctx context.Context) (*session, error) {
 		Durable: r.consumer, Description: owner, DeliverSubject: r.conn.NewInbox(), FilterSubject: r.filter,
 		AckPolicy: jetstream.AckExplicitPolicy, AckWait: ackWait,
 		MaxAckPending: min(maxUnsettled, cmp.Or(max(stream.Config.ConsumerLimits.MaxAckPending, 0), maxUnsettled)),
-		MaxDeliver:    -1, // it never drops one, however often it comes
+		MaxDeliver:    -1, // never drop a message, however often it is redelivered
 		IdleHeartbeat: heartbeat, FlowControl: true, Metadata: map[string]string{keyReader: r.id},
 	}}
 	info, err := r.consumerInfo(ctx, owner)
 	switch {
 	case errors.Is(err, jetstream.ErrConsumerNotFound):
 		if info, err = r.configure(ctx, &s.config, r.conn.js.CreatePushConsumer); err == nil {
-			stream, err = r.streamInfo(ctx) // what the stream removed until now is no gap
+			stream, err = r.streamInfo(ctx) // messages removed before now are not a gap
 		}
 	case err == nil:
-		// The server refuses another subject while anybody listens to the old one, even by a wildcard.
+		// The server rejects a new subject while any client subscribes to the old one, even through a wildcard.
 		if strings.HasPrefix(info.Config.DeliverSubject, client.InboxPrefix) && info.Config.DeliverGroup == "" {
 			s.config.DeliverSubject = info.Config.DeliverSubject
 		}
@@ -84,7 +84,7 @@ func (r *reader) subscribe(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The sequences of a stream that was deleted and created again begin at 1.
+	// Sequences restart at 1 in a recreated stream, so the name includes the creation time.
 	s.feed = newFeed(r.stream+"/"+stream.Created.UTC().Format(time.RFC3339Nano), progressOf(info))
 	if showsGaps(&stream.Config, r.filter) {
 		s.gaps = newGapFinder(s.name, stream.State, s.before, s.config.Metadata[keyBookmark])
@@ -92,20 +92,20 @@ func (r *reader) subscribe(ctx context.Context) (*session, error) {
 	if s.sub, err = r.conn.Subscribe(s.config.DeliverSubject, s.receive); err != nil {
 		return nil, err
 	}
-	// The feed notices what is dropped. The call fails only if the connection has ended.
+	// The feed detects dropped messages. This call fails only if the connection has ended.
 	_ = s.sub.SetPendingLimits(-1, maxAhead+int(r.conn.MaxPayload()))
 	r.bookmark = ""
 	return s, nil
 }
 
-// SetOwner sets how the reader names its source in the consumer. It refuses a consumer that has another source's name.
-// It must be called before Next.
+// SetOwner sets the name of the source that the reader stores in the consumer. The reader rejects a consumer that has
+// another source's name. SetOwner must be called before Next.
 func (r *reader) SetOwner(name string) { r.owner = name }
 
 func (r *reader) streamInfo(ctx context.Context) (*jetstream.StreamInfo, error) {
 	stream, err := r.conn.js.Stream(ctx, r.stream)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return nil, fmt.Errorf("there is no stream %s. Create it: inboxd creates none", r.stream)
+		return nil, fmt.Errorf("there is no stream %s. Create it, because inboxd doesn't create streams", r.stream)
 	}
 	if err != nil {
 		return nil, err
@@ -113,10 +113,10 @@ func (r *reader) streamInfo(ctx context.Context) (*jetstream.StreamInfo, error) 
 	return stream.CachedInfo(), nil
 }
 
-// errForeign wraps the errors about a consumer that isn't the source's.
+// errForeign is wrapped by the errors about a consumer that doesn't belong to the source.
 var errForeign = errors.New("name another one with consumer= in the URL")
 
-// consumerInfo returns the consumer, unless it belongs to somebody else.
+// consumerInfo returns the consumer, or an error if it belongs to another source or program.
 func (r *reader) consumerInfo(ctx context.Context, owner string) (*jetstream.ConsumerInfo, error) {
 	c, err := r.conn.js.PushConsumer(ctx, r.stream, r.consumer)
 	if errors.Is(err, jetstream.ErrNotPushConsumer) {
@@ -145,7 +145,7 @@ func (r *reader) configure(
 	for {
 		c, err := send(ctx, r.stream, *config)
 		switch codeOf(err) {
-		case errTooManyPending: // only the error's last word has the server's limit
+		case errTooManyPending: // the server's limit is available only as the error's last word
 			text := err.Error()
 			limit, _ := strconv.Atoi(text[strings.LastIndexByte(text, ' ')+1:])
 			if limit > 0 && limit < config.MaxAckPending {
@@ -153,7 +153,7 @@ func (r *reader) configure(
 				continue
 			}
 		case jetstream.JSErrCodeConsumerCreate, jetstream.JSErrCodeConsumerNameExists:
-			return nil, fmt.Errorf("the consumer %s can't become that of inboxd (%w): %w", r.consumer, err, errForeign)
+			return nil, fmt.Errorf("the consumer %s can't be configured for inboxd (%w): %w", r.consumer, err, errForeign)
 		}
 		if err != nil {
 			return nil, err
@@ -169,7 +169,7 @@ func (r *reader) update(ctx context.Context, s *session, wait time.Duration) err
 	config := s.config
 	config.AckWait = wait
 	if wait < s.config.AckWait {
-		s.config.AckWait = wait // the server may apply it even if its answer is lost
+		s.config.AckWait = wait // the server may apply it even if its response is lost
 	}
 	if _, err := r.configure(ctx, &config, r.conn.js.UpdatePushConsumer); err != nil {
 		return err
@@ -178,7 +178,7 @@ func (r *reader) update(ctx context.Context, s *session, wait time.Duration) err
 	return nil
 }
 
-// inspect returns the consumer's state. It ends the session if the consumer is no longer the one that it listens to.
+// inspect returns the consumer's state. It ends the session if the consumer was deleted or replaced.
 func (r *reader) inspect(ctx context.Context, s *session) (*jetstream.ConsumerInfo, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
@@ -190,8 +190,8 @@ func (r *reader) inspect(ctx context.Context, s *session) (*jetstream.ConsumerIn
 	return info, err
 }
 
-// takeOver makes the server deliver again what earlier readers hold, by an ack wait that is short until all of it has
-// arrived. It doesn't wait for that.
+// takeOver makes the server redeliver the messages that earlier readers haven't acknowledged. It shortens the ack wait
+// until all of them have arrived. It doesn't block until then.
 func (r *reader) takeOver(ctx context.Context, s *session) error {
 	missing := s.missing()
 	if missing != s.awaited {
@@ -213,22 +213,22 @@ func (r *reader) takeOver(ctx context.Context, s *session) error {
 	}
 	s.progress = time.Now()
 	if sawAll := s.recount(progressOf(info)); !sawAll && s.gaps != nil {
-		s.gaps.next = max(s.gaps.next, info.Delivered.Stream+1) // another reader got those before
+		s.gaps.next = max(s.gaps.next, info.Delivered.Stream+1) // another reader received the earlier messages
 	}
-	if info.Config.AckWait != takeoverWait { // another reader has set it back
+	if info.Config.AckWait != takeoverWait { // another reader has reset it
 		return r.update(ctx, s, takeoverWait)
 	}
 	return nil
 }
 
-// record brings the consumer's configuration up to date, which rarely needs a write. An old reader that woke up for a
-// moment may have changed it.
+// record updates the consumer's configuration if it is outdated, which is rare. An old reader that briefly resumed may
+// have changed it.
 func (r *reader) record(ctx context.Context, s *session, info *jetstream.ConsumerInfo, stops bool) error {
 	has := &info.Config
 	isLatest := has.Metadata[keyReader] == r.id
 	isOutdated := has.AckWait != ackWait || has.Description != s.config.Description || !isLatest && !stops
 	if s.gaps != nil && s.missing() == 0 {
-		// A later reader may acknowledge what this one holds.
+		// A newer reader may acknowledge this reader's messages.
 		mark := s.gaps.bookmark(s.feed, stops && isLatest)
 		old, ok := parseBookmark(has.Metadata[keyBookmark])
 		s.config.Metadata[keyBookmark], isOutdated = mark.String(), isOutdated || !ok || mark.outdates(old)

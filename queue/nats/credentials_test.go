@@ -129,7 +129,7 @@ func TestInvalid(t *testing.T) {
 		{"nats://host/orders?subject=orders", "url", "path", nil},
 		{"nats://host?topic=orders", "url", "topic", nil},
 		{"nats://host", "url", "must name", nil},
-		{"nats://host?stream=two words", "url", "names of stream", nil},
+		{"nats://host?stream=two words", "url", "stream and consumer names", nil},
 		{"nats://host?subject=orders.*", "url", "wildcards", nil},
 		{"nats://host?subject=orders.{type}", "url", "{message_type}", nil},
 		{"nats://host?stream=orders", "credentials.tls", "nats+tls", noPEM},

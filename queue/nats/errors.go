@@ -11,17 +11,17 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Codes of JetStream's errors that nats.go has no names for.
+// The JetStream error codes that nats.go has no constants for.
 const (
 	errAccountFull     = 10002
 	errServerFull      = 10023
-	errTooLarge        = 10054 // for the stream
-	errStoreFailed     = 10077 // such as in a full stream that discards new messages
+	errTooLarge        = 10054 // the message exceeds the stream's limit
+	errStoreFailed     = 10077 // for example, a full stream that discards new messages
 	errHeadersTooLarge = 10097
 	errTooManyPending  = 10121
 )
 
-// codeOf returns the code of JetStream's error; 0 for any other error.
+// codeOf returns the code of a JetStream error, or 0 for any other error.
 func codeOf(err error) jetstream.ErrorCode {
 	if said, ok := errors.AsType[*jetstream.APIError](err); ok {
 		return said.ErrorCode
@@ -35,7 +35,7 @@ func isUnavailable(err error) bool {
 	return errors.Is(err, client.ErrNoResponders) || ok && said.Code == http.StatusServiceUnavailable
 }
 
-// explain adds the cause to the errors of the server and the client that name none.
+// explain adds the likely cause to server and client errors that don't state one.
 func (l *link) explain(err error) error {
 	for _, refusal := range []error{
 		client.ErrAuthorization, client.ErrAuthExpired, client.ErrAuthRevoked, client.ErrAccountAuthExpired,
@@ -58,20 +58,20 @@ func (l *link) explain(err error) error {
 	return err
 }
 
-// denial is the server's report that the user lacks a right.
+// denial is the server's report that the user lacks a permission.
 type denial struct {
 	subscribe bool // otherwise the user tried to publish
 	subject   string
 }
 
-// newDenial reads an error such as: Permissions Violation for Publish to "orders.paid".
+// newDenial parses an error such as: Permissions Violation for Publish to "orders.paid".
 func newDenial(err error) *denial {
 	action, rest, _ := strings.Cut(err.Error(), `"`)
 	subject, _, _ := strings.Cut(rest, `"`)
 	return &denial{subscribe: strings.Contains(strings.ToLower(action), "subscription"), subject: subject}
 }
 
-// Error names the right as the operator has to grant it, with wildcards for the tokens that change.
+// Error names the permission that the operator must grant, with wildcards for the subject tokens that vary.
 func (d *denial) Error() string {
 	action, right := "publish", d.subject
 	if d.subscribe {
@@ -82,7 +82,7 @@ func (d *denial) Error() string {
 	switch {
 	case strings.HasPrefix(right, client.InboxPrefix):
 		right = client.InboxPrefix + ">"
-	case isAck && len(tokens) >= 11, isFlow && len(tokens) >= 7: // version 2 has a domain and an account's hash
+	case isAck && len(tokens) >= 11, isFlow && len(tokens) >= 7: // version 2 adds a domain and an account hash
 		right = fmt.Sprintf("$JS.%s.*.*.%s.%s.>", tokens[1], tokens[4], tokens[5])
 	case (isAck || isFlow) && len(tokens) > 4:
 		right = strings.Join(tokens[:4], ".") + ".>"

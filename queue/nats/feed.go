@@ -15,8 +15,8 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// maxAhead bounds the bytes that a feed keeps. The server's flow control sends at most 32 MiB ahead, so this limit is
-// reached only at a takeover, or while an old reader answers the flow control, too.
+// maxAhead limits the bytes that a feed buffers. The server's flow control sends at most 32 MiB ahead, so the limit is
+// reached only during a takeover, or while an old reader also answers the flow control.
 const maxAhead = 3 * queue.BatchBytes
 
 var (
@@ -24,39 +24,39 @@ var (
 	nak = []byte("-NAK")
 )
 
-// feed collects what the consumer delivers, in the stream's order. The server numbers its deliveries, so a feed knows
-// when it has missed one. It is then lost, and the reader starts another feed.
+// feed buffers the consumer's deliveries in the stream's order. The server numbers its deliveries, so a feed can
+// detect that it has missed one. The feed is then lost, and the reader starts a new one.
 type feed struct {
 	sub     *client.Subscription
-	name    string        // of the stream and its incarnation
-	changed chan struct{} // has an element after something has arrived
+	name    string        // the stream's name and creation time
+	changed chan struct{} // signaled when something arrives
 
-	mu      sync.Mutex // guards what follows
-	ahead   []message  // has arrived and isn't settled, sorted by sequence
-	bytes   int        // of the messages in ahead
-	handed  int        // how many of them Next returned last
-	settled message    // the last one that was settled
-	copies  []string   // ack subjects of settled messages that arrived again
-	flow    string     // the server waits for a reply there before it sends more; "" if it doesn't
+	mu      sync.Mutex // guards the fields below
+	ahead   []message  // the unsettled messages, sorted by sequence
+	bytes   int        // the size of ahead
+	handed  int        // the number of messages that the last Next returned
+	settled message    // the last settled message
+	copies  []string   // the ack subjects of settled messages that were redelivered
+	flow    string     // the subject on which flow control awaits a reply; "" for none
 	heard   time.Time  // when the server last sent anything
 	arrived time.Time  // when a message last arrived, or an evicted one was requested
 
-	started bool   // a delivery or heartbeat has arrived
-	first   uint64 // the number of the delivery before the first one that this feed could see
-	number  uint64 // of the latest delivery
+	started bool   // a delivery or a heartbeat has arrived
+	first   uint64 // the number of the last delivery before this feed subscribed
+	number  uint64 // the number of the latest delivery
 	passed  uint64 // the highest sequence that the server has delivered or skipped
 	lost    bool
 
-	before   progress // the consumer when the feed began, or when that was last asked
-	complete bool     // all that was unacknowledged before has arrived
+	before   progress // the consumer's state when the feed started, or at the last recount
+	complete bool     // all messages that were unacknowledged in before have arrived
 }
 
-// progress is how far a consumer is.
+// progress is a consumer's position in its stream.
 type progress struct {
 	floor    uint64 // all messages up to this sequence are acknowledged or removed
-	sequence uint64 // the highest one that was delivered
-	number   uint64 // of the latest delivery
-	pending  int    // messages that are delivered and not acknowledged
+	sequence uint64 // the highest delivered sequence
+	number   uint64 // the number of the latest delivery
+	pending  int    // the number of delivered but unacknowledged messages
 }
 
 func progressOf(info *jetstream.ConsumerInfo) progress {
@@ -65,12 +65,12 @@ func progressOf(info *jetstream.ConsumerInfo) progress {
 
 type message struct {
 	inbox.QueueMessage
-	size      int    // bytes in memory while it isn't evicted
-	evicted   bool   // it was dropped to save memory, and is requested again when its turn comes
-	requested bool   // it is evicted, and the server was asked for it
-	reply     string // where it is acknowledged
-	sequence  uint64 // in the stream
-	number    uint64 // of its latest delivery
+	size      int    // bytes in memory, unless it is evicted
+	evicted   bool   // dropped to save memory; requested again when it is needed
+	requested bool   // evicted, and requested from the server
+	reply     string // the ack subject
+	sequence  uint64 // the stream sequence
+	number    uint64 // the number of its latest delivery
 	written   time.Time
 }
 
@@ -81,7 +81,7 @@ func newFeed(name string, before progress) *feed {
 	}
 }
 
-// receive runs in the client's goroutine, while the batch before is committed.
+// receive runs in the client's goroutine, concurrently with the commit of the previous batch.
 func (f *feed) receive(sent *client.Msg) {
 	// A producer can write any header, but only the server sets the reply subject.
 	if !strings.HasPrefix(sent.Reply, "$JS.ACK.") {
@@ -106,7 +106,7 @@ func (f *feed) lose() {
 	f.lost = true
 }
 
-// control handles a heartbeat or a request of the flow control.
+// control handles a heartbeat or a flow control request.
 func (f *feed) control(sent *client.Msg) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -118,7 +118,8 @@ func (f *feed) control(sent *client.Msg) {
 	}
 }
 
-// follows reports whether the latest delivery that the feed saw has this number. If not, the feed is lost. mu is held.
+// follows reports whether number is the latest delivery that the feed has seen. If not, it marks the feed as lost. The
+// caller must hold mu.
 func (f *feed) follows(number uint64) bool {
 	if !f.started {
 		f.started, f.first, f.number = true, number, number
@@ -138,14 +139,14 @@ func (f *feed) add(m message) {
 		return cmp.Compare(m.sequence, sequence)
 	})
 	switch {
-	case len(f.ahead)+len(f.copies) >= 4*maxUnsettled: // another reader acknowledges, and this one is left behind
+	case len(f.ahead)+len(f.copies) >= 4*maxUnsettled: // another reader is acknowledging, and this one has fallen behind
 		f.lost = true
 	case known:
 		if f.ahead[i].evicted {
 			f.bytes += m.size
 		}
 		f.ahead[i] = m
-	// The time tells a copy from a new message of a stream that has lost its end and uses the sequences again.
+	// The time distinguishes a redelivery from a new message in a truncated stream that reuses sequences.
 	case m.sequence <= f.settled.sequence && !m.written.After(f.settled.written):
 		f.copies = append(f.copies, m.reply)
 	case f.complete && (i < len(f.ahead) || m.sequence <= f.settled.sequence):
@@ -161,16 +162,16 @@ func (f *feed) add(m message) {
 	}
 }
 
-// isLost reports whether something may be missing.
+// isLost reports whether the feed may have missed messages.
 func (f *feed) isLost() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// The server doesn't send a message again that was acknowledged by another reader, or removed.
+	// The server doesn't redeliver a message that another reader has acknowledged, or that was removed.
 	gone := len(f.ahead) > 0 && f.ahead[0].requested && time.Since(f.arrived) > askTime
 	return f.lost || gone || time.Since(f.heard) > maxSilent
 }
 
-// missing returns how many of the messages that earlier readers hold have not arrived yet.
+// missing returns how many of the earlier readers' unacknowledged messages have not arrived yet.
 func (f *feed) missing() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -191,8 +192,8 @@ func (f *feed) missing() int {
 	return max(n, 0)
 }
 
-// recount takes a newer count, since missing messages may have been acknowledged or removed. It reports whether the
-// feed has seen all deliveries since the former count.
+// recount updates the consumer's state, because missing messages may have been acknowledged or removed. It reports
+// whether the feed has seen all deliveries since the previous count.
 func (f *feed) recount(now progress) (sawAll bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -206,7 +207,7 @@ func (f *feed) recount(now progress) (sawAll bool) {
 	return sawAll
 }
 
-// batch returns up to n messages, none of them behind the sequence last.
+// batch returns up to n messages with sequences up to last.
 func (f *feed) batch(n int, last uint64) []inbox.QueueMessage {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -225,7 +226,7 @@ func (f *feed) batch(n int, last uint64) []inbox.QueueMessage {
 	return batch
 }
 
-// settle forgets the last batch. It returns its ack subjects, and whether more messages wait.
+// settle removes the last batch. It returns the batch's ack subjects, and whether more messages are waiting.
 func (f *feed) settle() (replies []string, more bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -238,15 +239,15 @@ func (f *feed) settle() (replies []string, more bool) {
 	return replies, len(f.ahead) > 0
 }
 
-// requestMore lets the server send more. The reader calls it when it has no batch to return. A reply that is lost is
-// asked for again by the next heartbeat.
+// requestMore lets the server send more messages. The reader calls it when it has no batch to return. If a reply is
+// lost, the next heartbeat requests it again.
 func (f *feed) requestMore(c *connection) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i, bytes := 0, 0; f.complete && i < len(f.ahead) && bytes < queue.BatchBytes; i++ {
 		m := &f.ahead[i]
 		if bytes += m.size; m.evicted && !m.requested {
-			_ = c.Publish(m.reply, nak) // the consumer has no limit of deliveries
+			_ = c.Publish(m.reply, nak) // safe, because the consumer has no delivery limit
 			m.requested, f.arrived = true, time.Now()
 		}
 	}
@@ -256,7 +257,8 @@ func (f *feed) requestMore(c *connection) {
 	}
 }
 
-// acknowledgeCopies acknowledges settled messages that arrived again: the server may have lost the first ack.
+// acknowledgeCopies acknowledges settled messages that were redelivered, because the server may have lost the first
+// ack.
 func (f *feed) acknowledgeCopies(c *connection) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -266,7 +268,7 @@ func (f *feed) acknowledgeCopies(c *connection) {
 	f.copies = nil
 }
 
-// oldest returns the first message that isn't settled; the zero message if there is none.
+// oldest returns the first unsettled message, or the zero message if there is none.
 func (f *feed) oldest() message {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -10,8 +10,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// showsGaps reports whether the consumer gets every sequence of the stream, so that a missing one is a lost message.
-// That isn't so behind a filter, where new messages replace old ones, or in a mirror, which copies its origin's holes.
+// showsGaps reports whether the consumer receives every sequence of the stream, so that a missing one means a lost
+// message. That is false with a filter, in a stream where new messages replace old ones, and in a mirror, which copies
+// its origin's holes.
 func showsGaps(stream *jetstream.StreamConfig, filter string) bool {
 	onlySubject := slices.Equal(stream.Subjects, []string{filter}) && stream.SubjectTransform == nil &&
 		len(stream.Sources) == 0
@@ -19,13 +20,14 @@ func showsGaps(stream *jetstream.StreamConfig, filter string) bool {
 		stream.MaxMsgsPerSubject <= 0 && !stream.AllowRollup && stream.Mirror == nil
 }
 
-// bookmark is what a reader leaves for the next one, in the consumer's metadata. The consumer's own state isn't
-// enough: a purge, or the expiry of an unacknowledged message, moves it as if the messages had been read.
+// bookmark is the position that a reader stores for the next reader, in the consumer's metadata. The consumer's own
+// state isn't enough: a purge, or the expiry of an unacknowledged message, advances it as if the messages had been
+// read.
 type bookmark struct {
 	ignored  uint64 // holes up to this sequence may be older than the consumer
-	next     uint64 // the first sequence that wasn't stored; only a reader that stops knows a lower one than sequence+1
-	sequence uint64 // the highest one that was delivered or reported
-	number   uint64 // of the latest delivery at that time
+	next     uint64 // the first unstored sequence; below sequence+1 only if written by a stopping reader
+	sequence uint64 // the highest delivered or reported sequence
+	number   uint64 // the number of the latest delivery at that time
 }
 
 const bookmarkFormat = "ignored=%d next=%d sequence=%d number=%d"
@@ -39,21 +41,21 @@ func parseBookmark(text string) (b bookmark, ok bool) {
 	return b, err == nil
 }
 
-// outdates reports whether the next reader would find other gaps with b than with old. While each delivery is that of
-// the next sequence, it wouldn't.
+// outdates reports whether the next reader would find different gaps with b than with old. It wouldn't as long as each
+// delivery is of the next sequence.
 func (b bookmark) outdates(old bookmark) bool {
 	isPlain := b.next > b.sequence && old.next > old.sequence
 	return b != old && (!isPlain || b.sequence-b.number != old.sequence-old.number)
 }
 
-// gapFinder finds the sequences that a feed never got.
+// gapFinder finds the sequences that a feed never received.
 type gapFinder struct {
-	ignored uint64           // as in a bookmark
-	next    uint64           // all sequences before it have arrived or are among the gaps
-	gaps    []inbox.QueueGap // found and not reported yet
+	ignored uint64           // see bookmark.ignored
+	next    uint64           // all earlier sequences have arrived or are in a gap
+	gaps    []inbox.QueueGap // found but not reported yet
 }
 
-// newGapFinder begins with what the stream removed since the bookmark was made.
+// newGapFinder starts with the messages that the stream has removed since the bookmark was stored.
 func newGapFinder(name string, stream jetstream.StreamState, now progress, mark string) *gapFinder {
 	b, ok := parseBookmark(mark)
 	g := &gapFinder{ignored: b.ignored, next: now.sequence + 1}
@@ -66,7 +68,7 @@ func newGapFinder(name string, stream jetstream.StreamState, now progress, mark 
 	case now.number == b.number: // nothing was delivered since
 		g.add(name, b.next, min(g.next, stream.FirstSeq))
 	case now.number > b.number && now.pending == 0 && now.sequence > b.sequence+now.number-b.number:
-		// The consumer has passed more sequences than it has made deliveries.
+		// The consumer has advanced by more sequences than it has delivered messages.
 		g.add(name, b.sequence+now.number-b.number+1, min(g.next, stream.FirstSeq))
 	}
 	return g
@@ -78,7 +80,7 @@ func (g *gapFinder) add(name string, from, to uint64) {
 	}
 }
 
-// search looks at what has arrived. It returns the sequence up to which all gaps are found. g may be nil.
+// search finds gaps among the arrived messages. It returns the sequence up to which all gaps are known. g may be nil.
 func (g *gapFinder) search(f *feed) uint64 {
 	if g == nil {
 		return math.MaxUint64
@@ -98,7 +100,7 @@ func (g *gapFinder) search(f *feed) uint64 {
 	return g.next - 1
 }
 
-// bookmark returns where the feed is. With stops it includes what isn't settled or reported.
+// bookmark returns the feed's position. If stops is true, it accounts for unsettled messages and unreported gaps.
 func (g *gapFinder) bookmark(f *feed, stops bool) bookmark {
 	f.mu.Lock()
 	defer f.mu.Unlock()

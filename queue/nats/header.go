@@ -17,7 +17,7 @@ import (
 // system is this driver's name in an inbox.QueueOriginal.
 const system = "nats"
 
-// readMessage returns a message of a stream as the inbox takes it.
+// readMessage converts a stream's message for the inbox.
 func readMessage(sent *client.Msg, position string) inbox.QueueMessage {
 	original := &inbox.QueueOriginal{System: system, Headers: make([]inbox.QueueHeader, 0, len(sent.Header))}
 	for name, values := range sent.Header {
@@ -25,7 +25,7 @@ func readMessage(sent *client.Msg, position string) inbox.QueueMessage {
 			original.Headers = append(original.Headers, inbox.QueueHeader{Name: name, Value: []byte(value)})
 		}
 	}
-	// nats.go keeps only the order of a name's values.
+	// nats.go keeps only the order of each name's values, so sort the names.
 	slices.SortStableFunc(original.Headers, func(a, b inbox.QueueHeader) int { return cmp.Compare(a.Name, b.Name) })
 	m := queue.NewMessage(original, sent.Data)
 	queue.SetHeader(m.Header, inbox.HeaderQueuePosition, position)
@@ -37,7 +37,7 @@ func readMessage(sent *client.Msg, position string) inbox.QueueMessage {
 	return m
 }
 
-// sizeOf estimates the memory of what readMessage returns, which has several copies of each header.
+// sizeOf estimates the memory of readMessage's result, which has several copies of each header.
 func sizeOf(sent *client.Msg) int {
 	const perHeader = 160
 	size := len(sent.Data) + 4*(sent.Size()-len(sent.Data))
@@ -47,7 +47,7 @@ func sizeOf(sent *client.Msg) int {
 	return size
 }
 
-// writeHeaders returns the headers of a message on its way to a stream.
+// writeHeaders returns the headers with which a message is published.
 func writeHeaders(m *queue.Outgoing) client.Header {
 	attributes := slices.DeleteFunc([]queue.Attribute{
 		{Name: inbox.HeaderQueueType, Value: m.Type}, {Name: inbox.HeaderQueueKey, Value: m.Key},
@@ -58,25 +58,25 @@ func writeHeaders(m *queue.Outgoing) client.Header {
 	for _, h := range headers {
 		out.Add(headerName(h.Name), headerValue(string(h.Value), fromNATS))
 	}
-	// JetStream confirms an id that it has had lately, and stores nothing. That is right for a repetition alone.
+	// JetStream confirms a recently seen id without storing the message. So the id must repeat only for a retry.
 	out.Set(jetstream.MsgIDHeader, m.Delivery)
 	return out
 }
 
-// headerName returns a name that NATS can carry and doesn't obey: Nats-Rollup, for example, empties a stream.
+// headerName returns a name that NATS can carry and doesn't interpret. Nats-Rollup, for example, would empty a stream.
 func headerName(name string) string {
 	const reserved = "Nats-"
 	name = inbox.HTTPHeaderName(name) // nats.go accepts the same names as HTTP
 	if len(name) >= len(reserved) && strings.EqualFold(name[:len(reserved)], reserved) {
 		name = queue.OriginalPrefix + name
 	}
-	// Servers of version 2.10 look only at the first occurrence of this text, and would miss inboxd's id behind it.
+	// Version 2.10 servers use only the first occurrence of this text, and would miss inboxd's id after it.
 	return strings.ReplaceAll(name, jetstream.MsgIDHeader, "nats-msg-id")
 }
 
-// headerValue escapes a value that wouldn't arrive as it is, in the form of inbox.HTTPHeaderValue. nats.go replaces
-// line ends and trims spaces. Other bytes that aren't text do arrive, but NATS specifies text, so only a message that
-// came from NATS keeps them.
+// headerValue escapes a value that wouldn't arrive unchanged, in the form of inbox.HTTPHeaderValue. nats.go replaces
+// line breaks and trims spaces. Other non-text bytes do arrive, but NATS specifies text, so they are kept only in a
+// message that came from NATS.
 func headerValue(value string, fromNATS bool) string {
 	isAltered := strings.ContainsAny(value, "\r\n") || strings.Trim(value, " \t") != value
 	if isAltered || !fromNATS && (!utf8.ValidString(value) || inbox.HTTPHeaderValue(value) != value) {

@@ -1,5 +1,5 @@
-// Package nats reads and writes streams of NATS JetStream. It makes no stream: those belong to who owns them. Its only
-// trace at a server is the durable consumer of a source, which remembers what is stored.
+// Package nats reads and writes NATS JetStream streams. It never creates streams. The only state that it stores on the
+// server is a durable consumer for each source, which tracks the messages that the inbox has stored.
 package nats
 
 import (
@@ -24,18 +24,18 @@ type Driver struct{}
 
 const (
 	connectTime = 15 * time.Second
-	pingEvery   = 10 * time.Second // a server that leaves two of them unanswered is given up
+	pingEvery   = 10 * time.Second // the connection is closed after two unanswered pings
 )
 
-// notInNames has the characters that the name of a stream, consumer or domain can't have.
+// notInNames lists the characters that are invalid in the name of a stream, consumer or domain.
 const notInNames = " \t\r\n.*>/\\"
 
-// link is how to reach the servers, and as whom.
+// link contains the servers' addresses and the credentials.
 type link struct {
 	queue.Config
 	options client.Options
-	user    string // as errors name it; never that of the URL, which may be a token
-	domain  string // of JetStream; "" for that of the server
+	user    string // the user for error messages; never the URL's user, which may be a token
+	domain  string // the JetStream domain; "" for the server's own
 }
 
 func newLink(cfg queue.Config) (*link, error) {
@@ -60,26 +60,26 @@ func newLink(cfg queue.Config) (*link, error) {
 	}
 	o.Name = "inboxd " + cfg.Instance
 	o.PingInterval, o.MaxPingsOut = pingEvery, 2
-	o.SkipHostLookup = true // Dial looks names up, and checks what comes of it
-	// nats.go would go on with its subscriptions on the next connection, though what was on its way is missing there.
+	o.SkipHostLookup = true // Dial resolves names itself and checks the addresses
+	// nats.go would resume its subscriptions on a new connection, although messages in flight were lost.
 	o.AllowReconnect = false
 	return l, l.authenticate()
 }
 
 func invalid(detail string) error { return &inbox.InvalidError{Field: "url", Detail: detail} }
 
-// credentialsFile is in the first line of the files that NATS' tools write: a user's token, and the key it belongs to.
+// credentialsFile is the first line of the credentials files that NATS tools write. They contain a user's JWT and key.
 const credentialsFile = "-----BEGIN NATS USER JWT-----"
 
 func (l *link) authenticate() error {
 	c, o := l.Credentials, &l.options
 	if c.Empty() {
-		// NATS' own clients take a user without a password for a token. The server reads the one that it asks for.
+		// NATS clients treat a user without a password as a token. The server reads whichever field it expects.
 		o.User, o.Token = l.URL.User, l.URL.User
 		return nil
 	}
 	if len(c.Headers) > 0 {
-		return &inbox.InvalidError{Field: "credentials.headers", Detail: "mean nothing to a queue"}
+		return &inbox.InvalidError{Field: "credentials.headers", Detail: "can't be used with a queue"}
 	}
 	if c.TLS != nil {
 		if !o.Secure {
@@ -104,21 +104,21 @@ func (l *link) authenticate() error {
 	return nil
 }
 
-// connection is a connection to one of the servers. It is never made again: who needs it makes another.
+// connection is a connection to one of the servers. It never reconnects; its user creates a new one.
 type connection struct {
 	*client.Conn
 	js     jetstream.JetStream
 	socket *socket
 	gone   chan struct{}          // closed when the connection has ended
-	denied atomic.Pointer[denial] // the latest one; nil for none
+	denied atomic.Pointer[denial] // the latest denial; nil for none
 }
 
 type dialer func(network, address string) (net.Conn, error)
 
 func (d dialer) Dial(network, address string) (net.Conn, error) { return d(network, address) }
 
-// connect tries one server after the other. The server doesn't answer what the user has no right to. With
-// closeIfDenied the connection ends then, so that no call waits for the answer.
+// connect tries the servers in turn. The server doesn't respond to a request that the user has no permission for. With
+// closeIfDenied, the connection is closed in that case, so that no call waits for the response.
 func (l *link) connect(ctx context.Context, closeIfDenied bool) (*connection, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTime)
 	defer cancel()
@@ -131,7 +131,7 @@ func (l *link) connect(ctx context.Context, closeIfDenied bool) (*connection, er
 		}
 		o.Token = token
 	}
-	var refused error // which nats.go keeps to itself
+	var refused error // the dial error, which nats.go doesn't return
 	release := func() bool { return true }
 	o.CustomDialer = dialer(func(network, address string) (net.Conn, error) {
 		conn, err := l.Dial(ctx, network, address)
@@ -154,7 +154,8 @@ func (l *link) connect(ctx context.Context, closeIfDenied bool) (*connection, er
 		case errors.Is(err, client.ErrBadHeaderMsg):
 			l.Logger.Warn().Msg("the headers of a NATS message are malformed; it is stored without them")
 		default:
-			l.Logger.Debug().Err(err).Msg("a NATS server or its client reports an error") // calls say what matters
+			// The calls return the relevant errors.
+			l.Logger.Debug().Err(err).Msg("a NATS server or its client reports an error")
 		}
 	}
 	var err error
@@ -166,7 +167,7 @@ func (l *link) connect(ctx context.Context, closeIfDenied bool) (*connection, er
 		}
 		why := context.Cause(ctx)
 		if errors.Is(why, context.DeadlineExceeded) {
-			why = errors.New("no server answers") // the context's own error means that a queue is only empty
+			why = errors.New("no server answers") // callers treat a context error as an empty queue
 		}
 		return nil, fmt.Errorf("connect to %s: %w", strings.Join(l.URL.Hosts, ", "), why)
 	case errors.Is(err, client.ErrNoServers) && refused != nil:
@@ -183,6 +184,6 @@ func (l *link) connect(ctx context.Context, closeIfDenied bool) (*connection, er
 }
 
 func (c *connection) close() {
-	_ = c.socket.Close() // what it hasn't sent yet would come behind what the next connection sends
+	_ = c.socket.Close() // drop unsent data, which could arrive after the next connection's data
 	c.Close()
 }

@@ -17,35 +17,35 @@ import (
 )
 
 const (
-	maxSilent   = 15 * time.Second       // a server that says nothing for longer has forgotten the reader
-	askTime     = 3 * time.Second        // for an answer from a server
-	recountTime = 500 * time.Millisecond // a takeover that makes no progress for so long asks the server again
+	maxSilent   = 15 * time.Second       // a server that is silent for longer has dropped the reader
+	askTime     = 3 * time.Second        // the timeout of a request to the server
+	recountTime = 500 * time.Millisecond // a takeover without progress for this long queries the server again
 )
 
 var (
 	errClosed = errors.New("the reader is closed")
-	errEnded  = errors.New("the connection to the queue has ended; what wasn't settled comes again")
+	errEnded  = errors.New("the connection to the queue has ended; unacknowledged messages will be redelivered")
 )
 
-// reader is a queue.Reader.
+// reader implements queue.Reader.
 //
-// The consumer pushes to one subject, and each of its readers subscribes to that subject. An old reader that is still
-// connected therefore gets copies, and never a message that the new one doesn't get. A new reader has the server
-// deliver again all that isn't acknowledged, and returns nothing until it has all of that. A reader acknowledges only
-// what is stored, in the stream's order, so an old one that wakes up can neither lose nor reorder anything.
+// The consumer pushes to one subject, to which all of its readers subscribe. So an old reader that is still connected
+// gets only copies of the new reader's messages. A new reader makes the server redeliver all unacknowledged messages,
+// and returns nothing until it has them all. A reader acknowledges only stored messages, in the stream's order, so an
+// old reader that resumes can't lose or reorder anything.
 type reader struct {
 	*link
 	stream, consumer, filter string
-	id                       string // tells this reader from all others
-	owner                    string // names the source
+	id                       string // unique to this reader
+	owner                    string // the source's name
 
-	turn     sync.Mutex // held by each call. Close ends the call before it takes its turn
+	turn     sync.Mutex // held by each call; Close cancels the running call before it locks this
 	conn     *connection
 	session  *session // nil if there is none
-	bookmark string   // where the last session ended, for the next one; "" if that isn't known
+	bookmark string   // the last session's final position, for the next session; "" if unknown
 
 	mu     sync.Mutex
-	cancel context.CancelCauseFunc // ends the call that has its turn
+	cancel context.CancelCauseFunc // cancels the running call
 	closed bool
 }
 
@@ -67,12 +67,12 @@ func (Driver) Reader(cfg queue.Config) (queue.Reader, error) {
 		return nil, invalid("must name a stream, as in nats://host/?stream=orders")
 	}
 	if strings.ContainsAny(r.stream+r.consumer, notInNames) {
-		return nil, invalid("must have names of stream and consumer without spaces, dots, slashes, * and >")
+		return nil, invalid("must have stream and consumer names without spaces, dots, slashes, * and >")
 	}
 	return r, nil
 }
 
-// begin takes the turn of a call. The context ends with Close, too.
+// begin waits until no other call is running, and returns a context that Close also cancels.
 func (r *reader) begin(ctx context.Context) (context.Context, func()) {
 	r.turn.Lock()
 	r.mu.Lock()
@@ -98,7 +98,7 @@ func (r *reader) Close() {
 	defer r.turn.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), askTime)
 	defer cancel()
-	// If this fails, messages come again, and the next reader finds fewer gaps.
+	// If this fails, messages are redelivered, and the next reader detects fewer gaps.
 	if s := r.current(); s != nil && r.confirm(ctx, s) == nil {
 		if info, err := r.inspect(ctx, s); err == nil && !s.isLost() {
 			_ = r.record(ctx, s, info, true)
@@ -138,14 +138,14 @@ func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) 
 			continue
 		}
 		if s.awaited > 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) && time.Since(s.began) > askTime {
-			return nil, fmt.Errorf("the consumer %s hasn't delivered again all that the last reader held; %d messages "+
+			return nil, fmt.Errorf("the consumer %s hasn't redelivered all of the previous reader's messages; %d messages "+
 				"are missing", r.consumer, s.awaited)
 		}
 		return nil, ctx.Err()
 	}
 }
 
-// collect returns the next batch or the gaps before it. It doesn't wait for messages.
+// collect returns the next batch, or the gaps that precede it. It doesn't wait for messages.
 func (r *reader) collect(ctx context.Context, s *session, n int) ([]inbox.QueueMessage, error) {
 	if err := r.takeOver(ctx, s); err != nil {
 		return nil, err
@@ -187,14 +187,14 @@ func (r *reader) Settle(ctx context.Context) error {
 		s.unconfirmed = reply
 	}
 	if more && s.mayAck {
-		// The server works the acks off while the next batch is committed. If it doesn't, it soon sends no more.
+		// The server processes the acks while the next batch is committed. If it doesn't, it soon stops sending.
 		return nil
 	}
 	return r.confirm(ctx, s)
 }
 
-// confirm waits until the server knows of all that is settled. It takes acks in their order, so its answer to a
-// repetition of the last one stands for all.
+// confirm waits until the server has processed all acks. It processes them in order, so its response to a repetition
+// of the last ack confirms all of them.
 func (r *reader) confirm(ctx context.Context, s *session) error {
 	if s.unconfirmed == "" {
 		return nil
@@ -207,7 +207,7 @@ func (r *reader) confirm(ctx context.Context, s *session) error {
 	return nil
 }
 
-// Hold has nothing to send: the server only delivers the messages again, however long they are held.
+// Hold sends nothing, because the server only redelivers messages, however long they stay unacknowledged.
 func (r *reader) Hold(ctx context.Context) error {
 	_, done := r.begin(ctx)
 	defer done()
@@ -221,7 +221,7 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 	ctx, done := r.begin(ctx)
 	defer done()
 	s := r.current()
-	if s == nil { // only Next subscribes, since that takes the messages over
+	if s == nil { // don't subscribe here, because that would take over the messages
 		if err := r.reach(ctx); err != nil {
 			return state, err
 		}
@@ -250,7 +250,7 @@ func lagOf(info *jetstream.ConsumerInfo) int64 {
 	return int64(info.NumPending) + int64(info.NumAckPending)
 }
 
-// failure returns the error to report. A missing right is reported once, in place of the errors that it causes.
+// failure returns the error to report. A missing permission is reported once, instead of the errors that it causes.
 func (r *reader) failure(err error) error {
 	if r.conn != nil {
 		if denied := r.conn.denied.Swap(nil); denied != nil {
@@ -258,12 +258,12 @@ func (r *reader) failure(err error) error {
 		}
 	}
 	if err = r.explain(err); errors.Is(err, context.DeadlineExceeded) {
-		return errors.New(err.Error()) // the context's own error means that a queue is only empty
+		return errors.New(err.Error()) // unwrapped, because callers treat a context error as an empty queue
 	}
 	return err
 }
 
-// reach makes the connection if there is none.
+// ensureConnected connects unless there is an open connection.
 func (r *reader) reach(ctx context.Context) (err error) {
 	if r.conn != nil && !r.conn.IsClosed() {
 		return nil
@@ -278,7 +278,7 @@ func (r *reader) reach(ctx context.Context) (err error) {
 	return err
 }
 
-// current returns the session; nil if there is none or something may be missing in it.
+// current returns the session, or nil if there is none or it may have missed messages.
 func (r *reader) current() *session {
 	if s := r.session; s != nil && (r.conn.IsClosed() || s.isLost()) {
 		_ = s.sub.Unsubscribe()
@@ -290,7 +290,7 @@ func (r *reader) current() *session {
 	return r.session
 }
 
-// open returns the session, and begins one if there is none.
+// open returns the session, and starts one if there is none.
 func (r *reader) open(ctx context.Context) (_ *session, err error) {
 	if s := r.current(); s != nil {
 		return s, nil

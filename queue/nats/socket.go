@@ -6,25 +6,25 @@ import (
 	"sync"
 )
 
-// socket is a connection whose Write never waits: nats.go writes under a lock that each of its calls needs, so a frozen
-// server would keep calls beyond the end of their contexts.
+// socket is a connection whose Write never blocks. nats.go writes under a lock that all of its calls need, so a frozen
+// server would otherwise block calls beyond their contexts.
 type socket struct {
 	net.Conn
 	sender sync.WaitGroup
 
 	mu      sync.Mutex
-	more    sync.Cond // waits for a change of what follows, which mu guards
+	more    sync.Cond // signals changes of the fields below, which mu guards
 	waiting []byte
-	err     error // why nothing is sent any more
+	err     error // why sending has stopped
 }
 
-// Bytes that may wait to be sent, and that are kept as a buffer.
+// The maximum bytes waiting to be sent, and the largest buffer that is reused.
 const (
 	maxWaiting = 64 << 20
 	maxKept    = 1 << 20
 )
 
-var errStalled = errors.New("the server takes nothing")
+var errStalled = errors.New("the server has stopped reading")
 
 func newSocket(conn net.Conn) *socket {
 	s := &socket{Conn: conn}
@@ -33,7 +33,7 @@ func newSocket(conn net.Conn) *socket {
 	return s
 }
 
-// Write takes p over, and returns before it is sent.
+// Write copies p to the send buffer and returns immediately.
 func (s *socket) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,21 +73,21 @@ func (s *socket) send() {
 	}
 }
 
-// end closes the connection. mu is held.
+// end closes the connection. The caller must hold mu.
 func (s *socket) end(err error) {
 	if s.err != nil {
 		return
 	}
 	s.err = err
 	s.more.Signal()
-	// Bytes that the system hasn't sent yet are dropped: they would arrive behind what the next connection sends.
+	// Drop the bytes that the kernel hasn't sent yet, which could arrive after the next connection's data.
 	if tcp, ok := s.Conn.(interface{ SetLinger(int) error }); ok {
 		_ = tcp.SetLinger(0)
 	}
 	_ = s.Conn.Close()
 }
 
-// Close ends the connection at once, also beside a Write.
+// Close closes the connection immediately, even during a Write.
 func (s *socket) Close() error {
 	s.mu.Lock()
 	s.end(net.ErrClosed)

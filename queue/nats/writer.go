@@ -16,21 +16,21 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// typeMark stands for the message's type in a subject.
+// typeMark is the placeholder for the message's type in a subject.
 const typeMark = "{message_type}"
 
-// lookupTime bounds the question why no stream answered. The user may lack the right to ask it.
+// lookupTime limits the request that finds out why no stream responded. The user may lack permission for it.
 const lookupTime = time.Second
 
 var errWriterClosed = fmt.Errorf("%w: the writer is closed", queue.ErrNotSent)
 
-// writer is a queue.Writer.
+// writer implements queue.Writer.
 type writer struct {
 	*link
-	subject string // with typeMark
+	subject string // may contain typeMark
 
-	conn   atomic.Pointer[connection] // the latest; nil for none
-	turn   chan struct{}              // has room for who makes the next one
+	conn   atomic.Pointer[connection] // the latest connection; nil for none
+	turn   chan struct{}              // held by the goroutine that is connecting
 	closed chan struct{}              // closed by Close
 	close  func()
 }
@@ -55,7 +55,7 @@ func (Driver) Writer(cfg queue.Config) (queue.Writer, error) {
 	return w, nil
 }
 
-// token makes a text part of a subject: it may have dots, but nothing that a server refuses or that is a wildcard.
+// token makes a text valid within a subject. It keeps dots, and replaces wildcards and invalid characters.
 func token(text string) string {
 	parts := strings.Split(strings.Map(func(r rune) rune {
 		if r == '*' || r == '>' || unicode.IsSpace(r) || unicode.IsControl(r) {
@@ -81,7 +81,7 @@ func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 	code := codeOf(err)
 	switch {
 	case err == nil && w.domain != "" && confirmed.Domain != w.domain:
-		return fmt.Errorf("%w: the stream %s took it, which isn't in the domain %s",
+		return fmt.Errorf("%w: it was stored by the stream %s, which isn't in the domain %s",
 			queue.ErrUnroutable, confirmed.Stream, w.domain)
 	case err == nil:
 		return nil
@@ -106,13 +106,13 @@ func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 	return w.explain(err)
 }
 
-// isStreamFull reports whether a stream takes no new message at all. The server has no code of its own for that.
+// isStreamFull reports whether a stream accepts no new messages. The server has no specific error code for that.
 func isStreamFull(err error) bool {
 	return strings.HasSuffix(err.Error(), "maximum messages exceeded") ||
 		strings.HasSuffix(err.Error(), "maximum bytes exceeded")
 }
 
-// reach returns the connection, or makes it. What it returns instead is queue.ErrNotSent.
+// ensureConnected returns the connection, after connecting if necessary. Any error wraps queue.ErrNotSent.
 func (w *writer) reach(ctx context.Context) (*connection, error) {
 	if c := w.conn.Load(); c != nil && !c.IsClosed() {
 		return c, nil
@@ -152,7 +152,7 @@ func (w *writer) reach(ctx context.Context) (*connection, error) {
 	return c, nil
 }
 
-// Check looks for a stream with the subject. Of one that has the message's type in it, the part before that counts.
+// Check checks that a stream has the subject. If the subject contains the message's type, it checks the prefix.
 func (w *writer) Check(ctx context.Context) error {
 	c, err := w.reach(ctx)
 	if err != nil {
@@ -167,7 +167,7 @@ func (w *writer) Check(ctx context.Context) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, jetstream.ErrStreamNotFound):
-		return fmt.Errorf("no stream has the subject %s. Create it: inboxd creates none", subject)
+		return fmt.Errorf("no stream has the subject %s. Create one, because inboxd doesn't create streams", subject)
 	case isUnavailable(err):
 		return fmt.Errorf("%w: %w", queue.ErrNotSent, w.explain(err))
 	case denied != nil:

@@ -8,13 +8,13 @@ import (
 	"sync/atomic"
 )
 
-// link is the way between a driver and its server, which a test can cut and freeze. Each connection goes through a
-// pair of real sockets, so that deadlines and full buffers are those of the system.
+// link is the network path between a driver and its server, which a test can cut and freeze. Each connection passes
+// through a pair of real sockets, so that deadlines and full buffers behave as they do in the kernel.
 type link struct {
 	mu     sync.Mutex
 	thawed chan struct{} // closed unless the link is frozen
 	conns  []net.Conn
-	ended  atomic.Bool // no connection can be made any more
+	ended  atomic.Bool // no more connections can be opened
 }
 
 func newLink() *link {
@@ -44,10 +44,10 @@ func (l *link) dial(ctx context.Context, network, address string) (net.Conn, err
 	return near, nil
 }
 
-// room is less than a test writes into a frozen link, and enough not to slow down another.
+// room is the socket buffer size. It is less than a test writes into a frozen link, but doesn't slow down other tests.
 const room = 64 * 1024
 
-// pair returns both ends of a connection on this machine, whose buffers are small.
+// pair returns both ends of a local connection with small buffers.
 func pair(ctx context.Context) (near, far net.Conn, err error) {
 	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -91,13 +91,13 @@ func (l *link) cut() {
 	l.conns = nil
 }
 
-// end cuts the link for good.
+// end cuts the link permanently.
 func (l *link) end() {
 	l.ended.Store(true)
 	l.cut()
 }
 
-// freeze stops all traffic until thaw is called. Connections stay, and new ones can be made.
+// freeze stops all traffic until thaw is called. Connections stay open, and new ones can be opened.
 func (l *link) freeze() (thaw func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package queuetest holds each driver of a message queue to what package queue promises, with a real server: nothing
-// that a queue handed over is lost, and nothing is confirmed that isn't there.
+// Package queuetest tests a driver against the contract of package queue, using a real server. It checks that no
+// received message is lost, and that no write is confirmed unless the queue has the message.
 package queuetest
 
 import (
@@ -17,39 +17,39 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// Broker is a server under test, and what a driver's test can do with it by a client of its own.
+// Broker is a server under test, with the operations that a driver's test implements through its own client.
 type Broker struct {
 	Driver      queue.Driver
-	Source      string             // URL of a source that reads the queue QUEUE; each test puts a name there
-	Handler     string             // URL of a handler that writes to QUEUE
+	Source      string             // a source's URL; each test replaces QUEUE by its queue's name
+	Handler     string             // a handler's URL that writes to QUEUE
 	Credentials *inbox.Credentials // with a user and password, unless the server has none
 
-	// Make makes an empty queue that keeps the order of its messages.
+	// Make creates an empty queue that keeps the order of its messages.
 	Make func(t testing.TB, name string)
-	// Put returns when the server has the messages. Delivery means nothing here.
+	// Put publishes the messages and returns when the server has them. It ignores Delivery.
 	Put func(t testing.TB, name string, messages ...queue.Outgoing)
-	// Take waits for the message with the id last. It returns it and all before it, in their order.
+	// Take waits for the message with the id last. It returns that message and all earlier ones, in order.
 	Take func(t testing.TB, name, last string) []queue.Outgoing
 
-	// PutUnusual puts messages with all that the system has and HTTP lacks, such as binary keys and typed headers. It
-	// returns how many, and a check that the queue copy has them as they were put.
+	// PutUnusual publishes messages with all the features that the system has and HTTP lacks, such as binary keys and
+	// typed headers. It returns their number, and a function that checks that the queue copy has them unchanged.
 	PutUnusual func(t testing.TB, name string) (n int, check func(copy string))
 
-	// What follows is nil or zero if the system has nothing of the kind.
+	// The fields below are nil or zero if the system lacks the feature.
 
-	OwnIDs   bool               // messages are known by ids that the server makes, not by those that they were put by
-	Stop     func(t testing.TB) // ends the server
-	Start    func(t testing.TB) // starts it again, with what it had
-	TooLarge int                // bytes of a body that the server refuses
-	// Outlast returns after the time that the server leaves a reader to settle what it has. Until then it calls hold,
-	// as often as the server has to hear it.
+	OwnIDs   bool               // messages are identified by the server's ids, not the publisher's
+	Stop     func(t testing.TB) // stops the server
+	Start    func(t testing.TB) // restarts it with its data
+	TooLarge int                // a body size that the server rejects
+	// Outlast returns after the server's timeout for unacknowledged messages. Until then, it calls hold as often as the
+	// server requires.
 	Outlast func(t testing.TB, name string, hold func())
 }
 
-// limit ends a test whose event never comes.
+// limit is the timeout for a test whose expected event never happens.
 const limit = 3 * time.Minute
 
-// Run holds the driver to the contract.
+// Run tests the driver against the contract.
 func Run(t *testing.T, b Broker) {
 	for _, test := range []struct {
 		name  string
@@ -97,7 +97,7 @@ func Run(t *testing.T, b Broker) {
 
 func (b *Broker) hasPassword() bool { return b.Credentials != nil && b.Credentials.Basic != nil }
 
-// fixture is what each test has: a name for a queue of its own, and a way to the server that only it uses.
+// fixture gives each test a unique queue name and its own link to the server.
 type fixture struct {
 	*testing.T
 	Broker
@@ -147,7 +147,7 @@ func (f *fixture) wrongPassword() (*inbox.Credentials, string) {
 	return &wrong, password
 }
 
-// retry calls what may fail for a while, until it doesn't.
+// retry calls a function until it succeeds.
 func (f *fixture) retry(what string, try func() error) {
 	f.Helper()
 	for {
@@ -161,7 +161,7 @@ func (f *fixture) retry(what string, try func() error) {
 	}
 }
 
-// refusal checks an error that a person has to act upon.
+// refusal checks an error that an operator must act on.
 func (f *fixture) refusal(err error, says, secret string) {
 	f.Helper()
 	if err == nil || f.ctx.Err() != nil {
@@ -186,5 +186,5 @@ func (f *fixture) ended(call string, err error) {
 	}
 }
 
-// rand returns what makes a name unique, on servers that outlive a test too.
+// rand returns a suffix that makes a name unique, even on servers that outlive a test.
 func rand() string { return strings.ToLower(random.Text()[:8]) }

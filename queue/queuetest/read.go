@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// messages returns n of them, numbered from first on.
+// messages returns n messages, numbered from first.
 func messages(first, n int) []queue.Outgoing {
 	made := make([]queue.Outgoing, n)
 	for i := range made {
@@ -26,7 +26,7 @@ func messages(first, n int) []queue.Outgoing {
 	return made
 }
 
-// read collects n messages in batches, and settles each batch but the last one, which it returns, too.
+// read collects n messages in batches. It settles every batch except the last, which it also returns.
 func (f *fixture) read(r queue.Reader, n int) (all, last []inbox.QueueMessage) {
 	f.Helper()
 	for {
@@ -44,8 +44,8 @@ func (f *fixture) read(r queue.Reader, n int) (all, last []inbox.QueueMessage) {
 	}
 }
 
-// drain does what the inbox does while connections break: it stores what comes until it has n messages, and leaves out
-// what it has already. It returns them in the order in which they came first.
+// drain behaves like the inbox while connections break: it stores messages and skips duplicates until it has n. It
+// returns them in the order of their first arrival.
 func (f *fixture) drain(r queue.Reader, stored []inbox.QueueMessage, n int) []inbox.QueueMessage {
 	f.Helper()
 	for len(stored) < n {
@@ -72,7 +72,7 @@ func (f *fixture) settle(r queue.Reader) {
 	}
 }
 
-// same checks what was read against what was put.
+// same compares the messages that were read with those that were published.
 func (f *fixture) same(got []inbox.QueueMessage, want []queue.Outgoing) {
 	f.Helper()
 	if g, w := bodies(got), sent(want); !slices.Equal(g, w) {
@@ -86,7 +86,7 @@ func (f *fixture) same(got []inbox.QueueMessage, want []queue.Outgoing) {
 		for name, value := range map[string]string{
 			inbox.HeaderQueueType: want[i].Type, inbox.HeaderQueueKey: want[i].Key, "X-Shop": "Köln",
 		} {
-			// Where the key is a subject, the queue's own stands before it.
+			// If the key is a subject, it is prefixed by the queue's own subject.
 			if got := m.Header.Get(name); !strings.HasSuffix(got, value) {
 				f.Errorf("%s has %s: %q, want %q", id, name, got, value)
 			}
@@ -178,8 +178,8 @@ func survivesClose(f *fixture) {
 	}
 }
 
-// takesOver starts a reader while the first one is connected and holds messages. It may get them at once or only after
-// the first one has ended, but it gets them before all others.
+// takesOver starts a second reader while the first is connected and has unsettled messages. The second reader may get
+// them immediately or only after the first has ended, but it gets them before any others.
 func takesOver(f *fixture) {
 	f.Make(f, f.name)
 	put := messages(0, 10)
@@ -213,10 +213,10 @@ func takesOver(f *fixture) {
 	f.same(append(first, rest...), put[5-len(last):])
 }
 
-// twoKeepOrder freezes a reader that holds messages, as when its lease runs out, and starts the next one.
+// twoKeepOrder freezes a reader that has unsettled messages, as if its lease had expired, and starts the next reader.
 func twoKeepOrder(f *fixture) {
 	f.Make(f, f.name)
-	put := messages(0, 1500) // more than a reader fetches ahead
+	put := messages(0, 1500) // more than a reader prefetches
 	f.Put(f, f.name, put...)
 	all, last := f.read(f.reader(), 5)
 	stored := all[:5-len(last)]
@@ -347,7 +347,7 @@ func counts(f *fixture) {
 	f.lag(r, 6)
 }
 
-// lag waits until the reader counts n messages: some servers count a little later than they take.
+// lag waits until the reader counts n messages, because some servers update their counts with a delay.
 func (f *fixture) lag(r queue.Reader, n int) {
 	f.Helper()
 	f.retry("State", func() error {

@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// end is the message by which a test sees that it has all before it.
+// end is a marker message. Once a test receives it, the test has all earlier messages.
 var end = queue.Outgoing{ID: "msg_end", Delivery: "msg_end/1", Body: []byte("end")}
 
 func (f *fixture) write(w queue.Writer, messages ...queue.Outgoing) {
@@ -26,7 +26,7 @@ func (f *fixture) write(w queue.Writer, messages ...queue.Outgoing) {
 	}
 }
 
-// taken returns what is in the queue.
+// taken returns the messages in the queue.
 func (f *fixture) taken(w queue.Writer) []queue.Outgoing {
 	f.Helper()
 	f.retry("Write", func() error { return w.Write(f.ctx, &end) })
@@ -50,7 +50,7 @@ func writes(f *fixture) {
 	}
 }
 
-// copiesExactly takes messages from one queue to another in the form in which the inbox stores them.
+// copiesExactly copies messages from one queue to another, through the form in which the inbox stores them.
 func copiesExactly(f *fixture) {
 	f.Make(f, f.name)
 	n, check := f.PutUnusual(f, f.name)
@@ -67,7 +67,7 @@ func copiesExactly(f *fixture) {
 	check(f.name)
 }
 
-// writeAll writes n messages, 64 at once and each until it is confirmed.
+// writeAll writes n messages, 64 concurrently, and retries each until it is confirmed.
 func (f *fixture) writeAll(w queue.Writer, n int, confirmed func()) {
 	var writers sync.WaitGroup
 	next := make(chan queue.Outgoing)
@@ -165,7 +165,7 @@ func writeEnds(f *fixture) {
 	defer f.link.freeze()()
 	var writers sync.WaitGroup
 	for _, m := range messages(1, 64) {
-		m.Body = bytes.Repeat([]byte("x"), 100_000) // more than the sockets between take
+		m.Body = bytes.Repeat([]byte("x"), 100_000) // more than the sockets can buffer
 		writers.Go(func() {
 			ctx, cancel := context.WithTimeout(f.ctx, 100*time.Millisecond)
 			defer cancel()

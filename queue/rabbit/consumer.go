@@ -10,23 +10,23 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// maxHeld is how many bytes of unsettled messages a consumer reads: one batch is stored while the next one arrives.
-// The message that crosses the limit is read whole.
+// maxHeld limits the bytes of unsettled messages that a consumer reads, so that one batch is stored while the next
+// arrives. The message that crosses the limit is read completely.
 const maxHeld = 2 * queue.BatchBytes
 
-// consumer is a connection that does nothing but consume.
+// consumer is a connection that is used only for consuming.
 //
-// RabbitMQ's prefetch counts messages, not bytes. So the consumer stops reading from its socket at maxHeld, and no
-// answer of the server gets through meanwhile. Adapting the prefetch instead would break the order: a quorum queue
-// puts returned messages behind those that were returned before, so a consumer must take all of these at once.
+// RabbitMQ's prefetch counts messages, not bytes. So the consumer stops reading from its socket at maxHeld, which also
+// blocks all responses from the server. Adjusting the prefetch instead would break the order: a quorum queue puts
+// returned messages after those that were returned earlier, so a consumer must receive all of them together.
 type consumer struct {
 	*connection
 	channel *amqp.Channel // nil until it has subscribed
-	// ahead has what the server has handed over, and room for all of it. It is closed when the subscription ends.
+	// ahead buffers the prefetched messages, and has room for all of them. It is closed when the subscription ends.
 	ahead   chan delivery
-	encoded chan []byte   // the properties of messages that the library hasn't handed over yet
-	held    atomic.Int64  // bytes of the messages that are read and not settled
-	freed   chan struct{} // signals that held has fallen
+	encoded chan []byte   // the properties of messages that the library hasn't delivered yet
+	held    atomic.Int64  // the bytes of the messages that are read but not settled
+	freed   chan struct{} // signals that held has decreased
 	closing chan struct{} // closed by close
 }
 
@@ -42,13 +42,13 @@ func (r *reader) newConsumer(ctx context.Context) (*consumer, error) {
 	return c, nil
 }
 
-// received takes the properties of the next message once there is room for it.
+// received accepts the properties of the next message, after waiting until there is room for it.
 func (c *consumer) received(closed <-chan struct{}, encoded []byte, bodySize uint64) error {
 	for c.held.Load() >= maxHeld {
 		select {
 		case <-c.freed:
 		case <-c.closing:
-			return c.pass(closed, nil) // the answer to the close is behind these messages
+			return c.pass(closed, nil) // keep reading: the response to the close follows these messages
 		case <-closed:
 			return net.ErrClosed
 		}
@@ -67,7 +67,7 @@ func (c *consumer) pass(closed <-chan struct{}, encoded []byte) error {
 	return nil
 }
 
-// release makes room for as many bytes as were settled.
+// release frees the room of settled messages.
 func (c *consumer) release(settled []delivery) {
 	for i := range settled {
 		c.held.Add(-settled[i].size)
@@ -78,8 +78,8 @@ func (c *consumer) release(settled []delivery) {
 	}
 }
 
-// consumeArguments make a stream refuse the consumer, and change nothing for other queues: 0 is the default priority.
-// AMQP has no way to ask for the type of a queue.
+// consumeArguments make a stream reject the consumer, and have no effect on other queues, because 0 is the default
+// priority. AMQP has no way to query a queue's type.
 var consumeArguments = amqp.Table{"x-priority": int32(0)}
 
 func (c *consumer) subscribe(name string, exclusive bool) error {
@@ -95,15 +95,15 @@ func (c *consumer) subscribe(name string, exclusive bool) error {
 		return err
 	}
 	c.channel = channel
-	// amqp091-go hands over one delivery at a time, when it is asked. Without this most batches had one message.
+	// amqp091-go provides one delivery at a time, on demand. Without this goroutine, most batches had one message.
 	c.running.Go(func() {
 		defer close(c.ahead)
 		for d := range deliveries {
 			select {
-			case <-c.closing: // discards it
+			case <-c.closing: // discard the message
 			case encoded := <-c.encoded:
 				select {
-				case c.ahead <- newDelivery(&d, encoded): // while the batch before is committed
+				case c.ahead <- newDelivery(&d, encoded): // while the previous batch is being committed
 				case <-c.closing:
 				}
 			}
@@ -117,7 +117,7 @@ func (c *consumer) subscribed() bool {
 	return c != nil && c.channel != nil && !c.channel.IsClosed() && !c.IsClosed()
 }
 
-// close ends the connection. The server takes back what isn't settled.
+// close closes the connection. The server requeues the unsettled messages.
 func (c *consumer) close() {
 	close(c.closing)
 	c.connection.close()

@@ -14,18 +14,18 @@ const (
 	frameHeaderSize    = 7 // type, channel and size
 	frameEnd           = 0xce
 	frameContentHeader = 2
-	contentPrefixSize  = 12 // class, weight and size of the body; the properties follow
+	contentPrefixSize  = 12 // class, weight and body size; the properties follow
 
-	maxContentHeader = 16 << 20 // far above the 128 KiB of a frame that RabbitMQ allows by default
+	maxContentHeader = 16 << 20 // far above RabbitMQ's default frame limit of 128 KiB
 )
 
 var errNoAMQP = errors.New("the server sends something that isn't AMQP 0-9-1")
 
-// frames sits between amqp091-go and the connection, and carries the properties of messages past the library.
+// frames sits between amqp091-go and the connection, and passes message properties around the library.
 //
-// The library loses the order of headers and the difference between empty and absent properties. It also ends the
-// connection over headers that RabbitMQ accepts, such as the 64-bit integers of Celery's client (type L) or a long
-// list. Each reconnect would return all prefetched messages, until a quorum queue drops them.
+// The library loses the order of headers and the difference between empty and absent properties. It also closes the
+// connection on headers that RabbitMQ accepts, such as the 64-bit integers of Celery's client (type L) or a long list.
+// Each reconnect would requeue all prefetched messages, until a quorum queue drops them.
 type frames struct {
 	io.WriteCloser
 
@@ -34,13 +34,13 @@ type frames struct {
 	// read until it returns.
 	received func(properties []byte, bodySize uint64) error
 	pending  []byte // the rest of a rewritten frame
-	unread   int64  // bytes of the current frame that are passed on as they are
+	unread   int64  // the remaining bytes of the current frame, which are passed on unchanged
 
 	// outgoing replaces the properties of the next message that is published. Only the publisher sets it.
 	outgoing  []byte
-	header    []byte // of the frame that is being written, while it is incomplete
-	unwritten int    // bytes of that frame that follow its header
-	replaced  bool   // they are left out
+	header    []byte // the incomplete header of the frame that is being written
+	unwritten int    // the remaining bytes of that frame
+	replaced  bool   // those bytes are dropped
 	out       []byte
 }
 
@@ -85,12 +85,12 @@ func (f *frames) nextFrame() error {
 		return errNoAMQP
 	}
 	content := frame[frameHeaderSize : len(frame)-1]
-	const stripped = contentPrefixSize + 2 // with flags that announce no property
+	const stripped = contentPrefixSize + 2 // plus flags that announce no properties
 	f.pending = slices.Concat(frame[:3], []byte{0, 0, 0, stripped}, content[:contentPrefixSize], []byte{0, 0, frameEnd})
 	return f.received(content[contentPrefixSize:], binary.BigEndian.Uint64(content[4:]))
 }
 
-// Write expects messages without properties, and gives them those of f.outgoing. The library serializes its calls.
+// Write expects messages without properties, and inserts those in f.outgoing. The library serializes its calls.
 func (f *frames) Write(p []byte) (int, error) {
 	out := f.out[:0]
 	for rest := p; len(rest) > 0; {

@@ -13,18 +13,18 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// system is the inbox.QueueOriginal.System of this driver. The original's Native has the encoded properties without
-// the headers, and a header's Native has its encoded field.
+// system is this driver's name in an inbox.QueueOriginal. The original's Native contains the encoded properties
+// without the headers, and a header's Native contains its encoded field.
 const system = "amqp"
 
-// propertyHeaders are the names under which sheets, HTTP handlers and other systems get the properties.
+// propertyHeaders are the header names under which sheets, HTTP handlers and other systems see the properties.
 var propertyHeaders = [numProperties]string{
 	propContentType:     "Content-Type",
 	propContentEncoding: "Content-Encoding",
 	propCorrelationID:   "Correlation-Id",
 	propMessageID:       inbox.HeaderQueueID,
 	propType:            inbox.HeaderQueueType,
-	// These have a prefix, since HTTP and many producers use the plain names for something else.
+	// These have a prefix, because HTTP and many producers use the plain names for something else.
 	propPriority:   "Amqp-Priority",
 	propReplyTo:    "Amqp-Reply-To",
 	propExpiration: "Amqp-Expiration",
@@ -34,15 +34,15 @@ var propertyHeaders = [numProperties]string{
 	propClusterID:  "Amqp-Cluster-Id",
 }
 
-// delivery is a message that the server has handed over.
+// delivery is a message that was received from the server.
 type delivery struct {
 	message inbox.QueueMessage
 	tag     uint64
-	size    int64 // of its body and properties
+	size    int64 // the size of the body and the properties
 	written time.Time
 }
 
-// newDelivery joins what the library has read with the encoded properties, which it hasn't seen.
+// newDelivery combines the library's delivery with the encoded properties, which the library hasn't seen.
 func newDelivery(d *amqp.Delivery, encoded []byte) delivery {
 	p := parseProperties(encoded)
 	original := &inbox.QueueOriginal{System: system}
@@ -58,7 +58,7 @@ func newDelivery(d *amqp.Delivery, encoded []byte) delivery {
 	m := queue.NewMessage(original, d.Body)
 	keepStoredIDs(m)
 
-	// A producer's would pass for a position in this queue, or for a user that the server has verified.
+	// A producer's headers with these names could be mistaken for a queue position or a user verified by the server.
 	queue.SetHeader(m.Header, inbox.HeaderQueuePosition, "")
 	queue.SetHeader(m.Header, propertyHeaders[propUserID], "")
 	set := func(name, value string) {
@@ -72,7 +72,7 @@ func newDelivery(d *amqp.Delivery, encoded []byte) delivery {
 		}
 	}
 	set(inbox.HeaderQueueRoute, d.RoutingKey)
-	// The default exchange routes by the queue's name, which says nothing of the message.
+	// The default exchange routes by the queue's name, which is useless as an ordering key.
 	if d.Exchange != "" && m.Header.Get(inbox.HeaderQueueKey) == "" {
 		m.Header.Del(inbox.HeaderQueueKey)
 		set(inbox.HeaderQueueKey, d.RoutingKey)
@@ -84,7 +84,7 @@ func newDelivery(d *amqp.Delivery, encoded []byte) delivery {
 	return made
 }
 
-// text returns a property as text; "" if it is absent.
+// text returns a property as text, or "" if it is absent.
 func (p *properties) text(property int) string {
 	switch value := p[property]; {
 	case value == nil:
@@ -98,8 +98,8 @@ func (p *properties) text(property int) string {
 	}
 }
 
-// keepStoredIDs writes a float or decimal in the headers that make a message's id as earlier releases did. A message
-// that they stored must be recognized when it comes again.
+// keepStoredIDs formats floats and decimals in the headers that form a message's id as earlier releases did. A message
+// that they stored must still be recognized when it is redelivered.
 func keepStoredIDs(m inbox.QueueMessage) {
 	for _, h := range m.Original.Headers {
 		f, _, _ := cutField(h.Native)

@@ -17,17 +17,18 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// brokerHeaders are renamed by queue.OriginalPrefix, since the broker or one of its plugins obeys or sets them. It
-// compares their names exactly.
+// brokerHeaders are renamed with queue.OriginalPrefix, because the broker or one of its plugins interprets or sets
+// them. The broker compares the names exactly.
 var brokerHeaders = map[string]bool{
 	"CC": true, "BCC": true, // more routing keys; a value that isn't a list closes the channel
 	"x-delay":                true,                      // the delayed message exchange
-	"x-deduplication-header": true, "x-cache-ttl": true, // the deduplication plugin confirms what it drops
-	"x-received-from":  true,                           // federation doesn't forward what seems to have been there
-	"x-delivery-count": true, "x-acquired-count": true, // count the deliveries of the queue before
+	"x-deduplication-header": true, "x-cache-ttl": true, // the deduplication plugin drops messages but confirms them
+	// Federation doesn't forward a message that seems to have been there.
+	"x-received-from":  true,
+	"x-delivery-count": true, "x-acquired-count": true, // the previous queue's delivery counts
 }
 
-// directReplyTo closes the channel of a publisher that doesn't consume from it.
+// directReplyTo is a reply-to value that closes the channel of a publisher that doesn't consume from it.
 const directReplyTo = "amq.rabbitmq.reply-to"
 
 // outgoingProperties returns the properties and headers with which a message is published.
@@ -40,7 +41,7 @@ func outgoingProperties(m *queue.Outgoing, keepsID bool) properties {
 	} else {
 		p, attributes = headerProperties(m)
 	}
-	// moveToHeader takes a property out, and keeps its value for the consumer.
+	// moveToHeader removes a property, and keeps its value in a header for the consumer.
 	moveToHeader := func(property int, name string) {
 		attributes = append(attributes, queue.Attribute{Name: queue.OriginalPrefix + name, Value: p.text(property)})
 		p[property] = nil
@@ -49,7 +50,7 @@ func outgoingProperties(m *queue.Outgoing, keepsID bool) properties {
 		moveToHeader(propMessageID, "message-id")
 		p[propMessageID] = []byte(m.ID)
 	}
-	// The server closes the channel unless it names the user of the connection.
+	// The server closes the channel if user-id isn't the connection's user.
 	moveToHeader(propUserID, "user-id")
 	if string(p[propReplyTo]) == directReplyTo {
 		moveToHeader(propReplyTo, "reply-to")
@@ -57,7 +58,7 @@ func outgoingProperties(m *queue.Outgoing, keepsID bool) properties {
 	if p[propType] == nil && m.Type != "" && len(m.Type) <= maxShort {
 		p[propType] = []byte(m.Type)
 	}
-	p[propDeliveryMode] = []byte{amqp.Persistent} // or a restart of the server would lose what it has confirmed
+	p[propDeliveryMode] = []byte{amqp.Persistent} // otherwise a server restart would lose confirmed messages
 	if m.Key != "" {
 		attributes = append(attributes, queue.Attribute{Name: inbox.HeaderQueueKey, Value: m.Key})
 	}
@@ -65,11 +66,11 @@ func outgoingProperties(m *queue.Outgoing, keepsID bool) properties {
 	return p
 }
 
-// encodingHeader has a content encoding that HTTP doesn't know, such as UTF-8.
+// encodingHeader carries a content encoding that isn't valid in HTTP, such as UTF-8.
 const encodingHeader = "Inbox-Original-Content-Encoding"
 
-// producerProperties returns the properties of a message that came by AMQP. The attributes remove the headers that the
-// reader has made of them.
+// producerProperties returns the properties of a message that was read from AMQP. The attributes remove the headers
+// that the reader derived from them.
 func producerProperties(m *queue.Outgoing) (properties, []queue.Attribute) {
 	attributes := []queue.Attribute{{Name: encodingHeader}}
 	for name := range m.Header {
@@ -80,7 +81,7 @@ func producerProperties(m *queue.Outgoing) (properties, []queue.Attribute) {
 	return parseProperties(m.Original.Native), attributes
 }
 
-// headerProperties makes properties of the headers of any other message. The attributes remove these headers.
+// headerProperties derives properties from the headers of any other message. The attributes remove these headers.
 func headerProperties(m *queue.Outgoing) (p properties, attributes []queue.Attribute) {
 	value := func(name string) string { return strings.Join(m.Header[name], ", ") }
 	for property, text := range map[int]string{
@@ -104,8 +105,8 @@ func headerProperties(m *queue.Outgoing) (p properties, attributes []queue.Attri
 	return p, attributes
 }
 
-// headerTable encodes headers in their order. Other systems may repeat a name, of which AMQP's clients and RabbitMQ 4
-// keep one value. So these values become one field.
+// headerTable encodes headers in order. Other systems may repeat a name, but AMQP clients and RabbitMQ 4 keep only one
+// value per name. So repeated values are joined into one field.
 func headerTable(headers []inbox.QueueHeader, isAMQP bool) []byte {
 	values := make(map[string][]field, len(headers))
 	for _, h := range headers {
@@ -135,7 +136,7 @@ func untypedField(value []byte) field {
 	return field{'x', value}
 }
 
-// joinFields joins strings by commas, as HTTP does, and makes a list of anything else.
+// joinFields joins strings with commas, as HTTP does. Any other fields become a list.
 func joinFields(fields []field) field {
 	if len(fields) == 1 {
 		return fields[0]
@@ -153,7 +154,8 @@ func joinFields(fields []field) field {
 	return field{'A', list}
 }
 
-// fieldName returns the name under which a header is written. One that is too long ends with its hash.
+// fieldName returns the name under which a header is written. A name that is too long is truncated and ends with its
+// hash.
 func fieldName(name string) string {
 	if brokerHeaders[name] {
 		return queue.OriginalPrefix + name

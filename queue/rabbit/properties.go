@@ -24,11 +24,11 @@ const (
 	numProperties
 )
 
-// properties holds the encoded value of each property, without its length. An absent one is nil, which differs from
-// an empty one.
+// properties contains the encoded value of each property, without its length. An absent property is nil, which differs
+// from an empty one.
 type properties [numProperties][]byte
 
-// layout describes an encoded value: either a length of prefix bytes precedes it, or it has a fixed size.
+// layout describes an encoded value. It either has a length field of prefix bytes, or a fixed size.
 type layout struct{ prefix, size int }
 
 var (
@@ -48,7 +48,7 @@ func propertyLayout(property int) layout {
 	return shortString
 }
 
-// fieldLayout returns the layout of a field type, as RabbitMQ has them (https://www.rabbitmq.com/amqp-0-9-1-errata).
+// fieldLayout returns the layout of a field type as RabbitMQ defines it (https://www.rabbitmq.com/amqp-0-9-1-errata).
 func fieldLayout(kind byte) (_ layout, ok bool) {
 	switch kind {
 	case 'V':
@@ -92,8 +92,8 @@ func (l layout) append(dst, value []byte) []byte {
 	return append(dst, value...)
 }
 
-// parseProperties reads the flags and properties of a content header. If they are cut short, it returns those before
-// the cut. The result shares memory with data.
+// parseProperties parses the flags and properties of a content header. If data is truncated, it returns the properties
+// before that point. The result shares memory with data.
 func parseProperties(data []byte) (p properties) {
 	if len(data) < 2 {
 		return p
@@ -149,7 +149,8 @@ func (f field) appendTo(dst []byte) []byte {
 	return l.append(append(dst, f.kind), f.value)
 }
 
-// unreadable names the rest of a table that can't be parsed. RabbitMQ refuses such tables; other brokers may not.
+// unreadable is the header name for the unparsable rest of a table. RabbitMQ rejects such tables; other brokers may
+// not.
 const unreadable = "amqp-unreadable"
 
 // tableFields yields the entries of a table in their order.
@@ -168,7 +169,7 @@ func tableFields(table []byte) iter.Seq2[string, field] {
 	}
 }
 
-// listFields yields the items of a list. A rest that can't be parsed is one binary item.
+// listFields yields the items of a list. An unparsable rest is yielded as one binary item.
 func listFields(list []byte) iter.Seq[field] {
 	return func(yield func(field) bool) {
 		for len(list) > 0 {

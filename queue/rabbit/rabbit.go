@@ -1,5 +1,5 @@
-// Package rabbit reads and writes queues of RabbitMQ, and of other brokers that speak AMQP 0-9-1. It declares nothing:
-// queues, exchanges and bindings belong to those who own them.
+// Package rabbit reads and writes queues of RabbitMQ and of other AMQP 0-9-1 brokers. It never declares queues,
+// exchanges or bindings.
 package rabbit
 
 import (
@@ -22,13 +22,13 @@ import (
 // Driver is the queue.Driver for URLs with amqp and amqps.
 type Driver struct{}
 
-// link is how to reach a server, and as whom.
+// link contains the server's address and the credentials.
 type link struct {
 	queue.Config
 	address string // host:port
 	vhost   string
 	tls     *tls.Config // nil for amqp
-	user    string      // as errors name it
+	user    string      // the user for error messages
 }
 
 func newLink(cfg queue.Config) (*link, error) {
@@ -38,7 +38,7 @@ func newLink(cfg queue.Config) (*link, error) {
 		l.vhost = "/"
 	}
 	if len(u.Hosts) != 1 {
-		return nil, invalid("must name one host: RabbitMQ's clients connect to one, such as a load balancer")
+		return nil, invalid("must name one host, such as a load balancer: RabbitMQ clients connect to a single host")
 	}
 	port := "5672"
 	switch u.Scheme {
@@ -55,7 +55,7 @@ func newLink(cfg queue.Config) (*link, error) {
 	if c := cfg.Credentials; !c.Empty() {
 		switch {
 		case len(c.Headers) > 0:
-			return nil, &inbox.InvalidError{Field: "credentials.headers", Detail: "mean nothing to a queue"}
+			return nil, &inbox.InvalidError{Field: "credentials.headers", Detail: "can't be used with a queue"}
 		case c.TLS != nil && l.tls == nil:
 			return nil, &inbox.InvalidError{Field: "credentials.tls", Detail: "needs a URL with amqps"}
 		case c.TLS != nil:
@@ -76,7 +76,7 @@ func newLink(cfg queue.Config) (*link, error) {
 
 func invalid(detail string) error { return &inbox.InvalidError{Field: "url", Detail: detail} }
 
-// number reads a parameter of the URL that must be from 1 to most.
+// number parses a URL parameter that must be between 1 and most.
 func number(u *inbox.QueueURL, name string, fallback, most int) (int, error) {
 	text := u.Query.Get(name)
 	if text == "" {
@@ -89,17 +89,17 @@ func number(u *inbox.QueueURL, name string, fallback, most int) (int, error) {
 	return n, nil
 }
 
-// auth returns how the connection says who it is.
+// auth returns the authentication mechanism for a connection.
 func (l *link) auth(ctx context.Context) (amqp.Authentication, error) {
 	plain := &amqp.PlainAuth{Username: l.user}
 	switch c := l.Credentials; {
 	case c.Empty():
 		if l.user == "" {
-			plain.Username, plain.Password = "guest", "guest" // whom a new server lets in from its own machine
+			plain.Username, plain.Password = "guest", "guest" // a new server's default user for local connections
 		}
 	case c.Basic != nil:
 		plain.Password = c.Basic.Password.Reveal()
-	// RabbitMQ's OAuth 2 takes a token as the password, and the user from the token.
+	// RabbitMQ's OAuth 2 expects the token as the password, and reads the user from the token.
 	case c.Bearer != "":
 		plain.Password = c.Bearer.Reveal()
 	case c.OAuth2 != nil:
@@ -115,16 +115,17 @@ func (l *link) auth(ctx context.Context) (amqp.Authentication, error) {
 }
 
 const (
-	// The server ends a connection after two to three heartbeats of silence, and only then can another reader take
-	// over. RabbitMQ advises against less than 5 s.
+	// The server closes a connection after two to three missed heartbeats, and only then can another reader take over.
+	// RabbitMQ advises against less than 5 s.
 	readerHeartbeat = 5 * time.Second
 	writerHeartbeat = 10 * time.Second
 	connectTime     = 15 * time.Second
 	closeTime       = 3 * time.Second
-	tokenPoll       = time.Second // Config.Token answers from memory until a renewal is due
+	tokenPoll       = time.Second // cheap, because Config.Token caches the token until it needs renewal
 )
 
-// connection is a connection to the server. Calls of its channels know no context, so its end is how they are ended.
+// connection is a connection to the server. Its channels' methods take no context, so they are cancelled by closing
+// it.
 type connection struct {
 	*amqp.Connection
 	socket  *socket
@@ -132,12 +133,12 @@ type connection struct {
 	running sync.WaitGroup // goroutines that end with the connection
 }
 
-// receiver is called with the properties of each message that arrives. closed is closed with the socket.
+// receiver is called with the properties of each incoming message. closed is closed when the socket is.
 type receiver func(closed <-chan struct{}, properties []byte, bodySize uint64) error
 
 func ignoreMessages(<-chan struct{}, []byte, uint64) error { return nil }
 
-// connect returns a connection whose handshake is done.
+// connect opens a connection and completes its handshake.
 func (l *link) connect(ctx context.Context, heartbeat time.Duration, received receiver) (*connection, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTime)
 	defer cancel()
@@ -185,8 +186,9 @@ func (l *link) connect(ctx context.Context, heartbeat time.Duration, received re
 	return c, nil
 }
 
-// renewToken gives the server each new token until ctx ends. Once a token has expired, RabbitMQ 3.10 refuses all that
-// the connection asks, and RabbitMQ 4 closes it. A reconnect would count against a quorum queue's delivery limit.
+// renewToken sends each new token to the server until ctx ends. After a token expires, RabbitMQ 3.10 rejects all of
+// the connection's requests, and RabbitMQ 4 closes it. A reconnect would count against a quorum queue's delivery
+// limit.
 func (l *link) renewToken(ctx context.Context, c *connection, current string) {
 	for logged := false; ; {
 		select {
@@ -209,7 +211,7 @@ func (l *link) renewToken(ctx context.Context, c *connection, current string) {
 
 var errSilent = errors.New("the server doesn't answer")
 
-// within runs a call that knows no context, and ends the connection if ctx ends first.
+// within runs a call that takes no context, and closes the connection if ctx ends first.
 func (c *connection) within(ctx context.Context, call func() error) error {
 	stop := context.AfterFunc(ctx, func() { _ = c.socket.Close() })
 	defer stop()
@@ -223,7 +225,7 @@ func (c *connection) within(ctx context.Context, call func() error) error {
 	return errSilent
 }
 
-// close says goodbye, so that the server takes in what was sent last, but not for long.
+// close closes the connection gracefully, so that the server processes the last frames. It waits at most closeTime.
 func (c *connection) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 	defer cancel()
@@ -238,30 +240,33 @@ func hasCode(err error, code int) bool {
 	return ok && said.Code == code
 }
 
-// explain says what to do about the server's refusals.
+// explain adds the cause and how to fix it to a server's error.
 func (l *link) explain(err error) error {
 	said, ok := errors.AsType[*amqp.Error](err)
 	switch {
 	case !ok:
 		return err
 	case said.Code == amqp.NotFound:
-		return fmt.Errorf("the server says %s. Declare it: inboxd declares nothing", inbox.ErrorText(said.Reason))
+		return fmt.Errorf("the server says %s. Declare it, because inboxd doesn't declare queues or exchanges",
+			inbox.ErrorText(said.Reason))
 	case said == amqp.ErrSASL:
-		return errors.New("the server takes none of the kinds of credentials that it was offered; give it others")
+		return errors.New("the server supports none of the offered authentication mechanisms; use another kind of " +
+			"credentials")
 	case said == amqp.ErrCredentials, strings.Contains(said.Reason, "Login was refused"):
 		return fmt.Errorf("the server refuses the credentials of user %q", l.user)
 	}
 	return errors.New("the server says " + inbox.ErrorText(said.Reason))
 }
 
-// socket is a connection whose end is noticed by reading alone.
+// socket is a connection that detects a dead server only by read timeouts.
 //
-// A server that takes nothing now, for want of memory, goes on sending heartbeats. Its connection has to stay: what
-// still lies in a closed one may be read after what is sent by the next. But amqp091-go doesn't read on while it can't
-// write a heartbeat of its own, and doesn't notice an end while a message is being written.
+// A server that is low on memory stops reading but keeps sending heartbeats. Its connection must stay open, because
+// the server could read a closed connection's buffered data after the next connection's. amqp091-go can't be relied on
+// here: it stops reading while it can't write a heartbeat, and doesn't notice a closed connection while it writes a
+// message.
 type socket struct {
 	net.Conn
-	silence time.Duration // of the server, after which the connection is dead
+	silence time.Duration // the connection is dead if the server is silent for this long
 	closed  func()        // called by Close
 }
 
@@ -272,12 +277,12 @@ func (s *socket) Read(p []byte) (int, error) {
 	}
 	n, err := s.Conn.Read(p)
 	if err != nil {
-		_ = s.Close() // ends a write that waits
+		_ = s.Close() // unblocks a waiting write
 	}
 	return n, err
 }
 
-// Close drops what the system hasn't sent yet: it would arrive behind what the next connection sends.
+// Close drops the bytes that the kernel hasn't sent yet, which could arrive after the next connection's data.
 func (s *socket) Close() error {
 	s.closed()
 	if tcp, ok := s.Conn.(interface{ SetLinger(int) error }); ok {

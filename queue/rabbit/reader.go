@@ -14,34 +14,34 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-const prefetch = 512 // messages that the server hands over before the first of them is settled
+const prefetch = 512 // the default maximum number of unacknowledged messages
 
 var errClosed = errors.New("the reader is closed")
 
-// reader is a queue.Reader. Unless exclusive is off, it subscribes only while the queue has no other consumer.
+// reader implements queue.Reader. If exclusive is set, it subscribes only while the queue has no other consumer.
 type reader struct {
 	*link
 	queue     string
 	prefetch  int
 	exclusive bool
 
-	turn      sync.Mutex  // held by each call. Close ends the call before it takes its turn
-	conn      *connection // for counting: the consumer's own connection may be stalled by messages
-	refusedOn *connection // on which the server has refused that
+	turn      sync.Mutex  // held by each call; Close cancels the running call before it locks this
+	conn      *connection // for counting, because messages may stall the consumer's connection
+	refusedOn *connection // the connection on which the server has refused to count
 	dialing   dialer[*connection]
 	consumer  *consumer // nil for none
 	joining   dialer[*consumer]
 	takeover  takeover
-	unsettled []delivery // taken from the consumer
-	handed    int        // how many of them Next returned last
+	unsettled []delivery // received from the consumer
+	handed    int        // the number of those that the last Next returned
 
 	mu     sync.Mutex
-	cancel context.CancelCauseFunc // ends the call that has its turn
+	cancel context.CancelCauseFunc // cancels the running call
 	closed bool
 }
 
-// sharedReader reads with exclusive=false. All instances subscribe, and the broker decides which gets a message: each
-// in turn, or the single active consumer.
+// sharedReader reads with exclusive=false. All instances subscribe, and the broker distributes the messages:
+// round-robin, or to the single active consumer.
 type sharedReader struct{ *reader }
 
 func (sharedReader) Balanced() {}
@@ -75,7 +75,7 @@ func (Driver) Reader(cfg queue.Config) (queue.Reader, error) {
 	return r, nil
 }
 
-// begin waits for the turn of a call, and returns a context that ends with Close, too.
+// begin waits until no other call is running, and returns a context that Close also cancels.
 func (r *reader) begin(ctx context.Context) (context.Context, func()) {
 	r.turn.Lock()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -134,7 +134,7 @@ func (r *reader) Settle(ctx context.Context) error {
 	if r.handed == 0 {
 		return nil
 	}
-	// It covers all before it, and nothing that was read ahead.
+	// One ack covers all earlier messages, but none that were prefetched after them.
 	c, last := r.consumer, r.unsettled[r.handed-1].tag
 	if err := c.within(ctx, func() error { return c.channel.Ack(last, true) }); err != nil {
 		r.drop()
@@ -145,7 +145,7 @@ func (r *reader) Settle(ctx context.Context) error {
 	return nil
 }
 
-// Hold has nothing to do: the server waits half an hour, and asks for no sign.
+// Hold does nothing, because the server waits half an hour for an ack and needs no keepalive.
 func (r *reader) Hold(context.Context) error { return nil }
 
 func (r *reader) State(ctx context.Context) (inbox.QueueState, error) {
@@ -155,7 +155,7 @@ func (r *reader) State(ctx context.Context) (inbox.QueueState, error) {
 	if err != nil && !errors.Is(err, errCantCount) {
 		return inbox.QueueState{}, err
 	}
-	// The server counts what it hasn't handed over.
+	// The server's count excludes the messages that it has already delivered.
 	state := inbox.QueueState{Lag: int64(declared.Messages + len(r.unsettled))}
 	if err != nil {
 		state.CountError = err.Error() + "; give it the right to configure the queue"
@@ -169,16 +169,17 @@ func (r *reader) State(ctx context.Context) (inbox.QueueState, error) {
 	return state, nil
 }
 
-// errCantCount is the refusal of a passive declare. RabbitMQ 4.2.6 and 4.3.0 want the right to configure for it.
+// errCantCount means that a passive declare was refused. RabbitMQ 4.2.6 and 4.3.0 require the configure permission for
+// it.
 var errCantCount = errors.New("the server doesn't let the user count the queue's messages and consumers")
 
-// inspect asks for the queue by a channel of its own, since the server closes it if there is none.
+// inspect queries the queue on a separate channel, because the server closes the channel if the queue doesn't exist.
 func (r *reader) inspect(ctx context.Context) (declared amqp.Queue, err error) {
 	if err := r.connected(ctx); err != nil {
 		return declared, err
 	}
 	if r.refusedOn == r.conn {
-		return declared, errCantCount // each refusal is an error in the server's log
+		return declared, errCantCount // don't retry: each refusal is an error in the server's log
 	}
 	err = r.conn.within(ctx, func() error {
 		channel, err := r.conn.Channel()
@@ -193,7 +194,7 @@ func (r *reader) inspect(ctx context.Context) (declared amqp.Queue, err error) {
 	if said, ok := errors.AsType[*amqp.Error](err); ok && strings.Contains(said.Reason, "configure access") {
 		r.refusedOn = r.conn
 		r.Logger.Warn().Err(r.explain(err)).Str("queue", r.queue).
-			Msg("the lag is too low and other consumers go unnoticed until the user may configure the queue")
+			Msg("the reported lag is too low and other consumers go unnoticed until the user may configure the queue")
 		return declared, errCantCount
 	}
 	return declared, r.explain(err)
@@ -216,9 +217,9 @@ func (r *reader) Close() {
 	}
 }
 
-// dialer makes a connection in the background. That goes on after a call's context has ended, for the next call.
+// dialer connects in the background. If a call's context ends, the attempt continues for the next call.
 type dialer[C interface{ close() }] struct {
-	done chan struct{} // closed when conn and err are set; nil unless a connection is being made
+	done chan struct{} // closed when conn and err are set; nil unless an attempt is in progress
 	stop context.CancelFunc
 	conn C
 	err  error
@@ -254,7 +255,7 @@ func (d *dialer[C]) close() {
 	d.done = nil
 }
 
-// connected makes the connection for counting, unless there is one.
+// connected opens the connection for counting, unless it is already open.
 func (r *reader) connected(ctx context.Context) (err error) {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -267,7 +268,7 @@ func (r *reader) connected(ctx context.Context) (err error) {
 	return err
 }
 
-// drop forgets the consumer and what it has brought: the server gives it again.
+// drop closes the consumer and forgets its messages, which the server will redeliver.
 func (r *reader) drop() {
 	if r.consumer != nil {
 		r.consumer.close()

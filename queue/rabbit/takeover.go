@@ -11,27 +11,27 @@ import (
 )
 
 const (
-	takeoverPoll  = 200 * time.Millisecond // between two counts: no server says when another consumer has left
-	takeoverPolls = 10                     // before Next reports that it waits
+	takeoverPoll  = 200 * time.Millisecond // the interval between counts; the server doesn't report departures
+	takeoverPolls = 10                     // the number of polls before Next reports that it is waiting
 
-	// lostConsumerTime is how long the server keeps a consumer that has fallen silent, with a margin.
+	// lostConsumerTime is how long the server keeps a silent consumer, plus a margin.
 	lostConsumerTime = 3*readerHeartbeat + time.Second
 )
 
-// takeover is how far a reader has got in becoming the only consumer of its queue.
+// takeover is a reader's progress in becoming the only consumer of its queue.
 //
 // Quorum queues ignore the exclusive flag, so the reader counts the consumers before and after it subscribes. A queue
-// removes a lost consumer and returns its messages in one step, and delivers these first, in their order.
+// removes a lost consumer and requeues its messages in one step, and redelivers them first, in order.
 type takeover struct {
 	blindSince time.Time // when the server first refused to count
-	crowded    bool      // another consumer was there after this one had subscribed
+	crowded    bool      // another consumer existed after this one had subscribed
 	done       bool
 }
 
-// waitError is a reason to count again soon.
+// waitError is a temporary obstacle to a takeover. The reader counts again soon.
 type waitError struct{ error }
 
-// consume returns once there is a consumer that overtakes no other.
+// consume returns once the reader has a consumer that can't overtake another consumer's messages.
 func (r *reader) consume(ctx context.Context) error {
 	for polls := 1; ; polls++ {
 		err := r.takeOver(ctx)
@@ -48,7 +48,7 @@ func (r *reader) consume(ctx context.Context) error {
 
 func (r *reader) takeOver(ctx context.Context) error {
 	if c := r.consumer; c != nil && (c.IsClosed() || c.channel != nil && !c.subscribed()) {
-		r.Logger.Warn().Str("queue", r.queue).Msg("the consumer was lost, and the server returns its messages")
+		r.Logger.Warn().Str("queue", r.queue).Msg("the consumer was lost, and the server requeues its messages")
 		r.drop()
 	}
 	if !r.consumer.subscribed() {
@@ -63,7 +63,7 @@ func (r *reader) takeOver(ctx context.Context) error {
 	case err != nil && !errors.Is(err, errCantCount):
 		return err
 	case consumers > 1:
-		// What this consumer has got is returned only after the other's, so that it comes behind them.
+		// Requeue this consumer's messages only after the other consumer's, so that they stay behind them.
 		r.takeover.crowded = true
 		return r.otherConsumer()
 	case r.takeover.crowded:
@@ -100,7 +100,7 @@ func (r *reader) subscribe(ctx context.Context) (err error) {
 	return r.explain(err)
 }
 
-// checkAlone returns nil if the queue has no consumer that may hold messages.
+// checkAlone returns nil if the queue has no consumer that could have unacknowledged messages.
 func (r *reader) checkAlone(ctx context.Context) error {
 	consumers, err := r.countConsumers(ctx)
 	if errors.Is(err, errCantCount) {
@@ -118,7 +118,8 @@ func (r *reader) checkAlone(ctx context.Context) error {
 	return err
 }
 
-// countConsumers asks twice if all counts are 0, since a quorum queue also answers so when its leader doesn't.
+// countConsumers queries twice if all counts are 0, because a quorum queue also reports zeros while its leader is
+// down.
 func (r *reader) countConsumers(ctx context.Context) (int, error) {
 	declared, err := r.inspect(ctx)
 	if err == nil && declared.Consumers == 0 && declared.Messages == 0 {

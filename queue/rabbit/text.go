@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 )
 
-// text returns a field as HTTP handlers and other systems get it: strings and bytes as they are, a timestamp by RFC
-// 3339, nil for null, and everything else as JSON.
+// text returns a field as HTTP handlers and other systems see it: strings and bytes unchanged, a timestamp in RFC 3339
+// format, nil for null, and everything else as JSON.
 func (f field) text() []byte {
 	switch f.kind {
 	case 'V':
@@ -57,7 +57,7 @@ func (f field) float() float64 {
 	return math.Float64frombits(binary.BigEndian.Uint64(f.value))
 }
 
-// maxDepth bounds the recursion of appendJSON. A table or list below it is written as its bytes.
+// maxDepth limits the recursion of appendJSON. A deeper table or list is written as its bytes.
 const maxDepth = 1000
 
 func (f field) appendJSON(dst []byte, depth int) []byte {
@@ -93,11 +93,11 @@ func appendJSONString(dst, text []byte) []byte {
 	out := bytes.NewBuffer(dst)
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(string(text)) // a string always can be encoded
+	_ = encoder.Encode(string(text)) // a string always encodes
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n"))
 }
 
-// appendJSONBytes appends a string in the form that inbox.HTTPHeaderValue has for bytes.
+// appendJSONBytes appends bytes as a JSON string, in the base64 form of inbox.HTTPHeaderValue.
 func appendJSONBytes(dst, data []byte) []byte {
 	return append(base64.StdEncoding.AppendEncode(append(dst, `":`...), data), `:"`...)
 }

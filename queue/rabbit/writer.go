@@ -16,33 +16,33 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// typeMark stands for the message's type in a routing key.
+// typeMark is the placeholder for the message's type in a routing key.
 const typeMark = "{message_type}"
 
 const (
-	maxShort    = 255         // bytes of a routing key or a property
-	reopenTime  = time.Second // from one connection to the next
-	sizeBefore4 = 128 << 20   // of a body at most, unless the server is told otherwise
-	size4       = 16 << 20    // the same from RabbitMQ 4.0 on
-	maxSize     = 512 << 20   // more can't be set anywhere
-	frameRoom   = 2048        // bytes of a frame that are left for the headers that the server adds
+	maxShort    = 255         // the maximum bytes of a routing key or a property
+	reopenTime  = time.Second // the minimum time between two connections
+	sizeBefore4 = 128 << 20   // the default maximum body size before RabbitMQ 4.0
+	size4       = 16 << 20    // the default since RabbitMQ 4.0
+	maxSize     = 512 << 20   // the highest limit that a server can have
+	frameRoom   = 2048        // bytes of a frame reserved for headers that the server adds
 
-	deniedTime = 5 * time.Second // between two attempts while the user lacks the right to write
+	deniedTime = 5 * time.Second // the time between attempts while the user lacks write permission
 )
 
-// writer is a queue.Writer. All its messages go through one channel, one after the other: a retry comes behind the copy
-// that ran into its timeout, however long the server leaves both in the socket.
+// writer implements queue.Writer. It publishes all messages sequentially on one channel. So a retry arrives after the
+// attempt that timed out, however long the server leaves both in the socket.
 type writer struct {
 	*link
 	exchange string
-	key      string // of the routing, with typeMark
-	keepsID  bool   // message-id stays the producer's
+	key      string // the routing key; may contain typeMark
+	keepsID  bool   // keep the producer's message-id
 
-	mu      sync.Mutex // guards what follows
-	limit   int        // bytes of a body that the server takes; 0 until that is known
-	session *session   // the latest
-	opened  time.Time  // when it was
-	denied  time.Time  // when the server last refused the right to write
+	mu      sync.Mutex // guards the fields below
+	limit   int        // the server's maximum body size; 0 until it is known
+	session *session   // the latest session
+	opened  time.Time  // when it was opened
+	denied  time.Time  // when the server last denied a write
 	closed  bool
 	running sync.WaitGroup
 }
@@ -67,26 +67,26 @@ func (Driver) Writer(cfg queue.Config) (queue.Writer, error) {
 	return w, err
 }
 
-// attempt is a message on its way.
+// attempt is a message that is being published.
 type attempt struct {
 	properties []byte // encoded
 	body       []byte
 	key        string
-	returned   bool       // no queue took it
-	result     chan error // has room for one
+	returned   bool       // the server returned it as unroutable
+	result     chan error // buffered, with a capacity of one
 }
 
-// session is a connection and what is on its way through it.
+// session is a connection and the messages in flight on it.
 type session struct {
-	next   chan *attempt // without a buffer: what isn't taken hasn't been sent
-	done   chan struct{} // closed when the connection has ended, or none could be made
-	err    error         // why; set before done is closed
+	next   chan *attempt // unbuffered, so an attempt that isn't received was not sent
+	done   chan struct{} // closed when the connection has ended or failed to open
+	err    error         // the reason; set before done is closed
 	cancel context.CancelFunc
 
-	mu       sync.Mutex          // guards what follows
-	waiting  map[uint64]*attempt // for their confirms, by number
-	returned [][]byte            // the properties of messages that came back, until cameBack takes them
-	blocked  chan struct{}       // closed while the server takes nothing
+	mu       sync.Mutex          // guards the fields below
+	waiting  map[uint64]*attempt // attempts that await their confirms, by sequence number
+	returned [][]byte            // the properties of returned messages, until markReturned reads them
+	blocked  chan struct{}       // closed while the server blocks publishers
 }
 
 func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
@@ -120,9 +120,10 @@ func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 
 var errWriterClosed = errors.New("the writer is closed")
 
-var errBlocked = fmt.Errorf("%w: the server takes no messages now, for want of memory or disk", queue.ErrNotSent)
+var errBlocked = fmt.Errorf("%w: the server takes no messages now, because it is low on memory or disk space",
+	queue.ErrNotSent)
 
-// attempt returns the message as it goes to the server.
+// attempt encodes a message for the server.
 func (w *writer) attempt(m *queue.Outgoing) (*attempt, error) {
 	a := &attempt{key: strings.ReplaceAll(w.key, typeMark, m.Type), result: make(chan error, 1)}
 	if len(a.key) > maxShort {
@@ -133,7 +134,7 @@ func (w *writer) attempt(m *queue.Outgoing) (*attempt, error) {
 	return a, nil
 }
 
-// current returns the session that there is, or begins the next one.
+// current returns the open session, or starts a new one.
 func (w *writer) current() *session {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -169,7 +170,7 @@ func (w *writer) Close() {
 	w.running.Wait()
 }
 
-// run makes the connection, and returns why it ended.
+// run connects, serves the session, and returns why the connection ended.
 func (w *writer) run(ctx context.Context, s *session, pause time.Duration) error {
 	select {
 	case <-time.After(pause):
@@ -199,7 +200,7 @@ func (w *writer) run(ctx context.Context, s *session, pause time.Duration) error
 	w.learnRelease(conn.Properties)
 
 	closed := channel.NotifyClose(make(chan *amqp.Error, 1))
-	// Without a buffer, what comes back is noted before the confirm that follows it is read.
+	// Unbuffered channels ensure that a return is handled before the confirm that follows it.
 	returns := channel.NotifyReturn(make(chan amqp.Return))
 	confirms := channel.NotifyPublish(make(chan amqp.Confirmation))
 	blocking := conn.NotifyBlocked(make(chan amqp.Blocking))
@@ -230,12 +231,12 @@ func (w *writer) run(ctx context.Context, s *session, pause time.Duration) error
 			}
 		case <-ended:
 			ended = nil
-			go conn.close() // closes confirms, which have to be read until then
+			go conn.close() // this closes confirms, which must be drained until then
 		}
 	}
 }
 
-// publish sends what comes by s.next until ctx ends or the connection does.
+// publish sends the attempts from s.next until ctx or the connection ends.
 func (w *writer) publish(ctx context.Context, conn *connection, channel *amqp.Channel, s *session) {
 	for {
 		select {
@@ -246,14 +247,14 @@ func (w *writer) publish(ctx context.Context, conn *connection, channel *amqp.Ch
 				a.result <- err
 				continue
 			}
-			// Not under s.mu: this waits while the library hands over confirms, and taking those needs s.mu.
+			// Don't hold s.mu here. This call waits while the library delivers confirms, and handling those needs s.mu.
 			number := channel.GetNextPublishSeqNo()
 			s.mu.Lock()
 			s.waiting[number] = a
 			s.mu.Unlock()
 			conn.frames.outgoing = a.properties
 			if err := channel.Publish(w.exchange, a.key, true, false, amqp.Publishing{Body: a.body}); err != nil {
-				_ = conn.socket.Close() // part of it may have been sent
+				_ = conn.socket.Close() // a part of the message may have been sent
 				return
 			}
 		}
@@ -261,10 +262,10 @@ func (w *writer) publish(ctx context.Context, conn *connection, channel *amqp.Ch
 }
 
 func refused(what string, bytes, limit int) error {
-	return fmt.Errorf("%w: %s %d bytes, and the server takes %d", queue.ErrRefused, what, bytes, limit)
+	return fmt.Errorf("%w: %s %d bytes, and the server's limit is %d", queue.ErrRefused, what, bytes, limit)
 }
 
-// fits refuses what would make the server close the channel, and fail all that is on its way there.
+// fits rejects a message that would make the server close the channel and fail all messages in flight.
 func (w *writer) fits(a *attempt, frame int) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -277,7 +278,7 @@ func (w *writer) fits(a *attempt, frame int) error {
 	return nil
 }
 
-// learnRelease sets the limit that the server's release has by itself, unless the URL has one.
+// learnRelease sets the size limit to the default of the server's version, unless the URL sets one.
 func (w *writer) learnRelease(server amqp.Table) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -292,13 +293,13 @@ func (w *writer) learnRelease(server amqp.Table) {
 	}
 }
 
-// ended says why the server has closed the channel or connection.
+// ended returns the error for the server's reason for closing the channel or connection.
 func (w *writer) ended(said *amqp.Error) error {
 	if said == nil {
 		return errWriterClosed
 	}
-	// As in "message size 3000000 is larger than configured max size 2000000". With it the message's next attempt is
-	// refused before it harms others.
+	// For example: "message size 3000000 is larger than configured max size 2000000". Remember the limit, so that the
+	// message's next attempt is rejected before it affects others.
 	if _, size, ok := strings.Cut(said.Reason, "max size "); ok && said.Code == amqp.PreconditionFailed {
 		if n, err := strconv.Atoi(size); err == nil && n > 0 {
 			w.mu.Lock()
@@ -306,7 +307,7 @@ func (w *writer) ended(said *amqp.Error) error {
 			w.mu.Unlock()
 		}
 	}
-	// A topic permission concerns one routing key, and says "access to topic".
+	// A topic permission affects only one routing key. Its error contains "access to topic".
 	if said.Code == amqp.AccessRefused && !strings.Contains(said.Reason, "access to topic") {
 		w.mu.Lock()
 		w.denied = time.Now()
@@ -319,17 +320,17 @@ func (w *writer) ended(said *amqp.Error) error {
 	return w.explain(said)
 }
 
-// Check looks for the exchange, or for the queue if the URL names one. Bindings can't be seen by AMQP.
+// Check checks that the exchange exists, or the queue if the URL names one. AMQP can't inspect bindings.
 func (w *writer) Check(ctx context.Context) error {
 	w.mu.Lock()
 	s, denied := w.session, w.denied
 	w.mu.Unlock()
-	if time.Since(denied) < deniedTime { // only writing shows whether that has changed
+	if time.Since(denied) < deniedTime { // only a write can show whether the permission was granted
 		return fmt.Errorf("%w: the server refuses the user the right to write", queue.ErrNotSent)
 	}
 	if s != nil && !s.hasEnded() {
 		select {
-		case <-s.isBlocked(): // only connections that write hear of it
+		case <-s.isBlocked(): // only publishing connections are told about a block
 			return errBlocked
 		default:
 		}
@@ -371,7 +372,7 @@ func (s *session) hasEnded() bool {
 	}
 }
 
-// end fails what is still on its way: nobody knows whether it has arrived.
+// end fails the attempts that are still in flight. It is unknown whether they have arrived.
 func (s *session) end(err error) {
 	s.err = err
 	close(s.done)
@@ -383,13 +384,13 @@ func (s *session) end(err error) {
 	s.waiting = nil
 }
 
-// cameBack notes that no queue took a message. Its confirm follows, as if all were well.
+// markReturned records that a message was unroutable. The server still sends a positive confirm for it afterwards.
 func (s *session) cameBack(r *amqp.Return) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	identity := identify(s.returned[0])
 	s.returned = s.returned[1:]
-	// Of two copies on their way, the first one comes back first.
+	// If two copies are in flight, the first one is returned first.
 	first := uint64(math.MaxUint64)
 	for number, a := range s.waiting {
 		if !a.returned && a.key == r.RoutingKey && bytes.Equal(a.body, r.Body) &&
@@ -402,7 +403,8 @@ func (s *session) cameBack(r *amqp.Return) {
 	}
 }
 
-// identify returns the ids among encoded properties. The message-id alone may be a producer's, and missing or repeated.
+// identify returns the message-id and the webhook-id from encoded properties. The message-id alone isn't enough,
+// because a producer's may be missing or repeated.
 func identify(encoded []byte) (ids [2]string) {
 	p := parseProperties(encoded)
 	ids[0] = string(p[propMessageID])

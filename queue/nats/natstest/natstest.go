@@ -1,4 +1,4 @@
-// Package natstest gives tests NATS servers of their own, in the test's process. Only this machine can reach them.
+// Package natstest runs NATS servers for tests, in the test's process. They listen only on loopback.
 package natstest
 
 import (
@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/loopback"
 )
 
-// The user of each server, who may do everything, and the server's limit of a message.
+// The administrator of each server, and the server's maximum message size.
 const (
 	User       = "inboxd"
 	Password   = "made-up-9kW3"
@@ -30,7 +30,7 @@ type Server struct {
 	client  *nats.Conn
 }
 
-// New starts a server, which ends with the test. set changes its options; with other users there is no JS.
+// New starts a server that stops when the test ends. set changes its options; if it replaces the users, JS is nil.
 func New(t testing.TB, set func(*server.Options)) *Server {
 	t.Helper()
 	address, err := loopback.Free()
@@ -49,7 +49,7 @@ func New(t testing.TB, set func(*server.Options)) *Server {
 	return s
 }
 
-// Cluster starts three servers that know each other.
+// Cluster starts a cluster of three servers.
 func Cluster(t testing.TB) []*Server {
 	t.Helper()
 	options := server.Options{}
@@ -74,10 +74,10 @@ func Cluster(t testing.TB) []*Server {
 	return servers
 }
 
-// Start starts the server again after Stop, with what it had.
+// Start restarts the server with its data after Stop.
 func (s *Server) Start(t testing.TB) {
 	t.Helper()
-	options := s.options // the server changes its own
+	options := s.options // a copy, because the server modifies its options
 	var err error
 	if s.server, err = server.NewServer(&options); err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func (s *Server) Start(t testing.TB) {
 	}
 }
 
-// Stop ends the server.
+// Stop stops the server.
 func (s *Server) Stop(testing.TB) {
 	s.server.Shutdown()
 	s.server.WaitForShutdown()

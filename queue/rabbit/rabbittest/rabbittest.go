@@ -1,4 +1,4 @@
-// Package rabbittest gives tests a RabbitMQ server of their own, which only this machine can reach.
+// Package rabbittest runs a RabbitMQ server for tests. It listens only on loopback.
 package rabbittest
 
 import (
@@ -19,13 +19,13 @@ import (
 	"github.com/inboxd/inboxd/internal/loopback"
 )
 
-// The user of the server, who may do everything. Server.CA signs a client certificate that is as good as the password.
+// The server's administrator. A client certificate signed by Server.CA can replace the password.
 const (
 	User     = "shop"
 	Password = "made-up-Zq81"
 )
 
-// MaxMessageSize is the server's limit of a body.
+// MaxMessageSize is the server's maximum body size.
 const MaxMessageSize = 2_000_000
 
 // Server is a RabbitMQ server.
@@ -38,12 +38,12 @@ type Server struct {
 
 	program string
 	dir     string
-	held    *os.File // the cleaner waits for its end: by Close, or with this process
+	held    *os.File // the cleaner waits until this is closed, or this process exits
 	env     []string
 	process *exec.Cmd // nil while it is stopped
 }
 
-// debian is the server's own script. Debian's wrapper, which is in the path, wants a certain user.
+// debian is the server's own script. Debian's wrapper in PATH requires a specific user.
 const debian = "/usr/lib/rabbitmq/bin/rabbitmq-server"
 
 // TokenKey signs the tokens (HS256) that the server's OAuth 2 plugin accepts for the audience "rabbitmq".
@@ -72,13 +72,14 @@ func Shared4(t testing.TB) *Server {
 	return s
 }
 
-// Shared returns the server that all tests of a package share. It ends with the test process, however that ends.
+// Shared returns the server that all tests of a package share. It stops when the test process exits, even if that is
+// killed.
 func Shared(t testing.TB) *Server {
 	t.Helper()
 	return get(t, shared)
 }
 
-// New returns a server for this test alone, such as one that stops it while others use theirs.
+// New returns a dedicated server, for example for a test that stops it.
 func New(t testing.TB) *Server {
 	t.Helper()
 	s := get(t, func() (*Server, error) { return start(debian, "") })
@@ -107,14 +108,14 @@ func get(t testing.TB, from func() (*Server, error)) *Server {
 	return s
 }
 
-// cleaner waits for the end of the process that holds its input. Then it ends the process groups whose numbers are in
-// folder $1, and removes the folder.
+// cleaner waits until its standard input is closed. Then it kills the process groups whose ids are in folder $1, and
+// removes the folder.
 const cleaner = `
 cat >/dev/null
 for file in "$1"/*.group; do kill -s KILL -- "-$(cat "$file")"; done 2>/dev/null
 rm -rf "$1"`
 
-// start starts the server of a script. path precedes PATH, for an Erlang that isn't the system's.
+// start starts a server with the given script. path is prepended to PATH, to select another Erlang than the system's.
 func start(program, path string) (*Server, error) {
 	dir, err := os.MkdirTemp("", "inboxd-rabbittest-")
 	if err != nil {
@@ -140,7 +141,7 @@ func start(program, path string) (*Server, error) {
 	if err := s.certificates(); err != nil {
 		return nil, err
 	}
-	// Everything listens on loopback alone, the command line tools' own nodes too.
+	// Everything listens only on loopback, including the nodes of the command line tools.
 	const loopback = "-kernel inet_dist_use_interface {127,0,0,1}"
 	s.env = append(os.Environ(),
 		"PATH="+path+os.Getenv("PATH"), "RABBITMQ_ADVANCED_CONFIG_FILE="+dir+"/advanced.config",
@@ -186,7 +187,7 @@ disk_free_limit.absolute = 1MB
 	return s, s.start()
 }
 
-// run starts a process that the cleaner ends.
+// run starts a process that the cleaner will kill.
 func (s *Server) run(name string, cmd *exec.Cmd) error {
 	cmd.Env, cmd.Dir = s.env, s.dir
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -196,7 +197,7 @@ func (s *Server) run(name string, cmd *exec.Cmd) error {
 	return os.WriteFile(filepath.Join(s.dir, name+".group"), fmt.Append(nil, cmd.Process.Pid), 0o600)
 }
 
-// start returns when the server takes connections.
+// start returns when the server accepts connections.
 func (s *Server) start() error {
 	s.process = exec.Command(s.program)
 	output, err := s.process.StdoutPipe()
@@ -219,13 +220,13 @@ func (s *Server) start() error {
 // Stop kills the server.
 func (s *Server) Stop(t testing.TB) {
 	t.Helper()
-	// It saves later where a quorum queue has its files. Killed before that, and without other nodes, it would begin
-	// the queue anew.
+	// The server saves the location of a quorum queue's files with a delay. If it were killed before that, a single node
+	// would recreate the queue empty.
 	s.Ctl(t, "eval", "[dets:sync(Table) || Table <- dets:all()].")
 	if err := syscall.Kill(-s.process.Process.Pid, syscall.SIGKILL); err != nil {
 		t.Fatalf("rabbittest: %v", err)
 	}
-	_ = s.process.Wait() // says that it was killed
+	_ = s.process.Wait() // the error only says that it was killed
 }
 
 // Start starts the server again after Stop.

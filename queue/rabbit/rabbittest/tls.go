@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// certificates makes a CA, and by it a certificate of the server and one of a client.
+// certificates creates a CA, and a server and a client certificate signed by it.
 func (s *Server) certificates() error {
 	ca := &x509.Certificate{Subject: pkix.Name{CommonName: "test CA"}, IsCA: true, BasicConstraintsValid: true}
 	caPEM, _, caKey, err := sign(ca, ca, nil)
@@ -37,7 +37,7 @@ func (s *Server) certificates() error {
 		os.WriteFile(filepath.Join(s.dir, "server.key"), serverKey, 0o600))
 }
 
-// sign makes a key and its certificate, signed by the parent's key; nil for its own.
+// sign creates a key and its certificate, signed by the parent's key. A nil parent makes it self-signed.
 func sign(c, parent *x509.Certificate, by *ecdsa.PrivateKey) (cert, key []byte, private *ecdsa.PrivateKey, err error) {
 	private, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
