@@ -161,7 +161,7 @@ func TestAnotherBodyBeyondTheLimits(t *testing.T) {
 		t.Errorf("%v requests count as left out, want 1", n)
 	}
 	eventually(t, "the timeline tells of the other body", func() bool {
-		return tells(client.Timeline(timelineOf(t, i, message)), "different", "not kept")
+		return tells(client.Timeline(timelineOf(t, i, message)), "different", "not stored")
 	})
 	i.quarantined(t, 0)
 }

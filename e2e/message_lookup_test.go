@@ -36,7 +36,7 @@ func TestNamedByTheProvider(t *testing.T) {
 		{"messages get 1", 0, "evt_1 "},
 		{"messages get 77", 0, " 77 "},
 		{"messages timeline evt_1", 0, "received"},
-		{"replay evt_1 --dry-run", exitConflict, "At books it is PENDING"},
+		{"replay evt_1 --dry-run", exitConflict, "The delivery to books is PENDING"},
 		{"deliveries retry evt_1", exitConflict, "is FAILED or parked"},
 		{"messages get evt_both", exitConflict, "have the id evt_both; use one of these numbers instead:\nID "},
 		{"messages get evt_2", exitNotFound, `There is no message "evt_2"`},

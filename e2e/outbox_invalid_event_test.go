@@ -25,7 +25,7 @@ func TestOddEvents(t *testing.T) {
 	}
 	longType := strings.Repeat("t", 513)
 	parked := map[string]string{ // by type: how it is told
-		"status":  "the relay knows no status 'PENDING'",
+		"status":  "unknown status 'PENDING'",
 		longType:  "message_type has more than 512 bytes",
 		"body":    "larger than the source's body limit",
 		"headers": "its headers have more than 1 MiB",

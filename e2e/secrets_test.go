@@ -389,7 +389,8 @@ func TestRotationIsEffectiveEverywhere(t *testing.T) {
 	one.call(t, http.MethodGet, "/sources/shop/secrets", nil, &secrets)
 	for i, secret := range []string{next, shopSecret} {
 		post(secret)
-		if got := verifiedBy(t, w, one, fmt.Sprint("m", sent)); !strings.HasPrefix(got, "by the secret "+secrets.Items[i].ID+", as the provider hmac asks") {
+		if got := verifiedBy(t, w, one, fmt.Sprint("m", sent)); !strings.HasPrefix(got,
+			"by the secret "+secrets.Items[i].ID+", as the provider hmac requires") {
 			t.Errorf("the timeline says %q, want the secret %s", got, secrets.Items[i].ID)
 		}
 	}
@@ -400,7 +401,8 @@ func TestRotationIsEffectiveEverywhere(t *testing.T) {
 		t.Errorf("after the overlap the new secret was answered %d", got)
 	}
 
-	if got := verifiedBy(t, w, one, former); !strings.Contains(got, secrets.Items[1].ID+", which the source has no more") {
+	if got := verifiedBy(t, w, one, former); !strings.Contains(got,
+		secrets.Items[1].ID+", which the source no longer has") {
 		t.Errorf("after the overlap the timeline says %q", got)
 	}
 	var message struct{ Headers []struct{ Name string } }

@@ -50,11 +50,12 @@ func TestExpression(t *testing.T) {
 	if got := fmt.Sprint(handlersOf(large), handlersOf(small), handlersOf(odd)); got != "[large] [] []" {
 		t.Errorf("the messages went to %s, want the first one alone to its handler", got)
 	}
-	if _, why := story(small); why != "large: its expression says no\n" {
+	if _, why := story(small); why != "large: the handler's expression is false\n" {
 		t.Errorf("the small one wasn't routed since %q", why)
 	}
 	s, why := story(odd)
-	if !tells(s, "undecided", "its expression failed: no such key: amount") || !tells(s, "unrouted", "") || why != "large: its expression fails: no such key: amount\n" {
+	if !tells(s, "undecided", "the handler's expression failed: no such key: amount") || !tells(s, "unrouted", "") ||
+		why != "large: the handler's expression fails: no such key: amount\n" {
 		t.Errorf("the odd one: %+v, not routed since %q", s.Events, why)
 	}
 	const failures = `inboxd_expression_failures_total{handler="large"}`
@@ -139,13 +140,26 @@ func TestTrySubscription(t *testing.T) {
 		body map[string]any
 		want string
 	}{
-		{map[string]any{"expression": "body.amount > 1"}, "1 1 1 failed (its expression fails: no such key: amount) matched unmatched (its expression says no)"},
-		{map[string]any{"expression": "body.amount > 1", "limit": 1}, "0 0 1 failed (its expression fails: no such key: amount)"},
-		{map[string]any{"message_types": []string{"refund*"}, "limit": 1}, `0 1 0 unmatched (it doesn't subscribe to the type "paid")`},
+		{
+			map[string]any{"expression": "body.amount > 1"},
+			"1 1 1 failed (the handler's expression fails: no such key: amount) " +
+				"matched unmatched (the handler's expression is false)",
+		},
+		{
+			map[string]any{"expression": "body.amount > 1", "limit": 1},
+			"0 0 1 failed (the handler's expression fails: no such key: amount)",
+		},
+		{
+			map[string]any{"message_types": []string{"refund*"}, "limit": 1},
+			`0 1 0 unmatched (the handler doesn't subscribe to the type "paid")`,
+		},
 		{map[string]any{"sources": []string{"bank"}}, "0 0 0"},
 		{map[string]any{}, "3 0 0 matched matched matched"},
 		// The source's settings name it as that of the signature.
-		{map[string]any{"expression": `"X-Signature" in headers`, "limit": 1}, "0 1 0 unmatched (its expression says no)"},
+		{
+			map[string]any{"expression": `"X-Signature" in headers`, "limit": 1},
+			"0 1 0 unmatched (the handler's expression is false)",
+		},
 		{map[string]any{"expression": `headers["x-type"] == "paid"`, "limit": 1}, "1 0 0 matched"},
 	} {
 		if got := try(test.body); got != test.want {

@@ -46,7 +46,7 @@ func TestUnroutedIsSeenAndReplayed(t *testing.T) {
 	}
 	for _, id := range []string{alone, unwanted} {
 		s := story(id)
-		if !tells(s, "unrouted", "no handler subscribed") {
+		if !tells(s, "unrouted", "no handler was subscribed") {
 			t.Errorf("message %s: the events are %+v, want one that says why nobody got it", id, s.Events)
 		}
 		reasons := make(map[string]string)
