@@ -80,9 +80,9 @@ var (
 	commandGiven = regexp.MustCompile("`inboxd ([^`]+)`")
 )
 
-// TestDeployReadsWhatThereIs: each metric, label and value that an alert or a panel asks for is one that inboxd has, and each command
-// that they give to an operator is one that it knows. promtool checks the rest, see .ci/run.
-func TestDeployReadsWhatThereIs(t *testing.T) {
+// TestAlertsUseExistingMetrics: each metric, label, value and command in an alert or a panel exists. .ci/run checks
+// the rest with promtool.
+func TestAlertsUseExistingMetrics(t *testing.T) {
 	t.Parallel()
 	metrics, code := registered(t), sources(t)
 	ofTarget := []string{"job", "instance", "pod"} // Prometheus adds them

@@ -76,14 +76,14 @@ func TestFolders(t *testing.T) {
 	}
 }
 
-// importRule is a rule of the linter on which files may import what.
+// importRule is one of the linter's depguard rules.
 type importRule struct {
 	Files, Allow []string
 	Deny         []struct{ Pkg string }
 }
 
-// TestImportRules: each pattern of the linter's import rules stands for files that are there, and each exception and
-// each import that a rule allows is needed.
+// TestImportRules: each file pattern of the linter's import rules matches a file, and each exception and allowed
+// import is needed.
 func TestImportRules(t *testing.T) {
 	t.Parallel()
 	var config struct {

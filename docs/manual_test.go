@@ -37,8 +37,8 @@ func manual(t *testing.T) (pages []string) {
 	return append([]string{"README.md"}, pages...)
 }
 
-// TestManualPages: the README stays short, its figures are those of the benchmarks, its table lists each page once, and
-// each link leads to a file and a heading.
+// TestManualPages: the README is short, its figures are in the benchmarks, its tables list each page once, and each
+// link leads to a file and a heading.
 func TestManualPages(t *testing.T) {
 	t.Parallel()
 	readme := readFile(t, "../README.md")
@@ -56,7 +56,7 @@ func TestManualPages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The plan of what is being built is for developers, and goes with the work.
+	// The plan is for developers, and is removed when the work is done.
 	there = slices.DeleteFunc(there, func(page string) bool { return page == "../docs/plan.md" })
 	for i := range there {
 		there[i] = strings.TrimPrefix(there[i], "../")
@@ -90,7 +90,7 @@ func TestManualPages(t *testing.T) {
 	}
 }
 
-// designPages returns the pages for those who change the code.
+// designPages returns the pages for developers.
 func designPages(t *testing.T) []string {
 	t.Helper()
 	pages, err := filepath.Glob("../docs/design/*.md")
@@ -103,9 +103,9 @@ func designPages(t *testing.T) []string {
 	return append(pages, "ARCHITECTURE.md")
 }
 
-// TestDesignNamesWhatThereIs: each name in code on a design page is a file or stands in the code, and each module that
-// go.mod requires has its reason.
-func TestDesignNamesWhatThereIs(t *testing.T) {
+// TestDesignNamesExist: each name in backticks on a design page is a file or occurs in the code. Each module that
+// go.mod requires has a reason.
+func TestDesignNamesExist(t *testing.T) {
 	t.Parallel()
 	code := make(map[string]bool)
 	endsWord := func(r rune) bool { return !syntax.IsWordChar(r) }
@@ -136,13 +136,12 @@ func TestDesignNamesWhatThereIs(t *testing.T) {
 	}
 }
 
-// TestManualNamesCommands: each command that a sentence or a table of the manual names is one that inboxd knows,
-// flags included.
+// TestManualNamesCommands: each command that the manual mentions exists, with its flags.
 func TestManualNamesCommands(t *testing.T) {
 	t.Parallel()
 	for _, page := range manual(t) {
 		for _, command := range inCode.FindAllStringSubmatch(string(readFile(t, "../"+page)), -1) {
-			line, _, _ := strings.Cut(command[1], "[") // what may be left out
+			line, _, _ := strings.Cut(command[1], "[") // optional arguments
 			words := quotedWord.FindAllString(line, -1)
 			for i, word := range words {
 				words[i], _, _ = strings.Cut(strings.Trim(word, "'"), `\|`) // the first of several

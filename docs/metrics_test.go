@@ -44,7 +44,7 @@ func registered(t *testing.T) map[string]registeredMetric {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kinds := make(map[string]string) // of those that have a value by now
+	kinds := make(map[string]string) // for the metrics that already have a value
 	for _, family := range families {
 		kinds[family.GetName()] = strings.ToLower(family.GetType().String())
 	}

@@ -43,7 +43,8 @@ func typeExample(t *testing.T, i *instance, page, command string, own *strings.R
 	i.say(t, 0, append(words, more...)...)
 }
 
-// TestManualDeliversBacklog: what was in a queue or an outbox before the manual's commands were typed is delivered.
+// TestManualDeliversBacklog: messages that were in a queue or an outbox before the manual's commands ran are
+// delivered.
 func TestManualDeliversBacklog(t *testing.T) {
 	t.Parallel()
 	stored := func(t *testing.T, w *world) {

@@ -15,9 +15,9 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Tests of what a source asks of its requests beside the signature.
+// Tests of a source's requirements besides the signature.
 
-// endless is a body that never ends, and counts what was taken of it.
+// endless is a body that never ends. It counts the bytes that were read.
 type endless struct{ taken atomic.Int64 }
 
 func (e *endless) Read(p []byte) (int, error) {
@@ -25,7 +25,7 @@ func (e *endless) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestOversizedBodies: what is longer than the limit is refused without being read to its end.
+// TestOversizedBodies: a body over the limit is refused without being read to its end.
 func TestOversizedBodies(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -45,7 +45,7 @@ func TestOversizedBodies(t *testing.T) {
 			t.Errorf("%s: answered %d, and the connection closes: %t; want 413 and true", name, response.StatusCode,
 				response.Close)
 		}
-		// The rest is what the two ends' buffers take before the connection is closed.
+		// The allowance is for the socket buffers, which fill before the connection is closed.
 		if taken := body.taken.Load(); taken > 64<<20 {
 			t.Errorf("%s: %d bytes were sent to a limit of 1000", name, taken)
 		}
@@ -58,7 +58,7 @@ func TestOversizedBodies(t *testing.T) {
 	}
 }
 
-// TestStalledBodies: who announces large bodies and sends little of them takes no room from others.
+// TestStalledBodies: senders that announce large bodies and send little don't use up the memory for other requests.
 func TestStalledBodies(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -81,7 +81,7 @@ func TestStalledBodies(t *testing.T) {
 	}
 }
 
-// TestBodyLimits: a source takes what its provider is known to send, unless it sets a limit itself.
+// TestBodyLimits: a source uses its provider's body limit, unless it sets its own.
 func TestBodyLimits(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -122,8 +122,8 @@ func TestBodyLimits(t *testing.T) {
 	}
 }
 
-// TestAnswerDeadline: a provider that doesn't wait for the commit is told to send again in time, and what was
-// committed after that is a duplicate then.
+// TestAnswerDeadline: a provider with a deadline gets a 503 in time if the commit is slow. If the commit succeeds
+// later, the provider's retry is a duplicate.
 func TestAnswerDeadline(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -14,9 +14,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestBreakerStory: a handler goes down and comes back. Its messages keep their retries, others go on, operators see and are told,
-// and nobody has to do anything. Another one that went down with it stays down.
-func TestBreakerStory(t *testing.T) {
+// TestBreakerOpensAndCloses: a handler goes down and recovers without any operator action. Its messages keep their
+// retries, other handlers continue, and operators are notified. A second handler stays down.
+func TestBreakerOpensAndCloses(t *testing.T) {
 	t.Parallel()
 	const orders = 60
 	w := newWorld(t)
@@ -108,7 +108,7 @@ func TestHandlersRate(t *testing.T) {
 	}
 	i.call(t, http.MethodPost, "/handlers/books/resume", nil, nil)
 	eventually(t, "the handler has everything", func() bool { return w.count(t, `SELECT count(*) FROM outcome`) == orders })
-	// A rate is a bound: a slow machine makes it longer, never shorter. A quarter of a second's may come at once.
+	// A rate is an upper limit: a slow machine can only take longer. A burst of a quarter of a second is allowed.
 	took := time.Duration(w.count(t, `SELECT (extract(epoch FROM max(claimed_at) - min(claimed_at)) * 1000)::int FROM outcome`)) * time.Millisecond
 	if least := (orders - rate/4 - 2) * time.Second / rate; took < least {
 		t.Errorf("%d attempts took %s, want at least %s", orders, took, least)

@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// TestTwoEventsOfOneFact: two events with ids of their own tell of one change. Only a source that was told so merges
-// them, and shows of what a message is the duplicate, so that a key which is too coarse is found and mended.
+// TestTwoEventsOfOneFact: two events with different ids describe one change. Only a source with a business key merges
+// them. It shows the original of each duplicate, so an operator can find and fix a key that is too coarse.
 func TestTwoEventsOfOneFact(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -44,7 +44,7 @@ func TestTwoEventsOfOneFact(t *testing.T) {
 		}}, nil)
 	}
 
-	// Nobody asked for it: both are delivered.
+	// Without a business key, both are delivered.
 	post("m1", `{"order": 1, "version": 1}`)
 	post("m2", `{"order": 1, "version": 1}`)
 	arrived(2)
@@ -68,7 +68,7 @@ func TestTwoEventsOfOneFact(t *testing.T) {
 		t.Error("the metric doesn't count the duplicate")
 	}
 
-	// Mended: the key has what changes, and the update is delivered after all.
+	// With the version in the key, the update is delivered.
 	keyOf("{json:order}/{json:version}")
 	i.call(t, http.MethodPost, "/messages/"+update+"/replay", map[string]any{}, nil)
 	arrived(4)

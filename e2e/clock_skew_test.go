@@ -32,8 +32,8 @@ END $$`)
 	w.pool.Reset()
 }
 
-// TestClockOffByAnHour: an instance whose clock is wrong takes what is genuine, signs so that handlers take it, and neither claims,
-// retries nor takes back too early or never.
+// TestClockOffByAnHour: an instance with a wrong clock accepts genuine requests and makes valid signatures. It claims,
+// retries and reclaims at the right time.
 func TestClockOffByAnHour(t *testing.T) {
 	t.Parallel()
 	for name, by := range map[string]time.Duration{"an hour behind": time.Hour, "an hour ahead": -time.Hour} {
@@ -74,7 +74,7 @@ func TestClockOffByAnHour(t *testing.T) {
 			for _, id := range []string{"evt_new", "evt_lost", "evt_held"} {
 				post(id, right(), http.StatusOK)
 			}
-			// Another instance has two of them; it went away from the one a moment ago, and works on the other.
+			// Another instance has claimed two of them. One lease has just expired, and the other is still valid.
 			for id, lease := range map[string]string{"evt_lost": "-1 s", "evt_held": "10 min"} {
 				w.exec(t, `UPDATE delivery SET status = 'PROCESSING', claim_token = gen_random_uuid(), claim_seq = nextval('claim_fence'), claimed_at = now(),
 lease_until = now() + $2::text::interval, owner = 'another' WHERE id = (SELECT id FROM inbox_message WHERE message_id = $1)`, id, lease)

@@ -20,8 +20,8 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestCommandsOverTheAPI works as an operator does: a source, a parked delivery, what can be done about it, and
-// what scripts see.
+// TestCommandsOverTheAPI uses the commands as an operator does: it creates a source, acts on a parked delivery, and
+// reads the output meant for scripts.
 func TestCommandsOverTheAPI(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -166,7 +166,7 @@ SELECT nextval('inbox_message_id'), now(), 1, 'm' || i, 'paid', '', '', '' FROM 
 	i.command(t, 1, "messages", "list", "--limit", "0")
 }
 
-// TestSecretFromStandardInput gives a source its secret as a script does, where nobody sees it.
+// TestSecretFromStandardInput passes a source's secret on standard input, as a script does.
 func TestSecretFromStandardInput(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -198,8 +198,8 @@ func TestSecretFromStandardInput(t *testing.T) {
 	i.post(t, "signed with it")
 }
 
-// TestCommandOfANewerRelease: an instance refuses parameters that it doesn't know. So lists send none that nobody has
-// asked for, and work with an instance that has yet to be upgraded.
+// TestCommandOfANewerRelease: an instance refuses unknown parameters. So list commands send only the parameters that
+// the user gave, and work with an instance of an older release.
 func TestCommandOfANewerRelease(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

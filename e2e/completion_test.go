@@ -27,7 +27,8 @@ func completed(t *testing.T, words ...string) (offered []string) {
 	return offered
 }
 
-// TestCompleteNames offers what there is, by the API or, for commands that use the database, from there.
+// TestCompleteNames: completion offers existing names, from the API or, for commands that use the database, from
+// there.
 func TestCompleteNames(t *testing.T) {
 	t.Parallel()
 	w, i := shopAndBooks(t)

@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// operatorsWorld is a running inboxd, and everything that the operators' API is asked in it is held to openapi.yaml.
+// operatorsWorld is a running inboxd whose API exchanges are all checked against openapi.yaml.
 type operatorsWorld struct {
 	*world
 	*instance
@@ -86,7 +86,7 @@ func (w *operatorsWorld) do(t *testing.T, id, path string, change func(*http.Req
 	defer response.Body.Close()
 	all := io.Reader(response.Body)
 	if response.Header.Get("Content-Type") == "text/event-stream" {
-		all = io.LimitReader(all, 10) // of what doesn't end
+		all = io.LimitReader(all, 10) // for a stream that doesn't end
 	}
 	text, err := io.ReadAll(all)
 	if err != nil {
@@ -117,8 +117,8 @@ func read[T any](t *testing.T, text []byte) T {
 	return v
 }
 
-// TestContractOfEveryOperation drives each operation of openapi.yaml with what it is for and with what it must refuse. What the
-// server accepts and what it answers must be as the document says.
+// TestContractOfEveryOperation sends valid and invalid requests to each operation of openapi.yaml. The accepted
+// requests and all responses must match the document.
 func TestContractOfEveryOperation(t *testing.T) {
 	t.Parallel()
 	w := newOperatorsWorld(t)
@@ -186,7 +186,7 @@ func TestContractOfEveryOperation(t *testing.T) {
 	w.must(t, 200, "PingHandler", "/handlers/pot/ping", "")
 	w.must(t, 404, "PingHandler", "/handlers/"+nobody+"/ping", "")
 
-	// What isn't said is as the document says.
+	// Omitted parameters get the document's defaults.
 	w.must(t, 200, "GetStats", "/stats", "")
 	w.must(t, 200, "GetHistory", "/stats/history?step=5m", "")
 	w.must(t, 422, "GetHistory", "/stats/history?step=90s", "")

@@ -24,8 +24,8 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// Fault tests: what was acknowledged is a row, and every row reaches its handler, whatever dies meanwhile.
-// Names in brackets are those of the public failure stories that a test answers to.
+// Fault tests: every acknowledged message is stored and reaches its handler, whichever process dies. Names in brackets
+// refer to the public incident reports that a test reproduces.
 
 // TestKilledUnderLoad: of two instances one is killed and comes back, then the other.
 func TestKilledUnderLoad(t *testing.T) {
@@ -51,7 +51,7 @@ func TestKilledUnderLoad(t *testing.T) {
 	if lost := load.missing(t, w); len(lost) > 0 {
 		t.Errorf("%d of %d acknowledged messages have no row: %v", len(lost), load.count(), lost[:min(5, len(lost))])
 	}
-	// What the killed processes had claimed comes back when its lease, 16 s, has run out.
+	// The claims of the killed processes are reclaimed when their 16 s leases expire.
 	eventually(t, "every delivery is DONE", func() bool {
 		return w.count(t, `SELECT count(*) FROM delivery`) == 0
 	})
@@ -72,8 +72,8 @@ func TestKilledUnderLoad(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestOnlyInstanceAway: the only instance dies with work in its hands and comes back when all its leases have run out.
-func TestOnlyInstanceAway(t *testing.T) {
+// TestOnlyInstanceDown: the only instance dies with claims, and restarts after all its leases have expired.
+func TestOnlyInstanceDown(t *testing.T) {
 	t.Parallel()
 	const orders, slots = 30, 20
 	w := newWorld(t)
@@ -127,7 +127,7 @@ func TestRollingRestart(t *testing.T) {
 		return err == nil && status == http.StatusOK
 	})
 
-	// A load balancer: it asks for readiness and sends to those who have it.
+	// A load balancer, which sends requests only to ready instances.
 	var ready [2]atomic.Bool
 	var mu sync.Mutex // guards instances
 	balancing, stopBalancing := context.WithCancel(t.Context())
@@ -192,8 +192,8 @@ func TestRollingRestart(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestPostgresRestarts: while PostgreSQL is stopped or killed, providers are told to send again. inboxd
-// goes on by itself when PostgreSQL is back.
+// TestPostgresRestarts: while PostgreSQL is stopped or killed, providers get 503. inboxd resumes by itself when
+// PostgreSQL is back.
 func TestPostgresRestarts(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, nil)
@@ -254,15 +254,15 @@ func TestPostgresRestarts(t *testing.T) {
 	if lost := load.missing(t, w); len(lost) > 0 {
 		t.Errorf("%d of %d acknowledged messages have no row", len(lost), load.count())
 	}
-	// What was claimed and could not be recorded before the server went is recorded or comes back.
+	// Results that couldn't be recorded during the outage are recorded now, or their deliveries are reclaimed.
 	eventually(t, "every delivery is DONE", func() bool {
 		return w.count(t, `SELECT count(*) FROM delivery`) == 0
 	})
 	w.checkClean(t)
 }
 
-// TestKilledServerThatFlushesLate: commits of this server return before they are on disk, by its own settings. What
-// inboxd has acknowledged is there after a crash all the same.
+// TestKilledServerThatFlushesLate: this server is configured to commit asynchronously. Acknowledged messages survive
+// its crash anyway.
 func TestKilledServerThatFlushesLate(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, map[string]string{
@@ -404,7 +404,7 @@ func (s *dbSwitch) lead(databaseURL string) {
 	s.network.Store(&to)
 }
 
-// url is the address of the name, with what else stands in the server's URL.
+// url returns the server's URL with the switch's address.
 func (s *dbSwitch) url(databaseURL string) string {
 	return viaHost(databaseURL, s.listener.Addr().(*net.TCPAddr))
 }
@@ -412,7 +412,7 @@ func (s *dbSwitch) url(databaseURL string) string {
 // holdCommits makes each commit of a new message wait until release is called.
 func (w *world) holdCommits(t *testing.T) (release func()) {
 	t.Helper()
-	// A deferred trigger runs inside COMMIT: whoever holds its lock holds the commit.
+	// A deferred trigger runs inside COMMIT, so taking its lock blocks the commit.
 	w.exec(t, `CREATE OR REPLACE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN PERFORM pg_advisory_xact_lock(42); RETURN NULL; END $$`)
 	w.exec(t, `DROP TRIGGER IF EXISTS hold ON inbox_key`)
@@ -464,7 +464,7 @@ AND wait_event = 'advisory'`) == 1
 	w.checkClean(t)
 }
 
-// lossyStore loses answers: it commits, and reports that nobody knows.
+// lossyStore commits, and then reports that the outcome is unknown.
 type lossyStore struct {
 	ingest.Store
 	lose atomic.Bool
@@ -478,7 +478,7 @@ func (s *lossyStore) Insert(ctx context.Context, version int64, batch []inbox.Me
 	return stored, err
 }
 
-// TestLostCommitAnswer: if nobody knows whether a commit succeeded, the provider is told to send again.
+// TestLostCommitAnswer: if the outcome of a commit is unknown, the provider gets a 503.
 func TestLostCommitAnswer(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -560,7 +560,7 @@ func TestPausedProcessorWritesBackLate(t *testing.T) {
 	<-reached
 	slow.signal(syscall.SIGSTOP)
 
-	// Another instance leads, takes the claim back when its lease has run out, and delivers.
+	// Another instance becomes the leader, reclaims the delivery when its lease expires, and delivers it.
 	w.exec(t, `UPDATE delivery SET lease_until = now() - interval '1 s'`)
 	w.exec(t, `UPDATE leader SET expires_at = now() - interval '1 s'`)
 	other := w.startProcess(t, addresses[2], addresses[3])
@@ -592,7 +592,7 @@ func TestPausedProcessorWritesBackLate(t *testing.T) {
 	w.checkClean(t)
 }
 
-func TestDatabaseAwayAtStart(t *testing.T) {
+func TestDatabaseDownAtStart(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, nil)
 	w := worldAt(t, cluster.URL(""))

@@ -24,14 +24,14 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// planted are the secrets of handlers' credentials, by what they are.
+// planted has the secrets of handlers' credentials, by kind.
 var planted = map[string]string{
 	"a handler's header": "plant-handler-header-90d4", "a bearer token": "plant-bearer-token-17aa", "a basic password": "plant-basic-password-c3f8",
 	"an OAuth2 client's secret": "plant-client-secret-5e61", "an OAuth2 access token": "plant-access-token-d20b", "an OAuth2 parameter": "plant-parameter-6b9c",
 }
 
-// guarded is a handler that lets nobody in without the right credentials, and answers who is with 500 and what it
-// was shown, as an error page does.
+// guarded is a handler that requires credentials. With the right ones it responds with 500 and echoes them, as an
+// error page might.
 type guarded struct {
 	*httptest.Server
 	mu     sync.Mutex
@@ -83,7 +83,7 @@ func newGuarded(t *testing.T) *guarded {
 	return g
 }
 
-// credentials returns those that the paths of g want, and the lines of the certificate's key.
+// credentials returns the credentials that the paths of g require, and the lines of the certificate's key.
 func (g *guarded) credentials(t *testing.T) (by map[string]map[string]any, key string) {
 	t.Helper()
 	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: g.Certificate().Raw}))
@@ -119,8 +119,8 @@ func (g *guarded) credentials(t *testing.T) (by map[string]map[string]any, key s
 // keyLine is a line of a key in PEM that is in no other.
 func keyLine(key string) string { return strings.Split(key, "\n")[2] }
 
-// TestCredentialsThroughTheGateway registers a handler of each kind over the API, delivers to it, and shows what the API
-// tells of it; a message came through only with the credentials.
+// TestCredentialsThroughTheGateway registers a handler with each kind of credentials, delivers to it, and checks what
+// the API shows of it. A message arrives only with the credentials.
 func TestCredentialsThroughTheGateway(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -15,9 +15,9 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// TestDeliveryToADesk: a developer pastes a command into a shell, and gets what the handler got. Nothing that a
-// stranger has sent does anything else there.
-func TestDeliveryToADesk(t *testing.T) {
+// TestDeliveryAsCurlCommand: a developer pastes a curl command into a shell and gets the same request as the handler.
+// No text from the sender is executed by the shell.
+func TestDeliveryAsCurlCommand(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
@@ -61,7 +61,7 @@ func TestDeliveryToADesk(t *testing.T) {
 		{"bash"},
 		{"zsh", "-f"},
 		{"fish", "--no-config"},
-		{"bash", "--norc", "--noprofile", "-i"}, // with its history, which looks for ! before it looks for quotation marks
+		{"bash", "--norc", "--noprofile", "-i"}, // with history expansion, which handles ! before quotes
 	}
 	for _, m := range messages {
 		r := shopRequest(t.Context(), i.public, m.id, []byte(m.body))
@@ -89,7 +89,7 @@ func TestDeliveryToADesk(t *testing.T) {
 					t.Errorf("%s: a line has %d characters, of which a terminal takes 4,095", m.id, len(line))
 				}
 			}
-			// What is pasted is typed: a control character is a key, and some shells look for ! everywhere.
+			// A pasted control character acts as a key press, and some shells expand ! everywhere.
 			if i := strings.IndexFunc(
 				command,
 				func(r rune) bool { return r != '\n' && (r < ' ' || r > '~') || r == '!' },

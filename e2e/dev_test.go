@@ -91,7 +91,7 @@ func TestDevOnce(t *testing.T) {
 	if !stopped(t, dir) {
 		t.Error("PostgreSQL still runs")
 	}
-	// The data stays, until it is told to go.
+	// The data stays until --reset deletes it.
 	if again := runDevOnce(t, dir); strings.Contains(again, "stored as message 1\n") {
 		t.Errorf("the first run's message is forgotten:\n%s", again)
 	}
@@ -100,7 +100,7 @@ func TestDevOnce(t *testing.T) {
 	}
 }
 
-// TestDevKilled kills it at each step of its first run; the next run takes over what was left.
+// TestDevKilled kills dev at each step of its first run. The next run must recover.
 func TestDevKilled(t *testing.T) {
 	t.Parallel()
 	dir := devDir(t)
@@ -131,8 +131,8 @@ func TestDevKilled(t *testing.T) {
 	}
 }
 
-// TestDevInvites takes the lines that it prints at their word.
-func TestDevInvites(t *testing.T) {
+// TestDevPrintsNextSteps takes the lines that it prints at their word.
+func TestDevPrintsNextSteps(t *testing.T) {
 	t.Parallel()
 	dir := devDir(t)
 	cmd, lines := devProcess(t, dir)
@@ -208,8 +208,8 @@ func TestDevInvites(t *testing.T) {
 	runDevOnce(t, dir)
 }
 
-// TestDevLeavesOthersAlone: with the URL of somebody's installation it writes nothing, unless it is told to; and its
-// token ends with it.
+// TestDevLeavesOthersAlone: dev doesn't change an existing installation without --existing. Its token is revoked when
+// it exits.
 func TestDevLeavesOthersAlone(t *testing.T) {
 	t.Parallel()
 	w, dir := newWorld(t), t.TempDir()

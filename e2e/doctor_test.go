@@ -27,8 +27,8 @@ import (
 // healthy makes an instance that has a proxy.
 func healthy(c *gateway.Config) { c.Settings.TrustedProxies = []string{"127.0.0.1"} }
 
-// findings asks inboxd doctor, whose exit status must fit what it says. Those that come from the tests' own server are
-// left out.
+// findings runs inboxd doctor, and checks that its exit status matches its findings. It omits findings about the test
+// server's settings.
 func findings(t *testing.T, args ...string) []client.Finding {
 	t.Helper()
 	var out, beside bytes.Buffer
@@ -106,11 +106,11 @@ func (w *world) set(t *testing.T, setting string) {
 	w.exec(t, `DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET `+setting+`', current_database()); END $$`)
 }
 
-// mend types a finding's commands into a shell; input is what it reads, such as a secret.
-func (w *world) mend(t *testing.T, i *instance, f client.Finding, input string) {
+// fix runs a finding's commands in a shell. input is their standard input, such as a secret.
+func (w *world) fix(t *testing.T, i *instance, f client.Finding, input string) {
 	t.Helper()
 	if len(f.Commands) == 0 {
-		t.Fatalf("no command mends %+v", f)
+		t.Fatalf("no command fixes %+v", f)
 	}
 	shell := exec.CommandContext(t.Context(), "sh", "-ec", strings.Join(f.Commands, "\n"))
 	shell.Stdin = strings.NewReader(input)
@@ -125,11 +125,11 @@ func (w *world) mend(t *testing.T, i *instance, f client.Finding, input string) 
 	}
 }
 
-// TestDoctorsFindings brings about what can be wrong, and types what the finding says.
+// TestDoctorsFindings causes each problem, and runs the commands that its finding recommends.
 func TestDoctorsFindings(t *testing.T) {
 	t.Parallel()
-	// down is a handler that answers with a status until it is mended.
-	down := func(t *testing.T, i *instance, status int, more map[string]any) (mended func()) {
+	// down is a handler that responds with the status until it is fixed.
+	down := func(t *testing.T, i *instance, status int, more map[string]any) (fixed func()) {
 		var answer atomic.Int64
 		answer.Store(int64(status))
 		url, _ := answers(t, func(string) int { return int(answer.Load()) })
@@ -141,7 +141,7 @@ func TestDoctorsFindings(t *testing.T) {
 	orders := openShop(t, pgtest.New(t).URL)
 	for _, test := range []struct {
 		kind, about string
-		cause       func(t *testing.T, w *world, i *instance) (cure func()) // what commands can't do
+		cause       func(t *testing.T, w *world, i *instance) (cure func()) // the part of the fix that has no command
 		input       string
 	}{
 		{kind: "secrets_plain", cause: func(t *testing.T, w *world, i *instance) func() {
@@ -229,15 +229,15 @@ func TestDoctorsFindings(t *testing.T) {
 			}
 		}},
 		{kind: "handler_behind", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
-			mended := make(chan struct{})
-			slow := newDownstream(t, func(http.ResponseWriter, *http.Request, []byte) { <-mended })
+			fixed := make(chan struct{})
+			slow := newDownstream(t, func(http.ResponseWriter, *http.Request, []byte) { <-fixed })
 			registerHandler(t, i, "books", slow.URL, map[string]any{"concurrency": 1, "paused": true})
 			for n := range 50 {
 				postOne(t, i, fmt.Sprint("m", n), http.StatusOK)
 			}
 			w.exec(t, `UPDATE delivery SET next_retry_time = now() - interval '5 min'`)
 			i.call(t, http.MethodPost, "/handlers/books/resume", nil, nil)
-			return func() { close(mended) }
+			return func() { close(fixed) }
 		}},
 		{kind: "handler_paused", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
 			return down(t, i, http.StatusGone, map[string]any{})
@@ -246,9 +246,9 @@ func TestDoctorsFindings(t *testing.T) {
 			return down(t, i, http.StatusBadGateway, map[string]any{})
 		}},
 		{kind: "retry_late", about: "books", cause: func(t *testing.T, w *world, i *instance) func() {
-			mend := down(t, i, http.StatusBadGateway, map[string]any{})
+			fix := down(t, i, http.StatusBadGateway, map[string]any{})
 			i.finding(t, "handler_failing")
-			mend()
+			fix()
 			postOne(t, i, "m2", http.StatusOK)
 			postOne(t, i, "m3", http.StatusOK)
 			return nil
@@ -273,8 +273,8 @@ func TestDoctorsFindings(t *testing.T) {
 			if cure != nil {
 				cure()
 			}
-			w.mend(t, i, found, test.input)
-			eventually(t, "it is mended", func() bool {
+			w.fix(t, i, found, test.input)
+			eventually(t, "it is fixed", func() bool {
 				return !slices.ContainsFunc(i.findings(t), func(f client.Finding) bool { return f.Kind == test.kind })
 			})
 		})
@@ -289,15 +289,15 @@ func TestDoctorOfAHandlerThatStops(t *testing.T) {
 	i := w.start(t, healthy)
 	registerShop(t, i)
 	var got atomic.Int64
-	mended := make(chan struct{})
-	defer close(mended)
+	fixed := make(chan struct{})
+	defer close(fixed)
 	books := newDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
 		switch got.Add(1) {
 		case 1, 2:
 		case 3:
 			w.WriteHeader(http.StatusBadGateway)
 		default:
-			<-mended
+			<-fixed
 		}
 	})
 	registerHandler(t, i, "books", books.URL, map[string]any{"concurrency": 1, "backoff_base": "2m", "backoff_cap": "2m"})
@@ -311,7 +311,7 @@ func TestDoctorOfAHandlerThatStops(t *testing.T) {
 	}
 }
 
-// TestDoctorOfTheServer: what only a superuser can mend, and a slot that fills the disk.
+// TestDoctorOfTheServer: problems that only a superuser can fix, and a replication slot that fills the disk.
 func TestDoctorOfTheServer(t *testing.T) {
 	t.Parallel()
 	settings := map[string]string{"max_connections": "12", "max_wal_size": "32MB", "wal_level": "replica"}
@@ -329,16 +329,16 @@ func TestDoctorOfTheServer(t *testing.T) {
 	}
 	role.User = url.UserPassword("a role", "a password")
 	nobody := "http://" + freeAddresses(t, 1)[0]
-	mended := make(map[string]int)
+	fixed := make(map[string]int)
 	for _, f := range findings(t, "--api", nobody, "--database-url", role.String()) {
 		switch f.Kind {
 		case "rights_missing", "wal_held":
-			w.mend(t, nil, f, "")
+			w.fix(t, nil, f, "")
 		}
-		mended[f.Kind]++
+		fixed[f.Kind]++
 	}
-	if mended["rights_missing"] != 2 || mended["wal_held"] != 1 || mended["connections_short"] != 1 {
-		t.Errorf("it found %v", mended)
+	if fixed["rights_missing"] != 2 || fixed["wal_held"] != 1 || fixed["connections_short"] != 1 {
+		t.Errorf("it found %v", fixed)
 	}
 	for _, f := range findings(t, "--api", nobody, "--database-url", role.String()) {
 		if f.Kind == "rights_missing" || f.Kind == "wal_held" {
@@ -347,7 +347,7 @@ func TestDoctorOfTheServer(t *testing.T) {
 	}
 }
 
-// TestDoctorOfTheSchema: a database that another release has migrated, and days that nobody has made partitions for.
+// TestDoctorOfTheSchema: a database that another release has migrated, and missing partitions.
 func TestDoctorOfTheSchema(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -365,7 +365,7 @@ func TestDoctorOfTheSchema(t *testing.T) {
 	if old == nil {
 		t.Fatal("it finds no old schema")
 	}
-	w.mend(t, nil, *old, "")
+	w.fix(t, nil, *old, "")
 	if f := find("schema_old"); f != nil {
 		t.Errorf("after the migration it finds %+v", f)
 	}
@@ -384,7 +384,7 @@ CREATE TABLE outcome_20200101 PARTITION OF outcome FOR VALUES FROM ('2020-01-01Z
 	}
 }
 
-// TestDoctorWithAnotherKey: what was sealed under a key that is lost is given anew.
+// TestDoctorWithAnotherKey: secrets that were sealed under a lost key have to be set again.
 func TestDoctorWithAnotherKey(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -400,8 +400,8 @@ func TestDoctorWithAnotherKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	i := w.start(t, healthy, func(c *gateway.Config) { c.Settings.SecretKeys = key })
-	w.mend(t, i, i.finding(t, "source_secret"), shopSecret)
-	w.mend(t, i, i.finding(t, "handler_secret"), "")
+	w.fix(t, i, i.finding(t, "source_secret"), shopSecret)
+	w.fix(t, i, i.finding(t, "handler_secret"), "")
 	postOne(t, i, "m1", http.StatusOK)
 	eventually(t, "the handler has the message", func() bool { return books.distinct() == 1 })
 	if found := i.findings(t); len(found) != 0 {
@@ -460,7 +460,7 @@ func TestDoctorsClock(t *testing.T) {
 	if !strings.Contains(held.Problem, "a backup") {
 		t.Errorf("it says %q", held.Problem)
 	}
-	w.mend(t, i, held, "")
+	w.fix(t, i, held, "")
 	if err := conn.Ping(t.Context()); err == nil {
 		t.Error("the session goes on")
 	}

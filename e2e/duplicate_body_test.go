@@ -51,8 +51,8 @@ func (i *instance) mustPost(t *testing.T, id, body string) string {
 	return header.Get("Inbox-Message")
 }
 
-// A provider sends another body under the id of a message. It is answered 200, so the bytes are kept: in quarantine,
-// once, until an operator wants them delivered. The message's timeline tells of it.
+// A provider sends a different body under the id of a stored message. It gets a 200, so the body is kept once in
+// quarantine, until an operator delivers it. The message's timeline shows it.
 func TestAnotherBodyIsKept(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -89,7 +89,7 @@ func TestAnotherBodyIsKept(t *testing.T) {
 		t.Errorf("%v duplicates count as different, want 3", n)
 	}
 
-	// Who takes in what was refused for a wrong secret doesn't ask for it.
+	// Verifying the requests that were refused for a wrong secret doesn't deliver it.
 	out := i.command(t, 0, "quarantine", "verify", "--source", "shop")
 	if !strings.Contains(out, "kept, because its id is taken") {
 		t.Errorf("verifying all printed\n%s", out)
@@ -149,7 +149,7 @@ func TestAnotherBodyIsKeptBeforeTheAnswer(t *testing.T) {
 	i.quarantined(t, 1)
 }
 
-// What the quarantine's limits leave out is counted, and the message's timeline tells of it.
+// Bodies beyond the quarantine's limits are counted, and the message's timeline shows them.
 func TestAnotherBodyBeyondTheLimits(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -166,8 +166,8 @@ func TestAnotherBodyBeyondTheLimits(t *testing.T) {
 	i.quarantined(t, 0)
 }
 
-// A request was refused while its source had the wrong secret. The provider sent it again, with another body, and that
-// is the message by now. The first body isn't lost when the secret is mended.
+// A request was refused because its source had the wrong secret. The provider's retry had a different body and became
+// the message. The first body isn't lost when the secret is fixed.
 func TestRefusedRequestDiffersFromItsRepetition(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -204,7 +204,7 @@ func TestRefusedRequestDiffersFromItsRepetition(t *testing.T) {
 	w.checkClean(t)
 }
 
-// An operator wants another body delivered although its business fact is told already.
+// An operator delivers a different body although its business key has already been delivered.
 func TestAnotherBodyOfABusinessFact(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -309,8 +309,8 @@ VALUES ('00000000-0000-4000-8000-000000000001', 'paid', '{"X-Shop": "7"}', $1)`,
 	w.checkClean(t)
 }
 
-// A provider's sheet says that another body under one id is another message. So it is delivered, and only once however
-// often it comes, also if two instances get both at once.
+// A provider's sheet can treat a different body under one id as a separate message. That message is delivered once,
+// however often it arrives, even if two instances receive both bodies concurrently.
 func TestAnotherBodyIsAMessageOfItsOwn(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -345,7 +345,7 @@ func TestAnotherBodyIsAMessageOfItsOwn(t *testing.T) {
 	if n := w.count(t, `SELECT count(*) FROM inbox_message`); n != len(bodies) {
 		t.Errorf("%d messages, want %d", n, len(bodies))
 	}
-	// What doesn't count may change.
+	// Fields that the sheet ignores may change.
 	instances[0].mustPost(t, "m1", `{"order":"1","n":2,"sent":"again"}`)
 	if n := w.count(t, `SELECT count(*) FROM inbox_message`); n != len(bodies) {
 		t.Errorf("%d messages after another try, want %d", n, len(bodies))
@@ -405,7 +405,7 @@ func TestStripesTestEvents(t *testing.T) {
 	w.checkClean(t)
 }
 
-// EasyPost tells in the body which URLs have yet to be called, so each attempt has another one.
+// EasyPost lists the pending URLs in the body, so each attempt has a different body.
 func TestEasyPostsAttempts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

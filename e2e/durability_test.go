@@ -10,9 +10,9 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// TestSettingsOfTheServerAreTold: which of PostgreSQL's settings decide what a crash loses is in `inboxd system`,
-// and in the log at the start where something should be done.
-func TestSettingsOfTheServerAreTold(t *testing.T) {
+// TestDurabilitySettingsAreReported: `inboxd system` shows the PostgreSQL settings that decide what a crash loses.
+// Unsafe ones are logged at the start.
+func TestDurabilitySettingsAreReported(t *testing.T) {
 	t.Parallel()
 	const fsync, pages = "fsync is off", "full_page_writes is off"
 	for _, test := range []struct {

@@ -54,7 +54,7 @@ func TestNoWayToMetadata(t *testing.T) {
 		}
 	}
 
-	// What a name resolves to is seen only at the dial.
+	// A name's address is known only when dialing.
 	registerHandler(t, i, "by-name", "http://localhost:"+port, map[string]any{"max_retry_count": 0})
 	parked := func(handler, class, text string) {
 		t.Helper()

@@ -82,7 +82,7 @@ func TestPromotedReplica(t *testing.T) {
 	if lost := load.missing(t, w); len(lost) > 0 {
 		t.Errorf("%d of %d acknowledged messages have no row", len(lost), load.count())
 	}
-	// Claims that the old primary had and could not tell of come back when their leases, 16 s, have run out.
+	// Claims on the old primary whose results were lost are reclaimed when their 16 s leases expire.
 	eventually(t, "every delivery is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
 	if stored := w.count(t, `SELECT count(*) FROM inbox_message`); handler.distinct() < stored {
 		t.Errorf("the handler saw %d of %d messages", handler.distinct(), stored)
@@ -90,8 +90,8 @@ func TestPromotedReplica(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestDuplicateWaitsForTheStandby: a message whose commit the standby never confirmed is a row of the primary all the same. Its
-// provider, who was told to send it again, must not hear 200 for a row that a failover would lose.
+// TestDuplicateWaitsForTheStandby: a message whose commit the standby never confirmed is still a row on the primary.
+// The provider's retry must not get a 200 for that row, because a failover would lose it.
 func TestDuplicateWaitsForTheStandby(t *testing.T) {
 	t.Parallel()
 	w, _, standby := replicated(t)
@@ -122,9 +122,8 @@ func TestDuplicateWaitsForTheStandby(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestCancelledWaitsThenFailover: a standby is away, and somebody cancels the commits that wait for it,
-// which PostgreSQL reports as successes. Then the primary dies, and the standby takes over.
-// It has everything that was acknowledged.
+// TestCancelledWaitsThenFailover: a standby is down, and the commits that wait for it are cancelled. PostgreSQL
+// reports them as successful. Then the primary dies and the standby is promoted. It has every acknowledged message.
 func TestCancelledWaitsThenFailover(t *testing.T) {
 	t.Parallel()
 	w, primary, standby := replicated(t)
@@ -162,8 +161,8 @@ SELECT count(*) FILTER (WHERE pg_cancel_backend(pid)) FROM pg_stat_activity WHER
 	w.checkClean(t)
 }
 
-// TestHungDatabase: the database answers nothing for some seconds, and its connections stay open. All loops return, and metrics say
-// since when they didn't.
+// TestHungDatabase: the database stops responding for some seconds, with its connections open. All loops recover, and
+// metrics show how long they were stalled.
 func TestHungDatabase(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, nil)
@@ -209,8 +208,8 @@ func TestHungDatabase(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestStuckNotify: a commit with a NOTIFY holds a lock that all commits with one need. While somebody's never ends, 32 writers go on,
-// and so do deliveries.
+// TestStuckNotify: a commit with a NOTIFY takes a lock that all such commits need. While another session keeps that
+// lock, 32 writers and the deliveries continue.
 func TestStuckNotify(t *testing.T) {
 	t.Parallel()
 	// A commit that waits for a standby that there isn't, and others that don't wait.

@@ -14,16 +14,16 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// limitFiles has no process of the server write beyond so many bytes of a file, "unlimited" for any. To PostgreSQL that is a disk
-// which takes no more; it needs neither a file system nor rights of its own, since the server limits itself.
+// limitFiles limits the size of files that the server's processes may write, or lifts the limit with "unlimited".
+// PostgreSQL sees a full disk. This needs no separate file system and no privileges.
 func limitFiles(t *testing.T, w *world, limit string) {
 	t.Helper()
 	w.exec(t, `COPY (SELECT pid::text FROM pg_stat_activity UNION SELECT split_part(pg_read_file('postmaster.pid'), E'\n', 1))
 TO PROGRAM 'while read pid; do prlimit --pid $pid --fsize=`+limit+`: || true; done'`)
 }
 
-// TestFullDisk: while the database's disk is full, no message is acknowledged; what was is delivered; and when there is room again, work
-// goes on by itself.
+// TestFullDisk: while the database's disk is full, no message is acknowledged, and earlier ones are delivered. Work
+// resumes by itself when there is space again.
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, nil)

@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// A handler inside the program writes and ends its delivery in one transaction. What fails leaves nothing behind.
+// A handler function writes and finishes its delivery in one transaction. A failed call leaves no writes.
 func TestHandlerFunction(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -68,8 +68,8 @@ func TestHandlerFunction(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestLateArrivalAtAFunction: what a function has done is remembered, so it is told of an older event that comes after it. It also
-// sees the provider's headers.
+// TestLateArrivalAtAFunction: a handler function learns that an event is older than one it has already handled. It
+// also sees the provider's headers.
 func TestLateArrivalAtAFunction(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -71,7 +71,7 @@ func TestHandlerCommands(t *testing.T) {
 	}
 }
 
-// TestStatsAndSystemCommands reads what is parked, and who leads.
+// TestStatsAndSystemCommands reads the parked deliveries and the leader.
 func TestStatsAndSystemCommands(t *testing.T) {
 	t.Parallel()
 	i := newWorld(t).start(t)

@@ -13,7 +13,7 @@ import (
 
 const taken = `SELECT count(*) FROM outcome WHERE result = 'DONE'`
 
-// answers makes a handler that answers each message as told, and counts the requests.
+// answers creates a handler that responds to each message with the given status, and counts the requests.
 func answers(t *testing.T, status func(id string) int) (url string, requests *atomic.Int64) {
 	requests = &atomic.Int64{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -24,8 +24,8 @@ func answers(t *testing.T, status func(id string) int) (url string, requests *at
 	return server.URL, requests
 }
 
-// TestHandlerGone: a handler that answers 410 is paused and says why; what waits for it keeps its retries and is
-// sent when somebody resumes it.
+// TestHandlerGone: a handler that responds with 410 is paused with a reason. Its deliveries keep their retries, and
+// are sent when an operator resumes it.
 func TestHandlerGone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -114,8 +114,8 @@ func TestOneMessageGone(t *testing.T) {
 	}
 }
 
-// TestOneMessageGoneAtNight: the same while nothing else comes. The handler gets what comes later.
-func TestOneMessageGoneAtNight(t *testing.T) {
+// TestOneMessageGoneWithoutTraffic: the same without other traffic. The handler still gets later messages.
+func TestOneMessageGoneWithoutTraffic(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)

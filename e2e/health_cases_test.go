@@ -118,7 +118,7 @@ func (p *patient) run(args ...string) string {
 	return p.i.command(p.T, 0, args...)
 }
 
-// subscribe creates the handler, with the default settings but for the flags. It answers what the result holds.
+// subscribe creates the handler with the flags. It responds with the status that is stored in the result.
 func (p *patient) subscribe(status int, flags ...string) *atomic.Int64 {
 	answer := new(atomic.Int64)
 	answer.Store(int64(status))
@@ -345,7 +345,7 @@ func (p *patient) unwantedType() func(client.Finding) {
 	p.subscribe(http.StatusOK, "--type", "paid")
 	p.post(2, "viewed, *")
 	return func(f client.Finding) {
-		p.w.mend(p.T, p.i, client.Finding{Commands: []string{f.Actions[0].Command}}, "")
+		p.w.fix(p.T, p.i, client.Finding{Commands: []string{f.Actions[0].Command}}, "")
 		var source client.Source
 		p.i.call(p.T, http.MethodGet, "/sources/"+p.name, nil, &source)
 		if got := fmt.Sprintf("%q", source.IgnoreUnrouted); got != `["viewed, \\*"]` {

@@ -25,16 +25,16 @@ type healthCase struct {
 	notice  inbox.NoticeType // that announces it
 	// cause brings the state about. Its repair gets the finding.
 	cause func(p *patient) (repair func(client.Finding))
-	// roles are those of an installation of its own; without them it shares one with the others.
+	// With roles, the case gets its own installation. Otherwise it shares one with other cases.
 	roles []string
 }
 
-// TestHealth: in each state the API, the CLI, doctor, the metric and the notices all say that something is wrong, and
-// after the repair they all say that it is healthy.
+// TestHealth: in each state the API, the CLI, doctor, the metric and the notices all report the problem. After the fix
+// they all report that it is healthy.
 func TestHealth(t *testing.T) {
 	t.Parallel()
 	shared := newClinic(t, nil)
-	// The cases mostly wait for the leader's turns, so all run at once, whatever -parallel says.
+	// The cases mostly wait for the leader, so they all run concurrently, regardless of -parallel.
 	var cases sync.WaitGroup
 	for _, c := range healthCases {
 		cases.Go(func() {

@@ -11,15 +11,15 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// TestNightCall is the story that the operators' API is for. At night one of three handlers is down, and what 500 messages
-// have for it is parked. A customer asks for an order; the operator on call finds it, sees what happened, mends the handler, asks what
-// a retry would do, and lets it run at a pace while new messages go on. Then another handler needs some of its messages
-// again. In the end the ledger balances, and the audit tells who did what and why.
-func TestNightCall(t *testing.T) {
+// TestIncident follows an operator through an incident. One of three handlers is down, and its deliveries of 500
+// messages are parked. The operator finds a customer's order, reads its timeline, fixes the handler, previews a retry,
+// and runs it at a limited rate while new messages arrive. Then some messages are replayed to another handler. In the
+// end the counts match, and the audit log has each action with its actor and reason.
+func TestIncident(t *testing.T) {
 	t.Parallel()
 	const (
 		orders  = 400 // each is paid
-		refunds = 100 // of the first so many orders
+		refunds = 100 // the number of orders to send
 		pace    = 250
 	)
 	w := newWorld(t)
@@ -99,7 +99,7 @@ func TestNightCall(t *testing.T) {
 		t.Errorf("the timeline is %s", story)
 	}
 
-	// The handler is mended, which a ping shows; new messages come in.
+	// The handler is fixed, as a ping shows. New messages arrive.
 	down.Store(false)
 	var ping client.Ping
 	ann.call(t, http.MethodPost, "/handlers/stock/ping", nil, &ping)
@@ -108,7 +108,7 @@ func TestNightCall(t *testing.T) {
 	}
 	stopLive := shop.live(t)
 
-	// What would a retry do? Nothing else, and nothing yet.
+	// A dry run selects the right deliveries and changes nothing.
 	retry := map[string]any{
 		"action": "retry", "filter": map[string]any{"handler": "stock", "response_status": 503}, "pace": pace,
 		"reason": "the stock is moved", "note": "call 17", "dry_run": true,
@@ -133,7 +133,7 @@ func TestNightCall(t *testing.T) {
 	if int(retried.Moved) != all || int(retried.Selected) != all || retried.Skipped != 0 || retried.By != "ann" {
 		t.Errorf("the job is %+v, want %d moved", retried, all)
 	}
-	// A pace is a bound: a slow machine makes the job longer, never shorter. Its first second may come at once.
+	// A rate is an upper limit: a slow machine can only take longer. A burst of one second is allowed.
 	if took, least := retried.FinishedAt.Sub(retried.CreatedAt), time.Duration(all/pace-1)*time.Second; took < least {
 		t.Errorf("the job took %s, want at least %s", took, least)
 	}
@@ -146,7 +146,7 @@ func TestNightCall(t *testing.T) {
 		return done("books") == everything && done("mail") == everything && done("stock") == everything
 	})
 
-	// What came in meanwhile didn't wait behind the retry: at the other handlers there was none. `inboxd bench replay` measures it.
+	// New messages didn't wait behind the retry, compared with the other handlers. `inboxd bench replay` measures this.
 	var beside, alone float64
 	if err := w.pool.QueryRow(t.Context(), `
 SELECT percentile_cont(0.95) WITHIN GROUP (ORDER BY took) FILTER (WHERE name = 'stock'), percentile_cont(0.95) WITHIN GROUP (ORDER BY took) FILTER (WHERE name <> 'stock')
@@ -159,7 +159,7 @@ FROM (SELECT h.name, extract(epoch FROM o.finished_at - o.received_at) AS took F
 		t.Errorf("live messages took %.3f s beside the retry, and %.3f s elsewhere", beside, alone)
 	}
 
-	// The mail about refunds had a wrong text: once more, to that handler alone, and not what came later.
+	// The mail about refunds had a wrong text. Replay those messages to that handler only, without later ones.
 	replayed := ann.runJob(t, map[string]any{
 		"action": "replay", "filter": map[string]any{"handler": "mail", "message_type": "refunded", "status": "DONE"}, "reason": "a wrong text",
 	})
@@ -189,7 +189,7 @@ FROM (SELECT h.name, extract(epoch FROM o.finished_at - o.received_at) AS took F
 	}
 	w.checkClean(t)
 
-	// The audit and the timeline tell who did it, why, and with what.
+	// The audit log and the timeline show the actor, the reason and the parameters.
 	var audit client.AuditList
 	i.call(t, http.MethodGet, "/audit?actor=ann&message="+payment.Message.ID, nil, &audit)
 	if len(audit.Items) != 1 || audit.Items[0].Action != "delivery.retry" || *audit.Items[0].Reason != "the stock is moved" ||
@@ -292,7 +292,7 @@ func (s *shop) post(t *testing.T, kind string, order int) {
 	s.accepted.Add(1)
 }
 
-// send sends a message of each order from the first on, some at once.
+// send sends one message for each order, starting at first, with several concurrent senders.
 func (s *shop) send(t *testing.T, kind string, first, count int) {
 	t.Helper()
 	var senders sync.WaitGroup

@@ -115,9 +115,9 @@ func TestEasyPostFixture(t *testing.T) {
 	}
 }
 
-// TestEqualMessagesAtOnce: fifty copies of a message reach two instances at once. One is stored, and all are answered
+// TestConcurrentDuplicates: fifty copies of a message reach two instances concurrently. One is stored, and all get a
 // 200.
-func TestEqualMessagesAtOnce(t *testing.T) {
+func TestConcurrentDuplicates(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	instances := []*instance{w.start(t), w.start(t)}
@@ -168,7 +168,7 @@ func TestEqualMessagesAtOnce(t *testing.T) {
 		t.Errorf("%d rows, want 1", n)
 	}
 	slices.Sort(latencies[:])
-	// A figure for people; whether it is below 100 ms is for an idle machine to say.
+	// The latency is only logged, because it depends on the machine's load.
 	t.Logf("latency p50 %s, max %s", latencies[copies/2], latencies[copies-1])
 	w.checkClean(t)
 }
@@ -179,7 +179,7 @@ func TestOneRefusedRowOverHTTP(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t, func(cfg *gateway.Config) {
-		cfg.Settings.CommitTimeout = time.Minute // for as long as the commits are held
+		cfg.Settings.CommitTimeout = time.Minute // while the commits are blocked
 	})
 	registerShop(t, i)
 	w.exec(t, `ALTER TABLE inbox_message ADD CONSTRAINT no_poison CHECK (message_id <> 'poison')`)
@@ -188,7 +188,7 @@ func TestOneRefusedRowOverHTTP(t *testing.T) {
 		t.Fatal(status, err)
 	}
 
-	// Hold the first commits, so that the rest gather in batches.
+	// Block the first commits, so that the other messages form batches.
 	tx, err := w.pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -566,7 +566,7 @@ func TestFailedMessageIsRetriedByUs(t *testing.T) {
 	w.checkClean(t)
 }
 
-func TestSlowHandlerHoldsUpNobody(t *testing.T) {
+func TestSlowHandlerBlocksNoOther(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	release := make(chan struct{})

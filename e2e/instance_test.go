@@ -33,7 +33,7 @@ const testKeys = "test:dGhlIHRlc3RzJyBrZXkgcHJvdGVjdHMgbm90aGluZy4="
 type world struct {
 	url   string
 	token string
-	pool  *pgxpool.Pool // the test's own look at the rows
+	pool  *pgxpool.Pool // for the test's own queries
 }
 
 func newWorld(t *testing.T) *world {
@@ -133,7 +133,7 @@ func (w *world) start(t *testing.T, change ...func(*gateway.Config)) *instance {
 	return i
 }
 
-// probe returns the status of the answer, 0 if there is none within the patience of whoever probes.
+// probe returns the response's status, or 0 if there is no response within 5 s.
 func (i *instance) probe(path string) int {
 	client := &http.Client{Timeout: 5 * time.Second}
 	response, err := client.Get(i.admin + path)
@@ -182,7 +182,7 @@ func (i *instance) metric(t *testing.T, series string) float64 {
 // operators calls the operators' API with any body, wrong ones too.
 type operators struct{ url, token string }
 
-// call sends in and reads out, either of which may be nil. A problem is an error; the status tells which.
+// call sends in and decodes the response into out. Either may be nil. A status of 400 or more is an error.
 func (o operators) call(ctx context.Context, method, path string, in, out any) (status int, err error) {
 	var body io.Reader
 	if in != nil {

@@ -30,7 +30,7 @@ func readJob(t *testing.T, i *instance, id string) client.Job {
 	return job
 }
 
-// parkMany stores so many messages of the one source as if they were parked at the one handler.
+// parkMany stores messages of the only source, with parked deliveries to the only handler.
 func (w *world) parkMany(t *testing.T, n int) {
 	t.Helper()
 	w.exec(t, `
@@ -61,7 +61,7 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 	retry := map[string]any{"action": "retry", "filter": map[string]any{"handler": "books"}, "reason": "the kill test", "dry_run": true}
 	var plan client.JobPlan
 	p.call(t, http.MethodPost, "/jobs", retry, &plan)
-	if plan.Deliveries != parked && plan.AtLeast == nil { // a plan that takes long ends early, and says so
+	if plan.Deliveries != parked && plan.AtLeast == nil { // planning stops early if it is slow, and reports that
 		t.Errorf("the plan is %+v, want %d", plan, parked)
 	}
 	retry["dry_run"], retry["pace"] = false, 500 // it takes minutes, so that the kill comes in its middle
@@ -112,7 +112,7 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestReplayByFilter: what is DONE really runs again at the receiver, who is told that it is a replay.
+// TestReplayByFilter: DONE deliveries run again at the receiver, which learns that they are replays.
 func TestReplayByFilter(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -207,7 +207,7 @@ func TestJobCommands(t *testing.T) {
 	if out := command(0, "parked", "retry", "--handler", "books", "--dry-run"); !regexp.MustCompile(fmt.Sprintf(`books +paid +%d\n`, messages)).MatchString(out) {
 		t.Errorf("the dry run:\n%s", out)
 	}
-	// A cause is chosen by what is shown of it.
+	// A cause is selected by its displayed text.
 	w.exec(t, `
 UPDATE delivery SET last_class = 'status', last_response_status = 503, last_error = 'answered 503' WHERE id % 3 = 0`)
 	caused := w.count(t, `SELECT count(*) FROM delivery WHERE last_class = 'status'`)
@@ -235,11 +235,13 @@ SELECT id, handler_id, source_id, now(), 1, gen_random_uuid(), 0, 0, 'timeout' F
 	if out := command(0, "jobs", "list"); strings.Count(out, "\n") != 1 {
 		t.Errorf("there are jobs after what was refused and the dry run:\n%s", out)
 	}
-	if out := command(0, "parked", "retry", "--handler", "books", "--message-id", "m-3", "--reason", "mended"); !regexp.MustCompile(`retry +books +done +100% +1 +0`).MatchString(out) {
+	if out := command(0, "parked", "retry", "--handler", "books", "--message-id", "m-3", "--reason",
+		"fixed"); !regexp.MustCompile(`retry +books +done +100% +1 +0`).MatchString(out) {
 		t.Errorf("the job:\n%s", out)
 	}
 	message := w.count(t, `SELECT id FROM inbox_message WHERE message_id = 'm-3'`)
-	if out := command(0, "messages", "timeline", fmt.Sprint(message)); !strings.Contains(out, `delivery.retry by test, job 1: mended`) {
+	if out := command(0, "messages", "timeline", fmt.Sprint(message)); !strings.Contains(out,
+		`delivery.retry by test, job 1: fixed`) {
 		t.Errorf("the timeline doesn't say who retried it:\n%s", out)
 	}
 	park()

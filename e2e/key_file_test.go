@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/internal/seal"
 )
 
-// TestSecretKeysFile: instances that start together on a new installation make one key, and it opens what they have
-// sealed when they start again, whatever was set beside it meanwhile.
+// TestSecretKeysFile: instances that start together on a new installation create one key. After a restart it still
+// opens their secrets, even if other keys were added.
 func TestSecretKeysFile(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

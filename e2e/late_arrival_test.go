@@ -22,7 +22,7 @@ func registerTimedOrders(t *testing.T, i *instance) {
 	}, nil)
 }
 
-// postOrderAt sends a message about an order that happened so many seconds after some time, and returns its number.
+// postOrderAt sends a message whose event time is the given seconds after a fixed time, and returns its number.
 func postOrderAt(t *testing.T, i *instance, id string, at int) string {
 	t.Helper()
 	status, header, err := postShop(t.Context(), http.DefaultClient, i.public, id, fmt.Appendf(nil, `{"order": 7, "at": %d}`, 1796039995+at))
@@ -40,7 +40,7 @@ func TestLateEventOverwritesNothing(t *testing.T) {
 	i := w.start(t)
 	registerTimedOrders(t, i)
 	var mu sync.Mutex
-	marks := make(map[string]string) // what each handler was told of each message
+	marks := make(map[string]string) // the header that each handler got for each message
 	for _, late := range []string{"ignore", "mark", "hold"} {
 		handler := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
 			mu.Lock()
@@ -86,7 +86,7 @@ func TestLateEventOverwritesNothing(t *testing.T) {
 		}
 	}
 
-	// Whoever has looked can have it sent.
+	// An operator can deliver it after checking it.
 	i.call(t, http.MethodPost, "/deliveries/"+held.Items[0].ID+"/retry", map[string]any{"claim_seq": held.Items[0].ClaimSeq}, nil)
 	eventually(t, "the held one is sent", func() bool { return told("hold older") == "late:msg_"+newer })
 	eventually(t, "all is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })

@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// answers asks for everything that an operator can list, and returns what isn't answered 200.
+// answers requests every list of the API, and returns the requests that didn't get a 200.
 func (i *instance) answers(t *testing.T, paths []string) (failed []string) {
 	t.Helper()
 	for _, path := range paths {
@@ -30,7 +30,7 @@ func (i *instance) answers(t *testing.T, paths []string) (failed []string) {
 			t.Fatal(err)
 		}
 		if strings.HasPrefix(path, "/tail") {
-			// It has no end: an id comes when all that is there was told.
+			// The stream never ends. It sends an id once it has sent all existing events.
 			for lines := bufio.NewScanner(response.Body); lines.Scan() && !strings.HasPrefix(lines.Text(), "data: "); {
 			}
 		} else {
@@ -44,9 +44,9 @@ func (i *instance) answers(t *testing.T, paths []string) (failed []string) {
 	return failed
 }
 
-// Rows that nobody expected are in the tables: written by an earlier build from what a provider claimed, or by
-// hand. They are shown as well as they can be, and hide no others.
-func TestOddRowsBreakNoList(t *testing.T) {
+// The tables contain unusual rows, written by an earlier build or by hand. Lists show them as well as possible, and
+// they hide no other rows.
+func TestUnusualRowsBreakNoList(t *testing.T) {
 	t.Parallel()
 	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
 	i := w.start(t)

@@ -23,7 +23,7 @@ type load struct {
 	senders  sync.WaitGroup
 }
 
-// startLoad sends with so many senders to whatever target returns at the time.
+// startLoad starts senders that send to the URL that target currently returns.
 func startLoad(senders int, target func() string) *load {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &load{acked: make(map[string]time.Time), statuses: make(map[int]int), cancel: cancel}

@@ -36,8 +36,8 @@ func manual(t *testing.T) (pages []string) {
 	return append([]string{"README.md"}, pages...)
 }
 
-// TestManualCommands types what the README and the pages tell a reader to type, as it stands and in their order, into
-// one shell, with a new database.
+// TestManualCommands runs the sh blocks of the README and the pages unchanged and in order, in one shell, on a new
+// database.
 func TestManualCommands(t *testing.T) {
 	t.Parallel()
 	db := pgtest.New(t)
@@ -74,14 +74,14 @@ func TestManualCommands(t *testing.T) {
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) }() // what it left running
+	defer func() { _ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) }() // background processes
 	if err := shell.Wait(); err != nil {
 		t.Errorf("%v:\n%s", err, tail(string(readFile(t, out.Name())), 40))
 	}
 }
 
-// machine stands in for the ports that the manual names, which other programs of this machine may have: a proxy that
-// leads the public and the operators' ports to those of the test, and all others to a handler.
+// machine returns a proxy that replaces the manual's ports, which other programs may be using. It forwards the public
+// and the operators' ports to the test's instance, and all others to a handler.
 func machine(t *testing.T, public, admin string) *httptest.Server {
 	t.Helper()
 	down := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -100,7 +100,7 @@ func machine(t *testing.T, public, admin string) *httptest.Server {
 	forward := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) { r.Out.URL.Host = where(r.In.URL.Host) },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) {
-			w.WriteHeader(http.StatusBadGateway) // nobody listens yet
+			w.WriteHeader(http.StatusBadGateway) // the server hasn't started yet
 		},
 	}
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestNamedByTheProvider: what people have of a message is the provider's id, or that of a handler's log.
+// TestNamedByTheProvider: commands find a message by the provider's id, or by the id in a handler's log.
 func TestNamedByTheProvider(t *testing.T) {
 	t.Parallel()
 	_, i := shopAndBooks(t)

@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestDatabaseOfANewerRelease: where a newer release has migrated the database, this one goes on working, and says so
-// wherever an operator looks.
+// TestDatabaseOfANewerRelease: this release keeps working on a database that a newer release has migrated, and reports
+// that to operators.
 func TestDatabaseOfANewerRelease(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

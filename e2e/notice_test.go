@@ -12,8 +12,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestPagerIsTold: two handlers fail at once, and the pager gets one message of each; a handler of every source gets none.
-func TestPagerIsTold(t *testing.T) {
+// TestPagerIsNotified: two handlers fail together, and the pager gets one notice for each. A handler that subscribes
+// to all sources gets none.
+func TestPagerIsNotified(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
@@ -50,7 +51,7 @@ func TestPagerIsTold(t *testing.T) {
 		t.Errorf("the handlers of every source got %d messages, want the order alone", got)
 	}
 
-	// Who is for some handlers only neither sees what is told of others, nor has it sent anywhere.
+	// A token that is limited to some handlers can't read or forward notices about others.
 	var made struct{ Secret string }
 	i.call(t, http.MethodPost, "/tokens", map[string]any{"name": "team", "role": "admin", "handlers": []string{"team-*"}}, &made)
 	team := operators{url: i.admin, token: made.Secret}
@@ -68,8 +69,8 @@ func TestPagerIsTold(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestLeaderTells: what the leader finds out, over connections of its own, gets to the pager too.
-func TestLeaderTells(t *testing.T) {
+// TestLeaderNotices: notices that the leader creates on its own connections reach the pager too.
+func TestLeaderNotices(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
@@ -80,9 +81,9 @@ func TestLeaderTells(t *testing.T) {
 	eventually(t, "the pager was told of the silent source", func() bool { return pager.distinct() == 1 })
 }
 
-// TestFirstRefusalIsTold: a source with a mistyped secret says so after one request, in its list and to the pager,
-// until it is mended.
-func TestFirstRefusalIsTold(t *testing.T) {
+// TestFirstRefusalIsReported: after one request, a mistyped secret shows in the source list and reaches the pager. It
+// is reported until it is fixed.
+func TestFirstRefusalIsReported(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)

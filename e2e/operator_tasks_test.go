@@ -24,15 +24,15 @@ func operateTasks(t *testing.T) (commands []string) {
 	return commands
 }
 
-// TestOperate runs each command that the manual gives for a task, by a shell, as it stands there.
+// TestOperate runs each command of the manual's task table in a shell, unchanged.
 func TestOperate(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
 	registerShop(t, i)
-	var mended atomic.Bool
+	var fixed atomic.Bool
 	down := newDownstream(t, func(rw http.ResponseWriter, r *http.Request, _ []byte) {
-		if !mended.Load() && r.Header.Get("Inbox-Test") == "" {
+		if !fixed.Load() && r.Header.Get("Inbox-Test") == "" {
 			rw.WriteHeader(http.StatusTeapot)
 		}
 	})
@@ -65,7 +65,7 @@ func TestOperate(t *testing.T) {
 		}
 		return cmd
 	}
-	// What the command's output must hold, and what must be true afterwards.
+	// The text that the command's output must contain, and a condition that must be true afterwards.
 	type check struct {
 		holds string
 		then  func()
@@ -83,7 +83,7 @@ func TestOperate(t *testing.T) {
 			if n := w.count(t, `SELECT count(*) FROM handler WHERE paused`); n != 1 {
 				t.Errorf("%d handlers are paused", n)
 			}
-			mended.Store(true)
+			fixed.Store(true)
 		}},
 		"inboxd handlers ping":   {holds: "answered 200"},
 		"inboxd handlers resume": {holds: "false"},

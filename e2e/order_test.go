@@ -27,7 +27,7 @@ func registerOrders(t *testing.T, i *instance) {
 	}, nil)
 }
 
-// postOrders sends so many messages of each key, from several senders at once.
+// postOrders sends messages for each key, from several concurrent senders.
 func postOrders(t *testing.T, to func() string, keys []string, each int) {
 	t.Helper()
 	var wg sync.WaitGroup
@@ -48,9 +48,9 @@ func postOrders(t *testing.T, to func() string, keys []string, each int) {
 	wg.Wait()
 }
 
-// accepted has what a handler took of each key, in that order. Whoever sends it again because the answer was lost sends
-// the latest. An attempt that was given up as too slow may still be at work when later ones are answered: it has a
-// smaller fence, and is refused as the manual says.
+// accepted records the messages that a handler accepted for each key, in order. A retry after a lost response repeats
+// the latest message. An attempt that timed out may still be running when later ones finish. It has a smaller fence,
+// so the handler refuses it, as the manual recommends.
 type accepted struct {
 	mu     sync.Mutex
 	byKey  map[string][]int64
@@ -87,7 +87,7 @@ func (a *accepted) count(key string) int {
 	return len(a.byKey[key])
 }
 
-// check compares with what was received: all of it, in that order.
+// check verifies that the handler accepted all received messages, in order.
 func (a *accepted) check(t *testing.T, w *world, keys []string) {
 	t.Helper()
 	a.mu.Lock()
@@ -107,9 +107,9 @@ func (a *accepted) check(t *testing.T, w *world, keys []string) {
 	}
 }
 
-// TestStuckKeyHoldsUpNobody: a key whose first message fails again and again, with a thousand behind it, takes nothing from the
-// others.
-func TestStuckKeyHoldsUpNobody(t *testing.T) {
+// TestStuckKeyBlocksNoOther: a key whose first message fails again and again, with a thousand behind it, takes nothing
+// from the others.
+func TestStuckKeyBlocksNoOther(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
@@ -117,13 +117,13 @@ func TestStuckKeyHoldsUpNobody(t *testing.T) {
 	taken := newAccepted()
 	var (
 		mu      sync.Mutex
-		mended  bool
+		fixed   bool
 		refused = make(map[string]int) // by message
 	)
 	handler := newDownstream(t, func(rw http.ResponseWriter, r *http.Request, _ []byte) {
 		mu.Lock()
 		defer mu.Unlock()
-		if id := r.Header.Get("Inbox-Message-Id"); !mended && strings.HasPrefix(id, "A/") {
+		if id := r.Header.Get("Inbox-Message-Id"); !fixed && strings.HasPrefix(id, "A/") {
 			refused[id]++
 			rw.WriteHeader(http.StatusInternalServerError)
 			return
@@ -149,7 +149,7 @@ func TestStuckKeyHoldsUpNobody(t *testing.T) {
 	}
 	mu.Unlock()
 
-	// Operators see the key, and what waits for it.
+	// Operators see the key and its waiting deliveries.
 	var blocked client.BlockedKeyList
 	eventually(t, "the key is listed as blocked", func() bool { // not while it is just being tried
 		blocked = client.BlockedKeyList{}
@@ -161,7 +161,7 @@ func TestStuckKeyHoldsUpNobody(t *testing.T) {
 	}
 
 	mu.Lock()
-	mended = true
+	fixed = true
 	mu.Unlock()
 	eventually(t, "the stuck key has caught up", func() bool { return taken.count("A") == 1+followers })
 	eventually(t, "all is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
@@ -212,7 +212,8 @@ func TestOrderAcrossInstances(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestBlockedKeys: where a key waits for somebody, lists, statistics and commands say so; what he does lets it go on.
+// TestBlockedKeys: lists, statistics and commands show a key that waits for an operator. The operator's action
+// unblocks it.
 func TestBlockedKeys(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -273,7 +274,7 @@ func TestBlockedKeys(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestDeletedHandler: what waits for a handler that is deleted ends, whatever it waits for, and is counted.
+// TestDeletedHandler: all unfinished deliveries of a deleted handler are ended and counted.
 func TestDeletedHandler(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

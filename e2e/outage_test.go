@@ -15,9 +15,8 @@ func matches(text, pattern string, args ...any) bool {
 	return regexp.MustCompile(fmt.Sprintf(pattern, args...)).MatchString(text)
 }
 
-// TestOutage is the other night call: a handler was down for an hour, so its messages are FAILED and due much
-// later, and some are parked. It is mended, and one command brings everything to it, the messages of each key in
-// their order.
+// TestOutage: a handler was down for an hour, so its deliveries are FAILED and due much later, and some are parked.
+// After the fix, one command delivers them all, in order for each key.
 func TestOutage(t *testing.T) {
 	t.Parallel()
 	const each = 10
@@ -63,7 +62,7 @@ WHERE h.name = $1 AND d.status = $2`, handler, status)
 		t.Errorf("a retry of what waits for another message says:\n%s", beside)
 	}
 
-	// What was tried before says what there is, and which command sends it.
+	// Retrying only the parked deliveries prints how many others have failed, and the command that retries them.
 	_, beside = i.say(t, 0, "parked", "retry", "--handler", "mail", "--type", "paid", "--dry-run")
 	if !matches(beside, `%d FAILED, next due (\S+ )?\d\d:\d\d\n.* retry --handler mail --type paid\n`, all) {
 		t.Errorf("a dry run without anything parked says:\n%s", beside)

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// TestOutboxRowLevelSecurity: operators see why events wait. The rows that a policy allows are relayed meanwhile.
+// TestOutboxRowLevelSecurity: operators see why events wait. The rows that a policy allows are still relayed.
 func TestOutboxRowLevelSecurity(t *testing.T) {
 	t.Parallel()
 	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)

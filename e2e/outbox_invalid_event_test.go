@@ -9,9 +9,8 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// TestOddEvents: what a service's INSERT has wrong is told of that event by its right name. All others are relayed,
-// in their order.
-func TestOddEvents(t *testing.T) {
+// TestInvalidEvents: an invalid outbox row is reported with its cause. All other events are relayed in order.
+func TestInvalidEvents(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
@@ -24,7 +23,7 @@ func TestOddEvents(t *testing.T) {
 		}
 	}
 	longType := strings.Repeat("t", 513)
-	parked := map[string]string{ // by type: how it is told
+	parked := map[string]string{ // the expected error, by event type
 		"status":  "unknown status 'PENDING'",
 		longType:  "message_type has more than 512 bytes",
 		"body":    "larger than the source's body limit",

@@ -15,7 +15,7 @@ import (
 // mysqlShop is a service in MariaDB or MySQL, with its data and its outbox.
 type mysqlShop struct {
 	*mysqltest.DB
-	relay string // the URL for inboxd, with a user who may do only what the manual says
+	relay string // the URL for inboxd, whose user has only the manual's privileges
 }
 
 const mysqlOrders = 8
@@ -110,14 +110,14 @@ func (s mysqlShop) disconnect(t *testing.T) {
 	}
 }
 
-// expireClaims lets the test go on without waiting for the leases of a relay that was killed.
+// expireClaims expires the leases of a killed relay, so that the test needn't wait.
 func (s mysqlShop) expireClaims(t *testing.T) {
 	t.Helper()
 	s.run(t, `UPDATE outbox_task SET lease_until = utc_timestamp(6) - INTERVAL 1 SECOND WHERE status = 'PROCESSING'`)
 	s.run(t, `UPDATE outbox_relay SET expires_at = utc_timestamp(6) - INTERVAL 1 SECOND`)
 }
 
-// check says whether each order's events are in the inbox, once and in their order, and the inbox is sound.
+// check verifies that each order's events are in the inbox once and in order, and that inboxd check passes.
 func (s mysqlShop) check(t *testing.T, w *world) {
 	t.Helper()
 	want := make(map[int]int)
@@ -167,7 +167,7 @@ func TestMySQLRelayKilledBeforeSuccess(t *testing.T) {
 		w, addresses := newWorld(t), freeAddresses(t, 2)
 		p := w.startProcess(t, addresses[0], addresses[1])
 		registerOutbox(t, &p.instance, "orders", shop.relay)
-		// What finishes a task waits for this lock; what claims one doesn't.
+		// This lock blocks finishing a task, but not claiming one.
 		shop.run(t, `CREATE TRIGGER hold BEFORE DELETE ON outbox_task FOR EACH ROW DO get_lock(database(), 600)`)
 		lock, err := shop.Conn(t.Context())
 		if err != nil {

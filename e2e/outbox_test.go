@@ -73,7 +73,7 @@ INSERT INTO shop_order AS o VALUES ($1, 1) ON CONFLICT (id) DO UPDATE SET versio
 	return version, tx.Commit(ctx)
 }
 
-// checkOrders says whether each order's events are in the inbox, once and in their order, and the inbox is sound.
+// checkOrders verifies that each order's events are in the inbox once and in order, and that inboxd check passes.
 func (w *world) checkOrders(t *testing.T, shop *shopDatabase) {
 	t.Helper()
 	rows, _ := shop.Query(t.Context(), `SELECT id, version FROM shop_order`)
@@ -85,7 +85,7 @@ func (w *world) checkOrders(t *testing.T, shop *shopDatabase) {
 	w.checkVersions(t, want)
 }
 
-// checkVersions says whether the events of each order up to its version are in the inbox, once and in their order.
+// checkVersions verifies that each order's events up to its version are in the inbox once and in order.
 func (w *world) checkVersions(t *testing.T, want map[int]int) {
 	t.Helper()
 	var order, version int
@@ -180,7 +180,7 @@ func TestOutbox(t *testing.T) {
 	}
 }
 
-// expireClaims lets the test go on without waiting for the leases of a relay that was killed.
+// expireClaims expires the leases of a killed relay, so that the test needn't wait.
 func (s *shopDatabase) expireClaims(t *testing.T) {
 	t.Helper()
 	for _, sql := range []string{
@@ -193,7 +193,7 @@ func (s *shopDatabase) expireClaims(t *testing.T) {
 	}
 }
 
-// killInTurn kills each process of a pair twice while events are relayed, and starts it anew.
+// killInTurn kills and restarts each of two processes twice while events are relayed.
 func (w *world) killInTurn(t *testing.T, processes []*process, addresses []string, killed func()) {
 	t.Helper()
 	for round := range 4 {
@@ -240,7 +240,7 @@ func TestRelayKilledBeforeSuccess(t *testing.T) {
 	addresses := freeAddresses(t, 2)
 	p := w.startProcess(t, addresses[0], addresses[1])
 	registerOutbox(t, &p.instance, "orders", shop.url)
-	// What finishes a task waits for this lock; what claims one doesn't.
+	// This lock blocks finishing a task, but not claiming one.
 	if _, err := shop.Exec(t.Context(), `
 CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_advisory_xact_lock(1); RETURN old; END $$;
 CREATE TRIGGER hold BEFORE DELETE ON outbox_task FOR EACH ROW EXECUTE FUNCTION hold()`); err != nil {
@@ -278,8 +278,8 @@ SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 
 	}
 }
 
-// While a service's database is away or read-only its relay waits and says so; others go on.
-func TestOutboxAway(t *testing.T) {
+// While a service's database is down or read-only, its relay waits and reports that. Other relays continue.
+func TestOutboxDown(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, nil)
 	w, shop, other := newWorld(t), openShop(t, cluster.URL("")), openShop(t, pgtest.New(t).URL)
@@ -407,7 +407,7 @@ func TestOutboxSourceChanges(t *testing.T) {
 		t.Errorf("a request to the source is answered %d, want 404", status)
 	}
 	for _, flag := range []string{"--from=127.0.0.1", "--rate-limit=5", "--rate-burst=5", "--answer-deadline=1s", "--public-url=https://hooks.example/orders"} {
-		i.command(t, exitUsage, "sources", "change", "orders", flag) // nobody sends it requests
+		i.command(t, exitUsage, "sources", "change", "orders", flag) // it accepts no requests
 	}
 	i.call(t, http.MethodPatch, "/sources/orders", map[string]any{"enabled": false}, nil)
 	stays(shop, "disabled")

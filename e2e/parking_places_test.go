@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// TestParkingPlacesAreListedAndCounted: wherever something stays until somebody acts, the API lists the place, shows
-// where its rows are, and a metric counts them.
+// TestParkingPlacesAreListedAndCounted: the API lists each place where rows wait for an operator, with a link to its
+// rows. A metric counts them.
 func TestParkingPlacesAreListedAndCounted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -94,7 +94,7 @@ FROM erp, generate_series(1, 3) AS n`,
 		t.Errorf("the API lists\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 
-	// What a disabled source refuses leaves no row; it is counted by itself.
+	// Requests that a disabled source refuses leave no row, so they have their own counter.
 	eventually(t, "the source is refused", func() bool {
 		response, err := http.Post(i.public+"/in/closed", "application/json", strings.NewReader("{}"))
 		if err != nil {

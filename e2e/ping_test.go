@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// TestPing pings from an instance that processes nothing: the ping is signed and says what it is, its answer is told
-// whatever it is, the egress rules hold, and nothing is stored.
+// TestPing pings from an instance without a processor. The ping is signed and marked as a ping, any response is
+// reported, the egress rules apply, and nothing is stored.
 func TestPing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -86,7 +86,7 @@ max_client_conn = 1000
 	return pooled.String()
 }
 
-// ownerOf returns whose a folder is, or user nobody's account for a host's name.
+// ownerOf returns the owner of a folder, or the account "nobody" for a host name.
 func ownerOf(t *testing.T, host string) *syscall.Credential {
 	t.Helper()
 	if info, err := os.Stat(host); err == nil {

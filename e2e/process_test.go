@@ -105,7 +105,7 @@ func (p *process) running() bool {
 	}
 }
 
-// freeAddresses returns addresses of loopback that nobody listens on.
+// freeAddresses returns unused loopback addresses.
 func freeAddresses(t *testing.T, n int) []string {
 	t.Helper()
 	var addresses []string

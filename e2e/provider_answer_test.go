@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// mock registers a source of the provider with made-up secrets, and returns what signs for it.
+// mock registers a source of the provider with generated secrets, and returns a verifier that signs for it.
 func (i *instance) mock(t *testing.T, name, provider, variant string) *providers.Verifier {
 	t.Helper()
 	catalog, err := providers.Embedded()
@@ -37,8 +37,8 @@ func (i *instance) mock(t *testing.T, name, provider, variant string) *providers
 	return verifier
 }
 
-// Whatever becomes of a message, its provider reads the same words: Adyen holds the whole queue after anything but [accepted],
-// and a line end behind it is enough.
+// The provider gets the same response body for every accepted message. Adyen blocks its whole queue after any body but
+// [accepted], even one with a trailing newline.
 func TestAnswerInTheProvidersWords(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

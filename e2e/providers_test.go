@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// acme is a provider of somebody's own.
+// acme is the sheet of a user's own provider.
 const acme = `name: acme
 about: Ask Acme for a secret.
 facts: {vendor: Acme Parcels, category: logistics, sure: verified}
@@ -105,8 +105,8 @@ func TestProvidersVerify(t *testing.T) {
 	local(t, 1, "providers", "verify", t.TempDir()) // nothing was verified
 }
 
-// Where the provider sends no id, the message says that its own was made of the request; different bodies are different
-// messages.
+// If the provider sends no id, the message's id is derived from the request and marked as derived. Different bodies
+// are different messages.
 func TestDerivedIDIsMarked(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

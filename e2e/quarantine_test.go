@@ -18,7 +18,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// quarantined waits until so many requests are in quarantine, and returns them, the newest first.
+// quarantined waits until n requests are in quarantine, and returns them, the newest first.
 func (i *instance) quarantined(t *testing.T, n int) (found []client.Quarantined) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("%d requests are in quarantine", n), func() bool {
@@ -37,8 +37,8 @@ func (i *instance) verify(t *testing.T, body map[string]any) []client.Verified {
 	return list.Items
 }
 
-// TestQuarantineAfterAWrongSecret: a source has the wrong secret, so all its provider sends is refused. Once that is mended,
-// what was refused is verified again and delivered, as if it had been taken when it came.
+// TestQuarantineAfterAWrongSecret: a source has the wrong secret, so all its requests are refused. After the fix they
+// are verified again and delivered, as if they had been accepted when they arrived.
 func TestQuarantineAfterAWrongSecret(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -78,7 +78,10 @@ func TestQuarantineAfterAWrongSecret(t *testing.T) {
 	i.quarantined(t, 3)
 	again := post("m2", http.StatusOK) // the provider was faster
 
-	verified := i.verify(t, map[string]any{"filter": map[string]any{"source": "shop", "refused_for": "signature_mismatch"}, "reason": "the secret is mended"})
+	verified := i.verify(t, map[string]any{"filter": map[string]any{
+		"source":      "shop",
+		"refused_for": "signature_mismatch",
+	}, "reason": "the secret is fixed"})
 	if len(verified) != 3 {
 		t.Fatalf("verified %+v", verified)
 	}
@@ -93,7 +96,7 @@ func TestQuarantineAfterAWrongSecret(t *testing.T) {
 	i.quarantined(t, 0)
 	eventually(t, "all three are delivered", func() bool { return taker.distinct() == 3 })
 
-	// It stands among the messages where it belongs: by number and by time.
+	// It is listed in its original position, by number and by time.
 	first := verified[0]
 	if first.Messages[0] != first.Request.ID {
 		t.Errorf("message %s was request %s", first.Messages[0], first.Request.ID)
@@ -148,8 +151,8 @@ func TestQuarantineKeepsTheOrder(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestQuarantineKeepsTheClock: a request is verified again with the time at which it came, so it isn't too old by now, and one
-// that was too old when it came still is. A forgery with an old time is told from both.
+// TestQuarantineKeepsTheClock: a request is verified again as of its arrival time. So it hasn't become too old, and
+// one that was too old still is. A forged request with an old time gets a different reason.
 func TestQuarantineKeepsTheClock(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -176,9 +179,9 @@ func TestQuarantineKeepsTheClock(t *testing.T) {
 	}
 }
 
-// TestQuarantineOfWhatHasNoPlace: genuine requests without an id, or with a value that PostgreSQL refuses, are kept, and never
-// merged. They go where they belong once the source or the table is mended.
-func TestQuarantineOfWhatHasNoPlace(t *testing.T) {
+// TestQuarantineOfUnstorableRequests: genuine requests without an id, or with a value that PostgreSQL refuses, are
+// kept separately. They are stored once the source or the table is fixed.
+func TestQuarantineOfUnstorableRequests(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
@@ -214,9 +217,9 @@ func TestQuarantineOfWhatHasNoPlace(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestQuarantineOfStrangers: the provider's addresses have changed, so that its requests are refused before their bodies are read.
-// Who showed no password is still refused when the list is mended.
-func TestQuarantineOfStrangers(t *testing.T) {
+// TestQuarantineOfUnknownAddresses: the provider's addresses have changed, so its requests are refused before
+// verification. After the list is fixed, requests without the password are still refused.
+func TestQuarantineOfUnknownAddresses(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
@@ -296,7 +299,7 @@ func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 	}
 }
 
-// TestQuarantineCommands is what an operator types.
+// TestQuarantineCommands runs the quarantine commands as an operator does.
 func TestQuarantineCommands(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -379,7 +382,7 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 	}
 }
 
-// TestQuarantineOfManyItems: a request of many messages that was refused is taken in whole, and in its order.
+// TestQuarantineOfManyItems: all messages of a refused request are accepted together, in order.
 func TestQuarantineOfManyItems(t *testing.T) {
 	t.Parallel()
 	const items = 1500 // more than one statement stores

@@ -41,8 +41,8 @@ func produce(t *testing.T, c *kgo.Client, records ...*kgo.Record) {
 	}
 }
 
-// TestQueueToQueue: a consumer gets what the producer wrote, also after a stay in quarantine, and an HTTP handler gets
-// as much of it as HTTP can carry.
+// TestQueueToQueue: a consumer gets the producer's message unchanged, even after quarantine. An HTTP handler gets
+// everything that HTTP can carry.
 func TestQueueToQueue(t *testing.T) {
 	t.Parallel()
 	url, kafka := newTopics(t)
@@ -92,7 +92,7 @@ func TestQueueToQueue(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestSkippedMessagesAreReported: records that Kafka removes before they are read show wherever operators look.
+// TestSkippedMessagesAreReported: records that Kafka removes before they are read are reported to operators.
 func TestSkippedMessagesAreReported(t *testing.T) {
 	t.Parallel()
 	url, kafka := newTopics(t)

@@ -67,7 +67,7 @@ func takeovers(t *testing.T, b *broker) {
 		reading.signal(syscall.SIGCONT)
 		reading = next
 	}
-	send() // beside the instance that was frozen
+	send() // in addition to the frozen instance
 	stored(sent)
 
 	overtaken := w.count(t, `

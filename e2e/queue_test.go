@@ -65,8 +65,8 @@ func readQueue(t *testing.T, i *instance, queue, password string) {
 		"--credentials-file", credentialsFile(t, rabbitCredentials(password)))
 }
 
-// TestQueues: messages come by one queue and go out to another. One that can't be read waits for a person, and goes the
-// same way once that is mended.
+// TestQueues: messages are read from one queue and written to another. An unreadable message waits for an operator,
+// and follows after the fix.
 func TestQueues(t *testing.T) {
 	t.Parallel()
 	s := rabbittest.Shared(t)
@@ -127,8 +127,8 @@ func TestQueues(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestQueuesThatAreAway: operators see which queues are neither read nor written to, and why.
-func TestQueuesThatAreAway(t *testing.T) {
+// TestUnreachableQueues: operators see which queues are neither read nor written to, and why.
+func TestUnreachableQueues(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t, healthy)
@@ -224,8 +224,8 @@ func TestStreams(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestQueuesTakeNoRequests: what is about requests is refused by its name where a queue is read, and inboxd send says
-// what to do instead.
+// TestQueuesTakeNoRequests: a source that reads a queue refuses each setting for HTTP requests by name. inboxd send
+// explains what to do instead.
 func TestQueuesTakeNoRequests(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

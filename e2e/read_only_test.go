@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestReadOnly: an instance on a hot standby is ready, shows what is there, and refuses changes by their right name.
+// TestReadOnly: an instance on a hot standby is ready, serves reads, and refuses changes with the right error.
 func TestReadOnly(t *testing.T) {
 	t.Parallel()
 	primary := pgtest.Cluster(t, nil)

@@ -32,7 +32,7 @@ func inUTF16(text string) (wide []byte) {
 	return wide
 }
 
-// startShopWith starts an instance whose shop has these settings beside its signature.
+// startShopWith starts an instance whose source shop has these settings in addition to its signature.
 func startShopWith(t *testing.T, settings map[string]any) (*world, *instance) {
 	t.Helper()
 	w := newWorld(t)

@@ -13,9 +13,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Tests of what an instance uses of the machine, the network and the database.
+// Tests of an instance's use of memory, connections and the database.
 
-// blackHole is an address that takes connections and never says anything.
+// blackHole is an address that accepts connections and never responds.
 func blackHole(t *testing.T) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -96,7 +96,7 @@ func TestFailuresLeaveNothingBehind(t *testing.T) {
 	}
 	work(300)
 	goroutines, heap := has()
-	for range 50 { // each look makes garbage, so that some come just after it was collected
+	for range 50 { // each check allocates, so some run just after a collection
 		g, h := has()
 		goroutines, heap = min(goroutines, g), min(heap, h)
 	}
@@ -128,7 +128,7 @@ func TestConnectionsToOneHandler(t *testing.T) {
 	load := startLoad(16, func() string { return i.public })
 	eventually(t, "thousands are delivered", func() bool { return handler.distinct() >= 3000 })
 	load.stop()
-	// Those that aren't needed for some seconds are closed, and opened anew: the slower the machine, the more often.
+	// Idle connections are closed after some seconds and reopened, which happens more often on a slow machine.
 	if n := int(connections.Load()); n > handler.distinct()/5 {
 		t.Errorf("%d connections for %d messages, %d at a time", n, handler.distinct(), slots)
 	}
@@ -136,7 +136,7 @@ func TestConnectionsToOneHandler(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestIdle: an instance that has nothing to do asks the database little, and reads none of what is done.
+// TestIdle: an idle instance sends few queries, and reads no finished rows.
 func TestIdle(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -173,7 +173,7 @@ SELECT n, 1, 1, now(), now(), n, 'DONE' FROM generate_series(1, 100000) AS n`)
 		})
 		return transactions, rows
 	}
-	// Sessions tell the server seconds later what they did, so what the instance did when it started is still among the first.
+	// Sessions report their statistics seconds later, so the first reading still includes the instance's start.
 	transactions, _ := used()
 	transactions, rows := asked(transactions)
 	started := time.Now()

@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// TestSecretsAsTheyAreSaved: whichever way a secret comes in, it is the one in the file, or the cause is told.
+// TestSecretsAsTheyAreSaved: however a secret file is encoded, inboxd uses the right secret or reports the cause.
 func TestSecretsAsTheyAreSaved(t *testing.T) {
 	t.Parallel()
 	const secret = "whsec_Zm9vYmFyYmF6cXV4MTIzNDU2Nzg5"
@@ -32,7 +32,7 @@ func TestSecretsAsTheyAreSaved(t *testing.T) {
 		}
 		return name
 	}
-	var wide []byte // as PowerShell writes what is redirected
+	var wide []byte // as PowerShell encodes redirected output
 	for _, unit := range utf16.Encode([]rune("\ufeffSTRIPE_WEBHOOK_SECRET=\"" + secret + "\"\r\n")) {
 		wide = binary.LittleEndian.AppendUint16(wide, unit)
 	}

@@ -25,8 +25,8 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestSecretsStayWhereTheyBelong plants secrets wherever there are some, makes traffic and failures, and
-// looks for each of them in everything that can be read.
+// TestSecretsStayWhereTheyBelong plants secrets in every setting, causes traffic and failures, and searches all output
+// and all tables for them.
 func TestSecretsStayWhereTheyBelong(t *testing.T) {
 	t.Parallel()
 	const (
@@ -58,7 +58,7 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 	i.call(t, http.MethodPost, "/sources", map[string]any{
 		"name": "shop", "provider": "hmac", "secrets": []string{shopSecret},
 		"settings": map[string]any{
-			"signature":    map[string]any{"in": "header:X-Proof"}, // no name that gives it away
+			"signature":    map[string]any{"in": "header:X-Proof"}, // the name doesn't suggest a secret
 			"message_id":   []string{"{header:X-Id}"},
 			"message_type": []string{"{header:X-Type}"},
 		},
@@ -154,10 +154,10 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 		operate(http.MethodGet, path, "")
 	}
 
-	operate(http.MethodDelete, "/api/v1/sources/shop", "") // the deleted source still says which header it was
+	operate(http.MethodDelete, "/api/v1/sources/shop", "") // the deleted source still names the header
 	operate(http.MethodGet, "/api/v1/messages/"+id, "")
 
-	// What the program says of a database that it can't reach, or whose URL it can't read.
+	// The errors for an unreachable database and for an invalid URL.
 	var said lockedBuffer
 	away := *database
 	away.Host, away.RawQuery = "127.0.0.1:1", "connect_timeout=2"
@@ -206,7 +206,7 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 	}
 }
 
-// dump returns every row of every table as text, bytes as what they say.
+// dump returns every row of every table as text, with bytea decoded.
 func (w *world) dump(t *testing.T) string {
 	t.Helper()
 	rows, _ := w.pool.Query(t.Context(), `SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = 'public'`)
@@ -233,7 +233,7 @@ func TestFileSecretIsFollowed(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "secret")
 	write := func(text string) {
 		t.Helper()
-		// As Kubernetes does it: the whole file at once.
+		// Replace the file atomically, as Kubernetes does.
 		if err := os.WriteFile(path+".new", []byte(text+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -324,8 +324,8 @@ func TestRekeyUnderTraffic(t *testing.T) {
 	}
 }
 
-// TestPauseIsEffectiveEverywhere pauses a handler through one instance and looks at what the other, which
-// alone delivers, still begins.
+// TestPauseIsEffectiveEverywhere pauses a handler through one instance, and checks which attempts the other,
+// delivering instance still starts.
 func TestPauseIsEffectiveEverywhere(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -347,8 +347,8 @@ func TestPauseIsEffectiveEverywhere(t *testing.T) {
 	eventually(t, "deliveries after the pause", func() bool { return handler.distinct() > before })
 }
 
-// TestRotationIsEffectiveEverywhere rotates a source's secret and a handler's through one instance, and looks at
-// the other: the new ones work soon, the old ones until the overlap is over. So does disabling the source.
+// TestRotationIsEffectiveEverywhere rotates a source's and a handler's secret through one instance. On another
+// instance, the new secrets work soon, and the old ones until the overlap ends. Disabling the source reaches it too.
 func TestRotationIsEffectiveEverywhere(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -413,7 +413,7 @@ func TestRotationIsEffectiveEverywhere(t *testing.T) {
 		t.Errorf("the API shows the headers %v", message.Headers)
 	}
 
-	// Each message has as many signatures as the handler has secrets.
+	// Each message has one signature for each of the handler's secrets.
 	signatures := func() int {
 		t.Helper()
 		for len(headers) > 0 {
@@ -448,7 +448,7 @@ func TestRotationIsEffectiveEverywhere(t *testing.T) {
 	eventually(t, "the disabled source takes nothing", func() bool { return post(next) == http.StatusNotFound })
 }
 
-// verifiedBy returns what a message's timeline says of how it was verified.
+// verifiedBy returns how a message was verified, according to its timeline.
 func verifiedBy(t *testing.T, w *world, i *instance, messageID string) string {
 	t.Helper()
 	var timeline struct {

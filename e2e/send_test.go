@@ -19,11 +19,11 @@ func TestSendSignsEverySheet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings := map[string]string{ // of sheets that say nothing without them
+	settings := map[string]string{ // for sheets that require settings
 		"hmac": `{"signature": {"in": "header:X-Signature"}, "message_id": "{json:id}"}`,
 		"none": `{"message_id": "{json:id}"}`,
 	}
-	// Nobody sends requests to a source that reads a queue.
+	// A source that reads a queue accepts no requests.
 	names := slices.DeleteFunc(catalog.Names(), func(name string) bool { return name == inbox.ProviderQueue })
 	t.Run("sheets", func(t *testing.T) {
 		for _, name := range names {
@@ -45,7 +45,7 @@ func TestSendSignsEverySheet(t *testing.T) {
 	}
 }
 
-// TestSend sends to the instance that there is on this machine, and says what to do where nothing can be sent.
+// TestSend: send finds the instance on this machine, and explains what to do if it can't send.
 func TestSend(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

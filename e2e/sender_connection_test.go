@@ -51,7 +51,7 @@ func (s sending) answer(t *testing.T) (int, http.Header) {
 	return response.StatusCode, response.Header
 }
 
-// commitWaits reports whether a commit waits that holdCommits holds.
+// commitWaits reports whether holdCommits is blocking a commit.
 func (w *world) commitWaits(t *testing.T) bool {
 	return w.count(t, `
 SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory'`) == 1
@@ -83,7 +83,7 @@ func TestSenderClosesItsHalf(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestSenderHangsUp: a message counts as accepted once it is committed, also if nobody waits for the answer any more.
+// TestSenderHangsUp: a committed message counts as accepted, even if its sender has disconnected.
 func TestSenderHangsUp(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -110,7 +110,8 @@ func TestSenderHangsUp(t *testing.T) {
 	}
 }
 
-// TestCommitAfterTheAnswer: what is committed after its sender was told to send again counts, and is a duplicate then.
+// TestCommitAfterTheAnswer: a message that is committed after its sender got a 503 counts, and the sender's retry is a
+// duplicate.
 func TestCommitAfterTheAnswer(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -133,8 +134,8 @@ func TestCommitAfterTheAnswer(t *testing.T) {
 	})
 }
 
-// TestContentTypeInLatin1: a header's value is bytes. What isn't UTF-8 reaches the handler as it came, now and when
-// the message is read again, and can be read by operators.
+// TestContentTypeInLatin1: a header's value is bytes. A value that isn't UTF-8 reaches the handler unchanged, also
+// when the message is read from the database. Operators can read it.
 func TestContentTypeInLatin1(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -174,8 +175,8 @@ func TestContentTypeInLatin1(t *testing.T) {
 	}
 }
 
-// TestGatewaysCredentials: what a gateway before inboxd adds is neither kept nor passed on, also not of messages that
-// an earlier release has stored. A source may still verify by it.
+// TestGatewaysCredentials: credentials that an API gateway in front of inboxd adds are neither stored nor forwarded,
+// even for messages of an earlier release. A source may still verify them.
 func TestGatewaysCredentials(t *testing.T) {
 	t.Parallel()
 	const planted = "planted-credential"

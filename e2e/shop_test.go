@@ -24,7 +24,7 @@ func shopAndBooks(t *testing.T) (*world, *instance) {
 	return w, i
 }
 
-// downstream is a handler that counts what it got by webhook-id.
+// downstream is a handler that counts its requests by webhook-id.
 type downstream struct {
 	*httptest.Server
 	mu     sync.Mutex
@@ -72,8 +72,8 @@ func registerShop(t *testing.T, i *instance) {
 	}, nil)
 }
 
-// registerHandler registers a handler for all sources, with short backoffs. Where a lease has to run out, give it a
-// short timeout: a lease is 15 s longer.
+// registerHandler registers a handler for all sources, with short backoffs. If a lease must expire in the test, set a
+// short timeout. The lease is 15 s longer than the timeout.
 func registerHandler(t *testing.T, i *instance, name, url string, more map[string]any) {
 	t.Helper()
 	handler := map[string]any{

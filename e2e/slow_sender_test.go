@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// TestSlowSenders: whoever begins a body and doesn't go on takes no room from others, however much of it has come.
-// Senders that are genuine, and slow, are told to send again.
+// TestSlowSenders: senders that stop in the middle of a body don't use up the memory for other requests, however much
+// they have sent. Slow genuine senders are asked to retry.
 func TestSlowSenders(t *testing.T) {
 	t.Parallel()
 	const (
@@ -23,7 +23,7 @@ func TestSlowSenders(t *testing.T) {
 	for _, test := range []struct {
 		name    string
 		size    int // of each body
-		sent    int // of it, at once
+		sent    int // bytes sent at the start
 		trickle bool
 		chunked bool
 	}{
@@ -42,7 +42,7 @@ func TestSlowSenders(t *testing.T) {
 				cfg.Settings.BodyLimit, cfg.Settings.IntakeBytes = 2*long, intake
 			})
 			registerShop(t, i)
-			// Twice as many as would fill the intake, if each had room for 256 KiB before it sent any.
+			// Twice the number that would fill the intake if each reserved 256 KiB before sending.
 			senders := 2 * intake / max(test.sent, min(test.size, 256<<10))
 			if test.sent > 1000 {
 				senders = 2 * intake / test.sent
@@ -99,8 +99,8 @@ func TestSlowSenders(t *testing.T) {
 	}
 }
 
-// TestSlowSenderIsToldToSendAgain: a body that gave way to others may be a genuine one.
-func TestSlowSenderIsToldToSendAgain(t *testing.T) {
+// TestSlowSenderIsAskedToRetry: a body that gave way to others may be a genuine one.
+func TestSlowSenderIsAskedToRetry(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.BodyLimit, cfg.Settings.IntakeBytes = 1<<20, 2<<20 })

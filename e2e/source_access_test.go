@@ -49,7 +49,7 @@ func TestRateLimit(t *testing.T) {
 	registerShop(t, i)
 	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"rate_limit": 0.0001, "rate_burst": 2}, nil)
 	client := &http.Client{}
-	for range 5 { // a stranger doesn't use up what the provider may send
+	for range 5 { // refused senders don't use up the provider's rate limit
 		request := shopRequest(t.Context(), i.public, "m0", nil)
 		request.Header.Set("X-Signature", strings.Repeat("0", 64))
 		response, err := client.Do(request)
@@ -76,8 +76,8 @@ func TestRateLimit(t *testing.T) {
 	}
 }
 
-// TestUnsignedCarrier: a carrier that signs nothing is known by its address, a token in the path, and a password, and none of
-// these is ever told.
+// TestUnsignedCarrier: a carrier that doesn't sign is authenticated by its address, a path token and a password. None
+// of these is ever shown.
 func TestUnsignedCarrier(t *testing.T) {
 	t.Parallel()
 	const (
@@ -158,7 +158,7 @@ func TestUnsignedCarrier(t *testing.T) {
 		}
 	}
 
-	// A new token: the old one holds for the overlap, or not at all. What isn't given stays.
+	// After a token change, the old one is valid only during the overlap. Omitted fields stay unchanged.
 	change(map[string]any{"path_token": next, "overlap": "1h"})
 	for _, token := range []string{token, next} {
 		if status, _, text := post("/in/carrier/"+token, home, password); status != http.StatusOK {
@@ -176,7 +176,7 @@ func TestUnsignedCarrier(t *testing.T) {
 		t.Errorf("%d messages, want 3", n)
 	}
 
-	// What can't be used is refused.
+	// Invalid values are refused.
 	for field, access := range map[string]map[string]any{
 		"access.path_token":  {"path_token": "plant/short"},
 		"access.username":    {"password": password},
@@ -190,7 +190,7 @@ func TestUnsignedCarrier(t *testing.T) {
 		fmt.Fprintln(&told, err)
 	}
 
-	// The new keys seal all of it, and nothing tells it.
+	// The new keys seal all of these secrets, and no output shows them.
 	var out bytes.Buffer
 	both := "new:" + strings.TrimPrefix(testKeys, "test:") + "," + testKeys
 	if status := program.Run(t.Context(), []string{"secrets", "rekey", "--database-url", w.url, "--secret-keys", both},
@@ -265,8 +265,8 @@ func TestAccessFromTheCommandLine(t *testing.T) {
 	}
 }
 
-// TestSignedURLBehindAProxy: a provider signs the URL that it calls, and a proxy that ends TLS and takes a prefix off the path
-// passes something else on. Configuration says what was called, never a header.
+// TestSignedURLBehindAProxy: a provider signs the URL that it calls, but a proxy terminates TLS and strips a path
+// prefix. The signed URL comes from the configuration, never from a header.
 func TestSignedURLBehindAProxy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

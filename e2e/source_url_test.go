@@ -11,7 +11,7 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// TestURLForTheProvider: what a command or the API tells to enter at a provider is what takes its requests.
+// TestURLForTheProvider: the URL that commands and the API show for a provider accepts its requests.
 func TestURLForTheProvider(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

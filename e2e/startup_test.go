@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestStartReadsNoMessages: an instance is ready, and tells its metrics, while nobody can read what grows with the messages. The times
-// beside ten million are those of `inboxd bench lists`.
+// TestStartReadsNoMessages: an instance becomes ready and serves metrics while the message tables are locked. `inboxd
+// bench lists` measures the times with ten million messages.
 func TestStartReadsNoMessages(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

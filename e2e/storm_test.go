@@ -43,7 +43,7 @@ const asBroker = "INBOXD_TEST_AS_BROKER"
 // outLimit is the most bytes of a message that the queue out takes. The queue in takes more.
 const outLimit = 100_000
 
-// deliveryLimit is how often the queue in gives a message to somebody again, where its system counts that.
+// deliveryLimit is how often the queue "in" redelivers a message, on brokers that count redeliveries.
 const deliveryLimit = 3
 
 // serveBroker runs a broker with the queues in and out until its input ends, as it does with the test's process.
@@ -113,14 +113,14 @@ type broker struct {
 	kill, start func(t testing.TB)
 	deadLetters func(t *testing.T) // fails if there are any; nil where the system has none
 
-	// Parameters of the URLs of those who write to a queue or read it. toOut goes by the message's type.
+	// The URL parameters for writing to and reading from the queues. toOut routes by the message's type.
 	toIn, fromIn, toOut, fromOut string
 }
 
 func newRabbit(t *testing.T) *broker {
 	s := rabbittest.New(t)
 	channel := openRabbit(t, s, "out", "dead")
-	// Whoever gives messages back while the inbox is away finds them among the dead letters.
+	// If a reader returned messages while the database is down, they would end up in the dead-letter queue.
 	_, err := channel.QueueDeclare("in", true, false, false, false, amqp.Table{
 		"x-queue-type": "quorum", "x-delivery-limit": deliveryLimit,
 		"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead",
@@ -319,7 +319,7 @@ func storm(t *testing.T, b *broker, total int) {
 		}, false},
 		{func() { b.kill(t) }, func() { b.start(t) }, true},
 		{func() { count(); p.kill() }, func() {
-			// Half a minute would go by until what it had is taken back. Others test that.
+			// Skip the half minute until its claims are reclaimed. Other tests cover that.
 			w.exec(t, `UPDATE leader SET expires_at = now()`)
 			w.exec(t, `UPDATE delivery SET lease_until = now() WHERE status = 'PROCESSING'`)
 			p = w.startProcess(t, addresses[0], addresses[1])
@@ -346,7 +346,7 @@ func storm(t *testing.T, b *broker, total int) {
 		victim.kill()
 		close(killed)
 		if !victim.isBroker {
-			sending.Wait() // the queue fills meanwhile
+			sending.Wait() // the queue keeps filling
 		}
 		victim.start()
 		sending.Wait()
@@ -354,7 +354,7 @@ func storm(t *testing.T, b *broker, total int) {
 			return w.count(t, `SELECT count(*) FROM outcome`) >= from-3
 		})
 	}
-	defer f.check(t, b, w, total) // it says what is missing if this waits in vain
+	defer f.check(t, b, w, total) // it reports what is missing if the wait fails
 	eventually(t, "all but the odd ones are DONE", func() bool {
 		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) >= total-3
 	})
@@ -364,7 +364,7 @@ func storm(t *testing.T, b *broker, total int) {
 	w.checkClean(t)
 }
 
-// check counts what has become of the messages.
+// check counts the outcomes of the messages.
 func (f *flood) check(t *testing.T, b *broker, w *world, total int) {
 	t.Helper()
 	rows, _ := w.pool.Query(t.Context(), `SELECT message_id FROM inbox_message ORDER BY id`)
@@ -420,7 +420,7 @@ func (b *broker) written(t *testing.T) (numbers []string) {
 	}
 }
 
-// compare finds what is missing or out of its key's order in a place, and returns how many are there again.
+// compare reports messages that are missing or out of order for their key, and returns the number of repeats.
 func (f *flood) compare(t *testing.T, place string, found []string, total int, without ...int) (again int) {
 	t.Helper()
 	seen, last := make([]bool, total), map[string]int{}

@@ -11,8 +11,8 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestExpression: a handler gets what its expression holds for, wherever messages are routed: as they come, out of quarantine, by a
-// replay and by a job. Why it didn't get the others is told, and what failed is counted.
+// TestExpression: a handler gets the messages that match its expression on every path: on arrival, from quarantine, by
+// a replay and by a job. The timeline explains why it didn't get the others, and failed evaluations are counted.
 func TestExpression(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -63,7 +63,7 @@ func TestExpression(t *testing.T) {
 		t.Errorf("%s = %v, want 1", failures, i.metric(t, failures))
 	}
 
-	// What was refused first goes the same way.
+	// Requests from quarantine are routed the same way.
 	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"a typing error"}}, nil)
 	for id, body := range map[string]string{"q1": `{"amount": 500}`, "q2": `{"amount": 5}`, "q3": `[]`} {
 		post(id, body, http.StatusUnauthorized)
@@ -76,7 +76,7 @@ func TestExpression(t *testing.T) {
 	}
 	eventually(t, "the large ones are delivered", func() bool { return down.distinct() == 2 })
 
-	// UNROUTED ones are replayed to those who want them now.
+	// UNROUTED messages are replayed to the handlers that now subscribe to them.
 	replay := func(message string) error {
 		_, err := operators{url: i.admin, token: i.token}.call(t.Context(), http.MethodPost, "/messages/"+message+"/replay", map[string]any{}, nil)
 		return err
@@ -110,7 +110,7 @@ func TestExpression(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestTrySubscription: what an expression would do is seen before it is saved, and it shows nobody what the API hides.
+// TestTrySubscription: an expression can be tried before it is saved. That reveals nothing that the API hides.
 func TestTrySubscription(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -177,7 +177,7 @@ func TestTrySubscription(t *testing.T) {
 	i.command(t, 0, "handlers", "change", "try", "--expression", "")
 	i.command(t, exitUsage, "handlers", "change", "try", "--expression", "body.amount >")
 
-	// A token for some sources tries it on those alone.
+	// A token that is limited to some sources tries it only on those.
 	var made client.CreatedToken
 	i.call(t, http.MethodPost, "/tokens", map[string]any{"name": "banker", "role": "operate", "sources": []string{"bank"}}, &made)
 	i.token = made.Secret
@@ -187,7 +187,8 @@ func TestTrySubscription(t *testing.T) {
 	i.command(t, exitUsage, "handlers", "try", "--source", "shop")
 }
 
-// TestExpressionOfAPager: whoever wants to hear of one handler only says so, and what nobody wants to hear is not kept.
+// TestExpressionOfAPager: an expression can select the notices about one handler. Notices that no handler subscribes
+// to are not stored.
 func TestExpressionOfAPager(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -211,8 +212,7 @@ func TestExpressionOfAPager(t *testing.T) {
 	eventually(t, "the pager was told", func() bool { return pager.distinct() == 1 })
 }
 
-// TestSearchByExpression: messages are found by what an expression says of them, and the answer tells on which it
-// failed.
+// TestSearchByExpression: an expression finds messages, and the response lists the messages on which it failed.
 func TestSearchByExpression(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -228,7 +228,7 @@ func TestSearchByExpression(t *testing.T) {
 		{"body.data.amount > 1000", "m1", "no such key: amount"},
 		{"has(body.data.amount)", "m1 m0", ""},
 		{"body.data.amuont > 1000", "", "no such key: amuont"},
-		{`"X-Signature" in headers`, "", ""}, // as elsewhere, nobody finds out a signature
+		{`"X-Signature" in headers`, "", ""}, // signatures stay hidden here too
 	} {
 		var page client.MessageList
 		i.call(t, http.MethodGet, "/messages?expression="+url.QueryEscape(test.expression), nil, &page)
@@ -245,7 +245,7 @@ func TestSearchByExpression(t *testing.T) {
 				test.expression, found, page.Searched, failure, test.found, test.failure)
 		}
 	}
-	// A page tells of its own messages alone, and the next one of the rest.
+	// Each page reports only the failures among its own messages.
 	var first, rest client.MessageList
 	query := "/messages?order=asc&limit=1&expression=" + url.QueryEscape("body.data.amount < 1000")
 	i.call(t, http.MethodGet, query, nil, &first)

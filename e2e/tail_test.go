@@ -24,7 +24,7 @@ type stream struct {
 	lines *bufio.Scanner
 }
 
-// event is what came from it; kind is empty for an id alone.
+// event is an event of the stream. kind is empty if the event has only an id.
 type event struct{ kind, data, id string }
 
 // openTail calls GET /tail. It doesn't have to be answered with a stream.
@@ -67,7 +67,7 @@ func (s *stream) next() (e event, ok bool) {
 	return e, false
 }
 
-// told reads n events, and what they tell of messages by their ids.
+// told reads n events, and describes them by message id.
 func (s *stream) told(t *testing.T, n int) (told []string, events []event) {
 	t.Helper()
 	for len(events) < n {
@@ -134,7 +134,7 @@ func TestTailStream(t *testing.T) {
 
 	other.post(t, "second")
 	s = other.openTail(t, "?source=shop", events[0].id)
-	// Of what happened between two looks, messages are told first.
+	// Within one poll, messages are reported before deliveries.
 	if told, _ := s.told(t, 3); !slices.Equal(told, []string{"first DONE", "second stored", "second DONE"}) &&
 		!slices.Equal(told, []string{"second stored", "first DONE", "second DONE"}) {
 		t.Errorf("after the first event the stream tells %q", told)
@@ -166,8 +166,8 @@ func TestTailStream(t *testing.T) {
 	}
 }
 
-// TestTailLimit opens as many streams as an instance has, which leaves the rest of the API alone. A token that is for some
-// sources only leaves some of them to others.
+// TestTailLimit opens the maximum number of streams, which must not affect the rest of the API. A token that is
+// limited to some sources can't use all of them.
 func TestTailLimit(t *testing.T) {
 	t.Parallel()
 	i := newWorld(t).start(t)

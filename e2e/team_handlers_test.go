@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/queue/nats/natstest"
 )
 
-// natsWithToken starts a server and returns its URL. Without a token it lets everybody in.
+// natsWithToken starts a server and returns its URL. With an empty token it requires no authentication.
 func natsWithToken(t *testing.T, token string) string {
 	t.Helper()
 	s := natstest.New(t, func(o *server.Options) { o.Username, o.Password, o.Authorization = "", "", token })
@@ -131,7 +131,7 @@ WHERE strpos(text, $1) > 0`, hiddenWord)
 		t.Errorf("the token doesn't let inboxd in: %s", answer)
 	}
 
-	// What was read can be written back, but not to another place.
+	// A masked URL can be written back unchanged, but not with another host.
 	i.ask(t, http.StatusOK, http.MethodPatch, "/handlers/web", `{"url": "`+masked+`", "concurrency": 2}`)
 	i.ask(t, http.StatusUnprocessableEntity, http.MethodPatch, "/handlers/web",
 		`{"url": "`+strings.Replace(masked, "127.0.0.1", "localhost", 1)+`"}`)

@@ -20,7 +20,7 @@ func (i *instance) team(t *testing.T) *instance {
 	return &instance{public: i.public, admin: i.admin, token: made.Secret}
 }
 
-// ask calls the API with a JSON text, and returns the answer. It must not hold hiddenWord.
+// ask calls the API with a JSON body, and returns the response. The response must not contain hiddenWord.
 func (i *instance) ask(t *testing.T, want int, method, path, body string) string {
 	t.Helper()
 	status, answer := exchange(t, method, i.admin+"/api/v1"+path, body,

@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// TestTestEvent: a test event takes the way of a provider's request, whatever the source asks of its senders, and
-// reaches the handler. What can't be sent is told with the reason.
+// TestTestEvent: a test event takes the path of a provider's request and reaches the handler, whatever the source
+// requires of senders. If it can't be sent, the response has the reason.
 func TestTestEvent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -44,7 +44,7 @@ WHERE o.result = 'DONE' AND m.message_type = 'charge.refunded' AND m.id = $1::te
 		t.Errorf("the audit has %d entries of it, want 1", n)
 	}
 
-	// A provider that signs its URL, and secrets that are made up.
+	// Providers that sign their URL, with generated secrets.
 	for _, provider := range []string{"hubspot", "github", "twilio", "discord"} {
 		var made client.Source
 		i.call(t, http.MethodPost, "/sources",
@@ -93,7 +93,7 @@ WHERE o.result = 'DONE' AND m.message_type = 'charge.refunded' AND m.id = $1::te
 	}
 }
 
-// TestProvidersOfAPI: the list is small, and one provider is what `inboxd providers show` has.
+// TestProvidersOfAPI: the list is small, and a single provider has the same details as `inboxd providers show`.
 func TestProvidersOfAPI(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// TestMistypedURL is the first hour with a new provider: it calls, nothing arrives, and `sources list` says why.
+// TestMistypedURL: a provider calls a mistyped URL, so nothing arrives. `sources list` shows why.
 func TestMistypedURL(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -75,7 +75,7 @@ func TestMistypedURL(t *testing.T) {
 		t.Errorf("sources list --json:\n%s", text)
 	}
 
-	// Who may see some sources doesn't see what strangers call.
+	// A token that is limited to some sources doesn't see requests to unknown sources.
 	var created client.CreatedToken
 	one.call(t, http.MethodPost, "/tokens", map[string]any{
 		"name": "shopkeeper", "role": "admin", "sources": []string{"shop"},
@@ -87,7 +87,7 @@ func TestMistypedURL(t *testing.T) {
 		t.Errorf("the list of some sources:\n%s", text)
 	}
 
-	// What is mended is no longer told of.
+	// A fixed problem is no longer reported.
 	one.call(t, http.MethodPatch, "/sources/refunds", map[string]any{"enabled": true}, nil)
 	one.call(t, http.MethodPost, "/sources", map[string]any{"name": "shpo", "provider": "none"}, nil)
 	text = one.command(t, 0, "sources", "unregistered")

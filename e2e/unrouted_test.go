@@ -58,7 +58,7 @@ func TestUnroutedIsSeenAndReplayed(t *testing.T) {
 		}
 	}
 
-	// A replay has nowhere to go yet, and says so.
+	// A replay has no handler yet, and reports that.
 	if _, err := (operators{url: i.admin, token: i.token}).call(t.Context(), http.MethodPost, "/messages/"+alone+"/replay", map[string]any{}, nil); err == nil {
 		t.Error("a message was replayed to nobody")
 	}
@@ -84,7 +84,7 @@ func TestUnroutedIsSeenAndReplayed(t *testing.T) {
 	w.checkClean(t)
 }
 
-// tells reports whether a timeline has an event of a kind whose detail has the words.
+// tells reports whether a timeline has an event of the kind whose detail contains the words.
 func tells(s client.Timeline, kind, words string) bool {
 	for _, e := range s.Events {
 		if string(e.Kind) == kind && (words == "" || e.Detail != nil && strings.Contains(*e.Detail, words)) {
@@ -94,7 +94,7 @@ func tells(s client.Timeline, kind, words string) bool {
 	return false
 }
 
-// TestNothingIsAcceptedWithoutARow: what a source can't take is never answered 2xx; what is answered 2xx is a row.
+// TestNothingIsAcceptedWithoutARow: a request gets a 2xx only if it was stored.
 func TestNothingIsAcceptedWithoutARow(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -17,8 +17,8 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// What schema34.sql and outbox34.sql were made with. The build of 3f09551699a7 filled them through its commands and
-// listeners, with testKeys, and was killed during a replay and two attempts. They have:
+// The values that schema34.sql and outbox34.sql were created with. The build of 3f09551699a7 filled them through its
+// commands and listeners, with testKeys, and was killed during a replay and two attempts. They contain:
 //
 //   - sources for webhooks, a queue and an outbox, with sealed, rotated and referred secrets, and a deleted one
 //   - handlers with order, a breaker, a rate limit, an expression, credentials and a queue, paused and deleted ones
@@ -150,7 +150,7 @@ func TestUpgradeSchema34(t *testing.T) {
 		t.Error("a business key of before is not recognised")
 	}
 
-	// The queue is read with its sealed credentials, and the held message is still there to be taken in.
+	// The queue is read with its sealed credentials, and the quarantined message can still be accepted.
 	for _, id := range []string{"stock-1", "stock-2"} {
 		if _, err := broker.JS.Publish(t.Context(), "stock", []byte(`{"id":"`+id+`"}`)); err != nil {
 			t.Fatal(err)

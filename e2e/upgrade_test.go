@@ -20,8 +20,8 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// What schema21.sql and outbox.sql were made with. The build of ab11f52, whose schema is 21, filled them: each table
-// has rows, deliveries and outcomes of every status, tasks of an outbox too.
+// The values that schema21.sql and outbox.sql were created with. The build of ab11f52, whose schema is 21, filled
+// them. Each table has rows, with deliveries, outcomes and outbox tasks of every status.
 const (
 	upgradeStripeSecret = "whsec_upgrade"
 	upgradeAdmin        = "inboxd_qgXE5xR4Ndd_2qvm_l4OTuc0bTh7tjI2gD3DXEG0gQY"
@@ -70,8 +70,8 @@ WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND NOT re
 	return rows
 }
 
-// migrateDump restores a dump, migrates it, and checks that each row still says what it did. It returns the database's
-// URL and the rows of before. Each table must have rows, except those that are named.
+// migrateDump restores a dump, migrates it, and checks that each row keeps its values. It returns the database's URL
+// and the original rows. Each table must have rows, except the named ones.
 func migrateDump(t *testing.T, file string, empty ...string) (string, map[string][]string) {
 	t.Helper()
 	url := pgtest.New(t).URL
@@ -102,8 +102,8 @@ WHERE NOT EXISTS (SELECT FROM ` + pgx.Identifier{table}.Sanitize() + ` AS t WHER
 	return url, before
 }
 
-// TestUpgrade: a database that the build of schema 21 filled opens whole. Migrations leave what its rows say, its
-// sources, handlers and tokens work as they did, and its unfinished work is finished.
+// TestUpgrade: a database of schema 21 opens whole. Migrations keep the values of its rows, its sources, handlers and
+// tokens still work, and its unfinished work is finished.
 func TestUpgrade(t *testing.T) {
 	t.Parallel()
 	url, before := migrateDump(t, "testdata/upgrade/schema21.sql")
@@ -123,7 +123,7 @@ func TestUpgrade(t *testing.T) {
 		var answer any
 		i.call(t, http.MethodGet, path, nil, &answer)
 	}
-	// What was parked before has its cause from the ledger.
+	// Deliveries that were parked before the upgrade get their cause from their attempts.
 	var parked client.ParkedCauseList
 	i.call(t, http.MethodGet, "/parked", nil, &parked)
 	if len(parked.Items) == 0 {
@@ -151,7 +151,7 @@ func TestUpgrade(t *testing.T) {
 		t.Error("a token for one handler sees another one")
 	}
 
-	// What the providers send again is known, and what they send anew is taken.
+	// Repeated messages are recognised as duplicates, and new ones are accepted.
 	body := []byte(`{"id": "evt_1", "object": "event", "created": 1766300000, "type": "charge.captured"` +
 		`, "data": {"object": {"id": "ch_1"}}}`)
 	post := func(path string, body []byte, header http.Header) http.Header {
@@ -185,7 +185,7 @@ func TestUpgrade(t *testing.T) {
 	r.SetBasicAuth("carrier", "pass-word-1")
 	post(upgradeParcels, []byte(`{"parcel":4}`), carrier)
 
-	// Whatever was under way, waiting or parked comes to its end, and the events of the outbox come out.
+	// All claimed, waiting and parked deliveries finish, and the outbox's events are relayed.
 	i.call(t, http.MethodPatch, "/sources/orders", map[string]any{"secrets": []string{shop}}, nil)
 	i.call(t, http.MethodPost, "/jobs", map[string]any{"action": "retry", "filter": map[string]any{"all": true}}, nil)
 	i.call(t, http.MethodPost, "/handlers/idle/resume", nil, nil)

@@ -31,7 +31,7 @@ func postMany(t *testing.T, i *instance, n int) {
 	}
 }
 
-// TestWait: every command that retries or replays reports what became of the deliveries.
+// TestWait: every command that retries or replays reports the outcome of the deliveries.
 func TestWait(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

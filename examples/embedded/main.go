@@ -1,4 +1,4 @@
-// Command embedded is inboxd with a handler inside, which enters payments into the books and tells other services:
+// Command embedded is inboxd with a handler function, which books payments and notifies other services:
 //
 //	payment provider ──▶ inboxd with func:books ──outbox──▶ inboxd ──▶ shipping, a service
 //

@@ -109,7 +109,7 @@ func ship(t *testing.T, secret string, told chan<- string) http.Handler {
 	})
 }
 
-// inboxd runs a command of the program, as operators do in a shell, and returns what it prints.
+// inboxd runs a command of the program, as operators do in a shell, and returns its output.
 func inboxd(t *testing.T, args ...string) string {
 	t.Helper()
 	var out strings.Builder
@@ -167,7 +167,7 @@ func freeAddress(t *testing.T) string {
 	return listener.Addr().String()
 }
 
-// await looks again and again until it holds.
+// await polls until the condition is true.
 func await(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	for start := time.Now(); !holds(); time.Sleep(10 * time.Millisecond) {

@@ -7,7 +7,7 @@ import (
 	"io"
 )
 
-// books are counts that must all be the same, each with the database that knows it.
+// books are counts that must all be equal, each with the database to query.
 var books = []struct{ name, database, count string }{
 	{"orders", "orders", `SELECT count(*) FROM customer_order`},
 	{"orders paid", "orders", `SELECT count(*) FROM customer_order WHERE status = 'PAID'`},
@@ -23,9 +23,9 @@ FROM (SELECT (convert_from(body, 'UTF8')::json ->> 'nth')::integer AS nth, row_n
 	{"invoices written", "invoices", `SELECT count(*) FROM invoice`},
 }
 
-// balance waits until nothing is under way but what is parked, prints the books, and fails if they don't balance.
+// balance waits until only parked deliveries are left, prints the counts, and fails if they differ.
 func (s *stage) balance(ctx context.Context, w io.Writer) error {
-	// From the payments on to the notifications: what has left one place is in the next.
+	// Check the stages in order, from payments to notifications, so that no message is missed between two of them.
 	for _, left := range []struct{ database, count string }{
 		{"inboxd", `SELECT count(*) FROM delivery WHERE status <> 'MANUAL_REQUIRED'`},
 		{"orders", `SELECT count(*) FROM outbox_task WHERE status NOT IN ('SUCCESS', 'MANUAL_REQUIRED')`},

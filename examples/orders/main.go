@@ -1,4 +1,4 @@
-// Command orders shows how services tell each other what happened, and lose none of it:
+// Command orders shows how services exchange events without losing any:
 //
 //	payment provider ──▶ inboxd ──▶ orders ──outbox──▶ inboxd ──▶ stock
 //	                                                      ├─────▶ notifications
@@ -12,8 +12,8 @@
 // runs all of it on this machine, with a PostgreSQL and a NATS server of its own, and prints the books. The exit status
 // is 1 if they don't balance.
 //
-// What to copy is in service.go, orders.go, stock.go, notifications.go and invoices.go. The other files are the stage:
-// they start everything, play the payment provider, and count.
+// The code to copy is in service.go, orders.go, stock.go, notifications.go and invoices.go. The other files run the
+// demo: they start everything, simulate the payment provider, and count the results.
 package main
 
 import (
@@ -34,7 +34,7 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// services are the programs beside inboxd.
+// services are the programs that run besides inboxd.
 var services = map[string]struct {
 	source string // whose messages it gets
 	schema string
@@ -72,7 +72,7 @@ func main() {
 // patience is how long all of it may take.
 const patience = 5 * time.Minute
 
-// demonstrate lets so many orders be paid, and looks into the books.
+// demonstrate pays the orders, and checks the counts.
 func demonstrate(ctx context.Context, orders int) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()

@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestMain lets the stage start the test's own binary as its processes.
+// TestMain lets the demo start the test binary as its processes.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-test.") {
 		main()
@@ -32,7 +32,7 @@ CREATE CONSTRAINT TRIGGER trouble AFTER INSERT ON outbox_task DEFERRABLE INITIAL
 // Each process is killed while orders are paid, and transactions end late or not at all. The books balance.
 func TestKilledInTurn(t *testing.T) {
 	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), 3*patience) // with the race detector, beside other tests
+	ctx, cancel := context.WithTimeout(t.Context(), 3*patience) // with the race detector, on a busy machine
 	defer cancel()
 	urls := map[string]string{"inboxd": pgtest.New(t).URL}
 	for name := range services {
@@ -87,7 +87,7 @@ func (s *stage) crash(t *testing.T, name string) {
 	}
 }
 
-// expireClaims spares the test the wait until what a killed inboxd had under way may be taken up again.
+// expireClaims expires the leases of a killed inboxd, so that the test needn't wait.
 func (s *stage) expireClaims(t *testing.T) {
 	t.Helper()
 	for _, lease := range []struct{ database, sql string }{

@@ -22,7 +22,7 @@ CREATE TABLE customer_order (
 );
 INSERT INTO customer (name) VALUES ('Ada'), ('Ben'), ('Cleo'), ('Dan'), ('Eve');`
 
-// orderPaid is what the service tells others, as order.paid.
+// orderPaid is the body of the event order.paid.
 type orderPaid struct {
 	Order    int64  `json:"order"`
 	Customer string `json:"customer"`
@@ -30,8 +30,8 @@ type orderPaid struct {
 	Article  string `json:"article"`
 }
 
-// pay marks the order of a payment PAID and tells of it, or neither. A payment of an order that isn't open fails, and ends
-// parked: a person has to look.
+// pay marks a payment's order PAID and publishes an event, in one transaction. A payment for an order that isn't open
+// fails and is parked, because an operator has to check it.
 func pay(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error {
 	var payment struct {
 		Data struct {

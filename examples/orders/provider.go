@@ -14,8 +14,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// collect is the payment provider: it tells of the payment of each order, and repeats itself until it is answered 2xx.
-// Some payments it tells of twice, as providers do.
+// collect simulates the payment provider. It sends a webhook for each order, and retries until it gets a 2xx. It sends
+// some webhooks twice, as providers do.
 func (s *stage) collect(ctx context.Context, orders int) error {
 	catalog, err := providers.Embedded()
 	if err != nil {

@@ -46,7 +46,7 @@ func (s *stage) startQueue(ctx context.Context, address string) (url string, err
 	return url, err
 }
 
-// readQueue lets a service act on what is in the queue.
+// readQueue passes the messages of the queue to a service.
 func readQueue(ctx context.Context, name string, db *pgxpool.Pool, act act) error {
 	stream, err := openStream(ctx, os.Getenv("QUEUE"))
 	if err != nil {

@@ -12,10 +12,10 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// act is what a service does about a message. All that it writes with tx commits or fails together.
+// act is a service's action on a message. All its writes with tx commit or fail together.
 type act func(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error
 
-// once lets act take effect once, however often a message comes.
+// once makes act take effect once, however often a message arrives.
 func once(ctx context.Context, db *pgxpool.Pool, d *receiver.Delivery, act act) error {
 	return pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 		if seen, err := receiver.Once(ctx, tx, d.ID, d.Fence); err != nil || seen != receiver.First {

@@ -58,7 +58,7 @@ func createDatabases(ctx context.Context, server string) (urls map[string]string
 	return urls, nil
 }
 
-// newStage fills the databases, with so many orders, and starts everything.
+// newStage fills the databases with the orders, and starts everything.
 func newStage(ctx context.Context, urls map[string]string, orders int, log io.Writer) (s *stage, err error) {
 	s = &stage{databases: make(map[string]*pgxpool.Pool), processes: make(map[string]*exec.Cmd), log: log}
 	defer func() {
@@ -85,7 +85,8 @@ FROM generate_series(1, $1::integer) AS n`, orders); err != nil {
 	return s, s.startAll(ctx, urls)
 }
 
-// startAll does what an operator does in a shell: it starts inboxd, registers sources and services, and starts these.
+// startAll does what an operator does in a shell: it starts inboxd, registers sources and services, and starts the
+// services.
 func (s *stage) startAll(ctx context.Context, urls map[string]string) (err error) {
 	// Once a command has failed, none is run.
 	inboxd := func(args ...string) string {
@@ -164,7 +165,7 @@ func ready(ctx context.Context, admin string) error {
 	}
 }
 
-// pause waits a little, between two looks or two tries.
+// pause waits briefly between two polls or retries.
 func pause(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -206,7 +207,7 @@ func (s *stage) close() {
 	_ = os.RemoveAll(s.folder)
 }
 
-// serve runs a service until it is killed, which may be at any time: what it hasn't committed comes again.
+// serve runs a service until it is killed. That may happen at any time: uncommitted messages are delivered again.
 func serve(name string) error {
 	service, ok := services[name]
 	if !ok {
@@ -226,7 +227,7 @@ func serve(name string) error {
 	return server.ListenAndServe()
 }
 
-// forgetful loses one answer in twenty, as a network may: the work is done, and inboxd can't know.
+// forgetful drops one response in twenty, as a network might. The work is done, but inboxd can't know that.
 func forgetful(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(w, r)

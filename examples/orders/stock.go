@@ -13,7 +13,7 @@ const stockSchema = `
 CREATE TABLE stock (article text PRIMARY KEY, units integer NOT NULL, sold integer NOT NULL DEFAULT 0);
 INSERT INTO stock VALUES ('cup', 10000), ('plate', 10000), ('bowl', 10000);`
 
-// takeFromStock does what must not happen twice for an order.
+// takeFromStock reduces the stock, which must happen only once for an order.
 func takeFromStock(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error {
 	var paid orderPaid
 	if err := json.Unmarshal(d.Body, &paid); err != nil {
