@@ -10,76 +10,76 @@ import (
 	"strings"
 )
 
-// call is the state of one Verify. A Verifier keeps used ones, so that a request costs few allocations.
+// call is the state of one Verify call. A Verifier pools these values to reduce allocations.
 type call struct {
 	req *Request
 
-	query       url.Values // of req.RawQuery, once queryParsed
+	query       url.Values // parsed from req.RawQuery if queryParsed
 	queryParsed bool
-	queryBroken bool       // a part of it can't be parsed
-	form        url.Values // of the body, once formParsed
+	queryBroken bool       // part of the query can't be parsed
+	form        url.Values // parsed from the body if formParsed
 	formParsed  bool
-	formBroken  bool // the body is said to be a form, and can't be parsed
-	// fieldsSigned: of a form the fields are signed, not the bytes. Then a byte order mark in front, which other readers
-	// take for a part of the first name, isn't the vendor's.
+	formBroken  bool // the content type is a form, but the body can't be parsed
+	// fieldsSigned is set if the signature covers a form's fields instead of its bytes. A leading byte order mark is
+	// then not skipped: it is unsigned, and other parsers treat it as part of the first field's name.
 	fieldsSigned bool
 
 	list       []string // the elements of the signature's place, if it is a list
-	pairs      []pair   // of the signature's place
+	pairs      []pair   // the pairs in the signature's place
 	candidates [][]byte // the request's signatures, decoded
-	keyIDs     []string // of the keys; nil if they have none
-	keyID      string   // which key the request names
-	unsigned   bool     // an element is there that the vendor never signs
-	key        int      // which key fits one of the candidates, once matches says so
-	secret     []byte   // the one that is being tried
-	sum        []byte   // the signature that one key makes
+	keyIDs     []string // the ids of the source's keys; nil if they have none
+	keyID      string   // the key id in the request
+	unsigned   bool     // the request has an element that the vendor never signs
+	key        int      // the index of the key that matched, after matches succeeds
+	secret     []byte   // the secret that is being tried
+	sum        []byte   // the signature computed with one key
 	scratch    []byte
 
-	body    []byte  // what json, body and what is made of them mean: the request's body or one item of it
-	values  []value // of the body, once scanned
+	body    []byte  // what json and body places read: the request's body, or one item of it
+	values  []value // the body's values, if scanned
 	scanned bool
 	valid   bool // the body is JSON; known once scanned
 
-	asReceived bool // body is the request's as it came, and json places mean what that decodes to
+	asReceived bool // body is the raw request body; json places read its decoded form
 	decoding   decoding
-	event      eventState // of the body
+	event      eventState // whether the body is a CloudEvent
 
 	remarks []string // about the message that is being read
 	detail  string   // why the request is refused
 
-	readRaw  []byte // the value of a document that was read last
-	readText string // and its text
+	readRaw  []byte // the JSON value that was read last
+	readText string // the text of readRaw
 
-	doubt []byte // what stands in the place that was read last and is no text; nil if it held one or nothing
-	flaw  flaw   // why it is no text
+	doubt []byte // the raw content of the last place read, if it was unusable; otherwise nil
+	flaw  flaw   // why that content is unusable
 
-	opened       []byte  // the document that the signature's scheme has decrypted or taken out of a token
-	openedValues []value // of it; nil until one is read
+	opened       []byte  // the document that the scheme decrypted or took from a token
+	openedValues []value // the values of opened; nil until one is read
 	payload      payload
 }
 
-// setBody makes json and body mean this one.
+// setBody sets the bytes that json and body places read.
 func (c *call) setBody(body []byte) {
 	c.body, c.scanned, c.valid = body, false, false
 	c.payload.read, c.asReceived, c.event = false, false, eventUnknown
 }
 
-// setReceived makes body mean the request's as it came.
+// setReceived makes body places read the raw request body.
 func (c *call) setReceived() {
 	c.setBody(c.req.Body)
 	c.asReceived = true
 }
 
-// open takes what the signature's scheme has opened.
+// open stores the document that the scheme decrypted or took from a token.
 func (c *call) open(document []byte) { c.opened, c.openedValues = document, nil }
 
-// begin takes a request.
+// begin prepares c for a request.
 func (c *call) begin(r *Request) {
 	c.req = r
 	c.setReceived()
 }
 
-// reset drops what refers to the request.
+// reset drops all references to the request.
 func (c *call) reset() {
 	if c.decoding.done {
 		<-decodeSlots
@@ -94,7 +94,8 @@ func (c *call) reset() {
 	}
 }
 
-// allows reports whether the request may be signed with the key: one that has an id is for requests that name it.
+// allows reports whether the request may be signed with the key. A key with an id is only valid for requests that name
+// that id.
 func (c *call) allows(key int) bool {
 	return c.keyIDs == nil || c.keyIDs[key] == "" || c.keyIDs[key] == c.keyID
 }
@@ -108,7 +109,7 @@ func (c *call) allowsAny() bool {
 	return false
 }
 
-// isCandidate reports whether the request brings this signature.
+// isCandidate reports whether the request contains this signature.
 func (c *call) isCandidate(signature []byte) bool {
 	for _, candidate := range c.candidates {
 		if subtle.ConstantTimeCompare(candidate, signature) == 1 {
@@ -121,7 +122,7 @@ func (c *call) isCandidate(signature []byte) bool {
 // parameters returns the values of a parameter of the query.
 func (c *call) parameters(name string) []string {
 	if !c.queryParsed {
-		// What can't be parsed is left out.
+		// Parameters that can't be parsed are omitted.
 		var err error
 		c.query, err = url.ParseQuery(c.req.RawQuery)
 		c.queryParsed, c.queryBroken = true, err != nil
@@ -147,7 +148,7 @@ func (c *call) field(name string) (string, bool) {
 	return c.only(values)
 }
 
-// formValues returns the fields of the request's form, whatever body means, or nothing if it isn't one.
+// formValues returns the fields of the request's form, or nil if the body isn't a form. It ignores setBody.
 func (c *call) formValues() url.Values {
 	if c.formParsed {
 		return c.form
@@ -163,7 +164,7 @@ func (c *call) formValues() url.Values {
 		c.formBroken = err != nil
 		return c.form
 	}
-	// A form that can be read in part only says different things to different readers.
+	// Reject a partly invalid form as a whole, because parsers differ in which fields they keep.
 	if !c.fieldsSigned {
 		body = withoutMark(body)
 	}
@@ -175,8 +176,8 @@ func (c *call) formValues() url.Values {
 	return c.form
 }
 
-// sortedForm writes the fields sorted by name, each name followed by its value. Of a repeated field each different value
-// counts once, sorted (twilio-node, webhooks).
+// sortedForm returns the fields sorted by name, each name followed by its value. A repeated field contributes each
+// distinct value once, in sorted order (twilio-node, webhooks).
 func (c *call) sortedForm() string {
 	form := c.formValues()
 	names := make([]string, 0, len(form))
@@ -194,8 +195,8 @@ func (c *call) sortedForm() string {
 	return text.String()
 }
 
-// joinedForm writes the fields but some, sorted by name, as name=value with an ampersand between two. It holds nothing if the text could
-// be that of other fields: if one is repeated, or stands inside another one's value.
+// joinedForm returns the fields not listed in without, sorted by name, as a=1&b=2. It returns false if a different
+// form could produce the same text: if a field is repeated, or appears inside another field's value.
 func (c *call) joinedForm(without, freeText []string) (string, bool) {
 	var fields []string
 	for name, values := range c.formValues() {
@@ -219,9 +220,9 @@ func (c *call) joinedForm(without, freeText []string) (string, bool) {
 	return strings.Join(joined, "&"), len(fields) > 0
 }
 
-// listedForm writes the fields that the field list names, with commas between them, and the secret under a name of its
-// own. They are sorted by name and joined as joinedForm does; one that is missing is empty, as senders drop those. It
-// holds nothing if the text could be that of other fields.
+// listedForm is like joinedForm for the fields whose comma-separated names are in the field list. It adds the secret
+// as a field of its own. A missing field counts as empty, because senders omit empty fields. It returns false if a
+// different form could produce the same text.
 func (c *call) listedForm(list, secret string, freeText []string) (string, bool) {
 	form := c.formValues()
 	names, ok := only(form[list])
@@ -255,8 +256,8 @@ func (c *call) listedForm(list, secret string, freeText []string) (string, bool)
 	return strings.Join(joined, "&"), true
 }
 
-// hidesField reports whether the value of the first of the sorted names has &name= in it with a name that sorts before
-// the second. The signed text is then also that of a form with such a field, which a sender may have folded away.
+// hidesField reports whether value, which belongs to names[0], contains &name= with a name that sorts between names[0]
+// and names[1]. A form with such a field has the same signed text, so an attacker may have merged two fields.
 func hidesField(value string, names, freeText []string) bool {
 	_, rest, found := strings.Cut(value, "&")
 	if !found || slices.Contains(freeText, names[0]) {
@@ -284,7 +285,7 @@ func (c *call) pair(name string) (string, bool) {
 	return value, value != ""
 }
 
-// json returns a wanted value of the body.
+// json returns the body's value in a slot of the scan plan.
 func (c *call) json(wanted *plan, slot int) value {
 	if !c.scanned {
 		if c.values == nil {

@@ -28,27 +28,27 @@ type Catalog struct {
 	remote *keys.Remote
 }
 
-// Fetch gives the Catalog what fetches the keys that vendors publish. Without it their requests are refused as KeyUnavailable, unless
-// the source has the key. Call it before the first Configure.
+// Fetch sets the client that fetches vendors' public keys. Without it, requests that need such a key are refused as
+// KeyUnavailable, unless the source has the key. Call Fetch before the first Configure.
 func (c *Catalog) Fetch(remote *keys.Remote) { c.remote = remote }
 
 // sheet is one provider.
 type sheet struct {
 	name     string
 	about    string
-	fallback string // the variant of a new source that names none; "" if a source has to name one
-	unnamed  string // the variant of a stored source that names none, where that isn't fallback
+	fallback string // the default variant of new sources; "" if a source must name one
+	unnamed  string // the variant of stored sources that name none, if it differs from fallback
 	settings []string
 	facts    Facts
 	variants map[string]spec
 }
 
-// openToAll are keys that any source may set, since only its owner can know them.
+// openToAll are the keys that every source may set, because only the source's owner knows their values.
 var openToAll = []string{
 	"biz_key", "config", "duplicate", "items.split", "ordering_key", "timestamp.tolerance", "url_check",
 }
 
-// Embedded returns the sheets that inboxd comes with.
+// Embedded returns the sheets that are built into inboxd.
 func Embedded() (*Catalog, error) {
 	c, err := embedded()
 	if err != nil {
@@ -57,7 +57,7 @@ func Embedded() (*Catalog, error) {
 	return &Catalog{sheets: c.sheets}, nil
 }
 
-// embedded reads each sheet once, when it is first asked for: most processes need few of them.
+// embedded parses each sheet on first use, because most processes need only a few.
 var embedded = sync.OnceValues(func() (*Catalog, error) {
 	files, err := sheets.ReadDir("sheets")
 	c := &Catalog{sheets: map[string]func() *sheet{}}
@@ -65,7 +65,7 @@ var embedded = sync.OnceValues(func() (*Catalog, error) {
 		c.sheets[strings.TrimSuffix(file.Name(), ".yaml")] = sync.OnceValue(func() *sheet {
 			s, err := readSheet(sheets, "sheets/"+file.Name())
 			if err != nil {
-				panic(err) // they are part of the program, and its tests read them all
+				panic(err) // the sheets are embedded, and the tests parse all of them
 			}
 			return s
 		})
@@ -73,7 +73,7 @@ var embedded = sync.OnceValues(func() (*Catalog, error) {
 	return c, err
 })
 
-// catalogOf returns a Catalog of sheets that have been read.
+// catalogOf returns a Catalog of parsed sheets.
 func catalogOf(read ...*sheet) *Catalog {
 	c := &Catalog{sheets: map[string]func() *sheet{}}
 	for _, s := range read {
@@ -82,7 +82,7 @@ func catalogOf(read ...*sheet) *Catalog {
 	return c
 }
 
-// sheet returns a provider's, if there is one.
+// sheet returns a provider's sheet, if it exists.
 func (c *Catalog) sheet(provider string) (*sheet, bool) {
 	get, ok := c.sheets[provider]
 	if !ok {
@@ -91,8 +91,9 @@ func (c *Catalog) sheet(provider string) (*sheet, bool) {
 	return get(), true
 }
 
-// Load returns the embedded sheets and those of a folder, NAME.yaml each; one of the same name takes the place of an
-// embedded one. The folder "" has none. The error holds every mistake, with file, line and key.
+// Load returns the embedded sheets and the NAME.yaml files in folder. A file replaces the embedded sheet of the same
+// name. If folder is "", Load returns only the embedded sheets. The error lists every mistake with its file, line and
+// key.
 func Load(folder string) (*Catalog, error) {
 	c, err := Embedded()
 	if err != nil || folder == "" {
@@ -103,14 +104,15 @@ func Load(folder string) (*Catalog, error) {
 		return nil, err
 	}
 	if len(own.sheets) == 0 {
-		return nil, fmt.Errorf("the folder %s has no sheet: NAME.yaml is expected", folder)
+		return nil, fmt.Errorf("the folder %s contains no sheets: expected files named NAME.yaml", folder)
 	}
 	c.sheets = maps.Clone(c.sheets)
 	maps.Copy(c.sheets, own.sheets)
 	return c, nil
 }
 
-// Check returns every mistake of a sheet's file. If the sheet has a sample, it is signed and verified with each variant.
+// Check returns all mistakes in a sheet file. If the sheet has a sample, Check signs and verifies it with each
+// variant.
 func Check(file string) error {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -141,7 +143,7 @@ func Check(file string) error {
 	return errors.Join(errs...)
 }
 
-// load reads every sheet of a directory, and reports the mistakes of all.
+// load reads every sheet in a directory and reports the mistakes in all of them.
 func load(fsys fs.FS, dir string) (*Catalog, error) {
 	files, err := fs.ReadDir(fsys, dir)
 	if err != nil {
@@ -196,10 +198,10 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 	members["variants"] = func(n node) { variants = n }
 	r.object(root, members)
 	if s.name+".yaml" != file {
-		r.fail(root, "name must be that of the file")
+		r.fail(root, "name must match the file name without .yaml")
 	}
 	if s.about == "" {
-		r.fail(root, "about is missing: say what an operator has to do")
+		r.fail(root, "about is missing: describe how an operator sets up the provider")
 	}
 
 	if variants.kind == "" {
@@ -213,16 +215,16 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 		}
 	}
 	if _, ok := s.variants[s.fallback]; !ok && s.fallback != "" {
-		r.fail(root, "default names no variant")
+		r.fail(root, "default is not the name of a variant")
 	}
 	if _, ok := s.variants[s.unnamed]; !ok && s.unnamed != "" {
-		r.fail(root, "unnamed names no variant")
+		r.fail(root, "unnamed is not the name of a variant")
 	}
 	for name, variant := range s.variants {
-		// That nothing is verified has to be asked for by name. Of a queue the broker knows who may write.
+		// A source must explicitly choose to verify nothing. Queues are exempt: the broker controls who may write.
 		unasked := name == "" || name == s.fallback || name == s.unnamed
 		if variant.signature.scheme == "none" && s.name != "none" && s.name != inbox.ProviderQueue && unasked {
-			r.fail(root, "variant %q verifies nothing, so it can't be what a source gets that names none", name)
+			r.fail(root, "variant %q verifies nothing, so it can't be the default", name)
 		}
 	}
 	if len(r.errs) > 0 {
@@ -240,7 +242,7 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 	return s, errors.Join(r.errs...)
 }
 
-// readVariant lays a variant over the sheet, or over the earlier variant that it replaces.
+// readVariant reads a variant. Its keys override those of the sheet, or of the earlier variant that it replaces.
 func (s *sheet) readVariant(r *reader, f field, variant spec) {
 	at := slices.IndexFunc(f.value.fields, func(key field) bool { return key.name == "replaces" })
 	if at >= 0 {
@@ -249,7 +251,7 @@ func (s *sheet) readVariant(r *reader, f field, variant spec) {
 			variant, old.replacedBy = old, f.name
 			s.variants[replaces.text] = old
 		} else {
-			r.fail(replaces, "must name a variant above this one that no other variant replaces")
+			r.fail(replaces, "must name an earlier variant that no other variant replaces")
 		}
 	}
 	members := variant.members(r)
@@ -267,8 +269,8 @@ func (s *sheet) open() []string { return slices.Concat(s.settings, openToAll) }
 // Names returns the providers' names, sorted.
 func (c *Catalog) Names() []string { return slices.Sorted(maps.Keys(c.sheets)) }
 
-// Configure compiles the source's variant of its provider's sheet. The error holds every mistake of the
-// source, each an *inbox.InvalidError that says what to do about it; it never holds a secret.
+// Configure compiles a Verifier from a source's variant, settings and secrets. The error joins one *inbox.InvalidError
+// for each mistake in the source. It never contains a secret.
 func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	configured, r, err := c.configured(src)
 	if err != nil {
@@ -282,8 +284,8 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	return v, nil
 }
 
-// DefaultVariant returns the name of the variant with which a new source has to be stored that names none. It is ""
-// where a stored source without a name has the same variant.
+// DefaultVariant returns the variant name to store with a new source that names no variant. It returns "" if a stored
+// source without a variant name gets the same variant.
 func (c *Catalog) DefaultVariant(provider string) string {
 	s, ok := c.sheet(provider)
 	if !ok || s.unnamed == "" {
@@ -292,8 +294,8 @@ func (c *Catalog) DefaultVariant(provider string) string {
 	return s.fallback
 }
 
-// SignatureHeader returns the name of the header in which the source's requests prove themselves, "" if that is
-// elsewhere or nowhere. It needs no secret, so it knows deleted sources too.
+// SignatureHeader returns the name of the header that carries the signature or token of the source's requests, or ""
+// if no header does. It needs no secret, so it also works for deleted sources.
 func (c *Catalog) SignatureHeader(src *inbox.Source) string {
 	configured, _, err := c.configured(src)
 	if err != nil || configured.signature.in == nil || configured.signature.in.kind != inHeader {
@@ -302,23 +304,26 @@ func (c *Catalog) SignatureHeader(src *inbox.Source) string {
 	return configured.signature.in.name
 }
 
-// variant returns a provider's sheet and what it says of the variant; "" is that of a stored source that names none.
+// variant returns a provider's sheet and the spec of one variant. The name "" selects the variant of stored sources
+// that name none.
 func (c *Catalog) variant(provider, name string) (*sheet, spec, error) {
 	s, ok := c.sheet(provider)
 	if !ok {
-		return nil, spec{}, &inbox.InvalidError{Field: "provider", Detail: fmt.Sprintf("%q is unknown; known are %s", provider, strings.Join(c.Names(), ", "))}
+		return nil, spec{}, &inbox.InvalidError{Field: "provider", Detail: fmt.Sprintf("%q is unknown; the "+
+			"providers are %s", provider, strings.Join(c.Names(), ", "))}
 	}
 	if name == "" {
 		name = cmp.Or(s.unnamed, s.fallback)
 	}
 	found, ok := s.variants[name]
 	if !ok {
-		return nil, spec{}, &inbox.InvalidError{Field: "variant", Detail: fmt.Sprintf("%q is not one of %s: %s", name, s.name, strings.Join(slices.Sorted(maps.Keys(s.variants)), ", "))}
+		return nil, spec{}, &inbox.InvalidError{Field: "variant", Detail: fmt.Sprintf("%q is not a variant of %s; its "+
+			"variants are: %s", name, s.name, strings.Join(slices.Sorted(maps.Keys(s.variants)), ", "))}
 	}
 	return s, found, nil
 }
 
-// configured lays the source's settings over its variant of the sheet. The reader has the mistakes in them.
+// configured applies the source's settings to its variant. The returned reader has the mistakes in the settings.
 func (c *Catalog) configured(src *inbox.Source) (spec, *reader, error) {
 	s, configured, err := c.variant(src.Provider, src.Variant)
 	if err != nil {
@@ -329,12 +334,12 @@ func (c *Catalog) configured(src *inbox.Source) (spec, *reader, error) {
 	if err != nil {
 		return spec{}, nil, err
 	}
-	// What the source says of a message holds for items too, though the sheet may say something else of those.
+	// The source's settings for a message also apply to items, and override the sheet's settings for items.
 	whole, each := configured.identity, configured.items.identity
 	configured.identity, configured.items.identity = identitySpec{}, identitySpec{}
 	r.object(settings, configured.members(r))
 	configured.items.identity = configured.items.identity.over(configured.identity.over(each))
-	// A sheet only suggests a business key: which facts come once is for the source's owner to know.
+	// A sheet only suggests a business key. Only the source's owner knows which facts must be delivered once.
 	bizKey := configured.identity.bizKey
 	if bizKey.from == nil {
 		bizKey.from = whole.bizKey.from

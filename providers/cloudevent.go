@@ -15,15 +15,15 @@ const (
 // can't decide: the binding for NATS has none, and many producers write application/json.
 const specVersion = "specversion"
 
-// compileCloudEvent returns how to read an attribute of a CloudEvent in structured mode. Unlike a json place it is
-// never unclear, so a body that is no such event has the id that the choices behind it give.
+// compileCloudEvent returns a reader for an attribute of a CloudEvent in structured mode. Unlike a json place, it
+// never reports an unusable value, so a body that is not a CloudEvent gets its id from the later choices.
 func compileCloudEvent(b *build, name string) reading {
 	version := b.wanted.add([]step{{name: specVersion, index: -1}})
 	slot := b.wanted.add([]step{{name: name, index: -1}})
 	return func(c *call) (string, bool) {
 		if c.event == eventUnknown {
 			c.event = noEvent
-			// In binary mode the body is the event's data, whatever it looks like. Other bodies are not worth a scan.
+			// In binary mode the body is the event's data, whatever it contains. Skip the scan if the word is absent.
 			if len(c.req.Header["Ce-Id"]) == 0 && bytes.Contains(c.document(), []byte(specVersion)) &&
 				!c.json(&b.wanted, version).isNothing() {
 				c.event = isEvent

@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// lacks records a key that is missing, unless what is there has a mistake already. What a sheet leaves to its sources
-// is missing only there.
+// lacks records a missing or inconsistent key, unless that key already has an error. A key that sources may set is
+// only reported for a source, not for the sheet.
 func (r *reader) lacks(key, advice string) {
 	if r.sheet != "" && r.opens(key) {
 		return
@@ -30,7 +30,7 @@ func (r *reader) lacks(key, advice string) {
 	}
 }
 
-// check finds what is missing or doesn't fit together.
+// check reports keys that are missing or inconsistent.
 func (s *spec) check(r *reader) {
 	s.checkSignature(r)
 	s.checkTimestamp(r)
@@ -41,22 +41,24 @@ func (s *spec) check(r *reader) {
 	}
 
 	if len(s.identity.messageID) == 0 {
-		r.lacks("message_id", "is missing: say where the id stands, such as {json:id} or {header:X-Id}; body:{sha256:body} if the provider sends none")
+		r.lacks("message_id", "is missing: specify where the id is, such as {json:id} or {header:X-Id}; use "+
+			"body:{sha256:body} if the provider sends no id")
 	}
 	if s.items.split && s.items.in == nil {
-		r.lacks("items.in", "is missing: say where the array of messages stands, such as json:events")
+		r.lacks("items.in", "is missing: specify where the array of messages is, such as json:events")
 	}
 	each := s.identity
 	if s.items.split {
 		each = s.items.identity.over(s.identity)
 		for _, t := range each.messageID {
 			if !t.has(func(p place) bool { return p.isOfBody() || p.kind == isFresh }) {
-				r.lacks("message_id", "must contain a json place or sha256:body: else all items of a request are one message")
+				r.lacks("message_id", "must contain a json place or sha256:body; otherwise all items of a request get "+
+					"the same id")
 			}
 		}
 	}
 	if key := each.bizKey; key.set && (len(key.types) == 0 || len(key.from) == 0) {
-		r.lacks("biz_key", "needs types (which are once-only) and from (what makes the key)")
+		r.lacks("biz_key", "needs types (the message types to deliver only once) and from (the template of the key)")
 	}
 	for _, identity := range []identitySpec{s.identity, s.items.identity} {
 		if (len(identity.eventTime.from) == 0) != (len(identity.eventTime.units) == 0) {
@@ -73,40 +75,40 @@ func (s *spec) checkSignature(r *reader) {
 	case sig.scheme == "":
 		r.lacks("signature.scheme", "is missing")
 	case sig.scheme != "none" && sig.in == nil:
-		r.lacks("signature.in", "is missing: say where the signature stands, such as header:X-Signature")
+		r.lacks("signature.in", "is missing: specify where the signature is, such as header:X-Signature")
 	}
 	if (sig.scheme == "hmac" || sig.scheme == "digest") && sig.algorithm == "" {
 		r.lacks("signature.algorithm", "is missing: "+hashes)
 	}
 	if sig.scheme == "hmac" && sig.key == "" {
-		r.lacks("signature.key", "is missing: say how a secret becomes the key")
+		r.lacks("signature.key", "is missing: specify how a secret is converted to the key, such as utf8")
 	}
 	if signs && sig.encoding == "" {
 		r.lacks("signature.encoding", "is missing")
 	}
 	if sig.unsigned != nil && sig.each == nil {
-		r.lacks("signature.unsigned", "means nothing without each, the place of elements that are signed one by one")
+		r.lacks("signature.unsigned", "requires each, the place of the elements that are signed individually")
 	}
 	if p := sig.pairs; p.name != "" && (p.between == "" || p.within == "") {
 		r.lacks("signature.pairs", "needs between, within and name")
 	}
 	for _, t := range s.signed {
 		if signs && !s.unsigned && !t.has(place.isOfBody) && !s.bindsBody() {
-			r.lacks("signed", "must contain {body}: else a signature that was seen once fits any body")
+			r.lacks("signed", "must contain {body}; otherwise a captured signature is valid for any body")
 		}
 		if t.has(func(p place) bool { return p.kind == inPair }) && sig.pairs.name == "" {
-			r.lacks("signed", "has a pair, but the signature is not made of pairs")
+			r.lacks("signed", "uses a pair, but signature.pairs is not set")
 		}
 		if has := t.has(func(p place) bool { return p.hasSecret() }); has != (sig.scheme == "digest") {
-			r.lacks("signed", "must contain {secret} if the scheme is digest, and else must not")
+			r.lacks("signed", "must contain {secret} if the scheme is digest, and must not contain it otherwise")
 		}
 	}
 	if signs && len(s.signed) == 0 {
-		r.lacks("signed", "is missing: say what is signed, such as {body}")
+		r.lacks("signed", "is missing: specify what is signed, such as {body}")
 	}
 }
 
-// bindsBody reports whether a requirement compares the body's hash with something that is signed.
+// bindsBody reports whether a requirement compares the body's hash with a signed value.
 func (s *spec) bindsBody() bool {
 	ofBody := func(p place) bool { return p.kind == ofSHA256 && p.isOfBody() }
 	return slices.ContainsFunc(s.require, func(r requirement) bool {
@@ -114,14 +116,14 @@ func (s *spec) bindsBody() bool {
 	})
 }
 
-// isUnsigned reports whether the element that is read is one that the vendor never signs.
+// isUnsigned reports whether the current element is of a kind that the vendor never signs.
 func (b *build) isUnsigned(c *call) bool { return len(b.unsigned) > 0 && all(b.unsigned, c) }
 
 func (s *spec) checkTimestamp(r *reader) {
 	ts := &s.timestamp
 	if ts.in == nil {
 		if ts.unit != "" || ts.tolerance != 0 && !strings.HasPrefix(s.signature.scheme, "jwt-") {
-			r.lacks("timestamp", "unit and tolerance mean nothing without in, the place of the time")
+			r.lacks("timestamp", "unit and tolerance require in, the place of the timestamp")
 		}
 		return
 	}
@@ -129,35 +131,35 @@ func (s *spec) checkTimestamp(r *reader) {
 		r.lacks("timestamp.unit", "is missing: "+strings.Join(unitNames(), ", "))
 	}
 	if ts.tolerance == 0 && !ts.off {
-		r.lacks("timestamp.tolerance", "is missing: say how far the time may be off, such as 5m")
+		r.lacks("timestamp.tolerance", "is missing: specify the allowed clock difference, such as 5m")
 	}
 	same := func(p place) bool {
 		return p.kind == ts.in.kind && p.name == ts.in.name || p.kind == inBody && ts.in.isOfBody()
 	}
 	for _, t := range s.signed {
 		if !t.has(same) {
-			r.lacks("timestamp.in", "must be part of signed: else anyone can put a fresh time on an old request")
+			r.lacks("timestamp.in", "must be part of signed; otherwise anyone can put a new timestamp on an old request")
 		}
 	}
 }
 
-// build is what the compiled parts of a verifier share.
+// build is the state that the compiled parts of a Verifier share.
 type build struct {
-	wanted plan // of a message's body and of the request's
+	wanted plan // the values to extract from a message's or request's body
 	config map[string][]string
-	named  map[string][]string // secrets of other purposes, by their names
+	named  map[string][]string // additional secrets, by name
 
 	payload     *payloadSpec
 	readPayload reading
 	inPayload   plan
 	inOpened    plan
 
-	unsigned []func(*call) bool  // holds of an element that the vendor never signs; empty if it signs all
-	hmac     func([]byte) []byte // by the source's first secret; nil if its scheme is another
-	token    string              // the source's first token; "" if its scheme is another
+	unsigned []func(*call) bool  // true for an element that the vendor never signs; empty if it signs all
+	hmac     func([]byte) []byte // uses the source's first secret; nil unless the scheme is hmac
+	token    string              // the source's first token; "" unless the scheme is token
 }
 
-// compile turns the spec into a verifier. It has mistakes only if r has.
+// compile turns the spec into a Verifier. It records mistakes in r, and returns nil if there are any.
 func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *Verifier {
 	b := &build{config: map[string][]string{}, named: map[string][]string{}, payload: &s.payload}
 	for _, config := range s.configs {
@@ -203,8 +205,7 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 	return v
 }
 
-// keyring sorts the source's secrets: those that verify, with their ids, and those of another purpose, which stand as
-// name=secret.
+// keyring separates the secrets that verify requests from additional secrets, which are entered as name=secret.
 func (s *spec) keyring(r *reader, b *build, secrets []inbox.Secret) *keyring {
 	warnings := make(map[string]string) // by field
 	fail := func(field, format string, args ...any) {
@@ -222,7 +223,7 @@ func (s *spec) keyring(r *reader, b *build, secrets []inbox.Secret) *keyring {
 		}
 		for _, text := range s.signature.possible(readings) {
 			id := ""
-			if s.signature.keyID != nil && s.signature.symmetric() { // public keys are read with their ids
+			if s.signature.keyID != nil && s.signature.symmetric() { // keys.Parse reads the ids of public keys
 				if before, after, ok := strings.Cut(text, " "); ok && !strings.HasPrefix(text, "-----") {
 					id, text = before, saved.Trim(after)
 				}
@@ -238,10 +239,10 @@ func (s *spec) keyring(r *reader, b *build, secrets []inbox.Secret) *keyring {
 	}
 	switch {
 	case s.signature.scheme == "none" && len(k.texts) > 0:
-		fail("secrets", "verify nothing here: choose another provider or variant, or take them away")
+		fail("secrets", "are not used, because nothing is verified: choose another provider or variant, or remove them")
 	case s.signature.scheme == "none" || s.signature.publishes():
 	case len(secrets) == 0, len(k.texts) == 0 && len(r.errs) == 0:
-		fail("secrets", "are missing: enter the one that the provider shows; without it anyone could send")
+		fail("secrets", "are missing: enter the secret that the provider shows; without it anyone could send messages")
 	}
 	if len(k.ids) > 0 {
 		k.signer = k.ids[0]
@@ -249,7 +250,7 @@ func (s *spec) keyring(r *reader, b *build, secrets []inbox.Secret) *keyring {
 	return k
 }
 
-// secretField names one of a source's secrets.
+// secretField returns the field name of a source's secret, for errors.
 func secretField(i int) string { return fmt.Sprintf("secrets[%d]", i) }
 
 // compileAuthentic returns the check of signature and timestamp.
@@ -281,11 +282,11 @@ func (s *spec) compileAuthentic(b *build, scheme scheme, ring *keyring) func(*ca
 		if age == TimestampMissing || age == TimestampMalformed {
 			return age
 		}
-		// Of an old request too: a clock that is wrong is told from a forgery by the signature.
+		// Check the signature of an old request too, to distinguish a wrong clock from a forgery.
 		if reason := scheme.matches(c); reason != "" {
 			return reason
 		}
-		if inToken { // which is open by now
+		if inToken { // the token has been verified and opened by now
 			age = fresh(c)
 		}
 		return age
@@ -323,7 +324,7 @@ func (s *spec) compileAuthentic(b *build, scheme scheme, ring *keyring) func(*ca
 	}
 }
 
-// compile returns how to find the request's signatures and to decode them into c.candidates.
+// compile returns a function that finds the request's signatures and decodes them into c.candidates.
 func (s *signatureSpec) compile(b *build) func(*call) Reason {
 	decode := encodings[s.encoding].decode
 	lines := s.lines(b, s.in)
@@ -344,7 +345,7 @@ func (s *signatureSpec) compile(b *build) func(*call) Reason {
 		if n == maxCandidates {
 			return false
 		}
-		// Takes the memory of an earlier request's candidate.
+		// Reuse the buffer of an earlier request's candidate.
 		c.candidates = slices.Grow(c.candidates, 1)[:n+1]
 		if c.candidates[n], ok = decode(c, c.candidates[n][:0], text); !ok {
 			c.candidates = c.candidates[:n]
@@ -368,7 +369,7 @@ func (s *signatureSpec) compile(b *build) func(*call) Reason {
 		c.candidates, c.pairs = c.candidates[:0], c.pairs[:0]
 		texts := lines(c)
 		if len(texts) > 1 && !s.repeated && s.in.kind != inHeaders {
-			// Taking any of them would let a sender try many; taking the first is not what every proxy does.
+			// Accepting any line would give a sender many guesses, and proxies disagree on which line comes first.
 			return MalformedSignature
 		}
 		for _, lines := range also {
@@ -428,7 +429,7 @@ func (s *signatureSpec) compile(b *build) func(*call) Reason {
 	}
 }
 
-// anyPair is the name of a sheet's pairs if each is a signature, whatever its name.
+// anyPair as the name of a sheet's pairs means that every pair is a signature.
 const anyPair = "*"
 
 // pairName returns the name of the pairs that are signatures; some vendors name them after the customer.
@@ -440,7 +441,7 @@ func (s *signatureSpec) pairName(b *build) string {
 	return s.pairs.name
 }
 
-// lines returns how to find the texts that stand in a place of signatures.
+// lines returns a function that reads all texts in a signature's place.
 func (s *signatureSpec) lines(b *build, in *place) func(*call) []string {
 	switch in.kind {
 	case inHeader:
@@ -504,16 +505,16 @@ func (s *timestampSpec) compile(b *build) func(*call) Reason {
 	}
 }
 
-// identity reads what a message is.
+// identity reads a message's id, type, keys and time.
 type identity struct {
 	id       []idChoice
 	kind     reading
 	order    reading
 	bizKey   reading
 	occurred func(*call) time.Time
-	own      func(*call) bool         // another body under the same id is a message of its own; nil if it never is
-	compared func(body []byte) []byte // what of a body counts then; nil for all of it
-	unhashed *identity                // reads the id of earlier releases, if that holds a secret; else nil
+	own      func(*call) bool         // whether a different body with a known id is a new message; nil means never
+	compared func(body []byte) []byte // the part of a body to compare; nil compares all of it
+	unhashed *identity                // reads the id of earlier releases if that contains a secret; otherwise nil
 }
 
 func (s identitySpec) compile(b *build) *identity {
@@ -532,7 +533,7 @@ func (s identitySpec) compile(b *build) *identity {
 	return i
 }
 
-// compile returns how to read the time of the event, zero if there is none that can be stored.
+// compile returns a function that reads the event time. That function returns zero if there is no plausible time.
 func (s *eventTimeSpec) compile(b *build) func(*call) time.Time {
 	if len(s.from) == 0 {
 		return func(*call) time.Time { return time.Time{} }
@@ -561,7 +562,7 @@ func (s *eventTimeSpec) compile(b *build) func(*call) time.Time {
 			}
 		}
 		if unread != nil {
-			c.remark("event_time: %s is not a time of the unit %s, so the message has none",
+			c.remark("event_time: %s is not a time in the unit %s, so the message has no event time",
 				unread, strings.Join(s.units, " or "))
 		}
 		return time.Time{}

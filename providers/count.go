@@ -2,10 +2,10 @@ package providers
 
 import "github.com/inboxd/inboxd/inbox"
 
-// countedBytes is how far Count unpacks a body, which may be a stranger's.
+// countedBytes limits how much of a body Count decompresses, because the body is not verified.
 const countedBytes = 4 << 20
 
-// Count returns how many messages a request with this body would bring, at least 1. It verifies nothing.
+// Count returns the number of messages in a request body, at least 1. It verifies nothing.
 func (v *Verifier) Count(body []byte) int {
 	if v.array == nil {
 		return 1
@@ -13,7 +13,7 @@ func (v *Verifier) Count(body []byte) int {
 	if inbox.IsEncoded(body) {
 		decodeSlots <- struct{}{}
 		defer func() { <-decodeSlots }()
-		body, _ = inbox.DecodeBody(body, countedBytes) // after an error it is no JSON, and counts as one
+		body, _ = inbox.DecodeBody(body, countedBytes) // after an error the body isn't JSON and counts as 1
 	}
 	found := make([]value, v.array.slots())
 	if !v.array.scan(body, found) || found[v.arrayAt].kind != valueArray {

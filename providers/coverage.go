@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// This file works out which places a sheet's signature covers. Anyone who has seen a request can send it again with
-// other texts in all other places, so an id, a type or a key that depends on one of those can be forged.
+// This file determines which places a sheet's signature covers. Anyone who has seen a request can resend it with other
+// values in all other places. An id, type or key that depends on such a place can therefore be forged.
 
-// declarablePlaces may stand under unsigned_places.
+// declarablePlaces are the kinds of place allowed under unsigned_places.
 var declarablePlaces = []placeKind{inHeader, inQuery, inForm, inJSON, inEvent, inPayload, inBody}
 
 // unsignedUse is a place that the signature doesn't cover, with the sheet's keys that depend on it.
@@ -17,8 +17,9 @@ type unsignedUse struct {
 	keys  []string // message_id, message_type, ordering_key, biz_key
 }
 
-// unsignedUses returns the unsigned places on which ids, types and keys depend. It has none for a scheme that signs no
-// part of a request, and none of the body if the sheet says body_unsigned: these facts are declared as a whole.
+// unsignedUses returns the unsigned places on which ids, types and keys depend. It returns none for a scheme that
+// signs no part of a request. It omits places in the body if the sheet sets body_unsigned. Both cases are reported as
+// a whole.
 func (s *spec) unsignedUses() []unsignedUse {
 	if scheme := s.signature.scheme; scheme == "none" || s.signature.shows() && !s.isSigned(place{kind: inBody}) {
 		return nil
@@ -61,7 +62,7 @@ func (s *spec) unsignedUses() []unsignedUse {
 	return uses
 }
 
-// operand returns the place of the request from which this one's text is made.
+// operand returns the place in the request from which p's text is derived.
 func (p place) operand() place {
 	for p.of != nil {
 		p = *p.of
@@ -69,7 +70,7 @@ func (p place) operand() place {
 	return p
 }
 
-// origin is operand, but follows a payload to the place that holds it.
+// origin is like operand, but resolves a payload place to the place that contains the payload.
 func (s *spec) origin(p place) place {
 	if p = p.operand(); p.kind == inPayload && s.payload.in != nil {
 		return *s.payload.in
@@ -77,8 +78,8 @@ func (s *spec) origin(p place) place {
 	return p
 }
 
-// isSigned reports whether the place's text can't be changed without the secret: it is signed, or it has to equal a
-// text that is.
+// isSigned reports whether changing the place's text requires the secret. That is the case if the text is signed, or
+// must equal a signed text.
 func (s *spec) isSigned(p place) bool {
 	if s.isSignedDirectly(p) {
 		return true
@@ -93,7 +94,7 @@ func (s *spec) isSigned(p place) bool {
 	})
 }
 
-// isSignedDirectly reports whether every text that the vendor may have signed has the place in it.
+// isSignedDirectly reports whether every template under signed covers the place.
 func (s *spec) isSignedDirectly(p place) bool {
 	switch p.operand().kind {
 	case inOpened, inConfig, isFresh, inMethod, inPath: // the sender can't choose these
@@ -104,7 +105,7 @@ func (s *spec) isSignedDirectly(p place) bool {
 	})
 }
 
-// protects reports whether the text of p is fixed once that of signed is.
+// protects reports whether the text of signed determines the text of p.
 func (s *spec) protects(signed, p place) bool {
 	for made := &p; made != nil; made = made.of {
 		if made.String() == signed.String() && slices.Equal(made.others, signed.others) {
@@ -113,7 +114,7 @@ func (s *spec) protects(signed, p place) bool {
 	}
 	p = s.origin(p)
 	switch signed.kind {
-	case ofSHA256: // not crc32: another text with the same sum is easily made
+	case ofSHA256: // not crc32, for which collisions are easy to find
 		return s.protects(*signed.of, p)
 	case ofTrim: // white space around a document changes none of its values
 		return signed.of.kind == inBody && (p.kind == inJSON || p.kind == inEvent)
@@ -130,7 +131,7 @@ func (s *spec) protects(signed, p place) bool {
 		return p.kind == inForm && s.requiresListed(place{kind: inForm, name: list}, p, p.name)
 	case ofHeaders:
 		return p.kind == inHeader && s.requiresListed(place{kind: inPair, name: signed.name}, p, strings.ToLower(p.name))
-	case inHeader: // the first name that the request has counts
+	case inHeader: // the first of the names that the request has is used
 		return p.kind == inHeader && p.name == signed.name && (len(p.others) == 0 || len(signed.others) == 0)
 	case inJSON:
 		return p.kind == inJSON && len(p.path) >= len(signed.path) && slices.Equal(p.path[:len(signed.path)], signed.path)
@@ -138,7 +139,7 @@ func (s *spec) protects(signed, p place) bool {
 	return p.kind == signed.kind && p.name == signed.name
 }
 
-// requiresListed reports whether a request that has the place must have its name in the list of what is signed.
+// requiresListed reports whether a request that has the place must also name it in the list of signed fields.
 func (s *spec) requiresListed(list, p place, name string) bool {
 	return slices.ContainsFunc(s.require, func(r requirement) bool {
 		always := r.when == nil || len(r.when) == 1 && r.when[0].present == "true" && r.when[0].value.is(p)

@@ -1,153 +1,180 @@
-// Package providers verifies a webhook request and says which messages it brings. What a vendor does is
-// written in a sheet (sheets/*.yaml, embedded); a source names a sheet, and Catalog.Configure compiles the
-// sheet with the source's secrets and settings into a Verifier.
+// Package providers verifies a webhook request and extracts its messages. A sheet (sheets/*.yaml, embedded) describes
+// one vendor. A source names a sheet, and Catalog.Configure compiles the sheet with the source's secrets and settings
+// into a Verifier.
 //
-// # Places and templates
+// # Places
 //
-// A place is where a request holds a text. One whose text is missing, empty or given twice holds nothing. A document
-// may begin with a byte order mark (RFC 8259, section 8.1), which stays in the message's body. A body in gzip or
-// zlib, and JSON in UTF-16, are decoded for all places but one: in signed and require, body means the bytes that came.
+// A place is the location of a text in a request. A place has no value if its text is missing, empty or repeated.
 //
-//	header:Stripe-Signature  headers:X-Sig-   a header; every header whose name begins so (for signatures)
-//	header:svix-id|webhook-id                 a header with several names: the first that the request has
-//	query:token  form:sign                    a parameter of the query; a field of an urlencoded or multipart body
-//	form_sorted                               all fields sorted by name, name and value without separator
-//	form_joined:sign|sign_type                all fields but these sorted by name, as a=1&b=2 with what the values say
-//	form_texts:sign                           the same fields' values alone, as 1|2
-//	form_listed:keys|secret                   the fields that the field keys names, with commas between, and secret=…
-//	                                          with the secret that is being tried, as form_joined writes them; only in
-//	                                          signed of the scheme digest
-//	form_joined:sign;free_text=a|b            these two hold nothing if a value has &name= with a name that could
-//	                                          be the next field: it may have been folded in. free_text exempts fields
-//	json:data.object.id                       members joined by dots, [2] for an element, \ before a dot or bracket that
-//	                                          belongs to a name, json:$ for the whole
-//	cloudevent:id                             an attribute of a CloudEvent in structured mode: of a JSON object with a
-//	                                          specversion, in a request without the header Ce-Id
-//	payload:notification.kind                 the same in the document that the key payload takes out; of XML, elements
-//	                                          from the root on, and @ before an attribute: order.item@number
-//	opened:email                              the same in what the scheme opens: a token's claims, a message that was sealed
-//	pair:t  item:0                            a pair, or an element, of the signature's own place
-//	body  method  path                        the raw body; POST; the URL's path
-//	url                                       the source's public URL with the request's query
-//	url:with_port  url:without_port           the same with its port, 443 or 80 if it has none; without its port
-//	url:decoded                               the same with the characters :/?@!$'()*,; as they are, not encoded
-//	headers_listed:h                          the values of the headers that the pair h names, with dots between; only
-//	                                          in signed
-//	config:name                               what the source sets under config
-//	secret                                    the secret that is being tried; only in signed of the scheme digest
-//	sha256:PLACE  crc32:PLACE                 lower-case hex; decimal
-//	trim:PLACE  lower:PLACE                   without white space around; in lower case
-//	root:PLACE                                the name of a JSON object's only member or of an XML document's element; not in
-//	                                          ids and keys
-//	hmac:PLACE                                hex of the source's own HMAC; only in a handshake's answer
-//	fresh                                     a new random text for each request; only in ids
+// A document may begin with a byte order mark (RFC 8259, section 8.1), which stays in the message's body. Bodies in
+// gzip or zlib, and JSON in UTF-16, are decoded before places are read. The exception is the place body under signed
+// and require, which means the received bytes.
 //
-// A template is a text with places in braces: "{pair:t}.{body}". It holds nothing as soon as one of
-// its places does, but for those in double brackets: of "[[id:{query:id};]]ts:{pair:ts}" the first half is left out. {{ and }}
-// are braces. Where a key takes a list of templates, the first that holds something counts. A message's id, type, keys
-// and time may also come as {text: TEMPLATE, when: CONDITIONS}, which holds nothing in a request that doesn't meet the conditions.
+//	header:Stripe-Signature         a header
+//	header:svix-id|webhook-id       the first of these headers that the request has
+//	headers:X-Sig-                  every header with this prefix; only for signatures
+//	headers_listed:h                the values of the headers that the pair h lists, joined by dots; only in signed
+//	query:token                     a query parameter
+//	form:sign                       a field of a URL-encoded or multipart body
+//	form_sorted                     all fields sorted by name; names and values without separators
+//	form_joined:sign|sign_type      all fields except these, sorted by name, as a=1&b=2 with decoded values
+//	form_texts:sign                 only the values of the same fields, as 1|2
+//	form_listed:keys|secret         like form_joined, for the comma-separated fields that the field keys lists, and
+//	                                secret=… with the secret being tried; only in signed of the scheme digest
+//	json:data.object.id             members joined by dots; [2] is an element; json:$ is the whole document;
+//	                                \ escapes a dot or bracket in a name
+//	cloudevent:id                   an attribute of a CloudEvent in structured mode, which is a JSON object with a
+//	                                specversion in a request without the header Ce-Id
+//	payload:notification.kind       like json, in the document that the key payload extracts; for XML, elements from
+//	                                the root, with @ before an attribute: order.item@number
+//	opened:email                    like json, in a token's claims or a decrypted message
+//	pair:t  item:0                  a pair or a list element in the signature's place
+//	body  method  path              the raw body; the HTTP method; the URL's path
+//	url                             the source's public URL with the request's query
+//	url:with_port                   the URL with its port, by default 443 or 80
+//	url:without_port                the URL without its port
+//	url:decoded                     the URL with the characters :/?@!$'()*,; unescaped
+//	config:name                     a value that the source sets under config
+//	secret                          the secret being tried; only in signed of the scheme digest
+//	sha256:PLACE  crc32:PLACE       a checksum, in lower-case hex and in decimal respectively
+//	trim:PLACE  lower:PLACE         the text without surrounding white space; the text in lower case
+//	root:PLACE                      the name of a JSON object's only member or of an XML root; not in ids and keys
+//	hmac:PLACE                      the source's HMAC of the text, in hex; only in a handshake's answer
+//	fresh                           a new random text for each request; only in ids
 //
-// In an id or a key, a place that has something and no text isn't missing: a list, an object, a name that is given
-// twice, half a surrogate pair, a line feed among fields, more than 512 bytes. What stands there tells messages apart,
-// byte by byte. The choices behind it don't: an id is made of both then. A key is stored with a hash if one text
-// stands there, and else left out. null, white space, {} and [] are nothing.
+// form_joined and form_listed have no value if a field's value contains &name= with a name that could be the next
+// field, because an attacker may have merged two fields. The suffix ;free_text=a|b exempts the fields a and b.
 //
-// A condition is a value (a template, or a list of which the first that holds something counts) and one of: equals (a
-// template), among (a list, config:name, or secret:name; a config that isn't set asks for nothing), not_among (a list),
-// matches (a regular expression for the whole text), without (a text), present (true, false; white space isn't). With
-// when, a list of conditions, it is only asked for where those hold.
+// # Templates
+//
+// A template is a text with places in braces: "{pair:t}.{body}". It has no value if one of its places has none. A part
+// in double brackets is optional: in "[[id:{query:id};]]ts:{pair:ts}", the first half is omitted if there is no id.
+// {{ and }} are literal braces.
+//
+// If a key takes a list of templates, the first one that has a value is used. The templates for a message's id, type,
+// keys and time may also be written as {text: TEMPLATE, when: CONDITIONS}. Such a template has no value in a request
+// that fails the conditions.
+//
+// In an id or a key, null, white space, {} and [] count as missing. Other content is unusable but not missing: an
+// array, an object, a repeated name, an unpaired surrogate, a line feed under fields, or more than 512 bytes. Its raw
+// bytes still distinguish messages, which later templates may not. An id is therefore derived from both. A key is
+// stored with a hash if the place has a single text, and is omitted otherwise.
+//
+// # Conditions
+//
+// A condition has a value, which is a template or a list of templates, and one of these keys:
+//
+//	equals      a template
+//	among       a list, config:name or secret:name; a config that isn't set allows any text
+//	not_among   a list
+//	matches     a regular expression for the whole text
+//	without     a text that the value must not contain
+//	present     true or false; white space counts as absent
+//
+// With the key when, a list of conditions, the condition applies only to requests that meet those.
 //
 // # Sheets
 //
-// The keys of a sheet:
+// A sheet has these keys:
 //
-//	name, about       the provider's name, and in a line or two what an operator has to do
-//	facts             vendor, category (payment, subscription, logistics, platform, generic), sure (verified,
-//	                  partly, unverified), timeout, retries, pitfalls, sources: what docs/providers.md shows
-//	variants          name: the keys in which this way of signing differs from the sheet
-//	                  A variant with replaces: NAME is laid over that variant, which stands above it. NAME still works,
-//	                  and is shown as replaced by this one
-//	default           the variant of a source that names none. A source has exactly one variant, and no other is tried
-//	unnamed           the variant of a source that was stored without one, when default was another: ids and types that
-//	                  handlers know stay as they are
-//	settings          the keys, dotted, that a source may set, beside those that every source may: biz_key, config,
-//	                  duplicate, items.split, ordering_key, timestamp.tolerance, url_check
-//	secrets           name: what the secret is and where it is found. The source's secrets are of the first name; one of
-//	                  another name is entered as name=secret, and is read as secret:name
-//	                  Instead of the text there may be about (the same), begins (with what every secret begins
-//	                  that the vendor makes, or a list) and not (what people mistake for it: a regular expression
-//	                  for the whole word). Set them only where the vendor's documents are clear about it
-//	config            name: {about, required, default, example}: what else a source has to say, a text or a list of texts
-//	signature         scheme (see below), algorithm (of hmac and digest), key (how a secret of hmac, digest or token
-//	                  becomes a key: utf8, hex, whsec-base64, userpass, md5, …), in (a place, or a list of those that
-//	                  may have one), prefix (or a list of those that the vendor may write), encoding (hex, hex-lower,
-//	                  hex-upper, base64, base64url);
-//	                  pairs (what stands between two and within one, the name of those that count, * for all, strict) or
-//	                  list (between, from: the first element that is a signature);
-//	                  repeated (several lines of the header count); query_order (any: the vendor may have signed the
-//	                  URL's query, of up to 5 parameters, in another order than it sends it);
-//	                  each (json place of an array whose elements are signed one by one: json places mean the element);
-//	                  unsigned (conditions by which an element is known that the vendor never signs: it becomes a message
-//	                  that no secret has verified, without keys);
-//	                  key_id (a place: only the secret that is entered as "ID SECRET" with this id fits);
-//	                  jwks (https URL of the vendor's keys, for sources that have none)
-//	signed            template of the signed bytes, or a list of those that the vendor may have meant; it contains {body}
-//	body_unsigned     true if the vendor signs no body
-//	unsigned_places   places that the signature doesn't cover, and that an id, a type or a key knowingly depends on;
-//	                  body for the body as a whole. CheckWarnings reports those that are missing here
-//	warnings          list of texts: how messages can be forged or missed, and what to do about it. Sources show them
-//	timestamp         in (a place that is signed, or one of the opened token), unit (s, ms, s-or-ms, date (UTC if it
-//	                  names no zone), utc+3, utc+5:30, utc+6, utc+7, utc+8), tolerance (ahead and behind, or off), ahead
-//	                  (ignore), optional; of a jwt that says when it ends tolerance and ahead alone
-//	require           conditions: what must hold of a genuine request
-//	payload           in (a place), encoding (plain, base64, base64url), format (json, xml)
-//	message_id        templates of the message's id, at best of something that the signature covers; or
-//	                  {fields: [PLACE, …]}, which hashes their texts; with ? behind it a place may be missing. Beside text or
-//	                  fields may stand apart, a template: what tells messages apart that have the same id, behind a ~
-//	message_type      templates of its type
-//	ordering_key      templates of its ordering key
-//	biz_key           types (globs of message types) of which the same key comes once, from (templates of the key),
-//	                  scope (a name; sources that give the same one share their keys). A sheet only suggests both:
-//	                  a source has business keys if its settings name types
-//	event_time        from (templates; a time before 1971 or more than a day ahead of the request is none), unit (or a
-//	                  list, of which the first that can read the text counts)
-//	duplicate         what a second message means that has the same id and another body: own_message (true, or
-//	                  conditions: it is a message of its own), without (json places of the body, or fields of an
-//	                  urlencoded one, that don't count when the two are compared)
-//	items             in (json place of an array; json:$ for a body that is one), split (true: each element is a message, and
-//	                  places of the body mean the element; a request with an empty array is a message itself), and those
-//	                  of the seven keys above that differ for an element
-//	handshake         list of: when (conditions by which it is known), signed, require (conditions), confirm (an
-//	                  operator has to confirm it at the provider), grants (a secret's name: who shows it as ID:SECRET
-//	                  gets a token, derived from the source's, from an OAuth 2.0 token endpoint), answer (status,
-//	                  content_type, headers, body or json: templates)
-//	url_check         true: GET and HEAD are answered 200 unless a handshake answers them, and nothing is stored
-//	answer            status, content_type, headers, body: what the provider wants to read; deadline: how long it may take,
-//	                  a little less than the provider waits; refused: what it wants to read if a request isn't genuine
-//	body_limit        bytes of the largest body that the vendor sends, where that may be more than a server takes by itself
-//	sample            message_type, content_type, headers, query, opened, payload, body of a made-up request. Filled in
-//	                  are $id, $type, $time (RFC 3339), $beijing, $unix, $unix_ms, $path, $config.name, $payload,
-//	                  $signature and $sealed in a body, and the body's $sha256 in the query and in opened. objects: list
-//	                  of types (globs) and object, of which the first that fits the type stands for $object in a body
+//	name, about       the provider's name, and one or two lines on how an operator sets it up
+//	facts             shown in docs/providers.md: vendor, timeout, retries, pitfalls, sources,
+//	                  category (payment, subscription, logistics, platform, generic), sure (verified, partly, unverified)
+//	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
+//	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced
+//	default           the variant of a source that names none. A source has exactly one variant; no other is tried
+//	unnamed           the variant of sources that were stored without one while the default was different. It keeps
+//	                  the ids and types that their handlers know
+//	settings          the dotted keys that a source may set. Every source may set biz_key, config, duplicate,
+//	                  items.split, ordering_key, timestamp.tolerance and url_check
+//	secrets           for each name, what the secret is and where to find it. The first secret is entered as is.
+//	                  Another is entered as name=secret and read as secret:name. Instead of the text, an object may have:
+//	                    about        the text
+//	                    begins       the prefix of all secrets that the vendor generates, or a list of prefixes
+//	                    not          values that users enter by mistake, each a regular expression for a whole word
+//	                  Set begins and not only if the vendor's documentation is clear about them
+//	config            for each name, {about, required, default, example}: a text or list that the source provides
+//	signature           scheme       see below
+//	                    algorithm    for hmac and digest
+//	                    key          how a secret of hmac, digest or token becomes the key: utf8, hex, whsec-base64,
+//	                                 userpass, md5, …
+//	                    in           the signature's place, or a list of possible places
+//	                    prefix       the text before the signature, or a list of possible prefixes
+//	                    encoding     hex, hex-lower, hex-upper, base64, base64url
+//	                    pairs        between and within (separators), name (of the signatures; * for all), strict
+//	                    list         between (separator), from (the index of the first signature)
+//	                    repeated     several lines of the header are accepted
+//	                    query_order  any: the vendor may sign a query of up to 5 parameters in a different order
+//	                    each         the json place of an array whose elements are signed individually; json places
+//	                                 then refer to the element
+//	                    unsigned     conditions that identify an element that the vendor never signs; it becomes an
+//	                                 unverified message without keys
+//	                    key_id       a place; only the secret entered as "ID SECRET" with this id is tried
+//	                    jwks         the https URL of the vendor's keys, for sources without keys
+//	signed            the template of the signed bytes, or a list of possible templates; it must contain {body}
+//	body_unsigned     true if the vendor doesn't sign the body
+//	unsigned_places   unsigned places on which an id, type or key deliberately depends; body means the whole body.
+//	                  CheckWarnings reports places that are missing from this list
+//	warnings          texts on how messages can be forged or missed, and how to prevent it. Sources show them
+//	timestamp           in           a signed place, or a place in the token
+//	                    unit         s, ms, s-or-ms, date (UTC by default), utc+3, utc+5:30, utc+6, utc+7, utc+8
+//	                    tolerance    a duration that applies in both directions, or off
+//	                    ahead        ignore: accept timestamps in the future
+//	                    optional     accept requests without a timestamp
+//	                  For a jwt with an expiry time, set only tolerance and ahead
+//	require           conditions that an authentic request must meet
+//	payload           an embedded document: in (a place), encoding (plain, base64, base64url), format (json, xml)
+//	message_id        templates for the message's id, preferably from signed places. {fields: [PLACE, …]} hashes the
+//	                  texts of several places; a place that ends in ? is optional. Next to text or fields, the
+//	                  template apart adds a suffix after ~ that distinguishes messages with the same id
+//	message_type      templates for the type
+//	ordering_key      templates for the ordering key
+//	biz_key           types (globs of the message types to deliver once per key), from (templates for the key),
+//	                  scope (sources with the same scope share their keys). A sheet only suggests types and from:
+//	                  a source has business keys only if its settings list types
+//	event_time        from (templates), unit (or a list; the first that can parse the text is used). A time before
+//	                  1971 or more than a day after the request is ignored
+//	duplicate         the rule for a known id with a different body: own_message (true, or conditions: it is a separate
+//	                  message), without (json places or URL-encoded fields that the comparison ignores)
+//	items             in (the json place of an array; json:$ if the body is the array), split (true: each element is a
+//	                  message, and places in the body refer to the element), and any of the six keys above that differ
+//	                  for an element. A request with an empty array is one message
+//	handshake         a list of:
+//	                    when         conditions that identify the handshake
+//	                    signed       it is signed like a message
+//	                    require      conditions that it must meet
+//	                    confirm      an operator must confirm it at the provider
+//	                    grants       the name of a secret with ID:SECRET pairs. The handshake is an OAuth 2.0 token
+//	                                 endpoint, which gives these clients a token derived from the source's
+//	                    answer       status, content_type, and templates under headers, body or json
+//	url_check         true: GET and HEAD get 200 unless a handshake matches, and nothing is stored
+//	answer            the response that the provider expects: status, content_type, headers, body;
+//	                  deadline (a little less than the provider's timeout); refused (the response to a wrong signature)
+//	body_limit        the size of the vendor's largest body in bytes, if it may exceed a server's default limit
+//	sample            a test request: message_type, content_type, headers, query, opened, payload, body. Placeholders:
+//	                  $id, $type, $time (RFC 3339), $beijing, $unix, $unix_ms, $path, $config.name; $payload,
+//	                  $signature and $sealed in a body; the body's $sha256 in query and opened. objects is a list of
+//	                  types (globs) and object; the first match replaces $object in a body
 //
-// Headers are read as RFC 9110 lets them be written: the scheme's name in Authorization has any case, and a signature
-// with commas in it may have been cut there and joined again on the way. A line that is repeated letter for letter
-// counts once.
+// Headers are read as RFC 9110 allows them to be written. The scheme name in Authorization is case-insensitive. A proxy
+// may have split a signature at its commas and joined it again. Identical lines of a header count as one.
 //
 // # Schemes
 //
-//	hmac, digest                              a hash with a secret, over what stands under signed
-//	rsa, ecdsa, ed25519                       a signature of that by the vendor's private key: RSA (PKCS #1 v1.5) or ECDSA on P-256, with SHA-256; Ed25519
-//	jwt-rs256, jwt-es256, jwt-hs256           a token (RFC 7519) of exactly this algorithm; it says who sends, and require has to compare its claims
-//	token                                     the secret itself
-//	paytm                                     a salted hash of what stands under signed, encrypted with the secret
-//	paypal, sns                               rsa by the certificate whose URL is the key_id
-//	wechatpay                                 rsa, and the message is sealed
-//	app-store                                 a token of Apple's that has its certificates with it
-//	none                                      nothing is verified
+//	hmac, digest                      a hash of the signed bytes with a secret
+//	rsa, ecdsa, ed25519               a signature of the signed bytes with the vendor's private key: RSA (PKCS #1 v1.5)
+//	                                  or ECDSA on P-256, both with SHA-256, or Ed25519
+//	jwt-rs256, jwt-es256, jwt-hs256   a token (RFC 7519) with exactly this algorithm. It authenticates the sender, and
+//	                                  require must check its claims
+//	token                             the secret itself
+//	paytm                             a salted hash of the signed bytes, encrypted with the secret
+//	paypal, sns                       rsa with the certificate whose URL is the key_id
+//	wechatpay                         rsa, with an encrypted message
+//	app-store                         Apple's token, which includes its certificates
+//	none                              nothing is verified
 //
-// Public keys are entered in any form that keys.Parse reads. With the private key a source can sign samples.
+// Public keys may be entered in any form that keys.Parse reads. A source with the private key can sign samples.
 //
-// A source's settings are the same keys, as JSON. They are laid over the variant, and the variant over
-// the sheet.
+// A source's settings are the same keys, in JSON. The settings override the variant, and the variant overrides the
+// sheet.
 package providers

@@ -1,19 +1,19 @@
 package providers
 
-// Number is a number as a document writes it.
+// Number is a JSON number exactly as the document has it.
 type Number string
 
-// Unclear stands for a value that a document doesn't give, and says why: other readers may see something else there.
+// Unclear replaces a JSON value that different parsers would read differently. Its text is the reason.
 type Unclear string
 
 // The values of Unclear.
 const (
-	Twice  Unclear = "its name is there twice" // with a value each
-	NoText Unclear = "it is no valid text"     // not UTF-8, or half a surrogate pair
+	Twice  Unclear = "its name occurs twice"   // in one object
+	NoText Unclear = "it is not valid Unicode" // not UTF-8, or an unpaired surrogate
 )
 
-// ReadJSON reads a document whole: as map[string]any, []any, string, bool, nil, Number and Unclear. It reports whether it
-// is one valid JSON value, no more than 1000 levels deep.
+// ReadJSON parses a document into map[string]any, []any, string, bool, nil, Number and Unclear values. It reports
+// whether the document is one valid JSON value, at most 1000 levels deep.
 func ReadJSON(doc []byte) (any, bool) {
 	s := scanner{data: withoutMark(doc)}
 	s.space()
@@ -76,7 +76,7 @@ func (s *scanner) members(object map[string]any) bool {
 		if _, again := object[name]; again {
 			value = Twice
 		}
-		if readable { // no one can ask for another
+		if readable { // an invalid name can't be looked up
 			object[name] = value
 		}
 		if end, ok := s.next('}'); end || !ok {
@@ -103,7 +103,7 @@ func (s *scanner) items(list *[]any) bool {
 	}
 }
 
-// next passes what follows a member or an element: a comma, or the end.
+// next consumes the comma or closing bracket after a member or element.
 func (s *scanner) next(closing byte) (end, ok bool) {
 	s.space()
 	c := s.peek()

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// duplicateSpec says what a second message with the same id and another body means.
+// duplicateSpec defines how a message with a known id and a different body is treated.
 type duplicateSpec struct {
-	own     bool          // it is a message of its own
-	ownWhen []requirement // only if these hold; nil asks for nothing
-	without []place       // what doesn't count when two bodies are compared
+	own     bool          // it is a separate message
+	ownWhen []requirement // conditions for own; nil means always
+	without []place       // places that are ignored when two bodies are compared
 }
 
 func (s *duplicateSpec) read(r *reader, n node) {
@@ -44,7 +44,7 @@ func (s *duplicateSpec) read(r *reader, n node) {
 	})
 }
 
-// String says it to an operator; "" if such a message is a plain duplicate.
+// String describes the rule for operators. It returns "" if such a message is a plain duplicate.
 func (s duplicateSpec) String() string {
 	var facts []string
 	if s.own {
@@ -52,7 +52,7 @@ func (s duplicateSpec) String() string {
 		for i, r := range s.ownWhen {
 			conditions[i] = r.String()
 		}
-		fact := "is a message of its own"
+		fact := "is a separate message"
 		if len(conditions) > 0 {
 			fact += " if " + strings.Join(conditions, " and ")
 		}
@@ -68,7 +68,8 @@ func (s duplicateSpec) String() string {
 	return strings.Join(facts, "; ")
 }
 
-// compile returns whether a message with another body is one of its own, and what counts of a body; nil for all of it.
+// compile returns two functions. own reports whether a different body is a separate message. compared returns the part
+// of a body to compare; it is nil if the whole body is compared.
 func (s *duplicateSpec) compile(b *build) (own func(*call) bool, compared func(body []byte) []byte) {
 	conditions := compileAll(b, s.ownWhen)
 	own = func(c *call) bool { return s.own && all(conditions, c) }
@@ -91,8 +92,8 @@ func (s *duplicateSpec) compile(b *build) (own func(*call) bool, compared func(b
 	}
 }
 
-// cutField returns an urlencoded form without the field, or the form itself if it has none or two. It never writes to
-// form.
+// cutField returns a URL-encoded form without the named field. It returns form unchanged unless the field occurs
+// exactly once. It never modifies form.
 func cutField(form []byte, name string) []byte {
 	found, fields := 0, bytes.Split(form, []byte("&"))
 	left := slices.DeleteFunc(fields, func(field []byte) bool {
@@ -110,15 +111,15 @@ func cutField(form []byte, name string) []byte {
 	return bytes.Join(left, []byte("&"))
 }
 
-// cut returns the document without the one value that the plan wants, and without its name if it is a member. It
-// returns the document itself if it has none or two. It never writes to doc.
+// cut returns doc without the one value that p selects, and without the value's name if it is a member. It returns doc
+// unchanged unless the value occurs exactly once. It never modifies doc.
 func cut(doc []byte, p *plan, last step) []byte {
 	values := make([]value, p.slots())
 	if !p.scan(doc, values) || values[p.wants].kind <= valueAmbiguous {
 		return doc
 	}
 	found := values[p.wants]
-	start := cap(doc) - cap(found.raw) // it is a slice of the document
+	start := cap(doc) - cap(found.raw) // found.raw is a slice of doc
 	end := start + len(found.raw)
 	if found.kind == valueString {
 		start, end = start-1, end+1

@@ -8,32 +8,32 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Explanations are for operators. They name places as the sheet or the source's settings have them, and repeat nothing
-// of a request.
+// Explanations are for operators. They name places as the sheet or the source's settings write them, and never quote
+// the request.
 
-// flaw says why a place that has something holds no text. It continues a sentence that begins with the place.
+// flaw is the reason why a place's content is unusable. It continues a sentence that begins with the place.
 type flaw string
 
 const (
-	flawTwice      flaw = "is given twice"
+	flawTwice      flaw = "occurs twice"
 	flawUnreadable flaw = "is in a document that can't be parsed"
 	flawCompound   flaw = "is an object or an array"
-	flawParent     flaw = "is below a value of another kind than expected"
+	flawParent     flaw = "has a parent value of an unexpected type"
 	flawBoolean    flaw = "is a boolean"
 	flawNoText     flaw = "is not valid Unicode"
 	flawLineFeed   flaw = "has a field with a line feed"
-	flawSeparator  flaw = "has a part that contains the separator behind it"
+	flawSeparator  flaw = "has a part that contains the separator that follows it"
 )
 
-// isOfText reports whether the request has one text there, which every reader finds.
+// isOfText reports whether the place has exactly one text, which all parsers would find.
 func (f flaw) isOfText() bool { return f == flawNoText || f == flawLineFeed || f == flawSeparator }
 
-// remark notes something about the message that is being read.
+// remark adds a note for operators to the message that is being read.
 func (c *call) remark(format string, args ...any) {
 	c.remarks = append(c.remarks, fmt.Sprintf(format, args...))
 }
 
-// whyUnusable explains the result of the last reading, which is not usable.
+// whyUnusable explains why the result of the last read can't be used.
 func (c *call) whyUnusable(text string, ok bool) string {
 	switch {
 	case ok && strings.TrimSpace(text) != "":
@@ -44,7 +44,7 @@ func (c *call) whyUnusable(text string, ok bool) string {
 	return "is missing or empty"
 }
 
-// whyNoID explains a message of which messageID has found no id.
+// whyNoID explains why messageID found no id.
 func (i *identity) whyNoID(c *call) string {
 	if c.scanned && !c.valid {
 		return c.whyNotJSON()
@@ -61,10 +61,10 @@ func (i *identity) whyNoID(c *call) string {
 	return strings.Join(reasons, "; ")
 }
 
-// maxListed is how many further items an explanation names.
+// maxListed is the most further items that an explanation lists.
 const maxListed = 10
 
-// whichItems explains a request whose item at first has no id, and names the others that have none.
+// whichItems explains why the item at index first has no id, and lists the other items without an id.
 func (v *Verifier) whichItems(c *call, bodies [][]byte, first int) string {
 	detail := fmt.Sprintf("item %d of %d has no id: %s", first+1, len(bodies), c.detail)
 	var others []string

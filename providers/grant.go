@@ -11,20 +11,19 @@ import (
 	"strings"
 )
 
-// grantSeconds is after how long the vendor should fetch the token again. It is the same one
-// until the source has another.
+// grantSeconds is the token lifetime reported to the vendor. The token itself changes only with the source's secret.
 const grantSeconds = 3600
 
-// grant answers a vendor that fetches the token with which it then calls (RFC 6749, section 4.4): whoever shows one of
-// the clients, each an ID:SECRET, gets the grantedToken of the source's first token. Only Basic authentication counts:
-// what stands in a body may be kept when the request is refused.
+// grant answers a vendor's OAuth 2.0 token request (RFC 6749, section 4.4). A client that sends one of the ID:SECRET
+// pairs in clients gets the grantedToken of the source's first token. Only Basic authentication is accepted, because
+// credentials in a body could be stored if the request is refused.
 func grant(c *call, clients []string, token string) (Answer, Reason) {
 	shown, ok := BasicAuth(c.req.Header)
 	id, secret, colon := strings.Cut(shown, ":")
 	if !ok || !colon {
 		return Answer{}, NoSignature
 	}
-	// Section 2.3.1 has both encoded as in a form, and not every client does so.
+	// Section 2.3.1 requires form encoding of id and secret, but not every client applies it.
 	plainID, idErr := url.QueryUnescape(id)
 	plainSecret, secretErr := url.QueryUnescape(secret)
 	if !slices.ContainsFunc(clients, func(client string) bool {
@@ -44,8 +43,9 @@ func grant(c *call, clients []string, token string) (Answer, Reason) {
 	return Answer{Status: http.StatusOK, ContentType: "application/json", Headers: headers, Body: body}, ""
 }
 
-// grantedToken returns what clients get in place of a token. It verifies requests as the token does. The token itself
-// is never sent: an admin of the source could add a client and read it that way, or the file that it refers to.
+// grantedToken derives the token that clients receive. It authenticates requests like the original token. The original
+// is never sent: otherwise an admin of the source could add a client and so read the token, or a file that it refers
+// to.
 func grantedToken(token []byte) []byte {
 	mac := hmac.New(sha256.New, token)
 	mac.Write([]byte("inboxd access token"))
@@ -57,7 +57,7 @@ func (s *spec) grants() bool {
 	return slices.ContainsFunc(s.handshake, func(h handshakeSpec) bool { return h.grants != "" })
 }
 
-// asksForToken reports whether the request is for grant.
+// asksForToken reports whether the request is an OAuth 2.0 token request.
 func (v *Verifier) asksForToken(r *Request) bool {
 	return slices.ContainsFunc(v.handshakes, func(h handshake) bool {
 		if h.grant == nil {

@@ -8,13 +8,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// handshakeSpec is a request by which the provider asks whether the URL is its customer's.
+// handshakeSpec describes a request with which the provider checks that a URL belongs to its customer.
 type handshakeSpec struct {
-	when        []requirement // by which it is known
-	signed      bool          // as a message is
-	require     []requirement // without which it is refused
+	when        []requirement // conditions that identify the handshake
+	signed      bool          // it is signed like a message
+	require     []requirement // it is refused unless these are true
 	confirm     bool          // an operator has to confirm it at the provider
-	grants      string        // the secret for which the source's token is given out; "" for none
+	grants      string        // the name of the secret that lists the OAuth clients; "" for none
 	status      int
 	contentType string
 	headers     []member
@@ -45,7 +45,7 @@ func (s *spec) readHandshakes(r *reader, n node) {
 			"answer": func(n node) {
 				r.object(n, map[string]func(node){
 					"status": r.number(&h.status, 200, 299),
-					// What it repeats was written by whoever sent the request: it must not become a page.
+					// The answer echoes untrusted input, so it must not be HTML.
 					"content_type": r.word(&h.contentType, "text/plain", "application/json"),
 					"headers":      r.answerMembers(&h.headers),
 					"body":         r.template(&h.body, answerPlaces),
@@ -54,7 +54,7 @@ func (s *spec) readHandshakes(r *reader, n node) {
 			},
 		})
 		if len(h.when) == 0 {
-			r.fail(element, "needs when: how is it known?")
+			r.fail(element, "needs when: the conditions that identify the handshake")
 		}
 		if h.json != nil {
 			h.contentType = "application/json"
@@ -75,7 +75,7 @@ func (r *reader) answerMembers(to *[]member) func(node) {
 	}
 }
 
-// maxEcho is how many bytes a handshake's answer may have. Providers send challenges of less than 1 KB.
+// maxEcho is the size limit of a handshake's answer, in bytes. Providers send challenges of less than 1 KB.
 const maxEcho = 4096
 
 // handshake is a compiled handshakeSpec.
@@ -83,7 +83,7 @@ type handshake struct {
 	when, required []func(*call) bool
 	signed         bool
 	confirm        bool
-	grant          func(*call) (Answer, Reason) // instead of answer; nil for none
+	grant          func(*call) (Answer, Reason) // used instead of answer if not nil
 	answer         func(*call) (Answer, bool)
 }
 
@@ -143,7 +143,7 @@ func (h *handshakeSpec) compile(b *build) handshake {
 						return Answer{}, false
 					}
 					object.WriteByte("{,"[min(i, 1)])
-					name, _ := json.Marshal(m.name) // a string always fits
+					name, _ := json.Marshal(m.name) // marshalling a string can't fail
 					value, _ := json.Marshal(text)
 					object.Write(name)
 					object.WriteByte(':')
@@ -157,7 +157,7 @@ func (h *handshakeSpec) compile(b *build) handshake {
 	}
 }
 
-// isAuthentic reports whether the request has the signature that the source asks for.
+// isAuthentic reports whether the request has a valid signature.
 func (v *Verifier) isAuthentic(r *Request) bool {
 	c := v.calls.Get().(*call)
 	defer v.release(c)
@@ -169,21 +169,21 @@ func (v *Verifier) isAuthentic(r *Request) bool {
 // Greeting is a handshake's answer.
 type Greeting struct {
 	Answer Answer
-	// Confirm tells what an operator has to confirm at the provider, such as a subscription; nil if there is nothing.
-	// It is no message.
+	// Confirm is a request that an operator must confirm at the provider, such as a subscription. It is nil if no
+	// confirmation is needed. It is not stored as a message.
 	Confirm *Item
 }
 
-// Handshake answers a request by which the provider asks whether the URL is its customer's, such as a challenge to echo.
-// It brings no message. The greeting is nil if the request is none; then Verify has to be asked. Every refusal is a
-// *RejectError.
+// Handshake answers a request with which the provider checks a URL, such as a challenge to echo. A handshake contains
+// no message. If the request is not a handshake, the Greeting is nil and the caller must call Verify. Every refusal is
+// a *RejectError.
 func (v *Verifier) Handshake(r *Request) (*Greeting, error) {
 	if len(v.handshakes) == 0 {
 		return nil, nil
 	}
 	c := v.calls.Get().(*call)
 	defer v.release(c)
-	// Handshakes come before the signature, and a stranger's body must not be unpacked for them.
+	// Handshakes are matched before the signature is checked, and an unverified body must not be decompressed.
 	decode := inbox.IsEncoded(r.Body) && v.isAuthentic(r)
 	c.begin(r)
 	c.decoding.allowed = decode

@@ -9,19 +9,19 @@ import (
 	"unicode/utf8"
 )
 
-// isList reports whether the signature's place is a list (RFC 9110, section 5.3). A proxy may cut such a header into
-// lines at its commas, join lines with one, and put white space and empty elements beside it.
+// isList reports whether the signature's place is a comma-separated list (RFC 9110, section 5.3). A proxy may split
+// such a header at its commas, join its lines, or add white space and empty elements.
 func (s *signatureSpec) isList() bool {
 	return s.pairs.between == "," || s.pairs.within == "," || s.list.between == ","
 }
 
-// rejoin returns the lines of a list as the sender wrote them, in one line. They are returned as they are where nothing
-// was changed on the way, or where it can't be told what was.
+// rejoin restores the single line that the sender wrote. It returns the lines unchanged if no proxy changed them, or
+// if the original can't be determined.
 func (s *signatureSpec) rejoin(lines []string) []string {
 	if len(lines) == 0 {
 		return lines
 	}
-	if s.pairs.within != "," { // then the elements are cut out one by one
+	if s.pairs.within != "," { // commas separate the elements, which are parsed one by one
 		if len(lines) == 1 {
 			return lines
 		}
@@ -34,7 +34,7 @@ func (s *signatureSpec) rejoin(lines []string) []string {
 	if len(lines) == 1 && isTight(lines[0]) {
 		return lines
 	}
-	// The comma stands within a pair, and a space between two: names and values take turns.
+	// A comma separates name and value, and a space separates pairs, so names and values alternate.
 	words := strings.FieldsFunc(strings.Join(lines, ","), func(r rune) bool { return r == ',' || r == ' ' || r == '\t' })
 	if len(words)%2 == 1 {
 		return lines
@@ -46,7 +46,7 @@ func (s *signatureSpec) rejoin(lines []string) []string {
 	return []string{strings.Join(pairs, s.pairs.between)}
 }
 
-// isTight reports whether each comma stands between two words.
+// isTight reports whether every comma is directly between two words.
 func isTight(line string) bool {
 	for rest := line; ; {
 		at := strings.IndexByte(rest, ',')
@@ -62,7 +62,7 @@ func isTight(line string) bool {
 
 func isSpace(c byte) bool { return c == ' ' || c == '\t' }
 
-// isTwice reports whether a pair that is no signature is there twice. Then two headers were sent, not one.
+// isTwice reports whether a pair other than a signature occurs twice, which means that two headers were sent.
 func (p pairsSpec) isTwice(pairs []pair) bool {
 	seen := map[string]bool{}
 	for _, pair := range pairs {
@@ -76,8 +76,8 @@ func (p pairsSpec) isTwice(pairs []pair) bool {
 
 const authorization = "Authorization"
 
-// showsCredentials reports whether the header shows credentials: a scheme's name, in any case, and behind one or more
-// spaces what proves the sender (RFC 9110, sections 11.1 and 11.4).
+// showsCredentials reports whether the place is the Authorization header. Its value is a case-insensitive scheme name,
+// one or more spaces, and the credentials (RFC 9110, sections 11.1 and 11.4).
 func (p *place) showsCredentials() bool {
 	return p != nil && p.kind == inHeader && (p.name == authorization || slices.Contains(p.others, authorization))
 }
@@ -90,15 +90,15 @@ func cutScheme(credentials, scheme string) (string, bool) {
 	return strings.TrimLeft(credentials[len(scheme):], " "), true
 }
 
-// BasicAuth returns the user and the password that a request shows, with a colon between them.
+// BasicAuth returns a request's Basic credentials as user:password.
 func BasicAuth(h http.Header) (userpass string, ok bool) {
 	encoded, ok := cutScheme(h.Get(authorization), "Basic ")
 	text, err := base64.StdEncoding.DecodeString(encoded)
 	return string(toUTF8(text)), ok && err == nil
 }
 
-// toUTF8 returns a user and a password in UTF-8, as they were entered. RFC 7617 leaves open how they are encoded in
-// Authorization, and many libraries write Latin-1.
+// toUTF8 converts user:password from Latin-1 unless it is valid UTF-8. RFC 7617 doesn't specify the encoding, and many
+// libraries send Latin-1.
 func toUTF8(userpass []byte) []byte {
 	if utf8.Valid(userpass) {
 		return userpass
@@ -110,12 +110,12 @@ func toUTF8(userpass []byte) []byte {
 	return text
 }
 
-// isWhole reports whether the secret is all that the header has, with the scheme's name.
+// isWhole reports whether the secret is the whole Authorization header, including the scheme name.
 func (s *signatureSpec) isWhole() bool {
 	return s.scheme == "token" && s.prefix == "" && s.encoding == "" && s.in.showsCredentials()
 }
 
-// foldScheme writes credentials in one way, in place: the scheme's name in lower case, and a space.
+// foldScheme normalizes credentials in place: a lower-case scheme name, followed by one space.
 func foldScheme(credentials []byte) []byte {
 	at := bytes.IndexByte(credentials, ' ')
 	if at < 0 {
@@ -130,12 +130,11 @@ func foldScheme(credentials []byte) []byte {
 	return append(credentials[:at+1], rest...)
 }
 
-// BasicChallenge is what an answer of 401 says in WWW-Authenticate where a user and a password are asked for.
+// BasicChallenge is the WWW-Authenticate value of a 401 response that asks for a user and password.
 const BasicChallenge = `Basic realm="webhooks"`
 
-// Challenge returns what the answer says in WWW-Authenticate if the request is refused with 401 (RFC 9110, section
-// 11.6.1), "" if the source's requests show no credentials in Authorization. Some senders wait for it before they show
-// theirs.
+// Challenge returns the WWW-Authenticate value for a 401 response to the request (RFC 9110, section 11.6.1). It
+// returns "" if the source doesn't use the Authorization header. Some senders send credentials only after a challenge.
 func (v *Verifier) Challenge(r *Request) string {
 	if v.asksForToken(r) {
 		return BasicChallenge
@@ -152,7 +151,7 @@ func (v *Verifier) Challenge(r *Request) string {
 	switch {
 	case strings.EqualFold(scheme, "Basic"):
 		return BasicChallenge
-	case whole, !headerName.MatchString(scheme): // any other word may be a part of the secret
+	case whole, !headerName.MatchString(scheme): // any other word could be part of the secret
 		return "Bearer"
 	}
 	return scheme

@@ -9,15 +9,16 @@ import (
 	"unicode/utf8"
 )
 
-// A body is scanned once, by hand: encoding/json would decode what nobody asked for, takes the last of two
-// equal names and mends broken text, so that two different ids could become one. The scan checks the
-// whole document (RFC 8259), keeps only slices of the wanted values, and notices a wanted name that occurs
-// twice: such a document says two things, and whoever reads it later may read the other one.
+// Bodies are read with a custom scanner, because encoding/json has three problems here. It decodes values that aren't
+// needed, it takes the last of two equal names, and it repairs invalid text, which could make two different ids equal.
+//
+// The scanner validates the whole document (RFC 8259) in one pass and keeps only slices of the wanted values. It
+// detects a wanted name that occurs twice, because a handler's parser may pick the other value.
 
 // maxDepth bounds the recursion of the scan; no provider nests so deeply.
 const maxDepth = 1000
 
-// step goes from a value to a member (name) or to an element (index ≥ 0).
+// step selects a member (by name) or an element (index ≥ 0) of a value.
 type step struct {
 	name  string
 	index int
@@ -54,15 +55,15 @@ func parsePath(path string) ([]step, error) {
 	return steps, nil
 }
 
-// plan is the tree of the values that are wanted of a document.
+// plan is the tree of the values to extract from a document.
 type plan struct {
 	root  want // its slot is 0
-	wants int  // besides the root
+	wants int  // the number of nodes, without the root
 }
 
-// want is a value on the way to a wanted one.
+// want is a node of a plan: a wanted value or one of its parents.
 type want struct {
-	slot     int // where the value goes
+	slot     int // the value's index in the scan result
 	children []wantChild
 }
 
@@ -71,7 +72,7 @@ type wantChild struct {
 	want *want
 }
 
-// add wants the value at the path and returns its slot.
+// add adds the value at path to the plan and returns its slot.
 func (p *plan) add(path []step) int {
 	w := &p.root
 next:
@@ -90,7 +91,7 @@ next:
 	return w.slot
 }
 
-// slots is how many values a scan fills.
+// slots returns the number of values that a scan fills.
 func (p *plan) slots() int { return p.wants + 1 }
 
 type valueKind byte
@@ -109,11 +110,11 @@ const (
 // value is a slice of the document.
 type value struct {
 	kind valueKind
-	raw  []byte // as it stands there, a string without its quotes
+	raw  []byte // as in the document; a string lacks its quotes
 }
 
-// text returns what a string, number or boolean says; a number exactly as written. A string that is not
-// valid Unicode says nothing, since mending it could make two different ones equal.
+// text returns the text of a string, number or boolean. A number is returned exactly as written. It returns false for
+// a string that is not valid Unicode, because repairing it could make two different strings equal.
 func (v value) text() (string, bool) {
 	switch v.kind {
 	case valueNumber, valueBool:
@@ -142,8 +143,8 @@ func (p *plan) scan(doc []byte, values []value) bool {
 	return true
 }
 
-// withoutMark returns a document without its byte order mark. Some senders write one, and readers may skip it
-// (RFC 8259, section 8.1).
+// withoutMark returns a document without its byte order mark. Some senders write one, and parsers may ignore it (RFC
+// 8259, section 8.1).
 func withoutMark(doc []byte) []byte { return bytes.TrimPrefix(doc, []byte("\ufeff")) }
 
 // elements returns the raw elements of a valid JSON array.
@@ -194,7 +195,7 @@ func (s *scanner) peek() byte {
 	return 0
 }
 
-// value passes one value, and keeps what w wants of it.
+// value consumes one value and stores the parts that w selects.
 func (s *scanner) value(w *want) bool {
 	start := s.pos
 	var kind valueKind
@@ -295,7 +296,7 @@ func (s *scanner) array(w *want) bool {
 	}
 }
 
-// member returns the child for a member's name, as it stands between its quotes.
+// member returns the child for a member name. raw is the name without its quotes, still escaped.
 func (w *want) member(raw []byte) *want {
 	if w == nil {
 		return nil
@@ -328,7 +329,7 @@ func (w *want) element(i int) *want {
 	return nil
 }
 
-// forget makes w and all below it ambiguous.
+// forget marks w and all its descendants as ambiguous.
 func (w *want) forget(values []value) {
 	values[w.slot] = value{kind: valueAmbiguous}
 	for _, child := range w.children {
@@ -344,7 +345,7 @@ func (s *scanner) word(word string) bool {
 	return true
 }
 
-// quoted passes a string; the position is at its opening quote.
+// quoted consumes a string. The position must be at its opening quote.
 func (s *scanner) quoted() bool {
 	for i := s.pos + 1; i < len(s.data); i++ {
 		switch c := s.data[i]; {
@@ -397,7 +398,7 @@ func (s *scanner) number() bool {
 	return true
 }
 
-// digits passes at least one digit.
+// digits consumes one or more digits.
 func (s *scanner) digits() bool {
 	start := s.pos
 	for c := s.peek(); '0' <= c && c <= '9'; c = s.peek() {
@@ -426,8 +427,7 @@ func hex4(data []byte) (rune, bool) {
 	return r, true
 }
 
-// unquote returns the text of a string that the scan has passed. It fails on bytes that are not UTF-8 and
-// on a lone surrogate.
+// unquote returns the text of a scanned string. It fails on invalid UTF-8 and on an unpaired surrogate.
 func unquote(raw []byte) (string, bool) {
 	if !utf8.Valid(raw) {
 		return "", false

@@ -9,13 +9,13 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// usable reports whether the text can be stored as it is. An id or a type is never cut or repaired, which could make
-// two different ones equal.
+// usable reports whether the text can be stored unchanged. An id or type is never truncated or repaired, because that
+// could make two different values equal.
 func usable(text string) bool {
 	return inbox.WhyUnstorable(text) == "" && strings.TrimSpace(text) != ""
 }
 
-// firstType reads the first that holds something usable.
+// firstType returns a reader for the first template that has a usable value.
 func firstType(b *build, templates []template) reading {
 	readings := make([]reading, len(templates))
 	for i, t := range templates {
@@ -36,8 +36,9 @@ func firstType(b *build, templates []template) reading {
 	}
 }
 
-// firstKey reads the first that holds something. A text that can't be stored keeps its identity by a hash. What is no
-// text ends the search: the choices behind it say less, and may be the same for strangers.
+// firstKey returns a reader for the first template that has a value. A text that can't be stored is replaced by its
+// hash. An unusable value ends the search, because later choices are less specific and may be equal for unrelated
+// messages.
 func firstKey(b *build, name string, templates []template) reading {
 	keys := make([]func(*call) (key string, final bool), len(templates))
 	for i, t := range templates {
@@ -64,7 +65,7 @@ func compileOneKey(b *build, name string, t template) func(*call) (key string, f
 		case ok && strings.TrimSpace(text) == "", !ok && c.doubt == nil:
 			return "", false
 		case !ok && !c.flaw.isOfText():
-			c.remark("%s: %s %s, so the message has none", name, t, c.flaw)
+			c.remark("%s: %s %s, so the message has no such key", name, t, c.flaw)
 			return "", true
 		}
 		c.remark("%s: %s %s, so it is stored with a hash", name, t, c.whyUnusable(text, ok))
@@ -72,7 +73,7 @@ func compileOneKey(b *build, name string, t template) func(*call) (key string, f
 		case ok:
 			return inbox.StoredKey(text), true
 		case len(t) == 1 && t[0].place.kind == inJSON && !utf8.Valid(c.doubt) && !bytes.Contains(c.doubt, []byte(`\`)):
-			return inbox.StoredKey(string(c.doubt)), true // as if a header had these bytes
+			return inbox.StoredKey(string(c.doubt)), true // the same key as for these bytes in a header
 		}
 		h := sha256.New()
 		raw(c, h)

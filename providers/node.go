@@ -26,8 +26,8 @@ const (
 	kindObject nodeKind = "an object"
 )
 
-// node is one value of a sheet or of a source's settings. Both are read into nodes first, so that both
-// are checked by the same code and a mistake can say where it stands.
+// node is one value of a sheet or of a source's settings. Both are parsed into nodes, so that the same code checks
+// both and an error can name its position.
 type node struct {
 	at   string // the sheet's file and line; "" in a source's settings
 	path string // the dotted key; "" for the whole
@@ -66,7 +66,7 @@ func (n node) child(name string) string {
 	return n.path + "." + name
 }
 
-// add appends a member. A second one of the same name is refused: one of them would be ignored silently.
+// add appends a member. It refuses a repeated name, because one of the values would be silently ignored.
 func (n *node) add(name string, value node) error {
 	for _, f := range n.fields {
 		if f.name == name {
@@ -79,18 +79,18 @@ func (n *node) add(name string, value node) error {
 
 // parseYAML reads a sheet's text.
 func parseYAML(file string, text []byte) (node, error) {
-	// On pages spaces are often such that a line isn't broken there. YAML takes them for text.
+	// Text copied from web pages often has no-break spaces, which YAML doesn't treat as white space.
 	parsed, err := parser.ParseBytes(bytes.ReplaceAll(saved.Text(text), []byte("\u00a0"), []byte(" ")), 0)
 	if err != nil {
 		return node{}, fmt.Errorf("%s: %w", file, err)
 	}
 	if len(parsed.Docs) != 1 || parsed.Docs[0].Body == nil {
-		return node{}, fmt.Errorf("%s: one YAML document is expected", file)
+		return node{}, fmt.Errorf("%s: expected exactly one YAML document", file)
 	}
 	return fromYAML(file, "", parsed.Docs[0].Body)
 }
 
-// forPeople are the keys whose texts may begin with any quotation mark.
+// forPeople matches the keys with prose or samples, which may begin with any quotation mark.
 var forPeople = regexp.MustCompile(`^(?:facts|sample)\b|\babout$`)
 
 func fromYAML(file, path string, from ast.Node) (node, error) {
@@ -101,7 +101,7 @@ func fromYAML(file, path string, from ast.Node) (node, error) {
 		first, _ := utf8.DecodeRuneInString(n.text)
 		plain := v.Token.Type == token.StringType
 		if plain && strings.ContainsRune("“”„‘’«", first) && !forPeople.MatchString(path) {
-			return node{}, n.errorf("begins with %c, which would be part of the text: write \" or '", first)
+			return node{}, n.errorf("begins with %c, which would be part of the text: use \" or '", first)
 		}
 	case *ast.LiteralNode:
 		n.text = v.Value.Value
@@ -132,8 +132,8 @@ func fromYAML(file, path string, from ast.Node) (node, error) {
 	case *ast.NullNode:
 		return node{}, n.errorf("has no value")
 	default:
-		// Anchors, aliases and tags: a sheet is read by people, who should find each value where it is used.
-		return node{}, n.errorf("%s is not used in sheets", from.Type())
+		// Refuse anchors, aliases and tags, so that readers of a sheet find each value where it is used.
+		return node{}, n.errorf("%s is not allowed in sheets", from.Type())
 	}
 	return n, nil
 }
@@ -141,7 +141,7 @@ func fromYAML(file, path string, from ast.Node) (node, error) {
 // maxSettingsDepth is deeper than any key of a sheet.
 const maxSettingsDepth = 16
 
-// parseJSON reads a source's settings. Nothing at all means no settings.
+// parseJSON reads a source's settings. Empty input means no settings.
 func parseJSON(text []byte) (node, error) {
 	if len(bytes.TrimSpace(text)) == 0 {
 		return node{kind: kindObject}, nil

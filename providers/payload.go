@@ -10,37 +10,37 @@ import (
 	"strings"
 )
 
-// payloadSpec says where a request holds a document inside another one.
+// payloadSpec describes a document that is embedded in a request, such as base64 JSON in a JSON field.
 type payloadSpec struct {
 	in       *place
 	encoding string
 	format   string
 }
 
-// payload is the document of a call.
+// payload is the embedded document of one request.
 type payload struct {
 	read   bool
 	text   []byte  // nil if there is none
 	valid  bool    // it is JSON
-	values []value // of JSON
+	values []value // the scanned values, for JSON
 	xml    map[string]xmlText
-	broken []byte // what stands in its place, if it can't be opened; else nil
+	broken []byte // the raw content if it can't be decoded; otherwise nil
 }
 
-// xmlText is what an element or an attribute says.
+// xmlText is the text of an element or attribute.
 type xmlText struct {
 	text    string
-	unclear bool // it is there twice, or has elements of its own
+	unclear bool // it occurs twice, or has child elements
 }
 
-// payloadEncodings is how the payload's text becomes the document.
+// payloadEncodings are the decoders for a payload's text.
 var payloadEncodings = map[string]func(string) ([]byte, error){
 	"plain":     func(text string) ([]byte, error) { return []byte(text), nil },
 	"base64":    func(text string) ([]byte, error) { return base64.StdEncoding.DecodeString(text) }, // line ends are skipped
 	"base64url": base64.RawURLEncoding.DecodeString,
 }
 
-// compile returns how to read a value of the payload.
+// compile returns a reader for a value of the payload.
 func (s *payloadSpec) compile(b *build, path []step) reading {
 	if s.in == nil {
 		return func(*call) (string, bool) { return "", false }
@@ -102,7 +102,7 @@ func (s *payloadSpec) compile(b *build, path []step) reading {
 	}
 }
 
-// rootName returns the name of a JSON object's only member or of an XML document's element, "" if there is none.
+// rootName returns the name of a JSON object's only member or of an XML document's root element, or "".
 func rootName(doc string) string {
 	doc = string(withoutMark([]byte(doc)))
 	var members map[string]json.RawMessage
@@ -125,9 +125,9 @@ func rootName(doc string) string {
 	}
 }
 
-// scanXML returns the texts of a document by their elements' names, joined by dots, and those of attributes with @ and
-// their name behind that. It is nil for a document with a mistake:
-// encoding/xml expands no entities of the document's own.
+// scanXML returns a document's texts, keyed by element names joined with dots. An attribute's key adds @ and the
+// attribute's name. It returns nil for an invalid document. encoding/xml doesn't expand entities that the document
+// defines.
 func scanXML(doc []byte) map[string]xmlText {
 	texts := map[string]xmlText{}
 	keep := func(name, text string, parent bool) {
@@ -140,7 +140,7 @@ func scanXML(doc []byte) map[string]xmlText {
 	dec := xml.NewDecoder(bytes.NewReader(withoutMark(doc)))
 	var path []string
 	var text strings.Builder
-	parent := false // the element that ends next has elements in it
+	parent := false // the element that ends next has child elements
 	for {
 		token, err := dec.Token()
 		if errors.Is(err, io.EOF) {

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// paytmIV is the first block of every checksum (Paytm_Python_Checksum, PaytmChecksum.py).
+// paytmIV is the initialization vector of every checksum (Paytm_Python_Checksum, PaytmChecksum.py).
 const paytmIV = "@@@@&&&&####$$$$"
 
 const (
@@ -21,8 +21,8 @@ const (
 	paytmSalt = 4  // characters at the end of a checksum
 )
 
-// paytmScheme is a checksum of Paytm's: the hash of the signed bytes, a bar and a salt, in hex, and the salt, encrypted
-// with the merchant key.
+// paytmScheme verifies Paytm's checksum. Paytm hashes the signed bytes, "|" and a salt, appends the salt to the hex
+// hash, and encrypts the result with the merchant key.
 type paytmScheme struct {
 	signed []writing
 	keys   []cipher.Block
@@ -36,7 +36,7 @@ func newPaytmScheme(k *keyring) scheme {
 			k.fail(secretField(k.at[i]), "%v", err)
 			continue
 		}
-		key, _ := aes.NewCipher(raw) // fails for another length alone
+		key, _ := aes.NewCipher(raw) // fails only for a wrong key length
 		s.keys = append(s.keys, key)
 	}
 	return s
@@ -44,7 +44,7 @@ func newPaytmScheme(k *keyring) scheme {
 
 func parsePaytmKey(text string) ([]byte, error) {
 	if len(text) != paytmKey {
-		return nil, fmt.Errorf("is not a merchant key: that has %d characters", paytmKey)
+		return nil, fmt.Errorf("is not a merchant key, which has %d characters", paytmKey)
 	}
 	return []byte(text), nil
 }
@@ -57,8 +57,8 @@ func (s *paytmScheme) matches(c *call) Reason {
 		}
 		for _, signed := range s.signed {
 			for _, candidate := range c.candidates {
-				// The padding is compared with the rest: a sender who learned whether it is right could encrypt a
-				// text of his own, without the key.
+				// Compare the padding together with the rest. A padding oracle would let a sender encrypt any text
+				// without the key.
 				checksum := make([]byte, paytmLength)
 				if len(candidate) != len(checksum) {
 					continue
@@ -92,7 +92,7 @@ func (s *paytmScheme) sign(c *call, forged bool) ([]byte, error) {
 	return checksum, nil
 }
 
-// paytmLength is how long hash, salt and padding (PKCS #7) are.
+// paytmLength is the length of hash, salt and padding (PKCS #7).
 const paytmLength = (2*sha256.Size+paytmSalt)/aes.BlockSize*aes.BlockSize + aes.BlockSize
 
 // paytmChecksum returns the checksum that is encrypted, with its padding.
@@ -109,9 +109,9 @@ func paytmChecksum(c *call, signed writing, salt []byte) ([]byte, bool) {
 	return append(checksum, bytes.Repeat([]byte{byte(padding)}, padding)...), true
 }
 
-// formTexts writes the values of all fields but some, sorted by the fields' names, with a bar between two. It holds
-// nothing if the text could be that of other fields: if one is repeated, or has a bar itself. Paytm's libraries take
-// null for an empty text.
+// formTexts returns the values of the fields not listed in without, sorted by field name and joined with "|". It
+// returns false if a different form could produce the same text: if a field is repeated or contains "|". Like Paytm's
+// libraries, it treats "null" as empty.
 func (c *call) formTexts(without []string) (string, bool) {
 	form := c.formValues()
 	var names []string

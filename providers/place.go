@@ -18,7 +18,7 @@ type placeKind string
 
 const (
 	inHeader   placeKind = "header"
-	inHeaders  placeKind = "headers" // every header whose name begins so
+	inHeaders  placeKind = "headers" // every header whose name has this prefix
 	inQuery    placeKind = "query"
 	inForm     placeKind = "form"
 	formSorted placeKind = "form_sorted"
@@ -37,18 +37,18 @@ const (
 	inConfig   placeKind = "config"
 	ofHeaders  placeKind = "headers_listed" // the values of the headers that a pair lists
 	inSecret   placeKind = "secret"
-	inOpened   placeKind = "opened" // in the document that the signature's scheme has opened
+	inOpened   placeKind = "opened" // in the document that the scheme decrypted or took from a token
 	ofSHA256   placeKind = "sha256"
 	ofCRC32    placeKind = "crc32"
 	ofHMAC     placeKind = "hmac"
 	ofTrim     placeKind = "trim"
 	ofLower    placeKind = "lower"
 	ofRoot     placeKind = "root"
-	ofFields   placeKind = "fields" // written as an object, see readFields
+	ofFields   placeKind = "fields" // written as an object, see reader.fields
 	isFresh    placeKind = "fresh"
 )
 
-// What may stand where. A message's id is never made of what all messages share, such as the method.
+// The kinds of place that each key allows. An id never uses a place that all messages share, such as the method.
 var (
 	signaturePlaces = []placeKind{inHeader, inHeaders, inQuery, inForm, inJSON}
 	timestampPlaces = []placeKind{inHeader, inQuery, inForm, inJSON, inPayload, inOpened, inPair, inItem}
@@ -70,23 +70,23 @@ var (
 	payloadPlaces = []placeKind{inHeader, inQuery, inForm, inJSON, inBody}
 )
 
-// place is where a request holds a text.
+// place is the location of a text in a request, such as a header or a JSON field.
 type place struct {
 	kind   placeKind
 	name   string     // a header's name in canonical form
-	others []string   // names that the header also has
-	path   []step     // of kinds json, payload and opened; empty is the whole document
-	index  int        // of kind item
-	of     *place     // of the kinds that make something of another place
-	fields []keyField // of kind fields
+	others []string   // alternative names of the header
+	path   []step     // for json, payload and opened; empty means the whole document
+	index  int        // for item
+	of     *place     // the operand of kinds that transform another place
+	fields []keyField // for fields
 
-	freeText []string // of form_joined and form_listed: fields in which the vendor passes on any text, even &name=
+	freeText []string // for form_joined and form_listed: fields that may contain any text, even &name=
 }
 
 // keyField is a place whose text goes into the hash of fields.
 type keyField struct {
 	place    place
-	optional bool // missing, it counts as empty
+	optional bool // a missing value counts as empty
 }
 
 func (p place) String() string {
@@ -110,7 +110,7 @@ func parsePlace(text string, allowed []placeKind) (place, error) {
 	kind, name, named := strings.Cut(text, ":")
 	p := place{kind: placeKind(kind), name: name}
 	if !slices.Contains(allowed, p.kind) {
-		return place{}, fmt.Errorf("a place of kind %s is expected", oneOf(allowed))
+		return place{}, fmt.Errorf("expected a place of one of these kinds: %s", oneOf(allowed))
 	}
 	var err error
 	switch p.kind {
@@ -124,7 +124,7 @@ func parsePlace(text string, allowed []placeKind) (place, error) {
 			return place{}, fmt.Errorf("%s takes no name", kind)
 		}
 		return p, nil
-	case inSecret: // alone it is the secret that is being tried, named one of another purpose
+	case inSecret: // without a name, the secret that is being tried; with a name, an additional secret
 		return p, nil
 	}
 	if name == "" {
@@ -138,7 +138,7 @@ func parsePlace(text string, allowed []placeKind) (place, error) {
 		}
 		for i, name := range names {
 			if !headerName.MatchString(name) {
-				return place{}, errors.New("is not the name of a header")
+				return place{}, errors.New("is not a valid header name")
 			}
 			names[i] = http.CanonicalHeaderKey(name)
 		}
@@ -156,7 +156,7 @@ func parsePlace(text string, allowed []placeKind) (place, error) {
 		}
 	case inItem:
 		if p.index, err = strconv.Atoi(name); err != nil || p.index < 0 {
-			err = errors.New("item needs a number from 0")
+			err = errors.New("item needs an index, starting at 0")
 		}
 	case ofSHA256, ofCRC32, ofHMAC, ofTrim, ofLower, ofRoot:
 		var of place
@@ -178,8 +178,8 @@ func oneOf[T ~string](words []T) string {
 	return strings.Join(list, ", ")
 }
 
-// lines returns the lines of a header, under the first of its names that the request has. What a proxy has repeated
-// letter for letter is one line: every reader takes the same value.
+// lines returns the lines of a header, using the first of its names that the request has. Identical lines, which a
+// proxy may have repeated, count as one line.
 func (p place) lines(c *call) []string {
 	lines := c.req.Header[p.name]
 	for i := 0; len(lines) == 0 && i < len(p.others); i++ {
@@ -209,13 +209,13 @@ func (p place) isOfBody() bool {
 // hasSecret reports whether the secret that is being tried is part of the place's text.
 func (p place) hasSecret() bool { return p.kind == inSecret || p.kind == formListed }
 
-// isDerived reports whether the place's text was made here: the provider sent nothing that names the message.
+// isDerived reports whether inboxd computes the place's text, instead of reading an id that the provider sent.
 func (p place) isDerived() bool { return p.kind == ofSHA256 || p.kind == ofFields || p.kind == isFresh }
 
-// reading gives the text of a place or template in a request, or false if it holds nothing.
+// reading returns the text of a place or template in a request, or false if it has no value.
 type reading func(*call) (string, bool)
 
-// compile returns how to read the place. Values of the body and of the payload are added to what a scan keeps.
+// compile returns a reader for the place. It adds values in the body or the payload to the scan plan.
 func (p place) compile(b *build) reading {
 	switch p.kind {
 	case inHeader:
@@ -226,7 +226,7 @@ func (p place) compile(b *build) reading {
 		return func(c *call) (string, bool) { return c.field(p.name) }
 	case formSorted:
 		return func(c *call) (string, bool) {
-			// A body without a field that can be read isn't what an empty text would have signed.
+			// A non-empty body without readable fields must not match the signature of an empty text.
 			return c.sortedForm(), len(c.formValues()) > 0 || len(c.req.Body) == 0
 		}
 	case formJoined:
@@ -310,7 +310,7 @@ func (p place) compile(b *build) reading {
 	panic("providers: a place of kind " + string(p.kind) + " has no text")
 }
 
-// changes are the places that make a text of another one.
+// changes are the kinds of place that transform the text of another place.
 var changes = map[placeKind]func(string) string{
 	ofSHA256: func(text string) string {
 		sum := sha256.Sum256([]byte(text))
@@ -322,7 +322,7 @@ var changes = map[placeKind]func(string) string{
 	ofRoot:  rootName,
 }
 
-// urlForms write a URL in another way that means the same.
+// urlForms convert a URL to an equivalent form.
 var urlForms = map[string]func(url string) string{
 	"with_port": func(url string) string {
 		at, end := findPort(url)
@@ -348,14 +348,14 @@ func findPort(url string) (int, int) {
 	if i := strings.IndexAny(rest, "/?#"); i >= 0 {
 		end = start + i
 	}
-	// A colon may also stand in an IPv6 address, or between user and password.
+	// A colon can also be part of an IPv6 address, or separate user and password.
 	if i := strings.LastIndexAny(url[start:end], ":]@"); i >= 0 && url[start+i] == ':' {
 		return start + i, end
 	}
 	return end, end
 }
 
-// only returns the one text of a list, if it is one. Of a repeated name, different readers take different values.
+// only returns the text of a list that has exactly one. Parsers disagree on the value of a repeated name.
 func only(texts []string) (string, bool) {
 	if len(texts) != 1 {
 		return "", false

@@ -7,52 +7,52 @@ import (
 	"strings"
 )
 
-// Provider is what people read of a sheet.
+// Provider describes a sheet for operators.
 type Provider struct {
 	Name     string    `json:"name"`
-	About    string    `json:"about"`             // what an operator has to do
-	Default  string    `json:"default,omitempty"` // the variant of a new source that names none; "" for none
-	Unnamed  string    `json:"unnamed,omitempty"` // that of a source that was stored without one, where it is another
+	About    string    `json:"about"`             // how an operator sets the provider up
+	Default  string    `json:"default,omitempty"` // the default variant of new sources; "" if there is none
+	Unnamed  string    `json:"unnamed,omitempty"` // the variant of stored sources that name none, if not Default
 	Variants []Variant `json:"variants"`
 	Facts    Facts     `json:"facts"`
 }
 
-// Variant is one way in which a vendor signs.
+// Variant is one of a vendor's signature schemes.
 type Variant struct {
-	Name        string   `json:"name"` // "" if the sheet has one way only
+	Name        string   `json:"name"` // "" if the sheet has no variants
 	Scheme      string   `json:"scheme"`
-	Secrets     []Field  `json:"secrets,omitempty"` // the first stands alone, another one as name=secret
+	Secrets     []Field  `json:"secrets,omitempty"` // the first is entered as is, others as name=secret
 	Config      []Field  `json:"config,omitempty"`  // what a source sets under config
-	MessageID   string   `json:"message_id"`        // as the sheet has it; so are the next three
+	MessageID   string   `json:"message_id"`        // the sheet's templates, like the next three fields
 	MessageType string   `json:"message_type,omitempty"`
 	OrderingKey string   `json:"ordering_key,omitempty"`
 	BizKey      string   `json:"biz_key,omitempty"`       // what the sheet suggests
-	BizKeyTypes []string `json:"biz_key_types,omitempty"` // message types that come once, as far as the sheet knows; a source names its own
-	Duplicate   string   `json:"duplicate,omitempty"`     // what another body under the same id is; "" for a duplicate
-	BodyLimit   int64    `json:"body_limit,omitempty"`    // bytes of the largest body; 0 if none are known to be large
-	Unsigned    bool     `json:"body_unsigned"`           // who knows the secret, or has seen a request, can send any body
-	Tolerance   string   `json:"tolerance,omitempty"`     // how far a request's time may be off, such as 5m0s or off; "" if none is signed
-	Answer      string   `json:"answer"`                  // status and body for what is stored
-	// Warnings say how messages can be forged or missed, and what to do about it.
+	BizKeyTypes []string `json:"biz_key_types,omitempty"` // the types that the sheet suggests delivering once
+	Duplicate   string   `json:"duplicate,omitempty"`     // the rule for a known id with a different body
+	BodyLimit   int64    `json:"body_limit,omitempty"`    // the largest body in bytes; 0 if bodies are small
+	Unsigned    bool     `json:"body_unsigned"`           // a captured request can be resent with any body
+	Tolerance   string   `json:"tolerance,omitempty"`     // such as 5m0s or off; "" without a signed timestamp
+	Answer      string   `json:"answer"`                  // the status and body for a stored request
+	// Warnings explain how messages can be forged or missed, and how to prevent it.
 	Warnings []string `json:"warnings,omitempty"`
-	// ReplacedBy is the variant that new sources should use instead. A source that names this one gets this one.
+	// ReplacedBy is the variant that new sources should use instead. This variant still works.
 	ReplacedBy string `json:"replaced_by,omitempty"`
 }
 
-// Field is something that an operator enters.
+// Field is a secret or config value that an operator enters.
 type Field struct {
 	Name     string `json:"name"`
 	About    string `json:"about"`
 	Required bool   `json:"required"`
 }
 
-// Facts are what an operator wants to know of a vendor.
+// Facts is background information about a vendor.
 type Facts struct {
-	Vendor   string   `json:"vendor"`            // its name in full
+	Vendor   string   `json:"vendor"`            // the full name
 	Category string   `json:"category"`          // payment, subscription, logistics, platform, generic
-	Sure     string   `json:"sure"`              // how far the sheet has been checked against the vendor's libraries and documents: verified, partly, unverified
+	Sure     string   `json:"sure"`              // checked against the vendor: verified, partly or unverified
 	Timeout  string   `json:"timeout,omitempty"` // how long the vendor waits for an answer
-	Retries  string   `json:"retries,omitempty"` // when it sends again, and when it gives up
+	Retries  string   `json:"retries,omitempty"` // when the vendor retries, and when it gives up
 	Pitfalls []string `json:"pitfalls,omitempty"`
 	Sources  []string `json:"sources,omitempty"` // where the facts come from
 }
@@ -69,7 +69,7 @@ func (f *Facts) members(r *reader) map[string]func(node) {
 	}
 }
 
-// Provider returns what people read of a sheet, or false if there is none of that name.
+// Provider returns the description of a sheet, or false if no sheet has that name.
 func (c *Catalog) Provider(name string) (*Provider, bool) {
 	s, ok := c.sheet(name)
 	if !ok {
@@ -104,7 +104,7 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 	return p, true
 }
 
-// alternatives writes templates of which the first that holds something counts.
+// alternatives formats a list of templates as "A or B".
 func alternatives(templates []template) string {
 	texts := make([]string, len(templates))
 	for i, t := range templates {

@@ -9,14 +9,14 @@ import (
 	"github.com/inboxd/inboxd/providers/keys"
 )
 
-// publicKeys are the keys of a scheme whose vendor has the private ones.
+// publicKeys are the keys of an asymmetric scheme.
 type publicKeys struct {
-	finder keys.Finder       // of the source's own or, if it has none, of those that the vendor publishes
-	own    keys.Set          // of the source's secrets
-	texts  map[*keys.Key]int // the number of each one's text in the keyring
+	finder keys.Finder       // finds the source's keys or, if it has none, the vendor's published keys
+	own    keys.Set          // the keys among the source's secrets
+	texts  map[*keys.Key]int // each key's index in the keyring
 }
 
-// public reads the secrets as keys of the algorithm; "" takes any.
+// public parses the secrets as keys for the algorithm. The algorithm "" accepts any key.
 func (k *keyring) public(alg keys.Algorithm) publicKeys {
 	p := publicKeys{texts: map[*keys.Key]int{}}
 	for i, text := range k.texts {
@@ -48,12 +48,12 @@ func (k *keyring) published() keys.Finder {
 	return finder
 }
 
-// nowhere is the Finder of a program that fetches no keys.
+// nowhere is the Finder that is used when fetching keys is disabled.
 type nowhere struct{}
 
 func (nowhere) Find(string) ([]*keys.Key, error) { return nil, keys.ErrUnavailable }
 
-// verifiedBy notes whose key it was: that of a secret, or the vendor's own.
+// verifiedBy records which secret verified the request, or -1 for a published key.
 func (p *publicKeys) verifiedBy(c *call, key *keys.Key) {
 	c.key = -1
 	if text, ok := p.texts[key]; ok {
@@ -61,7 +61,7 @@ func (p *publicKeys) verifiedBy(c *call, key *keys.Key) {
 	}
 }
 
-// signer returns the key that makes signatures: the first of the source's own.
+// signer returns the key that signs test events: the source's first key.
 func (p *publicKeys) signer() (*keys.Key, error) {
 	if len(p.own) == 0 {
 		return nil, keys.ErrPublic
@@ -69,7 +69,7 @@ func (p *publicKeys) signer() (*keys.Key, error) {
 	return p.own[0], nil
 }
 
-// refusal says what an error of a key or a token is to the provider.
+// refusal maps an error of the package keys to a Reason.
 func refusal(err error) Reason {
 	switch {
 	case errors.Is(err, keys.ErrUnavailable):
@@ -86,11 +86,11 @@ func refusal(err error) Reason {
 	return SignatureMismatch
 }
 
-// keyScheme is a signature of the signed bytes by a private key.
+// keyScheme verifies a signature that was created with a private key.
 type keyScheme struct {
 	publicKeys
 	signed    []writing
-	named     bool // requests say by which key they are signed
+	named     bool // requests contain a key id
 	algorithm func(*call) keys.Algorithm
 	accepts   func(*call, *keys.Key) bool // nil accepts every key
 }
@@ -148,8 +148,8 @@ func (s *keyScheme) sign(c *call, forged bool) ([]byte, error) {
 	return signature, err
 }
 
-// newCertificateScheme is that of a vendor whose requests name the URL of its certificate. A secret is such a URL with the certificate
-// behind it, or the certificate alone of who may have signed one.
+// newCertificateScheme returns the scheme for a vendor whose requests contain the URL of its certificate. A secret is
+// either such a URL followed by the certificate, or a root certificate alone.
 func newCertificateScheme(k *keyring, publisher *keys.Publisher) *keyScheme {
 	s := newKeyScheme(k, "")
 	var known keys.Set
@@ -157,7 +157,7 @@ func newCertificateScheme(k *keyring, publisher *keys.Publisher) *keyScheme {
 	for _, key := range s.own {
 		switch {
 		case len(key.Chain) == 0:
-			k.fail(secretField(k.at[s.texts[key]]), "is no certificate")
+			k.fail(secretField(k.at[s.texts[key]]), "is not a certificate")
 		case strings.Contains(key.ID, "://"):
 			known = append(known, key)
 		default:
@@ -181,7 +181,7 @@ func newCertificateScheme(k *keyring, publisher *keys.Publisher) *keyScheme {
 	return s
 }
 
-// newSNSScheme is that of Amazon SNS, which signs with SHA-1 unless the topic is told otherwise.
+// newSNSScheme returns the scheme for Amazon SNS, which signs with SHA-1 unless the topic is configured otherwise.
 func newSNSScheme(k *keyring) scheme {
 	s := newCertificateScheme(k, keys.SNS)
 	version := place{kind: inJSON, path: []step{{"SignatureVersion", -1}}}.compile(k.build)
@@ -194,14 +194,14 @@ func newSNSScheme(k *keyring) scheme {
 	return s
 }
 
-// weChatPayScheme is a signature of WeChat Pay, whose message is sealed with the merchant's APIv3 key.
+// weChatPayScheme verifies WeChat Pay's signature and decrypts the message with the merchant's APIv3 key.
 type weChatPayScheme struct {
 	*keyScheme
-	keys                      []string // none opens nothing
+	keys                      []string // if empty, the message is not decrypted
 	nonce, associated, sealed reading
 }
 
-// sealedMark stands in a sample's body where the sealed message goes.
+// sealedMark is the placeholder for the encrypted message in a sample's body.
 const sealedMark = "$sealed"
 
 func newWeChatPayScheme(k *keyring) scheme {
@@ -212,7 +212,7 @@ func newWeChatPayScheme(k *keyring) scheme {
 	s.nonce, s.associated, s.sealed = read("nonce"), read("associated_data"), read("ciphertext")
 	for _, key := range s.keys {
 		if _, err := keys.SealWeChatPay([]byte(key), strings.Repeat("0", 12), "", nil); err != nil {
-			k.fail("secrets", "have an apiv3_key that is not 32 characters")
+			k.fail("secrets", "have an apiv3_key that is not 32 characters long")
 		}
 	}
 	return s
@@ -248,7 +248,7 @@ func (s *weChatPayScheme) sign(c *call, forged bool) ([]byte, error) {
 	return s.keyScheme.sign(c, forged)
 }
 
-// jwtScheme is a token (JWT) that says who sends, and nothing of the body.
+// jwtScheme verifies a token (JWT) that authenticates the sender but doesn't cover the body.
 type jwtScheme struct {
 	publicKeys
 	algorithm keys.Algorithm
@@ -277,7 +277,7 @@ func (s *jwtScheme) sign(c *call, forged bool) ([]byte, error) {
 	return signToken(key, s.algorithm, c.opened, forged)
 }
 
-// signToken makes a token; a forged one has the signature of another text.
+// signToken creates a token. A forged token has the signature of a different text.
 func signToken(key *keys.Key, alg keys.Algorithm, text []byte, forged bool) ([]byte, error) {
 	token, err := key.SignToken(alg, text)
 	if err != nil || !forged {
@@ -287,17 +287,17 @@ func signToken(key *keys.Key, alg keys.Algorithm, text []byte, forged bool) ([]b
 	return []byte(token[:strings.LastIndexByte(token, '.')] + other[strings.LastIndexByte(other, '.'):]), err
 }
 
-// appStoreScheme is a notification of Apple's, which is a token (JWS) with the certificates of its key.
+// appStoreScheme verifies an App Store notification, which is a JWS that includes its certificates.
 type appStoreScheme struct {
-	publicKeys                  // the last certificate of each is a root
-	stores     []*keys.AppStore // for each of own; without any the one that trusts Apple's root
+	publicKeys                  // the last certificate of each key is a root
+	stores     []*keys.AppStore // one for each key in own; without keys, one that trusts Apple's root
 }
 
 func newAppStoreScheme(k *keyring) scheme {
 	s := &appStoreScheme{publicKeys: k.public("")}
 	for _, key := range s.own {
 		if len(key.Chain) == 0 {
-			k.fail(secretField(k.at[s.texts[key]]), "is no certificate")
+			k.fail(secretField(k.at[s.texts[key]]), "is not a certificate")
 			continue
 		}
 		roots := x509.NewCertPool()

@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// requirement is a condition on a request: something that value must be, or must not.
+// requirement is a condition on a value in a request.
 type requirement struct {
-	when    []requirement // without which it isn't asked for
+	when    []requirement // the requirement applies only if these are true
 	value   template
-	or      []template // what value is if that holds nothing: the first that holds something
+	or      []template // fallbacks for value; the first that has a value is used
 	equals  template
 	without string
 	matches *regexp.Regexp
-	among   []string // texts
-	apart   []string // texts none of which it may be
-	amongOf *place   // config or secret; a config that the source doesn't set asks for nothing
+	among   []string // allowed texts
+	apart   []string // forbidden texts
+	amongOf *place   // config or secret; a config that the source doesn't set allows any text
 	present string   // true or false
 }
 
@@ -61,7 +61,7 @@ func (r *reader) requirements(to *[]requirement) func(node) {
 	}
 }
 
-// value reads one template or a list of them, each maybe with conditions of its own.
+// value reads one template or a list of templates. Each may have its own conditions.
 func (r *reader) value(req *requirement) func(node) {
 	return func(n node) {
 		var choices []template
@@ -75,7 +75,7 @@ func (r *reader) value(req *requirement) func(node) {
 	}
 }
 
-// String writes the condition for an operator.
+// String describes the condition for operators.
 func (r requirement) String() string {
 	value := alternatives(append([]template{r.value}, r.or...))
 	switch {
@@ -84,7 +84,7 @@ func (r requirement) String() string {
 	case r.matches != nil:
 		return value + " matches " + strings.TrimSuffix(strings.TrimPrefix(r.matches.String(), `\A(?:`), `)\z`)
 	case r.present == "true":
-		return value + " is there"
+		return value + " is present"
 	case r.present == "false":
 		return value + " is missing"
 	case r.amongOf != nil:
@@ -95,10 +95,10 @@ func (r requirement) String() string {
 	if r.apart != nil {
 		return value + " is none of " + strings.Join(r.apart, ", ")
 	}
-	return value + " is without " + r.without
+	return value + " does not contain " + r.without
 }
 
-// compile returns the check of the condition. A value that is missing fulfils none but its absence.
+// compile returns a function that checks the condition. A missing value satisfies only "present: false".
 func (r *requirement) compile(b *build) func(*call) bool {
 	check := r.compileCheck(b)
 	if r.when == nil {
@@ -107,12 +107,12 @@ func (r *requirement) compile(b *build) func(*call) bool {
 	when := compileAll(b, r.when)
 	return func(c *call) bool {
 		c.doubt = nil
-		// It is asked for, too, where nobody can tell whether the others hold.
+		// The requirement also applies if an unusable value makes the conditions under when undecidable.
 		return !all(when, c) && c.doubt == nil || check(c)
 	}
 }
 
-// compileValue returns how to read what the condition is about.
+// compileValue returns a reader for the value that the condition checks.
 func (r *requirement) compileValue(b *build) reading {
 	value := r.value.compile(b)
 	if len(r.or) == 0 {
@@ -130,7 +130,7 @@ func (r *requirement) compileValue(b *build) reading {
 				return text, true
 			}
 			if c.doubt != nil {
-				break // other readers may see what isn't seen here
+				break // another parser may find a value here
 			}
 		}
 		return "", false
@@ -180,10 +180,10 @@ func (r *requirement) compileCheck(b *build) func(*call) bool {
 	return is(func(text string) bool { return !strings.Contains(text, r.without) })
 }
 
-// same compares without telling by its time how much is right: one of the texts may be a secret.
+// same compares in constant time, because one of the texts may be a secret.
 func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
 
-// all reports whether every condition holds.
+// all reports whether every condition is true.
 func all(conditions []func(*call) bool, c *call) bool {
 	for _, holds := range conditions {
 		if !holds(c) {

@@ -15,15 +15,15 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// secretSpec is what a sheet says of a secret.
+// secretSpec is a sheet's description of a secret.
 type secretSpec struct {
 	named
-	begins []string       // what the vendor's own begin with, one of them; it tells nothing
-	found  *regexp.Regexp // finds those in a text; nil if they begin with anything
+	begins []string       // the public prefixes of the vendor's secrets
+	found  *regexp.Regexp // finds a secret with such a prefix; nil if there are no prefixes
 	not    []mistaken
 }
 
-// mistaken is something else of the vendor's that people enter as the secret.
+// mistaken is another value from the vendor that users enter by mistake, such as an API key.
 type mistaken struct {
 	what string
 	word *regexp.Regexp
@@ -57,9 +57,10 @@ func (s *secretSpec) members(r *reader) map[string]func(node) {
 	}
 }
 
-// read returns what an entered text may stand for: first the secret that is in it, then the text as it is, since a
-// secret that somebody thought of may have quotes. The warning says what the text seems to be instead of a secret, and
-// repeats none of it. Such a text still verifies, since test setups use placeholders. Only an empty one is an error.
+// read returns the possible meanings of an entered text: first the secret inside it, then the text unchanged, because
+// a user-chosen secret may contain quotes. The warning says what the text appears to be instead of a secret, without
+// quoting it. Such a text still verifies requests, because test setups use placeholders. Only an empty secret is an
+// error.
 func (s *secretSpec) read(text string) (readings []string, warning string, err error) {
 	text = saved.Trim(text)
 	secret, wrong := s.find(text)
@@ -79,8 +80,8 @@ func (s *secretSpec) read(text string) (readings []string, warning string, err e
 	return slices.Compact([]string{secret, text}), warning, nil
 }
 
-// purposeOf returns what the sheet says of one of a source's secrets, and its text. A secret that doesn't verify but
-// has another purpose stands as name=secret.
+// purposeOf returns the sheet's description of a source's secret, and the secret's text. An additional secret, which
+// doesn't verify requests, is entered as name=secret.
 func (s *spec) purposeOf(secret inbox.Secret) (about *secretSpec, text string, verifies bool) {
 	text = saved.Trim(secret.Reveal())
 	if len(s.secrets) == 0 {
@@ -94,8 +95,8 @@ func (s *spec) purposeOf(secret inbox.Secret) (about *secretSpec, text string, v
 	return &s.secrets[0], text, true
 }
 
-// SecretWarnings returns the secrets and passwords of a source that seem to be something else, such as a placeholder
-// or an API key. Configure accepts them. References must be resolved already. No warning repeats a secret.
+// SecretWarnings reports the secrets and passwords of a source that look like something else, such as a placeholder or
+// an API key. Configure accepts them. References must already be resolved. Warnings never contain a secret.
 func (c *Catalog) SecretWarnings(src *inbox.Source) []*inbox.InvalidError {
 	configured, _, err := c.configured(src)
 	if err != nil {
@@ -119,20 +120,21 @@ func (c *Catalog) SecretWarnings(src *inbox.Source) []*inbox.InvalidError {
 	return warnings
 }
 
-// surelyWhole is how long a secret is that something else may stand around. What is shorter may be the beginning of
-// another one, and could be guessed then.
+// surelyWhole is the minimum length of a secret that is extracted from surrounding text. A shorter match may be only
+// the beginning of a secret, which could be guessed.
 const surelyWhole = 16
 
 var (
 	severalWords = regexp.MustCompile(`^[\w+/=-]+(?:\s+[\w+/-]+=*)+$`)
 	cutShort     = regexp.MustCompile(`^(?:[…•●]|\.{3}|\*{3})`)
-	example      = regexp.MustCompile(`(?i)^(?:x{4,}(?:\W|$)|your_|\$?[<{[])`) // of what stands behind the beginning
-	// atItsEnd is what follows a whole secret: white space, a quotation mark, and what stands behind values in files.
+	example      = regexp.MustCompile(`(?i)^(?:x{4,}(?:\W|$)|your_|\$?[<{[])`) // matches the text after the prefix
+	// atItsEnd matches what can follow a complete secret: white space, a quotation mark, or a delimiter.
 	atItsEnd  = regexp.MustCompile("^(?:$|[\\s\"'`“”‘’»<>,;)\\]}&|#%\\\\]|[.:!?](?:\\s|$))")
 	unescaped = strings.NewReplacer(`\_`, "_", `\/`, "/")
 )
 
-// find returns the secret in a text that begins as the vendor's do, or what is wrong with it; nothing if there is none.
+// find extracts a secret with one of the vendor's prefixes from text, or describes what is wrong with it. Both results
+// are empty if the text contains no such secret.
 func (s *secretSpec) find(text string) (secret, wrong string) {
 	if s.found == nil {
 		return "", ""
@@ -140,55 +142,55 @@ func (s *secretSpec) find(text string) (secret, wrong string) {
 	text = unescaped.Replace(text)
 	for _, begin := range s.begins {
 		if rest, ok := strings.CutPrefix(text, strings.ToUpper(begin[:1])+begin[1:]); ok {
-			text = begin + rest // as phones and word processors begin a sentence
+			text = begin + rest // phones and word processors capitalize the first letter
 		}
 	}
 	if encoded, err := base64.StdEncoding.DecodeString(text); err == nil && s.startsIn(string(encoded)) {
-		text = saved.Trim(string(encoded)) // as kubectl shows it
+		text = saved.Trim(string(encoded)) // kubectl shows secrets in base64
 	}
 	for _, at := range s.found.FindAllStringSubmatchIndex(text, -1) {
 		word, rest := text[at[2]:at[3]], text[at[3]:]
 		switch {
 		case cutShort.MatchString(rest), example.MatchString(text[at[4]:]):
-			wrong = "a placeholder, or cut short"
+			wrong = "a placeholder, or truncated"
 		case len(word) < surelyWhole || !atItsEnd.MatchString(rest) || word == secret:
 		case secret != "":
-			return "", "several secrets: each is one of its own"
+			return "", "several secrets, which must be entered separately"
 		default:
 			secret = word
 		}
 	}
 	switch {
 	case len(text) > 2*surelyWhole && s.startsIn(text) && severalWords.MatchString(text):
-		return "", "broken into several lines or words"
+		return "", "split into several lines or words"
 	case secret != "":
 		return secret, ""
 	}
 	return "", wrong
 }
 
-// startsIn reports whether a text begins as the vendor's secrets do.
+// startsIn reports whether a text begins with one of the vendor's prefixes.
 func (s *secretSpec) startsIn(text string) bool {
 	return slices.ContainsFunc(s.begins, func(begin string) bool { return strings.HasPrefix(text, begin) })
 }
 
-const emptyVariable = "a variable's name with nothing behind it"
+const emptyVariable = "a variable's name without a value"
 
-// fakes are texts in which nothing is secret. No program that makes secrets writes them, and hardly a person.
+// fakes match texts that are not secrets. No secret generator produces them, and users are unlikely to choose them.
 var fakes = []struct {
 	text *regexp.Regexp
 	what string
 }{
-	{regexp.MustCompile(`[•●]{2}|\*{6}`), "what a page shows before the secret is revealed"},
+	{regexp.MustCompile(`[•●]{2}|\*{6}`), "the mask that a page shows before the secret is revealed"},
 	{
 		regexp.MustCompile(`^(?:\$[A-Z]+(?:_[A-Z]+)+|\$\{\w+\}|%[A-Z]+(?:_[A-Z]+)+%|\{\{[\w .-]+\}\})$`),
-		"a variable's name, which nothing has replaced",
+		"a variable that was not expanded",
 	},
 	{regexp.MustCompile(`^(?:export\s+\w+|[A-Z]+(?:_[A-Z]+)+)\s*=$`), emptyVariable},
 	{regexp.MustCompile(`^<[A-Za-z]+(?:[ _-][A-Za-z]+)*>$`), "a placeholder"},
 }
 
-// strangers are texts that no vendor makes who gives all secrets the same beginning.
+// strangers match texts that can't be a secret if the vendor's secrets have a fixed prefix.
 var strangers = []struct {
 	text *regexp.Regexp
 	what string
@@ -197,15 +199,15 @@ var strangers = []struct {
 	// Base64 may begin with a slash.
 	{
 		regexp.MustCompile(`^(?:/(?:run|etc|var|home|mnt|opt|tmp|secrets|Users)/|~/|\./|[A-Z]:\\)[\w./\\ -]+$`),
-		"the name of a file",
+		"a file name",
 	},
-	{regexp.MustCompile(`^op://`), "a reference of 1Password's"},
-	{regexp.MustCompile(`\x00`), "no text"}, // of Word, or UTF-16 without a mark
-	{regexp.MustCompile(`(?s)(?:[:,]|=[^=\s]).*\n|\n.*(?:[:,]|=[^=\s])`), "a file in which the secret is missing"},
+	{regexp.MustCompile(`^op://`), "a 1Password reference"},
+	{regexp.MustCompile(`\x00`), "binary data"}, // a Word file, or UTF-16 without a byte order mark
+	{regexp.MustCompile(`(?s)(?:[:,]|=[^=\s]).*\n|\n.*(?:[:,]|=[^=\s])`), "a file that doesn't contain the secret"},
 	{regexp.MustCompile(`^(?:[A-Z]+_)*(?:WEBHOOK|SIGNING|ENDPOINT)_(?:SECRET|KEY)$`), "a variable's name"},
 }
 
-// mistakes says what a text is that is no secret; "" if it may be one.
+// mistakes describes what a text is if it is not a secret. It returns "" if the text may be a secret.
 func (s *secretSpec) mistakes(text string) string {
 	notOfWord := func(r rune) bool { return r != '_' && r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	for word := range strings.FieldsFuncSeq(text, notOfWord) {
@@ -233,7 +235,7 @@ var (
 		`[\w.-]*(?:secret|token|key|pass|hook|hmac|sign)[\w.-]*["']?(?:\s*=\s*|:\s+)([^\s=].*)$`)
 )
 
-// unwrap takes away what stands around a value in a file of settings: a comment before it, its name, quotation marks.
+// unwrap removes what surrounds a value in a settings file: preceding comments, its name, and quotation marks.
 func unwrap(text string) string {
 	text = saved.Trim(comments.ReplaceAllString(text, ""))
 	if value := assignment.FindStringSubmatch(text); value != nil {
@@ -241,27 +243,27 @@ func unwrap(text string) string {
 	}
 	text = saved.Unquoted(text)
 	if strings.Contains(text, "-----BEGIN ") {
-		text = strings.ReplaceAll(text, `\n`, "\n") // a key in one line, as such files have it
+		text = strings.ReplaceAll(text, `\n`, "\n") // such files store a key on one line
 	}
 	return text
 }
 
-// Passwords returns what a password that was entered may be: that in the text, and the text as it is. The error says
-// that it is empty.
+// Passwords returns the possible meanings of an entered password: the password inside the text, and the text
+// unchanged. It returns an error if the password is empty.
 func Passwords(text string) ([]string, error) {
 	read, _, err := (&secretSpec{}).read(text)
 	return append(read, text), err
 }
 
-// beforeSecrets are words that stand before a secret and tell nothing.
+// beforeSecrets are public prefixes of secrets.
 var beforeSecrets = []string{"v1,", "whsec_", "whpk_", "whsk_", "bearer ", "basic "}
 
-// noSecrets are what a program writes that has no secret.
+// noSecrets are texts that programs print when a secret is unset.
 var noSecrets = []string{"null", "undefined", "none", "nil", "(null)", "[object object]", "bearer", "basic", "og=="}
 
-var errEmptySecret = errors.New("is empty: there is nothing in it that only the provider and you know; enter it whole")
+var errEmptySecret = errors.New("is empty: it has no secret part; enter the complete secret")
 
-// isEmpty reports whether a text that was entered as a secret or password holds none.
+// isEmpty reports whether an entered secret or password has no secret part.
 func isEmpty(text string) bool {
 	text = strings.ToLower(strings.TrimFunc(text, isNoSecret))
 	for _, before := range beforeSecrets {
@@ -271,16 +273,16 @@ func isEmpty(text string) bool {
 		text == "" || text == "v1" || text == "whsec" || text == "whpk" || text == "whsk"
 }
 
-// isNoSecret reports whether a character is invisible, a quotation mark, or what stands for a secret that isn't shown.
+// isNoSecret reports whether a character is invisible, a quotation mark, or a masking character.
 func isNoSecret(r rune) bool {
 	return unicode.IsSpace(r) || !unicode.IsGraphic(r) || unicode.In(r, unicode.Other_Default_Ignorable_Code_Point) ||
 		strings.ContainsRune("\u2800\"'`“”„‘’‚«»*•●….\ufffc", r)
 }
 
-// checkKey refuses the bytes of an HMAC's key that are as good as none: RFC 2104, section 2, fills keys up with zeros.
+// checkKey refuses an HMAC key of only zeros. It equals the empty key, because RFC 2104, section 2, pads with zeros.
 func checkKey(key []byte) error {
 	if len(bytes.Trim(key, "\x00")) == 0 {
-		return errors.New("is empty: nothing but zeros are in it")
+		return errors.New("is empty: it contains only zeros")
 	}
 	return nil
 }

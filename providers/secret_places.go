@@ -10,10 +10,10 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Ids, types and keys are shown to everybody who may read messages, so they must not come from a place where a request
-// carries a secret. A condition on such a place is as bad: it gives the secret away one character at a time.
+// Everyone who may read messages can see their ids, types and keys, so these must not come from a place that contains
+// a secret. A condition on such a place is unsafe too: it can reveal the secret one character at a time.
 
-// holdsSecret reports whether the place's text is made of the source's token, or of a header with credentials.
+// holdsSecret reports whether the place's text is derived from the source's token or from a credential header.
 func (s *spec) holdsSecret(p place) bool {
 	sig := &s.signature
 	switch {
@@ -34,7 +34,7 @@ func (s *spec) holdsSecret(p place) bool {
 // names returns all names of a header.
 func (p place) names() []string { return append([]string{p.name}, p.others...) }
 
-// overlaps reports whether another place may hold the same text as p, which is the place of a token.
+// overlaps reports whether other may contain the same text as p, which is the place of a token.
 func (p place) overlaps(other place) bool {
 	switch p.kind {
 	case inHeader:
@@ -44,7 +44,7 @@ func (p place) overlaps(other place) bool {
 		return other.kind == inHeader &&
 			slices.ContainsFunc(other.names(), func(name string) bool { return strings.HasPrefix(name, p.name) })
 	case inJSON:
-		// The last name decides: the token may be in each element of an array, which another path leads to.
+		// Compare only the last name: the token may be in every element of an array, under a different path.
 		return len(p.path) > 0 && len(other.path) > 0 && other.path[len(other.path)-1] == p.path[len(p.path)-1]
 	}
 	return other.kind == p.kind && other.name == p.name
@@ -89,9 +89,9 @@ func (s *identitySpec) templates() []identitySetting {
 	}
 }
 
-// compileIdentity compiles what a message is. A stored source or a user's sheet may still name a place with a secret.
-// It gets the secret's hash, which tells the same messages apart, and each message has a remark. The id without the
-// hash is only looked up, since earlier releases stored messages under it.
+// compileIdentity compiles the readers for a message's id, type, keys and time. A stored source or a user's sheet may
+// still name a place that contains a secret. The secret's hash is used instead, which distinguishes the same messages,
+// and each message gets a remark. The unhashed id is only used for lookups, because earlier releases stored it.
 func (s *spec) compileIdentity(b *build, of identitySpec) *identity {
 	reads := s.secretReads(of)
 	if len(reads) == 0 {
@@ -112,7 +112,7 @@ func (s *spec) compileIdentity(b *build, of identitySpec) *identity {
 	kind := compiled.kind
 	compiled.kind = func(c *call) (string, bool) {
 		for _, read := range reads {
-			c.remark("%s: {%s} holds a secret, so at most its hash is stored; choose another place",
+			c.remark("%s: {%s} contains a secret, so at most its hash is stored; choose another place",
 				read.setting, read.place)
 		}
 		return kind(c)
@@ -135,8 +135,8 @@ func (s *spec) hashSecrets(t template) template {
 	return t
 }
 
-// CheckSecretPlaces refuses settings that make an id, a type, a key or a time depend on a place that holds a secret.
-// Each error is an *inbox.InvalidError. Other mistakes of the source are left to Configure.
+// CheckSecretPlaces refuses settings that derive an id, type, key or time from a place that contains a secret. Each
+// error is an *inbox.InvalidError. Configure reports all other mistakes.
 func (c *Catalog) CheckSecretPlaces(src *inbox.Source) error {
 	_, sheet, err := c.variant(src.Provider, src.Variant)
 	if err != nil {
@@ -152,15 +152,15 @@ func (c *Catalog) CheckSecretPlaces(src *inbox.Source) error {
 		if !slices.Contains(ofSheet, read) {
 			errs = append(errs, &inbox.InvalidError{
 				Field:  "settings." + read.setting,
-				Detail: fmt.Sprintf("must not depend on {%s}, which holds a secret: choose another place", read.place),
+				Detail: fmt.Sprintf("must not depend on {%s}, which contains a secret: choose another place", read.place),
 			})
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// ExposesSecrets reports whether a change of provider, variant or settings makes requests carry a secret as it is,
-// where they didn't before, or carry it in a place that is stored.
+// ExposesSecrets reports whether a change of provider, variant or settings exposes a secret. That is the case if
+// requests now carry the plain secret and didn't before, or now carry it in a place that is stored.
 func (c *Catalog) ExposesSecrets(before, after *inbox.Source) bool {
 	now, _, err := c.configured(after)
 	if err != nil || !now.signature.carriesSecret() {
@@ -180,7 +180,7 @@ func (c *Catalog) ExposesSecrets(before, after *inbox.Source) bool {
 // SignsOtherText reports whether new settings change what a test event signs with the source's secret, or how.
 func (c *Catalog) SignsOtherText(before, after *inbox.Source) bool {
 	now, _, err := c.configured(after)
-	if err != nil || now.signature.scheme == "token" { // its test events have a stand-in
+	if err != nil || now.signature.scheme == "token" { // its test events use a substitute token
 		return false
 	}
 	was, _, err := c.configured(before)
@@ -190,7 +190,7 @@ func (c *Catalog) SignsOtherText(before, after *inbox.Source) bool {
 	return err != nil || !reflect.DeepEqual(signing(&was), signing(&now))
 }
 
-// carriesSecret reports whether requests have the secret itself, or its first word as the id of a key.
+// carriesSecret reports whether requests contain the secret itself, or its first word as a key id.
 func (s *signatureSpec) carriesSecret() bool {
 	return s.scheme == "token" || s.keyID != nil && s.symmetric()
 }
@@ -207,14 +207,14 @@ func (p place) isStored() bool {
 	return p.isOfBody() || p.kind == inHeaders || p.kind == inHeader && p.name == "Content-Type"
 }
 
-// StandIn returns a verifier that treats requests as v does. If they carry the secret itself, it has a made-up one, so
-// that a test event never holds the source's.
+// StandIn returns a Verifier for test events that treats requests like v. If requests carry the secret itself, the
+// result has a random secret instead, so that a test event never contains the real one.
 func (v *Verifier) StandIn() (*Verifier, error) {
 	if v.spec.signature.scheme != "token" {
 		return v, nil
 	}
 	r, spec := &reader{}, v.spec
-	spec.secrets = nil // the sheet's rules for what a secret looks like
+	spec.secrets = nil // skip the sheet's rules for the format of secrets
 	standIn := spec.compile(r, []inbox.Secret{inbox.Secret(mockText(spec.signature.key)[0])}, v.keys.remote)
 	if len(r.errs) > 0 {
 		return nil, errors.Join(r.errs...)

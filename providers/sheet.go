@@ -11,12 +11,12 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// spec is what the keys of a sheet say, see the package's documentation. Reading another node into a spec
-// lays it over: what the node doesn't set stays.
+// spec is the parsed content of a sheet; the package documentation lists its keys. Reading another node into a spec
+// overrides the keys that the node sets and keeps the rest.
 type spec struct {
-	secrets   []secretSpec // what a source's secrets are; the first needs no name
+	secrets   []secretSpec // the source's secrets; the first is entered without its name
 	configs   []configSpec
-	config    map[string][]string // what the source sets
+	config    map[string][]string // the source's config values
 	signature signatureSpec
 	signed    []template
 	unsigned  bool // the vendor signs no body
@@ -32,15 +32,15 @@ type spec struct {
 	bodyLimit int // bytes; 0 if the vendor's bodies aren't large
 	sample    sampleSpec
 
-	warnings       []string // how messages can be forged or missed, and what to do about it
-	unsignedPlaces []string // that ids, types or keys knowingly depend on
+	warnings       []string // how messages can be forged or missed, and how to prevent it
+	unsignedPlaces []string // declared unsigned places that ids, types or keys depend on
 	replacedBy     string   // the variant that new sources should use instead
 }
 
-// named is a word and what an operator has to know of it.
+// named is a name with its description for operators.
 type named struct{ name, about string }
 
-// configSpec is something that a source sets and the provider doesn't know.
+// configSpec declares a value that each source sets, such as an account id.
 type configSpec struct {
 	named
 	required bool
@@ -48,17 +48,17 @@ type configSpec struct {
 	example  string // for mocks
 }
 
-// identitySpec says what a message is.
+// identitySpec has the templates for a message's id, type, keys and time.
 type identitySpec struct {
 	messageID   []template
 	messageType []template
 	orderingKey []template
 	bizKey      bizKeySpec
 	eventTime   eventTimeSpec
-	duplicate   *duplicateSpec // nil if another body under the same id means nothing
+	duplicate   *duplicateSpec // nil if a different body with a known id is a plain duplicate
 }
 
-// itemsSpec says how a request is split into messages, and what is different for them.
+// itemsSpec defines how a request is split into messages, and which templates differ for them.
 type itemsSpec struct {
 	in       *place
 	split    bool
@@ -70,31 +70,31 @@ type signatureSpec struct {
 	algorithm string // of an HMAC or a digest
 	key       string
 	keyID     *place
-	jwks      string // the URL of the vendor's keys, for sources that have none of their own
+	jwks      string // the URL of the vendor's keys, for sources without keys
 	in        *place
-	also      []*place // where else one may stand, beside the one at in
+	also      []*place // further places that may contain a signature
 	each      *place
-	unsigned  []requirement // by which an element is known that the vendor never signs
+	unsigned  []requirement // identifies elements that the vendor never signs
 	repeated  bool
-	anyOrder  bool // the vendor may have signed the URL's query in another order than it sends it
+	anyOrder  bool // the vendor may sign the query parameters in a different order
 	prefix    string
-	prefixes  []string // others that the vendor may write instead
+	prefixes  []string // alternative prefixes
 	pairs     pairsSpec
 	list      listSpec
 	encoding  string
 }
 
-// pairsSpec says how a signature's place holds pairs. Without a name it holds the signature alone.
+// pairsSpec describes a signature place that contains name-value pairs. If name is empty, there are no pairs.
 type pairsSpec struct {
-	between string // stands between two pairs
-	within  string // stands between name and value
-	name    string // of the pairs whose value is a signature; others are ignored
+	between string // separates two pairs
+	within  string // separates name and value
+	name    string // the name of the pairs that are signatures; others are ignored
 	strict  bool   // refuse the request if any item is not exactly one pair
 }
 
-// listSpec says how a signature's place holds a list of signatures.
+// listSpec describes a signature place that contains a list of signatures.
 type listSpec struct {
-	between string // stands between two elements; "" if there is no list
+	between string // separates two elements; "" if there is no list
 	from    int    // the first element that is a signature
 }
 
@@ -102,12 +102,12 @@ type timestampSpec struct {
 	in          *place
 	unit        string
 	tolerance   time.Duration
-	off         bool // the age doesn't matter
-	optional    bool // a request without a time is as good
-	ignoreAhead bool // a time ahead of ours is as good
+	off         bool // the age is not checked
+	optional    bool // a request without a timestamp is accepted
+	ignoreAhead bool // a timestamp in the future is accepted
 }
 
-// String writes the tolerance, "" if there is no time.
+// String returns the tolerance, or "" if there is no timestamp.
 func (s timestampSpec) String() string {
 	switch {
 	case s.in == nil:
@@ -120,14 +120,14 @@ func (s timestampSpec) String() string {
 
 type bizKeySpec struct {
 	set   bool
-	types []string // globs (inbox.Match), as a handler's subscription
+	types []string // globs (inbox.Match), as in a handler's subscription
 	from  []template
-	scope string // "" for the source alone
+	scope string // "" means this source only
 }
 
 type eventTimeSpec struct {
 	from  []template
-	units []string // the first that can read the text counts
+	units []string // the first unit that can parse the text is used
 }
 
 type sampleSpec struct {
@@ -135,19 +135,19 @@ type sampleSpec struct {
 	contentType string
 	headers     map[string]string
 	query       map[string]string
-	opened      string // what the scheme signs or seals
+	opened      string // the document that the scheme signs or encrypts
 	payload     string
 	body        string
 	objects     []sampleObject
 }
 
-// sampleObject is what an event of these types is about.
+// sampleObject is the sample's object for events of these types.
 type sampleObject struct {
 	types []string // globs
 	text  string
 }
 
-// maxBodyLimit is the most that a source may set, too.
+// maxBodyLimit is the highest body limit of a sheet or a source.
 const maxBodyLimit = 100 << 20
 
 func (s *spec) members(r *reader) map[string]func(node) {
@@ -189,7 +189,7 @@ func (s *spec) readSecrets(r *reader) func(node) {
 			s.secrets[i].name = f.name
 			if f.value.kind == kindObject {
 				if r.object(f.value, s.secrets[i].members(r)); s.secrets[i].about == "" {
-					r.fail(f.value, "needs about: what the secret is and where it is found")
+					r.fail(f.value, "needs about: what the secret is and where to find it")
 				}
 				continue
 			}
@@ -198,7 +198,7 @@ func (s *spec) readSecrets(r *reader) func(node) {
 	}
 }
 
-// readConfig reads what a sheet declares or, in a source's settings, what the source sets.
+// readConfig reads a sheet's config declarations, or a source's config values.
 func (s *spec) readConfig(r *reader) func(node) {
 	return func(n node) {
 		if !r.is(n, kindObject) {
@@ -216,7 +216,7 @@ func (s *spec) readConfig(r *reader) func(node) {
 					"example":  r.text(&config.example),
 				})
 				if config.required && config.fallback == nil && config.example == "" {
-					r.fail(f.value, "needs an example, since it is required")
+					r.fail(f.value, "needs an example, because it is required")
 				}
 			}
 			return
@@ -224,7 +224,7 @@ func (s *spec) readConfig(r *reader) func(node) {
 		s.config = maps.Clone(s.config)
 		for _, f := range n.fields {
 			if !slices.ContainsFunc(s.configs, func(c configSpec) bool { return c.name == f.name }) {
-				r.fail(f.value, "unknown; the provider has %s", s.configNames())
+				r.fail(f.value, "unknown; the provider's config keys are: %s", s.configNames())
 				continue
 			}
 			var texts []string
@@ -274,7 +274,7 @@ func (s *identitySpec) members(r *reader) map[string]func(node) {
 	}
 }
 
-// over lays what s sets over another one.
+// over returns other, overridden by the fields that s sets.
 func (s identitySpec) over(other identitySpec) identitySpec {
 	if s.messageID != nil {
 		other.messageID = s.messageID
@@ -297,7 +297,7 @@ func (s identitySpec) over(other identitySpec) identitySpec {
 	return other
 }
 
-// read reads the place of an array, whose elements are messages then, or more.
+// read reads items: either the place of an array whose elements are messages, or an object with more keys.
 func (s *itemsSpec) read(r *reader, n node) {
 	if n.kind == kindScalar {
 		if !r.opensAll(n.path) {
@@ -358,22 +358,22 @@ func (s *signatureSpec) members(r *reader) map[string]func(node) {
 	}
 }
 
-// publishes reports whether the vendor's keys can be had without the source.
+// publishes reports whether the vendor's keys are available without a secret in the source.
 func (s *signatureSpec) publishes() bool {
 	return s.jwks != "" || slices.Contains([]string{"app-store", "paypal", "sns"}, s.scheme)
 }
 
-// symmetric reports whether the vendor has the source's own secrets.
+// symmetric reports whether the vendor and the source share the same secret.
 func (s *signatureSpec) symmetric() bool {
 	return slices.Contains([]string{"hmac", "digest", "token"}, s.scheme)
 }
 
-// covers reports whether the scheme signs what the sheet says under signed.
+// covers reports whether the scheme signs the templates under signed.
 func (s *signatureSpec) covers() bool {
 	return s.scheme != "" && s.scheme != "none" && s.scheme != "app-store" && !s.shows()
 }
 
-// shows reports whether a request shows something that whoever sees it can send again with another body.
+// shows reports whether requests carry a bearer credential, which an observer could reuse with a different body.
 func (s *signatureSpec) shows() bool {
 	return s.scheme == "token" || strings.HasPrefix(s.scheme, "jwt-")
 }
@@ -409,15 +409,15 @@ func (s *bizKeySpec) members(r *reader) map[string]func(node) {
 	}
 }
 
-// scopeName begins with a letter: a source's own scope is its number.
+// scopeName must begin with a letter, because a source's default scope is its numeric id.
 var scopeName = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,62}$`)
 
 func (s *spec) answerMembers(r *reader) map[string]func(node) {
-	members := s.answer.members(r, 200, 299, "any other makes the provider send again")
+	members := s.answer.members(r, 200, 299, "any other status makes the provider retry")
 	members["deadline"] = r.duration(&s.answer.Deadline)
 	members["refused"] = func(n node) {
 		refused := Answer{Status: 401}
-		r.object(n, refused.members(r, 400, 499, "a success would end the message"))
+		r.object(n, refused.members(r, 400, 499, "after a success status the provider would not retry"))
 		s.refused = &refused
 	}
 	return members
@@ -469,7 +469,7 @@ func (s *sampleSpec) members(r *reader) map[string]func(node) {
 	}
 }
 
-// object returns what a sample of a type is about: the first object whose globs stand for it.
+// object returns the sample's object for a message type: the first one whose globs match.
 func (s *sampleSpec) object(messageType string) string {
 	for _, o := range s.objects {
 		if slices.ContainsFunc(o.types, func(glob string) bool { return inbox.Match(glob, messageType) }) {
@@ -479,10 +479,10 @@ func (s *sampleSpec) object(messageType string) string {
 	return "null"
 }
 
-// reader collects every mistake of what it reads, so that all can be mended at once.
+// reader reads nodes into a spec. It collects all mistakes, so that they can be fixed together.
 type reader struct {
-	sheet  string   // the file and variant, where a sheet is checked for itself
-	open   []string // the keys that a source's settings may set, with all below them; nil for a sheet, which sets every one
+	sheet  string   // the file and variant, when a sheet is checked without a source
+	open   []string // the keys that a source may set, with their subkeys; nil for a sheet, which may set all
 	errs   []error
 	failed []string // keys with a mistake
 }
@@ -509,7 +509,7 @@ func (r *reader) opensAll(key string) bool {
 
 func (r *reader) is(n node, kind nodeKind) bool {
 	if n.kind != kind {
-		r.fail(n, "is %s; %s is expected", n.kind, kind)
+		r.fail(n, "is %s; expected %s", n.kind, kind)
 	}
 	return n.kind == kind
 }
@@ -525,7 +525,7 @@ func (r *reader) object(n node, members map[string]func(node)) {
 		case !known:
 			names := slices.Sorted(maps.Keys(members))
 			names = slices.DeleteFunc(names, func(name string) bool { return !r.opens(n.child(name)) })
-			r.fail(f.value, "unknown key; known are %s", strings.Join(names, ", "))
+			r.fail(f.value, "unknown key; the keys are %s", strings.Join(names, ", "))
 		case !r.opens(f.value.path):
 			r.fail(f.value, "is fixed by the provider; a source may set %s", strings.Join(r.open, ", "))
 		default:
@@ -648,7 +648,7 @@ func (r *reader) pattern(to **regexp.Regexp) func(node) {
 		if !r.is(n, kindScalar) {
 			return
 		}
-		// Anchored: what is checked is the whole text.
+		// Anchor the pattern, so that it must match the whole text.
 		pattern, err := regexp.Compile(`\A(?:` + n.text + `)\z`)
 		if err != nil {
 			r.fail(n, "%w", err)
@@ -701,7 +701,7 @@ func (r *reader) template(to *template, allowed []placeKind) func(node) {
 	}
 }
 
-// each reads one or a list with the function of an element.
+// each reads one element or a list of elements with read.
 func (r *reader) each(to *[]template, read func(*template) func(node)) func(node) {
 	return func(n node) {
 		if n.kind != kindList {
@@ -719,14 +719,14 @@ func (r *reader) templates(to *[]template, allowed []placeKind) func(node) {
 	return r.each(to, func(to *template) func(node) { return r.template(to, allowed) })
 }
 
-// choices reads templates of what a message is, each maybe with a condition.
+// choices reads templates for a message's type or time. Each may have conditions.
 func (r *reader) choices(to *[]template) func(node) {
 	return r.each(to, func(to *template) func(node) {
 		return r.choice(to, map[string]func(node){"text": r.template(to, choicePlaces)}, &head{}, func() error { return nil })
 	})
 }
 
-// keys reads templates that tell messages apart.
+// keys reads templates whose values must distinguish messages.
 func (r *reader) keys(to *[]template) func(node) {
 	return r.each(to, func(to *template) func(node) {
 		members := map[string]func(node){"text": r.template(to, identityPlaces), "fields": r.fields(to)}
@@ -734,7 +734,8 @@ func (r *reader) keys(to *[]template) func(node) {
 	})
 }
 
-// ids reads templates of a message's id, each maybe with something that tells messages of the same id apart.
+// ids reads templates for a message's id. Each may have an apart template, which distinguishes messages with equal
+// ids.
 func (r *reader) ids(to *[]template) func(node) {
 	return r.each(to, func(to *template) func(node) {
 		var head head
@@ -750,7 +751,8 @@ func (r *reader) ids(to *[]template) func(node) {
 	})
 }
 
-// choice reads a text, or an object of one of the members and of when: conditions without which it holds nothing.
+// choice reads a template, or an object with one of the members and optional conditions under when. The template has
+// no value in a request that fails the conditions.
 func (r *reader) choice(to *template, members map[string]func(node), head *head, check func() error) func(node) {
 	members["when"] = r.requirements(&head.when)
 	return func(n node) {
@@ -774,7 +776,7 @@ func (r *reader) choice(to *template, members map[string]func(node), head *head,
 	}
 }
 
-// fields reads the places whose texts together tell messages apart. One with a question mark behind it may be missing.
+// fields reads the places whose texts together identify a message. A place that ends in "?" is optional.
 func (r *reader) fields(to *template) func(node) {
 	return func(n node) {
 		var texts []string

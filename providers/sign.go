@@ -20,19 +20,19 @@ import (
 	"github.com/inboxd/inboxd/providers/keys"
 )
 
-// Draft says what Sign makes a request of.
+// Draft is the input of Sign.
 type Draft struct {
-	Path        string    // of the source's URL
-	URL         string    // the source's public URL, where the provider signs it
-	Body        []byte    // nil takes the sheet's sample
-	MessageID   string    // fills the sample; "" makes a fresh one
-	MessageType string    // fills the sample; "" takes the sheet's
+	Path        string    // the path of the source's URL
+	URL         string    // the source's public URL, for providers that sign it
+	Body        []byte    // nil uses the sheet's sample
+	MessageID   string    // inserted into the sample; "" generates an id
+	MessageType string    // inserted into the sample; "" uses the sheet's type
 	Now         time.Time // when the request is signed
 	Forge       bool      // sign with a key that the source doesn't have
 }
 
-// Sign makes a request as the provider would send it, signed with the source's first secret. Unless it is
-// forged, Verify accepts it.
+// Sign creates a request as the provider would send it, signed with the source's first secret. Verify accepts the
+// request unless d.Forge is set.
 func (v *Verifier) Sign(d Draft) (*Request, error) {
 	r, opened := v.draw(d)
 	if v.scheme == nil {
@@ -44,16 +44,17 @@ func (v *Verifier) Sign(d Draft) (*Request, error) {
 	}
 	if !d.Forge {
 		if _, err := v.Verify(r); err != nil {
-			return nil, fmt.Errorf("the source would refuse it: set sample, or give a body, so that it has what the settings name: %w", err)
+			return nil, fmt.Errorf("the source would refuse the test event; set sample or pass a body that has the fields "+
+				"that the settings use: %w", err)
 		}
 	}
 	return r, nil
 }
 
-// signatureMark stands in a sample's body where the signature goes.
+// signatureMark is the placeholder for the signature in a sample's body.
 const signatureMark = "$signature"
 
-// draw fills the sample in. opened is what the scheme is to sign or to seal.
+// draw fills in the sample. opened is the document that the scheme must sign or encrypt.
 func (v *Verifier) draw(d Draft) (r *Request, opened []byte) {
 	sample := &v.spec.sample
 	id, kind := d.MessageID, d.MessageType
@@ -109,8 +110,8 @@ func (v *Verifier) draw(d Draft) (r *Request, opened []byte) {
 	return r, []byte(strings.ReplaceAll(fill(sample.opened, quotings["json"]), "$sha256", sum))
 }
 
-// withoutPathToken returns the path of a source's URL as a body or a query may have it, which are stored. Headers that
-// repeat a path token are not.
+// withoutPathToken removes the path token from a source's path, because bodies and queries are stored. Headers that
+// repeat a path token are not stored.
 func withoutPathToken(path string) string {
 	if rest, ok := strings.CutPrefix(path, inbox.SourcePath("")); ok {
 		name, _, _ := strings.Cut(rest, "/")
@@ -119,23 +120,23 @@ func withoutPathToken(path string) string {
 	return path
 }
 
-// quotings write a text so that it can stand inside a document.
+// quotings escape a text for use inside a document.
 var quotings = map[string]func(string) string{
 	"json": func(text string) string {
 		var quoted bytes.Buffer
 		enc := json.NewEncoder(&quoted)
 		enc.SetEscapeHTML(false)
-		_ = enc.Encode(text) // a string in a buffer
+		_ = enc.Encode(text) // writing to a buffer can't fail
 		return strings.TrimSuffix(strings.TrimPrefix(quoted.String(), `"`), "\"\n")
 	},
 	"xml": func(text string) string {
 		var quoted bytes.Buffer
-		_ = xml.EscapeText(&quoted, []byte(text)) // in a buffer
+		_ = xml.EscapeText(&quoted, []byte(text)) // writing to a buffer can't fail
 		return quoted.String()
 	},
 }
 
-// quoteFor returns how a text stands inside a body of the content type.
+// quoteFor returns the escaping function for a content type.
 func quoteFor(contentType string) func(string) string {
 	switch {
 	case strings.Contains(contentType, "x-www-form-urlencoded"):
@@ -146,7 +147,7 @@ func quoteFor(contentType string) func(string) string {
 	return quotings["json"]
 }
 
-// sign puts the timestamp and the signature where the source looks for them.
+// sign puts the timestamp and the signature in the places where the source expects them.
 func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
 	c := &call{opened: opened}
 	c.begin(r)
@@ -189,7 +190,7 @@ func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
 		at := signed.add(sig.each.path)
 		found := make([]value, signed.slots())
 		if !signed.scan(r.Body, found) || found[at].kind != valueArray || len(elements(found[at].raw)) != 1 {
-			return errors.New("exactly one element can be signed")
+			return errors.New("the body must have exactly one element to sign")
 		}
 		c.setBody(elements(found[at].raw)[0])
 	}
@@ -215,7 +216,7 @@ func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
 	return nil
 }
 
-// Mock returns a source of the provider with made-up secrets that sign as well as verify, for development and tests.
+// Mock returns a source of the provider with generated secrets that can sign and verify, for development and tests.
 func (c *Catalog) Mock(provider, variant string) (*inbox.Source, error) {
 	if variant == "" {
 		variant = c.DefaultVariant(provider)
@@ -240,7 +241,7 @@ func (c *Catalog) Mock(provider, variant string) (*inbox.Source, error) {
 		}
 	}
 	if len(config) > 0 {
-		source.Settings, _ = json.Marshal(map[string]any{"config": config}) // texts always fit
+		source.Settings, _ = json.Marshal(map[string]any{"config": config}) // can't fail for strings
 	}
 	if slices.ContainsFunc(spec.signed, func(t template) bool { return t.has(func(p place) bool { return p.kind == inURL }) }) {
 		source.PublicURL = "https://mock.example/in/mock"
@@ -255,7 +256,7 @@ func (c *Catalog) Trial(provider, variant string) (*inbox.Source, error) {
 	return c.Mock(provider, variant)
 }
 
-// mockSecrets make secrets for the scheme, in the form that key says.
+// mockSecrets generate secrets for each scheme, in the format that key names.
 var mockSecrets = map[string]func(key string) []string{
 	"hmac":      mockText,
 	"digest":    mockText,
@@ -294,7 +295,7 @@ func mockText(key string) []string {
 	case "whsec-base64":
 		secret = "whsec_" + base64.StdEncoding.EncodeToString([]byte(secret))
 	case "userpass":
-		secret = "trial:" + secret // the user that such sources have always had
+		secret = "trial:" + secret // existing mock sources have this user
 	}
 	return []string{secret}
 }

@@ -21,19 +21,18 @@ import (
 	"github.com/inboxd/inboxd/providers/keys"
 )
 
-// maxCandidates is how many signatures one request may carry. Senders put one for each secret that is
-// being rotated; without a bound a header full of signatures would cost an Ed25519 check each.
+// maxCandidates is the most signatures that one request may carry. Senders add one for each secret during a rotation.
+// Without a limit, a long header could force many Ed25519 checks.
 const maxCandidates = 32
 
 // pair is one item of a signature such as t=1492774577,v1=5257a8….
 type pair struct{ name, value string }
 
-// parse appends the pairs of text. It reports false only if the sheet is strict and text is anything but
-// pairs.
+// parse appends the pairs in text. It returns false only if the sheet is strict and text contains anything else.
 func (p pairsSpec) parse(pairs []pair, text string) ([]pair, bool) {
 	for item := range strings.SplitSeq(text, p.between) {
 		if p.between == "," {
-			// Beside commas white space and empty elements mean nothing (RFC 9110, section 5.6.1).
+			// White space and empty elements around commas are ignored (RFC 9110, section 5.6.1).
 			if item = strings.TrimSpace(item); item == "" {
 				continue
 			}
@@ -52,7 +51,7 @@ func (p pairsSpec) parse(pairs []pair, text string) ([]pair, bool) {
 	return pairs, true
 }
 
-// encoding is how bytes stand in a signature.
+// encoding converts between a signature's bytes and its text.
 type encoding struct {
 	decode func(c *call, to []byte, text string) ([]byte, bool) // appends
 	encode func([]byte) string
@@ -60,7 +59,7 @@ type encoding struct {
 
 var encodings = map[string]encoding{
 	"hex": {decodeHex, hex.EncodeToString},
-	// Of senders whose libraries compare the text: the other case never comes from them.
+	// For senders whose libraries compare the text, and so never send the other letter case.
 	"hex-lower": {
 		func(c *call, to []byte, text string) ([]byte, bool) {
 			if strings.ContainsAny(text, "ABCDEF") {
@@ -81,7 +80,7 @@ var encodings = map[string]encoding{
 	},
 	"base64":    {decodeBase64(base64.RawStdEncoding), base64.StdEncoding.EncodeToString},
 	"base64url": {decodeBase64(base64.RawURLEncoding), base64.RawURLEncoding.EncodeToString},
-	// Of tokens, which stand as they are.
+	// For tokens, which are not encoded.
 	"": {
 		func(_ *call, to []byte, text string) ([]byte, bool) { return append(to, text...), true },
 		func(token []byte) string { return string(token) },
@@ -95,7 +94,7 @@ func encodingNames() []string {
 func decodeBase64(alphabet *base64.Encoding) func(c *call, to []byte, text string) ([]byte, bool) {
 	strict := alphabet.Strict()
 	return func(c *call, to []byte, text string) ([]byte, bool) {
-		// The decoder would skip line ends. Padding is left out by some senders, and says nothing.
+		// The decoder would skip line ends, so refuse them. Ignore padding, which some senders omit.
 		if strings.ContainsAny(text, "\r\n") {
 			return to, false
 		}
@@ -111,10 +110,10 @@ func decodeHex(c *call, to []byte, text string) ([]byte, bool) {
 	return to, err == nil
 }
 
-// hashes has MD5 for the digests of vendors who offer nothing else.
+// hashes includes MD5 because some vendors offer nothing else.
 var hashes = map[string]func() hash.Hash{"md5": md5.New, "sha1": sha1.New, "sha256": sha256.New, "sha512": sha512.New}
 
-// hmacKeys says how the text of a secret becomes the key of an HMAC.
+// hmacKeys convert the text of a secret to an HMAC key.
 var hmacKeys = map[string]func(secret string) ([]byte, error){
 	"utf8": func(secret string) ([]byte, error) { return []byte(secret), nil },
 	// EasyPost's libraries normalise the secret before they use it.
@@ -132,11 +131,12 @@ var hmacKeys = map[string]func(secret string) ([]byte, error){
 		sum := sha1.Sum([]byte(secret))
 		return sum[:], nil
 	},
-	// Standard Webhooks 1.0.0: base64 behind whsec_, which may be missing. Supabase shows the version in front.
+	// Standard Webhooks 1.0.0: base64 with the optional prefix whsec_. Supabase puts the version in front.
 	"whsec-base64": func(secret string) ([]byte, error) {
 		key, err := base64Key(strings.TrimPrefix(strings.TrimPrefix(secret, "v1,"), "whsec_"))
 		if errors.Is(err, errNoBase64) {
-			return nil, errors.New("is not base64, with or without whsec_ in front; whpk_ and whsk_ are keys of another variant")
+			return nil, errors.New("is not base64, with or without the prefix whsec_; keys with whpk_ or whsk_ need " +
+				"another variant")
 		}
 		return key, err
 	},
@@ -145,7 +145,7 @@ var hmacKeys = map[string]func(secret string) ([]byte, error){
 var errNoBase64 = errors.New("is not base64 (standard alphabet)")
 
 func base64Key(secret string) ([]byte, error) {
-	// A double click marks a secret without the = at its end.
+	// A double click selects a secret without its trailing =.
 	key, err := base64.RawStdEncoding.DecodeString(strings.TrimRight(secret, "="))
 	if err != nil || len(key) == 0 {
 		return nil, errNoBase64
@@ -153,7 +153,8 @@ func base64Key(secret string) ([]byte, error) {
 	return key, checkKey(key)
 }
 
-// possible leaves out the readings of a secret that can be no key. If none can, the first stays, and is refused later.
+// possible removes the readings of a secret that aren't valid keys. If none is valid, it keeps the first, which causes
+// an error later.
 func (s *signatureSpec) possible(readings []string) []string {
 	parse := map[string]func(string) ([]byte, error){
 		"hmac": hmacKeys[s.key], "digest": digestKeys[s.key], "token": tokenKeys[s.key],
@@ -173,7 +174,7 @@ func (s *signatureSpec) possible(readings []string) []string {
 	return possible
 }
 
-// keyNames are the words that say how the text of a secret becomes a key.
+// keyNames returns the allowed values of signature.key.
 func keyNames() []string {
 	names := slices.Concat(
 		slices.Collect(maps.Keys(hmacKeys)), slices.Collect(maps.Keys(digestKeys)), slices.Collect(maps.Keys(tokenKeys)),
@@ -182,16 +183,16 @@ func keyNames() []string {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
 }
 
-// scheme checks and makes signatures with a source's keys.
+// scheme verifies and creates signatures with a source's keys.
 type scheme interface {
-	// matches reports whether one of c.candidates is authentic, and by which key (c.key), or why it can't tell. Keys
-	// that c doesn't allow are passed over.
+	// matches returns "" and sets c.key if one of c.candidates is authentic. Otherwise it returns the reason. It skips
+	// keys that c doesn't allow.
 	matches(c *call) Reason
-	// sign returns the signature that the first key makes or, forged, one that no key of the source makes.
+	// sign returns a signature by the first key. If forged is set, the signature matches none of the source's keys.
 	sign(c *call, forged bool) ([]byte, error)
 }
 
-// schemes make a scheme of a source's secrets. An error about a secret begins with what is wrong, as in "is not hex".
+// schemes are the constructors of the schemes. An error about a secret omits the subject, as in "is not hex".
 var schemes = map[string]func(k *keyring) scheme{
 	"hmac": func(k *keyring) scheme {
 		s := &hmacScheme{hash: hashes[k.spec.signature.algorithm], signed: k.signed()}
@@ -237,20 +238,20 @@ var schemes = map[string]func(k *keyring) scheme{
 	"app-store": newAppStoreScheme,
 }
 
-// keyring is what a scheme is made of: a source's secrets, and the sheet that says what they are.
+// keyring is the input of a scheme's constructor: a source's secrets, and the sheet that describes them.
 type keyring struct {
 	spec  *spec
 	build *build
 	texts []string
-	ids   []string // by which requests name them; "" where a secret has none
-	at    []int    // the number of each among the source's secrets
+	ids   []string // the key ids that requests use; "" for a secret without an id
+	at    []int    // each text's index among the source's secrets
 	fail  func(field, format string, args ...any)
 
-	signer string       // the id of the first key, by which requests that are made here name it
-	remote *keys.Remote // fetches what vendors publish; nil fetches nothing
+	signer string       // the id of the first key, which test events use
+	remote *keys.Remote // fetches published keys; nil disables fetching
 }
 
-// signed returns how to write the signed bytes, in each way that the vendor may have.
+// signed returns a writer of the signed bytes for each template under signed.
 func (k *keyring) signed() []writing {
 	writings := make([]writing, len(k.spec.signed))
 	for i, t := range k.spec.signed {
@@ -259,12 +260,12 @@ func (k *keyring) signed() []writing {
 	return writings
 }
 
-// parseKeys makes a key of each text.
+// parseKeys converts each text to a key.
 func parseKeys[K any](k *keyring, parsers map[string]func(string) (K, error), what string) []K {
 	parse := parsers[k.spec.signature.key]
 	if parse == nil {
 		if k.spec.signature.key != "" {
-			k.fail("settings.signature.key", "%s is no key of %s", k.spec.signature.key, what)
+			k.fail("settings.signature.key", "%s is not a key format for %s", k.spec.signature.key, what)
 		}
 		return nil
 	}
@@ -284,7 +285,7 @@ func parseKeys[K any](k *keyring, parsers map[string]func(string) (K, error), wh
 type hmacScheme struct {
 	hash   func() hash.Hash
 	signed []writing
-	keys   []*sync.Pool // for each secret, hash states with the key already in them
+	keys   []*sync.Pool // a pool of keyed hash states for each secret
 }
 
 func (s *hmacScheme) matches(c *call) Reason {
@@ -313,7 +314,7 @@ func (s *hmacScheme) matches(c *call) Reason {
 	return reason
 }
 
-// sum returns the HMAC of a text by the first key.
+// sum returns the HMAC of a text with the first key.
 func (s *hmacScheme) sum(text []byte) []byte {
 	mac := s.keys[0].New().(hash.Hash)
 	mac.Write(text)
@@ -331,7 +332,7 @@ func (s *hmacScheme) sign(c *call, forged bool) ([]byte, error) {
 	return mac.Sum(nil), nil
 }
 
-// digestScheme is a hash over the signed bytes, which have the secret among them.
+// digestScheme is a hash over signed bytes that include the secret.
 type digestScheme struct {
 	hash    func() hash.Hash
 	signed  []writing
@@ -372,7 +373,7 @@ func (s *digestScheme) sign(c *call, forged bool) ([]byte, error) {
 	return digest.Sum(nil), nil
 }
 
-// digestKeys says how the text of a secret stands among what is hashed.
+// digestKeys convert the text of a secret to the bytes that are hashed.
 var digestKeys = map[string]func(secret string) ([]byte, error){
 	"":     func(secret string) ([]byte, error) { return []byte(secret), nil },
 	"utf8": func(secret string) ([]byte, error) { return []byte(secret), nil },
@@ -383,7 +384,7 @@ var digestKeys = map[string]func(secret string) ([]byte, error){
 	},
 }
 
-// tokenKeys says what a token may be.
+// tokenKeys validate the format of a token.
 var tokenKeys = map[string]func(secret string) ([]byte, error){
 	"": func(secret string) ([]byte, error) { return []byte(secret), nil },
 	// RFC 7617, section 2: the user has no colon, the password may have some.
@@ -395,11 +396,11 @@ var tokenKeys = map[string]func(secret string) ([]byte, error){
 	},
 }
 
-// tokenScheme is a token that the request carries as it is.
+// tokenScheme verifies a token that the request carries in plain form.
 type tokenScheme struct {
 	tokens  [][]byte
-	granted [][]byte // the grantedToken of each; nil without a token endpoint
-	first   []byte   // as it was entered
+	granted [][]byte // the grantedToken of each token; nil without a token endpoint
+	first   []byte   // the first token, as it was entered
 }
 
 func (s *tokenScheme) matches(c *call) Reason {
@@ -419,4 +420,5 @@ func (s *tokenScheme) sign(_ *call, forged bool) ([]byte, error) {
 	return s.first, nil
 }
 
-var errSignedPart = errors.New("a part of the signed bytes is missing: the sample doesn't set it, or the source has no public URL: give it one, or say the server's")
+var errSignedPart = errors.New("part of the signed bytes is missing: the sample doesn't set it, or there is no " +
+	"public URL; set the public URL of the source or the server")

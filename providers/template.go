@@ -11,7 +11,7 @@ import (
 // template is a text with places in it.
 type template []part
 
-// part is a text, a place or, in double brackets, a template that may hold nothing. In front may stand a head.
+// part is a literal text, a place, or an optional template in double brackets. A template's first part may be a head.
 type part struct {
 	text     string
 	place    place
@@ -19,10 +19,10 @@ type part struct {
 	head     *head
 }
 
-// head is what is said of a whole template.
+// head has the options that apply to a whole template.
 type head struct {
-	when  []requirement // without which it holds nothing
-	apart template      // tells messages of the same id apart
+	when  []requirement // the template has a value only if these are true
+	apart template      // distinguishes messages with the same id
 }
 
 func (p part) isPlace() bool { return p.place.kind != "" }
@@ -55,7 +55,7 @@ func parseTemplate(text string, allowed []placeKind) (template, error) {
 				return nil, err
 			}
 			if !optional.has(func(place) bool { return true }) {
-				return nil, fmt.Errorf("[[%s]] has no place that could be missing", inside)
+				return nil, fmt.Errorf("[[%s]] must contain a place", inside)
 			}
 			flush()
 			t = append(t, part{optional: optional})
@@ -83,7 +83,7 @@ func parseTemplate(text string, allowed []placeKind) (template, error) {
 	return t, nil
 }
 
-// String writes the template as a sheet has it, but for braces that are no place.
+// String returns the template as a sheet writes it, except that literal braces are not doubled.
 func (t template) String() string {
 	var text strings.Builder
 	for _, p := range t {
@@ -106,7 +106,7 @@ func (t template) has(condition func(place) bool) bool {
 	})
 }
 
-// compile returns how to read the template.
+// compile returns a reader for the template.
 func (t template) compile(b *build) reading {
 	readings := make([]reading, len(t))
 	for i, part := range t {
@@ -125,7 +125,7 @@ func (p part) compile(b *build) reading {
 			c.doubt = nil
 			text, ok := read(c)
 			if !ok {
-				// What can't be read isn't missing: another reader may see something there that nobody signed.
+				// An unusable value doesn't count as missing: another parser may find an unsigned value there.
 				return "", c.doubt == nil
 			}
 			return text, true
@@ -135,7 +135,7 @@ func (p part) compile(b *build) reading {
 		return func(c *call) (string, bool) {
 			ok := all(conditions, c)
 			if ok {
-				c.doubt = nil // what must be missing may be unclear
+				c.doubt = nil // a condition may have read an unusable value
 			}
 			return "", ok
 		}
@@ -143,9 +143,11 @@ func (p part) compile(b *build) reading {
 	return p.place.compile(b)
 }
 
-// compileKey is compile for a template whose text says that two messages are the same. Equal texts must
-// come from equal parts: a boolean alone, which strangers share, holds nothing, and neither does a place of
-// white space, or one whose text contains the separator behind it ("a:b" and "c" would read as "a" and "b:c").
+// compileKey is like compile, for a template whose text identifies a message. Equal texts must come from equal parts.
+// The template therefore has no value in these cases:
+//   - It is a single boolean, which unrelated messages share.
+//   - A place contains only white space.
+//   - A place contains the separator that follows it: "a:b" and "c" would equal "a" and "b:c".
 func (t template) compileKey(b *build) reading {
 	readings := make([]reading, len(t))
 	alone := len(t) == 1 || len(t) == 2 && t[0].head != nil
@@ -161,7 +163,7 @@ func (t template) compileKey(b *build) reading {
 				return read(c)
 			}
 		}
-		if part.isPlace() && len(t) > 1 { // of one place alone, usable sees it
+		if part.isPlace() && len(t) > 1 { // usable checks a template with a single place
 			plain, last := readings[i], i+1 == len(t)
 			readings[i] = func(c *call) (string, bool) {
 				text, ok := plain(c)
@@ -178,26 +180,26 @@ func (t template) compileKey(b *build) reading {
 	return join(readings)
 }
 
-// identifies reports why the template can't tell messages apart, or nil.
+// identifies returns an error if the template can't distinguish messages.
 func (t template) identifies() error {
 	if !t.has(func(place) bool { return true }) {
-		return errors.New("must contain a place: a fixed text would make all messages one")
+		return errors.New("must contain a place: with a fixed text, all messages would get the same value")
 	}
 	for i, part := range t {
 		if part.place.kind == ofFields && !slices.ContainsFunc(part.place.fields, func(f keyField) bool { return !f.optional }) {
-			return errors.New("needs a field that can't be missing: else messages without any of them are one")
+			return errors.New("needs a required field; otherwise all messages without these fields get the same value")
 		}
 		if part.optional != nil {
-			return errors.New("can't have a part that may be missing: different parts could read the same")
+			return errors.New("can't have an optional part: different requests could get the same value")
 		}
 		if part.isPlace() && i+1 < len(t) && t[i+1].text == "" {
-			return errors.New("needs a text between two places: without it different parts can read the same")
+			return errors.New("needs a separator between two places; otherwise different requests can get the same value")
 		}
 	}
 	return nil
 }
 
-// join reads one after the other, and holds nothing if one of them does.
+// join concatenates the readers' texts. The result has no value if any reader has none.
 func join(readings []reading) reading {
 	if len(readings) == 1 {
 		return readings[0]
@@ -219,7 +221,7 @@ func join(readings []reading) reading {
 // writing writes signed bytes. It reports false if a part is missing.
 type writing func(*call, io.Writer) bool
 
-// compileSigned returns how to write the signed bytes.
+// compileSigned returns a writer for the signed bytes.
 func (t template) compileSigned(b *build) writing {
 	writings := make([]writing, len(t))
 	for i, part := range t {

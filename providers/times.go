@@ -13,8 +13,8 @@ import (
 // maxUnix is the end of the year 9999. Far beyond it time.Time wraps around to the past.
 const maxUnix = 253402300799
 
-// units are the ways in which a time is written. A text has one reading in each, since a signed one decides whether a
-// request is a replay.
+// units are the parsers for timestamps. Each accepts only unambiguous text, because a signed timestamp decides whether
+// a request is a replay.
 var units = map[string]func(string) (time.Time, bool){
 	"s": func(text string) (time.Time, bool) {
 		n, ok := parseUnix(text)
@@ -24,7 +24,7 @@ var units = map[string]func(string) (time.Time, bool){
 		n, ok := parseUnix(text)
 		return time.UnixMilli(n), ok && n <= maxUnix*1000
 	},
-	// The same vendor writes 10 digits here and 13 there.
+	// For vendors that send 10 digits in some requests and 13 in others.
 	"s-or-ms": func(text string) (time.Time, bool) {
 		n, ok := parseUnix(text)
 		if len(text) >= 13 {
@@ -32,8 +32,8 @@ var units = map[string]func(string) (time.Time, bool){
 		}
 		return time.Unix(n, 0), ok
 	},
-	// The dates of RFC 3339 and of RFC 1123, the zone as a number or GMT, and those of ISO 8601 without a zone, which are
-	// UTC; ISO 8601 without separators; the dates of .NET.
+	// Accepts RFC 3339, RFC 1123 with a numeric zone or GMT, ISO 8601 without a zone (read as UTC) or without
+	// separators, and .NET dates.
 	"date": func(text string) (time.Time, bool) {
 		if t, ok := parseDotNet(text); ok {
 			return t, true
@@ -45,7 +45,7 @@ var units = map[string]func(string) (time.Time, bool){
 	"utc+8": local("utc+8"),
 }
 
-// zones are those of vendors who write the time of day where they are, and don't say so.
+// zones are the time zones of vendors that send local times without a zone.
 var zones = map[string]*time.Location{
 	"utc+3":    time.FixedZone("", 3*60*60),       // Nairobi
 	"utc+5:30": time.FixedZone("", 5*60*60+30*60), // India
@@ -54,19 +54,19 @@ var zones = map[string]*time.Location{
 	"utc+8":    time.FixedZone("", 8*60*60),       // Beijing
 }
 
-// local reads the time of day of a zone.
+// local returns a parser for local times in a zone.
 func local(zone string) func(string) (time.Time, bool) {
 	return func(text string) (time.Time, bool) { return parseDate(text, zones[zone], time.DateTime) }
 }
 
-// parseEventTime reads what units do and what else vendors write of an event, of which nothing depends on a single
-// reading: other forms of ISO 8601, dates as mails have them, a time of day without separators (M-Pesa), and numbers
-// with a fraction (Mailgun), an exponent or more digits.
+// parseEventTime accepts more formats than units, because an event time doesn't affect security. It adds other forms
+// of ISO 8601, email dates, local times without separators (M-Pesa), and numbers with a fraction (Mailgun), an
+// exponent or more digits.
 func parseEventTime(unit, text string) (time.Time, bool) {
 	if t, ok := units[unit](text); ok {
 		return t, true
 	}
-	if t, ok := parseDotNet(text); ok { // a number and a date at once
+	if t, ok := parseDotNet(text); ok { // accepted for both numeric and date units
 		return t, true
 	}
 	if zone, ok := zones[unit]; ok {
@@ -85,7 +85,7 @@ func parseEventTime(unit, text string) (time.Time, bool) {
 	if before, comment, ok := strings.Cut(text, " ("); ok && strings.HasSuffix(comment, ")") { // RFC 5322, section 3.2.2
 		text = before
 	}
-	// Of a zone's other names many are those of several zones.
+	// Accept only these zone names. Many other abbreviations are ambiguous.
 	for _, name := range []string{" UTC", " GMT", " UT", " Z"} {
 		if before, ok := strings.CutSuffix(text, name); ok {
 			text = before + " +0000"
@@ -98,12 +98,11 @@ func parseEventTime(unit, text string) (time.Time, bool) {
 	)
 }
 
-// isDigits tells a number, which the next unit may read, from a date without separators.
+// isDigits distinguishes a number, which the next unit may parse, from a date without separators.
 func isDigits(text string) bool { return strings.Trim(text, "0123456789.") == "" }
 
-// isoTime is a date and a time of day as ISO 8601 has them and as languages print them: Java leaves out seconds that
-// are zero and puts the zone's name behind, PostgreSQL leaves out the zone's minutes, Go writes the zone twice.
-// LDAP leaves out the T.
+// isoTime matches ISO 8601 times and their common variations. Java omits zero seconds and appends the zone's name,
+// PostgreSQL omits the zone's minutes, Go writes the zone twice, and LDAP omits the T.
 var isoTime = regexp.MustCompile(`^(\d{4})-?(\d\d)-?(\d\d)[Tt ]?(\d\d):?(\d\d)(?::?(\d\d))?([.,]\d+)?` +
 	` ?(?:[Zz]|UTC|GMT|([+-]\d\d)(?::?(\d\d))?(?: [A-Z]{3,5}| [+-]\d+)?)?(?: UTC|\[[\w/+-]+\])?(?: m=[+-][\d.]+)?$`)
 
@@ -125,7 +124,7 @@ func parseDotNet(text string) (time.Time, bool) {
 	return time.UnixMilli(n), n <= maxUnix*1000
 }
 
-// parseNumber reads the time since 1970 in seconds, or in milli-, micro- or nanoseconds if it has that many digits.
+// parseNumber reads a Unix time. The number of digits selects seconds, milliseconds, microseconds or nanoseconds.
 func parseNumber(text string) (time.Time, bool) {
 	if strings.ContainsAny(text, "eE") {
 		number, err := strconv.ParseFloat(text, 64)
@@ -148,7 +147,7 @@ func parseNumber(text string) (time.Time, bool) {
 	case len(whole) > 11:
 		step = time.Millisecond
 	}
-	part, _ := strconv.ParseFloat("0."+fraction+"0", 64) // digits alone
+	part, _ := strconv.ParseFloat("0."+fraction+"0", 64) // only digits
 	steps := int64(time.Second / step)
 	return time.Unix(n/steps, n%steps*int64(step)+int64(part*float64(step))), true
 }
@@ -162,8 +161,7 @@ func parseDate(text string, zone *time.Location, layouts ...string) (time.Time, 
 	return time.Time{}, false
 }
 
-// parseUnix reads digits alone: "+1", " 1" and "1.0" would leave the signed text open to more than one
-// reading.
+// parseUnix accepts only digits. With "+1", " 1" or "1.0", the signed text could be interpreted in several ways.
 func parseUnix(text string) (int64, bool) {
 	n, err := strconv.ParseUint(text, 10, 63)
 	return int64(n), err == nil

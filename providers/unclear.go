@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// A place that has something and no text is unclear: an array, a name that is given twice, half a surrogate pair. It
-// isn't the same as one that is missing. Two messages that differ only there are two, so what is there goes into their
-// ids byte by byte, and no other place is asked for a key.
+// A place is unusable if it has content that is not a single valid text: an array, a repeated name, an unpaired
+// surrogate. That is different from a missing place. Two messages that differ only in such content are different
+// messages, so the raw bytes become part of their ids, and a key doesn't fall back to another place.
 
-// isNothing reports whether the value says nothing. An empty object or list does as little as null does.
+// isNothing reports whether the value is missing, null, or an empty string, object or array.
 func (v value) isNothing() bool {
 	switch v.kind {
 	case valueMissing, valueNull:
@@ -27,7 +27,7 @@ func (v value) isNothing() bool {
 	return false
 }
 
-// unclear notes what stands in the place that is read, and holds nothing.
+// unclear records that the current place has unusable content, and returns no value.
 func (c *call) unclear(why flaw, raw []byte) (string, bool) {
 	c.flaw = why
 	if c.doubt = raw; raw == nil {
@@ -36,7 +36,8 @@ func (c *call) unclear(why flaw, raw []byte) (string, bool) {
 	return "", false
 }
 
-// weigh drops the doubt if one of the other parts is missing: then the whole is missing, whatever the doubt is about.
+// weigh clears the record of an unusable value if one of the other parts is missing. The whole template is then
+// missing, regardless of that value.
 func (c *call) weigh(others []reading) {
 	doubt, why := c.doubt, c.flaw
 	for _, read := range others {
@@ -54,7 +55,7 @@ func (c *call) weigh(others []reading) {
 // textOf returns the text of a document's value.
 func (c *call) textOf(v value, doc []byte, valid bool) (string, bool) {
 	if len(v.raw) > 0 && len(v.raw) == len(c.readRaw) && &v.raw[0] == &c.readRaw[0] {
-		return c.readText, true // what tells of an id is often asked right after it
+		return c.readText, true // the same value is often read twice in a row
 	}
 	text, ok := v.text()
 	switch {
@@ -62,7 +63,7 @@ func (c *call) textOf(v value, doc []byte, valid bool) (string, bool) {
 		c.readRaw, c.readText = v.raw, text
 		return text, true
 	case v.kind == valueAmbiguous:
-		return c.unclear(flawTwice, doc) // which of them another reader takes is open
+		return c.unclear(flawTwice, doc) // other parsers may pick either value
 	case !valid && opensJSON(doc):
 		return c.unclear(flawUnreadable, doc)
 	case v.isNothing():
@@ -73,13 +74,13 @@ func (c *call) textOf(v value, doc []byte, valid bool) (string, bool) {
 	return c.unclear(flawCompound, v.raw)
 }
 
-// opensJSON reports whether the document is meant to be an object or an array.
+// opensJSON reports whether the document starts like an object or an array.
 func opensJSON(doc []byte) bool {
 	doc = bytes.TrimLeft(withoutMark(doc), " \t\r\n")
 	return len(doc) > 0 && (doc[0] == '{' || doc[0] == '[')
 }
 
-// only returns the one text of a list. Of a repeated name, different readers take different values.
+// only is like the function only, but records a repeated name as unusable.
 func (c *call) only(texts []string) (string, bool) {
 	text, ok := only(texts)
 	if !ok && slices.ContainsFunc(texts, func(text string) bool { return text != "" }) {
@@ -88,14 +89,14 @@ func (c *call) only(texts []string) (string, bool) {
 	return text, ok
 }
 
-// idChoice is one of the texts that a message's id may be.
+// idChoice is one of the templates for a message's id.
 type idChoice struct {
-	text    string // as the sheet has it
+	text    string // as written in the sheet
 	read    reading
-	apart   reading // what tells messages apart that have the same id; nil for nothing
-	derived bool    // the provider didn't send it
-	whole   bool    // no two bodies have the same
-	inBody  bool    // the body has all that it is made of
+	apart   reading // distinguishes messages with the same id; may be nil
+	derived bool    // inboxd computes the id
+	whole   bool    // different bodies always get different ids
+	inBody  bool    // all its places are in the body
 	raw     func(c *call, to hash.Hash)
 }
 
@@ -115,7 +116,7 @@ func (b *build) idChoice(t template) idChoice {
 	return choice
 }
 
-// places are all that a template depends on.
+// places returns all places that a template depends on.
 func (t template) places() []place {
 	var places []place
 	for _, part := range t {
@@ -131,7 +132,7 @@ func (t template) places() []place {
 	return places
 }
 
-// placesOf are all that conditions depend on.
+// placesOf returns all places that the conditions depend on.
 func placesOf(conditions []requirement) []place {
 	var places []place
 	for _, r := range conditions {
@@ -143,7 +144,7 @@ func placesOf(conditions []requirement) []place {
 	return places
 }
 
-// readWhole reads the id with its end.
+// readWhole reads the id, including its apart suffix.
 func (choice *idChoice) readWhole(c *call) (id, apart string, ok bool) {
 	if id, ok = choice.read(c); ok && choice.apart != nil {
 		if apart, ok = choice.apart(c); ok {
@@ -154,7 +155,7 @@ func (choice *idChoice) readWhole(c *call) (id, apart string, ok bool) {
 	return id, apart, ok
 }
 
-// messageID returns the id of a message, and its end that tells messages of the same id apart.
+// messageID returns a message's id, and the id's suffix that distinguishes messages with the same provider id.
 func (i *identity) messageID(c *call) (id, apart string, derived bool) {
 	var doubtful []*idChoice
 	for n := range i.id {
@@ -169,7 +170,7 @@ func (i *identity) messageID(c *call) (id, apart string, derived bool) {
 		case len(doubtful) == 0, choice.whole && !slices.ContainsFunc(doubtful, func(d *idChoice) bool { return !d.inBody }):
 			return id, apart, choice.derived || apart != ""
 		default:
-			// Strangers may have this text, too, and what comes before it couldn't be read.
+			// An earlier choice was unusable, and unrelated messages may share this text. So hash both.
 			h := sha256.New()
 			for _, d := range doubtful {
 				d.raw(c, h)
@@ -181,10 +182,10 @@ func (i *identity) messageID(c *call) (id, apart string, derived bool) {
 	return "", "", false
 }
 
-// rawID is an id that is made of bytes as they came.
+// rawID formats the hash of raw request bytes as an id.
 func rawID(h hash.Hash) string { return "raw:" + hex.EncodeToString(h.Sum(nil)) }
 
-// compileRaw returns how to write what stands in the places, so that nothing else is written the same.
+// compileRaw returns a function that hashes the content of the places. Different content never gives the same input.
 func (b *build) compileRaw(places []place) func(c *call, to hash.Hash) {
 	var readings []reading
 	for _, p := range places {
@@ -213,8 +214,8 @@ func (b *build) compileRaw(places []place) func(c *call, to hash.Hash) {
 	}
 }
 
-// withParents returns how to read a place of the body. It is unclear, too, if something else stands where the place's
-// object or list is expected: vendors write an object's id in place of the object, or one element without its list.
+// withParents returns a reader for a place in the body. The place is also unusable if a parent has an unexpected type.
+// Vendors sometimes send an object's id instead of the object, or one element instead of an array.
 func (b *build) withParents(p place) reading {
 	read := p.compile(b)
 	if p.kind != inJSON {
@@ -246,8 +247,8 @@ func (b *build) withParents(p place) reading {
 	}
 }
 
-// compileFields hashes several texts to one. They are joined with a line feed, so none may contain one: else "a\nb",
-// "c" and "a", "b\nc" would be one message.
+// compileFields returns a reader for the hash of several texts. They are joined with line feeds, so they must not
+// contain any: otherwise "a\nb", "c" and "a", "b\nc" would have the same hash.
 func compileFields(b *build, fields []keyField) reading {
 	readings := make([]reading, len(fields))
 	places := make([]place, len(fields))
@@ -257,7 +258,7 @@ func compileFields(b *build, fields []keyField) reading {
 		}
 	}
 	raw := b.compileRaw(places)
-	required := make([][]reading, len(fields)) // behind each
+	required := make([][]reading, len(fields)) // the required fields after each field
 	for i := len(fields) - 1; i > 0; i-- {
 		if required[i-1] = required[i]; !fields[i].optional {
 			required[i-1] = append(slices.Clone(required[i]), readings[i])
@@ -286,7 +287,7 @@ func compileFields(b *build, fields []keyField) reading {
 			h.Write([]byte(text))
 		}
 		if unclear {
-			all := sha256.New() // the other one stays on the stack
+			all := sha256.New() // a separate hash, so that h stays on the stack
 			raw(c, all)
 			return rawID(all), true
 		}

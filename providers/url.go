@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// decodedURL writes a URL as HubSpot signs it: these characters stand for themselves, whether they came so or encoded.
+// decodedURL returns a URL as HubSpot signs it, with the characters in urlDecoder unescaped.
 func decodedURL(url string) string { return urlDecoder.Replace(url) }
 
 var urlDecoder = func() *strings.Replacer {
@@ -19,11 +19,11 @@ var urlDecoder = func() *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }()
 
-// maxReordered is how many parameters of a query are tried in any order: 120 orders take a tenth of a millisecond.
+// maxReordered is the most query parameters for which all orders are tried. 120 orders take 0.1 ms.
 const maxReordered = 5
 
-// anyOrderScheme also takes a signature of the URL with its query's parameters in another order. Twilio signs a URL as
-// it was entered, and sorts the query before it calls.
+// anyOrderScheme also accepts a signature of the URL with its query parameters in a different order. Twilio signs a
+// URL as it was entered, but sorts the query before it sends the request.
 type anyOrderScheme struct{ scheme }
 
 func (s anyOrderScheme) matches(c *call) Reason {
@@ -43,8 +43,8 @@ func (s anyOrderScheme) matches(c *call) Reason {
 	return reason
 }
 
-// reordered returns the URL with its query's parameters in every other order. It returns none if there are too many, or
-// if two have one name: their order may mean something.
+// reordered returns the URL with every other order of its query parameters. It returns nil if there are too many, or
+// if a name is repeated, because the order of those values may matter.
 func reordered(url string) []string {
 	path, query, _ := strings.Cut(url, "?")
 	parameters := strings.Split(query, "&")
@@ -76,8 +76,8 @@ func reordered(url string) []string {
 	return urls
 }
 
-// listedHeaders returns the values of the headers that a pair of the signature names, with a space between two names
-// and a dot between two values. It reports false if one of them is missing or given twice.
+// listedHeaders returns the values of the headers that a signature pair lists. The pair separates names with spaces,
+// and the result separates values with dots. It returns false if a header is missing or repeated.
 func (c *call) listedHeaders(pair string) (string, bool) {
 	names, ok := c.pair(pair)
 	if !ok {

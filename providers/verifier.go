@@ -10,60 +10,61 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Request is a webhook request as it came.
+// Request is a webhook request as it was received.
 type Request struct {
 	Method   string
 	Path     string // of the URL, still escaped (url.URL.EscapedPath)
 	RawQuery string
-	// URL is the source's public URL, as the provider calls it, with the request's raw query if there is one. It comes
-	// from configuration, never from Host or X-Forwarded-…, which whoever sends the request writes. "" if none is known.
+	// URL is the source's public URL with the request's raw query, or "" if the public URL is unknown. It comes from
+	// the configuration, never from Host or X-Forwarded-… headers, which the sender controls.
 	URL    string
-	Header http.Header // its names in canonical form, as net/http has them
-	Body   []byte      // the exact bytes, still compressed if they were
-	Now    time.Time   // when it came
-	// BodyLimit is the most bytes that a compressed body may have once unpacked. With 0 no request is refused for that,
-	// and a body beyond inbox.MaxUnpacked is read as it came.
+	Header http.Header // with canonical names, as in net/http
+	Body   []byte      // the exact bytes, not decompressed
+	Now    time.Time   // when the request was received
+	// BodyLimit is the size limit of a compressed body after decompression, in bytes. If it is 0, no request is
+	// refused for its size, and a body that exceeds inbox.MaxUnpacked is left compressed.
 	BodyLimit int64
 }
 
 // Item is one message of a request.
 type Item struct {
-	MessageID   string // 1 to 512 bytes of UTF-8 without NUL, as are the others where they are not ""
-	Apart       string // the end of MessageID, if the provider's ids are too few for its messages: "~" and what tells them apart
+	MessageID   string // 1 to 512 bytes of UTF-8 without NUL, like the type and keys if they are set
+	Apart       string // the suffix of MessageID that starts with "~", if the provider's ids aren't unique
 	MessageType string
-	BizKey      string // "" unless the source's settings make messages of the type once-only
-	BizScope    string // what the key is unique in beside the type; "" for the source alone
+	BizKey      string // "" unless the source's settings list the type under biz_key
+	BizScope    string // the scope in which type and key are unique; "" means this source only
 	OrderingKey string
-	EventTime   time.Time // zero if the provider doesn't say
-	Body        []byte    // the exact bytes: the request's body or, if it brings several messages, a part of it
-	Secret      int       // which secret verified it; -1 if none did: the vendor publishes its key, or never signs it
-	Derived     bool      // the provider sent no id: it was made of other fields or of the body
-	TokenHeader string    // the header that shows the secret itself, which must not be kept; "" if none does
-	OwnMessage  bool      // another body under the same id is a message of its own
-	// Compared returns what counts of a body when two messages have one id; nil if all of it does. It is given bodies of
-	// messages, of now or of earlier, by any goroutine, and returns one whole that it can't read.
+	EventTime   time.Time // zero if the provider sends no time
+	Body        []byte    // the exact bytes of the request's body, or of one item in it
+	Secret      int       // the index of the secret that verified it; -1 for a published key or no signature
+	Derived     bool      // the provider sent no id, so it was derived from other fields or the body
+	TokenHeader string    // the header that contains the secret itself and must not be stored, or ""
+	OwnMessage  bool      // a different body with the same id is a separate message
+	// Compared returns the part of a body to compare when two messages have the same id. It is nil if the whole body
+	// is compared. It accepts new and stored bodies, returns an unreadable body unchanged, and is safe for concurrent
+	// use.
 	Compared func(body []byte) []byte
-	// FormerID is the id that earlier releases gave the message, if that is another one; see inbox.Message.
+	// FormerID is the id that earlier releases gave the message, if it differs; see inbox.Message.
 	FormerID string
-	// FormerIDIsSecret says that FormerID holds a secret, whose hash MessageID has instead.
+	// FormerIDIsSecret is set if FormerID contains a secret. MessageID has the secret's hash instead.
 	FormerIDIsSecret bool
-	// Remarks tell an operator why the id, the type, a key or the time isn't what the request has.
+	// Remarks explain to an operator why the id, type, a key or the time differs from the request's value.
 	Remarks []string
-	// Part says that Body was cut from the request's body, and Decoded that this came compressed or in UTF-16. The part
-	// is neither.
+	// Part is set if Body is one item of the request's body. Decoded is set if that request body was compressed or in
+	// UTF-16. The item itself is always decoded.
 	Part, Decoded bool
-	// LeftPacked says that Body is compressed, and too large to be unpacked.
+	// LeftPacked is set if Body is compressed and too large to decompress.
 	LeftPacked bool
 }
 
-// Answer is what a provider wants to read: when its request has been stored, the first time and again, or in a handshake.
+// Answer is the response that a provider expects for a stored request, a duplicate or a handshake.
 type Answer struct {
 	Status      int
 	ContentType string
-	Headers     map[string]string // beside Content-Type; nil for none
+	Headers     map[string]string // in addition to Content-Type; may be nil
 	Body        []byte
-	// Deadline is how long after its request the answer is still of use, a little less than the provider waits; 0 if no
-	// end is known.
+	// Deadline is the time within which the answer must be sent, a little less than the provider's timeout. It is 0 if
+	// the timeout is unknown.
 	Deadline time.Duration
 }
 
@@ -73,27 +74,27 @@ type Reason string
 // The reasons.
 const (
 	NoSignature        Reason = "no_signature"
-	MalformedSignature Reason = "malformed_signature" // or it is given twice
-	SignedPartMissing  Reason = "signed_part_missing" // something else that the signature covers is missing
+	MalformedSignature Reason = "malformed_signature" // or it occurs twice
+	SignedPartMissing  Reason = "signed_part_missing" // a value that the signature covers is missing
 	TimestampMissing   Reason = "timestamp_missing"
 	TimestampMalformed Reason = "timestamp_malformed"
-	TimestampTooOld    Reason = "timestamp_too_old" // rightly signed: sent again later, or a clock is wrong
+	TimestampTooOld    Reason = "timestamp_too_old" // validly signed, but replayed or a clock is wrong
 	TimestampTooNew    Reason = "timestamp_too_new" // likewise
 	SignatureMismatch  Reason = "signature_mismatch"
-	UnknownKey         Reason = "unknown_key"        // signed with a key that the source doesn't have
-	KeyUnavailable     Reason = "key_unavailable"    // the vendor's key could not be fetched: nobody knows yet
-	HandshakeRefused   Reason = "handshake_refused"  // somebody asks for another customer
-	RequirementFailed  Reason = "requirement_failed" // well signed, but not what the provider sends
-	MalformedBody      Reason = "malformed_body"     // genuine, but it isn't the JSON in which the id stands
-	NoMessageID        Reason = "no_message_id"      // genuine, but its id is missing or can't be one
-	TooLarge           Reason = "too_large"          // beyond Request.BodyLimit once unpacked
+	UnknownKey         Reason = "unknown_key"        // signed with a key that the source lacks
+	KeyUnavailable     Reason = "key_unavailable"    // the vendor's key could not be fetched
+	HandshakeRefused   Reason = "handshake_refused"  // the handshake is for another customer
+	RequirementFailed  Reason = "requirement_failed" // validly signed, but fails a requirement
+	MalformedBody      Reason = "malformed_body"     // authentic, but not the expected JSON
+	NoMessageID        Reason = "no_message_id"      // authentic, but the id is missing or unusable
+	TooLarge           Reason = "too_large"          // exceeds Request.BodyLimit after decompression
 )
 
-// status is what a provider is told if its sheet doesn't say.
+// status returns the HTTP status for a refusal, unless the sheet sets another.
 func (r Reason) status() int {
 	switch r {
 	case MalformedBody, NoMessageID:
-		// Who sent it is not in doubt, so 401 would send its operators after the secret.
+		// The sender is authenticated. A 401 would mislead its operators into checking the secret.
 		return http.StatusUnprocessableEntity
 	case TooLarge:
 		return http.StatusRequestEntityTooLarge
@@ -105,10 +106,10 @@ func (r Reason) status() int {
 	return http.StatusUnauthorized
 }
 
-// RejectError refuses a request. It tells neither the expected signature nor anything of the request.
+// RejectError refuses a request. It contains neither the expected signature nor any part of the request.
 type RejectError struct {
 	Reason Reason
-	Detail string // tells an operator what is wrong with the body or the id; "" if the reason says it all
+	Detail string // explains what is wrong with the body or the id; may be ""
 }
 
 // Error names the reason.
@@ -125,17 +126,17 @@ type Verifier struct {
 	build *build
 	calls sync.Pool // of *call
 
-	// authentic checks who sent the request; nil if nothing is verified.
+	// authentic authenticates the sender. It is nil if nothing is verified.
 	authentic  func(*call) Reason
 	scheme     scheme
 	keys       *keyring
 	required   []func(*call) bool
 	handshakes []handshake
 
-	array   *plan // of a body that is split, else nil
+	array   *plan // finds the array of items; nil if requests aren't split
 	arrayAt int   // the array's slot
 	whole   *identity
-	each    *identity // of the elements of a body that is split
+	each    *identity // for the items of a split request
 }
 
 // Verify returns the messages of a genuine request, one or more. Every refusal is a *RejectError.
@@ -162,7 +163,7 @@ func (v *Verifier) verify(c *call) ([]Item, Reason) {
 		c.setBody(c.decodedBody())
 	}
 	switch {
-	case c.exceedsLimit(): // also if the signature was looked for in it
+	case c.exceedsLimit(): // also if the signature was read from the body
 		c.detail = c.whyUndecoded()
 		return nil, TooLarge
 	case reason != "":
@@ -193,7 +194,7 @@ func (v *Verifier) single(c *call) ([]Item, Reason) {
 		return nil, reason
 	}
 	if c.decoding.err != nil {
-		item.Remarks = append(item.Remarks, c.whyUndecoded()+", so nothing in it was read")
+		item.Remarks = append(item.Remarks, c.whyUndecoded()+", so no values were read from it")
 		item.LeftPacked = c.isTooLarge()
 	}
 	if item.FormerID == "" && (c.isDecoded() || c.event == isEvent) {
@@ -223,13 +224,13 @@ func (v *Verifier) split(c *call) ([]Item, Reason) {
 		return nil, MalformedBody
 	}
 	if len(bodies) == 0 {
-		// A 2xx says that something was stored, and some vendors try a URL with a list of nothing.
+		// A 2xx must mean that something was stored, and some vendors test a URL with an empty array.
 		return v.single(c)
 	}
 	items, decoded := make([]Item, len(bodies)), c.isDecoded()
 	for i, body := range bodies {
 		if decoded {
-			body = bytes.Clone(body) // or it would keep the whole decoded body in memory
+			body = bytes.Clone(body) // otherwise the item keeps the whole decoded body in memory
 		}
 		c.setBody(body)
 		var reason Reason
@@ -242,7 +243,7 @@ func (v *Verifier) split(c *call) ([]Item, Reason) {
 	return items, ""
 }
 
-// item reads the message that the call's body is. body is what is stored of it.
+// item reads one message from c's current body. body is the bytes to store.
 func (v *Verifier) item(c *call, as *identity, body []byte) (Item, Reason) {
 	c.remarks = nil
 	item, unsigned := Item{Body: body, Secret: -1, Compared: as.compared}, false
@@ -273,7 +274,7 @@ func (v *Verifier) item(c *call, as *identity, body []byte) (Item, Reason) {
 	item.OwnMessage = as.own != nil && as.own(c)
 	item.MessageType, _ = as.kind(c)
 	if unsigned {
-		// Anyone can have sent it: it holds up no other message, and takes no other one's place.
+		// Anyone could have sent this message. So it gets no keys: it must not block or replace another message.
 		item.OwnMessage, item.Remarks = true, c.remarks
 		return item, ""
 	}
@@ -295,10 +296,10 @@ func (v *Verifier) isOnceOnly(messageType string) bool {
 	})
 }
 
-// Answer returns what the provider is told once its request is stored.
+// Answer returns the response to the provider for a stored request.
 func (v *Verifier) Answer() Answer { return v.spec.answer }
 
-// TokenParameter returns the parameter of the query in which requests show the secret itself; "" if they don't.
+// TokenParameter returns the query parameter that carries the secret itself, or "" if there is none.
 func (v *Verifier) TokenParameter() string {
 	if sig := &v.spec.signature; sig.shows() && sig.in.kind == inQuery {
 		return sig.in.name
@@ -306,11 +307,11 @@ func (v *Verifier) TokenParameter() string {
 	return ""
 }
 
-// BodyLimit returns how many bytes the provider's largest bodies have; 0 if none are known to be large.
+// BodyLimit returns the size of the provider's largest bodies in bytes, or 0 if the sheet sets no limit.
 func (v *Verifier) BodyLimit() int64 { return int64(v.spec.bodyLimit) }
 
-// Refusal returns what the provider is told if its request is refused. A vendor may want a certain answer to a wrong
-// signature, or it takes the URL for one that verifies nothing.
+// Refusal returns the response to the provider for a refused request. Some vendors send a wrong signature to test a
+// URL, and expect a specific response.
 func (v *Verifier) Refusal(reason Reason) Answer {
 	status := reason.status()
 	if status == http.StatusUnauthorized && v.spec.refused != nil {

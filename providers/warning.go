@@ -11,9 +11,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Warnings returns the ways in which a source's messages can be forged or missed, each with what to do about it. They
-// are those of its sheet, and the unsigned places that its ids, types and keys depend on with its settings. It needs
-// no secret, and has none for a source that can't be configured.
+// Warnings explains how a source's messages can be forged or missed, and how to prevent it. It returns the sheet's
+// warnings, and the unsigned places on which ids, types and keys depend with the source's settings. It needs no
+// secret. It returns nil if the settings are invalid.
 func (c *Catalog) Warnings(src *inbox.Source) []string {
 	configured, r, err := c.configured(src)
 	if err != nil || len(r.errs) > 0 {
@@ -28,24 +28,25 @@ func (c *Catalog) Warnings(src *inbox.Source) []string {
 	return configured.allWarnings()
 }
 
-const replayAdvice = "Give the source a path token, so that its URL is a secret too, and let handlers decide by " +
-	"signed fields or by the vendor's API."
+const replayAdvice = "Add a path token to the source, so that its URL is secret too. In handlers, rely on signed " +
+	"fields or on the vendor's API."
 
-// allWarnings returns what the sheet warns of, and then what follows from its signature.
+// allWarnings returns the sheet's warnings, followed by the warnings that its signature implies.
 func (s *spec) allWarnings() []string {
 	warnings := slices.Clone(s.warnings)
 	if s.unsigned || strings.HasPrefix(s.signature.scheme, "jwt-") && !s.isSigned(place{kind: inBody}) {
-		warnings = append(warnings, "The signature doesn't protect the body. Anyone who has seen a request can send "+
-			"another body with it, and so choose the id, the type and the keys. "+replayAdvice)
+		warnings = append(warnings, "The signature doesn't protect the body. Anyone who has seen a request can resend it "+
+			"with another body, and so choose the id, the type and the keys. "+replayAdvice)
 	}
 	if s.signature.unsigned != nil {
 		warnings = append(warnings, "The vendor sends some types without a signature, so anyone who knows the URL can "+
-			"send those. Their messages name no secret that verified them. Ask the vendor's API before you act on one.")
+			"forge them. These messages show no verifying secret. Check with the vendor's API before you act on such a "+
+			"message.")
 	}
 	for _, read := range s.secretReads(s.identity, s.items.identity) {
-		warnings = append(warnings, fmt.Sprintf("%s depends on {%s}, which holds a secret. Messages get at most its "+
+		warnings = append(warnings, fmt.Sprintf("%s depends on {%s}, which contains a secret. Messages get at most its "+
 			"hash, so their ids and keys differ from those that earlier releases stored, and change when the secret "+
-			"does. Choose another place.", read.setting, read.place))
+			"changes. Choose another place.", read.setting, read.place))
 	}
 	var places []string
 	for _, use := range s.unsignedUses() {
@@ -57,14 +58,14 @@ func (s *spec) allWarnings() []string {
 	}
 	if len(places) > 0 {
 		warnings = append(warnings, "The signature doesn't cover "+strings.Join(places, ", ")+
-			". Anyone who has seen a request can send it again with other values there. "+replayAdvice)
+			". Anyone who has seen a request can resend it with other values there. "+replayAdvice)
 	}
 	return warnings
 }
 
-// CheckWarnings returns what is doubtful in a sheet's file, and doesn't keep it from being used: unsigned places that
-// ids, types or keys depend on and that it doesn't declare, and declarations that no variant needs. The error is that
-// of a sheet that can't be read; Check finds more.
+// CheckWarnings returns the problems in a sheet file that don't prevent its use. These are undeclared unsigned places
+// on which ids, types or keys depend, and declarations that no variant needs. It returns an error if the sheet can't
+// be parsed. Check finds further errors.
 func CheckWarnings(file string) ([]string, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -105,7 +106,7 @@ func CheckWarnings(file string) ([]string, error) {
 	return warnings, nil
 }
 
-// placeNames reads a list of places, each as it is written in a warning.
+// placeNames reads a list of places and stores each in its canonical form.
 func (r *reader) placeNames(to *[]string, allowed []placeKind) func(node) {
 	return func(n node) {
 		if !r.is(n, kindList) {

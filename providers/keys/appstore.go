@@ -14,7 +14,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 )
 
-// What Apple marks the certificates of the App Store's signatures with.
+// The extensions with which Apple marks the certificates for App Store signatures.
 var (
 	appStoreLeaf   = asn1.ObjectIdentifier{1, 2, 840, 113635, 100, 6, 11, 1}
 	appStoreIssuer = asn1.ObjectIdentifier{1, 2, 840, 113635, 100, 6, 2, 1}
@@ -25,16 +25,16 @@ type AppStore struct {
 	roots *x509.CertPool
 
 	mu    sync.Mutex
-	known map[string]span // chains that were found right, since that takes milliseconds on P-384; guarded by mu
+	known map[string]span // verified chains, cached because P-384 takes milliseconds; guarded by mu
 }
 
-// span is when all certificates of a chain are valid.
+// span is the period in which all certificates of a chain are valid.
 type span struct{ from, to time.Time }
 
 // maxChains bounds AppStore.known; Apple has one or two in use.
 const maxChains = 16
 
-// NewAppStore returns an AppStore that trusts what roots have signed, or for nil what Apple Root CA - G3 has.
+// NewAppStore returns an AppStore that trusts roots. If roots is nil, it trusts Apple Root CA - G3.
 func NewAppStore(roots *x509.CertPool) *AppStore {
 	if roots == nil {
 		roots = appleRoots()
@@ -42,13 +42,14 @@ func NewAppStore(roots *x509.CertPool) *AppStore {
 	return &AppStore{roots: roots, known: map[string]span{}}
 }
 
-// Verify checks a JWS and returns its payload, which is JSON. It has to be signed with ES256, by the first of three certificates that it
-// carries; the second has issued that, and is issued by a root that is trusted. The third says nothing. They have to be valid at the payload's
-// signedDate, as Apple's own libraries have it, or at the given time if it has none. Revocation is not looked up.
+// Verify checks a JWS and returns its JSON payload. The JWS must be signed with ES256 and carry three certificates.
+// The first must have signed the JWS, the second must have issued the first, and a trusted root must have issued the
+// second. The third is ignored. As in Apple's libraries, the certificates must be valid at the payload's signedDate,
+// or at the time at if the payload has none. Revocation is not checked.
 //
-// It fails with ErrMalformed, ErrUnknownKey or ErrSignature.
+// The error is ErrMalformed, ErrUnknownKey or ErrSignature.
 func (a *AppStore) Verify(token string, at time.Time) (payload []byte, err error) {
-	// The number of certificates is looked at first: to find a way among many of them takes long.
+	// Check the number of certificates first, because building a chain from many certificates is slow.
 	var header struct {
 		Chain [][]byte `json:"x5c"`
 	}

@@ -11,28 +11,29 @@ import (
 
 // Publisher is a provider that signs with a certificate, and names the certificate's URL in each request.
 type Publisher struct {
-	// urls are all of the URL: no user, port, query or path segment that leads elsewhere fits.
+	// urls matches the whole URL, so that no user, port, query or path segment can point elsewhere.
 	urls *regexp.Regexp
 	name *regexp.Regexp // the certificate's common name; nil for any
 
-	// roots are who signs its certificates; nil if they are trusted because they come from the URL.
+	// roots returns the trusted roots. If it is nil, a certificate is trusted because of its URL.
 	roots func() *x509.CertPool
-	// issuers are where an issuer that roots lack is published.
+	// issuers matches the URLs from which a missing intermediate certificate may be fetched.
 	issuers *regexp.Regexp
 }
 
 var (
-	// PayPal signs with a certificate for messageverificationcerts.paypal.com or its sandbox. It serves the certificate alone.
+	// PayPal signs with a certificate for messageverificationcerts.paypal.com or its sandbox. It serves the
+	// certificate without its chain.
 	PayPal = &Publisher{
-		// Certificates lie under certs/; the example that PayPal publishes does not.
+		// Real certificates are under certs/, but PayPal's published example is not.
 		urls:    regexp.MustCompile(`^https://api(-m)?(\.sandbox)?\.paypal\.com(:443)?/v1/notifications/[A-Za-z0-9/_-]{1,200}$`),
 		name:    regexp.MustCompile(`^messageverificationcerts(\.[a-z0-9-]+)*\.paypal\.com$`),
 		roots:   digicertRoots,
 		issuers: regexp.MustCompile(`^http://cacerts\.digicert\.com/[A-Za-z0-9-]{1,100}\.crt$`),
 	}
 
-	// SNS is Amazon's Simple Notification Service, of any region. Hosts such as sns.s3-us-west-2.amazonaws.com are buckets
-	// that anybody may own.
+	// SNS is Amazon's Simple Notification Service in any region. The pattern excludes hosts such as
+	// sns.s3-us-west-2.amazonaws.com, which are buckets that anyone can own.
 	SNS = &Publisher{
 		urls: regexp.MustCompile(
 			`^https://sns\.[a-z]+(-[a-z]+)+-[0-9]{1,2}\.amazonaws\.(com|com\.cn|eu)/[A-Za-z0-9/_-]{1,200}\.pem$`,
@@ -40,8 +41,8 @@ var (
 	}
 )
 
-// Check fails with ErrUnknownKey unless url is one of the publisher's and key is the certificate of such a URL, valid at the time: in a
-// chain to one of roots, or for nil to one that is known of the publisher.
+// Check returns ErrUnknownKey unless url belongs to the publisher and key is a certificate that is valid at the time
+// at. The certificate must chain to one of roots or, if roots is nil, to one of the publisher's known roots.
 func (p *Publisher) Check(url string, key *Key, roots *x509.CertPool, at time.Time) error {
 	if !p.urls.MatchString(url) || len(key.Chain) == 0 {
 		return ErrUnknownKey
@@ -51,7 +52,7 @@ func (p *Publisher) Check(url string, key *Key, roots *x509.CertPool, at time.Ti
 		return fmt.Errorf("%w: it is valid from %s to %s", ErrUnknownKey, leaf.NotBefore.Format(time.DateOnly), leaf.NotAfter.Format(time.DateOnly))
 	}
 	if p.name != nil && !p.name.MatchString(leaf.Subject.CommonName) {
-		return fmt.Errorf("%w: it is for another name", ErrUnknownKey)
+		return fmt.Errorf("%w: it was issued for a different name", ErrUnknownKey)
 	}
 	if roots == nil && p.roots != nil {
 		roots = p.roots()

@@ -1,18 +1,17 @@
-// Package keys is the asymmetric side of verifying webhooks: the keys that providers publish, the signatures and tokens that
-// are made with them, and the rules by which a certificate is one of theirs. It knows no sheets.
+// Package keys verifies webhooks that are signed with private keys. It handles the keys that providers publish, their
+// signatures and tokens, and the rules for trusting their certificates. It doesn't depend on sheets.
 //
-// Parse reads keys as an operator has them, in text. A Finder says which keys a request may be signed with, by the id that the
-// request names: a Set has what is configured, and needs no network; Remote fetches what a provider publishes.
+// Parse reads keys from text. A Finder returns the keys for the key id in a request. A Set finds configured keys and
+// needs no network. A Remote fetches the keys that a provider publishes.
 //
 //	finder := keys.Set(parsed)                                       // or
 //	finder, err := remote.JWKS("https://www.googleapis.com/oauth2/v3/certs") // or
 //	finder := remote.Certificates(keys.PayPal)
 //
-// A signature is checked against a Digest, to which the signed bytes are written; a token (JWT) by VerifyToken, a notification of
-// Apple's by an AppStore. A key whose private part was given signs the same way, for test events.
+// To check a signature, write the signed bytes to a Digest and call Key.Verify. VerifyToken checks a JWT, and AppStore
+// checks Apple's notifications. A Key with a private part can also sign, for test events.
 //
-// What comes of a request is one of the errors below. All of them refuse it but ErrUnavailable, after which the provider has to be
-// told to send again.
+// After ErrUnavailable, the caller must ask the provider to retry. All other errors mean that the request is refused.
 package keys
 
 import (
@@ -21,40 +20,40 @@ import (
 	"errors"
 )
 
-// The errors of requests. None of them, wrapped or not, repeats a key.
+// The errors for a request. They never contain a key, even when wrapped.
 var (
-	ErrMalformed   = errors.New("it is no token, or one of another algorithm")
-	ErrUnknownKey  = errors.New("there is no such key, or its certificate isn't one of the provider's")
-	ErrSignature   = errors.New("the signature is not of this key and this text")
-	ErrTooOld      = errors.New("the token has ended")
+	ErrMalformed   = errors.New("the token is malformed or uses a different algorithm")
+	ErrUnknownKey  = errors.New("the key is unknown, or its certificate isn't the provider's")
+	ErrSignature   = errors.New("the signature doesn't match the key and the signed text")
+	ErrTooOld      = errors.New("the token has expired")
 	ErrTooNew      = errors.New("the token isn't valid yet")
 	ErrUnavailable = errors.New("the key can't be fetched now")
 )
 
 // Key is a key that a provider signs with.
 type Key struct {
-	// ID is what requests call the key: what stood in front of its text, the kid of a JWK, or the serial number of a certificate
-	// in upper-case hex, two digits a byte. "" if it has none.
+	// ID is the name by which requests refer to the key, or "". It is the word before the key's text, the kid of a
+	// JWK, or a certificate's serial number in upper-case hex with two digits per byte.
 	ID string
 
-	// Chain is the certificate that the key came in, with those that came along. Empty if it came in none.
+	// Chain is the key's certificate, followed by any further certificates. It is empty for a bare key.
 	Chain []*x509.Certificate
 
 	public  crypto.PublicKey // *rsa.PublicKey, *ecdsa.PublicKey, ed25519.PublicKey or, for HS256, []byte
-	private any              // what signs; nil if only the public part is known
+	private any              // the signing key; nil if only the public key is known
 }
 
 // Finder finds the keys that may have signed a request.
 type Finder interface {
-	// Find returns the keys of the id, one or more; those without an id fit any. "" is the id of a request that names none: every key
-	// fits. It fails with ErrUnknownKey or ErrUnavailable, within 5 seconds.
+	// Find returns one or more keys with the id. A key without an id matches every id, and the id "" matches every
+	// key. Find returns within 5 seconds. The error is ErrUnknownKey or ErrUnavailable.
 	Find(id string) ([]*Key, error)
 }
 
-// Set is the Finder of keys that are known.
+// Set is a Finder with a fixed list of keys.
 type Set []*Key
 
-// Find fails with ErrUnknownKey alone.
+// Find implements Finder. Its only error is ErrUnknownKey.
 func (s Set) Find(id string) ([]*Key, error) {
 	var found []*Key
 	for _, key := range s {

@@ -15,8 +15,7 @@ import (
 	"time"
 )
 
-// Mock returns the text of a new private key, for Parse. Its id is "mock", but for HS256, where the key is all of the
-// text.
+// Mock returns the text of a new private key, for Parse. The key's id is "mock", except that an HS256 key has no id.
 func Mock(alg Algorithm) string {
 	if alg == HS256 {
 		return rand.Text() + rand.Text()
@@ -24,8 +23,8 @@ func Mock(alg Algorithm) string {
 	return "mock " + block("PRIVATE KEY", encode(generate(alg)))
 }
 
-// Mock returns the texts of a new private key with a certificate, as one of the publisher's at the URL, and of the
-// certificate alone, which is its own root.
+// Mock returns two texts for Parse: a new private key with a self-signed certificate for the URL, and the certificate
+// alone, to be used as the root.
 func (p *Publisher) Mock(url string) (key, root string) {
 	private := generate(RS256)
 	root = block("CERTIFICATE", certify("messageverificationcerts.paypal.com", private, nil, private))
@@ -41,7 +40,7 @@ func MockAppStore() string {
 	return block("PRIVATE KEY", encode(leaf)) + block("CERTIFICATE", third) + block("CERTIFICATE", second) + block("CERTIFICATE", first)
 }
 
-// generate makes a private key. crypto/rand never fails, so nothing here does.
+// generate creates a private key. It can't fail, because crypto/rand doesn't.
 func generate(alg Algorithm) crypto.Signer {
 	switch alg {
 	case ES256:
@@ -64,7 +63,7 @@ func block(label string, der []byte) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: label, Bytes: der}))
 }
 
-// certify signs a certificate that doesn't end; parent is nil for one that signs itself.
+// certify signs a certificate that never expires. parent is nil for a self-signed certificate.
 func certify(name string, own crypto.Signer, parent []byte, signer crypto.Signer, marks ...asn1.ObjectIdentifier) []byte {
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC),

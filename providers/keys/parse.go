@@ -18,13 +18,13 @@ import (
 
 var (
 	errForm    = errors.New("can't be read")
-	errID      = errors.New("must have one word, the key's id, before the key, or nothing")
-	errSeveral = errors.New("holds several keys: make each one a secret of its own")
-	errPair    = errors.New("holds a private key that isn't the certificate's")
+	errID      = errors.New("may have only one word before the key: the key's id")
+	errSeveral = errors.New("contains several keys: enter each key as a separate secret")
+	errPair    = errors.New("contains a private key that doesn't match the certificate")
 )
 
-// Parse reads the text of a secret: one key, or those of a JWK set that fit the algorithm. "" as algorithm takes any, as for the
-// certificate of a root. Its errors say what is expected and repeat nothing of the text.
+// Parse reads one key, or the keys of a JWK set that suit the algorithm. The algorithm "" accepts any key, such as a
+// root certificate. Errors describe the expected format and never quote the text.
 func Parse(text string, alg Algorithm) ([]*Key, error) {
 	if alg == HS256 {
 		if strings.TrimSpace(text) == "" {
@@ -34,7 +34,8 @@ func Parse(text string, alg Algorithm) ([]*Key, error) {
 	}
 	parsed, err := parse(strings.TrimSpace(text))
 	if errors.Is(err, errForm) {
-		return nil, fmt.Errorf("is no key: expected is %s, in PEM, in base64, as a JWK or a JWK set, or its certificate", wanted[alg])
+		return nil, fmt.Errorf("is not a key: expected %s, in PEM, in base64, as a JWK or a JWK set, or its certificate",
+			wanted[alg])
 	}
 	if err != nil {
 		return nil, err
@@ -46,7 +47,7 @@ func Parse(text string, alg Algorithm) ([]*Key, error) {
 		}
 	}
 	if len(fit) == 0 {
-		return nil, fmt.Errorf("is another kind of key: expected is %s", wanted[alg])
+		return nil, fmt.Errorf("is the wrong kind of key: expected %s", wanted[alg])
 	}
 	return fit, nil
 }
@@ -60,7 +61,7 @@ func parse(text string) ([]*Key, error) {
 		set, err := parseJWKS([]byte(text[start:]))
 		return named(text[:start], err, set...)
 	}
-	// Base64 may be broken into lines, so that a space says little: only what is no key as a whole has an id.
+	// Base64 may be split into lines. So the first word is an id only if the whole text isn't a key.
 	words := strings.Fields(text)
 	if key := parseWord(strings.Join(words, "")); key != nil {
 		return []*Key{key}, nil
@@ -73,7 +74,7 @@ func parse(text string) ([]*Key, error) {
 	return nil, errForm
 }
 
-// named gives the keys the id that stood before them, if there is one.
+// named sets the key's id to the word that preceded the key, if there is one.
 func named(id string, err error, keys ...*Key) ([]*Key, error) {
 	id = strings.TrimSpace(id)
 	switch {
@@ -90,15 +91,16 @@ func named(id string, err error, keys ...*Key) ([]*Key, error) {
 	return keys, nil
 }
 
-// parsePEM makes one key of all blocks: a public key, a private key, certificates, or a private key with its certificates.
+// parsePEM combines all blocks into one key. They may be a public key, a private key, certificates, or a private key
+// with its certificates.
 func parsePEM(text []byte) (*Key, error) {
 	key := &Key{}
 	for range bytes.Count(text, []byte("-----BEGIN ")) {
 		var block *pem.Block
-		if block, text = pem.Decode(text); block == nil { // it passes over a broken one
+		if block, text = pem.Decode(text); block == nil { // pem.Decode skips an invalid block
 			return nil, errForm
 		}
-		if block.Type == "EC PARAMETERS" { // openssl writes the curve before the key, which has it too
+		if block.Type == "EC PARAMETERS" { // openssl writes the curve before the key, which also contains it
 			continue
 		}
 		part := parseDER(block.Bytes)
@@ -124,7 +126,7 @@ func parsePEM(text []byte) (*Key, error) {
 	return leaf, nil
 }
 
-// certified is the key of the first certificate.
+// certified returns the key of the first certificate.
 func certified(chain ...*x509.Certificate) *Key {
 	return &Key{ID: fmt.Sprintf("%X", chain[0].SerialNumber.Bytes()), Chain: chain, public: chain[0].PublicKey}
 }
@@ -134,7 +136,7 @@ func equal(a, b crypto.PublicKey) bool {
 	return ok && comparable.Equal(b)
 }
 
-// parseWord reads a key that is one word; it is nil if text is none.
+// parseWord reads a key that has no white space. It returns nil if text is not a key.
 func parseWord(text string) *Key {
 	if key := parseEd25519(text); key != nil {
 		return key
@@ -146,8 +148,8 @@ func parseWord(text string) *Key {
 	return parseDER(der)
 }
 
-// parseEd25519 reads the 32 bytes of a public key in hex, and the keys of Standard Webhooks 1.0.0: whpk_ and the base64 of the public key, or
-// whsk_ and that of the private one, which is its seed or seed and public key.
+// parseEd25519 reads a 32-byte public key in hex, or a key in the format of Standard Webhooks 1.0.0. That format is
+// whpk_ and a base64 public key, or whsk_ and a base64 private key (the seed, optionally followed by the public key).
 func parseEd25519(text string) *Key {
 	if public, err := hex.DecodeString(text); err == nil && len(public) == ed25519.PublicKeySize {
 		return &Key{public: ed25519.PublicKey(public)}
@@ -169,7 +171,8 @@ func parseEd25519(text string) *Key {
 	return nil
 }
 
-// parseDER reads whatever a block of PEM may hold. It goes by the bytes, since labels are often wrong. It is nil if they are none of that.
+// parseDER reads a certificate, public key or private key, and returns nil for anything else. It tries each format,
+// because PEM labels are often wrong.
 func parseDER(der []byte) *Key {
 	if certificate, err := x509.ParseCertificate(der); err == nil {
 		return certified(certificate)
@@ -192,7 +195,7 @@ func parseDER(der []byte) *Key {
 	return nil
 }
 
-// owned is the key of a private one, or the public key itself where it is one.
+// owned returns the Key for a private or public key.
 func owned(material any) *Key {
 	if private, ok := material.(crypto.Signer); ok {
 		return &Key{public: private.Public(), private: private}
@@ -200,8 +203,8 @@ func owned(material any) *Key {
 	return &Key{public: material}
 }
 
-// parseJWKS reads a JWK set or a single JWK (RFC 7517). Keys of kinds that aren't known, and those for encryption, are left out, as section
-// 5 wants it.
+// parseJWKS reads a JWK set or a single JWK (RFC 7517). It skips keys of unknown types, as section 5 recommends, and
+// encryption keys.
 func parseJWKS(text []byte) ([]*Key, error) {
 	var set struct {
 		Keys []json.RawMessage `json:"keys"`
@@ -219,7 +222,7 @@ func parseJWKS(text []byte) ([]*Key, error) {
 			continue
 		}
 		if _, symmetric := jwk.Key.([]byte); symmetric {
-			continue // a secret that both sides have is nothing to publish
+			continue // a published symmetric key would not be secret
 		}
 		key := owned(jwk.Key)
 		key.ID, key.Chain = jwk.KeyID, jwk.Certificates

@@ -20,38 +20,41 @@ import (
 )
 
 const (
-	fetchTime  = 5 * time.Second // a fetch, from the name's look-up to the last byte
-	fetchLimit = 128 << 10       // bytes of a document
+	fetchTime  = 5 * time.Second // the timeout of a fetch, from DNS lookup to the last byte
+	fetchLimit = 128 << 10       // the size limit of a document, in bytes
 
-	// What Cache-Control says counts within these bounds.
+	// The bounds for a lifetime from Cache-Control.
 	shortest = 5 * time.Minute
-	usual    = time.Hour // where it says nothing
+	usual    = time.Hour // the default lifetime
 	longest  = 24 * time.Hour
 
-	// A document that is due serves so much longer while a new one can't be had.
+	// An expired document is used this much longer if it can't be fetched again.
 	staleTime = 24 * time.Hour
 
-	askAgain = time.Minute     // from a fetch to the next one for a key that wasn't there
-	tryAgain = 5 * time.Second // from a failed fetch to the next; Amazon SNS gives a message up after a minute
+	askAgain = time.Minute     // the interval between fetches for an unknown key
+	tryAgain = 5 * time.Second // the delay after a failed fetch; Amazon SNS drops a message after a minute
 
 	maxDocuments = 256
 )
 
-// RemoteConfig is what a Remote is made of.
+// RemoteConfig configures a Remote.
 type RemoteConfig struct {
-	// Dial connects to the providers' servers. It has to refuse what must not be reached, as internal/egress does. Required.
+	// Dial connects to the providers' servers. It is required, and must refuse forbidden addresses, as internal/egress
+	// does.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
-	Roots *x509.CertPool // who may sign the servers' certificates; nil takes the system's
+	Roots *x509.CertPool // the roots for the servers' certificates; nil uses the system's
 
-	// Failed, if it isn't nil, is told of each fetch that failed, at most one in 5 seconds for a URL. Requests may still be verified by then, with
-	// the document of before.
+	// Failed, if not nil, is called for each failed fetch, at most once in 5 seconds for a URL. Requests may still be
+	// verified with the cached document.
 	Failed func(url string, err error)
 }
 
-// Remote fetches keys that providers publish, over HTTPS alone, and keeps them. A document is fetched by one request at a time, and used for as
-// long as its Cache-Control says, from 5 minutes to a day. When it is due it serves on while a new one is fetched, and for a day if that
-// fails. For a key that it doesn't have, a document is fetched at most once a minute. No redirect is followed. A Remote is safe for concurrent use.
+// Remote fetches and caches the keys that providers publish. It is safe for concurrent use.
+//
+// It uses only HTTPS, follows no redirects, and has at most one request in flight for a document. It caches a document
+// as long as Cache-Control allows, but between 5 minutes and a day. An expired document is still used while it is
+// fetched again, and for one more day if that fails. An unknown key id triggers at most one fetch a minute.
 type Remote struct {
 	client *http.Client
 	failed func(url string, err error)
@@ -65,12 +68,12 @@ type Remote struct {
 	closed    bool
 }
 
-// document is what a URL had when it was last fetched.
+// document is the cached result of fetching a URL.
 type document struct {
 	keys  Set
-	due   time.Time // when it has to be fetched again
-	tried time.Time // when it was last fetched, or should have been
-	err   error     // how that failed
+	due   time.Time // when it expires
+	tried time.Time // the time of the last attempt to fetch it
+	err   error     // the error of that attempt
 }
 
 // NewRemote returns a Remote that has fetched nothing yet.
@@ -91,7 +94,7 @@ func NewRemote(cfg RemoteConfig) *Remote {
 	return r
 }
 
-// Close ends fetching, and waits for what is under way: 5 seconds at most. What is known already serves on.
+// Close stops fetching and waits up to 5 seconds for fetches in flight. Cached keys remain available.
 func (r *Remote) Close() {
 	r.mu.Lock()
 	r.closed = true
@@ -99,10 +102,11 @@ func (r *Remote) Close() {
 	r.running.Wait()
 }
 
-// JWKS finds the keys of the set (RFC 7517) at the address, which has to be an https URL that no request has a part in.
+// JWKS returns a Finder for the JWK set (RFC 7517) at address. The address must be an https URL, and must not come
+// from a request.
 func (r *Remote) JWKS(address string) (Finder, error) {
 	if u, err := url.Parse(address); err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil {
-		return nil, errors.New("is not an https URL with a host and without a user")
+		return nil, errors.New("must be an https URL with a host and without a user")
 	}
 	return finder(func(id string) ([]*Key, error) {
 		return r.find(address, id, nil, func(ctx context.Context) ([]*Key, time.Duration, error) {
@@ -112,15 +116,16 @@ func (r *Remote) JWKS(address string) (Finder, error) {
 			}
 			found, err := parseJWKS(text)
 			if err != nil {
-				return nil, 0, errors.New("the answer is no JWK set")
+				return nil, 0, errors.New("the response is not a JWK set")
 			}
 			return found, lasts, nil
 		})
 	}), nil
 }
 
-// Certificates finds the publisher's certificates; the id of one is its URL. Others than the publisher's are not fetched, and of those that are
-// not known at most 10 at once and then 10 a minute, whatever requests name. What is found has yet to pass p.Check.
+// Certificates returns a Finder for the publisher's certificates. A certificate's id is its URL, and only the
+// publisher's URLs are fetched. Fetches of new URLs are limited to a burst of 10 and then 10 a minute. The caller must
+// still verify a certificate with p.Check.
 func (r *Remote) Certificates(p *Publisher) Finder {
 	limit := rate.NewLimiter(rate.Every(6*time.Second), 10)
 	return finder(func(address string) ([]*Key, error) {
@@ -134,14 +139,14 @@ func (r *Remote) Certificates(p *Publisher) Finder {
 			}
 			key, err := parsePEM(text)
 			if err != nil || len(key.Chain) == 0 {
-				return nil, 0, errors.New("the answer is no certificate")
+				return nil, 0, errors.New("the response is not a certificate")
 			}
 			return []*Key{key}, lasts, r.addIssuer(ctx, p, key)
 		})
 	})
 }
 
-// addIssuer completes the chain of a certificate that came without its issuer, if it is none that is known.
+// addIssuer fetches the issuer of a certificate that came alone, unless the issuer is already trusted.
 func (r *Remote) addIssuer(ctx context.Context, p *Publisher, key *Key) error {
 	leaf := key.Chain[0]
 	if p.issuers == nil || len(key.Chain) > 1 || len(leaf.IssuingCertificateURL) == 0 || !p.issuers.MatchString(leaf.IssuingCertificateURL[0]) {
@@ -166,10 +171,10 @@ type finder func(id string) ([]*Key, error)
 
 func (f finder) Find(id string) ([]*Key, error) { return f(id) }
 
-// load fetches a document: its keys, none if there is no such document, and for how long they hold.
+// load fetches a document and returns its keys and their lifetime. It returns no keys if the document doesn't exist.
 type load func(context.Context) ([]*Key, time.Duration, error)
 
-// find returns the document's keys of the id. limit bounds fetches of documents that requests name.
+// find returns the document's keys with the id. limit limits fetches of URLs that come from requests.
 func (r *Remote) find(address, id string, limit *rate.Limiter, load load) ([]*Key, error) {
 	r.mu.Lock()
 	d := r.documents[address]
@@ -193,7 +198,7 @@ func (r *Remote) find(address, id string, limit *rate.Limiter, load load) ([]*Ke
 	return nil, ErrUnknownKey
 }
 
-// fetch returns the document as it is now, or as it was if it can't be fetched or was just a moment ago.
+// fetch returns the current document. It returns the cached one if the fetch fails or the last fetch was recent.
 func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document {
 	r.mu.Lock()
 	d := r.documents[address]
@@ -208,7 +213,7 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 		return d
 	case r.closed, limit != nil && len(d.keys) == 0 && !limit.AllowN(now, 1):
 		r.mu.Unlock()
-		d.err = errors.New("nothing more is fetched now")
+		d.err = errors.New("fetching is rate limited or stopped")
 		return d
 	}
 	r.running.Add(1)
@@ -235,7 +240,8 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 	return d
 }
 
-// forget drops a document: one without keys, which any request can bring about, before one with keys; of these the one that was fetched first.
+// forget evicts one document. It prefers documents without keys, because any request can create those, and then the
+// document that was fetched first.
 func (r *Remote) forget() {
 	var oldest string
 	for address, d := range r.documents {
@@ -247,7 +253,7 @@ func (r *Remote) forget() {
 	delete(r.documents, oldest)
 }
 
-// get fetches a document and says for how long it holds. It is nil if there is none.
+// get fetches a document and returns it with its lifetime. The document is nil if it doesn't exist.
 func (r *Remote) get(ctx context.Context, address string) ([]byte, time.Duration, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
@@ -276,7 +282,7 @@ func (r *Remote) get(ctx context.Context, address string) ([]byte, time.Duration
 	return text, lifetime(answer.Header), nil
 }
 
-// lifetime says for how long an answer may be used (RFC 9111 section 5.2.2), within our bounds.
+// lifetime returns how long a response may be cached (RFC 9111 section 5.2.2), within the bounds above.
 func lifetime(header http.Header) time.Duration {
 	lasts := usual
 	for directive := range strings.SplitSeq(strings.ToLower(strings.Join(header.Values("Cache-Control"), ",")), ",") {

@@ -13,27 +13,27 @@ import (
 	"hash"
 )
 
-// Algorithm is a way of signing, by its name in JOSE (RFC 7518).
+// Algorithm is a signature algorithm, named as in JOSE (RFC 7518).
 type Algorithm string
 
 // The algorithms.
 const (
 	RS256 Algorithm = "RS256" // RSA, PKCS #1 v1.5, with SHA-256
-	ES256 Algorithm = "ES256" // ECDSA on P-256 with SHA-256; a signature is ASN.1, in a token two numbers
+	ES256 Algorithm = "ES256" // ECDSA on P-256 with SHA-256; a signature is ASN.1, or two integers in a token
 	EdDSA Algorithm = "EdDSA" // Ed25519
-	HS256 Algorithm = "HS256" // HMAC with SHA-256, of tokens alone
+	HS256 Algorithm = "HS256" // HMAC with SHA-256; only for tokens
 
-	// RS1 is RSA, PKCS #1 v1.5, with SHA-1, which can be forged by who chooses a part of the text. Only Amazon SNS needs it, for signatures of
-	// version 1. No token can have it.
+	// RS1 is RSA, PKCS #1 v1.5, with SHA-1. An attacker who chooses part of the signed text can forge it. Only version
+	// 1 signatures of Amazon SNS need it, and tokens can't use it.
 	RS1 Algorithm = "RS1"
 )
 
-// wanted says which keys fit an algorithm.
+// wanted describes the keys that each algorithm accepts, for error messages.
 var wanted = map[Algorithm]string{
 	RS256: "an RSA key of at least 2048 bits",
 	RS1:   "an RSA key of at least 2048 bits",
 	ES256: "an ECDSA key on P-256",
-	EdDSA: "an Ed25519 key, in hex or behind whpk_",
+	EdDSA: "an Ed25519 key, in hex or with the prefix whpk_",
 	"":    "a public key",
 }
 
@@ -52,11 +52,11 @@ func (a Algorithm) fits(key *Key) bool {
 	return false
 }
 
-// Digest is what a signature is made of. The signed bytes are written to it.
+// Digest collects the bytes that a signature covers.
 type Digest struct {
 	alg  Algorithm
 	hash hash.Hash // nil for EdDSA, which signs the bytes themselves
-	sum  []byte    // these bytes, or room for the hash
+	sum  []byte    // the signed bytes for EdDSA; otherwise a buffer for the hash
 }
 
 // NewDigest returns an empty Digest for RS256, RS1, ES256 or EdDSA.
@@ -116,9 +116,9 @@ func (k *Key) Verify(d *Digest, signature []byte) bool {
 	return false
 }
 
-// ErrPublic is what signing fails with if the private key isn't known, or not of the algorithm.
+// ErrPublic is returned when signing without a private key for the algorithm.
 var ErrPublic = errors.New(
-	"signing needs the private key: make the source with --mock, or put the key first among its secrets",
+	"signing needs the private key: create the source with --mock, or make the private key its first secret",
 )
 
 // Sign signs what was written to d.

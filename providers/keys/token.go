@@ -11,11 +11,11 @@ import (
 	"github.com/go-jose/go-jose/v4/jwt"
 )
 
-// VerifyToken checks a JWT (RFC 7519) in compact form and returns its claims, which are JSON, and the key that signed it. The token
-// has to be of the given algorithm, RS256, ES256, EdDSA or HS256, whatever it says itself. Where it has exp, nbf and iat, at must lie between
-// them, or as little as leeway outside. Who issued it, and for whom, is for the caller to compare.
+// VerifyToken checks a JWT (RFC 7519) in compact form, and returns its JSON claims and the key that signed it. The
+// token must use alg, which is RS256, ES256, EdDSA or HS256. If the token has exp, nbf or iat, it must be valid at the
+// time at, give or take leeway. The caller must check the issuer and the audience.
 //
-// It fails with any of the package's errors.
+// It can return any of the package's errors for requests.
 func VerifyToken(token string, alg Algorithm, finder Finder, at time.Time, leeway time.Duration) (claims []byte, key *Key, err error) {
 	jws, err := jose.ParseSignedCompact(token, []jose.SignatureAlgorithm{jose.SignatureAlgorithm(alg)})
 	if err != nil {
@@ -26,7 +26,7 @@ func VerifyToken(token string, alg Algorithm, finder Finder, at time.Time, leewa
 		return nil, nil, err
 	}
 	for _, key := range found {
-		if claims, err := jws.Verify(key.public); err == nil { // only with a key of the algorithm's kind
+		if claims, err := jws.Verify(key.public); err == nil { // fails unless the key suits the algorithm
 			return claims, key, checkTimes(claims, at, leeway)
 		}
 	}
@@ -58,8 +58,8 @@ func checkTimes(claims []byte, at time.Time, leeway time.Duration) error {
 	return nil
 }
 
-// SignToken makes a token of the claims, which are JSON. Its header has the key's certificates, if there are any, or else the key's id. It
-// fails if the private key isn't known, or not of the algorithm.
+// SignToken creates a token from JSON claims. The header contains the key's certificates or, if it has none, its id.
+// SignToken fails without a private key for the algorithm.
 func (k *Key) SignToken(alg Algorithm, claims []byte) (string, error) {
 	if k.private == nil || !alg.fits(k) {
 		return "", ErrPublic

@@ -6,12 +6,12 @@ import (
 	"encoding/base64"
 )
 
-// OpenWeChatPay opens the resource of a WeChat Pay notification (API v3, AEAD_AES_256_GCM) with the merchant's APIv3 key, 32 bytes. nonce,
-// associated and sealed are what the notification says, the last in base64. The result is JSON. Every error is ErrSignature: the key is
-// another one, or the text was changed.
+// OpenWeChatPay decrypts the resource of a WeChat Pay notification (API v3, AEAD_AES_256_GCM) with the merchant's
+// 32-byte APIv3 key, and returns JSON. nonce, associated and sealed come from the notification; sealed is base64. The
+// only error is ErrSignature: the key is wrong, or the text was changed.
 //
-// WeChat Pay's certificates are configured, by their serial numbers, as its public keys are by their ids. To fetch them takes a request
-// that the merchant's private key signs, which has no place in a gateway.
+// WeChat Pay's certificates and public keys must be configured, by serial number or id. Fetching them requires the
+// merchant's private key, which a gateway should not have.
 func OpenWeChatPay(key []byte, nonce, associated, sealed string) ([]byte, error) {
 	aead, err := resourceCipher(key, nonce)
 	if err != nil {
@@ -28,7 +28,7 @@ func OpenWeChatPay(key []byte, nonce, associated, sealed string) ([]byte, error)
 	return text, nil
 }
 
-// SealWeChatPay is the other way round, for test events. The nonce has 12 bytes.
+// SealWeChatPay is the inverse of OpenWeChatPay, for test events. The nonce has 12 bytes.
 func SealWeChatPay(key []byte, nonce, associated string, text []byte) (string, error) {
 	aead, err := resourceCipher(key, nonce)
 	if err != nil {
@@ -37,7 +37,7 @@ func SealWeChatPay(key []byte, nonce, associated string, text []byte) (string, e
 	return base64.StdEncoding.EncodeToString(aead.Seal(nil, []byte(nonce), text, []byte(associated))), nil
 }
 
-// resourceCipher takes AES-128 too: the notification that WeChat Pay publishes as an example has such a key.
+// resourceCipher also accepts AES-128 keys, because WeChat Pay's published example uses one.
 func resourceCipher(key []byte, nonce string) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)
 	if err != nil {

@@ -1,3 +1,3 @@
-// Package oracles holds the sheets to the vendors' own Go libraries. It has tests alone, in a module of its own, so that these
-// libraries are no dependencies of inboxd.
+// Package oracles compares the sheets with the vendors' own Go libraries. It contains only tests. It is a separate
+// module, so that inboxd doesn't depend on these libraries.
 package oracles

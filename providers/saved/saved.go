@@ -1,4 +1,4 @@
-// Package saved reads text files as editors save them, on Windows too, and says where a mistake in one stands.
+// Package saved reads text files as editors save them, including on Windows, and reports the position of errors.
 package saved
 
 import (
@@ -12,14 +12,13 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Text returns a file's text without a byte order mark. If the mark says that it is in UTF-16, as Windows writes it, it
-// comes in UTF-8.
+// Text returns a file's text without a byte order mark. If the mark indicates UTF-16, Text converts to UTF-8.
 func Text(content []byte) []byte {
-	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), content) // which replaces and never fails
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), content) // replaces invalid input
 	return text
 }
 
-// JSON reads the one JSON value of a text into to. Its errors begin with line and column.
+// JSON decodes the single JSON value in content into to. Syntax and type errors begin with the line and column.
 func JSON(content []byte, to any) error {
 	text := Text(content)
 	err := json.Unmarshal(text, to)
@@ -30,14 +29,14 @@ func JSON(content []byte, to any) error {
 	if !ok {
 		return err
 	}
-	at := max(0, int(wrong.Offset)-1) // the byte after which it was found
+	at := max(0, int(wrong.Offset)-1) // the offset is just after the invalid byte
 	if r, size := utf8.DecodeRune(text[min(at, len(text)):]); size > 1 {
-		return fmt.Errorf("%s: JSON has no %#U here; its quotation mark is \"", position(text, at), r)
+		return fmt.Errorf("%s: %#U is not valid JSON here; the quotation mark in JSON is \"", position(text, at), r)
 	}
 	return fmt.Errorf("%s: %w", position(text, at), err)
 }
 
-// position names a byte's place as editors do.
+// position returns the line and column of a byte offset.
 func position(text []byte, at int) string {
 	before := text[:min(at, len(text))]
 	line := before[bytes.LastIndexByte(before, '\n')+1:]

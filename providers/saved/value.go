@@ -6,8 +6,8 @@ import (
 	"unicode"
 )
 
-// Trim takes away what comes with copying: white space, a file's byte order mark, and the characters without a width
-// of web pages and chats.
+// Trim removes characters that copying adds around a value: white space, a byte order mark, and the zero-width
+// characters of web pages and chats.
 func Trim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool {
 		return unicode.IsSpace(r) || strings.ContainsRune("\ufeff\u200b\u200c\u200d\u200e\u200f\u2060\u00ad", r)
@@ -19,7 +19,7 @@ var (
 	namedURL = regexp.MustCompile(`^(?:export\s+)?\w+\s*=\s*(["']?\w+://.*)$`)
 )
 
-// Unquoted is Trim for a value of a file of settings: it takes quotation marks away, too.
+// Unquoted is like Trim, but also removes the quotation marks around a value from a settings file.
 func Unquoted(text string) string {
 	text = Trim(text)
 	if inside := quoted.FindStringSubmatch(text); inside != nil {
@@ -28,7 +28,7 @@ func Unquoted(text string) string {
 	return text
 }
 
-// URL is Unquoted for a URL, which may have a variable's name before it.
+// URL is like Unquoted, but also removes a leading NAME= from a URL.
 func URL(text string) string {
 	text = Unquoted(text)
 	if value := namedURL.FindStringSubmatch(text); value != nil {

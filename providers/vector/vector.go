@@ -1,5 +1,6 @@
-// Package vector holds sheets to requests whose right verdict is known: published by the vendor, made with its
-// library, or computed from its description. A file is a JSON array of them, and its name is the provider's.
+// Package vector tests sheets against requests whose correct verdict is known. A vector is published by the vendor,
+// created with the vendor's library, or computed from its documentation. A vector file is a JSON array, and is named
+// after the provider.
 package vector
 
 import (
@@ -27,8 +28,8 @@ type Vector struct {
 	Name     string `json:"name"`
 	Kind     string `json:"kind"` // event or handshake; "" is event
 	Why      string `json:"why"`
-	// Config is what the source has: now, tolerance_seconds, variant (or mode) and url, and by the names that the sheet
-	// gives them its secrets and its config; each one or a list.
+	// Config describes the source. It has now, tolerance_seconds, variant (or mode) and url, and the source's secrets
+	// and config under their names in the sheet. Each of these is one value or a list.
 	Config  map[string]any    `json:"config"`
 	Method  string            `json:"method"`
 	Path    string            `json:"path"`
@@ -39,17 +40,17 @@ type Vector struct {
 	ID      *string           `json:"expect_message_id"`
 	Type    *string           `json:"expect_type"`
 	Items   []Item            `json:"expect_items"`
-	Time    *time.Time        `json:"expect_event_time"` // of a request with one message; nil isn't looked at
+	Time    *time.Time        `json:"expect_event_time"` // for a single message; nil is not checked
 	Answer  *ExpectedResponse `json:"expect_response"`
 }
 
-// Item is a message that a request brings.
+// Item is a message that a request contains.
 type Item struct {
 	ID   string `json:"message_id"`
 	Type string `json:"type"`
 }
 
-// ExpectedResponse is what the provider is told. What isn't set is not looked at.
+// ExpectedResponse is the expected answer to the provider. Unset fields are not checked.
 type ExpectedResponse struct {
 	Status        int               `json:"status"`
 	Headers       map[string]string `json:"headers"`
@@ -75,10 +76,10 @@ func Read(path string) ([]Vector, error) {
 	return vectors, nil
 }
 
-// decided are settings of vendors' libraries that a sheet decides for every source.
+// decided are settings of vendors' libraries that a sheet fixes for all sources.
 var decided = []string{"allow_unsigned", "check_revocation", "clock_skew_seconds", "effective_date", "require_body_match", "sign_types"}
 
-// Check returns in what the catalog's verdict differs from the right one; nil if it doesn't.
+// Check returns an error that describes how the catalog's verdict differs from the expected one, or nil.
 func (v *Vector) Check(catalog *providers.Catalog) error {
 	provider, ok := catalog.Provider(v.Provider)
 	if !ok {
@@ -87,16 +88,16 @@ func (v *Vector) Check(catalog *providers.Catalog) error {
 	if name := v.text("variant") + v.text("mode"); name != "" {
 		return v.check(catalog, provider, []string{name})
 	}
-	// What the config has says which variant is meant.
+	// The keys in the config determine the variant.
 	err := v.check(catalog, provider, append([]string{provider.Default}, provider.VariantNames()...))
 	if err != nil && provider.Unnamed != "" && v.Expect == "accept" {
-		// It may have been written when a source without a variant had another one.
+		// The vector may have been written when the sheet had a different default variant.
 		return v.check(catalog, provider, []string{provider.Unnamed})
 	}
 	return err
 }
 
-// check is Check for the first of the variants that knows everything in the config.
+// check is like Check, for the first of the variants that knows all keys in the config.
 func (v *Vector) check(catalog *providers.Catalog, provider *providers.Provider, variants []string) error {
 	source, err := v.source(provider, variants)
 	if err != nil {
@@ -105,7 +106,7 @@ func (v *Vector) check(catalog *providers.Catalog, provider *providers.Provider,
 	verifier, err := catalog.Configure(source)
 	if err != nil {
 		if v.Expect == "reject" {
-			return nil // as it is with an empty secret: such a source lets nothing in
+			return nil // an invalid source, such as one with an empty secret, accepts nothing
 		}
 		return fmt.Errorf("the source is refused: %w", err)
 	}
@@ -115,10 +116,10 @@ func (v *Vector) check(catalog *providers.Catalog, provider *providers.Provider,
 	}
 	greeting, err := verifier.Handshake(request)
 	if greeting != nil && greeting.Confirm == nil && v.Kind != "handshake" {
-		return errors.New("it is taken for a handshake")
+		return errors.New("the request was treated as a handshake")
 	}
 	if greeting == nil && err == nil && v.Kind == "handshake" && v.Expect == "accept" {
-		return errors.New("it is not taken for a handshake")
+		return errors.New("the request was not treated as a handshake")
 	}
 	answer := verifier.Answer()
 	var items []providers.Item
@@ -134,12 +135,12 @@ func (v *Vector) check(catalog *providers.Catalog, provider *providers.Provider,
 	}
 	if rejected, ok := errors.AsType[*providers.RejectError](err); ok {
 		if v.Expect == "accept" {
-			return fmt.Errorf("it is refused: %s", rejected.Reason)
+			return fmt.Errorf("the request was refused: %s", rejected.Reason)
 		}
 		return v.checkAnswer(verifier.Refusal(rejected.Reason))
 	}
 	if v.Expect == "reject" {
-		return errors.New("it is accepted")
+		return errors.New("the request was accepted")
 	}
 	if v.Kind != "handshake" {
 		if err := v.checkItems(items); err != nil {
@@ -152,7 +153,7 @@ func (v *Vector) check(catalog *providers.Catalog, provider *providers.Provider,
 func (v *Vector) checkItems(items []providers.Item) error {
 	var got []Item
 	for _, item := range items {
-		// What a sheet puts behind an id is beside the id that the vendor's messages have.
+		// The apart suffix is not part of the vendor's id.
 		got = append(got, Item{strings.TrimSuffix(item.MessageID, item.Apart), item.MessageType})
 	}
 	want := v.Items
@@ -161,17 +162,17 @@ func (v *Vector) checkItems(items []providers.Item) error {
 		if v.ID != nil {
 			want[0].ID = *v.ID
 		} else if len(got) == 1 && items[0].Derived {
-			want[0].ID = got[0].ID // the gateway makes its own
+			want[0].ID = got[0].ID // inboxd derives the id
 		}
 		if v.Type != nil {
 			want[0].Type = *v.Type
 		}
 	}
 	if !slices.Equal(got, want) {
-		return fmt.Errorf("it brings %+v, want %+v", got, want)
+		return fmt.Errorf("the messages are %+v, want %+v", got, want)
 	}
 	if v.Time != nil && !items[0].EventTime.Equal(*v.Time) {
-		return fmt.Errorf("its event is of %v, want %v", items[0].EventTime, *v.Time)
+		return fmt.Errorf("the event time is %v, want %v", items[0].EventTime, *v.Time)
 	}
 	return nil
 }
@@ -182,7 +183,7 @@ func (v *Vector) checkAnswer(got providers.Answer) error {
 		return nil
 	}
 	if want.Status != got.Status {
-		return fmt.Errorf("it is answered %d, want %d", got.Status, want.Status)
+		return fmt.Errorf("the answer's status is %d, want %d", got.Status, want.Status)
 	}
 	header := http.Header{}
 	for name, value := range got.Headers {
@@ -196,7 +197,7 @@ func (v *Vector) checkAnswer(got providers.Answer) error {
 	}
 	for _, name := range want.AbsentHeaders {
 		if header.Get(name) != "" {
-			return fmt.Errorf("the answer has %s", name)
+			return fmt.Errorf("the answer has the header %s", name)
 		}
 	}
 	var document any
@@ -211,7 +212,7 @@ func (v *Vector) checkAnswer(got providers.Answer) error {
 	return nil
 }
 
-// sameValue compares two values of a header. A content type may say more than is asked for.
+// sameValue compares two values of a header. A content type may have parameters that the vector doesn't mention.
 func sameValue(name, got, want string) bool {
 	if !strings.EqualFold(name, "Content-Type") || got == want {
 		return got == want
@@ -252,7 +253,7 @@ func (v *Vector) text(name string) string {
 	return text
 }
 
-// source makes the source that the vector's config describes.
+// source creates the source that the vector's config describes.
 func (v *Vector) source(provider *providers.Provider, variants []string) (source *inbox.Source, err error) {
 	for _, name := range variants {
 		variant, ok := provider.Variant(name)
@@ -269,7 +270,7 @@ func (v *Vector) source(provider *providers.Provider, variants []string) (source
 	return nil, err
 }
 
-// sourceOf makes the source if the variant knows everything in the config.
+// sourceOf creates the source if the variant knows all keys in the config.
 func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 	source := &inbox.Source{Provider: v.Provider, Variant: variant.Name}
 	config, settings := map[string][]string{}, map[string]any{}
@@ -283,7 +284,7 @@ func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 			}
 			continue
 		}
-		if name == "type_field" { // the member in which the sender has chosen to write the type
+		if name == "type_field" { // the JSON member that contains the type
 			settings["message_type"] = fmt.Sprintf("{json:%v}", value)
 			continue
 		}
@@ -304,7 +305,7 @@ func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 		case slices.ContainsFunc(variant.Config, isNamed(name)):
 			config[variant.Config[slices.IndexFunc(variant.Config, isNamed(name))].Name] = texts(value)
 		default:
-			return nil, fmt.Errorf("the variant %q knows no secret and no config %s", variant.Name, name)
+			return nil, fmt.Errorf("the variant %q has no secret or config named %s", variant.Name, name)
 		}
 	}
 	if len(config) > 0 {
@@ -318,16 +319,16 @@ func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 	return source, err
 }
 
-// entered are secrets that an operator enters like another one, and the sheet tells apart by what they are.
+// entered maps a vector's secret names to the sheet's, where the sheet accepts several kinds under one name.
 var entered = map[string]string{"platform_certificates_pem": "public_keys_pem", "trusted_roots_pem": "cert_by_url"}
 
-// isNamed finds a name, also by its plural.
+// isNamed matches a field by its name or the plural of its name.
 func isNamed(name string) func(providers.Field) bool {
 	return func(f providers.Field) bool { return f.Name == name || f.Name+"s" == name }
 }
 
-// texts returns the texts of a value: one, a list, or an object, whose members are texts with an id in front. A document
-// (a set of keys) is one text, and so are a user and a password.
+// texts converts a config value to secrets. The value is a text, a list, or an object that maps ids to texts. A JWK
+// set becomes one text, and so does a user with a password.
 func texts(value any) []string {
 	switch v := value.(type) {
 	case string:
