@@ -5,16 +5,16 @@ facts:
   vendor: 17TRACK
   category: logistics
   sure: partly
-  retries: a few, said to be 3 some 10 min apart
+  retries: a few; reportedly 3, about 10 min apart
   pitfalls:
-    - The access key also opens the API, so it is worth more than a webhook's secret.
-    - Each push brings the whole history of a parcel.
+    - The access key also gives access to the API, so it is more sensitive than a webhook secret.
+    - Each push contains the whole history of a parcel.
   sources: [17TRACK's help centre, godely/aio17track]
 
 secrets:
   secret: the account's access key, which API calls send as 17token
 
-# Not an HMAC: the key stands behind the body.
+# Not an HMAC: the key is appended to the body.
 signature:
   scheme: digest
   algorithm: sha256

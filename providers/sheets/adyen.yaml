@@ -8,15 +8,17 @@ facts:
   category: payment
   sure: verified
   timeout: 10s
-  retries: 3 quick tries, then after 2 min growing to 8 h for up to 30 days; what follows waits behind it
+  retries: 3 quick attempts, then at intervals from 2 min to 8 h for up to 30 days; later events wait
   pitfalls:
-    - The key is hex and belongs to one webhook; test and live differ.
-    - Anything but a success holds up the queue of the whole endpoint.
-    - Adyen doesn't sign REPORT_AVAILABLE and some other event codes. Their messages name no secret that verified them, so
-      ask the API before acting on one.
+    - The key is hex and belongs to one webhook; test and live have different values.
+    - Any response other than a success blocks the queue of the whole endpoint.
+    - >-
+      Adyen doesn't sign REPORT_AVAILABLE and some other event codes. These messages show no verifying secret. Check
+      with the API before you act on them.
     - A payment may fail and then succeed under the same pspReference.
-    - Adyen may correct a notification by a second one of the same eventCode and pspReference, which is a message of its
-      own. The later one counts.
+    - >-
+      Adyen may correct a notification by sending a second one with the same eventCode and pspReference. inboxd stores
+      it as a separate message. The later notification is the valid one.
   sources:
     - Adyen/adyen-go-api-library
     - Adyen/adyen-java-api-library
@@ -25,11 +27,12 @@ facts:
 
 variants:
   standard:
-    # Each item carries its signature, over fields joined by colons and not escaped: the libraries' tests insist on it.
+    # Each item has its own signature, over fields joined by colons. The fields aren't escaped, as the libraries' tests
+    # require.
     signature:
       in: json:NotificationRequestItem.additionalData.hmacSignature
       each: json:notificationItems
-      # adyen-php-api-library, HmacSignature.php, lists the event codes that are signed. Others may come without.
+      # adyen-php-api-library, HmacSignature.php, lists the event codes that are signed. Other events may be unsigned.
       unsigned:
         - {value: "{json:NotificationRequestItem.additionalData.hmacSignature}", present: false}
         - {value: "{json:NotificationRequestItem.eventCode}", matches: "[A-Z][A-Z0-9]*(_[A-Z0-9]+)*"}
@@ -56,10 +59,10 @@ variants:
     items:
       in: json:notificationItems
       split: true
-    # Of what is signed alone: dates and reasons may differ between two copies.
+    # Only signed fields: dates and reasons may differ between two copies.
     message_id: "{json:NotificationRequestItem.eventCode}:{json:NotificationRequestItem.pspReference}:{json:NotificationRequestItem.success}"
     message_type: "{json:NotificationRequestItem.eventCode}"
-    # Of two notifications the later one counts, unless only these differ.
+    # A second notification is a correction, unless it differs only in these fields.
     duplicate:
       own_message: true
       without: ["json:NotificationRequestItem.eventDate", "json:NotificationRequestItem.additionalData.hmacSignature"]
@@ -97,5 +100,5 @@ signature:
   key: hex
   encoding: base64
 
-# Older accounts wait for this text; newer ones ignore it.
+# Older accounts expect this text; newer accounts ignore it.
 answer: {content_type: text/plain, body: "[accepted]", deadline: 9s}

@@ -1,16 +1,16 @@
 name: aftership
 about: >-
-  Add the source's URL to the webhooks in the settings of the AfterShip product and enter the webhook secret that stands
-  there. Each product signs in a header of its own, so choose the variant by it: tracking, returns-warranty,
-  shipping-am-bare, or legacy-am-prefixed for Returns in an organisation that is older than October 2022.
+  Add the source's URL to the webhooks in the settings of the AfterShip product, and enter the webhook secret shown
+  there. Each product signs in a different header, so choose the variant for your product: tracking, returns-warranty,
+  shipping-am-bare, or legacy-am-prefixed for Returns in an organisation created before October 2022.
 facts:
   vendor: AfterShip
   category: logistics
   sure: verified
-  retries: up to 14 attempts, the pause doubles from 1 min
+  retries: up to 14 attempts; the interval doubles, starting at 1 min
   pitfalls:
     - The URL's port must be 80, 443 or 8080.
-    - A source of the wrong variant refuses everything.
+    - A source with the wrong variant refuses all requests.
   sources: [www.aftership.com/docs/tracking/webhook, www.aftership.com/docs/shipping]
 
 variants:
@@ -20,7 +20,7 @@ variants:
   returns-warranty:
     signature:
       in: header:as-signature-hmac-sha256
-  # Shipping writes the prefix today, and didn't before.
+  # Shipping now sends the prefix, but didn't in the past.
   legacy-am-prefixed:
     signature:
       in: header:am-webhook-signature

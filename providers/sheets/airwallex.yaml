@@ -6,17 +6,20 @@ facts:
   vendor: Airwallex
   category: payment
   sure: verified
-  retries: with growing pauses for about three days, until the answer is 200
+  retries: with backoff for about three days, until the response is 200
   pitfalls:
-    - Airwallex signs only after you have looked at the webhook's secret key. What it sends before that is refused.
-    - Test events of the web app are signed with a key of their own (reported), and are refused.
-    - It isn't documented whether a retry carries a new x-timestamp. So its age doesn't matter, unless you set
-      timestamp.tolerance.
-    - Events may come in any order. Compare their created_at.
+    - >-
+      Airwallex signs only after you have viewed the webhook's secret key. Requests that it sends before then are
+      refused.
+    - Test events from the web app are signed with a separate key (reported), and are refused.
+    - >-
+      Airwallex doesn't document whether a retry has a new x-timestamp. So the age of a request is not checked unless
+      you set timestamp.tolerance.
+    - Events may arrive in any order. Compare their created_at.
   sources: [airwallex.com/docs/developer-tools/webhooks]
 
 secrets:
-  secret: the secret key of the webhook; each has its own
+  secret: the secret key of the webhook; each webhook has its own
 
 signature:
   scheme: hmac
@@ -27,7 +30,7 @@ signature:
 signed: "{header:x-timestamp}{body}"
 timestamp: {in: "header:x-timestamp", unit: ms, tolerance: off}
 
-# Without another id behind it: a body that begins with a digit of the time isn't JSON, and has none.
+# No fallback id: if a digit of the timestamp is moved into the body, the body isn't JSON and has no id.
 message_id: "{json:id}"
 message_type: "{json:name}"
 ordering_key: ["{json:data.object.id}", "{json:data.id}"]

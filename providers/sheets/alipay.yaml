@@ -1,23 +1,23 @@
 name: alipay
 about: >-
-  Give the source's URL as notify_url of each payment. Enter Alipay's public key, which the open platform shows beside your own application's, and the app_id as
-  config.
+  Pass the source's URL as the notify_url of each payment. Enter Alipay's public key, which the open platform shows
+  next to your application's key. Set app_id in the config.
 facts:
   vendor: Alipay (支付宝)
   category: payment
   sure: verified
   retries: after 4 min, 10 min, 10 min, 1 h, 2 h, 6 h and 15 h
   pitfalls:
-    - Your application's public key is the wrong one; it verifies nothing.
-    - Both TRADE_SUCCESS and TRADE_FINISHED may come for a payment.
-    - Antom, Alipay's international service, has other rules.
+    - Don't enter your application's public key. It can't verify Alipay's requests.
+    - One payment may produce both TRADE_SUCCESS and TRADE_FINISHED.
+    - Antom, Alipay's international service, uses a different scheme.
   sources: [alipay-sdk for Node.js, opendocs.alipay.com]
 
 secrets:
   alipay_public_key_pem: Alipay's public key, PEM or base64, or the file alipayCertPublicKey
 config:
   app_id: {about: the id of your application, required: true, example: "2021000000000001"}
-  seller_id: {about: "your account's id (PID), if the application takes payments for several"}
+  seller_id: {about: "your account's id (PID), if the application takes payments for several accounts"}
 
 signature:
   scheme: rsa
@@ -28,7 +28,7 @@ signed:
   - "{form_joined:sign|sign_type;free_text=passback_params}"
   - "{form_joined:sign;free_text=passback_params}"
 require:
-  # The merchant's own text is often a query. It must not swallow the fields of Alipay's that sort after it.
+  # The merchant's own text is often a query string. It must not absorb Alipay's fields that sort after it.
   - when:
       - {value: "{form:passback_params}", matches: "(?s).*&(point_amount|receipt_amount|refund_fee|seller_[a-z]+)=.*"}
     value: "{form:passback_params}"

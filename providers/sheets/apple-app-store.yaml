@@ -1,21 +1,21 @@
 name: apple-app-store
 about: >-
-  In App Store Connect, enter the source's URL as server URL of the app, for production or sandbox, with version 2 of
-  the notifications. Here, enter the app's bundle id and the environment as config. There is no secret: Apple signs with
-  certificates that inboxd knows.
+  In App Store Connect, enter the source's URL as the app's server URL, for production or sandbox, with version 2
+  notifications. Here, set the app's bundle id and the environment in the config. There is no secret: Apple signs with
+  certificates that inboxd trusts.
 facts:
   vendor: Apple App Store
   category: subscription
   sure: verified
-  timeout: some seconds (reported)
+  timeout: a few seconds (reported)
   retries: 5 in production, 1 h to 72 h apart; none in the sandbox
   pitfalls:
-    - Transactions inside a notification are signed by themselves; a handler that takes them out has to check them.
-    - Apple can be asked for a test notification.
+    - Transactions inside a notification are signed separately. A handler that extracts them must verify them.
+    - You can request a test notification from Apple.
   sources: [apple/app-store-server-library-node, apple/app-store-server-library-python, developer.apple.com]
 
 secrets:
-  root_certificates_der_base64: nothing, as a rule; a root certificate to trust instead of Apple's, for tests
+  root_certificates_der_base64: usually not needed; for tests, a root certificate to trust instead of Apple's
 config:
   bundle_id: {about: the app's bundle id, required: true, example: com.example.app}
   environment: {about: "Production, Sandbox, or both", default: Production}
@@ -25,7 +25,7 @@ signature:
   scheme: app-store
   in: json:signedPayload
 require:
-  # One of them has it, depending on what the notification is about.
+  # The field's location depends on the subject of the notification.
   - value: "\
       [[{opened:data.bundleId}]][[{opened:summary.bundleId}]][[{opened:externalPurchaseToken.bundleId}]][[{opened:appData.bundleId}]]"
     equals: "{config:bundle_id}"
@@ -33,7 +33,7 @@ require:
       - "{opened:data.environment}"
       - "{opened:summary.environment}"
       - "{opened:appData.environment}"
-      # An external purchase says it by its id alone.
+      # For an external purchase, only its id shows the environment.
       - {text: Sandbox, when: [{value: "{opened:externalPurchaseToken.externalPurchaseId}", matches: "SANDBOX.*"}]}
       - {text: Production, when: [{value: "{opened:externalPurchaseToken.bundleId}", present: true}]}
     among: config:environment

@@ -1,33 +1,33 @@
 name: auth0
 about: >-
-  Think of a long random text and enter it here. Under Monitoring, Streams, at Auth0, create a Custom Webhook with the
-  source's URL, that text as Authorization Token and JSON Array as content format. Set items.split, so that each log
-  entry is a message. For an event stream with a webhook and a bearer token, enter the token with Bearer and a space
-  in front.
+  Generate a long random token and enter it here. At Auth0, under Monitoring, Streams, create a Custom Webhook with the
+  source's URL, the token as Authorization Token, and JSON Array as the content format. Set items.split, so that each
+  log entry is a message. For an event stream with a webhook and a bearer token, enter the token with Bearer and a
+  space in front.
 facts:
   vendor: Auth0
   category: platform
   sure: partly
   retries: yes; a stream that keeps failing is paused (reported)
   pitfalls:
-    - Without items.split a request is one message, however many entries it has.
+    - Without items.split, a request is one message, regardless of its number of entries.
     - The format JSON Lines can't be split, and has no type.
   sources: [auth0.com/docs, auth0.com/docs/events]
 
 secrets:
-  secret: the stream's Authorization Token, whole, with Bearer in front if it was entered so
+  secret: the stream's complete Authorization Token, including Bearer if you entered that at Auth0
 
 signature:
   scheme: token
   in: header:Authorization
 
-# Of several entries the first would name them all, also in a request that goes on differently.
+# The first entry can't identify a request with several entries: another request may begin with the same entry.
 message_id:
   - "{json:log_id}"
-  # Of a request with several entries the first names it, but another request may begin with the same one.
+  # The first entry can't identify a request with several entries: another request may begin with the same entry.
   - {text: "{json:[0].log_id}", apart: "{sha256:body}"}
   - body:{sha256:body}
-# The last is that of an event stream, which sends CloudEvents.
+# The last choice is for event streams, which send CloudEvents.
 message_type: ["{json:[0].data.type}", "{json:data.type}", "{json:type}"]
 event_time: {from: ["{json:[0].data.date}", "{json:data.date}", "{json:time}"], unit: date}
 items:

@@ -1,19 +1,19 @@
 name: authorize-net
 about: >-
-  Create a Signature Key under Account, Settings, API Credentials and Keys, in Authorize.net's Merchant Interface,
-  and enter it here as it is shown. Then add the source's URL under Account, Settings, Webhooks. Sandbox and
-  production have keys of their own.
+  Create a Signature Key under Account, Settings, API Credentials and Keys, in Authorize.net's Merchant Interface, and
+  enter it here as it is shown. Then add the source's URL under Account, Settings, Webhooks. Sandbox and production
+  have their own keys.
 facts:
   vendor: Authorize.net
   category: payment
   sure: partly
-  retries: 10, after 3 minutes, 8 h and at last 48 h each; then the webhook is switched off (reported)
+  retries: 10, at intervals of 3 minutes, then 8 h, then 48 h; then the webhook is disabled (reported)
   pitfalls:
-    - The key looks like hex, but counts as text. Only the hashes of transaction responses decode it.
-    - Authorize.net wants exactly 200 (reported).
-    - A notification holds a summary. Ask the API for the transaction.
-    - A customer profile that is deleted takes its payment profiles along, without notifications of theirs.
-    - How it signs was checked with a notification that was captured with its key, not with code of Authorize.net's.
+    - The key looks like hex, but is used as text. Only the hashes of transaction responses decode it.
+    - Authorize.net accepts only the status 200 (reported).
+    - A notification contains only a summary. Fetch the transaction from the API.
+    - Deleting a customer profile also deletes its payment profiles, without notifications for them.
+    - The scheme was checked against a captured notification and its key, not against Authorize.net's code.
   sources: [developer.authorize.net/api/reference/features/webhooks, stymiee/authnetjson]
 
 secrets:
@@ -30,7 +30,7 @@ signed: "{body}"
 
 message_id: "{json:notificationId}"
 message_type: "{json:eventType}"
-# The ids of transactions, subscriptions and profiles are counted apart.
+# Transactions, subscriptions and profiles have separate id sequences.
 ordering_key: "{json:payload.entityName}/{json:payload.id}"
 biz_key: {types: [net.authorize.payment.authcapture.created], from: "{json:payload.id}"}
 event_time: {from: "{json:eventDate}", unit: date}

@@ -1,27 +1,32 @@
 name: aws-sns
 about: >-
-  Enter the ARN of the topic as config, then subscribe the source's URL to it with the protocol HTTPS and without raw
-  message delivery. SNS asks for a confirmation: `inboxd quarantine list --refused-for needs_confirmation` has it, and
-  its body the SubscribeURL to open within 2 days. There is no secret: SNS signs with a certificate that inboxd
-  fetches. For several topics, set message_type to {json:TopicArn}.
+  Set the topic's ARN in the config. Then subscribe the source's URL to the topic, with the protocol HTTPS and without
+  raw message delivery. SNS sends a confirmation request, which `inboxd quarantine list --refused-for
+  needs_confirmation` shows. Open the SubscribeURL in its body within 2 days. There is no secret: SNS signs with a
+  certificate that inboxd fetches. For several topics, set message_type to {json:TopicArn}.
 facts:
   vendor: Amazon SNS
   category: platform
   sure: verified
   timeout: 15s
-  retries: 3, 20 s apart, unless the topic has another policy; then the message is gone, or in a dead-letter queue if there is one
+  retries: >-
+    3, 20 s apart, unless the topic has another policy; then the message is dropped, or moved to a dead-letter queue if
+    there is one
   pitfalls:
-    - Anybody can make a topic and subscribe your URL to it, rightly signed. Only the ARN tells yours.
+    - >-
+      Anyone can create a topic and subscribe your URL to it, with valid signatures. Only the ARN identifies your
+      topic.
     - Topics sign with SHA-1 until their SignatureVersion is set to 2.
     - With raw message delivery nothing is signed.
   sources: [aws/aws-js-sns-message-validator, docs.aws.amazon.com]
 
 secrets:
   certs: >-
-    nothing, as a rule; if inboxd can't reach Amazon, the URL that messages name in SigningCertURL, a space, and the certificate from there
+    usually not needed; if inboxd can't reach Amazon, the SigningCertURL of the messages, a space, and the certificate
+    from that URL
 config:
-  topic_arns: {about: "the ARN of the topic, or those of several", required: true, example: "arn:aws:sns:eu-central-1:123456789012:orders"}
-  signature_versions: {about: 2 refuses signatures with SHA-1}
+  topic_arns: {about: "the ARN of the topic, or a list of ARNs", required: true, example: "arn:aws:sns:eu-central-1:123456789012:orders"}
+  signature_versions: {about: set to 2 to refuse SHA-1 signatures}
 
 settings: [message_type]
 
@@ -30,7 +35,7 @@ signature:
   key_id: json:SigningCertURL
   in: json:Signature
   encoding: base64
-# A confirmation has a URL and a token, a notification maybe a subject.
+# A confirmation has a URL and a token. A notification may have a subject.
 signed: "\
   Message\n{json:Message}\nMessageId\n{json:MessageId}\n[[Subject\n{json:Subject}\n]][[SubscribeURL\n{json:SubscribeURL}\n]]\
   Timestamp\n{json:Timestamp}\n[[Token\n{json:Token}\n]]TopicArn\n{json:TopicArn}\nType\n{json:Type}\n"

@@ -1,8 +1,10 @@
 name: azure-event-grid
 about: >-
-  Think of a long random text and enter it here. Variant header: give the event subscription a static delivery property X-Eg-Token with that
-  text, as secret. Variant query: put ?code= and the text behind the source's URL. Variant entra: let the subscription use Microsoft Entra authentication, and enter the
-  audience and the issuer as config; there is no secret then. The source has to be there before the subscription, which is validated at once.
+  Generate a long random token and enter it here. Variant header: add a static delivery property X-Eg-Token with the
+  token to the event subscription, marked as secret. Variant query: append ?code= and the token to the source's URL.
+  Variant entra: enable Microsoft Entra authentication for the subscription, and set the audience and the issuer in the
+  config; this variant has no secret. Create the source before the subscription, because Event Grid validates the URL
+  immediately.
 facts:
   vendor: Azure Event Grid
   category: platform
@@ -10,8 +12,8 @@ facts:
   timeout: 30s
   retries: after 10 s, 30 s and so on up to 12 h, for 24 h or 30 attempts; then dead-lettered, if that is set up
   pitfalls:
-    - Nothing is signed. The token proves who sends, not what.
-    - It has to be a header of its own; Event Grid leaves out an Authorization that it doesn't like.
+    - Nothing is signed. The token authenticates the sender, but not the body.
+    - Use a custom header. Event Grid omits an Authorization header that it doesn't accept.
   sources: [learn.microsoft.com, cloudevents/spec]
 
 variants:
@@ -23,15 +25,15 @@ variants:
       in: query:code
   entra:
     secrets:
-      jwks: nothing, as a rule; Microsoft's key set, if inboxd can't reach login.microsoftonline.com
+      jwks: usually not needed; Microsoft's key set, if inboxd can't reach login.microsoftonline.com
     config:
       aud: {about: the id or URI of the Entra application that the subscription names, required: true, example: "api://sample"}
       iss:
         about: your tenant's issuer, https://sts.windows.net/TENANT/ or https://login.microsoftonline.com/TENANT/v2.0
         required: true
         example: https://sts.windows.net/00000000-0000-0000-0000-000000000000/
-      allowed_subscriptions: {about: names of the event subscriptions whose validation is answered; any without it}
-      allowed_origins: {about: senders of CloudEvents that may ask to send, default: eventgrid.azure.net}
+      allowed_subscriptions: {about: the event subscriptions whose validation requests are answered; all if not set}
+      allowed_origins: {about: the CloudEvents senders whose validation requests are answered, default: eventgrid.azure.net}
     signature:
       scheme: jwt-rs256
       jwks: https://login.microsoftonline.com/common/discovery/v2.0/keys
@@ -46,36 +48,36 @@ variants:
 default: header
 
 secrets:
-  token: a long random text of your own, which Event Grid sends along
+  token: a long random token that you choose, and that Event Grid sends with each request
 
 config:
   allowed_subscriptions:
-    about: names of the event subscriptions whose validation is answered; any without it
+    about: the event subscriptions whose validation requests are answered; all if not set
   allowed_origins:
-    about: senders of CloudEvents that may ask to send
+    about: the CloudEvents senders whose validation requests are answered
     default: eventgrid.azure.net
 
 signature:
   scheme: token
 
 handshake:
-  # Of the Event Grid schema. The token comes with it as with an event.
+  # For the Event Grid schema. The request has the token, like an event.
   - when: [{value: "{header:aeg-event-type}", equals: SubscriptionValidation}]
     signed: true
     require: [{value: "{header:aeg-subscription-name}", among: "config:allowed_subscriptions"}]
     answer:
       json: {validationResponse: "{json:[0].data.validationCode}"}
-  # Of the CloudEvents schema: cloudevents/spec, http-webhook.md, section 4.
+  # For the CloudEvents schema: cloudevents/spec, http-webhook.md, section 4.
   - when: [{value: "{method}", equals: OPTIONS}]
     require: [{value: "{header:WebHook-Request-Origin}", among: "config:allowed_origins"}]
     answer:
       headers: {WebHook-Allowed-Origin: "{header:WebHook-Request-Origin}", WebHook-Allowed-Rate: "*", Allow: POST}
 
-# An array even for a single event of the Event Grid schema; CloudEvents come alone, or as an array in batches.
+# The Event Grid schema uses an array even for one event. CloudEvents come alone, or in an array for batches.
 items:
   in: json:$
   split: true
-# A UUID is enough alone. Other ids are a publisher's own, and only differ within its topic or source.
+# A UUID is unique by itself. Other ids are chosen by the publisher, and are unique only within its topic or source.
 message_id:
   - {text: "{json:id}", when: [{value: "{json:id}", matches: "[0-9A-Fa-f-]{36}"}]}
   - fields: ["json:topic?", "json:source?", json:id]

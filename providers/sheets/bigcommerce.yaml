@@ -9,16 +9,16 @@ facts:
   sure: verified
   retries: 11 within 48 h; then the webhook is deactivated
   pitfalls:
-    - If many requests to a domain fail, BigCommerce holds back those to all its URLs for 3 min.
-    - A message has only ids, so a handler has to fetch what changed.
-    - Webhooks end with the API account that created them.
+    - If many requests to a domain fail, BigCommerce pauses requests to all URLs of the domain for 3 min.
+    - A message contains only ids, so a handler must fetch the changed object.
+    - Webhooks are deleted with the API account that created them.
   sources: [bigcommerce/docs]
 
 variants:
   standard-webhooks:
     secrets:
       secret: the client secret of the API account
-    # Standard Webhooks, but for the key: the client secret is used as the text it is.
+    # Like Standard Webhooks, except that the client secret is used as the key without decoding.
     signature:
       scheme: hmac
       algorithm: sha256
@@ -29,7 +29,7 @@ variants:
     signed: "{header:webhook-id}.{header:webhook-timestamp}.{body}"
     timestamp: {in: "header:webhook-timestamp", unit: s, tolerance: 5m}
     require:
-      # Else the same signed bytes could be read as another id and time.
+      # Otherwise the same signed bytes could be read as a different id and time.
       - {value: "{header:webhook-id}", without: "."}
     sample:
       headers: {webhook-id: $id}
@@ -39,13 +39,13 @@ variants:
     signature:
       scheme: token
       in: header:X-Custom-Auth
-    # The time has whole seconds, and two changes of an object may meet in one.
+    # The time is in whole seconds, and an object may change twice in one second.
     duplicate: {own_message: true}
 default: standard-webhooks
 
 settings: [signature.in]
 
-# The hash is that of the object's type and id, so it comes again with each change of it.
+# The hash covers only the object's type and id, so it repeats for every change of the object.
 message_id:
   - "{header:webhook-id}"
   - fields: [json:hash, json:scope, json:created_at]

@@ -1,20 +1,21 @@
 name: bitbucket
 about: >-
-  Under Repository settings, Webhooks, add the source's URL. Let Bitbucket generate a secret, or think of a long random one, and enter it here too.
+  Under Repository settings, Webhooks, add the source's URL. Let Bitbucket generate a secret, or choose a long random
+  one, and enter it here too.
 facts:
   vendor: Bitbucket
   category: platform
   sure: partly
   timeout: 10s
-  retries: up to 2 more tries after a server error or a timeout (reported)
+  retries: up to 2 more attempts after a server error or a timeout (reported)
   pitfalls:
-    - Without a secret Bitbucket doesn't sign, and everything is refused.
+    - Without a secret Bitbucket doesn't sign, and all requests are refused.
   sources: [support.atlassian.com]
 
 secrets:
   secret: the webhook's secret
 
-# The header has the name of GitHub's old one, but not its SHA-1.
+# The header has the same name as GitHub's old header, but doesn't use SHA-1.
 signature:
   scheme: hmac
   algorithm: sha256
@@ -25,11 +26,11 @@ signature:
 signed: "{body}"
 unsigned_places: [header:X-Request-UUID, header:X-Request-Id, header:X-Event-Key]
 
-# The second is Data Center's. X-Hook-UUID is the webhook.
+# The second header is for Data Center. X-Hook-UUID identifies the webhook, not the event.
 message_id: ["{header:X-Request-UUID}", "{header:X-Request-Id}", "body:{sha256:body}"]
 message_type: "{header:X-Event-Key}"
 ordering_key: ["{json:repository.uuid}", "{json:repository.id}"]
-# Data Center says when.
+# Only Data Center sends a time.
 event_time: {from: "{json:date}", unit: date}
 
 answer: {deadline: 9s}

@@ -1,7 +1,8 @@
 name: braintree
 about: >-
-  Enter a private key of the API, and its public key as the config public_key. Then create a webhook with the source's URL under
-  Settings, API, Webhooks, in Braintree's Control Panel, which checks the URL at once. Sandbox and production have keys of their own.
+  Enter a private key of the API, and its public key as the config public_key. Then create a webhook with the source's
+  URL under Settings, API, Webhooks, in Braintree's Control Panel, which checks the URL immediately. Sandbox and
+  production have their own keys.
 facts:
   vendor: Braintree
   category: payment
@@ -9,8 +10,8 @@ facts:
   timeout: 30s (reported)
   retries: hourly for 24 h, for 3 h in the sandbox (reported)
   pitfalls:
-    - To change the API key, make a new pair, enter both its keys here, and only then delete the old pair.
-    - Notifications may come in any order. Compare their timestamps.
+    - To change the API key, create a new pair, enter both of its keys here, and only then delete the old pair.
+    - Notifications may arrive in any order. Compare their timestamps.
   sources: [braintree_node, developer.paypal.com/braintree/docs/guides/webhooks]
 
 secrets:
@@ -18,8 +19,8 @@ secrets:
 config:
   public_key: {about: the public key of the same pair, required: true, example: sample_public_key}
 
-# braintree_node, webhook_notification_gateway.js: a pair for each key of the account, over the payload as it stands in the form. Some
-# frameworks strip the payload's last line end, and the library puts it back.
+# braintree_node, webhook_notification_gateway.js: one pair for each key of the account, over the payload as it is in
+# the form. Some frameworks strip the payload's last newline, and the library restores it.
 signature:
   scheme: hmac
   algorithm: sha1
@@ -31,7 +32,7 @@ signed: ["{form:bt_payload}", "{form:bt_payload}\n"]
 payload: {in: "form:bt_payload", encoding: base64, format: xml}
 require:
   - {value: "{form:bt_payload}", matches: "[A-Za-z0-9+/=\n]+"}
-  # The handshake signs a text that anybody may choose with the same key. That text is too short to hold this.
+  # The handshake signs a sender-chosen text with the same key. That text is too short to match this.
   - {value: "{payload:notification.kind}", present: true}
 
 handshake:
@@ -39,7 +40,7 @@ handshake:
     require: [{value: "{query:bt_challenge}", matches: "[a-f0-9]{20,32}"}]
     answer: {body: "{config:public_key}|{hmac:query:bt_challenge}"}
 
-# A notification has no id, but says when it was made.
+# A notification has no id, but has its creation time.
 message_id: "sha256:{sha256:trim:form:bt_payload}"
 message_type: "{payload:notification.kind}"
 ordering_key:

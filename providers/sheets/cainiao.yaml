@@ -6,8 +6,8 @@ facts:
   category: logistics
   sure: partly
   pitfalls:
-    - An app that is set to GBK signs other bytes than a UTF-8 form carries; its requests are refused.
-    - What is signed is the content alone, not the message's type.
+    - An app that is set to GBK signs different bytes than a UTF-8 form contains, so its requests are refused.
+    - Only the content is signed, not the message's type.
   sources: [Alibaba's help on LINK's error S02]
 
 secrets:
@@ -21,7 +21,7 @@ signature:
 signed: "{form:logistics_interface}{secret}"
 unsigned_places: [form:msg_id, form:msg_type]
 
-# msg_id isn't signed. With the content's hash behind it, nobody can take the id of a message that is still to come.
+# msg_id isn't signed. The content's hash is appended, so that a replay can't take the id of a future message.
 message_id: ["{form:msg_id}:{sha256:form:logistics_interface}", "body:{sha256:form:logistics_interface}"]
 message_type: "{form:msg_type}"
 

@@ -1,14 +1,14 @@
 name: calendly
 about: >-
-  Think of a long random signing key, create the webhook subscription over Calendly's API with the source's URL and this signing_key, and
-  enter the key here.
+  Generate a long random signing key. Create the webhook subscription through Calendly's API with the source's URL and
+  this signing_key, and enter the key here.
 facts:
   vendor: Calendly
   category: platform
   sure: partly
-  retries: up to 24 h with growing pauses; then the subscription is disabled (reported)
+  retries: up to 24 h with backoff; then the subscription is disabled (reported)
   pitfalls:
-    - Somebody who reschedules causes a cancellation and a new event, in any order.
+    - Rescheduling produces a cancellation and a new event, in any order.
   sources: [developer.calendly.com]
 
 secrets:
@@ -22,7 +22,7 @@ signature:
   pairs: {between: ",", within: "=", name: v1}
   encoding: hex
 signed: "{pair:t}.{body}"
-# What Calendly's own example allows.
+# The tolerance of Calendly's own example.
 timestamp: {in: "pair:t", unit: s, tolerance: 3m}
 
 # Events have no id.

@@ -1,19 +1,21 @@
 name: cashfree
 about: >-
-  Add a webhook with the source's URL under Developers, Webhooks, at Cashfree, and enter the client secret of your
-  API key here. Webhooks of partners are signed with the partner API key. Sandbox and production differ.
+  Add a webhook with the source's URL under Developers, Webhooks, at Cashfree, and enter the client secret of your API
+  key here. Webhooks of partners are signed with the partner API key. Sandbox and production have different keys.
 facts:
   vendor: Cashfree Payments
   category: payment
   sure: verified
-  retries: after 2, 10 and 30 minutes, unless the dashboard says otherwise; payouts have a schedule of their own
+  retries: after 2, 10 and 30 minutes, unless changed in the dashboard; payouts have their own schedule
   pitfalls:
-    - The secret of the API key signs. Enter those of all active keys, and a new one before the old one ends.
-    - Cashfree wants exactly 200.
     - >-
-      Its documents don't say whether a retry has the time of the first try, so requests of any age are taken. Set
-      timestamp.tolerance to refuse old ones.
-    - A customer may try to pay several times. Each try has a cf_payment_id of its own under one order_id.
+      Requests are signed with the API key's secret. Enter the secrets of all active keys, and add a new secret before
+      the old one expires.
+    - Cashfree accepts only the status 200.
+    - >-
+      Cashfree doesn't document whether a retry keeps the original timestamp, so requests of any age are accepted. Set
+      timestamp.tolerance to refuse old requests.
+    - A customer may try to pay several times. Each attempt has its own cf_payment_id, with the same order_id.
     - Webhooks of version 1 of Payouts and of Cashgram are forms with another signature, and are refused.
   sources: [cashfree-pg-sdk-nodejs, cashfree.com/docs/api-reference/webhooks]
 
@@ -29,14 +31,14 @@ signature:
 signed: "{header:x-webhook-timestamp}{body}"
 timestamp: {in: "header:x-webhook-timestamp", unit: ms, tolerance: off}
 require:
-  # Nothing stands between time and body, so only its length keeps a digit from moving from one to the other.
+  # Time and body have no separator, so only the fixed length prevents moving a digit from one to the other.
   - {value: "{header:x-webhook-timestamp}", matches: '\d{13}'}
 
-# No event has an id. X-Idempotency-Key, which newer versions send, is a hash of the body too, but isn't signed.
+# Events have no id. X-Idempotency-Key, which newer versions send, is a hash of the body too, but isn't signed.
 message_id: "sha256:{sha256:body}"
 message_type: ["{json:type}", "{json:event_type}"]
 ordering_key: ["{json:data.order.order_id}", "{json:data.refund.order_id}"]
-# In this order, since a refund names its payment.
+# The order matters, because a refund also contains its payment.
 biz_key:
   types: [PAYMENT_SUCCESS_WEBHOOK]
   from:

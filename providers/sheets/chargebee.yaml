@@ -6,12 +6,12 @@ facts:
   vendor: Chargebee
   category: subscription
   sure: verified
-  timeout: 20s to connect, 20s to read, 60s in all
-  retries: 7 tries, 2 minutes to 2 days apart
+  timeout: 20s to connect, 20s to read, 60s in total
+  retries: 7 attempts, 2 minutes to 2 days apart
   pitfalls:
-    - Chargebee signs nothing. The password alone proves who sends, so use https and never the same password elsewhere.
-    - The body's shape follows the API version that the webhook was given.
-    - Events may come in any order. Compare the resource_version of the object.
+    - Chargebee signs nothing. Only the password authenticates the sender, so use https and don't reuse the password.
+    - The body's format depends on the webhook's API version.
+    - Events may arrive in any order. Compare the resource_version of the object.
   sources: [chargebee-node]
 
 secrets:
@@ -24,11 +24,11 @@ signature:
   prefix: "Basic "
   encoding: base64
 
-# The body won't do for an id: its webhook_status changes with each attempt.
+# The body can't serve as an id: its webhook_status changes with each attempt.
 message_id: "{json:id}"
 message_type: "{json:event_type}"
 ordering_key: ["{json:content.subscription.id}", "{json:content.customer.id}"]
-# In this order, since the events of a payment also hold its invoice.
+# The order matters, because payment events also contain the invoice.
 biz_key: {from: ["{json:content.transaction.id}", "{json:content.credit_note.id}", "{json:content.invoice.id}"]}
 event_time: {from: "{json:occurred_at}", unit: s}
 duplicate: {without: ["json:webhook_status", "json:webhook_failure_reason", "json:webhooks"]}

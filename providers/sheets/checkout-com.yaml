@@ -7,10 +7,10 @@ facts:
   vendor: Checkout.com
   category: payment
   sure: partly
-  retries: 8 tries over about 30 h (reported); reflowing a workflow sends an event again
+  retries: 8 attempts over about 30 h (reported); reflowing a workflow sends an event again
   pitfalls:
-    - Events of a failed authentication have come as broken JSON. They are stored under the hash of their body.
-    - A payment can be captured and refunded several times; each has an action_id of its own.
+    - Events for a failed authentication have been seen with invalid JSON. Their id is the hash of the body.
+    - A payment can be captured and refunded several times; each has its own action_id.
   sources: [checkout.com/docs/workflows, checkout-sdk-node]
 
 variants:

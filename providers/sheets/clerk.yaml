@@ -6,9 +6,9 @@ facts:
   category: platform
   sure: verified
   timeout: 15s (reported)
-  retries: as Svix, which delivers for Clerk
+  retries: like Svix, which delivers for Clerk
   pitfalls:
-    - Webhooks come some time after the fact; a sign-up can't wait for one.
+    - Webhooks arrive with a delay, so a sign-up flow can't wait for one.
   sources: [clerk/clerk-docs, svix-webhooks Go library]
 
 secrets:

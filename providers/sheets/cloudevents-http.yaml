@@ -1,14 +1,15 @@
 name: cloudevents-http
 about: >-
-  For senders of CloudEvents over HTTP that show a token. Think of a long random text, enter it here, and give it to the sender as bearer token;
-  variant access-token-query takes it as ?access_token= in the URL. Of a sender of batches, set items.split.
+  For senders of CloudEvents over HTTP that authenticate with a token. Generate a long random token, enter it here, and
+  configure it as the sender's bearer token. Variant access-token-query reads it from ?access_token= in the URL. If the
+  sender sends batches, set items.split.
 facts:
   vendor: CloudEvents
   category: generic
   sure: verified
-  timeout: the sender's own
+  timeout: depends on the sender
   pitfalls:
-    - The token proves who sends, not what.
+    - The token authenticates the sender, but not the body.
   sources: [cloudevents/spec]
 
 variants:
@@ -22,19 +23,19 @@ variants:
 default: bearer
 
 secrets:
-  token: a long random text of your own, which the sender shows
+  token: a long random token that you choose, and that the sender sends with each request
 
 config:
   allowed_origins:
-    about: senders that may ask whether they may send; any without it
+    about: the senders whose validation requests are answered; all if not set
   allowed_rate:
-    about: requests a minute that senders are granted, or * for any number
+    about: the requests per minute that senders are granted, or * for no limit
     default: "*"
 
 signature:
   scheme: token
 
-# http-webhook.md, section 4. Who may send still needs the token.
+# http-webhook.md, section 4. A validated sender still needs the token.
 handshake:
   - when: [{value: "{method}", equals: OPTIONS}]
     require: [{value: "{header:WebHook-Request-Origin}", among: "config:allowed_origins"}]
@@ -44,7 +45,8 @@ handshake:
         WebHook-Allowed-Rate: "{config:allowed_rate}"
         Allow: POST
 
-# An id is unique within its source. It stands in headers in binary mode, and else in the body; a batch that isn't split has none.
+# An id is unique within its source. It is in the headers in binary mode, and otherwise in the body. A batch that isn't
+# split has no id.
 message_id:
   - fields: [header:ce-source, header:ce-id]
   - fields: [json:source, json:id]

@@ -1,13 +1,13 @@
 name: coinbase-business
 about: >-
-  Create a webhook subscription with the source's URL for the checkout events, with Coinbase's CDP CLI or API, and enter
-  the secret that its answer has.
+  With Coinbase's CDP CLI or API, create a webhook subscription for the checkout events with the source's URL. Enter
+  the secret from the response.
 facts:
   vendor: Coinbase Business
   category: payment
   sure: partly
   pitfalls:
-    - A checkout's id is the same in all its events. A refund is an event of its own.
+    - A checkout's id is the same in all its events. A refund is a separate event.
     - A subscription's secret is shown once, when it is created.
   sources:
     - docs.cdp.coinbase.com/webhooks/verify-signatures
@@ -23,13 +23,13 @@ signature:
   algorithm: sha256
   key: utf8
   in: header:X-Hook0-Signature
-  # v0 signs the body alone, and doesn't count where v1 is sent.
+  # v0 signs only the body, and is ignored if v1 is sent.
   pairs: {between: ",", within: "=", name: v1}
   encoding: hex
-# h names headers that are signed, too.
+# h lists further signed headers.
 signed: "{pair:t}.{pair:h}.{headers_listed:h}.{body}"
 timestamp: {in: "pair:t", unit: s, tolerance: 5m}
-# A part of the body could else be sent as a header's value.
+# Otherwise part of the body could be sent as a header's value.
 require: [{value: "{json:eventType}", present: true}]
 
 message_id:

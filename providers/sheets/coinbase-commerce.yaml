@@ -6,9 +6,9 @@ facts:
   vendor: Coinbase Commerce
   category: payment
   sure: verified
-  retries: up to 3 days with growing pauses of at most an hour
+  retries: for up to 3 days with backoff, at most an hour apart
   pitfalls:
-    - Coinbase Commerce gives way to Coinbase Business, whose webhooks have a sheet of their own, coinbase-business.
+    - Coinbase Business is replacing Coinbase Commerce. Its webhooks use the sheet coinbase-business.
   sources: [coinbase-commerce-node, docs.cdp.coinbase.com/commerce]
 
 secrets:

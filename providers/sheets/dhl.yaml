@@ -1,17 +1,18 @@
 name: dhl
 about: >-
-  DHL signs nothing, but sends back what you give it when you subscribe to Shipment Tracking Unified Push. Variant api-key-header: under
-  hook.authentication set type ApiKeyAuthentication, header X-DHL-Hook-Token and a long random token, which you enter here too; for
-  another header set signature.in. Variant basic: a user and a password.
+  DHL signs nothing, but sends the credentials that you set when you subscribe to Shipment Tracking Unified Push.
+  Variant api-key-header: under hook.authentication, set type ApiKeyAuthentication, header X-DHL-Hook-Token and a long
+  random token, and enter the token here too. For another header, set signature.in. Variant basic: use a user and a
+  password.
 facts:
   vendor: DHL
   category: logistics
   sure: partly
   timeout: 5s (eCommerce Americas)
-  retries: after 1 h and another 6 h, then never again (eCommerce Americas)
+  retries: after 1 h and once more after 6 h (eCommerce Americas)
   pitfalls:
     - The body differs from one DHL division to the next.
-    - Some subscriptions have to be activated through DHL's API before anything comes.
+    - Some subscriptions must be activated through DHL's API before they send anything.
   sources: [developer.dhl.com]
 
 variants:

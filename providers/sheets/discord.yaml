@@ -7,10 +7,12 @@ facts:
   category: platform
   sure: verified
   timeout: 3s
-  retries: up to 10 min with growing pauses; after too many failures events stop, and an e-mail tells of it
+  retries: for up to 10 min with backoff; after too many failures Discord stops sending events and sends an e-mail
   pitfalls:
-    - Discord also sends forgeries to see them refused, and removes a URL that takes one.
-    - An interaction is answered as deferred. The user sees that the app is thinking until a handler follows up with the interaction's token, for which it has 15 minutes.
+    - Discord sends forged requests as a test, and removes a URL that accepts one.
+    - >-
+      inboxd answers an interaction with a deferred response. The user sees that the app is thinking until a handler
+      follows up with the interaction's token, which it must do within 15 minutes.
     - Autocompletion can't be deferred, so it doesn't work through an inbox.
   sources: [discord/discord-api-docs, discord-interactions for JavaScript]
 
@@ -58,8 +60,8 @@ signature:
   in: header:X-Signature-Ed25519
   encoding: hex
 signed: "{header:X-Signature-Timestamp}{body}"
-# discord-interactions looks at no age.
+# discord-interactions doesn't check the age.
 timestamp: {in: "header:X-Signature-Timestamp", unit: s, tolerance: off}
 require:
-  # Nothing stands between time and body, so only its length keeps a digit from moving from one to the other.
+  # Time and body have no separator, so only the fixed length prevents moving a digit from one to the other.
   - {value: "{header:X-Signature-Timestamp}", matches: '\d{10}'}

@@ -1,20 +1,20 @@
 name: docusign
 about: >-
-  In DocuSign's admin, under Connect, add a secret on the tab Connect Keys and enter it here. Then add a configuration with the source's URL
-  and the format JSON, and switch its HMAC signature on.
+  In DocuSign's admin, under Connect, add a secret on the tab Connect Keys and enter it here. Then add a configuration
+  with the source's URL and the format JSON, and enable its HMAC signature.
 facts:
   vendor: DocuSign Connect
   category: platform
   sure: partly
   timeout: 100s (reported)
-  retries: for 24 h with growing pauses, then said to go on for up to 15 days
+  retries: for 24 h with backoff, then reportedly for up to 15 days
   pitfalls:
-    - With documents inside, a body has many MB. Leave them out, or raise the limit of bodies.
-    - Without a Connect key nothing is signed, and everything is refused.
+    - A body that includes documents can have many MB. Exclude the documents, or raise the body limit.
+    - Without a Connect key nothing is signed, and all requests are refused.
   sources: [garethx/webhook-skills, triggerdotdev/trigger.dev]
 
 secrets:
-  secret: the Connect key, as the text it is
+  secret: the Connect key, used as text
 
 # Connect sends one header for each of the account's keys.
 signature:
@@ -25,7 +25,7 @@ signature:
   encoding: base64
 signed: "{body}"
 
-# The body counts the retries, so its hash does only for XML, which has no count.
+# A JSON body counts the retries, so the hash is only used for XML, which has no count.
 message_id:
   - fields: [json:event, json:data.envelopeId, json:generatedDateTime]
   - body:{sha256:body}
@@ -34,7 +34,7 @@ ordering_key: "{json:data.envelopeId}"
 biz_key:
   from: ["{json:data.envelopeId}/{json:data.recipientId}", "{json:data.envelopeId}"]
 event_time: {from: "{json:generatedDateTime}", unit: date}
-# Of several recipients the events differ in recipientId alone.
+# The events for several recipients differ only in recipientId.
 duplicate: {own_message: true, without: ["json:retryCount"]}
 
 sample:

@@ -1,18 +1,19 @@
 name: doordash-drive
 about: >-
   Add the source's URL to the webhooks in DoorDash's developer portal. Variant basic: choose a user and a long password
-  there and enter both here. Variant bearer: enter the token that DoorDash sends. Variant as-typed: enter the text as it
-  stands in the portal, for webhooks whose Authorization header has that text and no base64.
+  there and enter both here. Variant bearer: enter the token that DoorDash sends. Variant as-typed: enter the text
+  exactly as it is in the portal; use this if the Authorization header contains that text without base64.
 facts:
   vendor: DoorDash Drive
   category: logistics
   sure: partly
-  retries: 3 attempts in all
+  retries: 3 attempts in total
   pitfalls:
-    - Reported is that the portal's text is sent as it was typed. If the variant basic refuses everything, take
-      as-typed.
-    - After three attempts an event is gone, so an outage of minutes needs a look at the API.
-    - Nothing binds a body to the password. Ask the API for the delivery before money moves.
+    - >-
+      DoorDash reportedly sends the portal's text exactly as it was typed. If the variant basic refuses all requests,
+      use as-typed.
+    - An event is dropped after three attempts. After an outage of a few minutes, check the API for missed events.
+    - The password doesn't protect the body. Fetch the delivery from the API before you move money.
   sources: [api-evangelist/doordash]
 
 variants:
@@ -25,7 +26,7 @@ variants:
       encoding: base64
   bearer:
     secrets:
-      secret: the token behind Bearer
+      secret: the token after Bearer
     signature:
       prefix: "Bearer "
   as-typed:

@@ -1,15 +1,15 @@
 name: dropbox
 about: >-
-  Open the app in Dropbox's App Console, enter its app secret here, and add the source's URL under Webhooks; Dropbox asks the URL at once,
-  and inboxd answers.
+  Open the app in Dropbox's App Console, enter its app secret here, and add the source's URL under Webhooks. Dropbox
+  validates the URL immediately, and inboxd answers.
 facts:
   vendor: Dropbox
   category: platform
   sure: partly
   timeout: 10s
-  retries: said to go on for about a day
+  retries: reportedly for about a day
   pitfalls:
-    - A message only says whose files have changed. The handler has to list the changes from its cursor on.
+    - A message only identifies the accounts whose files changed. The handler must list the changes from its cursor.
   sources: [dropbox/dropbox_hook, triggerdotdev/trigger.dev]
 
 secrets:
@@ -27,8 +27,8 @@ handshake:
   - when: [{value: "{method}", equals: GET}, {value: "{query:challenge}", present: true}]
     answer: {body: "{query:challenge}"}
 
-# dropbox_hook: the body has the accounts and nothing else, so it is the same at each change. By its hash, the second change
-# would be a duplicate of the first.
+# dropbox_hook: the body contains only the accounts, so it is the same for every change. With its hash as the id, the
+# second change would be a duplicate of the first.
 message_id: {text: "body:{sha256:body}", apart: "{fresh}"}
 message_type: dropbox-change
 items:

@@ -15,7 +15,7 @@ variants:
       in: header:X-Hmac-Signature
     signed: "{body}"
   v2:
-    # No official library checks it yet. X-Path is signed, but only a comparison binds it to this URL.
+    # No official library checks it yet. X-Path is signed, but must be compared with this URL to have any effect.
     signature:
       in: header:X-Hmac-Signature-V2
     signed: "{header:X-Timestamp}{method}{header:X-Path}{body}"
@@ -36,7 +36,7 @@ signature:
 secrets:
   secret: the webhook_secret that you gave the webhook
 
-# The body won't do for an id: it lists which URLs are still to be called, and changes with each attempt.
+# The body can't serve as an id: it lists the URLs that are still pending, and changes with each attempt.
 message_id: "{json:id}"
 duplicate: {without: ["json:pending_urls", "json:completed_urls", "json:status", "json:updated_at"]}
 message_type: "{json:description}"

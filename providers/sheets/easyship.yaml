@@ -1,15 +1,17 @@
 name: easyship
 about: >-
-  Add a webhook with the source's URL under Connect, Webhooks, in Easyship's dashboard. Enter its secret key (webh_…), and the id of your company as
-  config, which each request names.
+  Add a webhook with the source's URL under Connect, Webhooks, in Easyship's dashboard. Enter its secret key (webh_…).
+  In the config, set your company's id, which every request contains.
 facts:
   vendor: Easyship
   category: logistics
   sure: verified
-  retries: every minute, 30 times; then the webhook is off until somebody turns it on again
+  retries: every minute, 30 times; then the webhook is disabled until you enable it again
   pitfalls:
-    - The body isn't signed. Who has seen one request can send any other, so look a shipment up before money depends on it.
-    - No event has an id, so two equal ones are one message.
+    - >-
+      The body isn't signed. Anyone who has seen one request can send any other, so fetch the shipment from the API
+      before you move money.
+    - Events have no id, so two identical events become one message.
   sources: [developers.easyship.com]
 
 secrets:

@@ -1,17 +1,17 @@
 name: fedex
 about: >-
-  In FedEx's developer portal, create a webhook project for Advanced Integrated Visibility with the source's URL, and enter its security
-  token. Let the portal send a test before you rely on it. Variant requests takes each request for a message of its own,
-  retries too.
+  In FedEx's developer portal, create a webhook project for Advanced Integrated Visibility with the source's URL, and
+  enter its security token. Send a test from the portal before you rely on it. Variant requests treats every request as
+  a separate message, including retries.
 facts:
   vendor: FedEx
   category: logistics
   sure: partly
-  retries: 3 within 15 minutes; then kept for 7 days, to be sent again when you ask for it (reported)
+  retries: 3 within 15 minutes; then kept for 7 days and resent on request (reported)
   pitfalls:
-    - Updates come out of order; what counts is the time of the scan.
-    - An account number fits into one webhook project only.
-    - The portal describes the signature in two ways. This is the one that others have seen work.
+    - Updates arrive out of order. Compare the times of the scans.
+    - An account number can belong to only one webhook project.
+    - The portal describes the signature in two ways. This sheet uses the one that is reported to work.
   sources: [developer.fedex.com, its schema TestWebhookOutputVO]
 
 secrets:
@@ -25,8 +25,8 @@ signature:
   encoding: base64
 signed: "{body}"
 
-# The body is a reply of the Track API, newest scan first, and names neither an event nor an id. outputMetaData has the
-# time and the number of the attempt, so the body is another one in each.
+# The body is a Track API response with the newest scan first, and has neither an event name nor an id. outputMetaData
+# has the attempt's time and number, so the body differs for each attempt.
 variants:
   updates:
     message_id:

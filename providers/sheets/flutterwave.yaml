@@ -7,9 +7,9 @@ facts:
   category: payment
   sure: partly
   timeout: 60s (reported)
-  retries: 3 tries, 30 minutes apart, and only if they are switched on in the dashboard (reported)
+  retries: 3 attempts, 30 minutes apart, and only if they are enabled in the dashboard (reported)
   pitfalls:
-    - v3 proves who sent a body, but not that it is unchanged. Ask the API for the transaction before giving anything for it.
+    - v3 authenticates the sender, but not the body. Fetch the transaction from the API before you fulfil an order.
     - Without a secret hash Flutterwave sends no header, and inboxd refuses the request.
   sources: [developer.flutterwave.com/docs]
 
@@ -18,9 +18,9 @@ variants:
     signature:
       scheme: token
       in: header:verif-hash
-    # No event has an id of its own, and a transaction can change its status under the same event.
+    # Events have no id, and a transaction can change its status under the same event name.
     message_id: ["{json:event}:{json:data.id}:{json:data.status}", "sha256:{sha256:body}"]
-    # The last is that of an older, flat form, which some accounts still get.
+    # The last choice is for an older, flat format, which some accounts still get.
     message_type: ["{json:event}", '{json:event\.type}']
     event_time: {from: ["{json:data.created_at}", "{json:createdAt}"], unit: date}
     sample:
@@ -37,7 +37,7 @@ variants:
       in: header:flutterwave-signature
       encoding: base64
     signed: "{body}"
-    # The reference names the member webhook_id, the guide id.
+    # The reference calls the member webhook_id; the guide calls it id.
     message_id: ["{json:webhook_id}", "{json:id}", "sha256:{sha256:body}"]
     message_type: "{json:type}"
     event_time: {from: "{json:timestamp}", unit: s-or-ms}

@@ -1,17 +1,17 @@
 name: github
 about: >-
-  Under Settings, Webhooks, of a repository, organisation or app, add the source's URL with application/json as its
-  content type. Think of a long random secret and enter it there and here. Variant event-action has the
-  action in the message type: issues.opened, not issues.
+  Under Settings, Webhooks, of a repository, organisation or app, add the source's URL with the content type
+  application/json. Generate a long random secret and enter it there and here. Variant event-action includes the action
+  in the message type: issues.opened instead of issues.
 facts:
   vendor: GitHub
   category: platform
   sure: verified
   timeout: 10s
-  retries: none; deliveries of the past 3 days can be sent again by hand or by the API
+  retries: none; deliveries of the past 3 days can be redelivered manually or through the API
   pitfalls:
-    - What was sent while nobody answered is only sent again if somebody asks for it.
-    - What is sent again by hand has the same id, so it is a duplicate. To process a message again, replay it in inboxd.
+    - GitHub doesn't resend failed deliveries unless you request it.
+    - A manual redelivery has the same id, so it is a duplicate. To process a message again, replay it in inboxd.
   sources: [octokit/webhooks-methods.js, google/go-github, docs.github.com]
 
 variants:
@@ -30,7 +30,7 @@ default: event
 secrets:
   secret: the secret that you gave the webhook
 
-# octokit/webhooks-methods.js. X-Hub-Signature beside it has SHA-1 and is not looked at.
+# octokit/webhooks-methods.js. The header X-Hub-Signature uses SHA-1 and is ignored.
 signature:
   scheme: hmac
   algorithm: sha256
@@ -40,7 +40,7 @@ signature:
   encoding: hex
 signed: "{body}"
 unsigned_places: [header:X-GitHub-Delivery, header:X-GitHub-Event]
-# Of webhooks whose content type is a form.
+# For webhooks whose content type is a form.
 payload: {in: "form:payload"}
 
 message_id: "{header:X-GitHub-Delivery}"

@@ -1,19 +1,21 @@
 name: gitlab
 about: >-
   Under Settings, Webhooks, of a project or group, add the source's URL. Variant signing-token: generate a signing
-  token (whsec_…) there and enter it. Variant secret-token, for a GitLab that offers none: think of a long random text
-  and enter it there as Secret token, and here. Variant system-hook is the same for the system hooks of a GitLab of
-  your own. To have the action in the message type, set message_type to
+  token (whsec_…) there and enter it. Variant secret-token, for GitLab versions without signing tokens: generate a long
+  random text and enter it there as Secret token, and here. Variant system-hook is the same for the system hooks of a
+  self-managed GitLab. To have the action in the message type, set message_type to
   ["{header:X-Gitlab-Event}.{json:object_attributes.action}", "{header:X-Gitlab-Event}"].
 facts:
   vendor: GitLab
   category: platform
   sure: verified
   timeout: 10s on gitlab.com
-  retries: mostly none; 4 failures in a row disable the webhook for a minute and then for longer, 40 for good (reported)
+  retries: >-
+    usually none; 4 consecutive failures disable the webhook for a minute and then for longer, and 40 disable it
+    permanently (reported)
   pitfalls:
-    - A secret token is sent as it is and says nothing about the body.
-    - An answer that isn't a success counts towards disabling, also for events that nobody needs.
+    - A secret token is sent in plain form and doesn't protect the body.
+    - Every unsuccessful response counts towards disabling the webhook, even for events that you don't need.
   sources: ["gitlab-org/gitlab !230944 and !231325", docs.gitlab.com, docs.gitlab.com/administration/system_hooks]
 
 variants:
@@ -43,7 +45,8 @@ variants:
     signature:
       scheme: token
       in: header:X-Gitlab-Token
-    # Webhooks that set off each other share the event's UUID, so it isn't enough alone. Older releases send neither.
+    # Webhooks that trigger each other share the event's UUID, so it isn't unique by itself. Older releases send
+    # neither header.
     message_id: ["{header:Idempotency-Key}", "{header:X-Gitlab-Event-UUID}:{sha256:body}", "body:{sha256:body}"]
   system-hook:
     secrets:
@@ -52,7 +55,7 @@ variants:
       scheme: token
       in: header:X-Gitlab-Token
     message_id: ["{header:Idempotency-Key}", "{header:X-Gitlab-Event-UUID}:{sha256:body}", "body:{sha256:body}"]
-    # X-Gitlab-Event says System Hook, whatever has happened.
+    # X-Gitlab-Event is System Hook for all events.
     message_type: ["{json:event_name}", "{json:object_kind}"]
     ordering_key:
       - "{json:project.id}/{json:object_kind}/{json:object_attributes.id}"

@@ -1,17 +1,17 @@
 name: gocardless
 about: >-
-  Create a webhook endpoint with the source's URL under Developers at GoCardless, and enter its secret. Sandbox and live
-  have endpoints of their own.
+  Create a webhook endpoint with the source's URL under Developers at GoCardless, and enter its secret. Sandbox and
+  live have their own endpoints.
 facts:
   vendor: GoCardless
   category: payment
   sure: verified
   timeout: 10s (reported)
-  retries: the whole batch comes again until it is answered 2xx, 9 attempts in all (reported)
+  retries: the whole batch is resent until it gets a 2xx, 9 attempts in total (reported)
   pitfalls:
-    - A request brings up to 250 events. inboxd stores them as one message each, all or none.
-    - After the ninth attempt events are gone. Ask the API for those of a long outage.
-    - An event holds ids only. Ask the API for the rest.
+    - A request contains up to 250 events. inboxd stores each as a message, in one transaction.
+    - Events are dropped after the ninth attempt. After a long outage, fetch the missed events from the API.
+    - An event contains only ids. Fetch the details from the API.
   sources: [gocardless-pro-go, gocardless-nodejs]
 
 secrets:
@@ -32,7 +32,7 @@ items:
 message_id: ["{json:id}", "sha256:{sha256:body}"]
 message_type: "{json:resource_type}.{json:action}"
 ordering_key: ["{json:links.refund}", "{json:links.payment}", "{json:links.payout}", "{json:links.subscription}", "{json:links.mandate}"]
-# In this order, since a refund also links its payment, and a payment its payout.
+# The order matters, because a refund also links its payment, and a payment its payout.
 biz_key: {from: ["{json:links.refund}", "{json:links.payment}", "{json:links.payout}", "{json:links.mandate}"]}
 event_time: {from: "{json:created_at}", unit: date}
 

@@ -1,42 +1,42 @@
 name: google-play-rtdn
 about: >-
   Create a topic and a push subscription for real-time developer notifications, with the source's URL as endpoint, with
-  authentication and without payload unwrapping. Enter the service account's e-mail address and the audience as config,
-  and the topic in the Play Console. There is no secret: inboxd fetches Google's keys.
+  authentication and without payload unwrapping. Enter the service account's e-mail address and the audience in the
+  config, and the topic in the Play Console. There is no secret: inboxd fetches Google's keys.
 facts:
   vendor: Google Play
   category: subscription
   sure: partly
-  timeout: the subscription's acknowledgement deadline, 10s unless set otherwise
-  retries: until the retention ends, 7 days unless set otherwise
+  timeout: the subscription's acknowledgement deadline, 10s by default
+  retries: until the retention ends, 7 days by default
   pitfalls:
-    - A notification only says that something has changed; ask the Play Developer API what.
+    - A notification only reports that something changed. Fetch the details from the Play Developer API.
     - A pendingRefundReviewNotification has to be answered within a day.
-    - The token says who sends, not what.
-    - The same event may be published twice, with two ids; a business key tells that they are one.
+    - The token authenticates the sender, but not the body.
+    - The same event may be published twice with different ids. Use a business key to deliver it once.
   sources: [google-auth-library for Node.js, developer.android.com/google/play/billing/rtdn-reference]
 
 secrets:
-  jwks: nothing, as a rule; Google's key set, if inboxd can't reach www.googleapis.com
+  jwks: usually not needed; Google's key set, if inboxd can't reach www.googleapis.com
 config:
   audience: {about: "the audience of the subscription; if you set none there, the endpoint's URL", required: true, example: "https://hooks.example.com/in/play"}
   service_account_email: {about: the service account's e-mail address, required: true, example: push@sample.iam.gserviceaccount.com}
-  package_names: {about: the apps whose notifications are taken; any without it}
-  subscription: {about: "the subscription's full name, projects/…/subscriptions/…; any without it"}
-  issuers: {about: who issues the tokens, default: ["https://accounts.google.com", accounts.google.com]}
+  package_names: {about: the apps whose notifications are accepted; all if not set}
+  subscription: {about: "the subscription's full name, projects/…/subscriptions/…; any if not set"}
+  issuers: {about: the issuer of the tokens, default: ["https://accounts.google.com", accounts.google.com]}
 
 signature:
   scheme: jwt-rs256
   jwks: https://www.googleapis.com/oauth2/v3/certs
   in: header:Authorization
   prefix: "Bearer "
-# Google's own library allows for as much.
+# The tolerance of Google's own library.
 timestamp: {tolerance: 5m}
 payload: {in: "json:message.data", encoding: base64}
 require:
   - {value: "{opened:iss}", among: "config:issuers"}
   - {value: "{opened:aud}", equals: "{config:audience}"}
-  # Without it, any customer of Google's could make a token for this audience.
+  # Without this, any Google customer could create a token for this audience.
   - {value: "{opened:email}", equals: "{config:service_account_email}"}
   - {value: "{opened:email_verified}", equals: "true"}
   - {value: "{json:subscription}", among: "config:subscription"}

@@ -1,38 +1,41 @@
 name: google-pubsub
 about: >-
-  Create a push subscription with the source's URL as endpoint, with authentication, a service account and an audience. Enter the account's e-mail address
-  and the audience as config. There is no secret: inboxd fetches Google's keys.
+  Create a push subscription with the source's URL as endpoint, with authentication, a service account and an audience.
+  Enter the account's e-mail address and the audience in the config. There is no secret: inboxd fetches Google's keys.
 facts:
   vendor: Google Cloud Pub/Sub
   category: platform
   sure: partly
   timeout: the subscription's acknowledgement deadline, 10s to 600s
-  retries: until the retention ends, 7 days unless set otherwise; then a dead-letter topic, if there is one
+  retries: until the retention ends, 7 days by default; then a dead-letter topic, if there is one
   pitfalls:
-    - The token says who sends, not what, and is good for up to an hour. Give each source an audience of its own.
-    - A refusal makes Pub/Sub send again, so a message that can't be taken comes until it is dead-lettered.
-    - The data is base64, unless the subscription unwraps it. Then let it write metadata, too. Without it no message
-      has an id, so each retry is a new message.
+    - >-
+      The token authenticates the sender but not the body, and is valid for up to an hour. Give each source its own
+      audience.
+    - Pub/Sub retries after a refusal, so an unacceptable message is resent until it is dead-lettered.
+    - >-
+      The data is base64, unless the subscription unwraps it. If it does, enable writing metadata too. Without
+      metadata, messages have no id, so each retry is a new message.
   sources: [cloud.google.com/pubsub/docs]
 
 secrets:
-  jwks: nothing, as a rule; Google's key set, if inboxd can't reach www.googleapis.com
+  jwks: usually not needed; Google's key set, if inboxd can't reach www.googleapis.com
 config:
   aud: {about: "the audience of the subscription; if you set none there, the endpoint's URL", required: true, example: "https://hooks.example.com/in/pubsub"}
   email: {about: the service account's e-mail address, required: true, example: push@sample.iam.gserviceaccount.com}
-  iss: {about: who issues the tokens, default: ["https://accounts.google.com", accounts.google.com]}
+  iss: {about: the issuer of the tokens, default: ["https://accounts.google.com", accounts.google.com]}
 
 signature:
   scheme: jwt-rs256
   jwks: https://www.googleapis.com/oauth2/v3/certs
   in: header:Authorization
   prefix: "Bearer "
-# A clock that is a little behind must not refuse a token that was made just now.
+# A new token must be accepted even if our clock is slightly behind.
 timestamp: {ahead: ignore}
 require:
   - {value: "{opened:iss}", among: "config:iss"}
   - {value: "{opened:aud}", equals: "{config:aud}"}
-  # Without it, any customer of Google's could make a token for this audience.
+  # Without this, any Google customer could create a token for this audience.
   - {value: "{opened:email}", equals: "{config:email}"}
   - {value: "{opened:email_verified}", equals: "true"}
 
@@ -40,7 +43,7 @@ message_id:
   - "{json:message.messageId}"
   - "{json:message.message_id}"
   - "{header:X-Goog-Pubsub-Message-Id}"
-  # Data without its wrapper has an id only if the subscription writes metadata. Two messages may have the same data.
+  # Unwrapped data has an id only if the subscription writes metadata. Two messages may have the same data.
   - {text: "body:{sha256:body}", apart: "{fresh}"}
 message_type: ["{json:message.attributes.eventType}", "{json:subscription}", "{header:X-Goog-Pubsub-Subscription-Name}", pubsub]
 ordering_key: ["{json:message.orderingKey}", "{header:X-Goog-Pubsub-Ordering-Key}"]
@@ -48,7 +51,7 @@ event_time: {from: ["{json:message.publishTime}", "{header:X-Goog-Pubsub-Publish
 duplicate: {without: ["json:deliveryAttempt"]}
 
 answer: {status: 204, deadline: 9s}
-# Data of 10 MB, as base64, and attributes.
+# 10 MB of data in base64, plus attributes.
 body_limit: 15000000
 
 sample:

@@ -1,7 +1,7 @@
 name: hmac
 about: >-
-  For senders without a sheet of their own that sign with an HMAC. Say in the settings where the signature
-  and the id stand, and what is signed; enter the secret that you share with the sender.
+  For senders that sign with an HMAC and have no sheet of their own. In the settings, specify where the signature and
+  the id are, and what is signed. Enter the secret that you share with the sender.
 facts:
   vendor: any sender that signs with an HMAC
   category: generic

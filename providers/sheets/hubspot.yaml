@@ -1,9 +1,9 @@
 name: hubspot
 about: >-
   In the app's settings at HubSpot, set the source's URL as the webhooks' target, and enter the app's Client secret
-  here. inboxd has to know its public URL, which is signed. Variant v3-events is best for a new source: each of up to
-  100 events of a request is a message, and one that is sent again is recognised. With the others, set items.split for
-  that.
+  here. inboxd must know its public URL, because the URL is signed. Use variant v3-events for a new source: it stores
+  each of a request's up to 100 events as a message, and detects resent events. With the other variants, set
+  items.split to get this.
 facts:
   vendor: HubSpot
   category: platform
@@ -11,12 +11,12 @@ facts:
   timeout: 5s
   retries: up to 10 times over 24 h
   pitfalls:
-    - A request that is sent again counts its attempts in the body, so without items.split it is a new message.
+    - A retry has the attempt number in its body, so without items.split it is a new message.
     - Generic subscriptions have one type for all objects, object.creation. Variant v3-events adds the objectTypeId to
       the
       message type, as in object.creation.0-1 for a contact.
-    - An eventId isn't unique alone.
-    - Variants v1 and v2 are for apps whose requests have no X-HubSpot-Signature-v3. Their signatures don't age.
+    - An eventId isn't unique by itself.
+    - Variants v1 and v2 are for apps whose requests have no X-HubSpot-Signature-v3. Their signatures don't expire.
   sources:
     - HubSpot/hubspot-api-nodejs
     - developers.hubspot.com/docs/apps/developer-platform/build-apps/authentication/request-validation
@@ -45,7 +45,7 @@ variants:
       key: utf8
       in: header:X-HubSpot-Signature-v3
       encoding: base64
-    # Some characters of the URL are signed as they are, though they come encoded.
+    # Some characters of the URL are signed unescaped, although they arrive escaped.
     signed:
       - "{method}{url}{body}{header:X-HubSpot-Request-Timestamp}"
       - "{method}{url:decoded}{body}{header:X-HubSpot-Request-Timestamp}"
@@ -65,7 +65,8 @@ signature:
   in: header:X-HubSpot-Signature
   encoding: hex-lower
 require:
-  # Whoever has seen a digest that begins with the secret can go on with its text. What is added begins with padding, which has NULs.
+  # A digest that begins with the secret allows a length extension attack. The appended text starts with padding, which
+  # contains NULs.
   - {value: "{trim:body}", without: "\0"}
 
 message_id: "body:{sha256:body}"

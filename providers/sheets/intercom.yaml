@@ -7,9 +7,9 @@ facts:
   category: platform
   sure: partly
   timeout: 5s (reported)
-  retries: once, after about a minute (reported); after many errors sending pauses, after 7 days of them it ends
+  retries: once, after about a minute (reported); many errors pause sending, and 7 days of errors stop it
   pitfalls:
-    - The header is named as GitHub's, but has SHA-1.
+    - The header has the same name as GitHub's, but uses SHA-1.
   sources: [developers.intercom.com]
 
 secrets:
@@ -24,11 +24,11 @@ signature:
   encoding: hex
 signed: "{body}"
 
-# Whether the URL answers at all, when it is saved.
+# Intercom checks that the URL responds when it is saved.
 handshake:
   - when: [{value: "{method}", among: [GET, HEAD]}]
 
-# The body counts its attempts, so it is no id.
+# The body contains the attempt number, so it can't serve as an id.
 message_id: ["{json:id}", "body:{sha256:body}"]
 message_type: "{json:topic}"
 ordering_key: "{json:data.item.id}"

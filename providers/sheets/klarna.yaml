@@ -1,7 +1,7 @@
 name: klarna
 about: >-
-  Create a signing key and a webhook with the source's URL in Klarna's partner portal or by its API. Enter the key's id, a space, and the key.
-  Unsigned callbacks of older products, such as Checkout's push, are refused.
+  Create a signing key and a webhook with the source's URL in Klarna's partner portal or through its API. Enter the
+  key's id, a space, and the key. Unsigned callbacks of older products, such as Checkout's push, are refused.
 facts:
   vendor: Klarna
   category: payment
@@ -15,7 +15,7 @@ facts:
 secrets:
   secret: the signing key's id, a space, and the key
 
-# SAP-Commerce-klarna-payments, KlarnaValidationUtil: hex, with the key as the text it is.
+# SAP-Commerce-klarna-payments, KlarnaValidationUtil: hex, with the key used as text.
 signature:
   scheme: hmac
   algorithm: sha256

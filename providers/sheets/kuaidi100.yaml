@@ -1,16 +1,17 @@
 name: kuaidi100
 about: >-
-  When you subscribe to a parcel, give the source's URL as callbackurl. Variant salt: also give a long random text as salt, the same for
-  all parcels, and enter it here. Variant url-token: put ?token= and a long random token behind the URL and enter that.
+  When you subscribe to a parcel, pass the source's URL as callbackurl. Variant salt: also pass a long random text as
+  salt, the same for all parcels, and enter it here. Variant url-token: append ?token= and a long random token to the
+  URL, and enter the token.
 facts:
   vendor: Kuaidi100
   category: logistics
   sure: verified
-  retries: 3, some 35 min apart
+  retries: 3, about 35 min apart
   pitfalls:
     - Without a salt nothing is signed, and with an empty one the signature proves nothing.
     - The status abort ends a subscription; some parcels have to be subscribed to again.
-    - Each push brings the whole history of a parcel.
+    - Each push contains the whole history of a parcel.
   sources: [kuaidi100-api/java-demo, Kuaidi100's API documents]
 
 variants:
@@ -28,7 +29,7 @@ variants:
       body: sign=$signature&param=$payload
   url-token:
     secrets:
-      url_token: a long random token of your own, which stands behind ?token= in the URL
+      url_token: a long random token that you choose and append to the URL as ?token=…
     signature:
       scheme: token
       in: query:token

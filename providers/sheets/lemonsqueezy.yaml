@@ -6,10 +6,10 @@ facts:
   vendor: Lemon Squeezy
   category: subscription
   sure: verified
-  retries: 3 tries within about 3 minutes, then given up
+  retries: 3 attempts within about 3 minutes
   pitfalls:
-    - After an outage of more than 3 minutes, compare with the API or send again from the dashboard.
-    - Whoever buys can write meta.custom_data.
+    - After an outage of more than 3 minutes, compare with the API or resend events from the dashboard.
+    - The buyer controls meta.custom_data.
   sources: [lmsqueezy/laravel, docs.lemonsqueezy.com/help/webhooks]
 
 secrets:
@@ -23,7 +23,7 @@ signature:
   encoding: hex-lower
 signed: "{body}"
 
-# No event has an id. Its body has the object's updated_at, so that two changes differ.
+# Events have no id. The body has the object's updated_at, so two changes have different bodies.
 message_id: "sha256:{sha256:body}"
 message_type: "{json:meta.event_name}"
 ordering_key: "{json:data.type}/{json:data.id}"

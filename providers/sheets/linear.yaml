@@ -1,7 +1,7 @@
 name: linear
 about: >-
   Under Settings, API, Webhooks, at Linear, create a webhook with the source's URL, and enter its signing secret here.
-  Variant type-action has the action in the message type: Issue.update, not Issue.
+  Variant type-action includes the action in the message type: Issue.update instead of Issue.
 facts:
   vendor: Linear
   category: platform
@@ -36,7 +36,7 @@ signature:
   encoding: hex-lower
 signed: "{body}"
 unsigned_places: [header:Linear-Delivery]
-# The library allows a minute, which a clock that is a little wrong uses up.
+# The library allows one minute, which is too little for a slightly wrong clock.
 timestamp: {in: "json:webhookTimestamp", unit: ms, tolerance: 5m, optional: true}
 
 message_id: ["{header:Linear-Delivery}", "body:{sha256:body}"]

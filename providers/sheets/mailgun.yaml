@@ -1,8 +1,8 @@
 name: mailgun
 about: >-
-  Under Sending, Webhooks, at Mailgun, add the source's URL for each kind of event, and enter the HTTP webhook signing
-  key here; it isn't the API key. The primary account's key is right for the domains of its subaccounts, too. Variant
-  json-severity is better where bounces matter: json gives permanent and temporary failures one type, failed. Variant
+  At Mailgun, under Sending, Webhooks, add the source's URL for each kind of event. Enter the HTTP webhook signing key
+  here, not the API key. The primary account's key also works for the domains of its subaccounts. Use variant
+  json-severity if bounces matter: variant json gives permanent and temporary failures the same type, failed. Variant
   legacy-form is for accounts that still send forms.
 facts:
   vendor: Mailgun
@@ -10,12 +10,14 @@ facts:
   sure: verified
   retries: over 8 h, after 5, 10 and 15 min, 1, 2 and 4 h
   pitfalls:
-    - The event itself is not signed. Anyone who has seen one request can send any event with its signature, so keep the
-      URL to yourself, and set timestamp.tolerance to 24h to bound the time for that.
-    - Subaccounts have keys of their own. Their events are signed a second time, as parent-signature, with the primary
+    - >-
+      The event itself is not signed. Anyone who has seen one request can reuse its signature for any event. Keep the
+      URL secret, and set timestamp.tolerance to 24h to limit how long that works.
+    - >-
+      Subaccounts have their own keys. Their events are signed a second time, as parent-signature, with the primary
       account's key.
-    - The EU region has keys of its own.
-    - Any answer but 200 and 406 is a failure. After 406 Mailgun never sends again.
+    - The EU region has its own keys.
+    - Any response other than 200 and 406 is a failure. After a 406, Mailgun doesn't retry.
   sources: [mailgun/mailgun-go, documentation.mailgun.com/docs/mailgun/user-manual/webhooks]
 
 variants:
@@ -49,7 +51,7 @@ signature:
   in: [json:signature.signature, json:signature.parent-signature]
 signed: "{json:signature.timestamp}{json:signature.token}"
 body_unsigned: true
-# mailgun-go looks at no age.
+# mailgun-go doesn't check the age.
 timestamp: {in: "json:signature.timestamp", unit: s, tolerance: off}
 
 message_id: ["{json:event-data.id}", "body:{sha256:body}"]

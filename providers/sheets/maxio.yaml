@@ -1,7 +1,7 @@
 name: maxio
 about: >-
-  Add an endpoint with the source's URL to your site's webhooks in Maxio Advanced Billing, and enter the site's
-  shared key, which stands in the site's settings.
+  Add an endpoint with the source's URL to your site's webhooks in Maxio Advanced Billing, and enter the shared key
+  from the site's settings.
 facts:
   vendor: Maxio Advanced Billing (formerly Chargify)
   category: subscription
@@ -9,11 +9,11 @@ facts:
   timeout: 15s
   retries: 5 within about 20 minutes; an endpoint that keeps failing is paused, and later disabled (reported)
   pitfalls:
-    - Maxio wants exactly 200.
-    - The older header X-Chargify-Webhook-Signature has an MD5, and is not looked at.
-    - Events come late and in any order. Ask the API before acting on a subscription's state.
+    - Maxio accepts only the status 200.
+    - The older header X-Chargify-Webhook-Signature uses MD5 and is ignored.
+    - Events arrive late and in any order. Check with the API before you act on a subscription's state.
     - After an outage of more than 20 minutes, replay the failed webhooks from the site's webhook list.
-    - How it signs was checked with an example of Maxio's that others quote, not with code of Maxio's.
+    - The scheme was checked against a Maxio example that third parties quote, not against Maxio's code.
   sources: [maxio-com/ab-ruby-sdk, chargify/docs.chargify.com, docs.maxio.com]
 
 secrets:

@@ -7,15 +7,15 @@ facts:
   sure: verified
   timeout: 22s (reported)
   pitfalls:
-    - The body is not signed. What it says has to be fetched from the API before it counts.
+    - The body is not signed. Fetch the data from the API before you rely on it.
     - Notifications of QR codes and the older IPN are not signed at all, and are refused.
   sources: [mercadopago/sdk-nodejs, mercadopago/sdk-go, "mercadopago.com/developers, Orders notifications"]
 
 secrets:
   secret: the secret signature that the dashboard shows for the application
 
-# sdk-nodejs and sdk-php: what is missing drops out of the text with its label. The documents want an id with letters in
-# lower case, the libraries take it as it is.
+# sdk-nodejs and sdk-php: a missing value is omitted with its label. The documentation requires a lower-case id, but
+# the libraries use it unchanged.
 signature:
   scheme: hmac
   algorithm: sha256

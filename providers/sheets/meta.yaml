@@ -1,23 +1,26 @@
 name: meta
 about: >-
-  For WhatsApp, Messenger, Instagram and Pages. Enter the App secret of the app's Basic settings, and beside it
-  verify_token=… with a random text of your own. Then give Meta the source's URL as Callback URL, with that text as
-  its Verify token, and subscribe to the fields that you need. Variant field has what happened as message type, such
-  as messages or statuses, not the product.
+  For WhatsApp, Messenger, Instagram and Pages. Enter the App secret from the app's Basic settings. Enter a second
+  secret, verify_token=…, with a random text that you choose. At Meta, set the source's URL as the Callback URL and
+  that text as the Verify token, and subscribe to the fields that you need. Variant field uses the kind of event as the
+  message type, such as messages or statuses, instead of the product.
 facts:
   vendor: Meta
   category: platform
   sure: partly
   timeout: 5s to 20s (reported)
-  retries: with growing pauses for 36 h, for WhatsApp 7 days (reported)
+  retries: with backoff for 36 h, for WhatsApp 7 days (reported)
   pitfalls:
-    - A request may bring many changes, and its type is that of the first. With items.split each entry is a message of
-      its own.
-    - They come more than once and in any order, a status also before the call that sent the message returns.
+    - >-
+      A request may contain many changes, and gets the type of the first. With items.split, each entry is a separate
+      message.
+    - >-
+      Events arrive more than once and in any order. A status may arrive before the API call that sent the message
+      returns.
   sources: [developers.facebook.com, its pages on webhooks of WhatsApp and Messenger]
 
 variants:
-  # WhatsApp sends statuses as the field messages, too. Messenger's messages are named as the fields to subscribe to.
+  # WhatsApp also sends statuses in the field messages. Messenger's events are named after their subscription fields.
   field:
     message_type:
       - {text: statuses, when: [{value: "{json:entry[0].changes[0].value.statuses[0].id}", present: true}]}
@@ -55,9 +58,9 @@ default: object
 
 secrets:
   secret: the App secret, from the app's Basic settings
-  verify_token: a random text of your own, which Meta shows when the URL is registered
+  verify_token: a random text that you choose, and that Meta sends when the URL is registered
 
-# X-Hub-Signature beside it has SHA-1 and is not looked at.
+# The header X-Hub-Signature uses SHA-1 and is ignored.
 signature:
   scheme: hmac
   algorithm: sha256

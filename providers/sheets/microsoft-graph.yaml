@@ -1,8 +1,8 @@
 name: microsoft-graph
 about: >-
-  Think of a long random text, enter it here, and create the subscription with it as clientState and the source's URL
-  as notificationUrl; Graph asks the URL at once, and inboxd answers. For subscriptions to several kinds of resources,
-  set message_type, and with items.split items.message_type, so that it has the resource, too.
+  Generate a long random token and enter it here. Create the subscription with the token as clientState and the
+  source's URL as notificationUrl. Graph validates the URL immediately, and inboxd answers. If you subscribe to several
+  kinds of resource, set message_type so that it includes the resource. With items.split, set items.message_type too.
 facts:
   vendor: Microsoft Graph
   category: platform
@@ -10,15 +10,17 @@ facts:
   timeout: 3s
   retries: for up to 4 h
   pitfalls:
-    - Subscriptions end after hours or days, so they have to be renewed. Give a lifecycleNotificationUrl too; it can be the same.
-    - A request can bring several changes; with items.split each of them is a message.
-    - The tokens and the encryption of notifications with resource data are for the handler to check.
+    - >-
+      Subscriptions expire after hours or days, so you must renew them. Also set a lifecycleNotificationUrl; it can be
+      the same URL.
+    - A request can contain several changes; with items.split each of them is a message.
+    - For notifications with resource data, the handler must check the tokens and decrypt the data.
   sources: [learn.microsoft.com, garethx/webhook-skills]
 
 secrets:
   secret: the clientState of the subscription, up to 128 characters
 
-# Each change carries it, and they may be of several subscriptions.
+# Each change has its own clientState, and the changes may belong to different subscriptions.
 signature:
   scheme: token
   in: json:clientState
@@ -30,8 +32,8 @@ handshake:
   - when: [{value: "{query:validationToken}", present: true}]
     answer: {body: "{query:validationToken}"}
 
-# Of drives and SharePoint lists Graph says only that something in them has changed, each time in the same words. By its hash,
-# the second change would be a duplicate of the first.
+# For drives and SharePoint lists, Graph only reports that something changed, always with the same body. With its hash
+# as the id, the second change would be a duplicate of the first.
 message_id:
   - {text: "{fresh}", when: [{value: "{json:value[0].resourceData.id}", present: false}]}
   - body:{sha256:body}

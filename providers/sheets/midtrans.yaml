@@ -8,9 +8,9 @@ facts:
   sure: verified
   timeout: 15s
   pitfalls:
-    - The Server Key also opens the API, so it is worth more than a webhook's secret.
-    - No notification has an id, so two equal ones are one message.
-    - Notifications of linked GoPay accounts and those by the SNAP standard are signed in other ways, and are refused.
+    - The Server Key also gives access to the API, so it is more sensitive than a webhook secret.
+    - Notifications have no id, so two identical notifications become one message.
+    - Notifications of linked GoPay accounts and SNAP notifications use other signatures, and are refused.
   sources:
     - docs.midtrans.com/reference/handle-notifications
     - docs.midtrans.com/reference/best-practices-to-handle-notification
@@ -20,26 +20,26 @@ facts:
 variants:
   payment:
     secrets:
-      server_key: the Server Key; sandbox and production differ
+      server_key: the Server Key; sandbox and production have different values
     signature:
       in: json:signature_key
     signed: "{json:order_id}{json:status_code}{json:gross_amount}{secret}"
     unsigned_places: [body, json:transaction_status, json:fraud_status]
     warnings:
       - >-
-        Midtrans signs only order_id, status_code and gross_amount, and not the status. An unpaid notification
-        (status_code 201) is accepted as capture or authorize with fraud_status challenge, so handlers must require
-        status_code 200. A cancelled or refunded payment has 200 too and can pass for a settled one, so ask the Status
-        API before you give anything for an order.
+        Midtrans signs only order_id, status_code and gross_amount, not the status. An unpaid notification (status_code
+        201) is accepted as capture or authorize with fraud_status challenge, so handlers must require status_code 200.
+        A cancelled or refunded payment also has 200 and can be made to look settled, so check the Status API before
+        you fulfil an order.
       - >-
         The three fields are signed without a separator. The signature of order-5200, 201 and 42000.00 also fits
         order-5, 200 and 20142000.00. Handlers must compare both the order id and the amount with their own records.
     require:
-      # Nothing stands between the three, so their forms limit where each can begin.
+      # The three fields have no separator, so their formats must limit where each can begin.
       - {value: "{json:status_code}", matches: "[1-5][0-9]{2}"}
       - {value: "{json:gross_amount}", matches: '(0|[1-9][0-9]*)(\.[0-9]+)?'}
-      # The status isn't signed, so it has to fit the code, which is. Only 200 means that money has moved. A card
-      # payment that waits for the merchant's review has 201 and is called capture or authorize already.
+      # The status isn't signed, so it must match the signed code. Only 200 means that money has moved. A card payment
+      # that waits for the merchant's review has 201, but its status is already capture or authorize.
       - when: [{value: "{json:status_code}", not_among: ["200"]}]
         value:
           - text: pending
@@ -78,7 +78,7 @@ variants:
         {"reference_no": "$id", "amount": "42000.0", "status": "$type", "updated_at": "$time"}
 default: payment
 
-# Not an HMAC: the key stands at the end of what is hashed.
+# Not an HMAC: the key is appended to the hashed text.
 signature:
   scheme: digest
   algorithm: sha512

@@ -1,18 +1,19 @@
 name: mollie
 about: >-
-  Variant next_gen: create a webhook with the source's URL in Mollie's dashboard or by its Webhooks API, and enter its signing secret.
-  The other two are for the webhookUrl of a payment or an order, which Mollie doesn't sign. For classic-token think of a long random
-  token, enter it here, and put ?token=… behind each webhookUrl; classic lets anybody send. With &type=payment or the like behind it
-  the messages have a type.
+  Variant next_gen: create a webhook with the source's URL in Mollie's dashboard or through its Webhooks API, and enter
+  its signing secret. The other two variants are for the webhookUrl of a payment or an order, which Mollie doesn't
+  sign. Variant classic-token: generate a long random token, enter it here, and append ?token=… to each webhookUrl.
+  Variant classic accepts requests from anyone. To give these messages a type, also append a parameter such as
+  &type=payment.
 facts:
   vendor: Mollie
   category: payment
   sure: partly
   timeout: 15s (reported)
-  retries: up to 10 tries over about 26 h (reported); next_gen is switched off after repeated failures
+  retries: up to 10 attempts over about 26 h (reported); next_gen is disabled after repeated failures
   pitfalls:
-    - A classic request says only that something has changed. Ask the API for the payment.
-    - A classic request has no id of its own, so each is a new message, and each retry too.
+    - A classic request only reports that something changed. Fetch the payment from the API.
+    - A classic request has no id, so every request is a new message, including retries.
     - Mollie's addresses change, so don't filter by them.
   sources: [mollie-api-php, docs.mollie.com/reference/webhooks]
 
@@ -20,7 +21,8 @@ variants:
   next_gen:
     secrets:
       secret: the signing secret of the webhook
-    # After the secret has been renewed there are two lines for 24 h. mollie-api-php also looks at values joined by commas.
+    # For 24 h after the secret is renewed, there are two header lines. mollie-api-php also accepts comma-separated
+    # values.
     signature:
       scheme: hmac
       algorithm: sha256
@@ -46,7 +48,7 @@ variants:
           "amount": {"currency": "EUR", "value": "42.00"}, "metadata": {"order": "1001"}}}, "_links": {}}
   classic-token:
     secrets:
-      url_token: a long random token of your own, which stands behind ?token= in each webhookUrl
+      url_token: a long random token that you choose and append to each webhookUrl as ?token=…
     signature:
       scheme: token
       in: query:token

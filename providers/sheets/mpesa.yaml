@@ -1,20 +1,22 @@
 name: mpesa
 about: >-
-  Safaricom signs no callback. Variant url-token: think of a long random token, enter it here, and put ?token= and the
-  token behind the source's URL wherever you give it to Daraja: as CallBackURL, ResultURL, QueueTimeOutURL and
-  ConfirmationURL. Variant unsigned lets anybody send; only use it for a source that has a path token
-  (--new-path-token) or takes requests from the addresses that Safaricom publishes alone (--from).
+  Safaricom doesn't sign callbacks. Variant url-token: generate a long random token and enter it here. Append ?token=
+  and the token to the source's URL wherever you give it to Daraja: as CallBackURL, ResultURL, QueueTimeOutURL and
+  ConfirmationURL. Variant unsigned accepts requests from anyone. Use it only for a source that has a path token
+  (--new-path-token) or allows only Safaricom's published addresses (--from).
 facts:
   vendor: M-Pesa (Safaricom Daraja)
   category: payment
   sure: partly
   pitfalls:
     - Daraja is reported to refuse URLs that contain mpesa or safaricom, so give the source another name.
-    - The token proves who sends, not what. Ask the Transaction Status API before giving anything for a payment.
-    - Don't give the source's URL as ValidationURL. Whoever answers there decides whether a payment is taken, and
-      inboxd says yes to each.
-    - Whether and when a callback is sent again isn't documented. Ask for the result of a request that stays without
-      one.
+    - >-
+      The token authenticates the sender, but not the body. Check the Transaction Status API before you fulfil an
+      order.
+    - >-
+      Don't use the source's URL as the ValidationURL. The response to that URL decides whether a payment is accepted,
+      and inboxd would accept every payment.
+    - Retries of callbacks aren't documented. If a request gets no callback, query its result.
   sources:
     - safaricom/mpesa-php-sdk
     - safaricom/mpesa_c2b_php_confirmation_validation
@@ -23,7 +25,7 @@ facts:
 variants:
   url-token:
     secrets:
-      url_token: a long random token of your own, which stands behind ?token= in the URL
+      url_token: a long random token that you choose and append to the URL as ?token=…
     signature:
       scheme: token
       in: query:token
@@ -35,7 +37,7 @@ default: url-token
 message_id:
   - fields: [json:Body.stkCallback.CheckoutRequestID, json:Body.stkCallback.ResultCode]
   - fields: [json:Result.ConversationID, json:Result.ResultCode, json:Result.TransactionID?]
-  # A payment that is to be validated has the TransID of the one that is confirmed later, but no new balance.
+  # A validation request has the same TransID as the later confirmation, but no new balance.
   - fields: [json:TransID, json:OrgAccountBalance?]
   - body:{sha256:body}
 message_type:

@@ -1,7 +1,7 @@
 name: none
 about: >-
-  Verifies nothing: whoever knows the source's URL can send. Only for tests, or behind something that does
-  verify. Without a message_id in the settings, equal bodies are one message.
+  Verifies nothing: anyone who knows the source's URL can send messages. Use it only for tests, or behind a proxy that
+  verifies requests. Unless the settings have a message_id, identical bodies become one message.
 facts:
   vendor: any sender that doesn't sign
   category: generic

@@ -1,7 +1,7 @@
 name: okta
 about: >-
-  Think of a long random text and enter it here. Under Workflow, Event Hooks, at Okta, create a hook with the source's URL, Authorization as
-  authentication field and that text as its secret, and verify it.
+  Generate a long random token and enter it here. At Okta, under Workflow, Event Hooks, create a hook with the source's
+  URL, Authorization as the authentication field and the token as its secret. Then verify the hook.
 facts:
   vendor: Okta
   category: platform
@@ -9,12 +9,12 @@ facts:
   timeout: 3s
   retries: once, after a server error or a timeout
   pitfalls:
-    - After one retry an event is lost. Compare with the System Log from time to time.
-    - A request may bring several events. With items.split each is a message of its own.
+    - After one retry an event is lost. Compare with the System Log regularly.
+    - A request may contain several events. With items.split each is a separate message.
   sources: [okta/okta-developer-docs]
 
 secrets:
-  secret: the hook's authentication secret, which Okta sends as it is
+  secret: the hook's authentication secret, which Okta sends in plain form
 
 signature:
   scheme: token

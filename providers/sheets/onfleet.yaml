@@ -26,7 +26,7 @@ handshake:
   - when: [{value: "{method}", equals: GET}, {value: "{query:check}", present: true}]
     answer: {body: "{query:check}"}
 
-# No event has an id; its time is that of the event, in milliseconds.
+# Events have no id. The time is the event's own, in milliseconds.
 message_id:
   - fields: [json:triggerId, json:taskId?, json:workerId?, json:adminId?, json:time]
   - body:{sha256:body}
@@ -35,7 +35,7 @@ ordering_key: ["{json:taskId}", "{json:routePlanId}"]
 biz_key:
   from: "{json:taskId}"
 event_time: {from: "{json:time}", unit: ms}
-# Route plans and jobs have ids of their own, and several may begin in one millisecond.
+# Route plans and jobs have their own ids, and several may begin in one millisecond.
 duplicate: {own_message: true}
 
 sample:

@@ -1,22 +1,23 @@
 name: paddle
 about: >-
-  Add a destination with the source's URL under Developer Tools, Notifications, at Paddle, and enter its secret key
-  (pdl_ntfset_…) whole. This is Paddle Billing; Paddle Classic signs in another way and is refused. Variant
-  notifications takes each notification for a message of its own, also those that are replayed.
+  At Paddle, under Developer Tools, Notifications, add a destination with the source's URL, and enter its complete
+  secret key (pdl_ntfset_…). This sheet is for Paddle Billing; Paddle Classic signs differently and is refused. Variant
+  notifications treats every notification as a separate message, including replays.
 facts:
   vendor: Paddle
   category: subscription
   sure: verified
   timeout: 5s
-  retries: 60 tries within 3 days, 20 of them in the first hour; 3 within 15 minutes in the sandbox
+  retries: 60 attempts within 3 days, 20 of them in the first hour; 3 within 15 minutes in the sandbox
   pitfalls:
-    - What is replayed from the dashboard is a duplicate if its event has come before. To process a message again,
-      replay it in inboxd.
-    - Events may come in any order. Compare occurred_at.
+    - >-
+      A replay from the dashboard is a duplicate if inboxd already has its event. To process a message again, replay it
+      in inboxd.
+    - Events may arrive in any order. Compare occurred_at.
   sources: [paddle-go-sdk, paddle-node-sdk, developer.paddle.com/webhooks]
 
 variants:
-  # An event has as many notifications as destinations and replays.
+  # An event has one notification for each destination and each replay.
   events:
     message_id: "{json:event_id}"
     duplicate: {without: ["json:notification_id"]}
@@ -27,14 +28,14 @@ unnamed: notifications
 
 secrets:
   secret:
-    about: the secret key of the notification destination, pdl_ntfset_… and all
+    about: the secret key of the notification destination, including pdl_ntfset_
     begins: pdl_ntfset_
     not:
       an API key (pdl_…_apikey_…): 'pdl_[a-z]+_apikey_\w+'
       the id of the destination (ntfset_…): 'ntfset_[0-9a-z]{26}'
 
-# While a secret is rotated there is an h1 for each; the libraries read one alone. Paddle's Node library allows 5 s, which a clock that
-# is a little off or a busy proxy uses up.
+# During a rotation there is one h1 for each secret; the libraries read only one. Paddle's Node library allows 5 s,
+# which is too little for a slightly wrong clock or a busy proxy.
 signature:
   scheme: hmac
   algorithm: sha256

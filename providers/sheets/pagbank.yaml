@@ -1,20 +1,19 @@
 name: pagbank
 about: >-
-  Give the source's URL among the notification_urls of each order, checkout or charge. Variant payload-signature:
-  ask PagBank's API for /public-keys?type=webhook, and enter the public_key of its answer. Variant
-  authenticity-token is for notifications that have the header x-authenticity-token instead: enter the token of your
-  account.
+  Add the source's URL to the notification_urls of each order, checkout or charge. Variant payload-signature: request
+  /public-keys?type=webhook from PagBank's API, and enter the public_key from the response. Variant authenticity-token
+  is for notifications that have the header x-authenticity-token instead: enter your account's token.
 facts:
   vendor: PagBank (formerly PagSeguro)
   category: payment
   sure: verified
   pitfalls:
-    - PagBank signs with one way or the other by product. Look at the headers of a notification if it is refused.
+    - PagBank's signature scheme depends on the product. If a notification is refused, check its headers.
     - The sandbox has been seen to send no signature at all (reported). inboxd refuses such notifications.
-    - Its documents don't say how often, and for how long, a notification is sent again.
+    - PagBank doesn't document how often or how long it retries.
     - >-
-      No notification names its event. It holds the order as it is then, and its type is the status of the first charge.
-      Look at all charges of an order that was tried several times.
+      A notification has no event name. It contains the current state of the order, and its type is the status of the
+      first charge. If an order had several payment attempts, check all its charges.
     - The XML notifications of older products aren't signed, and are refused.
   sources: [developer.pagbank.com.br/reference/validacao-de-autenticidade, developer.pagbank.com.br/reference/webhooks]
 
@@ -22,7 +21,7 @@ variants:
   payload-signature:
     secrets:
       public_key: PagBank's public key for webhooks, base64 or PEM
-    # While a key is being renewed there are several, and one that fits is enough.
+    # During a key rotation there are several signatures. One valid signature is enough.
     signature:
       scheme: ecdsa
       in: header:x-payload-signature
@@ -32,7 +31,7 @@ variants:
     signed: "{body}"
   authenticity-token:
     secrets:
-      token: the token by which you call PagBank's API
+      token: the token with which you call PagBank's API
     signature:
       scheme: digest
       algorithm: sha256
@@ -40,12 +39,12 @@ variants:
       encoding: hex
     signed: "{secret}-{body}"
     require:
-      # Whoever has seen a digest that begins with the secret can go on with its text. What is added begins with
-      # padding, which has NULs.
+      # A digest that begins with the secret allows a length extension attack. The appended text starts with padding,
+      # which contains NULs.
       - {value: "{trim:body}", without: "\0"}
 default: payload-signature
 
-# A charge may change under the same status, as with a refund of a part.
+# A charge may change without changing its status, such as after a partial refund.
 message_id: "sha256:{sha256:body}"
 message_type: ["{json:charges[0].status}", "{json:status}"]
 ordering_key: "{json:id}"

@@ -1,17 +1,19 @@
 name: pagerduty
 about: >-
-  Under Integrations, Generic Webhooks (v3), at PagerDuty, create a subscription with the source's URL, and enter the
-  signing secret that it shows once. Variant webhooks takes what each subscription sends of an event for a message of
-  its own.
+  At PagerDuty, under Integrations, Generic Webhooks (v3), create a subscription with the source's URL, and enter the
+  signing secret, which is shown only once. Variant webhooks treats each subscription's copy of an event as a separate
+  message.
 facts:
   vendor: PagerDuty
   category: platform
   sure: verified
   timeout: 5s, 16s for custom incident actions
-  retries: up to 48 h; what follows for the same incident waits behind it
+  retries: for up to 48 h; later events of the same incident wait
   pitfalls:
-    - What is refused is not sent again, and after three refusals in a row the webhook is off for a day. So rotate a secret here first.
-    - Several subscriptions may tell of one event, which then is one message.
+    - >-
+      Refused requests are not retried, and three consecutive refusals disable the webhook for a day. So enter a new
+      secret here before you rotate it.
+    - If several subscriptions report the same event, it becomes one message.
   sources: [PagerDuty/developer-docs, PagerDuty/go-pagerduty]
 
 variants:

@@ -1,21 +1,24 @@
 name: paypal
 about: >-
-  Add a webhook with the source's URL to your app in PayPal's developer dashboard, and enter the webhook's id as config. There is no secret:
-  PayPal signs with a certificate that inboxd fetches and checks.
+  Add a webhook with the source's URL to your app in PayPal's developer dashboard, and enter the webhook's id in the
+  config. There is no secret: PayPal signs with a certificate that inboxd fetches and checks.
 facts:
   vendor: PayPal
   category: payment
   sure: partly
   retries: up to 25 times in 3 days
   pitfalls:
-    - Of the body only a CRC-32 is signed, and another body with the same one is easily made. Who has seen a request can send others, so look a payment up before money depends on it.
+    - >-
+      Only a CRC-32 of the body is signed, and it is easy to create another body with the same CRC. Anyone who has seen
+      a request can forge others, so fetch the payment from the API before you move money.
     - Events of the dashboard's simulator are signed for the webhook id WEBHOOK_ID.
-    - PayPal calls port 443 alone.
+    - PayPal connects only to port 443.
   sources: [paypal/PayPal-Java-SDK, paypal/PayPal-Python-SDK, developer.paypal.com]
 
 secrets:
   cert_by_url: >-
-    nothing, as a rule; if inboxd can't reach PayPal, the URL that requests name in Paypal-Cert-Url, a space, and the certificate from there
+    usually not needed; if inboxd can't reach PayPal, the Paypal-Cert-Url of the requests, a space, and the certificate
+    from that URL
 config:
   webhook_id: {about: the id of the webhook, required: true, example: 1JE4291016473214C}
 
@@ -26,7 +29,7 @@ signature:
   encoding: base64
 signed: "{header:Paypal-Transmission-Id}|{header:Paypal-Transmission-Time}|{config:webhook_id}|{crc32:body}"
 body_unsigned: true
-# It may be the time of the first try.
+# It may be the time of the first attempt.
 timestamp: {in: "header:Paypal-Transmission-Time", unit: date, tolerance: 96h}
 require:
   - {value: "{header:Paypal-Auth-Algo}", equals: SHA256withRSA}

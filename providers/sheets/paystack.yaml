@@ -1,13 +1,16 @@
 name: paystack
 about: >-
-  Open Settings, API Keys & Webhooks, at Paystack, set the source's URL, and enter the account's secret key (sk_…). Test and live differ.
+  Open Settings, API Keys & Webhooks, at Paystack, set the source's URL, and enter the account's secret key (sk_…).
+  Test and live mode have different keys.
 facts:
   vendor: Paystack
   category: payment
   sure: partly
-  retries: every 3 minutes for the first 4 tries, then hourly for 72 h (reported)
+  retries: every 3 minutes for the first 4 attempts, then hourly for 72 h (reported)
   pitfalls:
-    - There is no secret for webhooks alone. When the API key is renewed, signatures change at once, so enter the new key first.
+    - >-
+      There is no separate webhook secret. Signatures change immediately when the API key is renewed, so enter the new
+      key first.
   sources: [paystack.com/docs/payments/webhooks]
 warnings:
   - >-
@@ -29,8 +32,8 @@ signature:
   encoding: hex-lower
 signed: "{body}"
 
-# No event has an id of its own. Only what has a reference, a charge or a transfer, meets with each event once: a dispute is
-# reminded of several times, and a subscription can be stopped again.
+# Events have no id. Only objects with a reference (charges and transfers) get each event once: a dispute gets several
+# reminders, and a subscription can be stopped repeatedly.
 message_id:
   - text: "{json:event}:{json:data.id}"
     when: [{value: "{json:data.reference}", present: true}]

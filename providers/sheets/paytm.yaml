@@ -1,20 +1,20 @@
 name: paytm
 about: >-
   Set the source's URL as webhook under Developer Settings in Paytm's dashboard, or as callback of a payment link, and
-  enter the merchant key. The merchant id (MID) is config. Staging and production have keys of their own.
+  enter the merchant key. The merchant id (MID) goes in the config. Staging and production have their own keys.
 facts:
   vendor: Paytm
   category: payment
   sure: verified
   timeout: 30s (reported)
-  retries: some 10 tries over 7 days, after 1 minute and then ever later (reported)
+  retries: about 10 attempts over 7 days, with backoff starting at 1 minute (reported)
   pitfalls:
     - >-
       The type is the STATUS of a payment, a link payment or a subscription, SUCCESS or FAILURE for the pre-notify
       callback, and CARD_EXPIRY for a card that expires.
-    - The reminders about one expiring card have the same fields, so they are one message.
-    - A notification that has a bar (|) in a value is refused, since it could be read in two ways.
-    - The same notification comes through the customer's browser, who can send it again.
+    - All reminders about one expiring card have the same fields, so they become one message.
+    - A notification with a vertical bar (|) in a value is refused, because its signed text is ambiguous.
+    - The same notification also passes through the customer's browser, so the customer can resend it.
   sources:
     - paytm/Paytm_Python_Checksum
     - paytm/paytm-agent-skills
@@ -25,7 +25,7 @@ facts:
 warnings:
   - >-
     Paytm signs the values of a notification, but not the names of its fields. Compare the amount with the order, or
-    ask the API for the transaction's status.
+    query the API for the transaction's status.
   - >-
     Only forms are accepted: payment status, link payment, subscription status, pre-notify and card expiry. All JSON
     webhooks with a signature in their head, such as those of refunds, are refused. Send them elsewhere, or ask
@@ -41,18 +41,18 @@ signature:
   in: form:CHECKSUMHASH
   encoding: base64
 signed: "{form_texts:CHECKSUMHASH}"
-# Names aren't signed. So each kind of notification needs its own fields, or it could pass for another kind.
+# Field names aren't signed. So each kind of notification must have its own fields, or it could pose as another kind.
 require:
   # This also keeps values that sort before it from being sent under names that sort after it.
   - when:
       - {value: "[[{form:MID}]][[{form:STATUS}]][[{form:TXNID}]][[{form:ORDERID}]][[{form:SUBS_ID}]]", present: true}
     value: "{form:MID}"
     equals: "{config:mid}"
-  # The pre-notify callback alone has no MID.
+  # Only the pre-notify callback has no MID.
   - when: [{value: "{form:MID}", present: false}]
     value: "{form:NOTIFICATIONSTATUS} {form:NOTIFICATIONDATE}"
     matches: '(SUCCESS|FAILURE) \d\d/\d\d/\d{4} \d\d:\d\d(:\d\d)?'
-  # The notice of an expiring card alone has no status.
+  # Only the notice of an expiring card has no status.
   - when: [{value: "[[{form:STATUS}]][[{form:NOTIFICATIONSTATUS}]]", present: false}]
     value: "{form:SUBS_ID} {form:CARDEXPIRYDATE} {form:MASKEDCARDNUMBER}"
     matches: '\S+ \d{6} \d*[*Xx]+\d+'
@@ -61,7 +61,7 @@ require:
     value: "[[{form:ORDERID}]][[{form:REFERENCEID}]]"
     present: true
 
-# The checksum has a salt, so two tries may have different bodies.
+# The checksum has a salt, so two attempts may have different bodies.
 message_id:
   - fields: [form:TXNID, form:STATUS, "form:REFUNDID?", "form:ORDERID?"]
   - fields: [form:SUBS_ID, form:STATUS, "form:UPDATEDDATE?"]

@@ -1,20 +1,20 @@
 name: payu
 about: >-
-  PayU is several companies, whose notifications differ. Variant india-txnid is for payu.in: create webhooks for
-  successful and failed payments with the source's URL in the dashboard, and enter the salt, and the merchant key as
-  config. Don't choose variant india for a new source: it can make several messages of one payment.
-  Variant europe is for the REST API of PayU in Europe: give the URL as notifyUrl of each order, and enter the second
-  key of the point of sale. Variant europe-sha256 is the same if the header OpenPayu-Signature names SHA-256.
+  PayU is several companies with different notifications. Variant india-txnid is for payu.in: in the dashboard, create
+  webhooks with the source's URL for successful and failed payments. Enter the salt, and set the merchant key in the
+  config. Don't choose variant india for a new source: it can turn one payment into several messages. Variant europe is
+  for PayU's REST API in Europe: pass the URL as the notifyUrl of each order, and enter the second key of the point of
+  sale. Use variant europe-sha256 instead if the header OpenPayu-Signature names SHA-256.
 facts:
   vendor: PayU
   category: payment
   sure: verified
-  retries: until it is answered 200, in Europe; not documented in India
+  retries: in Europe, until the response is 200; in India, not documented
   pitfalls:
     - >-
-      In India status, amount, txnid, product, customer and udf1 to udf5 are signed, and nothing else. The customer's
-      browser brings the same hash, so ask the API for the payment, and give nothing twice for one txnid.
-    - India's webhooks of refunds, disputes and mandates are signed otherwise or not at all, and are refused.
+      In India, only status, amount, txnid, product, customer and udf1 to udf5 are signed. The customer's browser gets
+      the same hash, so fetch the payment from the API, and never fulfil one txnid twice.
+    - In India, webhooks for refunds, disputes and mandates are signed differently or not at all, and are refused.
     - PayU in Latin America signs an amount that it reformats. This sheet doesn't cover it.
     - Europe repeats notifications of the same status.
   sources: [payu-india/payu-sdk-node, docs.payu.in/docs/webhooks, PayU-EMEA/openpayu_php]
@@ -39,19 +39,20 @@ variants:
         [[{form:additionalCharges}|]]{secret}|{form:status}|{form:splitInfo}||||||\
         [[{form:udf5}]]|[[{form:udf4}]]|[[{form:udf3}]]|[[{form:udf2}]]|[[{form:udf1}]]|\
         [[{form:email}]]|[[{form:firstname}]]|[[{form:productinfo}]]|{form:amount}|{form:txnid}|{config:merchant_key}"
-      # The documents spell the fee additional_charges. The other spelling would be unsigned, so it must be missing.
+      # The documentation spells the fee additional_charges. The other spelling would be unsigned, so it must be
+      # missing.
       - "\
         {form:additional_charges}|[[{form:additionalCharges}]]{secret}|{form:status}[[|{form:splitInfo}]]||||||\
         [[{form:udf5}]]|[[{form:udf4}]]|[[{form:udf3}]]|[[{form:udf2}]]|[[{form:udf1}]]|\
         [[{form:email}]]|[[{form:firstname}]]|[[{form:productinfo}]]|{form:amount}|{form:txnid}|{config:merchant_key}"
     require:
-      # Whoever has seen a hash that begins with the secret can go on with its text. What is added begins with padding,
-      # which has NULs.
+      # A digest that begins with the secret allows a length extension attack. The appended text starts with padding,
+      # which contains NULs.
       - value: "\
           {form:status}[[{form:splitInfo}]][[{form:udf5}]][[{form:udf4}]][[{form:udf3}]][[{form:udf2}]][[{form:udf1}]]\
           [[{form:email}]][[{form:firstname}]][[{form:productinfo}]]{form:amount}{form:txnid}"
         without: "\0"
-      # With a bar in them, these could take over a part of the field beside them.
+      # If these contained a vertical bar, they could absorb part of the adjacent field.
       - {value: "{form:status}{form:amount}{form:txnid}", without: "|"}
     # A customer may try several times under one txnid.
     message_id:
@@ -83,8 +84,8 @@ variants:
         PayU signs only status, amount, txnid, product, customer and udf1 to udf5, and the customer's browser gets the
         same hash. Ask the Verify Payment API before you rely on other fields, such as mihpayid or splitInfo.
       - >-
-        Use a new txnid for each try. A second notification with the same txnid, status and amount is not delivered; it
-        is kept in quarantine as different_body.
+        Use a new txnid for each payment attempt. A second notification with the same txnid, status and amount is not
+        delivered; it is kept in quarantine as different_body.
   europe:
     signature:
       algorithm: md5
@@ -106,7 +107,7 @@ signature:
   encoding: hex
 signed: "{body}{secret}"
 
-# An order takes its last state once. Until then it may be paid in another way, which is news.
+# An order reaches its final state once. Before that, a change of payment method is a new event.
 message_id:
   - text: "{json:order.orderId}:{json:order.status}"
     when: [{value: "{json:order.status}", among: [COMPLETED, CANCELED]}]

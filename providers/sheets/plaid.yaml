@@ -1,24 +1,24 @@
 name: plaid
 about: >-
-  Give the source's URL as webhook of each Link token. Plaid signs with a key that its API shows to customers alone:
-  call /webhook_verification_key/get with the key_id that stands as kid in the header of a Plaid-Verification token,
-  and enter the object "key" of its answer. Sandbox and production have keys of their own.
+  Pass the source's URL as the webhook of each Link token. Plaid signs with a key that only its customers can fetch.
+  Take the kid from the header of a Plaid-Verification token, call /webhook_verification_key/get with it as key_id, and
+  enter the object "key" from the response. Sandbox and production have separate keys.
 facts:
   vendor: Plaid
   category: platform
   sure: verified
   pitfalls:
     - >-
-      Plaid changes its key now and then, and what a new key signs is refused until that is entered beside the old one.
-      Then inboxd quarantine verify takes in what was refused.
-    - Most notifications say only that something has changed, and two may be equal. Ask the API for what is new.
+      Plaid changes its key occasionally. Requests signed with a new key are refused until you add that key. Then run
+      inboxd quarantine verify to accept the refused requests.
+    - Most notifications only report that something changed, and two may be identical. Fetch the changes from the API.
     - >-
-      Its documents don't say whether a retry has a token of its own. If so, a retry is a new message, unless the
-      notification has a time.
+      Plaid doesn't document whether a retry has a new token. If it does, a retry is a new message, unless the
+      notification has a timestamp.
   sources: [plaid.com/docs/api/webhooks/webhook-verification, plaid/plaid-openapi]
 
 secrets:
-  jwk: the key by which Plaid signs, as its API answers it (JSON)
+  jwk: Plaid's signing key, as its API returns it (JSON)
 
 signature:
   scheme: jwt-es256
@@ -27,7 +27,7 @@ timestamp: {in: "opened:iat", unit: s, tolerance: 5m}
 require:
   - {value: "{opened:request_body_sha256}", equals: "{sha256:body}"}
 
-# No notification has an id. One with a time differs from others by that, and the rest by when they were signed.
+# Notifications have no id. They are distinguished by their timestamp or, if they have none, by the time of signing.
 message_id:
   - {text: "sha256:{sha256:body}", when: [{value: "{json:timestamp}", present: true}]}
   - "{opened:iat}:{sha256:body}"

@@ -1,22 +1,22 @@
 name: polar
 about: >-
-  Add an endpoint with the source's URL and the format Raw under Settings, Webhooks, of the organisation at Polar,
-  and enter its secret (whsec_… or, of older endpoints, polar_whs_…) whole.
+  Add an endpoint with the source's URL and the format Raw under Settings, Webhooks, of the organisation at Polar, and
+  enter its complete secret (whsec_… or, of older endpoints, polar_whs_…).
 facts:
   vendor: Polar
   category: subscription
   sure: verified
   timeout: 10s
-  retries: up to 10 tries with growing pauses; after 10 failures in a row the endpoint is switched off
+  retries: up to 10 attempts with backoff; after 10 failures in a row the endpoint is disabled
   pitfalls:
     - A redirect counts as a failure, such as one from example.com to www.example.com.
     - Cloudflare's Bot Fight Mode refuses Polar's requests.
   sources: [polarsource/polar, polar-sh/sdk]
 
 secrets:
-  secret: {about: "the secret of the endpoint, whsec_… and all", begins: [whsec_, polar_whs_]}
+  secret: {about: "the secret of the endpoint, including whsec_", begins: [whsec_, polar_whs_]}
 
-# Standard Webhooks but for the key: it is the text of the secret, not what base64 makes of it.
+# Like Standard Webhooks, except that the secret is used as the key without base64 decoding.
 signature:
   scheme: hmac
   algorithm: sha256

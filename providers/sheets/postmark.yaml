@@ -1,15 +1,16 @@
 name: postmark
 about: >-
-  Variant basic: think of a user and a long random password, enter them here as user:password, and as Basic auth credentials of the webhook at
-  Postmark. Variant header: add the custom header X-Postmark-Token with a long random value to the webhook, and enter the value.
+  Variant basic: choose a user and a long random password. Enter them here as user:password, and at Postmark as the
+  webhook's Basic auth credentials. Variant header: add the custom header X-Postmark-Token with a long random value to
+  the webhook, and enter the value.
 facts:
   vendor: Postmark
   category: platform
   sure: partly
-  retries: 10 times over some hours for bounces and inbound mail, 3 times for the rest (reported)
+  retries: 10 times over several hours for bounces and inbound mail, 3 times for other events (reported)
   pitfalls:
-    - Nothing is signed. The credentials prove who sends, not what.
-    - Inbound mail brings its attachments along; the source's body limit may have to be raised.
+    - Nothing is signed. The credentials authenticate the sender, but not the body.
+    - Inbound mail includes its attachments, so you may need to raise the source's body limit.
   sources: [postmarkapp.com/developer]
 
 variants:
@@ -31,7 +32,8 @@ default: basic
 signature:
   scheme: token
 
-# A MessageID names the mail, not what happens to it: it may be opened by several programs in one second, and have several links.
+# A MessageID identifies the mail, not the event: several clients may open it in one second, and it may have several
+# links.
 message_id:
   - fields: [json:RecordType, json:MessageID, json:Recipient, json:ReceivedAt, json:UserAgent, "json:OriginalLink?"]
   - fields:

@@ -1,14 +1,16 @@
 name: queue
 about: >-
-  Messages of a message queue, such as RabbitMQ's, as their senders have written them, or CloudEvents in binary or
-  structured mode. The source's queue names it. A message without an id waits in quarantine.
+  Messages from a message queue such as RabbitMQ, either as the producer wrote them or as CloudEvents in binary or
+  structured mode. The source's queue setting names the queue. A message without an id goes to the quarantine.
 facts:
   vendor: message queues
   category: generic
   sure: verified
   pitfalls:
-    - Who may write to the queue can send. The broker decides that, not inboxd.
-    - A message that is written twice has another place in the queue, and often another id. Let senders set one, or take it from the body.
+    - Anyone who can write to the queue can send messages. The broker controls access, not inboxd.
+    - >-
+      A message that is published twice has a different position in the queue, and often a different id. Have producers
+      set an id, or read it from the body.
   sources: [cloudevents/spec]
 
 signature:

@@ -9,9 +9,13 @@ facts:
   timeout: 3s
   retries: after 10 s, 20 s, 30 s, 5 min, 20 min, 2 h and 4 h, then every 6 h; later events may wait for the first
   pitfalls:
-    - A request may bring events of several companies. Unless it is split, its type is that of the first.
-    - An event holds ids only. Ask the API for the rest, and its change data capture for what may be missing.
-    - Intuit has moved from a format of its own (eventNotifications) to CloudEvents. Both are taken; only CloudEvents can be split.
+    - A request may contain events of several companies. Unless it is split, it gets the type of the first event.
+    - >-
+      An event contains only ids. Fetch the details from the API, and use its change data capture to find missed
+      events.
+    - >-
+      Intuit has moved from its own format (eventNotifications) to CloudEvents. Both are accepted, but only CloudEvents
+      can be split.
   sources: [developer.intuit.com/app/developer/qbo/docs/develop/webhooks, its page best-practices]
 
 secrets:
@@ -25,7 +29,7 @@ signature:
   encoding: base64
 signed: "{body}"
 
-# Not the first event's id: a later request may begin with the same event and bring others.
+# Not the first event's id: a later request may begin with the same event and contain others.
 message_id: body:{sha256:body}
 message_type: ["{json:[0].type}", "{json:eventNotifications[0].dataChangeEvent.entities[0].name}"]
 ordering_key: ["{json:[0].intuitaccountid}", "{json:eventNotifications[0].realmId}"]

@@ -6,11 +6,13 @@ facts:
   category: payment
   sure: verified
   timeout: 5s
-  retries: for 24 h with growing pauses; after 24 h of failures the webhook is switched off
+  retries: for 24 h with backoff; after 24 h of failures the webhook is disabled
   pitfalls:
-    - The secret is the webhook's own, not that of the API key.
-    - Retries of older events are signed with the secret of then, so keep it here for a day after a change.
-    - The event's id is not signed. Anyone who has seen a request could send it again under another id, so handlers should be idempotent too.
+    - Enter the webhook's secret, not the API key's secret.
+    - Retries of older events are signed with the old secret, so keep it here for a day after a change.
+    - >-
+      The event's id is not signed. Anyone who has seen a request could resend it under another id, so handlers should
+      be idempotent too.
   sources: [razorpay-node, razorpay.com/docs/webhooks]
 
 secrets:
@@ -28,7 +30,7 @@ unsigned_places: [header:X-Razorpay-Event-Id]
 message_id: ["{header:X-Razorpay-Event-Id}", "sha256:{sha256:body}"]
 message_type: "{json:event}"
 ordering_key: ["{json:payload.payment.entity.id}", "{json:payload.subscription.entity.id}", "{json:payload.order.entity.id}"]
-# In this order, since refunds and disputes come with their payment.
+# The order matters, because refunds and disputes also contain their payment.
 biz_key: {types: [payment.captured], from: ["{json:payload.refund.entity.id}", "{json:payload.dispute.entity.id}", "{json:payload.payment.entity.id}"]}
 event_time: {from: "{json:created_at}", unit: s}
 

@@ -7,17 +7,19 @@ facts:
   category: subscription
   sure: verified
   timeout: 5s
-  retries: 10 tries; the pause before try x is 10 + x * 2^(x+5) seconds
+  retries: 10 attempts; the delay before attempt x is 10 + x * 2^(x+5) seconds
   pitfalls:
-    - A notification says that something has changed. Ask the API for what is so now.
+    - A notification only reports that something changed. Fetch the current state from the API.
     - After the key has been renewed, requests are signed with both keys for 24 h.
-    - The notification's id is not signed. Anyone who has seen a request could send it again within 5 minutes under another id.
+    - >-
+      The notification's id is not signed. Anyone who has seen a request could resend it within 5 minutes under another
+      id.
   sources: [recurly-client-go, docs.recurly.com]
 
 variants:
   json:
     secrets:
-      secret: the secret key of the endpoint, used as the text it is
+      secret: the secret key of the endpoint, used as text
     # recurly-client-go, webhook.go: milliseconds, then a signature for each key, without names.
     signature:
       scheme: hmac
@@ -57,7 +59,7 @@ message_id:
   - "{header:Recurly-Notification-Id}"
   - "{json:object_type}:{json:id}:{json:event_type}:{json:event_time}"
   - sha256:{sha256:body}
-# Of the two JSON formats the newer one holds ids alone; the other names the notification as XML does.
+# The newer of the two JSON formats contains only ids. The older one names the notification like the XML format.
 message_type: ["{json:object_type}.{json:event_type}", "{root:body}"]
 ordering_key: "{json:object_type}/{json:id}"
 biz_key: {from: "{json:id}"}

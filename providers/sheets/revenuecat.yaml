@@ -1,17 +1,18 @@
 name: revenuecat
 about: >-
   Add a webhook with the source's URL under Integrations, Webhooks, of the project at RevenueCat. Variant signature:
-  switch signing on there and enter the signing secret here. Variant authorization: give the webhook a long random
+  enable signing there and enter the signing secret here. Variant authorization: give the webhook a long random
   Authorization header value, and enter the same value here.
 facts:
   vendor: RevenueCat
   category: subscription
   sure: verified
   timeout: 60s
-  retries: 5 tries after 5, 10, 20, 40 and 80 minutes, then given up
+  retries: 5 attempts, after 5, 10, 20, 40 and 80 minutes
   pitfalls:
-    - With an Authorization value alone the body is not signed. Ask the API for the subscriber before giving anything
-      for it, or take the variant signature.
+    - >-
+      An Authorization value doesn't protect the body. Fetch the subscriber from the API before you grant anything, or
+      use the variant signature.
     - Without an Authorization value in the dashboard the header is missing, and the variant authorization refuses the
       request.
     - Cancellations may come 2 h late.
@@ -20,7 +21,7 @@ facts:
 variants:
   authorization:
     secrets:
-      authorization_value: the Authorization header value of the webhook, with its Bearer if you entered one
+      authorization_value: the Authorization header value of the webhook, including Bearer if you entered that
     signature:
       scheme: token
       in: header:Authorization

@@ -6,10 +6,10 @@ facts:
   vendor: Sendcloud
   category: logistics
   sure: verified
-  retries: said to be about 10, with growing pauses
+  retries: reportedly about 10, with backoff
   pitfalls:
-    - Each integration has its own key and tells only of the parcels that were made through it.
-    - Updates can come out of order.
+    - Each integration has its own key, and reports only the parcels that were created through it.
+    - Updates can arrive out of order.
   sources: [sendcloud.dev]
 
 secrets:
@@ -25,7 +25,7 @@ signed: "{body}"
 
 message_id:
   - fields: [json:action, json:parcel.id, json:parcel.status.id, json:timestamp, "json:carrier_status_change_timestamp?"]
-  # Messages without them are told apart by their bodies.
+  # Messages without these fields are distinguished by their bodies.
   - {fields: ["json:action?", "json:parcel.id?", "json:parcel.status.id?", "json:timestamp?", "json:carrier_status_change_timestamp?"], apart: "{sha256:body}"}
 message_type: "{json:action}"
 ordering_key: "{json:parcel.id}"

@@ -1,15 +1,17 @@
 name: sendgrid
 about: >-
-  Open Settings, Mail Settings, Event Webhooks, at SendGrid, add one with the source's URL, switch on its signature verification, and enter the public key
-  that it shows then.
+  Open Settings, Mail Settings, Event Webhooks, at SendGrid, add one with the source's URL, enable its signature
+  verification, and enter the public key that it shows then.
 facts:
   vendor: Twilio SendGrid
   category: platform
   sure: verified
-  retries: for up to 24 h, with growing pauses (reported)
+  retries: for up to 24 h, with backoff (reported)
   pitfalls:
-    - A request brings many events of many mails, and has no id itself. With items.split each event is a message.
-    - Inbound Parse is another product, and not signed like this.
+    - >-
+      A request contains many events for many mails, and has no id of its own. With items.split, each event is a
+      message.
+    - Inbound Parse is a different product and doesn't use this signature.
   sources: [sendgrid-go, sendgrid/docs]
 
 secrets:
@@ -20,10 +22,10 @@ signature:
   in: header:X-Twilio-Email-Event-Webhook-Signature
   encoding: base64
 signed: "{header:X-Twilio-Email-Event-Webhook-Timestamp}{body}"
-# The libraries look at no age, and a retry may come with the first signature.
+# The libraries don't check the age, and a retry may have the original signature.
 timestamp: {in: "header:X-Twilio-Email-Event-Webhook-Timestamp", unit: s, tolerance: off}
 require:
-  # Nothing stands between time and body, so only its length keeps a digit from moving from one to the other.
+  # Time and body have no separator, so only the fixed length prevents moving a digit from one to the other.
   - {value: "{header:X-Twilio-Email-Event-Webhook-Timestamp}", matches: '\d{10}'}
 
 message_id: "body:{sha256:body}"

@@ -1,17 +1,17 @@
 name: sf-express
 about: >-
-  In SF's Fengqiao portal, subscribe to route pushes with the source's URL. SF signs none of them as far as it says, so put ?token= and a
-  long random token behind the URL and enter that: variant url-token if the portal is set to JSON, url-token-xml if it is set to a form.
-  Variant msg-digest is for accounts whose pushes carry a msgDigest.
+  In SF's Fengqiao portal, subscribe to route pushes with the source's URL. SF documents no signature, so append
+  ?token= and a long random token to the URL, and enter the token. Use variant url-token if the portal is set to JSON,
+  and url-token-xml if it is set to a form. Variant msg-digest is for accounts whose pushes have a msgDigest.
 facts:
   vendor: SF Express (顺丰速运)
   category: logistics
   sure: partly
-  retries: until the answer says success; every 10 min in the sandbox
+  retries: until the response reports success; every 10 min in the sandbox
   pitfalls:
-    - A push brings up to 10 route nodes; with items.split each of them is a message.
-    - Only new nodes are pushed, so a lost push isn't made up for by the next.
-    - A msgDigest has been seen by others but stands in no document that we know of.
+    - A push contains up to 10 route nodes; with items.split each of them is a message.
+    - Only new nodes are pushed, so the next push doesn't replace a lost one.
+    - Third parties have seen a msgDigest, but no known documentation describes it.
   sources: [SF's document RoutePushService]
 
 variants:
@@ -41,7 +41,7 @@ variants:
   msg-digest:
     secrets:
       secret: the checkword of the account
-    # As SF's API wants its own requests to be signed.
+    # The same scheme that SF's API requires for its own requests.
     signature:
       scheme: digest
       algorithm: md5
@@ -57,7 +57,7 @@ variants:
 default: url-token
 
 secrets:
-  url_token: a long random token of your own, which stands behind ?token= in the URL
+  url_token: a long random token that you choose and append to the URL as ?token=…
 
 message_id: "body:{sha256:body}"
 message_type: RoutePushService

@@ -1,16 +1,16 @@
 name: ship24
 about: >-
-  Set the source's URL as the webhook in Ship24's dashboard, and enter the webhook secret that stands there. Proofs of
-  delivery have a URL of their own there, which may be the same. Variant topic tells the two apart by
-  their message types.
+  Set the source's URL as the webhook in Ship24's dashboard, and enter the webhook secret shown there. Proofs of
+  delivery have a separate URL setting, which may be the same URL. Variant topic gives the two kinds different message
+  types.
 facts:
   vendor: Ship24
   category: logistics
   sure: verified
-  retries: up to 20, from some seconds to some hours apart (reported)
+  retries: up to 20, from a few seconds to a few hours apart (reported)
   pitfalls:
-    - If grouping is on, a request brings several parcels; with items.split each of them is a message.
-    - The secret is the same for the whole account, and is sent as it is.
+    - If grouping is on, a request contains several parcels; with items.split each of them is a message.
+    - The secret is the same for the whole account, and is sent in plain form.
   sources: [docs.ship24.com]
 
 variants:

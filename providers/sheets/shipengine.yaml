@@ -6,19 +6,19 @@ facts:
   category: logistics
   sure: partly
   timeout: 10s (reported)
-  retries: 2, some 30 min apart (reported)
+  retries: 2, about 30 min apart (reported)
   pitfalls:
-    - No event has an id, so two equal ones are one message.
-    - Older ShipStation events only say where to fetch the data; fetch from ShipStation's hosts alone.
+    - Events have no id, so two identical events become one message.
+    - Older ShipStation events contain only a URL for the data. Fetch it only if it is on one of ShipStation's hosts.
   sources: [docs.shipstation.com]
 warnings:
   - >-
-    ShipEngine signs the webhooks of all customers with the same key, and the signature names no account. Any other
-    customer can point a webhook at this URL, and it is accepted. Give the source a path token (--new-path-token),
-    and let handlers act only on shipments that you know.
+    ShipEngine signs the webhooks of all customers with the same key, and the signature doesn't identify the account.
+    Any other customer can point a webhook at this URL, and it is accepted. Give the source a path token
+    (--new-path-token), and let handlers act only on shipments that you know.
 
 secrets:
-  jwks: nothing, as a rule; ShipEngine's key set, if inboxd can't reach api.shipengine.com
+  jwks: usually not needed; ShipEngine's key set, if inboxd can't reach api.shipengine.com
 
 signature:
   scheme: rsa

@@ -1,15 +1,16 @@
 name: shippit
 about: >-
-  No way is known in which Shippit signs. Think of a long random token, enter it here, and give Shippit the source's URL with ?token=… behind it.
+  Shippit has no known signature scheme. Generate a long random token, enter it here, and give Shippit the source's URL
+  with ?token=… appended.
 facts:
   vendor: Shippit
   category: logistics
   sure: unverified
   pitfalls:
-    - Nothing binds a body to the token. Ask the API for the order before money moves.
+    - The token doesn't protect the body. Fetch the order from the API before you move money.
 
 secrets:
-  url_token: a long random token of your own, which stands behind ?token= in the URL
+  url_token: a long random token that you choose and append to the URL as ?token=…
 
 signature:
   scheme: token

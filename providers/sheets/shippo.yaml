@@ -1,24 +1,25 @@
 name: shippo
 about: >-
-  Variant hmac: ask Shippo's support for a webhook secret and enter it. Variant url-token: think of a long
-  random token, enter it here, and register the source's URL at Shippo with ?token=… behind it.
+  Variant hmac: ask Shippo's support for a webhook secret and enter it. Variant url-token: generate a long random
+  token, enter it here, and register the source's URL at Shippo with ?token=… appended.
 facts:
   vendor: Shippo
   category: logistics
   sure: partly
   timeout: 3s
-  retries: twice, and never after most answers of 4xx (reported)
+  retries: twice; no retry after most 4xx responses (reported)
   pitfalls:
-    - Any 2xx counts as done and is never sent again.
-    - While the secret here is wrong, events are lost, since they don't come again after a 401. Ask the API for the
-      trackers then.
+    - Any 2xx response counts as delivered.
+    - >-
+      Events are lost while the secret here is wrong, because Shippo doesn't retry after a 401. Fetch the trackers from
+      the API afterwards.
   sources: [docs.goshippo.com]
 
 variants:
   hmac:
     secrets:
       secret: the webhook secret that Shippo's support has issued
-    # docs.goshippo.com, Webhook security: t and v1 in one header. Shippo names no tolerance.
+    # docs.goshippo.com, Webhook security: t and v1 in one header. Shippo documents no tolerance.
     signature:
       scheme: hmac
       algorithm: sha256
@@ -30,7 +31,7 @@ variants:
     timestamp: {in: "pair:t", unit: s, tolerance: 5m}
   url-token:
     secrets:
-      url_token: a long random token of your own, which stands behind ?token= in the URL
+      url_token: a long random token that you choose and append to the URL as ?token=…
     signature:
       scheme: token
       in: query:token
@@ -38,7 +39,7 @@ variants:
 # Shippo sends no id.
 message_id: "body:{sha256:body}"
 message_type: "{json:event}"
-# Carriers use a tracking number again, but not for each other's parcels.
+# Tracking numbers are unique only within one carrier.
 ordering_key: ["{json:data.carrier}/{json:data.tracking_number}", "{json:data.object_id}"]
 biz_key: {from: "{json:data.carrier}/{json:data.tracking_number}/{json:data.tracking_status.status}/{json:data.tracking_status.status_date}"}
 event_time: {from: ["{json:data.tracking_status.status_date}", "{json:data.object_updated}"], unit: date}

@@ -1,20 +1,21 @@
 name: shipstation
 about: >-
-  Add a webhook with the source's URL in ShipStation's settings or by its API. Variant signed has nothing to enter:
-  inboxd fetches the keys. Accounts whose webhooks still come without a signature take variant url-token: think of a
-  long random token, enter it here, and put ?token= and the token behind the webhook's URL. Variant unsigned lets
-  anybody send; only use it for a source that has a path token (--new-path-token).
+  Add a webhook with the source's URL in ShipStation's settings or through its API. Variant signed needs no secret:
+  inboxd fetches the keys. If your account's webhooks are still unsigned, use variant url-token: generate a long random
+  token, enter it here, and append ?token= and the token to the webhook's URL. Variant unsigned accepts requests from
+  anyone. Use it only for a source that has a path token (--new-path-token).
 facts:
   vendor: ShipStation
   category: logistics
   sure: partly
   timeout: 10s (reported)
-  retries: 2, some 30 min apart (reported)
+  retries: 2, about 30 min apart (reported)
   pitfalls:
-    - An event such as ORDER_NOTIFY only says where to fetch the data, with the API's key and secret. Fetch from
-      ShipStation's hosts alone.
-    - That webhooks of the API's first version are signed as well is reported, and not in its reference.
-    - No event has an id, so two equal ones are one message.
+    - >-
+      An event such as ORDER_NOTIFY contains only a URL, which you fetch with the API key and secret. Fetch it only if
+      it is on one of ShipStation's hosts.
+    - Webhooks of API version 1 are reportedly signed too, but its reference doesn't mention that.
+    - Events have no id, so two identical events become one message.
   sources:
     - docs.shipstation.com/apis/docs/guides/webhooks-validation
     - docs.shipstation.com/apis/shipstation-v1/docs/models/webhook
@@ -22,7 +23,7 @@ facts:
 variants:
   signed:
     secrets:
-      jwks: nothing, as a rule; ShipStation's key set, if inboxd can't reach api.shipengine.com
+      jwks: usually not needed; ShipStation's key set, if inboxd can't reach api.shipengine.com
     signature:
       scheme: rsa
       key_id: header:X-Shipengine-Rsa-Sha256-Key-Id
@@ -33,12 +34,12 @@ variants:
     timestamp: {in: "header:X-Shipengine-Timestamp", unit: date, tolerance: 5m}
     warnings:
       - >-
-        ShipStation signs the webhooks of all customers with the same key, and the signature names no account. Any
-        other customer can point a webhook at this URL, and it is accepted. Give the source a path token
+        ShipStation signs the webhooks of all customers with the same key, and the signature doesn't identify the
+        account. Any other customer can point a webhook at this URL, and it is accepted. Give the source a path token
         (--new-path-token), and let handlers act only on shipments that you know.
   url-token:
     secrets:
-      url_token: a long random token of your own, which stands behind ?token= in the webhook's URL
+      url_token: a long random token that you choose and append to the webhook's URL as ?token=…
     signature:
       scheme: token
       in: query:token

@@ -1,27 +1,29 @@
 name: shopify
 about: >-
-  For webhooks of an app, enter the app's client secret; for those that you create in a shop's admin under Settings,
-  Notifications, Webhooks, enter the signing secret that stands below their list. Variant events is for requests whose
-  headers begin with Shopify-, not X-Shopify-. Variant webhooks takes each delivery for a message of its own, also if
-  two subscriptions tell of one event.
+  For an app's webhooks, enter the app's client secret. For webhooks that you create in a shop's admin under Settings,
+  Notifications, Webhooks, enter the signing secret shown below their list. Variant events is for requests whose
+  headers begin with Shopify- instead of X-Shopify-. Variant webhooks treats every delivery as a separate message, even
+  if two subscriptions report the same event.
 facts:
   vendor: Shopify
   category: platform
   sure: verified
   timeout: 5s
-  retries: 8 within 4 h; then a subscription that was made through the API is deleted
+  retries: 8 within 4 h; then a subscription that was created through the API is deleted
   pitfalls:
-    - While a client secret is rotated, Shopify signs with the oldest that isn't revoked, so keep both here.
-    - Only the body is signed, not the topic. Give topics that move money a source of their own.
-    - Nothing tells you that a subscription was deleted but the silence.
-    - Two subscriptions to one topic tell of each event twice, under one X-Shopify-Event-Id. The first is taken.
+    - During a rotation, Shopify signs with the oldest client secret that isn't revoked, so keep both here.
+    - Only the body is signed, not the topic. Use a separate source for topics that move money.
+    - Shopify doesn't report that it deleted a subscription. The events just stop.
+    - >-
+      With two subscriptions to one topic, each event arrives twice with the same X-Shopify-Event-Id. inboxd keeps the
+      first.
   sources: [Shopify/shopify-app-js, Shopify/shopify-api-ruby, shopify.dev/apps/build/webhooks/ignore-duplicates]
 
 variants:
   webhooks-by-event:
     signature:
       in: header:X-Shopify-Hmac-Sha256
-    # The id is that of the change, which may concern several topics.
+    # The id identifies the change, which may affect several topics.
     message_id:
       - {text: "{header:X-Shopify-Event-Id}", apart: "{header:X-Shopify-Topic}"}
       - "{header:X-Shopify-Webhook-Id}"

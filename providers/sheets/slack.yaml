@@ -7,10 +7,11 @@ facts:
   category: platform
   sure: verified
   timeout: 3s
-  retries: at once, after a minute and after 5 minutes; events are switched off if most of them fail (reported)
+  retries: immediately, after a minute and after 5 minutes; events are disabled if most of them fail (reported)
   pitfalls:
-    - Slash commands and interactions are answered with nothing. A handler can write to their response_url for 30
-      minutes.
+    - >-
+      inboxd answers slash commands and interactions with an empty response. A handler can write to their response_url
+      for 30 minutes.
     - Bots get their own messages too.
   sources: [slack-go/slack, docs.slack.dev]
 
@@ -28,18 +29,18 @@ signature:
   encoding: hex
 signed: "v0:{header:X-Slack-Request-Timestamp}:{body}"
 timestamp: {in: "header:X-Slack-Request-Timestamp", unit: s, tolerance: 5m}
-# Of interactions.
+# For interactions.
 payload: {in: "form:payload"}
 
 handshake:
-  # Now and then Slack looks at the certificate behind a slash command's URL. Such a request may come unsigned.
+  # Slack occasionally checks the certificate of a slash command's URL. Such a request may be unsigned.
   - when: [{value: "{form:ssl_check}", equals: "1"}]
   - when: [{value: "{query:ssl_check}", equals: "1"}]
   - when: [{value: "{json:type}", equals: url_verification}]
     signed: true
     answer: {body: "{json:challenge}"}
 
-# Of slash commands, each has a trigger_id of its own.
+# Each slash command has its own trigger_id.
 message_id: ["{json:event_id}", "body:{sha256:form:trigger_id}", "body:{sha256:body}"]
 message_type: ["{json:event.type}", "{json:type}", "{form:command}", "{payload:type}"]
 ordering_key: ["{json:team_id}/{json:event.channel}", "{form:team_id}/{form:channel_id}", "{payload:team.id}/{payload:channel.id}"]

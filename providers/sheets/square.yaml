@@ -1,7 +1,7 @@
 name: square
 about: >-
-  Add a subscription with the source's URL under Webhooks of the application in Square's Developer Console, and enter its signature key.
-  The URL must be the same to the last character, here and there.
+  In Square's Developer Console, add a subscription with the source's URL under the application's Webhooks, and enter
+  its signature key. The URL at Square must match the source's URL exactly.
 facts:
   vendor: Square
   category: payment
@@ -9,14 +9,14 @@ facts:
   timeout: 10s (reported)
   retries: for 24 h, 1 minute to 8 h apart
   pitfalls:
-    - The URL is signed too. A slash at its end, or http for https, makes every signature wrong.
-    - Each subscription has its own signature key; an access token is none.
+    - The URL is signed too. A trailing slash, or http instead of https, makes every signature invalid.
+    - Each subscription has its own signature key. An access token is not a signature key.
   sources: [square-nodejs-sdk, developer.squareup.com/docs/webhooks]
 
 secrets:
   signature_key: the signature key of the webhook subscription
 
-# The older X-Square-Signature is an HMAC-SHA1 of the same bytes, and is not looked at.
+# The older X-Square-Signature is an HMAC-SHA1 of the same bytes, and is ignored.
 signature:
   scheme: hmac
   algorithm: sha256

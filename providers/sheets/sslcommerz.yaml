@@ -1,26 +1,27 @@
 name: sslcommerz
 about: >-
-  Set the source's URL as IPN URL in SSLCommerz' merchant panel, or give it as ipn_url with each payment, and enter the
+  Set the source's URL as IPN URL in SSLCommerz' merchant panel, or pass it as ipn_url with each payment, and enter the
   store password (API secret) of the same store. It isn't the password with which you log in.
 facts:
   vendor: SSLCommerz
   category: payment
   sure: verified
   pitfalls:
-    - The signature is an MD5. Ask the Order Validation API with the val_id before giving anything for a payment, and
-      compare the amount.
-    - A payment with risk_level 1 is valid and may still be fraud. It is for you to decide whether to hold it.
-    - The store password also opens the API, so it is worth more than a webhook's secret.
-    - Whether and when a notification is sent again isn't documented. Ask for the payments that stay without one.
+    - >-
+      The signature uses MD5. Before you fulfil an order, call the Order Validation API with the val_id and compare the
+      amount.
+    - A payment with risk_level 1 is valid but may be fraudulent. You must decide whether to put it on hold.
+    - The store password also gives access to the API, so it is more sensitive than a webhook secret.
+    - Retries of notifications aren't documented. Query the payments that get no notification.
   sources:
     - sslcommerz/SSLCommerz-Laravel
     - support.sslwireless.com, Hash validation
     - developer.sslcommerz.com/doc/v4
 
 secrets:
-  store_password: the store password, also called API secret; sandbox and live differ
+  store_password: the store password, also called API secret; sandbox and live have different values
 
-# Which fields are signed stands in verify_key, and differs between payments that went well and others.
+# verify_key lists the signed fields, which differ between successful and other payments.
 signature:
   scheme: digest
   algorithm: md5
@@ -30,7 +31,7 @@ signature:
 # value_d is the merchant's own text, and no field sorts after it.
 signed: "{form_listed:verify_key|store_passwd;free_text=value_d}"
 require:
-  # What handlers go by has to be among them.
+  # The fields that handlers rely on must be signed.
   - {value: "{form:verify_key}", matches: "(.*,)?amount(,.*)?"}
   - {value: "{form:verify_key}", matches: "(.*,)?status(,.*)?"}
   - {value: "{form:verify_key}", matches: "(.*,)?tran_id(,.*)?"}
@@ -44,7 +45,7 @@ require:
     value: "{form:verify_key}"
     matches: "(.*,)?risk_level(,.*)?"
   - {value: "{form:tran_id}", without: "&"}
-  # Whoever has seen an MD5 can go on with its text. What is added begins with padding, which has NULs.
+  # MD5 allows a length extension attack. The appended text starts with padding, which contains NULs.
   - {value: "{trim:body}", without: "%00"}
   - {value: "{trim:body}", without: "\0"}
 

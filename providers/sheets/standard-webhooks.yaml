@@ -25,8 +25,8 @@ variants:
       pairs: {name: v1a}
 default: v1
 
-# Specification 1.0.0: a list of signatures with a space between; those of another version are passed
-# over, so that a sender can introduce one.
+# Specification 1.0.0: a space-separated list of signatures. Other versions are skipped, so that a sender can introduce
+# a new one.
 signature:
   in: header:webhook-signature
   pairs: {between: " ", within: ","}
@@ -34,8 +34,8 @@ signature:
 signed: "{header:webhook-id}.{header:webhook-timestamp}.{body}"
 timestamp: {in: "header:webhook-timestamp", unit: s, tolerance: 5m}
 require:
-  # With a full stop in the id, the same signed bytes could be read as another id and time. The
-  # specification forbids it; its libraries don't look.
+  # With a full stop in the id, the same signed bytes could be read as a different id and time. The specification
+  # forbids it, but its libraries don't check.
   - {value: "{header:webhook-id}", without: "."}
 
 message_id: "{header:webhook-id}"

@@ -1,23 +1,23 @@
 name: stripe
 about: >-
-  Add an endpoint with the source's URL at Stripe, reveal its signing secret (whsec_…) and enter it whole.
-  Each endpoint, live and test mode, and Stripe's CLI have secrets of their own.
+  Add an endpoint with the source's URL at Stripe, reveal its signing secret (whsec_…), and enter the complete secret.
+  Each endpoint, live and test mode, and Stripe's CLI have separate secrets.
 facts:
   vendor: Stripe
   category: payment
   sure: verified
-  retries: up to 3 days with growing pauses, three times over a few hours in a sandbox; then the endpoint may be disabled
+  retries: up to 3 days with backoff, three times over a few hours in a sandbox; then the endpoint may be disabled
   pitfalls:
-    - A secret with white space from copying never fits; inboxd trims it.
+    - A secret that was copied with white space around it would never match, so inboxd trims it.
     - The endpoints of an account and of Connect have different secrets, even at the same URL.
-    - Two events can tell of one change, so handlers should also be idempotent on the object's id and the type.
+    - Two events can report the same change, so handlers should also be idempotent on the object's id and the type.
   sources: [stripe-go webhook package, docs.stripe.com/webhooks]
 
 variants:
   v1:
-    # stripe-go, package webhook: the secret is used as the text it is; every v1 counts, since there is one
-    # for each secret that is being rolled; v0 marks test events and proves nothing. The library sets no
-    # limit for times ahead of ours; a limit keeps a signature from being valid for ever.
+    # stripe-go, package webhook: the secret is used as text. Every v1 is tried, because there is one for each secret
+    # during a rotation. v0 marks test events and proves nothing. The library doesn't limit future timestamps; this
+    # sheet does, so that no signature is valid forever.
     signature:
       scheme: hmac
       algorithm: sha256
@@ -30,7 +30,7 @@ variants:
 
 secrets:
   secret:
-    about: the signing secret of the endpoint, whsec_… and all
+    about: the signing secret of the endpoint, including whsec_
     begins: whsec_
     not:
       a secret key of the API (sk_…): 'sk_(live|test)_\w+'

@@ -7,11 +7,13 @@ facts:
   vendor: Supabase
   category: platform
   sure: partly
-  timeout: as the webhook is set; about 5s for Auth Hooks (reported)
-  retries: none for Database Webhooks, up to 3 tries for Auth Hooks (reported)
+  timeout: as configured for the webhook; about 5s for Auth Hooks (reported)
+  retries: none for Database Webhooks, up to 3 attempts for Auth Hooks (reported)
   pitfalls:
-    - A Database Webhook that fails is lost. Compare with the table from time to time.
-    - What an Auth Hook is answered decides over the login; inboxd only takes note, and lets everything pass.
+    - A Database Webhook that fails is lost. Compare with the table regularly.
+    - >-
+      The response to an Auth Hook decides whether the login succeeds. inboxd only stores the request, and allows every
+      login.
   sources: [supabase.com/docs]
 
 variants:
@@ -21,8 +23,8 @@ variants:
     signature:
       scheme: token
       in: header:X-Webhook-Secret
-    # Nothing is sent twice, so what can't be told from another change is a message of its own: in many tables
-    # updated_at isn't kept, and in some it is missing.
+    # Supabase never retries, so a change that looks like another one is still a separate message. Many tables don't
+    # maintain updated_at, and some lack it.
     message_id:
       - {text: "{fresh}", when: [{value: "{json:old_record.updated_at}", equals: "{json:record.updated_at}"}]}
       - fields: [json:type, json:schema, json:table, json:record.id, json:record.updated_at, "json:old_record.updated_at?"]

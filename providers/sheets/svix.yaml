@@ -7,15 +7,18 @@ facts:
   category: platform
   sure: verified
   timeout: 15s (reported)
-  retries: at once, after 5 s, 5 min, 30 min, 2 h, 5 h and twice after 10 h; an endpoint that fails for 5 days is disabled (reported)
+  retries: >-
+    immediately, after 5 s, 5 min, 30 min, 2 h, 5 h and twice after 10 h; an endpoint that fails for 5 days is disabled
+    (reported)
   pitfalls:
-    - The key is what whsec_ stands in front of, decoded from base64, not the text.
+    - The key is the base64-decoded part after whsec_, not the text of the secret.
   sources: [svix-webhooks Go library]
 
 secrets:
   secret: {about: "the Signing Secret of the endpoint, whsec_…", begins: whsec_}
 
-# svix-webhooks, go/webhook.go: the same scheme under two sets of names, so that senders need not show whom they use.
+# svix-webhooks, go/webhook.go: the same scheme with two sets of header names, so that senders can hide that they use
+# Svix.
 signature:
   scheme: hmac
   algorithm: sha256

@@ -1,21 +1,22 @@
 name: twilio
 about: >-
-  Enter the Auth Token of the account, and give Twilio the source's URL where a number, service or request asks for one.
-  inboxd has to know its public URL, which is signed. Variant body-sha256 is for JSON, as Event Streams send it. Variant
-  form-events is better where conferences, conversations or recordings call: form gives all of them the type
+  Enter the account's Auth Token, and give Twilio the source's URL wherever a number, service or request needs one.
+  inboxd must know its public URL, because the URL is signed. Variant body-sha256 is for JSON, as Event Streams sends
+  it. Use variant form-events for conferences, conversations or recordings: variant form gives all of them the type
   twilio-callback.
 facts:
   vendor: Twilio
   category: platform
   sure: verified
   timeout: 15s
-  retries: once, if no connection comes about; more by settings behind a # in the URL
+  retries: "once, if the connection fails; settings after a # in the URL enable more"
   pitfalls:
-    - The URL counts to the letter, with https, slash and query as they are entered at Twilio.
-    - Twilio sorts the query after it has signed it. Enter more than five parameters in the order of their names.
-    - Calls and messages are answered with an empty TwiML document. What the caller should hear needs a URL that answers
-      itself.
-    - Status callbacks come in any order.
+    - The URL must match exactly what is entered at Twilio, including https, slashes and the query.
+    - Twilio sorts the query after signing it. If the URL has more than five parameters, enter them sorted by name.
+    - >-
+      inboxd answers calls and messages with an empty TwiML document. To play something to the caller, use a URL of
+      your own service.
+    - Status callbacks arrive in any order.
   sources: [twilio/twilio-go, twilio/twilio-node, twilio.com/docs]
 
 variants:
@@ -31,17 +32,17 @@ variants:
     biz_key: {from: ["{form:MessageSid}", "{form:CallSid}/{form:SequenceNumber}"]}
     warnings:
       - >-
-        Twilio signs the names and values of a form with nothing between them, so a replayed request can move the
-        border between two fields. Ask the API before you act on a status that matters.
+        Twilio signs a form's names and values without separators, so a replayed request can move the boundary between
+        two fields. Check with the API before you act on an important status.
   form:
     message_type: ["{form:MessageStatus}", "{form:SmsStatus}", "{form:CallStatus}", twilio-callback]
     biz_key: {from: ["{form:MessageSid}", "{form:CallSid}/{form:SequenceNumber}"]}
     warnings:
       - >-
-        Twilio signs the names and values of a form with nothing between them, so a replayed request can move the
-        border between two fields. Ask the API before you act on a status that matters.
+        Twilio signs a form's names and values without separators, so a replayed request can move the boundary between
+        two fields. Check with the API before you act on an important status.
   body-sha256:
-    # Only the URL is signed, and names the body's hash.
+    # Only the URL is signed. It contains the body's hash.
     signed: ["{url:without_port}", "{url:with_port}"]
     require: [{value: "{sha256:body}", equals: "{query:bodySHA256}"}]
     items:
@@ -83,7 +84,7 @@ signature:
 # Twilio adds and drops ports, so its libraries try both.
 signed: ["{url:without_port}{form_sorted}", "{url:with_port}{form_sorted}"]
 unsigned_places: [header:I-Twilio-Idempotency-Token, body]
-# The same fields as multipart could bring files that nobody signed.
+# The same fields in a multipart body could include unsigned files.
 require: [{value: "{header:Content-Type}", matches: "(?i)application/x-www-form-urlencoded.*"}]
 
 message_id:

@@ -1,16 +1,16 @@
 name: twitch
 about: >-
-  Think of a random secret of 10 to 100 ASCII characters and enter it here. Then create the EventSub subscriptions over Twitch's API with the
-  webhook transport, the source's URL as callback, and this secret.
+  Generate a random secret of 10 to 100 ASCII characters and enter it here. Then create the EventSub subscriptions
+  through Twitch's API, with the webhook transport, the source's URL as callback, and this secret.
 facts:
   vendor: Twitch
   category: platform
   sure: verified
-  timeout: some seconds
-  retries: when Twitch isn't sure; after too many failures the subscription is revoked
+  timeout: a few seconds
+  retries: when Twitch isn't sure that a notification arrived; after too many failures the subscription is revoked
   pitfalls:
-    - That a subscription is revoked comes as a message of type revocation. Nothing follows until it is made anew.
-    - Only port 443 with a certificate that browsers trust.
+    - A revoked subscription sends a message of type revocation, and then nothing until you recreate it.
+    - Twitch connects only to port 443, and requires a certificate that browsers trust.
   sources: [twitchdev/twitch-cli, dev.twitch.tv]
 
 secrets:
@@ -24,13 +24,13 @@ signature:
   prefix: sha256=
   encoding: hex
 signed: "{header:Twitch-Eventsub-Message-Id}{header:Twitch-Eventsub-Message-Timestamp}{body}"
-# What Twitch's documents ask for.
+# The tolerance that Twitch's documentation recommends.
 timestamp: {in: "header:Twitch-Eventsub-Message-Timestamp", unit: date, tolerance: 10m}
 require:
-  # Nothing stands between time and body, so a time without its end would be one too, with another body.
+  # Time and body have no separator. Without this check, the end of the time could be moved into the body.
   - {value: "{header:Twitch-Eventsub-Message-Timestamp}", matches: ".+Z"}
 
-# Known by the body, since no header says so under the signature.
+# Identified by the body, because no signed header marks it.
 handshake:
   - when: [{value: "{json:challenge}", present: "true"}]
     signed: true

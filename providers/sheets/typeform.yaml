@@ -1,14 +1,14 @@
 name: typeform
 about: >-
-  Under Connect, Webhooks, of a form, add the source's URL. Think of a long random secret, and enter it there and here.
+  Under Connect, Webhooks, of a form, add the source's URL. Generate a long random secret, and enter it there and here.
 facts:
   vendor: Typeform
   category: platform
   sure: partly
   timeout: 30s
-  retries: for 10 h; an answer of 404 or 410 disables the webhook at once (reported)
+  retries: for 10 h; an answer of 404 or 410 disables the webhook immediately (reported)
   pitfalls:
-    - Without a secret Typeform doesn't sign, and everything is refused.
+    - Without a secret Typeform doesn't sign, and all requests are refused.
     - A source that is deleted or disabled answers 404. Disable the webhook at Typeform first.
   sources: [typeform.com/developers]
 

@@ -6,10 +6,10 @@ facts:
   vendor: Uber Direct
   category: logistics
   sure: verified
-  retries: said to be 3 to 7 within an hour, with growing pauses
+  retries: reportedly 3 to 7 within an hour, with backoff
   pitfalls:
-    - Each webhook has its own signing key; test and live differ.
-    - Updates come out of order and more than once.
+    - Each webhook has its own signing key; test and live have different values.
+    - Updates arrive out of order and more than once.
   sources: [developer.uber.com]
 
 variants:

@@ -1,19 +1,19 @@
 name: ups-track-alert
 about: >-
-  Variant credential is for version 1 of the Track Alert API: think of a long random text, enter it here, and give it as
-  destination.credential when you subscribe with the source's URL; UPS sends it back. If it comes in another header than
-  credential, set signature.in. Variant bearer is for version 2, in which UPS fetches a token from you and sends it:
-  think of a long random token and of an id and a secret for UPS, enter them here as TOKEN and client=ID:SECRET, and
-  enter the source's URL as URL and as token URL, with the id and the secret, under Manage Webhook Credentials at UPS. A
-  token endpoint of your own will do if it always gives out the token that is entered here.
+  Variant credential is for version 1 of the Track Alert API. Generate a long random token, enter it here, and pass it
+  as destination.credential when you subscribe with the source's URL. UPS sends it with each request. If it arrives in
+  a header other than credential, set signature.in. Variant bearer is for version 2, in which UPS fetches a token from
+  you. Generate a long random token, and an id and a secret for UPS. Enter them here as TOKEN and client=ID:SECRET. At
+  UPS, under Manage Webhook Credentials, enter the id, the secret, and the source's URL as both URL and token URL. You
+  can also use your own token endpoint, if it always returns the token that you entered here.
 facts:
   vendor: UPS Track Alert
   category: logistics
   sure: partly
   pitfalls:
-    - A subscription ends after 14 days, and tells nothing of what was before it.
-    - Version 2 has no destination.credential. A source of the variant credential refuses all that it sends.
-    - Nothing binds a body to the credential. Ask the Track API before money moves.
+    - A subscription expires after 14 days, and doesn't report events from before its creation.
+    - Version 2 has no destination.credential, so a source with the variant credential refuses all its requests.
+    - The credential doesn't protect the body. Check the Track API before you move money.
   sources: [UPS-API/api-documentation UPSTrackAlert.yaml]
 
 variants:
@@ -24,7 +24,7 @@ variants:
       in: header:credential
   bearer:
     secrets:
-      secret: the token behind Bearer, a long random text
+      secret: "the token after Bearer: a long random text"
       client: the id and the secret with which UPS fetches the token, as ID:SECRET
     signature:
       in: header:Authorization

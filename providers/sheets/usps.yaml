@@ -8,10 +8,9 @@ facts:
   sure: verified
   retries: none documented; a subscription whose URL can't be reached becomes SUSPENDED until you enable it again
   pitfalls:
-    - A subscription that was made without a secret isn't signed, and its notifications are refused. Give it one with
-      PUT.
+    - A subscription without a secret isn't signed, so its notifications are refused. Add a secret with PUT.
     - Only timestamp and payload are signed. Don't rely on subscriptionId and subscriptionType.
-    - No notification has an id. Those with the same payload are one message, also if two subscriptions bring them.
+    - Notifications have no id. Notifications with the same payload become one message, even from two subscriptions.
     - USPS may delete a subscription after 30 days without a notification, and warns by e-mail after 25.
   sources: ["USPS' OpenAPI document Subscriptions - Tracking 3.2.10", developers.usps.com]
 
@@ -30,7 +29,7 @@ unsigned_places: [json:subscriptionType]
 timestamp: {in: "json:timestamp", unit: date, tolerance: off}
 payload: {in: "json:payload"}
 require:
-  # Nothing stands between the two, so this fixes where the second begins.
+  # The two fields have no separator, so this fixes where the second begins.
   - {value: "{json:payload}", matches: '(?s)\s*\{.*'}
 
 message_id: "payload:{sha256:json:payload}"

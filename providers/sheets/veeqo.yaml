@@ -1,15 +1,16 @@
 name: veeqo
 about: >-
-  No way is known in which Veeqo signs. Think of a long random token, enter it here, and give Veeqo the source's URL with ?token=… behind it.
+  Veeqo has no known signature scheme. Generate a long random token, enter it here, and give Veeqo the source's URL
+  with ?token=… appended.
 facts:
   vendor: Veeqo
   category: logistics
   sure: unverified
   pitfalls:
-    - Nothing binds a body to the token. Ask the API for the order before money moves.
+    - The token doesn't protect the body. Fetch the order from the API before you move money.
 
 secrets:
-  url_token: a long random token of your own, which stands behind ?token= in the URL
+  url_token: a long random token that you choose and append to the URL as ?token=…
 
 signature:
   scheme: token

@@ -1,7 +1,8 @@
 name: wechatpay
 about: >-
-  Give the source's URL as notify_url of each payment (API v3). Enter WeChat Pay's public key with its id in front (PUB_KEY_ID_… and the PEM), or its platform
-  certificate; while an account changes over, both. With the APIv3 key too, messages are opened, so that they can have business keys.
+  Pass the source's URL as the notify_url of each payment (API v3). Enter WeChat Pay's public key with its id in front
+  (PUB_KEY_ID_… and the PEM), or its platform certificate. Enter both while the account migrates. If you also enter the
+  APIv3 key, inboxd decrypts messages, so that they can have business keys.
 facts:
   vendor: WeChat Pay (微信支付)
   category: payment
@@ -9,15 +10,17 @@ facts:
   timeout: 5s (reported)
   retries: 15 in 24 h, 15 s to 6 h apart
   pitfalls:
-    - Platform certificates end and are replaced. The new one has to be entered before; the public key doesn't end.
-    - Now and then a request with a wrong signature comes, to see it refused. A right one follows.
-    - The handler gets the message sealed, as it came.
-    - A notify_url has no query.
+    - >-
+      Platform certificates expire and are replaced, so enter the new certificate in advance. The public key doesn't
+      expire.
+    - WeChat Pay occasionally sends a request with a wrong signature as a test. A valid request follows.
+    - The handler receives the message encrypted, as it arrived.
+    - A notify_url can't have a query.
   sources: [wechatpay-apiv3/wechatpay-go, pay.weixin.qq.com]
 
 secrets:
   public_keys_pem: WeChat Pay's public key, "PUB_KEY_ID_…" and its PEM, or a platform certificate
-  apiv3_key: the APIv3 key of the merchant, 32 characters; without it messages aren't opened
+  apiv3_key: the APIv3 key of the merchant, 32 characters; without it, messages aren't decrypted
 
 signature:
   scheme: wechatpay

@@ -1,15 +1,15 @@
 name: wise
 about: >-
-  Add a webhook with the source's URL in Wise's settings or by its API, and enter the public key that Wise publishes for webhooks: one for
-  the sandbox, another for production.
+  Add a webhook with the source's URL in Wise's settings or through its API, and enter the public key that Wise
+  publishes for webhooks: one for the sandbox, another for production.
 facts:
   vendor: Wise
   category: payment
   sure: verified
   timeout: 5s
-  retries: after 1 min, doubling up to 24 h, at most 25 times in two weeks; answers such as 400 are tried 3 times only
+  retries: after 1 min, doubling up to 24 h, at most 25 times in two weeks; only 3 attempts after responses such as 400
   pitfalls:
-    - Each subscription sends its own copy of an event, with an id of its own; a business key tells that they are one.
+    - Each subscription sends its own copy of an event, with its own id. Use a business key to deliver the event once.
   sources: [transferwise/digital-signatures-examples, docs.wise.com]
 warnings:
   - >-

@@ -1,7 +1,7 @@
 name: woocommerce
 about: >-
-  In WooCommerce, add a webhook under Settings, Advanced, Webhooks: status Active, the source's URL, and a long random secret, which you
-  enter here too. Create the source first: WooCommerce tries the URL when you save.
+  In WooCommerce, add a webhook under Settings, Advanced, Webhooks: status Active, the source's URL, and a long random
+  secret, which you enter here too. Create the source first: WooCommerce tests the URL when you save.
 facts:
   vendor: WooCommerce
   category: platform
@@ -9,8 +9,8 @@ facts:
   timeout: 60s
   retries: none; after more than 5 failures in a row the webhook is disabled
   pitfalls:
-    - What fails once never comes again, so compare with the REST API from time to time.
-    - WooCommerce signs with the secret as it is without HTML escapes. One of letters and digits alone avoids surprises.
+    - Failed deliveries are never retried, so compare with the REST API regularly.
+    - WooCommerce decodes HTML escapes in the secret before it signs. Use only letters and digits to avoid a mismatch.
     - One change can fire order.updated several times.
   sources: [woocommerce/woocommerce, woocommerce/woocommerce-rest-api-docs]
 
@@ -36,7 +36,8 @@ handshake:
       - {value: "{header:X-WC-Webhook-Signature}", present: false}
       - {value: "{trim:body}", matches: "webhook_id=[0-9]+"}
 
-# A delivery's id is made of the webhook's and the second, so it doesn't do alone. What topics like action.… send has no id.
+# A delivery's id is derived from the webhook's id and the current second, so it isn't unique by itself. Topics such as
+# action.… send no id.
 message_id:
   - fields:
       - header:X-WC-Webhook-Delivery-ID
@@ -50,7 +51,7 @@ ordering_key: "{header:X-WC-Webhook-Resource}/{json:id}"
 biz_key:
   from: "{json:id}/{json:date_modified_gmt}"
 event_time: {from: "{json:date_modified_gmt}", unit: date}
-# Both the delivery's id and the time have whole seconds, and an order may change twice in one.
+# The delivery's id and the time are both in whole seconds, and an order may change twice in one second.
 duplicate: {own_message: true}
 
 sample:

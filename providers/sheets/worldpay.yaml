@@ -1,23 +1,24 @@
 name: worldpay
 about: >-
-  Variant access is for the events of Access Worldpay and Hosted Payment Pages: have your
-  Implementation Manager add the source's URL and switch on the Event-Signature header, and enter the shared secret.
-  Variant wpg is for the XML order notifications of the Worldpay Payments Gateway (Corporate Gateway), which nobody
-  signs: enter the source's URL in the Merchant Admin Interface under Integration, Merchant Channel, with http, xml,
-  POST and the response [OK]. It lets anybody send; only use it for a source that has a path token (--new-path-token)
-  or takes requests from Worldpay's addresses alone (--from).
+  Variant access is for the events of Access Worldpay and Hosted Payment Pages. Ask your Implementation Manager to add
+  the source's URL and enable the Event-Signature header, and enter the shared secret. Variant wpg is for the unsigned
+  XML order notifications of the Worldpay Payments Gateway (Corporate Gateway). In the Merchant Admin Interface, under
+  Integration, Merchant Channel, enter the source's URL with http, xml, POST and the response [OK]. Variant wpg accepts
+  requests from anyone. Use it only for a source that has a path token (--new-path-token) or allows only Worldpay's
+  addresses (--from).
 facts:
   vendor: Worldpay
   category: payment
   sure: verified
   timeout: 10s (access)
-  retries: with pauses growing to 2 h, for a week (access)
+  retries: for a week, with backoff up to 2 h (access)
   pitfalls:
-    - An event that isn't acknowledged can delay or lose those behind it.
-    - Events of Access Worldpay are only signed on request. What comes without a signature is refused.
+    - An unacknowledged event can cause later events to be delayed or lost.
+    - Access Worldpay signs events only if you ask for it. Unsigned events are refused.
     - eventTimestamp has no zone. It is read as UTC.
-    - Order notifications (wpg) have no id, so two equal ones are one message. Give captures and refunds a reference of
-      their own.
+    - >-
+      Order notifications (wpg) have no id, so two identical notifications become one message. Give each capture and
+      refund its own reference.
   sources:
     - docs.worldpay.com/access/products/events
     - docs.worldpay.com/access/products/account-payouts/hmac-signature
@@ -29,7 +30,7 @@ variants:
   access:
     secrets:
       secret: the shared secret of the Event-Signature header
-    # 1/SHA256/… with the key's number in front. While keys are renewed, there is one for each, in any order.
+    # 1/SHA256/…, starting with the key's number. During a rotation there is one for each key, in any order.
     signature:
       scheme: hmac
       algorithm: sha256
@@ -48,8 +49,8 @@ variants:
       - {text: tokenCreated, when: [{value: "{json:eventDetails.tokenCreatedAt}", present: true}]}
     warnings:
       - >-
-        Webhooks of Account Payouts are not supported. They have no eventId and need an answer of their own, so they
-        are refused. Give Worldpay another URL for them. Events of payments, card payouts, chargebacks and tokens work.
+        Webhooks of Account Payouts are not supported. They have no eventId and need a special response, so they are
+        refused. Give Worldpay another URL for them. Events of payments, card payouts, chargebacks and tokens work.
     ordering_key: "{json:eventDetails.transactionReference}"
     biz_key:
       from:

@@ -1,25 +1,27 @@
 name: xendit
 about: >-
-  Open Settings, Webhooks, at Xendit, set the source's URL for the product, and enter the webhook verification token.
-  Variant bill-payments is for the callbacks of Bill Payments alone, which are signed.
+  At Xendit, open Settings, Webhooks, set the source's URL for the product, and enter the webhook verification token.
+  Variant bill-payments is only for the callbacks of Bill Payments, which are signed.
 facts:
   vendor: Xendit
   category: payment
   sure: partly
   timeout: 30s
-  retries: 6 tries, after 15 minutes, 45 minutes, 2 h and more
+  retries: 6 attempts, after 15 minutes, 45 minutes, 2 h and more
   pitfalls:
-    - But for Bill Payments the body is not signed, and one token serves all products. Ask the API for the payment
-      before giving anything for it.
-    - Older products name no type. A source for each product tells them apart.
-    - Xendit's documents name the headers of Bill Payments and not the text that is signed. If the variant refuses
-      everything, set signed as Xendit's support says.
+    - >-
+      Except for Bill Payments, the body is not signed, and all products share one token. Fetch the payment from the
+      API before you fulfil an order.
+    - Older products send no type. Use a separate source for each product to distinguish them.
+    - >-
+      Xendit documents the headers of Bill Payments, but not the signed text. If the variant refuses all requests, ask
+      Xendit's support and change the setting signed.
   sources: [docs.xendit.co/webhook, docs.xendit.co/apidocs/payment-status-callback-webhook]
 
 variants:
   token:
     secrets:
-      callback_token: the webhook verification token of the account; test and live differ
+      callback_token: the webhook verification token of the account; test and live have different values
     signature:
       scheme: token
       in: header:X-Callback-Token
@@ -34,7 +36,7 @@ variants:
       encoding: hex
     signed: ["{header:X-Callback-Timestamp}.{body}", "{header:X-Callback-Timestamp}{body}", "{body}"]
     unsigned_places: [header:Webhook-Id]
-    # A time in front of the body would else pass for a part of it.
+    # Otherwise a timestamp in front of the body could be mistaken for part of it.
     require: [{value: "{json:event}", present: true}]
     sample:
       message_type: bill_payment.succeeded

@@ -1,20 +1,22 @@
 name: xero
 about: >-
-  Open Webhooks of the app on Xero's developer site, choose the events, set the source's URL, and enter the webhooks
-  key. Then let Xero send its intent to receive, which inboxd answers. With items.split in the settings each event is
-  a message. Variant category-type has what was done in the message type: INVOICE.UPDATE, not INVOICE.
+  On Xero's developer site, open the app's Webhooks, choose the events, set the source's URL, and enter the webhooks
+  key. Then let Xero send its "intent to receive" test, which inboxd answers. With items.split in the settings, each
+  event is a message. Variant category-type includes the action in the message type: INVOICE.UPDATE instead of INVOICE.
 facts:
   vendor: Xero
   category: platform
   sure: partly
   timeout: 5s
-  retries: for 24 h, ever more seldom (reported); then the webhook is switched off until Xero has tried it again
+  retries: for 24 h with backoff (reported); then the webhook is disabled until Xero has tested it again
   pitfalls:
-    - A request may bring events of several kinds and organisations. Unless it is split, its type is that of the first.
-    - An event holds ids only. Ask the API for the rest.
+    - >-
+      A request may contain events of several kinds and organisations. Unless it is split, it gets the type of the
+      first event.
+    - An event contains only ids. Fetch the details from the API.
   sources: [developer.xero.com/documentation/guides/webhooks]
 
-# Xero tries a URL with requests without events, some of them wrongly signed: intent-to-receive.
+# For intent-to-receive, Xero tests a URL with requests that have no events. Some have wrong signatures.
 variants:
   category-type:
     message_type:
@@ -58,7 +60,7 @@ items:
   ordering_key: "{json:tenantId}/{json:resourceId}"
   event_time: {from: "{json:eventDateUtc}", unit: date}
 
-# Anything but an empty 401 for a wrong signature keeps the webhook from being switched on.
+# Xero enables the webhook only if a wrong signature gets an empty 401.
 answer:
   deadline: 4500ms
   refused: {status: 401}

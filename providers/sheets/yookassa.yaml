@@ -1,25 +1,25 @@
 name: yookassa
 about: >-
-  YooKassa signs nothing. Think of a long random token, enter it here, and set the source's URL with ?token=… behind
-  it under Integration, HTTP notifications, at YooKassa. Variant plain lets anybody send who knows the URL: restrict
-  such a source to YooKassa's networks.
+  YooKassa signs nothing. Generate a long random token and enter it here. At YooKassa, under Integration, HTTP
+  notifications, set the source's URL with ?token=… appended. Variant plain accepts requests from anyone who knows the
+  URL, so restrict such a source to YooKassa's networks.
 facts:
   vendor: YooKassa (ЮKassa)
   category: payment
   sure: verified
   retries: for 24 h
   pitfalls:
-    - Ask the API for the payment before giving anything for it. The token says who sends, not what.
-    - YooKassa wants exactly 200.
+    - Fetch the payment from the API before you fulfil an order. The token authenticates the sender, but not the body.
+    - YooKassa accepts only the status 200.
     - >-
-      It sends from 185.71.76.0/27, 185.71.77.0/27, 77.75.153.0/25, 77.75.154.128/25, 77.75.156.11, 77.75.156.35 and
-      2a02:5180::/32. inboxd sources takes them with --from.
+      YooKassa sends from 185.71.76.0/27, 185.71.77.0/27, 77.75.153.0/25, 77.75.154.128/25, 77.75.156.11, 77.75.156.35
+      and 2a02:5180::/32. Allow these networks with the flag --from of inboxd sources.
   sources: [yoomoney/yookassa-sdk-php, yookassa.ru/developers/using-api/webhooks]
 
 variants:
   url-token:
     secrets:
-      url_token: a long random token of your own, which stands behind ?token= in the URL
+      url_token: a long random token that you choose and append to the URL as ?token=…
     signature:
       scheme: token
       in: query:token
@@ -28,7 +28,7 @@ variants:
       scheme: none
 default: url-token
 
-# An event is an object's change to a state that it takes once.
+# An event is an object's change to a state that it reaches only once.
 message_id: ["{json:event}:{json:object.id}", "sha256:{sha256:body}"]
 message_type: "{json:event}"
 ordering_key: ["{json:object.payment_id}", "{json:object.id}"]

@@ -7,25 +7,31 @@ facts:
   category: platform
   sure: partly
   timeout: 12s (reported)
-  retries: up to 3 times after 409, 429 and 503, 5 times after a timeout; many errors stop sending for some seconds (reported)
+  retries: >-
+    up to 3 times after 409, 429 and 503, 5 times after a timeout; many errors pause sending for a few seconds
+    (reported)
   pitfalls:
-    - Tests before the webhook is saved are signed with a secret that everybody knows, and are refused. Don't enter it.
-    - What a trigger or automation sends is written by its author. Put in the ticket and its time of change for handlers to tell.
+    - >-
+      Tests before the webhook is saved are signed with a publicly known secret, and are refused. Don't enter that
+      secret.
+    - >-
+      You write the body that a trigger or automation sends. Include the ticket's id and its update time, so that
+      handlers can distinguish events.
   sources: [developer.zendesk.com]
 
 # In the body of a trigger, id may be the ticket's.
 variants:
   invocation-and-body:
-    # The invocation's id isn't signed, and is a number that can be guessed. With the body's hash behind it, a replayed
-    # request can't take the id of another message. The signed time is left out, since a retry may have a new one.
+    # The invocation's id is unsigned and guessable. The body's hash is appended, so that a replayed request can't take
+    # the id of another message. The signed time is omitted, because a retry may have a new one.
     message_id:
       - {text: "{json:id}", when: [{value: "{json:type}", matches: "zen:.+"}]}
       - {text: "{header:X-Zendesk-Webhook-Invocation-Id}", apart: "{sha256:body}"}
       - body:{sha256:body}
     warnings:
       - >-
-        Put the ticket's id and its time of change into the body of each trigger. If two runs send the same body, a
-        replay of the first can take the place of the second.
+        Put the ticket's id and its update time into the body of each trigger. If two runs send the same body, a replay
+        of the first can take the place of the second.
   invocation:
     message_id:
       - {text: "{json:id}", when: [{value: "{json:type}", matches: "zen:.+"}]}
@@ -49,10 +55,10 @@ signature:
   in: header:X-Zendesk-Webhook-Signature
   encoding: base64
 signed: "{header:X-Zendesk-Webhook-Signature-Timestamp}{body}"
-# Zendesk names no tolerance.
+# Zendesk documents no tolerance.
 timestamp: {in: "header:X-Zendesk-Webhook-Signature-Timestamp", unit: date, tolerance: off}
 require:
-  # Nothing stands between time and body, so a time without its end would be one too, with another body.
+  # Time and body have no separator. Without this check, the end of the time could be moved into the body.
   - {value: "{header:X-Zendesk-Webhook-Signature-Timestamp}", matches: ".+Z"}
 
 unsigned_places: [header:X-Zendesk-Webhook-Invocation-Id]

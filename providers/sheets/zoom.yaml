@@ -9,13 +9,13 @@ facts:
   timeout: 3s
   retries: after 5, 20 and 60 minutes
   pitfalls:
-    - Zoom validates the URL again every 72 hours; inboxd answers that by itself.
+    - Zoom validates the URL again every 72 hours, and inboxd answers automatically.
   sources: [developers.zoom.us, zoom/rivet-javascript]
 
 secrets:
   secret: the app's Secret Token
 
-# The same construction as Slack's. Zoom names no tolerance.
+# The same construction as Slack's. Zoom documents no tolerance.
 signature:
   scheme: hmac
   algorithm: sha256
@@ -32,14 +32,14 @@ handshake:
     answer:
       json: {plainToken: "{json:payload.plainToken}", encryptedToken: "{hmac:json:payload.plainToken}"}
 
-# No event has an id of its own.
+# Events have no id.
 message_id:
   - fields: [json:event, json:event_ts, "json:payload.account_id?", "json:payload.object.uuid?", "json:payload.object.id?", "json:payload.object.participant.user_id?"]
   - body:{sha256:body}
 message_type: "{json:event}"
 ordering_key: "{json:payload.object.uuid}"
 event_time: {from: "{json:event_ts}", unit: ms}
-# Calls and text messages have their ids elsewhere, so two of one millisecond meet.
+# Calls and text messages have their ids in other fields, so two events in one millisecond could collide.
 duplicate: {own_message: true}
 
 answer: {deadline: 2500ms}

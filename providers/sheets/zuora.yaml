@@ -1,20 +1,21 @@
 name: zuora
 about: >-
-  Create a callout template under Events & Notifications at Zuora with the source's URL, POST and basic authentication,
-  and enter its user and a long random password as user:password. In its body put EventType, an id and a date, as merge
-  fields, or say in the settings where the type stands. Variant header is for templates that send a token in the custom
-  header X-Callout-Token instead.
+  At Zuora, under Events & Notifications, create a callout template with the source's URL, POST and basic
+  authentication. Enter its user and a long random password here as user:password. Add EventType, an id and a date to
+  the template's body as merge fields, or specify the type's place in the settings. Variant header is for templates
+  that send a token in the custom header X-Callout-Token instead.
 facts:
   vendor: Zuora
   category: subscription
   sure: partly
-  retries: up to 3, as configured
+  retries: up to 3, in the configured
   pitfalls:
-    - Unless preemptive authentication is on, the first request comes without credentials. inboxd asks for them, and
-      Zuora sends it again with them.
-    - Without the header Zuora-Notification-Id, two callouts with the same body are one message.
-    - Zuora signs nothing. Ask the API before acting on a callout.
-    - Callouts can get lost. Compare with the API now and then.
+    - >-
+      Unless preemptive authentication is enabled, the first request has no credentials. inboxd responds with a
+      challenge, and Zuora resends the request with credentials.
+    - Without the header Zuora-Notification-Id, two callouts with the same body become one message.
+    - Zuora signs nothing. Check with the API before you act on a callout.
+    - Callouts can get lost. Compare with the API regularly.
   sources:
     - docs.zuora.com/zuora-platform/extensibility/events-and-notifications/notifications/callout-notification-overview
 
@@ -30,16 +31,16 @@ variants:
       encoding: base64
   header:
     secrets:
-      token: a long random token of your own, which the callout template sends as X-Callout-Token
+      token: a long random token that you choose, and that the callout template sends as X-Callout-Token
     signature:
       scheme: token
       in: header:X-Callout-Token
 default: basic
 
-# What a callout holds is the template's choice.
+# The template determines a callout's content.
 settings: [message_id, message_type, event_time, sample]
 
-# Zuora-Notification-Id stays over the attempts, Zuora-Request-Id changes with each.
+# Zuora-Notification-Id is the same for all attempts. Zuora-Request-Id changes with each attempt.
 message_id: ["{header:Zuora-Notification-Id}", "sha256:{sha256:body}"]
 message_type: "{json:EventType}"
 event_time: {from: "{json:EventDate}", unit: date}
