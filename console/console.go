@@ -1,5 +1,5 @@
-// Package console serves the operators' web pages. They are written in TypeScript in ui, and built into dist, which is
-// committed: a machine without Node.js can build the program.
+// Package console serves the operators' web pages. Their TypeScript source is in ui. The build output in dist is
+// committed, so that building inboxd doesn't need Node.js.
 package console
 
 import (
@@ -20,11 +20,11 @@ import (
 //go:embed dist
 var dist embed.FS
 
-// Path is where the pages are.
+// Path is the URL path of the console.
 const Path = "/console/"
 
-// policy lets the pages run their own script and reach their own server, and nothing else. No text can become markup:
-// without a Trusted Types policy, browsers that know them refuse innerHTML and its like.
+// policy allows the pages to run only their own script and to connect only to their own server. It also prevents
+// markup injection: without a Trusted Types policy, browsers that support them refuse innerHTML and similar APIs.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 
@@ -34,13 +34,14 @@ type file struct {
 	tag         string
 }
 
-// New returns what answers all below Path.
+// New returns the handler for all paths under Path.
 func New() http.Handler { return Below("") }
 
-// Below is New for browsers that reach the server below a path prefix, such as /inboxd. The requests come without it.
-// If the prefix is "", links are relative, so they also work behind a proxy that inboxd knows nothing about.
+// Below is like New for a server that browsers reach under a path prefix, such as /inboxd. Requests must arrive
+// without the prefix. If prefix is "", links are relative, so they also work behind a proxy that inboxd doesn't know
+// about.
 func Below(prefix string) http.Handler {
-	// Pages by how many slashes their path has. The console has no deeper ones.
+	// One index page for each number of slashes in the path. The console has no deeper paths.
 	var pages [4]func() *file
 	for slashes := range pages {
 		root := prefix + "/"
@@ -54,7 +55,7 @@ func Below(prefix string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := strings.TrimPrefix(r.URL.Path, Path)
 		f := files()[name]
-		if f == nil || name == "index.html" { // the page itself knows its paths
+		if f == nil || name == "index.html" { // the script routes all other paths
 			slashes := strings.Count(r.URL.EscapedPath(), "/")
 			if slashes >= len(pages) {
 				slashes = 0
@@ -65,7 +66,7 @@ func Below(prefix string) http.Handler {
 	})
 }
 
-// Home redirects from a path at the server's root to the pages. The prefix is that of Below.
+// Home redirects from a path at the server's root to the console. prefix is the same as for Below.
 func Home(prefix string) http.Handler {
 	to := prefix + Path
 	if prefix == "" {
@@ -77,12 +78,12 @@ func Home(prefix string) http.Handler {
 	})
 }
 
-// files are compressed when the first one is asked for, so that no start waits for it.
+// files are compressed at the first request, so that they don't delay startup.
 var files = sync.OnceValue(func() map[string]*file {
 	byName := make(map[string]*file)
 	entries, err := dist.ReadDir("dist")
 	if err != nil {
-		panic(err) // the files are part of the program
+		panic(err) // the files are embedded
 	}
 	for _, entry := range entries {
 		plain, err := dist.ReadFile("dist/" + entry.Name())
@@ -96,17 +97,17 @@ var files = sync.OnceValue(func() map[string]*file {
 
 func newFile(name string, plain []byte) *file {
 	var small bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&small, gzip.BestCompression) // the level is a valid one
+	w, _ := gzip.NewWriterLevel(&small, gzip.BestCompression) // the level is valid
 	_, _ = w.Write(plain)
 	_ = w.Close()
 	sum := sha256.Sum256(plain)
 	return &file{
 		mediaType: mediaTypes[path.Ext(name)], plain: plain, gzip: small.Bytes(),
-		tag: `W/"` + hex.EncodeToString(sum[:8]) + `"`, // weak, as it stands for both encodings
+		tag: `W/"` + hex.EncodeToString(sum[:8]) + `"`, // weak, because both encodings share it
 	}
 }
 
-// mediaTypes doesn't depend on the tables of the system, as package mime does.
+// mediaTypes is used instead of package mime, whose results depend on the system's tables.
 var mediaTypes = map[string]string{
 	".html": "text/html; charset=utf-8",
 	".js":   "text/javascript; charset=utf-8",
@@ -120,7 +121,7 @@ func (f *file) serve(w http.ResponseWriter, r *http.Request) {
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
-	h.Set("Cache-Control", "no-cache") // a browser asks each time, and is told that nothing has changed
+	h.Set("Cache-Control", "no-cache") // revalidate with the ETag on every load
 	h.Set("ETag", f.tag)
 	h.Set("Vary", "Accept-Encoding")
 	body := f.plain

@@ -17,16 +17,16 @@ type Bad struct {
 	Name        string
 	Query       string
 	Body        string
-	ContentType string // of the body; "" for JSON
-	Field       string // what the refusal must name; "" for nothing
-	Statuses    []int  // one of which must be answered
+	ContentType string // the body's content type; "" for JSON
+	Field       string // the field that the error must name, or ""
+	Statuses    []int  // the acceptable response statuses
 }
 
-// One or the other: which of the two it is depends on where the server finds out.
+// Either status is acceptable, depending on where the server detects the mistake.
 var refused = []int{http.StatusBadRequest, http.StatusUnprocessableEntity}
 
-// BadRequests makes of an operation's parameters and body all that they don't allow. Bodies are no larger than bodyLimit,
-// except one, which is larger by a byte.
+// BadRequests generates requests that violate the operation's parameters and body schema. No body exceeds bodyLimit,
+// except one that exceeds it by one byte.
 func (c *Contract) BadRequests(o Operation, bodyLimit int) []Bad {
 	item := c.doc.Paths.Value(strings.TrimPrefix(o.Path, c.doc.Servers[0].URL))
 	operation := item.GetOperation(o.Method)
@@ -105,11 +105,11 @@ func badQueries(parameters openapi3.Parameters) []Bad {
 	return list
 }
 
-// badValue is one that a schema doesn't allow.
+// badValue is a value that a schema doesn't allow.
 type badValue struct {
 	name string
 	json any
-	kind bool // it isn't of the schema's type
+	kind bool // it has the wrong type
 }
 
 func badValues(schema *openapi3.Schema) []badValue {
@@ -159,13 +159,13 @@ func badValues(schema *openapi3.Schema) []badValue {
 	return list
 }
 
-// badObjects makes bodies with one mistake each; within puts an object where it belongs in the body.
+// badObjects generates bodies with one mistake each. within embeds an object at its position in the body.
 func badObjects(prefix string, schema *openapi3.Schema, within func(any) any) []Bad {
 	var list []Bad
 	add := func(name, field string, statuses []int, value any) {
 		text, err := json.Marshal(within(value))
 		if err != nil {
-			panic(err) // the values are made here
+			panic(err) // the values are generated here
 		}
 		list = append(list, Bad{Name: prefix + name, Body: string(text), Field: field, Statuses: statuses})
 	}
@@ -192,7 +192,7 @@ func badObjects(prefix string, schema *openapi3.Schema, within func(any) any) []
 		for _, value := range badValues(property) {
 			statuses := []int{http.StatusUnprocessableEntity}
 			if value.kind {
-				statuses = refused // a number that doesn't fit is found when it is read
+				statuses = refused // an out-of-range number already fails during parsing
 			}
 			add(name+" "+value.name, prefix+name, statuses, of(value.json))
 		}
@@ -203,7 +203,7 @@ func badObjects(prefix string, schema *openapi3.Schema, within func(any) any) []
 	return list
 }
 
-// own is the schema that another one only refers to, to say more about its place.
+// own unwraps a schema that only refers to another schema in order to add a description.
 func own(schema *openapi3.Schema) *openapi3.Schema {
 	for schema.Type == nil && len(schema.AllOf) == 1 {
 		schema = schema.AllOf[0].Value
@@ -228,7 +228,7 @@ func isOf(schema *openapi3.Schema, value any) bool {
 	return schema.Type.Is("object")
 }
 
-// valid is a value of a query parameter that is allowed by itself.
+// valid returns an allowed value for a query parameter.
 func valid(schema *openapi3.Schema) string { return fmt.Sprint(validJSON(schema)) }
 
 func validJSON(schema *openapi3.Schema) any {

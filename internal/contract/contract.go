@@ -1,5 +1,5 @@
-// Package contract holds what goes over HTTP to an OpenAPI document, for tests: each request that was accepted, and each
-// answer, its status, headers and body.
+// Package contract checks HTTP exchanges against an OpenAPI document, for tests. It checks every accepted request, and
+// the status, headers and body of every response.
 package contract
 
 import (
@@ -21,22 +21,22 @@ import (
 	"github.com/getkin/kin-openapi/routers/gorillamux"
 )
 
-// Contract is a document, ready to hold messages to it.
+// Contract is a parsed OpenAPI document.
 type Contract struct {
 	doc    *openapi3.T
 	router routers.Router
 }
 
-// Operation is one of the document's.
+// Operation is an operation of the document.
 type Operation struct {
 	ID     string
 	Method string
 	Path   string // with the server's prefix and with {parameters}
-	Body   bool   // it takes one
+	Body   bool   // it has a request body
 	Query  bool   // it has query parameters
 }
 
-// Parse reads a document and checks that it is one, its examples and defaults included.
+// Parse reads and validates a document, including its examples and defaults.
 func Parse(document []byte) (*Contract, error) {
 	doc, err := openapi3.NewLoader().LoadFromData(document)
 	if err != nil {
@@ -45,8 +45,8 @@ func Parse(document []byte) (*Contract, error) {
 	if err := doc.Validate(context.Background(), openapi3.EnableExamplesValidation(), openapi3.EnableSchemaFormatValidation()); err != nil {
 		return nil, fmt.Errorf("check the document: %w", err)
 	}
-	// A client must bear fields that it doesn't know, so the document lets answers have more than it says. Here what it
-	// doesn't say is a mistake.
+	// The document allows extra fields in responses, because clients must tolerate them. In tests, an undocumented
+	// field is a mistake.
 	for _, schema := range doc.Components.Schemas {
 		closeObjects(schema)
 	}
@@ -59,7 +59,7 @@ func Parse(document []byte) (*Contract, error) {
 
 func closeObjects(ref *openapi3.SchemaRef) {
 	if ref == nil || ref.Ref != "" {
-		return // where it is defined, its turn comes
+		return // it is handled where it is defined
 	}
 	schema := ref.Value
 	if schema.AdditionalProperties.Has == nil && schema.AdditionalProperties.Schema == nil && len(schema.Properties) > 0 {
@@ -72,7 +72,7 @@ func closeObjects(ref *openapi3.SchemaRef) {
 	closeObjects(schema.Items)
 }
 
-// Operations returns all of the document, by path and method.
+// Operations returns the document's operations, sorted by path and method.
 func (c *Contract) Operations() []Operation {
 	var list []Operation
 	for path, item := range c.doc.Paths.Map() {
@@ -88,7 +88,7 @@ func (c *Contract) Operations() []Operation {
 	return list
 }
 
-// Defaults returns what an object of the named schema has where its maker says nothing.
+// Defaults returns the default values of the named schema's properties.
 func (c *Contract) Defaults(schema string) map[string]any {
 	defaults := make(map[string]any)
 	for name, property := range c.doc.Components.Schemas[schema].Value.Properties {
@@ -99,14 +99,14 @@ func (c *Contract) Defaults(schema string) map[string]any {
 	return defaults
 }
 
-// Exchange is a request and what it was answered.
+// Exchange summarizes a request and its response.
 type Exchange struct {
-	Operation string // its id; "" if the document has none for the request
+	Operation string // the operation id; "" if the document has none for the request
 	Status    int
 }
 
-// Transport passes requests on and holds each exchange to the document. It reports what doesn't fit, and nothing about paths
-// that the document doesn't have. The body of an answer that isn't JSON is left to the caller.
+// Transport forwards requests to base and checks each exchange against the document. It passes the result to seen,
+// with no error for paths that the document doesn't have. It doesn't check response bodies that aren't JSON.
 func (c *Contract) Transport(base http.RoundTripper, seen func(Exchange, error)) http.RoundTripper {
 	return transport{c, base, seen}
 }
@@ -155,7 +155,7 @@ func isJSON(header http.Header) bool {
 	return kind == "application/json" || strings.HasSuffix(kind, "+json")
 }
 
-// check holds an exchange to the document.
+// check validates an exchange against the document.
 func (c *Contract) check(r *http.Request, sent []byte, response *http.Response, got []byte) (Exchange, error) {
 	// The document's server is a path; the host is the test's.
 	asked := r.Clone(r.Context())
@@ -175,7 +175,8 @@ func (c *Contract) check(r *http.Request, sent []byte, response *http.Response, 
 	}
 	var wrong []error
 	if response.StatusCode < 300 {
-		// The server accepted it, so the document must allow it. What it refuses may be refused for more than a document can say.
+		// The server accepted the request, so the document must allow it. The reverse isn't required: the server may
+		// have rules that a document can't express.
 		if err := openapi3filter.ValidateRequest(r.Context(), input); err != nil {
 			wrong = append(wrong, fmt.Errorf("the request was accepted: %w", err))
 		}
@@ -211,7 +212,8 @@ func (c *Contract) check(r *http.Request, sent []byte, response *http.Response, 
 	return exchange, errors.Join(wrong...)
 }
 
-// credential asks for what the document says about tokens and cookies; whether one is valid is the server's business.
+// credential checks that the request has the token or cookie that the document requires. The server checks its
+// validity.
 func credential(_ context.Context, in *openapi3filter.AuthenticationInput) error {
 	request := in.RequestValidationInput.Request
 	switch scheme := in.SecurityScheme; {

@@ -1,8 +1,8 @@
-// Package dberr turns errors of PostgreSQL, PgBouncer, MySQL, MariaDB and the network into a sentence that says what
-// is wrong and what to do.
+// Package dberr turns errors of PostgreSQL, PgBouncer, MySQL, MariaDB and the network into a sentence with the cause
+// and the fix.
 //
-// A sentence has the server's error code, and nothing else from the error. Servers repeat rows in their messages, and
-// drivers repeat the connection string.
+// A sentence contains the server's error code and nothing else from the error, because servers quote rows in their
+// messages and drivers quote the connection string.
 package dberr
 
 import (
@@ -58,7 +58,8 @@ func (a Advice) Wrap(err error) error {
 	return &Error{text: text, err: err}
 }
 
-// Explain is Wrap for a database that belongs to somebody else: it replaces every error, and keeps none in the chain.
+// Explain is like Wrap, for a database that belongs to another service. It replaces every error and keeps none in the
+// chain.
 func (a Advice) Explain(err error) *Error {
 	if e, ok := errors.AsType[*Error](a.Wrap(err)); ok {
 		return &Error{text: e.text}
@@ -69,10 +70,11 @@ func (a Advice) Explain(err error) *Error {
 	for errors.Unwrap(err) != nil {
 		err = errors.Unwrap(err)
 	}
-	return &Error{text: fmt.Sprintf("the driver can't use its answer (%T): check the tables' column types", err)}
+	return &Error{text: fmt.Sprintf("the driver can't read the server's response (%T): check the tables' column types",
+		err)}
 }
 
-// Connector marks the errors of a MySQL connector as those of an attempt to connect. The driver's own don't say so.
+// Connector marks a MySQL connector's errors as connection errors. The driver's errors don't show that.
 func Connector(c driver.Connector) driver.Connector { return connector{c} }
 
 type connector struct{ driver.Connector }
@@ -91,14 +93,16 @@ func (e *connectError) Unwrap() error { return e.error }
 
 // Sentences for both engines.
 const (
-	badPassword = "it refuses the user or password: check both in the URL, where % in a password is written as %25"
-	noDatabase  = "the database that the URL names does not exist: check the name, or create the database"
-	readOnly    = "it is read-only: point the URL at the primary, or make the database writable"
-	tooMany     = "it has too many connections: raise the limit of the server or the user, or close other connections"
-	diskFull    = "its disk is full: free or add space"
-	noMemory    = "it is out of memory: see the server's log"
-	deadlock    = "it ended the transaction because of a conflict with another: try again"
+	badPassword = "the server refuses the user or password: check both in the URL, where % in a password is " +
+		"written as %25"
+	noDatabase = "the database that the URL names does not exist: check the name, or create the database"
+	readOnly   = "the server is read-only: point the URL at the primary, or make the database writable"
+	tooMany    = "the server has too many connections: raise the limit of the server or the user, or close other " +
+		"connections"
+	diskFull    = "the server's disk is full: free or add space"
+	noMemory    = "the server is out of memory: see its log"
+	deadlock    = "the server ended the transaction because of a conflict with another: try again"
 	lockTimeout = "a lock was not granted in time: look for a long transaction that holds it"
-	badSetting  = "it does not accept a parameter of the URL as a setting: correct or remove the parameter"
-	unexpected  = "it reports an error: the server's log has the details"
+	badSetting  = "the server does not accept a parameter of the URL as a setting: correct or remove the parameter"
+	unexpected  = "the server reports an error: its log has the details"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// words are what differs between the engines in the sentences about the network.
+// words are the engine-specific terms in sentences about the network.
 type words struct{ server, ca, verifyCA string }
 
 var (
@@ -23,8 +23,8 @@ var (
 	mysqlWords    = words{"MySQL or MariaDB", "ssl-ca", "ssl-mode=VERIFY_CA"}
 )
 
-// connectFailure explains why there is no connection. pgx joins the errors of all hosts, each with and without TLS, so
-// the most telling cause is looked for first. It has no types for its own errors, only texts.
+// connectFailure explains why a connection failed. pgx joins the errors of all hosts, each with and without TLS, so
+// the most informative cause is checked first. pgx's own errors have no types, so their texts are matched.
 func connectFailure(err error, w words) string {
 	if text := certificateFailure(err, w); text != "" {
 		return text
@@ -35,46 +35,48 @@ func connectFailure(err error, w words) string {
 	case errors.Is(err, context.Canceled):
 		return "the attempt to connect was canceled"
 	case says("ValidateConnect failed"):
-		return "no host is of the kind that target_session_attrs asks for: check which server is the primary"
+		return "no host matches target_session_attrs: check which server is the primary"
 	case says("channel binding"), says("require_auth check"), says("sslcertmode check"):
-		return "it does not authenticate as channel_binding, require_auth or sslcertmode demands: change the " +
+		return "the server does not authenticate as channel_binding, require_auth or sslcertmode demands: change the " +
 			"server's method, or remove the parameter"
 	case errors.Is(err, mysql.ErrCleartextPassword):
-		return "it asks for the password in clear text: turn TLS on, and add allowCleartextPasswords=true to the URL"
+		return "the server asks for the password in clear text: turn TLS on, and add allowCleartextPasswords=true " +
+			"to the URL"
 	case errors.Is(err, mysql.ErrUnknownPlugin), errors.Is(err, mysql.ErrOldPassword),
 		errors.Is(err, mysql.ErrNativePassword), says("failed GSS auth"):
-		return "it asks for an authentication method that is not supported: give the user a plain password"
+		return "the server asks for an authentication method that is not supported: give the user a plain password"
 	case errors.Is(err, mysql.ErrNoTLS):
-		return "the URL requires TLS, which it does not offer: turn TLS on at the server"
+		return "the URL requires TLS, which the server does not offer: turn TLS on at the server"
 	case says("remote error: tls"):
-		return "it refuses the TLS handshake: check the client's certificate, and that it offers TLS 1.2 or newer"
+		return "the server refuses the TLS handshake: check the client's certificate, and that it offers TLS 1.2 or newer"
 	}
 	if dial := dialError(err); dial != nil {
 		return "no connection: " + dialFailure(dial)
 	}
 	switch {
 	case timedOut(err):
-		return "it did not answer the handshake in time: " + checkPort + ", and that the server is not overloaded"
+		return "the server did not answer the handshake in time: " + checkPort + ", and that the server is not overloaded"
 	case says("server refused TLS") && !says("receive") && !says("startup message"):
-		return "the URL requires TLS, which it does not offer: turn TLS on at the server, and " + checkPort
+		return "the URL requires TLS, which the server does not offer: turn TLS on at the server, and " + checkPort
 	case broke(err):
-		return "it closed the connection during the handshake: " + checkPort + ", and that the server is running"
+		return "the server closed the connection during the handshake: " + checkPort + ", and that the server is running"
 	}
-	return "it does not answer as " + w.server + " does: " + checkPort
+	return "the server does not answer as " + w.server + " does: " + checkPort
 }
 
 func certificateFailure(err error, w words) string {
 	if _, ok := errors.AsType[x509.HostnameError](err); ok {
-		return "its certificate is not for the host in the URL: use the name in the certificate, or " + w.verifyCA +
+		return "the server's certificate is not for the host in the URL: use the name in the " +
+			"certificate, or " + w.verifyCA +
 			" to verify only the authority"
 	}
 	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
 	if isInvalid && invalid.Reason == x509.Expired {
-		return "its certificate has expired or is not valid yet: renew it, or correct this machine's clock"
+		return "the server's certificate has expired or is not valid yet: renew it, or correct this machine's clock"
 	}
 	_, unknown := errors.AsType[x509.UnknownAuthorityError](err)
 	if _, failed := errors.AsType[*tls.CertificateVerificationError](err); failed || unknown || isInvalid {
-		return "its certificate is not trusted: name a file with its authority as " + w.ca + " in the URL"
+		return "the server's certificate is not trusted: name a file with its authority as " + w.ca + " in the URL"
 	}
 	return ""
 }
@@ -103,7 +105,8 @@ func dialFailure(err error) string {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return "connection refused: check that the server is running, and the host and port in the URL"
 	case errors.Is(err, syscall.ENOENT), errors.Is(err, syscall.ENOTDIR):
-		return "its Unix socket does not exist: check that the server is running, and the host or socket in the URL"
+		return "the server's Unix socket does not exist: check that the server is running, and the host or socket " +
+			"in the URL"
 	case errors.Is(err, syscall.EACCES), errors.Is(err, syscall.EPERM):
 		return "permission denied: check the rights on its Unix socket, or the local firewall"
 	case errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EHOSTUNREACH):
@@ -113,7 +116,7 @@ func dialFailure(err error) string {
 	case timedOut(err):
 		return "the host did not answer in time: check the host and port in the URL, and any firewall or IP allowlist"
 	}
-	return "the host can't be dialed: check the host and port in the URL"
+	return "the host can't be reached: check the host and port in the URL"
 }
 
 // Address returns the IP address and port, or the socket, that could not be dialed. It is "" for other errors.
@@ -124,13 +127,13 @@ func Address(err error) string {
 	return ""
 }
 
-// connectionFailure explains what happened to an open connection. It returns "" if err is not about one.
+// connectionFailure explains the failure of an open connection. It returns "" for other errors.
 func connectionFailure(err error) string {
 	switch {
 	case errors.Is(err, context.Canceled):
 		return ""
 	case timedOut(err):
-		return "it did not answer in time: check the server's load, long locks, and the network"
+		return "the server did not answer in time: check the server's load, long locks, and the network"
 	case errors.Is(err, mysql.ErrPktTooLarge):
 		return "a statement is larger than maxAllowedPacket: raise that parameter in the URL"
 	case broke(err):

@@ -10,39 +10,39 @@ import (
 
 // postgresSentences has codes and classes from "PostgreSQL Error Codes" in PostgreSQL's manual.
 var postgresSentences = map[string]string{
-	"08":    "the connection to it failed: see the log of the server or the pooler",
-	"0A000": "it does not support a statement: check that it is PostgreSQL 14 or newer",
-	"22":    "it refuses a value",
+	"08":    "the connection to the server failed: see the log of the server or the pooler",
+	"0A000": "the server does not support a statement: check that it is PostgreSQL 14 or newer",
+	"22":    "the server refuses a value",
 	"23":    "a row violates a constraint",
 	"25006": readOnly,
-	"25P03": "it ended a transaction that was idle: raise idle_in_transaction_session_timeout",
+	"25P03": "the server ended a transaction that was idle: raise idle_in_transaction_session_timeout",
 	"26000": sharedSessions,
 	"28":    badPassword,
 	"3D000": noDatabase,
 	"40":    deadlock,
-	"42601": "it does not understand a statement: check that it is PostgreSQL 14 or newer",
+	"42601": "the server does not understand a statement: check that it is PostgreSQL 14 or newer",
 	"42P05": sharedSessions,
 	"42P07": "a table or an index by that name exists already: use a database or a schema that has no other tables",
-	"53":    "it lacks resources: see the server's log",
+	"53":    "the server lacks resources: see its log",
 	"53100": diskFull,
-	"53200": "it is out of memory or of space for locks: see the server's log, and max_locks_per_transaction",
+	"53200": "the server is out of memory or of space for locks: see its log, and max_locks_per_transaction",
 	"53300": tooMany,
-	"54":    "a value or a statement exceeds one of its limits",
+	"54":    "a value or a statement exceeds a limit of the server",
 	"55P03": lockTimeout,
-	"57014": "it canceled a statement: check statement_timeout and the server's load",
-	"57P01": "it is stopping, or an administrator ended the session: wait until it is back",
-	"57P02": "it is restarting after a crash: wait until it is back",
-	"57P03": "it is stopping or starting: wait until it accepts connections",
+	"57014": "the server canceled a statement: check statement_timeout and the server's load",
+	"57P01": "the server is stopping, or an administrator ended the session: wait until it is back",
+	"57P02": "the server is restarting after a crash: wait until it is back",
+	"57P03": "the server is stopping or starting: wait until it accepts connections",
 	"57P04": noDatabase,
-	"57P05": "it ended a session that was idle: raise idle_session_timeout",
-	"58":    "it can't read or write a file: see the server's log, and check its disk",
+	"57P05": "the server ended a session that was idle: raise idle_session_timeout",
+	"58":    "the server can't read or write a file: see its log, and check its disk",
 	"XX001": corrupt,
 	"XX002": corrupt,
 }
 
 const (
 	sharedSessions = "a prepared statement is missing or exists already: a pooler shares its sessions"
-	corrupt        = "it found corrupt data: see the server's log, and rebuild the index or restore a backup"
+	corrupt        = "the server found corrupt data: see its log, and rebuild the index or restore a backup"
 )
 
 // poolerSentences has parts of the messages of PgBouncer and Supavisor, which use one code for nearly all errors.
@@ -65,7 +65,8 @@ var poolerSentences = [][2]string{
 
 const poolerCutOff = "the pooler can't reach PostgreSQL or log in there: see the pooler's log"
 
-// postgres tells errors with one code apart by the routine that reports them, since messages may be translated.
+// postgres explains a server error. It distinguishes errors with the same code by the routine that reports them,
+// because messages may be translated.
 func (a Advice) postgres(e *pgconn.PgError, connecting bool) string {
 	if e.Routine == "" {
 		for _, known := range poolerSentences {
@@ -83,10 +84,10 @@ func (a Advice) postgres(e *pgconn.PgError, connecting bool) string {
 		return "a row-level security policy refuses a row: give the role BYPASSRLS, or disable row-level security " +
 			"on the table"
 	case code == "28000" && e.Routine == "ClientAuthentication":
-		return "its pg_hba.conf does not admit this host, user and database: add a line there, or add " +
+		return "the server's pg_hba.conf does not admit this host, user and database: add a line there, or add " +
 			"sslmode=require to the URL if it admits only TLS"
 	case code == "28000" && e.Routine == "InitializeSessionUserId":
-		return "it refuses the user or password: the role does not exist, or lacks LOGIN"
+		return "the server refuses the user or password: the role does not exist, or lacks LOGIN"
 	case connecting && code == "42501" && e.Routine == "CheckMyDatabase":
 		return "the role may not connect to the database: grant it CONNECT"
 	case connecting && code == "55000":
@@ -106,7 +107,7 @@ func (a Advice) postgres(e *pgconn.PgError, connecting bool) string {
 
 var validState = regexp.MustCompile(`^[0-9A-Z]{5}$`)
 
-// sqlState guards against a server that is not PostgreSQL, and sends anything as a code.
+// sqlState returns the error code, or "unknown" if a server that is not PostgreSQL sent arbitrary text.
 func sqlState(e *pgconn.PgError) string {
 	if !validState.MatchString(e.Code) {
 		return "unknown"

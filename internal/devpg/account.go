@@ -15,10 +15,10 @@ import (
 type account struct {
 	name     string
 	uid, gid uint32
-	drop     bool // we are root and become that user; otherwise it is us
+	drop     bool // this process is root and switches to that user
 }
 
-// serverAccount returns our own account or, for root, postgres or else nobody.
+// serverAccount returns the current user. For root it returns postgres or, if that user doesn't exist, nobody.
 func serverAccount() (account, error) {
 	if uid := os.Geteuid(); uid != 0 {
 		return account{name: "the current user", uid: uint32(uid), gid: uint32(os.Getegid())}, nil
@@ -38,11 +38,11 @@ func serverAccount() (account, error) {
 	return account{name: "user 65534", uid: 65534, gid: 65534, drop: true}, nil
 }
 
-// run makes cmd run as the account, in dir, in a session of its own: a Ctrl-C in the terminal goes to the
-// foreground group, and the server has to outlive what its parent does on it.
+// run sets cmd up to run as the account, in dir, in its own session. Ctrl-C signals the terminal's foreground group,
+// and the server must keep running while its parent shuts down.
 func (a account) run(cmd *exec.Cmd, dir string) {
 	cmd.Dir = dir
-	// Not our environment: PGDATA, PGPORT, PGOPTIONS or a locale would change what runs.
+	// Don't inherit the environment: PGDATA, PGPORT, PGOPTIONS or a locale would change the behaviour.
 	cmd.Env = []string{"PATH=" + filepath.Dir(cmd.Path) + ":/usr/bin:/bin", "LC_ALL=C", "TZ=UTC"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if a.drop {
@@ -50,7 +50,7 @@ func (a account) run(cmd *exec.Cmd, dir string) {
 	}
 }
 
-// own gives path to the account.
+// own makes the account the owner of path.
 func (a account) own(path string) error {
 	if !a.drop {
 		return nil
@@ -58,23 +58,22 @@ func (a account) own(path string) error {
 	return os.Chown(path, int(a.uid), int(a.gid))
 }
 
-// UnreachableError says that the user PostgreSQL runs as can't reach a path.
+// UnreachableError reports that the user that PostgreSQL runs as can't access a path.
 type UnreachableError struct {
-	Path   string      // what it can't reach
-	Parent string      // the folder that it can't pass
-	Mode   os.FileMode // of Parent
+	Path   string      // the path that is needed
+	Parent string      // the folder that the user can't enter
+	Mode   os.FileMode // the mode of Parent
 	User   string
 }
 
-// Error names the folder that is closed and what to do.
+// Error names the inaccessible folder and the possible fixes.
 func (e *UnreachableError) Error() string {
-	return fmt.Sprintf("PostgreSQL doesn't run as root but as %s, who can't reach %s: %s has mode %04o; "+
-		"use a folder elsewhere, or run inboxd as an ordinary user, or use a PostgreSQL of your own",
+	return fmt.Sprintf("PostgreSQL can't run as root, and %s can't access %s, because %s has mode %04o; use another "+
+		"folder, run inboxd as an ordinary user, or use your own PostgreSQL",
 		e.User, e.Path, e.Parent, e.Mode.Perm())
 }
 
-// reach returns an *UnreachableError if a parent of path, as far as they exist, doesn't let the account
-// pass.
+// reach returns an *UnreachableError if the account can't enter one of the existing parents of path.
 func (a account) reach(path string) error {
 	if !a.drop {
 		return nil
@@ -97,7 +96,7 @@ func (a account) reach(path string) error {
 	return nil
 }
 
-// passes reports whether the account may search the folder. Access control lists are not looked at.
+// passes reports whether the account may enter the folder. It ignores access control lists.
 func (a account) passes(info os.FileInfo) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {
@@ -112,7 +111,7 @@ func (a account) passes(info os.FileInfo) bool {
 	return info.Mode()&0o001 != 0
 }
 
-// resolved follows the symbolic links in path as far as it exists.
+// resolved resolves the symbolic links in the existing part of path.
 func resolved(path string) string {
 	if r, err := filepath.EvalSymlinks(path); err == nil {
 		return r

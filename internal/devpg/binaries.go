@@ -15,25 +15,24 @@ import (
 	"time"
 )
 
-// oldest is the first version that the schema runs on: it compresses columns with lz4 and detaches
-// partitions concurrently.
+// oldest is the oldest supported version. The schema needs lz4 compression and concurrent detaching of partitions.
 const oldest = 14
 
-// Binaries are the programs of one PostgreSQL.
+// Binaries are the programs of one PostgreSQL installation.
 type Binaries struct {
-	Dir   string // has initdb and postgres
+	Dir   string // contains initdb and postgres
 	Major int    // its version, as in PostgreSQL 15
 }
 
 func (b Binaries) path(program string) string { return filepath.Join(b.Dir, program) }
 
-// places are where to look for PostgreSQL, in order.
+// places are the locations to search for PostgreSQL, in order.
 type places struct {
-	lookPath func(string) (string, error) // PATH; also where pg_config is found
-	globs    []string                     // of bin folders; within one, the newest version is taken first
+	lookPath func(string) (string, error) // searches PATH, also for pg_config
+	globs    []string                     // bin folders; the newest version of each glob comes first
 }
 
-// or returns p or, if it is zero, the usual places.
+// or returns p, or the default places if p is zero.
 func (p places) or() places {
 	if p.lookPath != nil {
 		return p
@@ -51,8 +50,8 @@ func (p places) or() places {
 	}
 }
 
-// Find returns the first PostgreSQL in PATH, in the folder that pg_config names and in the places where
-// Debian, RPM systems, Homebrew and Postgres.app put it. If there is none, the error is ErrNotFound.
+// Find returns the first PostgreSQL that it finds. It searches PATH, the folder that pg_config reports, and the
+// default locations of Debian, RPM systems, Homebrew and Postgres.app. If there is none, the error is ErrNotFound.
 func Find(ctx context.Context) (Binaries, error) {
 	all, err := places{}.or().find(ctx)
 	if err != nil {
@@ -61,12 +60,12 @@ func Find(ctx context.Context) (Binaries, error) {
 	return all[0], nil
 }
 
-// find returns all of them, the preferred one first.
+// find returns all installations, the preferred one first.
 func (p places) find(ctx context.Context) ([]Binaries, error) {
 	var dirs []string
 	for _, program := range []string{"postgres", "initdb"} {
 		if path, err := p.lookPath(program); err == nil {
-			// What is on PATH may be a link to where the programs are together.
+			// The program on PATH may be a link into the real bin folder.
 			dirs = append(dirs, filepath.Dir(path), filepath.Dir(resolved(path)))
 		}
 	}
@@ -94,7 +93,7 @@ func (p places) find(ctx context.Context) ([]Binaries, error) {
 		}
 		b, err := inspect(ctx, dir)
 		switch {
-		case errors.Is(err, os.ErrNotExist): // only the client's programs are here
+		case errors.Is(err, os.ErrNotExist): // the folder has only client programs
 		case err != nil:
 			problems = append(problems, err)
 		default:
@@ -119,7 +118,7 @@ func pathVersion(bin string) int {
 // version is what `postgres --version` prints: "postgres (PostgreSQL) 15.18 (Debian …)", "… 19devel".
 var version = regexp.MustCompile(`\(PostgreSQL\) (\d+)`)
 
-// inspect looks at the programs in dir.
+// inspect checks that dir has the server programs, and reads their version.
 func inspect(ctx context.Context, dir string) (Binaries, error) {
 	b := Binaries{Dir: dir}
 	for _, program := range []string{"initdb", "postgres"} {
@@ -146,8 +145,8 @@ func inspect(ctx context.Context, dir string) (Binaries, error) {
 	return b, nil
 }
 
-// chooseBinaries returns those of o or the first found that the account can run and that fit the data in
-// dir, if there is any: a major version doesn't read the files of another.
+// chooseBinaries returns o.Binaries or the first installation that the account can run. If dir already has data, the
+// major version must match, because PostgreSQL can't read the files of another major version.
 func chooseBinaries(ctx context.Context, o Options, dir string, acc account) (Binaries, error) {
 	all := []Binaries{o.Binaries}
 	if o.Binaries.Dir == "" {
@@ -169,8 +168,8 @@ func chooseBinaries(ctx context.Context, o Options, dir string, acc account) (Bi
 			continue
 		}
 		if want != 0 && b.Major != want {
-			problems = append(problems, fmt.Errorf("%s holds data of PostgreSQL %d and %s is PostgreSQL %d: "+
-				"install PostgreSQL %d, or remove the folder to start anew", dir, want, b.Dir, b.Major, want))
+			problems = append(problems, fmt.Errorf("%s contains data of PostgreSQL %d, but %s is PostgreSQL %d: install "+
+				"PostgreSQL %d, or remove the folder to start again", dir, want, b.Dir, b.Major, want))
 			continue
 		}
 		return b, nil

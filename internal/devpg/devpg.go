@@ -1,13 +1,12 @@
-// Package devpg runs a private PostgreSQL for `inboxd dev`, tests and benches. It needs PostgreSQL's
-// programs, no installed server: it makes the data folder on first use, starts the server, takes over what
-// a killed parent left behind, and stops it. It is not for production.
+// Package devpg runs a private PostgreSQL server for `inboxd dev`, tests and benchmarks. It is not for production. It
+// needs PostgreSQL's programs but no running server. It creates the data folder on first use, starts and stops the
+// server, and cleans up after a killed parent process.
 //
-// Only the owner of the data folder (and root) can connect: through a unix socket inside a folder that is
-// closed to others or, where its path doesn't fit a socket, through a free loopback port with a random
-// password.
+// Only the owner of the data folder and root can connect. They use a Unix socket in a folder that other users can't
+// enter. If the path is too long for a socket, they use a free loopback port with a random password.
 //
-// PostgreSQL refuses to run as root. Started by root, it runs as user postgres or, if there is none, as
-// nobody; the folder is given to that user, and each of its parents must let that user pass.
+// PostgreSQL refuses to run as root. If root starts it, it runs as the user postgres, or as nobody if that user
+// doesn't exist. That user becomes the folder's owner and must be able to enter all its parents.
 package devpg
 
 import (
@@ -35,42 +34,41 @@ import (
 
 // Errors to compare with.
 var (
-	// ErrInUse: another living process runs PostgreSQL in the folder.
+	// ErrInUse means that another process is running PostgreSQL in the folder.
 	ErrInUse = errors.New("in use")
 
-	// ErrNotFound: no programs of PostgreSQL were found.
+	// ErrNotFound means that PostgreSQL's programs were not found.
 	ErrNotFound = errors.New("PostgreSQL was not found")
 )
 
-// Options say where and how to run PostgreSQL.
+// Options specify where and how to run PostgreSQL.
 type Options struct {
-	// Dir holds the data, the socket, the log and the lock. It belongs to devpg alone: it is made on first
-	// use, and a folder with other things in it is refused. Required, except by Ensure with a URL.
+	// Dir contains the data, the socket, the log and the lock. It is created on first use, and a folder with other
+	// content is refused. It is required, except by Ensure with a URL.
 	Dir string
 
-	// Settings are configuration parameters of the server; they win over the defaults of this package. They
-	// hold for this start, whatever an earlier one was given. An empty one leaves the parameter to ALTER SYSTEM.
+	// Settings are server parameters that override this package's defaults. They apply only to this start. An empty
+	// value leaves the parameter to ALTER SYSTEM.
 	Settings map[string]string
 
-	// Database is made if it is missing. Empty means "inboxd".
+	// Database is created if it is missing. The default is "inboxd".
 	Database string
 
-	// Binaries are the programs to run; the zero value means those that Find sees, of the version that made
-	// the data if there is one.
+	// Binaries are the programs to run. By default they are found as by Find, in the version that created the data.
 	Binaries Binaries
 
-	// From is the Dir of a stopped Cluster of the same Binaries. On first use it is copied, which takes less
-	// time than making a new one, and brings its databases.
+	// From is the Dir of a stopped Cluster with the same Binaries. On first use it is copied with its databases, which
+	// is faster than initdb.
 	From string
 
-	// Primary is the URL of the server of From, when it runs. On first use a standby is made, which follows it and can only
-	// be read until it is promoted.
+	// Primary is the URL that the server of From has when it runs. If it is set, the new cluster is a standby of that
+	// server, and is read-only until it is promoted.
 	Primary string
 
-	// Log is told, in a line each, of what takes time or may surprise. May be nil.
+	// Log receives one line for each slow or surprising step. It may be nil.
 	Log func(string)
 
-	// URL is a database of the user's own. Only Ensure looks at it: it then starts nothing.
+	// URL is the user's own database. Only Ensure uses it, and then starts nothing.
 	URL string
 
 	// Mirror is the address of the Maven repository from which Ensure may download PostgreSQL; empty means
@@ -87,30 +85,30 @@ const (
 	logName  = "postgres.log"
 	passName = "password"
 
-	// superuser is the role that initdb makes.
+	// superuser is the role that initdb creates.
 	superuser = "postgres"
 
-	// socketPort only names the socket's file: the folder makes it unique.
+	// socketPort is only part of the socket's file name. The folder makes the path unique.
 	socketPort = 5432
 
-	// maxSocketPath is what fits into sockaddr_un everywhere: 104 bytes on BSD and macOS, 108 on Linux, with
-	// a zero at the end.
+	// maxSocketPath is the longest path that fits sockaddr_un on all systems. The field has 104 bytes on BSD and macOS
+	// and 108 on Linux, including a terminating zero.
 	maxSocketPath = 103
 )
 
 // startTimeout bounds a start. It is long, since the server may have to recover first.
 const startTimeout = 2 * time.Minute
 
-// stopTimeout is how long a server that was told to drop everything gets before it is killed. PostgreSQL
-// itself kills its children after 5 s.
+// stopTimeout is how long an immediate shutdown may take before the server is killed. PostgreSQL kills its own
+// children after 5 s.
 const stopTimeout = 8 * time.Second
 
-// pollPeriod is how often a condition is looked at that nobody reports: PostgreSQL doesn't tell its parent
-// when it accepts connections, nor the kernel when a process that isn't our child is gone.
+// pollPeriod is the interval for polling conditions that have no notification: whether PostgreSQL accepts connections,
+// and whether a process that isn't our child has exited.
 const pollPeriod = 10 * time.Millisecond
 
-// defaults are the settings of every server. fsync and synchronous_commit stand here to say that they are
-// not weakened: a bench must be honest.
+// defaults are the settings of every server. fsync and synchronous_commit are explicit, because benchmarks must run
+// with full durability.
 var defaults = map[string]string{
 	"fsync":                   "on",
 	"synchronous_commit":      "on",
@@ -124,13 +122,13 @@ var defaults = map[string]string{
 	"log_timezone":            "UTC",
 	"unix_socket_permissions": "0700",
 
-	// Its usual place, /dev/shm, is 64 MB in a container, and a killed server leaves its share there. In the
-	// data folder, the next start or the removal of the folder sees to it.
+	// The default uses /dev/shm, which has only 64 MB in a container, and a killed server leaves files there. mmap
+	// uses the data folder, which the next start or Remove cleans up.
 	"dynamic_shared_memory_type": "mmap",
 }
 
-// Cluster is one PostgreSQL server with its data folder. Its methods may be called from many goroutines;
-// they run one after the other.
+// Cluster is one PostgreSQL server with its data folder. Its methods are safe for concurrent use, and run one at a
+// time.
 type Cluster struct {
 	dir      string
 	database string
@@ -142,7 +140,7 @@ type Cluster struct {
 	port     int    // 0: a unix socket in dir
 
 	mu   sync.Mutex
-	lock *os.File // held from Start to Stop; nil when stopped
+	lock *os.File // locked from Start to Stop; nil when stopped
 	proc *server  // nil when down
 }
 
@@ -153,13 +151,12 @@ type server struct {
 	paused bool          // guarded by Cluster.mu
 }
 
-// Start runs PostgreSQL in o.Dir and returns once it accepts connections and o.Database exists. ctx bounds
-// the start only; the server runs until Stop. It is neither ended by a Ctrl-C in the terminal nor by the
-// death of this process: the next Start with the same Dir stops what was left and starts afresh. If
-// another living process uses Dir, the error is ErrInUse.
+// Start runs PostgreSQL in o.Dir, and returns when it accepts connections and o.Database exists. ctx limits only the
+// start; the server runs until Stop. The server survives Ctrl-C and the death of this process, and the next Start with
+// the same Dir stops it first. If another running process uses Dir, the error is ErrInUse.
 func Start(ctx context.Context, o Options) (_ *Cluster, err error) {
 	if o.Dir == "" {
-		return nil, errors.New("start PostgreSQL: no folder was given")
+		return nil, errors.New("start PostgreSQL: Options.Dir is empty")
 	}
 	acc, err := serverAccount()
 	if err != nil {
@@ -214,14 +211,13 @@ func Start(ctx context.Context, o Options) (_ *Cluster, err error) {
 	return c, nil
 }
 
-// URL returns the address of a database of this server; "" means Options.Database. It stays the same for as
-// long as the Cluster lives.
+// URL returns the URL of a database on this server; "" means Options.Database. The URL never changes for a Cluster.
 func (c *Cluster) URL(database string) string {
 	if database == "" {
 		database = c.database
 	}
 	u := url.URL{Scheme: "postgres", User: url.User(superuser), Path: "/" + database}
-	// The port is named even where it is the usual one, so that PGPORT can't change it.
+	// Include even the default port, so that PGPORT can't change it.
 	if c.port == 0 {
 		u.RawQuery = url.Values{"host": {c.dir}, "port": {strconv.Itoa(socketPort)}}.Encode()
 		return u.String()
@@ -238,8 +234,8 @@ func (c *Cluster) Dir() string { return c.dir }
 // LogFile returns the path of the server's log.
 func (c *Cluster) LogFile() string { return filepath.Join(c.dir, logName) }
 
-// Stop ends all sessions, stops the server and releases the folder. If ctx ends first, the server stops at
-// once and recovers at the next start; nothing that was committed is lost. Stopping twice is fine.
+// Stop ends all sessions, stops the server and unlocks the folder. If ctx ends first, the server stops immediately and
+// recovers at the next start, without losing committed data. Stop may be called more than once.
 func (c *Cluster) Stop(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -247,13 +243,13 @@ func (c *Cluster) Stop(ctx context.Context) error {
 		return nil
 	}
 	err := c.stop(ctx)
-	clearLeftovers(c.dir) // of a server that has crashed
+	clearLeftovers(c.dir) // in case the server has crashed
 	c.unlock()
 	return err
 }
 
-// Kill ends the server and all its processes with SIGKILL, as a crash would, and returns once they are
-// gone. The folder stays ours: Restart recovers it, Stop gives it up.
+// Kill simulates a crash: it sends SIGKILL to all server processes and waits until they have exited. The folder stays
+// locked. Restart recovers it, and Stop unlocks it.
 func (c *Cluster) Kill() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -270,8 +266,8 @@ func (c *Cluster) Kill() error {
 	return nil
 }
 
-// Restart stops the server if it runs and starts it with the same data, settings and URL. It also brings
-// it back after Kill and after Stop.
+// Restart stops the server if it is running, and starts it with the same data, settings and URL. It also works after
+// Kill and after Stop.
 func (c *Cluster) Restart(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -288,14 +284,13 @@ func (c *Cluster) Restart(ctx context.Context) error {
 	return c.launch(ctx)
 }
 
-// Pause stops all processes of the server where they are (SIGSTOP). Connections stay open and nothing
-// answers, as with a host that hangs.
+// Pause suspends all server processes with SIGSTOP. Connections stay open but get no response, as with a hung host.
 func (c *Cluster) Pause() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.running()
 	if p == nil {
-		return errors.New("pause PostgreSQL: it doesn't run")
+		return errors.New("pause PostgreSQL: it is not running")
 	}
 	if _, err := freezeTree(p.pid); err != nil {
 		return fmt.Errorf("pause PostgreSQL: %w", err)
@@ -304,7 +299,7 @@ func (c *Cluster) Pause() error {
 	return nil
 }
 
-// Resume lets a paused server go on.
+// Resume continues a paused server.
 func (c *Cluster) Resume() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -323,8 +318,7 @@ func (c *Cluster) resume() error {
 	return nil
 }
 
-// running returns the server if it is up. One that has ended is forgotten: its number may belong to
-// another process by now.
+// running returns the server if it is up. It drops a server that has exited, because its pid may have been reused.
 func (c *Cluster) running() *server {
 	if c.proc != nil {
 		select {
@@ -336,7 +330,7 @@ func (c *Cluster) running() *server {
 	return c.proc
 }
 
-// stop ends the server if it runs, and keeps the folder. c.mu is held.
+// stop stops the server if it is running, and keeps the folder locked. The caller must lock c.mu.
 func (c *Cluster) stop(ctx context.Context) error {
 	p := c.running()
 	if p == nil {
@@ -365,12 +359,14 @@ func (c *Cluster) stop(ctx context.Context) error {
 		}
 		<-p.exited
 	}
-	return fmt.Errorf("stop PostgreSQL: %w: it was ended at once and recovers when it starts again", context.Cause(ctx))
+	return fmt.Errorf("stop PostgreSQL: %w: it was stopped immediately and will recover at the next start",
+		context.Cause(ctx))
 }
 
 // launchOnFreePort starts the server on a free port of loopback.
 func (c *Cluster) launchOnFreePort(ctx context.Context) error {
-	c.log("the path " + c.dir + " doesn't fit a unix socket: PostgreSQL listens on a loopback port, with a password")
+	c.log("the path " + c.dir + " can't be used for a Unix socket: PostgreSQL listens on a loopback port, with a " +
+		"password")
 	address, err := loopback.Free()
 	if err != nil {
 		return err
@@ -379,8 +375,8 @@ func (c *Cluster) launchOnFreePort(ctx context.Context) error {
 	return c.launch(ctx)
 }
 
-// launch starts the server and waits until it accepts connections. Where processes of a killed server are
-// still about, it waits for their end: they notice soon that their parent is gone.
+// launch starts the server and waits until it accepts connections. If processes of a killed server remain, it waits
+// for them to exit, which they do when they notice that their parent is gone.
 func (c *Cluster) launch(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("not ready after %s", startTimeout))
 	defer cancel()
@@ -409,7 +405,7 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 	}
 	defer logFile.Close() // the server has its own copy
 
-	// Not CommandContext: ctx bounds the start, the server lives on.
+	// Not CommandContext: ctx limits only the start, and the server keeps running.
 	cmd := exec.Command(c.bin.path("postgres"), c.arguments()...)
 	cmd.Stdout, cmd.Stderr = logFile, logFile
 	c.account.run(cmd, c.dir)
@@ -418,7 +414,7 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 	}
 	p := &server{pid: cmd.Process.Pid, exited: make(chan struct{})}
 	go func() {
-		_ = cmd.Wait() // how it ended stands in its log
+		_ = cmd.Wait() // the log has the reason for the exit
 		close(p.exited)
 	}()
 
@@ -427,7 +423,7 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 	for {
 		select {
 		case <-p.exited:
-			return fmt.Errorf("PostgreSQL ended while starting: %s", c.logTail(offset))
+			return fmt.Errorf("PostgreSQL exited while starting: %s", c.logTail(offset))
 		case <-ctx.Done():
 			err := killTree(p.pid)
 			<-p.exited
@@ -448,8 +444,8 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 	}
 }
 
-// refusedForGood reports whether the server answered and will give the same answer again. While it starts
-// up, it says 57P03 or nobody listens.
+// refusedForGood reports whether the server returned an error that a retry won't fix. A starting server returns 57P03
+// or doesn't listen yet.
 func refusedForGood(err error) bool {
 	pgErr, ok := errors.AsType[*pgconn.PgError](err)
 	return ok && pgErr.Code != "57P03" && pgErr.Code != "53300"
@@ -458,10 +454,10 @@ func refusedForGood(err error) bool {
 func (c *Cluster) connect(ctx context.Context) (*pgconn.PgConn, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	return pgconn.Connect(ctx, c.URL(superuser)) // the role's database: initdb makes one of that name
+	return pgconn.Connect(ctx, c.URL(superuser)) // initdb creates a database with the role's name
 }
 
-// ensureDatabase makes c.database if it is missing.
+// ensureDatabase creates c.database if it is missing.
 func (c *Cluster) ensureDatabase(ctx context.Context) error {
 	conn, err := c.connect(ctx)
 	if err != nil {
@@ -482,8 +478,8 @@ func (c *Cluster) ensureDatabase(ctx context.Context) error {
 	return nil
 }
 
-// arguments returns those of the server: on the command line settings win over every file in the data
-// folder, so those of an earlier start or of ALTER SYSTEM can't shine through.
+// arguments returns the server's command line. Settings on the command line override all files in the data folder,
+// including those from an earlier start or from ALTER SYSTEM.
 func (c *Cluster) arguments() []string {
 	set := maps.Clone(c.settings)
 	maps.DeleteFunc(set, func(_, value string) bool { return value == "" })
@@ -503,26 +499,25 @@ func (c *Cluster) arguments() []string {
 	return args
 }
 
-// socketPath returns where a server puts its socket; next to it stands a lock file.
+// socketPath returns the path of the server's socket. Its lock file is next to it.
 func socketPath(dir string) string {
 	return filepath.Join(dir, ".s.PGSQL."+strconv.Itoa(socketPort))
 }
 
-// socketFits reports whether a socket in dir can be reached. To both the server and its clients, a comma
-// separates two hosts.
+// socketFits reports whether a socket in dir is usable. The server and its clients treat a comma as a separator.
 func socketFits(dir string) bool {
 	return len(socketPath(dir)) <= maxSocketPath && !strings.Contains(dir, ",")
 }
 
-// maxLog is when the log of earlier starts is put aside.
+// maxLog is the size at which the log is rotated at the next start.
 const maxLog = 16 << 20
 
-// openLog opens the log for appending and returns where this start begins in it.
+// openLog opens the log for appending and returns the offset at which this start's lines begin.
 func (c *Cluster) openLog() (*os.File, int64, error) {
 	path := c.LogFile()
 	if info, err := os.Stat(path); err == nil && info.Size() > maxLog {
 		if err := os.Rename(path, path+".1"); err != nil {
-			return nil, 0, fmt.Errorf("put the old log aside: %w", err)
+			return nil, 0, fmt.Errorf("rotate the log: %w", err)
 		}
 	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
@@ -540,12 +535,12 @@ func (c *Cluster) openLog() (*os.File, int64, error) {
 func (c *Cluster) logTail(offset int64) string {
 	f, err := os.Open(c.LogFile())
 	if err != nil {
-		return "its log can't be read: " + err.Error()
+		return "the log can't be read: " + err.Error()
 	}
 	defer f.Close()
 	text, err := io.ReadAll(io.NewSectionReader(f, offset, maxLog))
 	if err != nil {
-		return "its log can't be read: " + err.Error()
+		return "the log can't be read: " + err.Error()
 	}
 	return lastLines(string(text), 12) + "\n(from " + c.LogFile() + ")"
 }

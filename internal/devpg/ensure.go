@@ -15,16 +15,16 @@ import (
 	"github.com/inboxd/inboxd/internal/loopback"
 )
 
-// rootData is where Ensure keeps the data when root's folder is closed to the server's user. Not the
-// temporary folder: what tidies that up would take single files out of a database.
+// rootData is where Ensure keeps the data if the server's user can't access root's folder. It is not in the temporary
+// folder, because cleanup jobs would delete individual files of the database.
 var rootData = "/var/lib/inboxd-dev"
 
-// Ensure finds or makes a PostgreSQL for development and returns the URL of a database, and a function
-// that stops what was started. It tries, in order: o.URL; programs of PostgreSQL on this machine; a
-// download of them into o.Dir. If nothing works, the error names the three ways.
+// Ensure finds or creates a PostgreSQL server for development. It returns a database URL and a function that stops any
+// server that it started. It tries o.URL, then the PostgreSQL programs on this machine, then a download. If all fail,
+// the error lists the three options.
 //
-// Where root's o.Dir can't be reached by the user that the server runs as (a checkout below a closed home),
-// the data goes to a folder of its own below /var/lib/inboxd-dev, and o.Log is told.
+// If root runs it and the server's user can't access o.Dir, such as a checkout in a private home folder, the data goes
+// to a folder under /var/lib/inboxd-dev. This is reported to o.Log.
 func Ensure(ctx context.Context, o Options) (url string, stop func(context.Context) error, err error) {
 	if o.URL != "" {
 		return o.URL, func(context.Context) error { return nil }, nil
@@ -44,18 +44,16 @@ func Ensure(ctx context.Context, o Options) (url string, stop func(context.Conte
 		}
 		sum := sha256.Sum256([]byte(abs))
 		o.Dir = filepath.Join(rootData, hex.EncodeToString(sum[:6]))
-		log(fmt.Sprintf("PostgreSQL runs as %s, who can't pass %s (mode %04o): its data is in %s",
+		log(fmt.Sprintf("PostgreSQL runs as %s, which can't enter %s (mode %04o): its data is in %s",
 			acc.name, closed.Parent, closed.Mode.Perm(), o.Dir))
 	}
 	c, err := Start(ctx, o)
 	if errors.Is(err, ErrNotFound) {
 		local := err
 		if o.Binaries, err = embedded(ctx, o.Dir+"-programs", o.Mirror, log); err != nil {
-			return "", nil, fmt.Errorf("%w and can't be downloaded: %w\n"+
-				"There are three ways to give inboxd one:\n"+
-				"  1. set INBOXD_DATABASE_URL to a PostgreSQL of yours\n"+
-				"  2. install PostgreSQL %d or newer, so that initdb and postgres are in PATH or in their usual place\n"+
-				"  3. let inboxd download it: it needs to reach %s",
+			return "", nil, fmt.Errorf("%w and can't be downloaded: %w\nThere are three ways to provide it:\n  1. set "+
+				"INBOXD_DATABASE_URL to your own PostgreSQL\n  2. install PostgreSQL %d or newer, so that initdb and postgres "+
+				"are in PATH or in their default location\n  3. let inboxd download it: it needs to reach %s",
 				local, err, oldest, mirrorName(o.Mirror))
 		}
 		c, err = Start(ctx, o)
@@ -66,7 +64,7 @@ func Ensure(ctx context.Context, o Options) (url string, stop func(context.Conte
 	return c.URL(""), c.Stop, nil
 }
 
-// mavenCentral is where the programs are downloaded from unless a mirror is named.
+// mavenCentral is the default repository for downloading the programs.
 const mavenCentral = "https://repo1.maven.org/maven2"
 
 func mirrorName(mirror string) string {
@@ -76,8 +74,8 @@ func mirrorName(mirror string) string {
 	return mirror
 }
 
-// Embedded downloads the programs of PostgreSQL into dir, unless they are there. A download can't be
-// interrupted: when ctx ends first, Embedded returns and the download ends with the process.
+// Embedded downloads PostgreSQL's programs into dir, unless they are already there. A download can't be cancelled: if
+// ctx ends first, Embedded returns and the download continues until the process exits.
 func Embedded(ctx context.Context, dir string) (Binaries, error) {
 	return embedded(ctx, dir, "", func(string) {})
 }
@@ -91,7 +89,7 @@ func embedded(ctx context.Context, dir, mirror string, log func(string)) (Binari
 	if b, err := inspect(ctx, filepath.Join(programs, "bin")); err == nil {
 		return b, nil
 	}
-	// What an interrupted extraction left would be taken for whole.
+	// Remove the remains of an interrupted extraction, which would look complete.
 	if err := os.RemoveAll(programs); err != nil {
 		return Binaries{}, fmt.Errorf("remove an incomplete PostgreSQL: %w", err)
 	}
@@ -109,12 +107,11 @@ func embedded(ctx context.Context, dir, mirror string, log func(string)) (Binari
 	return inspect(ctx, filepath.Join(programs, "bin"))
 }
 
-// download makes the library fetch and unpack the programs into dir. The library has no call for just
-// that: it also starts a server, as nobody else but the current user, which root may not be. So it is
-// given a data folder that looks initialised and has nothing in it: its server ends at once, and what
-// counts is whether the programs are there.
+// download uses the library to fetch and unpack the programs into dir. The library always starts a server too, as the
+// current user, which fails for root. So it gets an empty data folder that looks initialised. Its server exits
+// immediately, and download only checks that the programs exist.
 func download(dir, programs, mirror string) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil { // open: root's server runs as another user
+	if err := os.MkdirAll(dir, 0o755); err != nil { // root's server runs as another user
 		return fmt.Errorf("download PostgreSQL: %w", err)
 	}
 	scratch := filepath.Join(dir, "scratch")

@@ -12,44 +12,45 @@ import (
 	"syscall"
 )
 
-// prepareDir makes the folder, gives it to the account and closes it to others. It returns its absolute
-// path without symbolic links, since it is compared with what running servers say.
+// prepareDir creates the folder, makes the account its owner, and denies access to other users. It returns the
+// absolute path without symbolic links, because the path is compared with those of running servers.
 func prepareDir(dir string, acc account) (string, error) {
 	if err := acc.reach(dir); err != nil {
 		return "", err
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("make PostgreSQL's folder: %w", err)
+		return "", fmt.Errorf("create PostgreSQL's folder: %w", err)
 	}
 	abs, err := filepath.Abs(dir)
 	if err == nil {
 		abs, err = filepath.EvalSymlinks(abs)
 	}
 	if err != nil {
-		return "", fmt.Errorf("make PostgreSQL's folder: %w", err)
+		return "", fmt.Errorf("create PostgreSQL's folder: %w", err)
 	}
-	// The umask may have closed the parents that were just made.
+	// The umask may have made the new parents inaccessible.
 	if err := acc.reach(abs); err != nil {
 		return "", err
 	}
 	entries, err := os.ReadDir(abs)
 	if err != nil {
-		return "", fmt.Errorf("make PostgreSQL's folder: %w", err)
+		return "", fmt.Errorf("create PostgreSQL's folder: %w", err)
 	}
-	// What follows would lock others out of a folder that has other things in it.
+	// Don't take over a folder with other content: its users would lose access.
 	if _, err := os.Stat(filepath.Join(abs, lockName)); err != nil && len(entries) > 0 {
-		return "", fmt.Errorf("%s is neither empty nor a folder of PostgreSQL made by inboxd: name another one", abs)
+		return "", fmt.Errorf("%s is not empty and is not a PostgreSQL folder that inboxd created: choose another folder",
+			abs)
 	}
 	if err := errors.Join(acc.own(abs), os.Chmod(abs, 0o700)); err != nil {
-		return "", fmt.Errorf("make PostgreSQL's folder: %w", err)
+		return "", fmt.Errorf("create PostgreSQL's folder: %w", err)
 	}
 	return abs, nil
 }
 
-// lockDir takes the lock that the parent holds while it lives. The kernel releases it even after SIGKILL.
+// lockDir locks the folder for the lifetime of this process. The kernel releases the lock even after SIGKILL.
 func lockDir(dir string) (*os.File, error) { return lockDirAs(dir, syscall.LOCK_EX) }
 
-// lockDirAs takes the lock alone (LOCK_EX) or with others that only read (LOCK_SH).
+// lockDirAs takes an exclusive (LOCK_EX) or shared (LOCK_SH) lock.
 func lockDirAs(dir string, how int) (*os.File, error) {
 	path := filepath.Join(dir, lockName)
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
@@ -62,7 +63,8 @@ func lockDirAs(dir string, how int) (*os.File, error) {
 		if !errors.Is(err, syscall.EWOULDBLOCK) {
 			return nil, fmt.Errorf("lock %s: %w", dir, err)
 		}
-		return nil, fmt.Errorf("PostgreSQL's folder %s is %w by process %s: stop that one first, or name another folder",
+		return nil, fmt.Errorf("PostgreSQL's folder %s is %w by process %s: stop that process first, or choose "+
+			"another folder",
 			dir, ErrInUse, strings.TrimSpace(string(holder)))
 	}
 	if how == syscall.LOCK_SH {
@@ -78,15 +80,14 @@ func lockDirAs(dir string, how int) (*os.File, error) {
 	return f, nil
 }
 
-// unlockDir gives up the lock. Not by closing alone: a child that is just being forked has the file too,
-// until it runs its program.
+// unlockDir releases the lock. Closing the file isn't enough: a forked child shares it until the child calls exec.
 func unlockDir(f *os.File) {
 	_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN)
 	_ = f.Close()
 }
 
-// initialise makes the data on first use. It is made next to its place and renamed when it is complete, so
-// that one that was interrupted is never taken for whole.
+// initialise creates the data folder on first use. It builds it under a temporary name and renames it when complete,
+// so that an interrupted folder is never used.
 func (c *Cluster) initialise(ctx context.Context, o Options) error {
 	data := filepath.Join(c.dir, dataName)
 	if _, err := os.Stat(filepath.Join(data, "PG_VERSION")); err == nil {
@@ -97,7 +98,7 @@ func (c *Cluster) initialise(ctx context.Context, o Options) error {
 		return fmt.Errorf("look for interrupted data folders: %w", err)
 	}
 	for _, half := range halves {
-		// An initdb whose parent was killed may still write to it; the next start removes the rest then.
+		// An orphaned initdb may still write to it. The next start then removes the rest.
 		_ = os.RemoveAll(half)
 	}
 	fresh, err := os.MkdirTemp(c.dir, dataName+".new-")
@@ -105,7 +106,7 @@ func (c *Cluster) initialise(ctx context.Context, o Options) error {
 		err = c.account.own(fresh)
 	}
 	if err != nil {
-		return fmt.Errorf("make PostgreSQL's data folder: %w", err)
+		return fmt.Errorf("create PostgreSQL's data folder: %w", err)
 	}
 	defer os.RemoveAll(fresh) // unless it was renamed
 	if o.From != "" {
@@ -114,7 +115,7 @@ func (c *Cluster) initialise(ctx context.Context, o Options) error {
 		err = c.initdb(ctx, fresh)
 	}
 	if err == nil && o.Primary != "" {
-		signal := filepath.Join(fresh, "standby.signal") // its promotion removes it
+		signal := filepath.Join(fresh, "standby.signal") // promotion removes it
 		err = errors.Join(os.WriteFile(signal, nil, 0o600), c.account.own(signal))
 	}
 	if err != nil {
@@ -127,7 +128,7 @@ func (c *Cluster) initialise(ctx context.Context, o Options) error {
 }
 
 func (c *Cluster) initdb(ctx context.Context, fresh string) error {
-	c.log(fmt.Sprintf("making a PostgreSQL %d database cluster in %s", c.bin.Major, c.dir))
+	c.log(fmt.Sprintf("creating a PostgreSQL %d database cluster in %s", c.bin.Major, c.dir))
 	pass := filepath.Join(c.dir, passName)
 	if err := os.WriteFile(pass, []byte(rand.Text()+"\n"), 0o600); err != nil {
 		return fmt.Errorf("write PostgreSQL's password: %w", err)
@@ -137,7 +138,7 @@ func (c *Cluster) initdb(ctx context.Context, fresh string) error {
 	}
 	args := []string{
 		"-D", fresh, "-U", superuser, "-E", "UTF8", "--locale=C",
-		// The socket's folder is closed to others; on loopback anybody could connect.
+		// The socket's folder is private, but any local user could connect on loopback.
 		"--auth-local=trust", "--auth-host=scram-sha-256", "--pwfile=" + pass,
 	}
 	if c.settings["fsync"] == "off" {
@@ -159,9 +160,9 @@ func (c *Cluster) copyData(ctx context.Context, from, fresh string) error {
 	}
 	defer unlockDir(lock)
 	if _, err := os.Stat(filepath.Join(from, dataName, "postmaster.pid")); err == nil {
-		return fmt.Errorf("copy the database cluster in %s: it runs or wasn't stopped", from)
+		return fmt.Errorf("copy the database cluster in %s: it is running or was not stopped cleanly", from)
 	}
-	// cp keeps owners and modes, and knows the file system's way to copy without copying.
+	// cp preserves owners and modes, and uses copy-on-write where the file system supports it.
 	for src, dst := range map[string]string{
 		filepath.Join(from, dataName) + "/.": fresh,
 		filepath.Join(from, passName):        filepath.Join(c.dir, passName),

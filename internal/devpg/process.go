@@ -20,12 +20,12 @@ type process struct {
 	state     byte // Z: a zombie, T: stopped
 }
 
-// processes reads the process table: /proc where there is one, since a slim container has no ps, else ps.
+// processes reads the process table. It prefers /proc, because a minimal container has no ps.
 func processes() ([]process, error) {
 	folders, _ := filepath.Glob("/proc/[0-9]*") // the pattern is a valid one
 	var list []process
 	for _, folder := range folders {
-		if p, ok := readStat(folder + "/stat"); ok { // else it has ended since
+		if p, ok := readStat(folder + "/stat"); ok { // otherwise it has exited
 			list = append(list, p)
 		}
 	}
@@ -38,7 +38,7 @@ func processes() ([]process, error) {
 // readStat reads a process's file in /proc.
 func readStat(path string) (p process, ok bool) {
 	text, err := os.ReadFile(path)
-	// "pid (name) state ppid …", proc(5): the name may hold spaces and brackets, so look from its end.
+	// "pid (name) state ppid …", proc(5). The name may contain spaces and parentheses, so search from the end.
 	head, tail, found := cutLast(string(text), ") ")
 	fields := strings.SplitN(tail, " ", 3)
 	if err != nil || !found || len(fields) < 3 {
@@ -77,8 +77,7 @@ func psProcesses() ([]process, error) {
 	return list, nil
 }
 
-// alive reports whether the process exists and isn't a zombie: after a parent's death, the first process
-// of a container may never collect it.
+// alive reports whether the process exists and isn't a zombie. A container's first process may never reap orphans.
 func alive(pid int) bool {
 	if err := syscall.Kill(pid, 0); errors.Is(err, syscall.ESRCH) {
 		return false
@@ -94,8 +93,8 @@ func alive(pid int) bool {
 	return i >= 0 && list[i].state != 'Z'
 }
 
-// childrenOf returns the living children of the process. Each of PostgreSQL's processes has a session of its own, so
-// that the process group says nothing.
+// childrenOf returns the running children of the process. The process group is of no use, because each PostgreSQL
+// process has its own session.
 func childrenOf(pid int) (children []int, err error) {
 	list, err := processes()
 	for _, p := range list {
@@ -106,8 +105,8 @@ func childrenOf(pid int) (children []int, err error) {
 	return children, err
 }
 
-// freezeTree stops the process first, so that it can't make more children, then these, and returns them once
-// none runs any more: a signal takes effect a little later.
+// freezeTree suspends the process, so that it can't fork, and then its children. It returns the children when all are
+// suspended, because signals take effect asynchronously.
 func freezeTree(pid int) ([]int, error) {
 	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
 		return nil, err
@@ -142,7 +141,7 @@ func freezeTree(pid int) ([]int, error) {
 	}
 }
 
-// thawTree lets the process and its children go on.
+// thawTree resumes the process and its children.
 func thawTree(pid int) error {
 	children, err := childrenOf(pid)
 	if err != nil {
@@ -154,8 +153,8 @@ func thawTree(pid int) error {
 	return nil
 }
 
-// killTree ends the process and its children with SIGKILL and waits until the children are gone. The
-// process itself may be ours to collect.
+// killTree sends SIGKILL to the process and its children, and waits until the children have exited. The caller may
+// have to reap the process itself.
 func killTree(pid int) error {
 	children, err := freezeTree(pid)
 	if errors.Is(err, syscall.ESRCH) {
@@ -172,7 +171,7 @@ func killTree(pid int) error {
 	return waitGone(ctx, children...)
 }
 
-// waitGone returns once none of the processes is left.
+// waitGone waits until all the processes have exited.
 func waitGone(ctx context.Context, pids ...int) error {
 	tick := time.NewTicker(pollPeriod)
 	defer tick.Stop()
@@ -180,22 +179,23 @@ func waitGone(ctx context.Context, pids ...int) error {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return fmt.Errorf("wait for the end of processes %v: %w", pids, context.Cause(ctx))
+			return fmt.Errorf("wait for processes %v to exit: %w", pids, context.Cause(ctx))
 		}
 	}
 	return nil
 }
 
-// pidFile is what is needed of postmaster.pid.
-// https://www.postgresql.org/docs/current/storage-file-layout.html and miscadmin.h say what its lines are.
+// pidFile is the part of postmaster.pid that devpg needs. miscadmin.h and
+// https://www.postgresql.org/docs/current/storage-file-layout.html describe the format.
 type pidFile struct {
 	pid   int
-	shmid string // of the System V shared memory that guards the data folder
+	shmid string // the System V shared memory that guards the data folder
 }
 
 func pidPath(dir string) string { return filepath.Join(dir, dataName, "postmaster.pid") }
 
-// readPidFile returns false if there is none or nothing in it. The lock file of a socket begins alike.
+// readPidFile returns false if the file is missing or empty. It also reads a socket's lock file, which starts the same
+// way.
 func readPidFile(path string) (pidFile, bool) {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -215,16 +215,16 @@ func readPidFile(path string) (pidFile, bool) {
 	return f, true
 }
 
-// owner is who a process is to a data folder.
+// owner is a process's relation to a data folder.
 type owner int
 
 const (
-	ownerNone     owner = iota // it is gone, or not PostgreSQL: its number was given to another program
+	ownerNone     owner = iota // exited, or its pid was reused by another program
 	ownerServer                // the server of this data folder
-	ownerPostgres              // some PostgreSQL, of which nothing more can be said
+	ownerPostgres              // a PostgreSQL process, or unknown
 )
 
-// whose tells whether the process is the server of dir.
+// whose determines whether the process is the server of dir.
 func whose(pid int, dir string) owner {
 	if !alive(pid) {
 		return ownerNone
@@ -234,7 +234,7 @@ func whose(pid int, dir string) owner {
 	if text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)); err == nil {
 		args = strings.Split(string(text), "\x00")
 	} else if out, err := exec.Command("ps", "-ww", "-o", "args=", "-p", strconv.Itoa(pid)).Output(); err == nil {
-		// Its arguments can't be told apart, so a path with spaces is looked for as a whole.
+		// ps doesn't separate the arguments, so search for the whole path, which may contain spaces.
 		line := strings.TrimSpace(string(out))
 		args = []string{strings.SplitN(line, " ", 2)[0]}
 		if strings.Contains(line+" ", " -D "+data+" ") {
@@ -250,21 +250,21 @@ func whose(pid int, dir string) owner {
 	if i := slices.Index(args, "-D"); i >= 0 && i+1 < len(args) && args[i+1] == data {
 		return ownerServer
 	}
-	// The server works in its data folder, and pg_ctl may have started it with a relative path.
+	// pg_ctl may have passed a relative path, but the server's working directory is its data folder.
 	if cwd, err := os.Readlink(fmt.Sprintf("/proc/%d/cwd", pid)); err == nil && cwd == data {
 		return ownerServer
 	}
 	return ownerPostgres
 }
 
-// stopLeftover ends the server that a killed parent left running in dir. The lock of dir is held.
+// stopLeftover stops a server that a killed parent left running in dir. The caller must have locked dir.
 func stopLeftover(ctx context.Context, dir string, log func(string)) error {
 	f, ok := readPidFile(pidPath(dir))
 	if !ok || whose(f.pid, dir) != ownerServer {
 		return nil
 	}
 	log(fmt.Sprintf("stopping the PostgreSQL (process %d) that an earlier run left behind", f.pid))
-	// A child that was paused would never see that its parent ends.
+	// A suspended child would never notice that its parent exits.
 	if err := thawTree(f.pid); err != nil {
 		return fmt.Errorf("stop the PostgreSQL left behind: %w", err)
 	}
@@ -286,9 +286,9 @@ func stopLeftover(ctx context.Context, dir string, log func(string)) error {
 	return waitGone(ctx, f.pid)
 }
 
-// removeStaleLocks removes postmaster.pid and the socket's lock if their process is gone. PostgreSQL itself
-// refuses to start as long as any process has that number, be it a zombie or another program. That no
-// process of the old server uses the data any more, it checks by the shared memory.
+// removeStaleLocks removes postmaster.pid and the socket's lock if their process is gone. PostgreSQL refuses to start
+// while any process has that pid, even a zombie or another program. PostgreSQL still uses the shared memory to check
+// that no process of the old server uses the data.
 func removeStaleLocks(dir string) error {
 	for _, path := range []string{pidPath(dir), socketPath(dir) + ".lock"} {
 		f, ok := readPidFile(path)
@@ -302,8 +302,8 @@ func removeStaleLocks(dir string) error {
 	return nil
 }
 
-// clearLeftovers removes what a killed server left outside its data: its locks, its socket, and its shared
-// memory, of which macOS allows only 32. Best effort: the next start copes with either.
+// clearLeftovers removes a killed server's locks, socket and shared memory segment. macOS allows only 32 segments.
+// Errors are ignored, because the next start works either way.
 func clearLeftovers(dir string) {
 	f, ok := readPidFile(pidPath(dir))
 	if !ok || whose(f.pid, dir) != ownerNone {
@@ -317,13 +317,13 @@ func clearLeftovers(dir string) {
 	}
 }
 
-// Remove stops a server that was left running in dir and removes dir. If another living process uses it,
-// the error is ErrInUse; a folder that isn't there is fine.
+// Remove stops any server that was left running in dir, and removes dir. If another running process uses dir, the
+// error is ErrInUse. A missing folder is not an error.
 func Remove(ctx context.Context, dir string) error {
 	dir = resolved(dir)
 	if _, err := os.Stat(filepath.Join(dir, lockName)); errors.Is(err, os.ErrNotExist) {
 		if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
-			return fmt.Errorf("remove %s: it isn't a folder of PostgreSQL made by inboxd", dir)
+			return fmt.Errorf("remove %s: it is not a PostgreSQL folder that inboxd created", dir)
 		}
 		return os.RemoveAll(dir)
 	}

@@ -1,5 +1,5 @@
-// Package docpage makes a page for people of an OpenAPI document. It is plain HTML with its own style: it needs no script and
-// fetches nothing.
+// Package docpage renders an OpenAPI document as an HTML page. The page has inline styles, needs no script, and loads
+// no other resources.
 package docpage
 
 import (
@@ -12,17 +12,17 @@ import (
 	"strings"
 )
 
-// Page is a page and the Content-Security-Policy that is enough for it.
+// Page is an HTML page and its Content-Security-Policy.
 type Page struct {
 	HTML   []byte
 	Policy string
 }
 
-// Config is what the document doesn't know.
+// Config is the input of New.
 type Config struct {
 	Document []byte
 	Source   string // where the document is served
-	// URL and Token stand in the examples for curl, as shell variables mostly.
+	// URL and Token appear in the curl examples. They are usually shell variables.
 	URL, Token string
 }
 
@@ -35,7 +35,7 @@ var (
 	page = template.Must(template.New("page").Funcs(template.FuncMap{"prose": prose}).Parse(pageHTML))
 )
 
-// New makes the page.
+// New renders the page.
 func New(cfg Config) (*Page, error) {
 	d, err := readDocument(cfg.Document)
 	if err != nil {
@@ -43,12 +43,12 @@ func New(cfg Config) (*Page, error) {
 	}
 	view, err := d.view(cfg)
 	if err != nil {
-		return nil, fmt.Errorf("make a page of the OpenAPI document: %w", err)
+		return nil, fmt.Errorf("render the OpenAPI document: %w", err)
 	}
 	view.Style = template.CSS(pageCSS) //nolint:gosec // our own file
 	var html bytes.Buffer
 	if err := page.Execute(&html, view); err != nil {
-		return nil, fmt.Errorf("make a page of the OpenAPI document: %w", err)
+		return nil, fmt.Errorf("render the OpenAPI document: %w", err)
 	}
 	sum := sha256.Sum256([]byte(pageCSS))
 	return &Page{
@@ -58,7 +58,7 @@ func New(cfg Config) (*Page, error) {
 	}, nil
 }
 
-// prose writes a description's paragraphs and `code`; nothing else of Markdown is used.
+// prose renders a description's paragraphs and `code` spans. It supports no other Markdown.
 func prose(text string) template.HTML {
 	var html strings.Builder
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
@@ -69,7 +69,7 @@ func prose(text string) template.HTML {
 	return template.HTML(html.String()) //nolint:gosec // inline escapes
 }
 
-// inline writes one paragraph without its frame.
+// inline renders one paragraph without its <p> tags.
 func inline(text string) template.HTML {
 	var html strings.Builder
 	for i, part := range strings.Split(strings.TrimSpace(text), "`") {

@@ -8,10 +8,10 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// document is an OpenAPI document as it was written, its order included.
+// document is an OpenAPI document that keeps the order of its keys.
 type document struct{ root object }
 
-// object is a mapping in its order.
+// object is an ordered mapping.
 type object yaml.MapSlice
 
 func readDocument(text []byte) (*document, error) {
@@ -68,7 +68,8 @@ func asObject(value any) object {
 	return object(m)
 }
 
-// resolve follows a reference within the document and returns the name at its end. Without one it returns the object itself.
+// resolve follows a reference within the document, and returns its target and the target's name. If o is not a
+// reference, it returns o.
 func (d *document) resolve(o object) (_ object, name string, err error) {
 	ref := o.text("$ref")
 	if ref == "" {
@@ -80,7 +81,7 @@ func (d *document) resolve(o object) (_ object, name string, err error) {
 		at = at.object(part)
 	}
 	if parts[0] != "#" || at == nil {
-		return nil, "", fmt.Errorf("%s leads nowhere", ref)
+		return nil, "", fmt.Errorf("the reference %s has no target", ref)
 	}
 	return at, parts[len(parts)-1], nil
 }

@@ -17,7 +17,7 @@ type view struct {
 	Description            string
 	Style                  template.CSS
 	Tags                   []tag
-	Shared                 []answer // by more than one operation
+	Shared                 []answer // responses that several operations use
 	Schemas                []schema
 }
 
@@ -49,7 +49,7 @@ type content struct {
 
 type answer struct {
 	Status, Description string
-	Shared              string // the name of one that stands by itself; then the rest is empty
+	Shared              string // the name of a shared response; if set, the other fields are empty
 	Headers             []field
 	Types               []content
 }
@@ -62,7 +62,7 @@ type schema struct {
 
 // field is a parameter, a header or a field of an object.
 type field struct {
-	ID          string // of the row; "" for none
+	ID          string // the row's HTML id, or ""
 	Name, In    string
 	Type        template.HTML
 	Required    bool
@@ -180,7 +180,7 @@ func (d *document) operation(cfg Config, path, method string, item object) (oper
 	return shown, nil
 }
 
-// body fills in what an operation takes, and returns an example of it; nil if it takes none.
+// body fills in the operation's request body and returns an example of it, or nil if there is no body.
 func (d *document) body(o object, shown *operation) (example any, err error) {
 	if o.get("requestBody") == nil {
 		return nil, nil
@@ -236,7 +236,7 @@ func (d *document) contents(o object) (list []content, err error) {
 	return list, nil
 }
 
-// fields returns those of an object, and those of objects that have no name of their own within it.
+// fields returns an object's fields, including the fields of nested anonymous objects.
 func (d *document) fields(s object, within, id string) (list []field, err error) {
 	for _, part := range s.list("allOf") {
 		part, _, err := d.resolve(asObject(part))
@@ -279,7 +279,7 @@ func (d *document) field(name string, s object) (field, error) {
 	return field{Name: name, Type: t, Limits: limits(s), Description: s.text("description")}, err
 }
 
-// typeOf names a schema's type, and leads to it if it has a name.
+// typeOf describes a schema's type, with a link if the schema has a name.
 func (d *document) typeOf(s object) (template.HTML, error) {
 	if _, name, err := d.resolve(s); err != nil || name != "" {
 		name = template.HTMLEscapeString(name)
@@ -314,7 +314,7 @@ func (d *document) typeOf(s object) (template.HTML, error) {
 	return template.HTML(template.HTMLEscapeString(kind)), nil //nolint:gosec // escaped
 }
 
-// limits says what a value must keep to.
+// limits describes a schema's constraints.
 func limits(s object) template.HTML {
 	var list []string
 	code := func(value any) string { return "<code>" + template.HTMLEscapeString(fmt.Sprint(value)) + "</code>" }
@@ -344,7 +344,7 @@ func limits(s object) template.HTML {
 		list = append(list, "matches "+code(pattern))
 	}
 	if value := s.get("default"); value != nil {
-		text, _ := json.Marshal(plain(value)) // it was made of what a document holds
+		text, _ := json.Marshal(plain(value)) // the value came from a parsed document
 		list = append(list, "default "+code(string(text)))
 	}
 	return template.HTML(strings.Join(list, "; ")) //nolint:gosec // each part is escaped
@@ -365,7 +365,7 @@ func join(values []any, between string) string {
 	return strings.Join(texts, between)
 }
 
-// example makes a value of a schema: what the document gives as one, else the shortest that says something.
+// example returns the schema's own example, or else generates a minimal value.
 func (d *document) example(s object, name string) any {
 	if examples := s.list("examples"); len(examples) > 0 {
 		return plain(examples[0])
@@ -399,7 +399,7 @@ func (d *document) example(s object, name string) any {
 	case kind == "object":
 		members := ordered{}
 		for i, key := range s.object("properties").keys() {
-			// All that is needed; if nothing is, something.
+			// Include the required properties, or the first property if none is required.
 			if slices.Contains(s.list("required"), any(key)) || i == 0 && len(s.list("required")) == 0 {
 				members = append(members, yaml.MapItem{Key: key, Value: d.example(s.object("properties").object(key), key)})
 			}
@@ -431,7 +431,7 @@ func (o ordered) MarshalJSON() ([]byte, error) {
 	return []byte("{" + strings.Join(parts, ", ") + "}"), nil
 }
 
-// plain makes a value of the document one for JSON.
+// plain converts a YAML value for JSON encoding.
 func plain(value any) any {
 	switch value := value.(type) {
 	case yaml.MapSlice:
@@ -450,7 +450,7 @@ func plain(value any) any {
 	return value
 }
 
-// curl writes the call of an operation for a shell.
+// curl returns the curl command for an operation.
 func curl(cfg Config, method, address string, sends any) string {
 	line := "curl"
 	if method != "GET" && (method != "POST" || sends == nil) {
@@ -461,7 +461,7 @@ func curl(cfg Config, method, address string, sends any) string {
 		var text strings.Builder
 		encoder := json.NewEncoder(&text)
 		encoder.SetEscapeHTML(false)
-		_ = encoder.Encode(sends) // it was made of what a document holds
+		_ = encoder.Encode(sends) // the value came from a parsed document
 		line += " -H 'Content-Type: application/json' \\\n  -d '" + strings.ReplaceAll(strings.TrimSpace(text.String()), "'", `'\''`) + "'"
 	}
 	return line + " \\\n  \"" + cfg.URL + address + `"`

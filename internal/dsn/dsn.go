@@ -29,7 +29,7 @@ const (
 	mysqlForm    = "mysql://user:password@host:3306/database"
 )
 
-// dialect says whose rules a string follows.
+// dialect identifies the syntax rules that a connection string follows.
 type dialect int
 
 const (
@@ -56,7 +56,7 @@ type DSN struct {
 type param struct {
 	key, value string
 	raw        string // the value before percent-decoding
-	private    bool   // the key may be a piece of a password, so errors don't repeat it
+	private    bool   // the key may be part of a password, so errors omit it
 }
 
 // String hides the contents from logs.
@@ -65,11 +65,10 @@ func (DSN) String() string { return "***" }
 // Parse reads a connection string of either engine. It reads no file and opens no connection.
 func Parse(text string) (*DSN, error) { return parse(text, 0) }
 
-// ParseStored is like Parse for a string that was accepted earlier. What looks like a placeholder may really be the
-// password there.
+// ParseStored is like Parse for a string that was accepted earlier. It allows passwords that look like placeholders.
 func ParseStored(text string) (*DSN, error) { return split(text, 0) }
 
-// parse uses the expected engine, if there is one, for a string that doesn't name its own.
+// parse uses the expected engine, if it is set, for a string that doesn't name an engine.
 func parse(text string, expected Engine) (*DSN, error) {
 	d, err := split(text, expected)
 	if err != nil {
@@ -78,10 +77,10 @@ func parse(text string, expected Engine) (*DSN, error) {
 	for _, p := range d.params {
 		switch role := roleOf(p.key); {
 		case role == rolePassword && passwordPlaceholder.MatchString(p.raw):
-			return nil, errors.New("its password is still a placeholder: replace it, and any brackets around it, " +
-				"with the real password")
+			return nil, errors.New("the password is still a placeholder: replace it, and any brackets around it, with the " +
+				"real password")
 		case (role == roleUser || role == roleDatabase) && placeholder.MatchString(p.raw):
-			return nil, fmt.Errorf("its %s is still a placeholder: replace it, and the brackets around it", role)
+			return nil, fmt.Errorf("the %s is still a placeholder: replace it, and the brackets around it", role)
 		}
 	}
 	return d, nil
@@ -106,7 +105,7 @@ var (
 	placeholder = regexp.MustCompile(`(?i)^(\$\{\w+\}|[\[<{](your[a-z_ -]*|user(name)?|database|dbname)[\]>}])$`)
 )
 
-// refuse adds the form that works to the reason why a string doesn't.
+// refuse adds the correct format to an error.
 func (d *DSN) refuse(reason error) error {
 	form := postgresForm + " or " + mysqlForm
 	switch d.Engine {
@@ -118,12 +117,12 @@ func (d *DSN) refuse(reason error) error {
 	return fmt.Errorf("%w; write it as %s", reason, form)
 }
 
-var errUnknownForm = errors.New("it is not in a known format")
+var errUnknownForm = errors.New("the connection string is not in a known format")
 
 // read finds the format of the text and splits it.
 func (d *DSN) read(text string) error {
 	if strings.ContainsRune(text, 0) {
-		return errors.New("it has a NUL byte")
+		return errors.New("the connection string has a NUL byte")
 	}
 	if engine, scheme, rest := cutScheme(text); engine != 0 {
 		return d.readURL(engine, scheme, rest)
@@ -137,7 +136,7 @@ func (d *DSN) read(text string) error {
 	}
 	switch {
 	case clientCommand.MatchString(text):
-		return errors.New("it is a command line with options")
+		return errors.New("the connection string is a command line with options")
 	case goAddress.MatchString(text):
 		return d.readGo(text)
 	case hasSemicolons(text):
@@ -192,7 +191,7 @@ func unquote(text string) string {
 	return trimmed
 }
 
-// recognized reports whether the text begins as a connection string does.
+// recognized reports whether the text begins like a connection string.
 func recognized(text string) bool {
 	engine, _, _ := cutScheme(text)
 	key := firstKey.FindStringSubmatch(text)
@@ -200,13 +199,13 @@ func recognized(text string) bool {
 		key != nil && roleOf(key[1]).locates()
 }
 
-// add appends a parameter. An earlier one with the same key is dropped, as both drivers do it.
+// add appends a parameter. Like both drivers, it drops an earlier parameter with the same key.
 func (d *DSN) add(p param) {
 	d.params = slices.DeleteFunc(d.params, func(earlier param) bool { return earlier.key == p.key })
 	d.params = append(d.params, p)
 }
 
-// name is what an error calls a parameter.
+// name returns the parameter's name for error messages.
 func (p param) name() string {
 	if p.private && roleOf(p.key) == roleUnknown {
 		return "a parameter that may be a piece of the password"
@@ -221,12 +220,12 @@ var hostName = regexp.MustCompile(
 func checkAddress(hosts, ports string) error {
 	for host := range strings.SplitSeq(hosts, ",") {
 		if !hostName.MatchString(host) {
-			return errors.New("its host is not a name, an IP address or the path of a socket")
+			return errors.New("the host is not a name, an IP address or the path of a socket")
 		}
 	}
 	for port := range strings.SplitSeq(ports, ",") {
 		if n, err := strconv.ParseUint(port, 10, 16); port != "" && (err != nil || n == 0) {
-			return errors.New("its port is not a number from 1 to 65535")
+			return errors.New("the port is not a number from 1 to 65535")
 		}
 	}
 	return nil

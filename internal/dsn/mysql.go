@@ -23,7 +23,7 @@ var mysqlKeys = strings.Fields(`allowAllFiles allowCleartextPasswords allowFallb
 // MySQL returns the configuration for go-sql-driver/mysql. The database is used if the string names none.
 func (d *DSN) MySQL(database string) (*mysql.Config, error) {
 	if d.Engine != MySQL {
-		return nil, errors.New("it is not for MySQL; write it as " + mysqlForm)
+		return nil, errors.New("the connection string is not for MySQL; write it as " + mysqlForm)
 	}
 	parts, query, tls := make(map[role]string), make(url.Values), d.newSecurity()
 	for _, p := range d.params {
@@ -32,7 +32,7 @@ func (d *DSN) MySQL(database string) (*mysql.Config, error) {
 			if _, err := mysql.ParseDSN("/?" + p.key + "=" + url.QueryEscape(p.value)); err == nil {
 				query.Set(p.key, p.value)
 			} else if p.key != "tls" {
-				return nil, d.refuse(fmt.Errorf("%s has a value that is not valid", p.name()))
+				return nil, d.refuse(fmt.Errorf("%s has an invalid value", p.name()))
 			} else if err := d.addTLS(tls, p); err != nil {
 				return nil, d.refuse(err)
 			}
@@ -44,7 +44,7 @@ func (d *DSN) MySQL(database string) (*mysql.Config, error) {
 			}
 		case role == roleCloudSQL:
 			return nil, errCloudSQL
-		case role == roleUnknown && p.key != "timezone": // that is Node's, and time_zone is the server's
+		case role == roleUnknown && p.key != "timezone": // timezone is Node's; the server's is time_zone
 			if send, err := d.forServer(p); err != nil {
 				return nil, d.refuse(err)
 			} else if send {
@@ -54,7 +54,7 @@ func (d *DSN) MySQL(database string) (*mysql.Config, error) {
 	}
 	cfg, err := mysql.ParseDSN("/?" + query.Encode())
 	if err != nil {
-		return nil, d.refuse(errors.New("its parameters can't be used together"))
+		return nil, d.refuse(errors.New("the parameters can't be used together"))
 	}
 	host, err := d.locate(cfg, parts, database)
 	if err != nil {
@@ -65,7 +65,7 @@ func (d *DSN) MySQL(database string) (*mysql.Config, error) {
 
 func (d *DSN) forMySQLDriver(p param) bool {
 	if _, err := strconv.Atoi(p.value); err == nil && strings.HasSuffix(strings.ToLower(p.key), "timeout") {
-		return false // another driver's, in a unit that is unknown
+		return false // another driver's timeout, in an unknown unit
 	}
 	return slices.Contains(mysqlKeys, p.key) && (d.dialect != properties || p.key == "allowCleartextPasswords")
 }
@@ -83,11 +83,11 @@ func (d *DSN) locate(cfg *mysql.Config, parts map[role]string, database string) 
 	}
 	switch {
 	case strings.Contains(host, ","):
-		return "", errors.New("it names several hosts: use one name that leads to the primary")
+		return "", errors.New("the connection string names several hosts: use one name that resolves to the primary")
 	case host == "" && socket == "":
 		return "", errNoHost
 	case cfg.DBName == "":
-		return "", errors.New("it names no database")
+		return "", errors.New("the connection string names no database")
 	case cfg.User == "" && d.dialect != native:
 		return "", errNoUser
 	}
@@ -96,7 +96,7 @@ func (d *DSN) locate(cfg *mysql.Config, parts map[role]string, database string) 
 
 // secure sets up TLS. The driver's own parameter tls has been applied to cfg.
 func (d *DSN) secure(cfg *mysql.Config, s *security, host string) (err error) {
-	if s.cert != "" && s.key == "" && s.ca == "" { // Prisma's
+	if s.cert != "" && s.key == "" && s.ca == "" { // Prisma uses sslcert for the authority
 		s.ca, s.cert = s.cert, ""
 	}
 	if d.dialect == properties && s.level() == unset {

@@ -23,7 +23,7 @@ func (d *DSN) readKeywords(text string) error {
 		case m == nil && len(d.params) == 0:
 			return errUnknownForm
 		case m == nil:
-			return errors.New("a part of it is not key=value: put a value that has spaces in single quotes")
+			return errors.New("part of the connection string is not key=value: put a value that has spaces in single quotes")
 		case swallowsTLS.MatchString(text):
 			return errors.New("a key without a value takes the TLS parameter after it for its value: remove that key")
 		}
@@ -37,8 +37,8 @@ func (d *DSN) readKeywords(text string) error {
 	return nil
 }
 
-// semicolonPair is a pair of ADO.NET, ODBC or PDO. A value may stand in quotes or braces; the closing one is doubled
-// inside it.
+// semicolonPair is a pair of ADO.NET, ODBC or PDO. A value may be in quotes or braces, with the closing character
+// doubled inside it.
 var semicolonPair = regexp.MustCompile(`(?s)^([A-Za-z][\w -]*?)\s*=\s*` +
 	`("(?:[^"]|"")*"|'(?:[^']|'')*'|\{(?:[^}]|\}\})*\}|[^;]*?)\s*(?:;[;\s]*|$)`)
 
@@ -67,7 +67,8 @@ func (d *DSN) readSemicolons(text string) error {
 	for afterPassword := false; text != ""; {
 		m := semicolonPair.FindStringSubmatch(text)
 		if m == nil {
-			return errors.New("a part of it is not key=value: put a value that has a semicolon in double quotes")
+			return errors.New("part of the connection string is not key=value: put a value that has a semicolon in " +
+				"double quotes")
 		}
 		text = text[len(m[0]):]
 		key, value := m[1], m[2]
@@ -113,7 +114,7 @@ func (d *DSN) guessEngine() error {
 		d.Engine = byKeys
 	}
 	if d.Engine == 0 {
-		return errors.New("it does not say whether the server is PostgreSQL or MySQL")
+		return errors.New("the connection string does not say whether the server is PostgreSQL or MySQL")
 	}
 	return nil
 }

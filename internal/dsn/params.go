@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// role is what a parameter means, whatever a driver calls it.
+// role is a parameter's meaning, independent of the driver's name for it.
 type role string
 
 const (
@@ -77,7 +77,7 @@ func normalize(word string) string { return separators.Replace(strings.ToLower(w
 
 func roleOf(key string) role { return roles[normalize(key)] }
 
-// locates reports whether the role says where to connect, or as which user.
+// locates reports whether the role specifies where to connect, or as which user.
 func (r role) locates() bool {
 	return slices.Contains([]role{roleHost, rolePort, roleSocket, roleUser, rolePassword, roleDatabase}, r)
 }
@@ -97,8 +97,8 @@ func (d *DSN) maybeSetting(key string) bool {
 		slices.Contains(serverSettings[d.Engine], strings.ToLower(key))
 }
 
-// forServer decides about a parameter whose role is unknown: it is sent to the server as a setting, dropped, or
-// refused.
+// forServer reports whether an unknown parameter is sent to the server as a setting. Otherwise it is dropped, or
+// refused with an error.
 func (d *DSN) forServer(p param) (bool, error) {
 	custom := strings.Contains(p.key, ".") && d.dialect == native && !strings.HasPrefix(p.key, "ssl.")
 	switch {
@@ -115,8 +115,8 @@ func (d *DSN) forServer(p param) (bool, error) {
 }
 
 var (
-	errNoHost   = errors.New("it names no host")
-	errNoUser   = errors.New("it names no user")
-	errCloudSQL = errors.New("it needs a Java socket factory, such as Cloud SQL's: run the Cloud SQL Auth Proxy, and " +
-		"use its address as the host, or add host=/cloudsql/PROJECT:REGION:INSTANCE for its socket")
+	errNoHost   = errors.New("the connection string names no host")
+	errNoUser   = errors.New("the connection string names no user")
+	errCloudSQL = errors.New("the connection string needs a Java socket factory, such as Cloud SQL's: run the Cloud " +
+		"SQL Auth Proxy, and use its address as the host, or add host=/cloudsql/PROJECT:REGION:INSTANCE for its socket")
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// ParsePostgreSQL reads a connection string that must be one of PostgreSQL.
+// ParsePostgreSQL reads a connection string that must be for PostgreSQL.
 func ParsePostgreSQL(text string) (*pgxpool.Config, error) {
 	d, err := parse(text, PostgreSQL)
 	if err != nil {
@@ -28,7 +28,8 @@ func ParsePostgreSQL(text string) (*pgxpool.Config, error) {
 // PostgreSQL returns the configuration for pgx. Its ConnString is a URL that pgx and net/url can read.
 func (d *DSN) PostgreSQL() (*pgxpool.Config, error) {
 	if d.Engine != PostgreSQL {
-		return nil, errors.New("it is for MySQL, but this database must be PostgreSQL; write it as " + postgresForm)
+		return nil, errors.New("the connection string is for MySQL, but this database must be PostgreSQL; " +
+			"write it as " + postgresForm)
 	}
 	settings, err := d.postgresSettings()
 	if err != nil {
@@ -130,7 +131,7 @@ func (d *DSN) postgresSettings() (map[string]string, error) {
 	return settings, tls.apply(settings)
 }
 
-// apply writes libpq's settings of TLS.
+// apply writes libpq's TLS settings.
 func (s *security) apply(settings map[string]string) error {
 	if s.onlyTLS13 {
 		return errors.New("TLS 1.3 can't be made the minimum here: set ssl_min_protocol_version on the server")
@@ -150,10 +151,10 @@ func (s *security) apply(settings map[string]string) error {
 	return nil
 }
 
-// lostHost matches a key or a value that has swallowed the host, as the password in "password= host=db" does.
+// lostHost matches a key or value that has absorbed the host, like the password in "password= host=db".
 var lostHost = regexp.MustCompile(`(?i)(host|server)\w*\s*=|://`)
 
-// checkServer makes sure that pgx uses its default host only if the string asks for that in libpq's own way.
+// checkServer ensures that pgx uses its default host only if the string requests that in libpq's syntax.
 func (d *DSN) checkServer(settings map[string]string) error {
 	if err := checkAddress(settings["host"], settings["port"]); err != nil {
 		return err
@@ -195,7 +196,7 @@ func postgresURL(settings map[string]string) string {
 	return "postgres:///" + escape(settings["database"]) + "?" + strings.Join(pairs, "&")
 }
 
-// explainPgx replaces an error of pgx, which repeats the connection string. Only its text says what is wrong.
+// explainPgx replaces a pgx error, which would reveal the connection string. The cause is only in the error's text.
 func explainPgx(err error) error {
 	text := ""
 	if parse, ok := errors.AsType[*pgconn.ParseConfigError](err); ok {
@@ -207,17 +208,17 @@ func explainPgx(err error) error {
 		{"sslmode is invalid", "sslmode or PGSSLMODE has an unknown value"},
 		{"configure TLS", "sslcert and sslkey must name readable PEM files with a certificate and its key, and " +
 			"sslpassword must decrypt that key; the server's authority goes into sslrootcert"},
-		{"read service", "its service is not in the service file, or that file can't be read"},
-		{"port numbers", "it must have one port, or one for each host"},
+		{"read service", "the service is not in the service file, or that file can't be read"},
+		{"port numbers", "the connection string must have one port, or one for each host"},
 	} {
 		if strings.Contains(text, known[0]) {
 			return errors.New(known[1])
 		}
 	}
 	if key := pgxKey.FindString(text); key != "" {
-		return fmt.Errorf("the parameter %s has a value that is not valid", key)
+		return fmt.Errorf("the parameter %s has an invalid value", key)
 	}
-	return errors.New("a parameter or a PG… environment variable has a value that is not valid")
+	return errors.New("a parameter or a PG… environment variable has an invalid value")
 }
 
 var pgxKey = regexp.MustCompile(`\b(pool_[a-z_]+|` + strings.Join(pgxKeys, "|") + `)\b`)

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// level is how much a connection demands of TLS. Each demands more than the one before.
+// level is the strictness of a connection's TLS requirement, in increasing order.
 type level int
 
 const (
@@ -39,13 +39,13 @@ var booleans = map[string]bool{
 type security struct {
 	mode          level // named by sslmode or the like
 	implied       level // by a switch such as useSSL=true; a mode that requires TLS overrides it
-	limit         level // of implied, by a switch such as trustServerCertificate=true
+	limit         level // caps implied, as trustServerCertificate=true does
 	ca, cert, key string
 	prisma        bool // Prisma's sslcert is the authority, not the client's certificate
 	onlyTLS13     bool
 }
 
-// level is the demand of all parameters together. One that turns TLS off never overrides one that turns it on.
+// level combines all parameters. A parameter that turns TLS off never overrides one that turns it on.
 func (s *security) level() level {
 	implied := s.implied
 	if s.limit != unset {
@@ -57,7 +57,7 @@ func (s *security) level() level {
 	return max(s.mode, implied)
 }
 
-// addTLS notes a parameter whose role is roleTLS.
+// addTLS records a parameter whose role is roleTLS.
 func (d *DSN) addTLS(s *security, p param) error {
 	key, value := normalize(p.key), normalize(p.value)
 	on, isBool := booleans[value]
@@ -121,7 +121,7 @@ func (d *DSN) addTLS(s *security, p param) error {
 	return nil
 }
 
-// addSwitch notes a parameter that turns a part of the verification on or off.
+// addSwitch records a parameter that turns part of the verification on or off.
 func (s *security) addSwitch(key string, on bool) {
 	switch {
 	case key == "ssldisabled" && on:
@@ -142,7 +142,7 @@ func (s *security) addSwitch(key string, on bool) {
 	}
 }
 
-// switchedOn is what true means for a switch. Some drivers verify the server then, and others only encrypt.
+// switchedOn returns the level that true means for a switch. Some drivers then verify the server; others only encrypt.
 func (d *DSN) switchedOn(key string) level {
 	if key == "tls" || d.dialect == properties && d.scheme != "" && !strings.HasPrefix(d.scheme, "jdbc:mysql") {
 		return verifyFull
@@ -200,7 +200,7 @@ func (s *security) config(l level, host string) (*tls.Config, error) {
 	return cfg, nil
 }
 
-// verifyChain checks all that crypto/tls does, except for the server's name.
+// verifyChain performs the checks of crypto/tls, except for the server's name.
 func verifyChain(chain []*x509.Certificate, roots *x509.CertPool) error {
 	options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
 	for _, certificate := range chain[1:] { // a client's handshake fails before this if the chain is empty

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// engines has the words by which schemes name an engine.
+// engines maps the words in URL schemes to engines.
 var engines = map[string]Engine{
 	"postgres": PostgreSQL, "postgresql": PostgreSQL, "pgsql": PostgreSQL, "psql": PostgreSQL, "pg": PostgreSQL,
 	"postgis": PostgreSQL, "pgx": PostgreSQL, "pgx5": PostgreSQL,
@@ -18,7 +18,7 @@ var engines = map[string]Engine{
 var schemePrefix = regexp.MustCompile(`(?s)^([A-Za-z][\w+:.-]*)://(.*)$`)
 
 // cutScheme splits a URL after a scheme such as postgresql+psycopg2, pdo-mysql or r2dbc:pool:mariadb. The engine is 0
-// if the text is not a URL of one.
+// if the text is not a database URL.
 func cutScheme(text string) (engine Engine, scheme, rest string) {
 	m := schemePrefix.FindStringSubmatch(text)
 	if m == nil {
@@ -37,10 +37,10 @@ func cutScheme(text string) (engine Engine, scheme, rest string) {
 	return 0, "", ""
 }
 
-// readURL reads what follows the scheme.
+// readURL reads the part after the scheme.
 //
-// A password may have any of @ / ? # without percent-encoding, so any @ could be the one before the host. The reading
-// of the engine's own URLs is taken if it makes sense. Otherwise the host follows the first @ after which all does.
+// A password may contain @ / ? # without percent-encoding, so any @ could be the one before the host. The engine's own
+// interpretation is used if it is valid. Otherwise the host follows the first @ after which the rest is valid.
 func (d *DSN) readURL(engine Engine, scheme, text string) error {
 	d.Engine, d.scheme, d.dialect = engine, scheme, framework
 	switch {
@@ -50,7 +50,7 @@ func (d *DSN) readURL(engine Engine, scheme, text string) error {
 		d.dialect = properties
 	}
 	if strings.ContainsAny(text, "\r\n") {
-		return errors.New("it has more than one line")
+		return errors.New("the connection string has more than one line")
 	}
 	type reading struct {
 		at     int // of the @ before the host; -1 if there is no user
@@ -96,7 +96,7 @@ func (d *DSN) addPart(key, raw string, decode func(string) string) {
 	}
 }
 
-// decode undoes percent-encoding. A text with a % that can't be part of it was not encoded, and stays as it is.
+// decode undoes percent-encoding. A text with an invalid % sequence was not encoded, and is returned unchanged.
 func decode(raw string) string {
 	raw = strings.Trim(raw, " ")
 	if text, err := url.PathUnescape(raw); err == nil {
@@ -108,7 +108,7 @@ func decode(raw string) string {
 func literal(raw string) string { return raw }
 
 var (
-	errStrayAt = errors.New("it is unclear where its password ends: percent-encode @ as %40, / as %2F and ? as %3F")
+	errStrayAt = errors.New("it is unclear where the password ends: percent-encode @ as %40, / as %2F and ? as %3F")
 
 	network   = regexp.MustCompile(`^(?:tcp[46]?\(([^()]*)\)|unix\((/[^()]*)\))`)
 	hostPort  = regexp.MustCompile(`^(?:\[([^\]]*:[^\]]*)\]|([^:]*))(?::(.*))?$`)
@@ -137,7 +137,7 @@ func (d *DSN) readLocation(text string, strict bool) error {
 		}
 		path, query, _ = strings.Cut(rest, "?")
 	}
-	// Half an address, as in user:pa@/ss@host or user:/pass@host, is more likely a piece of a password.
+	// An incomplete address, as in user:pa@/ss@host or user:/pass@host, is more likely part of a password.
 	hasPassword := slices.ContainsFunc(d.params, func(p param) bool { return p.key == "password" })
 	half := strings.HasSuffix(hosts, ":") || hosts == "" && hasPassword && !strings.Contains(query, "host=")
 	name, ok := strings.CutPrefix(path, "/")
@@ -147,16 +147,17 @@ func (d *DSN) readLocation(text string, strict bool) error {
 	case strayAt(name, strict || half):
 		return errStrayAt
 	case lostQuery.MatchString(name):
-		return errors.New("its parameters must begin with ? and be separated by &")
+		return errors.New("the parameters must begin with ? and be separated by &")
 	case d.Engine == PostgreSQL && strings.Contains(strings.Trim(name, " "), " "):
-		return errors.New("it has a space after the host: remove what follows the URL, or encode the space as %20")
+		return errors.New("the connection string has a space after the host: remove what follows the URL, or encode the " +
+			"space as %20")
 	}
 	d.addPart("dbname", name, decode)
 	return d.readQuery(query, strict)
 }
 
-// strayAt reports whether an @ in the text suggests that the text is the end of a password. Unless strict, that takes
-// a port or a path after the @.
+// strayAt reports whether an @ suggests that the text is the end of a password. Unless strict is set, the @ must be
+// followed by a port or a path.
 func strayAt(text string, strict bool) bool {
 	_, after, found := strings.Cut(text, "@")
 	return found && (strict || strings.ContainsAny(after, "/:"))
@@ -189,7 +190,7 @@ func (d *DSN) readQuery(query string, strict bool) error {
 		key = decode(key)
 		role := roleOf(key)
 		if !keyName.MatchString(key) || !hasValue && role == roleUnknown {
-			return errors.New("one of its parameters is not name=value: percent-encode & in a password as %26")
+			return errors.New("a parameter is not name=value: percent-encode & in a password as %26")
 		}
 		if role == roleUnknown && !strings.Contains(key, ".") && strayAt(raw, strict) {
 			return errStrayAt
@@ -203,7 +204,7 @@ func (d *DSN) readQuery(query string, strict bool) error {
 		}
 		p := param{key: key, value: decode(value), raw: raw, private: afterPassword || strings.Contains(raw, "@")}
 		if d.Engine == PostgreSQL && d.dialect == native && key == "ssl" && p.value == "true" {
-			p.key, p.value = "sslmode", "require" // for libpq the last of the two counts
+			p.key, p.value = "sslmode", "require" // libpq uses the last of the two
 		}
 		d.add(p)
 		afterPassword = afterPassword || role == rolePassword
@@ -221,7 +222,7 @@ func (d *DSN) readGo(text string) error {
 	user := goAddress.FindStringSubmatch(text)[1]
 	d.readUser(strings.TrimSuffix(user, "@"), literal)
 	if strings.ContainsAny(text, "\r\n") {
-		return errors.New("it has more than one line")
+		return errors.New("the connection string has more than one line")
 	}
 	return d.readLocation(text[len(user):], false)
 }

@@ -1,7 +1,6 @@
-// Package egress dials to where handlers live and nowhere else: it refuses link-local and
-// cloud-metadata addresses, and whatever the operator's rules refuse. The address is checked when the socket
-// is about to connect, after the name was resolved, so neither a way of spelling an address nor a name
-// that changes between check and connect gets past it.
+// Package egress dials only allowed destinations. It refuses link-local and cloud metadata addresses, and whatever the
+// operator's rules deny. It checks the resolved address just before the socket connects. So neither an unusual
+// spelling of an address nor a changing DNS answer can bypass the check.
 package egress
 
 import (
@@ -18,13 +17,13 @@ import (
 	"time"
 )
 
-// ErrDenied is what every refusal is, by errors.Is. A DeniedError says which address it was.
+// ErrDenied matches every refusal with errors.Is. A DeniedError has the refused address.
 var ErrDenied = errors.New("the egress rules don't allow the address")
 
-// DeniedError is the refusal of one address or name. It is ErrDenied.
+// DeniedError is the refusal of one address or name. It matches ErrDenied.
 type DeniedError struct {
-	Addr string // the resolved IP address as it was about to be connected to, or the host; without the port
-	Why  string // which kind of rule it was
+	Addr string // the resolved IP address or the host name, without the port
+	Why  string // the reason
 }
 
 // Error names the address.
@@ -41,31 +40,29 @@ const (
 	whyDenied   = "it is on the deny list"
 	whyUnlisted = "it is not on the allow list"
 	whySpelling = "write an IPv4 address as four decimal numbers"
-	whyForm     = "it is no address of a host"
+	whyForm     = "it is not a valid TCP host address"
 )
 
-// connectTimeout bounds resolving a name and connecting to it, all its addresses together.
+// connectTimeout limits the total time for resolving a name and trying all its addresses.
 const connectTimeout = 10 * time.Second
 
-// Policy is what a Dialer refuses beyond what it always refuses, and which way it takes. The zero value is
-// ready for use.
+// Policy has a Dialer's rules in addition to the built-in ones, and its proxy. The zero value is ready for use.
 type Policy struct {
-	// Allow, unless it is empty, is all that may be dialled: names that are on it, and addresses in its
-	// networks. It opens nothing that Deny or the Dialer itself refuses.
+	// Allow, if not empty, lists the only names and networks that may be dialled. It doesn't override Deny or the
+	// built-in rules.
 	Allow Rules
 
-	// Deny is refused as well. Its networks are, in any form that carries them (IPv4 addresses in IPv6 ones
-	// too), whatever name led there. Loopback and private networks are allowed unless they are listed
-	// here, since that is where handlers usually live.
+	// Deny lists refused names and networks. A network is refused for every name that resolves to it, and also when an
+	// IPv6 address embeds one of its IPv4 addresses. Loopback and private networks are allowed unless they are listed,
+	// because most handlers run there.
 	Deny Rules
 
-	// Proxy is an http or https URL, with user and password if it wants them. The Dialer then resolves names
-	// and checks addresses as without, and asks the proxy to CONNECT to the address that was checked. The proxy's
-	// own address is not checked.
+	// Proxy is an http or https URL, optionally with a user and password. The Dialer still resolves names and checks
+	// addresses, and then asks the proxy to CONNECT to the checked address. The proxy's own address is not checked.
 	Proxy *url.URL
 
-	ProxyRoots *x509.CertPool // who may sign an https proxy's certificate; nil takes the system's
-	Resolver   *net.Resolver  // looks names up; nil takes the system's
+	ProxyRoots *x509.CertPool // the roots for an https proxy's certificate; nil uses the system's
+	Resolver   *net.Resolver  // nil uses the system's resolver
 }
 
 // Dialer dials TCP under a Policy. It is safe for concurrent use.
@@ -79,9 +76,8 @@ func New(p Policy) *Dialer {
 	return &Dialer{policy: p, dialer: net.Dialer{Timeout: connectTimeout, Resolver: p.Resolver}}
 }
 
-// DialContext connects as net.Dialer does, within 10 seconds or what is left of ctx. Where a name has
-// several addresses, the denied ones are passed over. It fails with an error that is ErrDenied where
-// none is left, and always for networks other than TCP.
+// DialContext connects like net.Dialer, with a timeout of 10 seconds. If a name has several addresses, it skips the
+// denied ones. The error matches ErrDenied if all addresses are denied, or if the network is not TCP.
 func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	switch network {
 	case "tcp", "tcp4", "tcp6":
@@ -111,8 +107,8 @@ func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.
 	return dialer.DialContext(ctx, network, address)
 }
 
-// CheckHost returns an error, which is ErrDenied, if no DialContext to the host could ever be allowed: for an
-// address that is refused, in whatever spelling, and for a name that the rules refuse whatever it resolves to.
+// CheckHost returns an error that matches ErrDenied if DialContext would always refuse the host. That is the case for
+// a denied address in any spelling, and for a name that the rules refuse regardless of its addresses.
 func (d *Dialer) CheckHost(host string) error {
 	named, err := d.checkHost(host)
 	if err != nil {
@@ -124,8 +120,8 @@ func (d *Dialer) CheckHost(host string) error {
 	return nil
 }
 
-// checkHost refuses a host before it is resolved. named says that the allow list has it by its name, so
-// that its addresses need not be there.
+// checkHost checks a host before it is resolved. named reports that the allow list has the host's name, so its
+// addresses need not be listed.
 func (d *Dialer) checkHost(host string) (named bool, err error) {
 	if _, err := netip.ParseAddr(host); err == nil {
 		return false, nil
@@ -147,9 +143,9 @@ func (d *Dialer) checkHost(host string) (named bool, err error) {
 	return named, nil
 }
 
-// checkAddr refuses an address that is about to be connected to.
+// checkAddr checks a resolved address before connecting.
 func (d *Dialer) checkAddr(addr netip.Addr, named bool) error {
-	// A prefix contains no address that has a zone, so fe80::1%eth0 would pass.
+	// Prefix.Contains is false for an address with a zone, so fe80::1%eth0 would pass.
 	addr = addr.WithZone("").Unmap()
 	if why := d.denied(addr); why != "" {
 		return &DeniedError{addr.String(), why}
@@ -160,7 +156,7 @@ func (d *Dialer) checkAddr(addr netip.Addr, named bool) error {
 	return nil
 }
 
-// denied says why the address, or an IPv4 address that it carries, is refused; "" if it is not.
+// denied returns the reason why the address, or an IPv4 address embedded in it, is refused. It returns "" otherwise.
 func (d *Dialer) denied(addr netip.Addr) string {
 	switch {
 	case slices.ContainsFunc(always, func(p netip.Prefix) bool { return p.Contains(addr) }):

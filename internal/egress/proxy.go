@@ -16,13 +16,13 @@ import (
 	"time"
 )
 
-// ProxyError is a connection that the proxy didn't make.
+// ProxyError reports that the proxy didn't open a connection.
 type ProxyError struct {
-	Status int   // what it answered to CONNECT; 0 if it didn't
-	Err    error // why it could not be asked; nil if it answered
+	Status int   // the proxy's response to CONNECT; 0 if there was none
+	Err    error // why the request to the proxy failed; nil if it responded
 }
 
-// Error never holds more of the proxy's URL than its address.
+// Error describes the failure. It contains no part of the proxy's URL except its address.
 func (e *ProxyError) Error() string {
 	if e.Err != nil {
 		return "the proxy can't be used: " + e.Err.Error()
@@ -30,21 +30,22 @@ func (e *ProxyError) Error() string {
 	return fmt.Sprintf("the proxy answered %d", e.Status)
 }
 
-// Unwrap returns why the proxy could not be asked.
+// Unwrap returns the cause of a failed request to the proxy.
 func (e *ProxyError) Unwrap() error { return e.Err }
 
-// ParseProxy reads a proxy's URL: http or https, with a host and nothing after it. Its errors don't repeat the
-// text, which may hold a password.
+// ParseProxy reads a proxy's URL: http or https, with a host and no path or query. Its errors don't quote the text,
+// which may contain a password.
 func ParseProxy(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" ||
 		strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" {
-		return nil, errors.New("it must be http://host:port or https://host:port, with user:password@ before the host if the proxy wants them")
+		return nil, errors.New("it must be http://host:port or https://host:port, with user:password@ before the host if " +
+			"the proxy requires them")
 	}
 	return u, nil
 }
 
-// dialProxy resolves the host, and asks the proxy for the first of its addresses that is allowed and answers.
+// dialProxy resolves the host and connects through the proxy to the first allowed address that works.
 func (d *Dialer) dialProxy(ctx context.Context, network, host, port string, named bool) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
@@ -65,7 +66,7 @@ func (d *Dialer) dialProxy(ctx context.Context, network, host, port string, name
 				return conn, nil
 			}
 		}
-		// What went wrong at an address that is allowed says more than that another one isn't.
+		// The failure of an allowed address is more useful than the refusal of another address.
 		if first == nil || errors.Is(first, ErrDenied) {
 			first = err
 		}
@@ -84,7 +85,7 @@ func (d *Dialer) connect(ctx context.Context, address string) (_ net.Conn, err e
 	if err != nil {
 		return nil, &ProxyError{Err: err}
 	}
-	// The exchange below heeds no context, so its end closes the connection.
+	// The exchange below takes no context, so interrupt it with a deadline.
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	defer func() {
 		if !stop() && err == nil {
@@ -116,18 +117,18 @@ func (d *Dialer) connect(ctx context.Context, address string) (_ net.Conn, err e
 	reader := bufio.NewReader(io.LimitReader(conn, proxyAnswerLimit))
 	answer, err := http.ReadResponse(reader, &http.Request{Method: http.MethodConnect}) //nolint:bodyclose // it is the tunnel, or goes with the connection
 	if err != nil {
-		// What it says may be a part of the answer, which is nobody's business.
-		return nil, &ProxyError{Err: errors.New("its answer to CONNECT broke off, or is no HTTP")}
+		// Drop the error, because it may quote the response.
+		return nil, &ProxyError{Err: errors.New("its response to CONNECT is incomplete or not HTTP")}
 	}
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return nil, &ProxyError{Status: answer.StatusCode}
 	}
 	if reader.Buffered() > 0 {
-		// In HTTP and TLS it is the client who speaks first.
-		return nil, &ProxyError{Err: errors.New("something came before anything was sent")}
+		// In HTTP and TLS, the client sends first.
+		return nil, &ProxyError{Err: errors.New("it sent unexpected data after its response to CONNECT")}
 	}
 	return conn, nil
 }
 
-// proxyAnswerLimit is the most bytes that a proxy's answer to CONNECT may have.
+// proxyAnswerLimit is the size limit of a proxy's response to CONNECT, in bytes.
 const proxyAnswerLimit = 16 << 10

@@ -10,13 +10,13 @@ import (
 	"github.com/inboxd/inboxd/internal/network"
 )
 
-// Rules is a list of networks and host names. The zero value holds none.
+// Rules is a list of networks and host names. The zero value is empty.
 type Rules struct {
 	networks []netip.Prefix
-	names    []string // in lower case; "*." begins one that stands for all names below it
+	names    []string // in lower case; the prefix "*." matches all subdomains
 }
 
-// Private is the word that stands for loopback, the private networks and what else is not on the internet.
+// Private is the keyword for loopback, private networks and other addresses that are not on the internet.
 const Private = "private"
 
 var private = []netip.Prefix{
@@ -31,9 +31,9 @@ var private = []netip.Prefix{
 
 var namePattern = regexp.MustCompile(`^(\*\.)?[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$`)
 
-// ParseRules reads entries, each a network (10.0.0.0/8), an address, a host name, the names below one (*.example.com,
-// which is not example.com itself), or the word private. A name is compared with the one that is dialled,
-// whatever it resolves to; one beyond ASCII is written as it is in DNS (xn--…).
+// ParseRules parses a list of entries. An entry is a network (10.0.0.0/8), an address, a host name, a wildcard
+// (*.example.com, which excludes example.com itself), or the word private. Names are compared with the dialled name,
+// regardless of its addresses. Write non-ASCII names in their DNS form (xn--…).
 func ParseRules(entries []string) (Rules, error) {
 	var rules Rules
 	for _, entry := range entries {
@@ -57,12 +57,12 @@ func ParseRules(entries []string) (Rules, error) {
 
 func (r Rules) empty() bool { return len(r.networks) == 0 && len(r.names) == 0 }
 
-// has reports whether a network of the rules contains the address, which is in its IPv4 form if it has one.
+// has reports whether one of the networks contains the address. An IPv4 address must be unmapped.
 func (r Rules) has(addr netip.Addr) bool {
 	return network.Contain(r.networks, addr)
 }
 
-// hasName reports whether the name, in lower case and without a dot at its end, is among the rules.
+// hasName reports whether a rule matches the name, which must be in lower case and have no trailing dot.
 func (r Rules) hasName(name string) bool {
 	return slices.ContainsFunc(r.names, func(rule string) bool {
 		if below, ok := strings.CutPrefix(rule, "*"); ok {
@@ -72,8 +72,8 @@ func (r Rules) hasName(name string) bool {
 	})
 }
 
-// endsInNumber reports whether the host's last label is a number, decimal, octal or hexadecimal. Such a host is
-// no name: it is an address in one of the spellings of inet_aton, which some resolvers understand and others look up
+// endsInNumber reports whether the host's last label is a decimal, octal or hexadecimal number. Such a host is an
+// address in one of inet_aton's spellings, which some resolvers parse and others look up
 // (https://url.spec.whatwg.org/#ends-in-a-number-checker).
 func endsInNumber(host string) bool {
 	host = strings.TrimSuffix(host, ".")
@@ -84,14 +84,14 @@ func endsInNumber(host string) bool {
 	return last != "" && strings.Trim(last, "0123456789") == ""
 }
 
-// always is what no policy allows.
+// always lists the networks that no policy allows.
 var always = []netip.Prefix{
 	// "This network": Linux connects 0.0.0.0 and :: to the host itself, whatever loopback rules say.
 	netip.MustParsePrefix("0.0.0.0/8"),
 	netip.MustParsePrefix("::/128"),
 
-	// Link-local (RFC 3927, RFC 4291). The metadata services of AWS, Azure, Google, Oracle, OpenStack,
-	// DigitalOcean and others are 169.254.169.254, those of ECS tasks, Tencent and Scaleway its neighbours.
+	// Link-local (RFC 3927, RFC 4291). The metadata services of AWS, Azure, Google, Oracle, OpenStack, DigitalOcean
+	// and others are at 169.254.169.254. ECS tasks, Tencent and Scaleway use nearby addresses.
 	netip.MustParsePrefix("169.254.0.0/16"),
 	netip.MustParsePrefix("fe80::/10"),
 
@@ -109,7 +109,7 @@ var always = []netip.Prefix{
 	netip.MustParsePrefix("fd00:42::42/128"),    // Scaleway
 }
 
-// The forms in which an IPv6 address carries an IPv4 one, and a router on the way may unpack it.
+// The IPv6 ranges that embed an IPv4 address, which a router may extract.
 var (
 	compatible    = netip.MustParsePrefix("::/96")           // IPv4-compatible, RFC 4291 section 2.5.5.1
 	translated    = netip.MustParsePrefix("::ffff:0:0:0/96") // IPv4-translated, RFC 2765
@@ -127,13 +127,13 @@ func carried(addr netip.Addr) []netip.Addr {
 	var list []netip.Addr
 	switch {
 	case addr == netip.IPv6Loopback():
-		// Within ::/96, and yet not 0.0.0.1.
+		// ::1 is within ::/96, but doesn't mean 0.0.0.1.
 		return nil
 	case compatible.Contains(addr), translated.Contains(addr), nat64.Contains(addr):
 		list = append(list, at(12))
 	case nat64Local.Contains(addr):
-		// The network may use any prefix length of RFC 6052 section 2.2 from /48 on, which all leave out
-		// byte 8. What reads as "this network" is another form's padding.
+		// The network may use any prefix length of RFC 6052 section 2.2 from /48 on. All of them skip byte 8. An
+		// address that starts with 0 is the padding of another prefix length.
 		for _, v4 := range []netip.Addr{
 			netip.AddrFrom4([4]byte{b[6], b[7], b[9], b[10]}),
 			netip.AddrFrom4([4]byte{b[7], b[9], b[10], b[11]}),

@@ -1,5 +1,5 @@
-// Package grants finds privileges on tables of PostgreSQL that nobody may have meant to give. On Supabase,
-// default privileges grant each new table in the schema public to the role behind the public API key.
+// Package grants finds privileges on PostgreSQL tables that were probably granted by accident. On Supabase, default
+// privileges grant each new table in the schema public to the role of the public API key.
 package grants
 
 import (
@@ -11,22 +11,23 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Tables are those to examine. Their partitions are examined, too.
+// Tables lists the tables to examine. Their partitions are examined too.
 type Tables struct {
-	Names []string // as SQL has them; those that don't exist are skipped
-	// Private says that no other role needs them. Then every role counts that gets tables by default privileges.
+	Names []string // in SQL syntax; missing tables are skipped
+	// Private means that no other role needs the tables. Every role that gets them through default privileges is then
+	// reported.
 	Private bool
 }
 
-// Found is the result of a query; the zero value if nothing.
+// Found is the result of a query. It is zero if there are no such privileges.
 type Found struct {
-	Roles  string // with commas between
-	Revoke string // the statements that take their privileges away
+	Roles  string // comma-separated
+	Revoke string // the statements that revoke their privileges
 }
 
-// findGrants returns a row for each table and role. A role counts if it is PUBLIC, or one that an API switches to:
-// it has one of the usual names, or it can't log in and no role that can inherits from it. A table with row security
-// and without a policy for the role shows it no rows.
+// findGrants returns a row for each table and suspicious role. A role is suspicious if it is PUBLIC, or a role that an
+// API switches to. Such a role has one of the usual names, or it can't log in and no login role inherits from it. A
+// table with row security and no policy for the role is skipped, because the role sees no rows.
 const findGrants = `
 WITH named AS (
     SELECT to_regclass(name)::oid AS oid FROM unnest($1::text[]) AS name
@@ -61,11 +62,11 @@ WHERE (g.grantee = 0 OR r.rolname <> current_user AND NOT r.rolsuper AND has_sch
 
 type grant struct {
 	Role, Schema, Table, Owner string
-	InSchema, InDatabase       bool // default privileges of the owner give the role new tables
+	InSchema, InDatabase       bool // the owner's default privileges grant new tables to the role
 	Alone                      bool // the schema has no other tables
 }
 
-// Queue adds a query to the batch that finds the roles that have privileges on the tables and shouldn't.
+// Queue adds a query to the batch. It stores in found the roles that should not have privileges on the tables.
 func (tables Tables) Queue(batch *pgx.Batch, found *Found) {
 	batch.Queue(findGrants, tables.Names, tables.Private).Query(func(rows pgx.Rows) error {
 		grants, err := pgx.CollectRows(rows, pgx.RowToStructByPos[grant])
@@ -90,7 +91,7 @@ func (tables Tables) summarize(grants []grant) Found {
 		}
 	}
 	list := func(set map[string]bool) string { return strings.Join(slices.Sorted(maps.Keys(set)), ", ") }
-	on := list(objects) // tables of others in the same schema keep their privileges
+	on := list(objects) // other tables in the schema keep their privileges
 	if first := grants[0]; tables.Private && first.Alone {
 		on = "ALL TABLES IN SCHEMA " + first.Schema
 	}

@@ -1,5 +1,6 @@
-// Package http1 sends requests over HTTP/1.1. A request is written and its answer read by the goroutine that asks, where net/http has two
-// more for each connection and hands everything over twice. How requests and answers look on the wire is still net/http's business.
+// Package http1 sends requests over HTTP/1.1. The calling goroutine writes the request and reads the response.
+// net/http instead runs two more goroutines for each connection, and hands each request over twice. This package still
+// uses net/http to parse responses.
 package http1
 
 import (
@@ -24,7 +25,7 @@ import (
 const (
 	readSize = 4 << 10
 
-	// A longer body is written beside the reading, since the answer may come before the other side has read all of it.
+	// A longer body is written concurrently with reading, because the server may respond before it has read the body.
 	writeSize = 16 << 10
 )
 
@@ -33,22 +34,22 @@ var (
 	errRequest = errors.New("the request can't be sent: its host, a header or its length isn't valid")
 )
 
-// Transport is an http.RoundTripper for URLs with http, without TLS and proxies but those of Dial. It heeds GotConn and GotFirstResponseByte of
-// httptrace. It never sends a request twice: it looks whether the other side has closed a kept connection before it uses it. It is safe for
-// concurrent use, an answer's body for one goroutine.
+// Transport is an http.RoundTripper for http URLs. It supports TLS and proxies only through Dial. It calls httptrace's
+// GotConn and GotFirstResponseByte. It never sends a request twice: before it reuses an idle connection, it checks
+// that the server hasn't closed it. A Transport is safe for concurrent use, but a response body is not.
 type Transport struct {
 	Dial      func(ctx context.Context, network, address string) (net.Conn, error)
-	MaxHeader int           // bytes of an answer's headers
-	MaxIdle   int           // unused connections to one address that are kept
-	IdleTime  time.Duration // how long they are
+	MaxHeader int           // the size limit of a response's headers, in bytes
+	MaxIdle   int           // the most idle connections for one address
+	IdleTime  time.Duration // how long an idle connection is kept
 
 	mu      sync.Mutex
 	idle    map[string][]*conn // by address, the latest last; no list is empty
-	sweeper *time.Timer        // set while there are any
+	sweeper *time.Timer        // set while there are idle connections
 }
 
-// RoundTrip sends a request, whose length must be known, and returns the answer as soon as its headers are there. When the request's context ends, so does the exchange, be it in
-// the middle of the answer's body.
+// RoundTrip sends a request, whose length must be known, and returns the response when its headers have arrived. The
+// end of the request's context aborts the exchange, even while the body is being read.
 func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx := r.Context()
 	if err := ctx.Err(); err != nil {
@@ -89,7 +90,7 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 // CloseIdleConnections closes the connections that are not in use.
 func (t *Transport) CloseIdleConnections() { t.closeIdle(0) }
 
-// closeIdle closes connections that have been unused for so long, and comes back for the others.
+// closeIdle closes the connections that have been idle for the duration unused, and schedules the next sweep.
 func (t *Transport) closeIdle(unused time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -116,7 +117,7 @@ func (t *Transport) closeIdle(unused time.Duration) {
 	}
 }
 
-// take returns an unused connection to the address that the other side hasn't closed, or nil.
+// take returns an idle connection to the address that the server hasn't closed, or nil.
 func (t *Transport) take(address string) *conn {
 	for {
 		t.mu.Lock()
@@ -164,15 +165,15 @@ type conn struct {
 	socket    syscall.RawConn // nil if there is none
 	in        *bufio.Reader   // reads through conn.Read
 	out       *bufio.Writer
-	since     time.Time // of its last exchange
+	since     time.Time // the end of its last exchange
 
-	// Of the exchange.
-	headers int           // bytes that may be read before its headers have ended
-	unwatch func() bool   // stops watching its context; false if that has ended
-	written chan struct{} // closed when the request is written, if that goes on beside the reading
+	// The state of the current exchange.
+	headers int           // the bytes that may still be read before the headers end
+	unwatch func() bool   // stops watching the context; false if the context has ended
+	written chan struct{} // closed when a concurrent write has finished; otherwise nil
 }
 
-// Read reads from the network, but no more than an answer's headers may have until these have ended.
+// Read reads from the network, and enforces the size limit until the response's headers have ended.
 func (c *conn) Read(p []byte) (int, error) {
 	if c.headers <= 0 {
 		return 0, errHeader
@@ -182,7 +183,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// exchange writes a request and reads the headers of its answer.
+// exchange writes a request and reads the headers of its response.
 func (c *conn) exchange(r *http.Request, trace *httptrace.ClientTrace) (*http.Response, error) {
 	c.headers, c.written = c.transport.MaxHeader, nil
 	if r.ContentLength > writeSize {
@@ -209,7 +210,7 @@ func (c *conn) exchange(r *http.Request, trace *httptrace.ClientTrace) (*http.Re
 		if err != nil {
 			return nil, err
 		}
-		// RFC 9110 section 15.2: any number of interim answers comes before the one that counts.
+		// RFC 9110 section 15.2: any number of interim responses may precede the final one.
 		if response.StatusCode >= 200 || response.StatusCode == http.StatusSwitchingProtocols {
 			c.headers = math.MaxInt
 			response.Close = response.Close || response.StatusCode == http.StatusSwitchingProtocols
@@ -218,14 +219,14 @@ func (c *conn) exchange(r *http.Request, trace *httptrace.ClientTrace) (*http.Re
 	}
 }
 
-// write writes a request as net/http does, but for the order of the headers, which it sorts.
+// write writes a request like net/http, except that it doesn't sort the headers.
 func (c *conn) write(r *http.Request) error {
 	host, err := httpguts.PunycodeHostPort(cmp.Or(r.Host, r.URL.Host))
 	if err != nil || !httpguts.ValidHostHeader(host) {
 		return errRequest
 	}
 	for _, text := range []string{r.Method, " ", r.URL.RequestURI(), " HTTP/1.1\r\nHost: ", host, "\r\nContent-Length: "} {
-		_, _ = c.out.WriteString(text) // Flush has the error of all
+		_, _ = c.out.WriteString(text) // Flush returns any write error
 	}
 	_, _ = c.out.Write(strconv.AppendInt(c.out.AvailableBuffer(), r.ContentLength, 10))
 	for name, values := range r.Header {
@@ -248,7 +249,8 @@ func (c *conn) write(r *http.Request) error {
 	return c.out.Flush()
 }
 
-// release ends an exchange. The connection is kept if the caller can tell that the answer has ended, and everything else is in order too.
+// release ends an exchange. It keeps the connection if keep is set, the request was written completely, the context is
+// still active, and no data is left over.
 func (c *conn) release(keep bool) {
 	if c.written != nil {
 		select {
@@ -264,7 +266,7 @@ func (c *conn) release(keep bool) {
 	_ = c.Close()
 }
 
-// quiet reports whether nothing has come since the last exchange, neither an end nor what nobody has asked for.
+// quiet reports whether neither data nor a close has arrived since the last exchange.
 func (c *conn) quiet() bool {
 	quiet := false
 	err := c.socket.Read(func(fd uintptr) bool {
@@ -276,7 +278,7 @@ func (c *conn) quiet() bool {
 	return err == nil && quiet
 }
 
-// socketOf returns what a connection goes over, through whatever is wrapped round it, or nil.
+// socketOf returns the socket underneath a connection and its wrappers, or nil.
 func socketOf(c net.Conn) syscall.RawConn {
 	for {
 		switch wrapped := c.(type) {
@@ -294,12 +296,12 @@ func socketOf(c net.Conn) syscall.RawConn {
 	}
 }
 
-// body is an answer's. Its end releases the connection.
+// body is a response body that releases its connection at the end.
 type body struct {
 	io.Reader
 	conn *conn
-	keep bool  // whether the connection can be used again after it
-	err  error // what it has ended with
+	keep bool  // the connection can be reused afterwards
+	err  error // the error that ended the body
 }
 
 func (b *body) Read(p []byte) (int, error) {
@@ -313,7 +315,7 @@ func (b *body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Close gives up what was not read, and with it the connection.
+// Close closes the connection if the body was not read to its end.
 func (b *body) Close() error {
 	if b.err == nil {
 		b.end(http.ErrBodyReadAfterClose)

@@ -1,5 +1,5 @@
-// Package httpserver serves HTTP on one listener and stops without breaking a request: it says "not ready",
-// asks each connection to close with its next answer, and only then stops listening.
+// Package httpserver serves HTTP on one listener and shuts down without interrupting a request. It first asks clients
+// to close their connections, with each response, and then stops listening.
 package httpserver
 
 import (
@@ -13,35 +13,35 @@ import (
 	"time"
 )
 
-// Config is what a listener is made of.
+// Config configures Serve.
 type Config struct {
 	Listener net.Listener
 	Handler  http.Handler
 	TLS      *tls.Config // nil serves plain HTTP
 
-	// ReadTimeout bounds the time for a whole request to arrive, body included; default 30 s.
+	// ReadTimeout limits the time for reading a whole request, including its body. The default is 30 s.
 	ReadTimeout time.Duration
-	// WriteTimeout bounds a request's handling and answer; 0 is no bound.
+	// WriteTimeout limits the time for handling a request and writing the response. 0 means no limit.
 	WriteTimeout time.Duration
-	// DrainDelay is how long requests are still taken after Serve's ctx is done, so that load
-	// balancers see that the instance is not ready and send elsewhere. 0 stops listening at once.
+	// DrainDelay is how long requests are still accepted after Serve's ctx is done. It gives load balancers time to
+	// see that the instance is not ready. With 0, Serve stops listening immediately.
 	DrainDelay time.Duration
-	// StopTimeout bounds the wait for requests under way after that; default 15 s.
+	// StopTimeout limits the wait for requests in flight after the drain delay. The default is 15 s.
 	StopTimeout time.Duration
 }
 
-// maxHeaderBytes of one request: providers send a few hundred bytes.
+// maxHeaderBytes is the size limit of a request's headers. Providers send a few hundred bytes.
 const maxHeaderBytes = 64 << 10
 
-// Serve answers requests until ctx is done and then stops in the order that the package promises. It returns
-// an error if it could not serve, or if requests were still under way after StopTimeout.
+// Serve answers requests until ctx is done, and then shuts down gracefully. It returns an error if it can't serve, or
+// if requests are still in flight after StopTimeout.
 func Serve(ctx context.Context, cfg Config) error {
 	var draining atomic.Bool
 	server := &http.Server{
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if draining.Load() {
-				// The client opens its next connection elsewhere. SetKeepAlivesEnabled(false) would cut idle
-				// connections at once, in the face of requests that are just being sent on them.
+				// Make the client reconnect elsewhere. SetKeepAlivesEnabled(false) would close idle connections
+				// immediately, and so break requests that are just being sent on them.
 				w.Header().Set("Connection", "close")
 			}
 			cfg.Handler.ServeHTTP(w, r)
@@ -75,7 +75,7 @@ func Serve(ctx context.Context, cfg Config) error {
 	err := server.Shutdown(stop)
 	if err != nil {
 		_ = server.Close()
-		err = fmt.Errorf("stop %s: requests were still under way: %w", cfg.Listener.Addr(), err)
+		err = fmt.Errorf("stop %s: requests were still in flight: %w", cfg.Listener.Addr(), err)
 	}
 	if serveErr := <-failed; !errors.Is(serveErr, http.ErrServerClosed) {
 		err = errors.Join(err, serveErr)

@@ -10,9 +10,9 @@ import (
 	"unicode/utf8"
 )
 
-// Escaping returns a writer that escapes the characters that encoders leave as they are and terminals act on: DEL, the
-// C1 controls, and format characters such as those that reverse the direction. The values stay the same. Each Write
-// must end with a whole character, as that of a json.Encoder or a logger does.
+// Escaping returns a writer that escapes the characters that JSON encoders don't escape but terminals interpret: DEL,
+// the C1 controls, and format characters such as bidirectional overrides. The JSON values don't change. Each Write
+// must end with a complete character, as the writes of a json.Encoder or a logger do.
 func Escaping(w io.Writer) io.Writer { return escaping{w} }
 
 type escaping struct{ to io.Writer }

@@ -1,4 +1,4 @@
-// Package loopback finds addresses for servers that are processes of their own.
+// Package loopback finds free local addresses for servers that run as separate processes.
 package loopback
 
 import (
@@ -9,21 +9,22 @@ import (
 	"sync/atomic"
 )
 
-// The ports that are given out. Above them are those that systems give to outgoing connections and to whoever listens on port 0, on
-// Linux from 32768 on: one of these may be somebody else's by the time that a server starts on it, or starts again.
+// The range of ports to assign. It is below the ephemeral ports (from 32768 on Linux), which the system uses for
+// outgoing connections and for port 0. Another socket could take an ephemeral port before the server starts or
+// restarts.
 const (
 	firstPort = 10_000
 	ports     = 22_000
 )
 
-// Processes begin somewhere else each, and go on from there, so that hardly ever one port is given out twice.
+// Each process starts at a random port and counts up, so that two processes rarely get the same port.
 var (
 	begin = rand.Uint32N(ports)
 	given atomic.Uint32
 )
 
-// Free returns an address of 127.0.0.1 that nobody listens on. It stays free, also while a server on it is killed and started again, unless
-// somebody asks for that very port. The error is the last port's, if none can be listened on.
+// Free returns an unused address on 127.0.0.1. The address stays free, even while its server restarts, unless another
+// program binds that exact port. If no port is free, Free returns the last port's error.
 func Free() (netip.AddrPort, error) {
 	var last error
 	for range ports {

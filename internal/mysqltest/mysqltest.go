@@ -1,7 +1,7 @@
-// Package mysqltest gives a test a database of its own in MariaDB or MySQL.
+// Package mysqltest gives a test its own database in MariaDB or MySQL.
 //
-// The first test of a process that asks for one starts the server: on a Unix socket, in a folder of its own, both of
-// which are gone soon after the process is.
+// The first such test in a process starts the server, on a Unix socket in a temporary folder. The server and the
+// folder are removed soon after the process exits.
 package mysqltest
 
 import (
@@ -29,7 +29,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// Server is one that the tests know.
+// Server is a kind of database server that tests can start.
 type Server struct {
 	Name  string
 	start func() (*running, error)
@@ -46,9 +46,9 @@ var Servers = []Server{
 // DB is a test's own database.
 type DB struct {
 	*sql.DB        // its sessions are in UTC
-	URL     string // mysql://localhost/…, as a source of inboxd has it
+	URL     string // mysql://localhost/…, as an outbox source needs it
 	Name    string
-	CA      string // a file with the authority of the server's certificate, which is for localhost
+	CA      string // the CA file for the server's localhost certificate
 }
 
 // New creates an empty database, which is dropped after the test. The test is skipped with -short, and outside CI if
@@ -101,15 +101,15 @@ func (r *running) config(database string) *mysql.Config {
 	return cfg
 }
 
-// supervise runs the server, $2 and what follows, until standard input ends, which it does with the test's process.
-// Then it removes the folder, $1.
+// supervise runs the server ($2 and the following arguments) until standard input closes, which happens when the test
+// process exits. Then it removes the folder $1.
 const supervise = `folder=$1; shift
 "$@" >"$folder/log" 2>&1 </dev/null & server=$!
 read -r _
 kill -KILL $server; wait $server
 rm -rf "$folder"`
 
-// writeCertificate writes a certificate that vouches for itself, and its key, to a file that all may read.
+// writeCertificate writes a self-signed certificate and its key to a world-readable file.
 func writeCertificate(path string) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -133,8 +133,8 @@ func writeCertificate(path string) error {
 	), 0o644)
 }
 
-// start makes the data, by a program of its own or by the server's, and runs the first of the servers that is there.
-// None of it waits for the disk: the machine doesn't fail during a test.
+// start initializes the data folder, with the install program if there is one, and runs the first installed server.
+// Commits don't wait for the disk, because tests don't need durability.
 func start(install string, servers ...string) (*running, error) {
 	there := slices.IndexFunc(servers, func(name string) bool { _, err := exec.LookPath(name); return err == nil })
 	if there < 0 {
@@ -145,8 +145,8 @@ func start(install string, servers ...string) (*running, error) {
 	if err != nil {
 		return nil, err
 	}
-	attributes := &syscall.SysProcAttr{Setsid: true} // a Ctrl-C is not for it
-	if os.Geteuid() == 0 {                           // as which neither server runs
+	attributes := &syscall.SysProcAttr{Setsid: true} // so that Ctrl-C doesn't reach it
+	if os.Geteuid() == 0 {                           // neither server runs as root
 		const nobody = 65534
 		attributes.Credential = &syscall.Credential{Uid: nobody, Gid: nobody}
 		if err := os.Chown(folder, nobody, nobody); err != nil {
@@ -158,7 +158,7 @@ func start(install string, servers ...string) (*running, error) {
 	if err := writeCertificate(certificate); err != nil {
 		return nil, err
 	}
-	const aio = "--innodb-use-native-aio=0" // of which the kernel has only so much for all
+	const aio = "--innodb-use-native-aio=0" // the kernel's AIO contexts are limited system-wide
 	prepare := exec.Command(program, "--no-defaults", "--initialize-insecure", data, aio)
 	if install != "" {
 		prepare = exec.Command(install, "--no-defaults", data, aio,
@@ -172,7 +172,7 @@ func start(install string, servers ...string) (*running, error) {
 		"--socket="+r.socket, "--skip-networking", "--pid-file="+filepath.Join(folder, "pid"),
 		"--skip-log-bin", "--innodb-flush-log-at-trx-commit=0", "--ssl-cert="+certificate, "--ssl-key="+certificate)
 	server.SysProcAttr, server.Dir = attributes, "/"
-	if _, err := server.StdinPipe(); err != nil { // open as long as this process is
+	if _, err := server.StdinPipe(); err != nil { // stays open until this process exits
 		return nil, err
 	}
 	if err := server.Start(); err != nil {

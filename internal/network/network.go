@@ -1,4 +1,4 @@
-// Package network reads networks and finds addresses in them.
+// Package network parses IP networks and matches addresses against them.
 package network
 
 import (
@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Parse reads a network such as 10.0.0.0/8 or a single address, and returns it without host bits. One of IPv4 is in its IPv4
-// form however it is written, as addresses have to be that are looked for in it.
+// Parse reads a network such as 10.0.0.0/8, or a single address, and returns it without host bits. An IPv4-mapped
+// network is converted to IPv4, so addresses must be unmapped before they are matched.
 func Parse(text string) (netip.Prefix, error) {
 	text = strings.TrimSpace(text)
 	if addr, err := netip.ParseAddr(text); err == nil && addr.Zone() == "" {
@@ -25,7 +25,7 @@ func Parse(text string) (netip.Prefix, error) {
 	return network.Masked(), nil
 }
 
-// Contain reports whether one of the networks has the address, which is in its IPv4 form if it has one.
+// Contain reports whether one of the networks contains the address. An IPv4 address must be unmapped.
 func Contain(networks []netip.Prefix, addr netip.Addr) bool {
 	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(addr) })
 }

@@ -8,27 +8,28 @@ import (
 	"strings"
 )
 
-// Person is somebody whom the provider has signed in.
+// Person is a user whom the provider has signed in.
 type Person struct {
-	Subject string // never given to anybody else by this provider
-	Name    string // for other people to read; never an address that the provider hasn't verified
-	// Summary tells an operator what the configured claim held, or why it doesn't count.
+	Subject string // unique and never reassigned by this provider
+	Name    string // for display; never an unverified email address
+	// Summary describes the configured claim's value for an operator, or why the claim was ignored.
 	Summary string
-	// UserinfoErr is why the userinfo endpoint failed, if the ID token was enough. Name may then be less readable.
+	// UserinfoErr is the error from the userinfo endpoint, if the ID token was enough to sign in. Name may then be
+	// less readable.
 	UserinfoErr error
 
 	groups    []string
-	addresses bool // the groups are addresses, which have no letter case
+	addresses bool // the groups are email addresses, which are case-insensitive
 }
 
-// In reports whether the configured claim holds the value.
+// In reports whether the configured claim contains the group.
 func (p Person) In(group string) bool {
 	return slices.ContainsFunc(p.groups, func(value string) bool {
 		return value == group || p.addresses && strings.Contains(value, "@") && lower(value) == lower(group)
 	})
 }
 
-// lower changes ASCII letters only. Unicode's rules would make the Kelvin sign a k, and so two mailboxes one.
+// lower converts only ASCII letters. Unicode's rules would turn the Kelvin sign into k, and so confuse two mailboxes.
 func lower(text string) string {
 	return strings.Map(func(r rune) rune {
 		if 'A' <= r && r <= 'Z' {
@@ -38,8 +39,8 @@ func lower(text string) string {
 	}, text)
 }
 
-// claims are those of an ID token, or those of a userinfo response. The two are never merged: email_verified is about
-// the address beside it.
+// claims are the claims of one ID token or one userinfo response. The two are never merged, because email_verified
+// applies only to the address in the same set.
 type claims map[string]any
 
 func (c claims) text(name string) string {
@@ -47,10 +48,11 @@ func (c claims) text(name string) string {
 	return text
 }
 
-// flag returns "true", "false" or what else a claim holds. Some providers send a boolean as text.
+// flag returns a claim as lower-case text, such as "true" or "false". Some providers send booleans as strings.
 func (c claims) flag(name string) string { return strings.ToLower(fmt.Sprint(c[name])) }
 
-// find returns a claim's value, or nil. Dots lead into objects, but may also be part of a name, as in Auth0's URLs.
+// find returns a claim's value, or nil. A dot selects a member of an object, but may also be part of a name, as in
+// Auth0's URLs.
 func (c claims) find(path string) any {
 	if value := c[path]; value != nil {
 		return value
@@ -67,7 +69,7 @@ func (c claims) find(path string) any {
 
 const googleIssuer = "https://accounts.google.com"
 
-// whyUnverified says why the claim email may be somebody else's address; "" if it is the person's own.
+// whyUnverified explains why the email claim can't be trusted. It returns "" if the address is verified.
 func (c claims) whyUnverified(issuer string) string {
 	switch {
 	case c["email_verified"] == nil && c["xms_edov"] == nil:
@@ -77,14 +79,14 @@ func (c claims) whyUnverified(issuer string) string {
 	case c["xms_edov"] != nil && c.flag("xms_edov") != "true": // an optional claim of Entra ID
 		return fmt.Sprintf("xms_edov is %.20s", c.flag("xms_edov"))
 	case issuer == googleIssuer && c.text("hd") == "" && !strings.HasSuffix(lower(c.text("email")), "@gmail.com"):
-		// Google, "Verify the Google ID token on your server side": such an address was verified once, and may have
-		// changed hands since.
+		// Google, "Verify the Google ID token on your server side": such an address was verified once, but may have a
+		// new owner.
 		return "hd is missing, so this is a private Google account"
 	}
 	return ""
 }
 
-// statements are a provider's claims about one person: those of the ID token, then those of userinfo if it was asked.
+// statements are a provider's claims about one person: the ID token's, and then userinfo's if it was queried.
 type statements struct {
 	issuer string
 	sets   []claims
@@ -100,7 +102,7 @@ func (s statements) first(path string) any {
 	return nil
 }
 
-// address returns the person's verified address. Without one, it says why an address that was sent doesn't count.
+// address returns the person's verified email address. If there is none, whyNot explains why an address was ignored.
 func (s statements) address() (address, whyNot string) {
 	for _, c := range s.sets {
 		email := c.text("email")
@@ -111,7 +113,7 @@ func (s statements) address() (address, whyNot string) {
 		if why == "" {
 			return email, ""
 		}
-		whyNot = fmt.Sprintf("the address %.100q doesn't count: %s", email, why)
+		whyNot = fmt.Sprintf("the address %.100q was ignored: %s", email, why)
 		if c["email_verified"] != nil || c["xms_edov"] != nil {
 			break // userinfo doesn't overrule the ID token
 		}
@@ -119,14 +121,14 @@ func (s statements) address() (address, whyNot string) {
 	return "", whyNot
 }
 
-// name prefers what nobody can choose freely.
+// name returns a display name. It prefers claims that users can't choose freely.
 func (s statements) name(subject string) string {
 	if address, _ := s.address(); address != "" {
 		return address
 	}
 	for _, claim := range []string{"preferred_username", "upn"} {
 		name, _ := s.first(claim).(string)
-		// Where people register themselves, the username may be the unverified address, or look like any other.
+		// With self-registration, the username may be the unverified address, or imitate another address.
 		doubted := slices.ContainsFunc(s.sets, func(c claims) bool {
 			return c.flag("email_verified") == "false" && strings.Contains(name, "@") ||
 				c.flag("xms_edov") == "false" && lower(name) == lower(c.text("email"))
@@ -138,7 +140,7 @@ func (s statements) name(subject string) string {
 	return subject
 }
 
-// groups returns the texts that a claim holds, and a summary of them for an operator.
+// groups returns the strings in a claim, and a summary of them for an operator.
 func (s statements) groups(claim string) (groups []string, summary string) {
 	value := s.first(claim)
 	if claim == "email" && value != nil {
@@ -160,14 +162,14 @@ func (s statements) groups(claim string) (groups []string, summary string) {
 	}
 	switch {
 	case len(groups) > 0:
-		summary = "holds " + abridge(quoted, 10)
+		summary = "contains " + abridge(quoted, 10)
 	case value == nil:
 		summary = s.whyMissing(claim)
 	case len(values) == 0 || value == "":
 		summary = "is empty"
 	default:
 		text, _ := json.Marshal(value) // it was decoded from JSON
-		summary = fmt.Sprintf("holds %.200s, which is neither a text nor a list of texts", text)
+		summary = fmt.Sprintf("contains %.200s, which is neither a string nor a list of strings", text)
 	}
 	return groups, fmt.Sprintf("the claim %q %s", claim, summary)
 }

@@ -1,4 +1,4 @@
-// Package openid signs people in with an OpenID provider: by the authorization code flow with PKCE, state and nonce.
+// Package openid signs users in with an OpenID provider, using the authorization code flow with PKCE, state and nonce.
 package openid
 
 import (
@@ -18,19 +18,19 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// Config is what a Provider is made of.
+// Config configures a Provider.
 type Config struct {
 	Issuer       string
 	ClientID     string
 	ClientSecret string // "" for a public client
 	RedirectURL  string
-	Scopes       []string // beside openid
-	Claim        string   // the claim that has a person's groups; dots lead into objects
+	Scopes       []string // in addition to openid
+	Claim        string   // the claim with a person's groups; dots select nested members
 	Client       *http.Client
 }
 
-// ErrState is of an answer that no sign-in of this browser has asked for, or an old one.
-var ErrState = errors.New("the answer belongs to no sign-in of this browser")
+// ErrState means that the provider's response is outdated, or belongs to no sign-in that this browser started.
+var ErrState = errors.New("the response doesn't belong to a sign-in of this browser")
 
 // Provider is one OpenID provider.
 type Provider struct {
@@ -38,13 +38,13 @@ type Provider struct {
 
 	mu    sync.Mutex // guards what follows
 	found *oidc.Provider
-	at    time.Time // when it was found
+	at    time.Time // the time of the last discovery
 }
 
-// New makes a Provider. It asks the provider nothing yet, which may be away.
+// New returns a Provider. It doesn't contact the provider, which may be unreachable.
 func New(cfg Config) *Provider { return &Provider{cfg: cfg} }
 
-// refresh is how long the provider's description of itself is used. Its keys are looked up when they change.
+// refresh is how long the discovery document is cached. Keys are fetched when they change.
 const refresh = time.Hour
 
 func (p *Provider) discover(ctx context.Context) (*oidc.Provider, *oauth2.Config, error) {
@@ -53,7 +53,7 @@ func (p *Provider) discover(ctx context.Context) (*oidc.Provider, *oauth2.Config
 	if p.found == nil || time.Since(p.at) > refresh {
 		found, err := oidc.NewProvider(ctx, p.cfg.Issuer)
 		if err != nil {
-			return nil, nil, fmt.Errorf("ask the OpenID provider about itself: %w", err)
+			return nil, nil, fmt.Errorf("fetch the OpenID provider's configuration: %w", err)
 		}
 		p.found, p.at = found, time.Now()
 	}
@@ -63,7 +63,7 @@ func (p *Provider) discover(ctx context.Context) (*oidc.Provider, *oauth2.Config
 	}, nil
 }
 
-// Begin returns the provider's URL at which a person signs in, and what the browser has to keep until Finish.
+// Begin returns the provider's sign-in URL, and the state that the browser must keep until Finish.
 func (p *Provider) Begin(ctx context.Context) (address, kept string, err error) {
 	_, flow, err := p.discover(oidc.ClientContext(ctx, p.cfg.Client))
 	if err != nil {
@@ -74,8 +74,8 @@ func (p *Provider) Begin(ctx context.Context) (address, kept string, err error) 
 	return address, state + "." + nonce + "." + verifier, nil
 }
 
-// Finish returns who has signed in. The answer is what the provider has put into the URL, and kept is from Begin.
-// Its errors hold no secret.
+// Finish returns the person who signed in. answer is the query of the provider's redirect, and kept is from Begin. Its
+// errors contain no secrets.
 func (p *Provider) Finish(ctx context.Context, kept string, answer url.Values) (Person, error) {
 	ctx = oidc.ClientContext(ctx, p.cfg.Client)
 	state, rest, _ := strings.Cut(kept, ".")
@@ -84,7 +84,7 @@ func (p *Provider) Finish(ctx context.Context, kept string, answer url.Values) (
 		return Person{}, ErrState
 	}
 	if refusal := answer.Get("error"); refusal != "" {
-		err := fmt.Errorf("the OpenID provider refuses: %.100q %.300q", refusal, answer.Get("error_description"))
+		err := fmt.Errorf("the OpenID provider refused the sign-in: %.100q %.300q", refusal, answer.Get("error_description"))
 		return Person{}, p.redact(err)
 	}
 	provider, flow, err := p.discover(ctx)
@@ -93,7 +93,7 @@ func (p *Provider) Finish(ctx context.Context, kept string, answer url.Values) (
 	}
 	tokens, err := flow.Exchange(ctx, answer.Get("code"), oauth2.VerifierOption(verifier))
 	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok && refusal.ErrorCode == "" {
-		// The body is no OAuth error. It may be a proxy's page that repeats the request in any encoding.
+		// The body is not an OAuth error. It may be a proxy's page that echoes the request in any encoding.
 		err = fmt.Errorf("the token endpoint answered with status %d", refusal.Response.StatusCode)
 	}
 	if err != nil {
@@ -109,7 +109,7 @@ func (p *Provider) Finish(ctx context.Context, kept string, answer url.Values) (
 	return person, nil
 }
 
-// identify reads a person from the ID token, and from the userinfo endpoint if the token lacks something.
+// identify reads a person from the ID token, and from the userinfo endpoint if the token is incomplete.
 func (p *Provider) identify(
 	ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string,
 ) (Person, error) {
@@ -127,9 +127,9 @@ func (p *Provider) identify(
 		// Many providers keep ID tokens short.
 		switch info, err := userinfo(ctx, provider, tokens); {
 		case err != nil:
-			person.UserinfoErr = fmt.Errorf("ask the userinfo endpoint: %w", err)
+			person.UserinfoErr = fmt.Errorf("query the userinfo endpoint: %w", err)
 		case info.text("sub") != person.Subject: // OpenID Connect Core 5.3.2
-			return Person{}, errors.New("the userinfo endpoint describes another person than the ID token")
+			return Person{}, errors.New("the userinfo endpoint describes another person than the ID token does")
 		default:
 			said.sets = append(said.sets, info)
 		}
@@ -158,13 +158,13 @@ func (p *Provider) verify(
 	}
 	switch {
 	case !same(id.Nonce, nonce):
-		return nil, errors.New("the ID token is of another sign-in")
+		return nil, errors.New("the ID token belongs to another sign-in")
 	case strings.TrimSpace(c.text("sub")) == "":
-		return nil, errors.New("the ID token has no sub, so it names nobody")
+		return nil, errors.New("the ID token has no sub, so it identifies no user")
 	case c["azp"] != nil && c.text("azp") != p.cfg.ClientID:
 		return nil, fmt.Errorf("the ID token was issued to another client: its azp is %.100q", fmt.Sprint(c["azp"]))
 	case c["azp"] == nil && slices.ContainsFunc(id.Audience, func(aud string) bool { return aud != p.cfg.ClientID }):
-		return nil, errors.New("the ID token has several audiences, and no azp that says which one it was issued to")
+		return nil, errors.New("the ID token has several audiences, and no azp that identifies its client")
 	}
 	return c, nil
 }
@@ -175,7 +175,7 @@ func userinfo(ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token
 		return nil, err
 	}
 	if info.Subject == "" {
-		return nil, errors.New("its answer has no sub")
+		return nil, errors.New("the response has no sub")
 	}
 	var c claims
 	err = info.Claims(&c)

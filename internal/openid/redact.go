@@ -12,11 +12,11 @@ import (
 	"strings"
 )
 
-// secretPart is the length from which a part of a secret counts as the secret. Providers cut what they echo short.
+// secretPart is the length from which a fragment of a secret is redacted. Providers may truncate what they echo.
 const secretPart = 8
 
-// redact returns an error whose text has *** for each word with a part of the client secret or of the other secrets.
-// A provider's error may repeat the request. The result wraps nothing, so the original text can't be reached.
+// redact replaces with *** each word of an error that contains part of the client secret or of the other secrets. A
+// provider's error may echo the request. The result wraps nothing, so the original text is unreachable.
 func (p *Provider) redact(err error, others ...string) error {
 	id, secret := p.cfg.ClientID, p.cfg.ClientSecret
 	var forms []string
@@ -27,7 +27,7 @@ func (p *Provider) redact(err error, others ...string) error {
 		}
 	}
 	for _, text := range append(others, secret) {
-		inJSON, _ := json.Marshal(text) // a string never fails
+		inJSON, _ := json.Marshal(text) // can't fail for a string
 		forms = append(forms, text, url.QueryEscape(text), html.EscapeString(text),
 			strings.Trim(string(inJSON), `"`), strings.Trim(strconv.Quote(text), `"`))
 	}

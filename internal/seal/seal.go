@@ -1,5 +1,5 @@
-// Package seal encrypts short texts for storage, with AES-256-GCM under keys that have ids. The first key of
-// a ring seals, all of them open, so that a key is replaced by putting a new one in front.
+// Package seal encrypts short texts for storage, using AES-256-GCM with keys that have ids. The first key of a ring
+// encrypts, and all keys decrypt. To rotate a key, put a new key first.
 package seal
 
 import (
@@ -18,19 +18,20 @@ const Prefix = "sealed:"
 
 const version = Prefix + "v1:"
 
-// keySize is that of AES-256.
+// keySize is the key length of AES-256, in bytes.
 const keySize = 32
 
 var keyID = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,32}$`)
 
-// The errors of Seal and Open. None of them, wrapped or not, repeats a key or a text.
+// The errors of Seal and Open. They never contain a key or a text, even when wrapped.
 var (
-	ErrNoKey      = errors.New("there is no key to seal with")
-	ErrUnknownKey = errors.New("sealed under a key that is not in the ring")
-	ErrBroken     = errors.New("the sealed text was changed, moved, or sealed under another key of this id")
+	ErrNoKey      = errors.New("there is no encryption key")
+	ErrUnknownKey = errors.New("encrypted with a key that is not configured")
+	ErrBroken     = errors.New("the encrypted text was changed or moved, or was encrypted with another key that " +
+		"has this id")
 )
 
-// Keyring is an ordered set of keys. The zero value and nil hold none: they seal and open nothing.
+// Keyring is an ordered set of keys. The zero value and nil are empty, and can neither seal nor open.
 type Keyring struct{ keys []key }
 
 type key struct {
@@ -38,8 +39,8 @@ type key struct {
 	aead cipher.AEAD
 }
 
-// Parse reads "id:base64[,id:base64…]", each key 32 bytes. An empty text is an empty ring. Its errors name
-// an entry by its position, since what stands where an id belongs may be a key.
+// Parse reads "id:base64[,id:base64…]", where each key has 32 bytes. An empty text is an empty ring. Errors identify
+// an entry by its position, because a mistyped id may be a key.
 func Parse(text string) (*Keyring, error) {
 	ring := &Keyring{}
 	if strings.TrimSpace(text) == "" {
@@ -51,7 +52,7 @@ func Parse(text string) (*Keyring, error) {
 			return nil, fmt.Errorf("key %d is not id:base64, with an id of 1 to 32 letters, digits, dots, - and _", i+1)
 		}
 		if ring.find(id) != nil {
-			return nil, fmt.Errorf("key %d has the id of another one", i+1)
+			return nil, fmt.Errorf("key %d has the same id as another key", i+1)
 		}
 		raw, err := base64.StdEncoding.DecodeString(encoded)
 		if err != nil || len(raw) != keySize {
@@ -83,7 +84,7 @@ func NewKey(id string) (string, error) {
 // Empty reports whether the ring can't seal.
 func (r *Keyring) Empty() bool { return r == nil || len(r.keys) == 0 }
 
-// Sealed reports whether the text claims to be sealed.
+// Sealed reports whether the text has the prefix of a sealed text.
 func Sealed(text string) bool { return strings.HasPrefix(text, Prefix) }
 
 // Current reports whether the text is sealed under the first key.
@@ -91,8 +92,8 @@ func (r *Keyring) Current(text string) bool {
 	return !r.Empty() && strings.HasPrefix(text, version+r.keys[0].id+":")
 }
 
-// Seal encrypts the text under the first key, bound to a context: only the same one opens it, so a sealed
-// text that is copied to another place is of no use there. It fails with ErrNoKey alone.
+// Seal encrypts the text with the first key and binds it to a context. Open needs the same context, so a sealed text
+// can't be copied to another place. The only error is ErrNoKey.
 func (r *Keyring) Seal(text, context string) (string, error) {
 	if r.Empty() {
 		return "", ErrNoKey
@@ -100,12 +101,12 @@ func (r *Keyring) Seal(text, context string) (string, error) {
 	k := r.keys[0]
 	head := version + k.id + ":"
 	nonce := make([]byte, k.aead.NonceSize(), k.aead.NonceSize()+len(text)+k.aead.Overhead())
-	_, _ = rand.Read(nonce) // never fails; 96 random bits are for 2^32 texts a key, NIST SP 800-38D section 8.3
+	_, _ = rand.Read(nonce) // never fails; 96 random bits allow 2^32 texts per key, NIST SP 800-38D section 8.3
 	sealed := k.aead.Seal(nonce, nonce, []byte(text), []byte(head+context))
 	return head + base64.StdEncoding.EncodeToString(sealed), nil
 }
 
-// Open decrypts what Seal made in the same context. It fails with ErrUnknownKey or ErrBroken.
+// Open decrypts the result of Seal with the same context. The error is ErrUnknownKey or ErrBroken.
 func (r *Keyring) Open(sealed, context string) (string, error) {
 	rest, ok := strings.CutPrefix(sealed, version)
 	id, encoded, found := strings.Cut(rest, ":")

@@ -10,7 +10,7 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 )
 
-// Untold returns the limits that a server checks by its validator's tags, and that the document doesn't tell its clients.
+// Untold returns the limits that the server enforces through validator tags but that the document doesn't state.
 func (c *Contract) Untold() []string {
 	var list []string
 	for _, name := range slices.Sorted(maps.Keys(c.doc.Components.Schemas)) {
@@ -42,7 +42,7 @@ func untold(at string, schema *openapi3.Schema, extensions map[string]any) []str
 	rules, _ := tags["validate"].(string)
 	schema = own(schema)
 	var list []string
-	ofKeys := false // the document has no words for limits of an object's names
+	ofKeys := false // the document can't express limits on an object's keys
 	for rule := range strings.SplitSeq(rules, ",") {
 		name, value, _ := strings.Cut(rule, "=")
 		told := ""
@@ -50,7 +50,7 @@ func untold(at string, schema *openapi3.Schema, extensions map[string]any) []str
 		case "keys", "endkeys":
 			ofKeys = name == "keys"
 			continue
-		case "dive": // what follows is about the items
+		case "dive": // the following rules apply to the items
 			items := schema.Items
 			if items == nil {
 				items = schema.AdditionalProperties.Schema
