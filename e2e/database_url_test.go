@@ -100,7 +100,7 @@ func TestDatabaseErrorsNameTheCause(t *testing.T) {
 	says([]string{"migrate", "up"}, at+"&dbname=empty&user=stranger&search_path=none", "search path has no schema")
 	pooled := startPooler(t, at)
 	says(list, pooled+"&work_mem=1MB", "the pooler refuses a parameter")
-	says(list, pooled+"&sslmode=require", "the URL requires TLS, which it does not offer")
+	says(list, pooled+"&sslmode=require", "the URL requires TLS, which the server does not offer")
 }
 
 // TestUnreadyNamesTheCause: operators see it at their listener, and providers don't.

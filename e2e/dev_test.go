@@ -105,7 +105,7 @@ func TestDevKilled(t *testing.T) {
 	t.Parallel()
 	dir := devDir(t)
 	for _, step := range []string{
-		"making a PostgreSQL", "PostgreSQL is ready", "are registered", "a signed event",
+		"creating a PostgreSQL", "PostgreSQL is ready", "are registered", "a signed event",
 		"final status",
 	} {
 		cmd, lines := devProcess(t, dir)

@@ -176,7 +176,7 @@ func TestQuarantineSaysWhy(t *testing.T) {
 
 	const noID = "item 2 of 3 has no id: {json:id} is missing or empty"
 	kept := i.quarantined(t, 2)
-	for n, want := range []string{"the body has more than 4096 bytes once unpacked", noID} {
+	for n, want := range []string{"the body is larger than 4096 bytes after decompression", noID} {
 		var one client.QuarantinedDetail
 		i.call(t, http.MethodGet, "/quarantine/"+kept[n].ID, nil, &one)
 		if listed, shown := orEmpty(kept[n].Detail), orEmpty(one.Request.Detail); listed != shown || shown != want {

@@ -83,7 +83,7 @@ func TestSecretsAsTheyAreSaved(t *testing.T) {
 	var shown client.Source
 	i.call(t, http.MethodGet, "/sources/by-shell", nil, &shown)
 	if shown.SecretError == nil ||
-		!strings.Contains(*shown.SecretError, "is a placeholder, or cut short; enter the signing secret") {
+		!strings.Contains(*shown.SecretError, "is a placeholder, or truncated; enter the signing secret") {
 		t.Errorf("the source shows %v", shown.SecretError)
 	}
 	// An empty secret of an earlier release can be replaced, and the source can be switched off until then.

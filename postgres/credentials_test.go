@@ -72,7 +72,7 @@ func TestCredentialsAreSealed(t *testing.T) {
 
 	// Without the key they can't be used, and a change of something else keeps them.
 	one := v.open(t, ring(t, key[0]))
-	if h := read(one); h.Credentials.Sealed == "" || !strings.Contains(h.SecretFault, "not in the ring: two") {
+	if h := read(one); h.Credentials.Sealed == "" || !strings.Contains(h.SecretFault, "not configured: two") {
 		t.Errorf("without the key %v, fault %q", h.Credentials.Kinds(), h.SecretFault)
 	}
 	snapshots := one.Snapshots()

@@ -129,7 +129,7 @@ func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 		}
 	}
 	two := v.open(t, ring(t, key[1]))
-	if s := loaded(t, two); len(s.Secrets) != 0 || !strings.Contains(s.SecretFault, "not in the ring: one") {
+	if s := loaded(t, two); len(s.Secrets) != 0 || !strings.Contains(s.SecretFault, "not configured: one") {
 		t.Errorf("loaded %d secrets, fault %q", len(s.Secrets), s.SecretFault)
 	}
 	// A change of something else keeps it.

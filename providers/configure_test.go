@@ -17,9 +17,9 @@ func TestConfigureMistakes(t *testing.T) {
 		src  inbox.Source
 		want []string
 	}{
-		{"no provider", inbox.Source{}, []string{`provider "" is unknown; known are 17track, `}},
+		{"no provider", inbox.Source{}, []string{`provider "" is unknown; the providers are 17track, `}},
 		{"an unknown provider", inbox.Source{Provider: "None"}, []string{`provider "None" is unknown`}},
-		{"an unknown variant", inbox.Source{Provider: "stripe", Variant: "v0", Secrets: secrets{"x"}}, []string{`variant "v0" is not one of stripe: v1`}},
+		{"an unknown variant", inbox.Source{Provider: "stripe", Variant: "v0", Secrets: secrets{"x"}}, []string{`variant "v0" is not a variant of stripe; its variants are: v1`}},
 		{"no variant where there are two", inbox.Source{Provider: "shippo", Secrets: secrets{"x"}}, []string{"variant ", "hmac, url-token"}},
 		{"no secret", inbox.Source{Provider: "stripe"}, []string{"secrets are missing"}},
 		{"an empty secret", inbox.Source{Provider: "stripe", Secrets: secrets{""}}, []string{"secrets[0] is empty"}},
@@ -36,19 +36,19 @@ func TestConfigureMistakes(t *testing.T) {
 			"secrets[0] is not base64", "keys of another variant",
 		}},
 		{"a secret where a public key is expected", inbox.Source{Provider: "standard-webhooks", Variant: "v1a", Secrets: secrets{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}}, []string{
-			"secrets[0] is no key: expected is an Ed25519 key, in hex or behind whpk_",
+			"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_",
 		}},
 		{"a public key that is too short", inbox.Source{Provider: "standard-webhooks", Variant: "v1a", Secrets: secrets{"whpk_1SiA"}}, []string{
-			"secrets[0] is no key: expected is an Ed25519 key, in hex or behind whpk_",
+			"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_",
 		}},
 		{"a private key whose public half is another's", inbox.Source{
 			Provider: "standard-webhooks", Variant: "v1a",
 			Secrets: secrets{"whsk_" + "c2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZA=="},
-		}, []string{"secrets[0] is no key: expected is an Ed25519 key, in hex or behind whpk_"}},
-		{"secrets for none", inbox.Source{Provider: "none", Secrets: secrets{hush}}, []string{"secrets verify nothing here"}},
+		}, []string{"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_"}},
+		{"secrets for none", inbox.Source{Provider: "none", Secrets: secrets{hush}}, []string{"secrets are not used, because nothing is verified"}},
 
 		{"an unknown setting", inbox.Source{Provider: "stripe", Settings: []byte(`{"tolerance": "1m"}`), Secrets: secrets{"x"}}, []string{
-			"settings.tolerance unknown key; known are biz_key, config, duplicate, items, ordering_key, timestamp",
+			"settings.tolerance unknown key; the keys are biz_key, config, duplicate, items, ordering_key, timestamp",
 		}},
 		{"a setting that the provider fixes", inbox.Source{Provider: "stripe", Settings: []byte(`{"signed": "{body}", "signature": {"scheme": "none"}, "timestamp": {"unit": "ms"}}`), Secrets: secrets{"x"}}, []string{
 			"settings.signed is fixed by the provider", "settings.signature is fixed", "settings.timestamp.unit is fixed",
@@ -56,7 +56,7 @@ func TestConfigureMistakes(t *testing.T) {
 		{"a scheme for hmac", inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"scheme": "none"}}`)}, []string{"settings.signature.scheme is fixed"}},
 		{"a key twice", inbox.Source{Provider: "none", Settings: []byte(`{"items": "json:a", "items": "json:b"}`)}, []string{"settings.items is set twice"}},
 		{"settings that are not JSON", inbox.Source{Provider: "none", Settings: []byte(`{"items": `)}, []string{"settings.items is not JSON"}},
-		{"settings that are a list", inbox.Source{Provider: "none", Settings: []byte(`[]`)}, []string{"settings is a list; an object is expected"}},
+		{"settings that are a list", inbox.Source{Provider: "none", Settings: []byte(`[]`)}, []string{"settings is a list; expected an object"}},
 		{"two settings", inbox.Source{Provider: "none", Settings: []byte(`{} {}`)}, []string{"settings more than one JSON value"}},
 		{"settings without end", inbox.Source{Provider: "none", Settings: []byte(strings.Repeat("[", 100_000))}, []string{"nested too deeply"}},
 		{"nothing configured", inbox.Source{Provider: "hmac"}, []string{
@@ -76,17 +76,17 @@ func TestConfigureMistakes(t *testing.T) {
 			"timestamp.unit must be one of date, ms, s, s-or-ms, utc+3, utc+5:30, utc+6, utc+7, utc+8",
 			"timestamp.tolerance must be a duration above zero",
 			"timestamp.in must be part of signed",
-			"message_id {header:X Id}: is not the name of a header",
+			"message_id {header:X Id}: is not a valid header name",
 			"event_time.from {json:a..b}: is not a path",
-			"biz_key.types is a text; a list is expected",
-			"items a place of kind json is expected",
+			"biz_key.types is a text; expected a list",
+			"items expected a place of one of these kinds: json",
 			"answer.status must be a status from 200 to 299",
 			"answer.deadline must be a duration above zero",
 			"answer.text unknown key",
 			"secrets[0] is empty",
 		}},
 		{"a pair without pairs", inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"in": "header:X-Sig"}, "signed": "{pair:t}.{body}", "message_id": "{json:id}"}`), Secrets: secrets{"x"}}, []string{
-			"signed has a pair, but the signature is not made of pairs",
+			"signed uses a pair, but signature.pairs is not set",
 		}},
 		{"a header's id for all items", inbox.Source{Provider: "none", Settings: []byte(`{"items": "json:events", "message_id": "{header:X-Id}"}`)}, []string{
 			"message_id must contain a json place or sha256:body",
@@ -99,7 +99,7 @@ func TestConfigureMistakes(t *testing.T) {
 		{"a key that isn't hex", inbox.Source{Provider: "hmac", Settings: settings(`"key": "hex"`, ""), Secrets: secrets{"abc", hush}}, []string{
 			"secrets[0] is not hex", "secrets[1] is not hex",
 		}},
-		{"a key of another scheme", inbox.Source{Provider: "hmac", Settings: settings(`"key": "userpass"`, ""), Secrets: secrets{hush}}, []string{"signature.key userpass is no key of an HMAC"}},
+		{"a key of another scheme", inbox.Source{Provider: "hmac", Settings: settings(`"key": "userpass"`, ""), Secrets: secrets{hush}}, []string{"signature.key userpass is not a key format for an HMAC"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			v, err := embedded(t).Configure(&tt.src)

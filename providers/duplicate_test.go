@@ -41,15 +41,15 @@ func TestOwnMessage(t *testing.T) {
 		want                    bool
 	}{
 		{"not said", "", `{"id": "1"}`, "", false},
-		{"always", "duplicate: {own_message: true}", `{"id": "1"}`, "is a message of its own", true},
+		{"always", "duplicate: {own_message: true}", `{"id": "1"}`, "is a separate message", true},
 		{"never", "duplicate: {own_message: false}", `{"id": "1"}`, "", false},
 		{
 			"of a certain id", "duplicate: {own_message: [{value: \"{json:id}\", equals: evt_00}]}", `{"id": "evt_00"}`,
-			"is a message of its own if {json:id} is evt_00", true,
+			"is a separate message if {json:id} is evt_00", true,
 		},
 		{
 			"of another id", "duplicate: {own_message: [{value: \"{json:id}\", equals: evt_00}]}", `{"id": "evt_01"}`,
-			"is a message of its own if {json:id} is evt_00", false,
+			"is a separate message if {json:id} is evt_00", false,
 		},
 		{
 			"of elements",

@@ -18,7 +18,7 @@ func TestRefusalsSayWhy(t *testing.T) {
 		{one, `{"id":"` + strings.Repeat("x", 513) + `"}`, "{json:id} has more than 512 bytes"},
 		{one, `{"id":"\u0000"}`, "{json:id} contains a NUL byte"},
 		{one, `{"id":"\ud800"}`, "{json:id} is not valid Unicode"},
-		{one, `{"id":1,"id":2}`, "{json:id} is given twice"},
+		{one, `{"id":1,"id":2}`, "{json:id} occurs twice"},
 		{one, `{"id":{"a":1}}`, "{json:id} is an object or an array"},
 		{one, `{"id"`, "the body is not valid JSON"},
 		{one, string(packed[:len(packed)-3]), "the body is damaged or incomplete gzip"},
@@ -48,8 +48,8 @@ func TestRemarks(t *testing.T) {
 		`{"type":` + long + `}`:         {"message_type: {json:type} has more than 512 bytes, so it was not used"},
 		`{"type":"\ud800"}`:             {"message_type: {json:type} is not valid Unicode, so it was not used"},
 		`{"key":` + long + `}`:          {"ordering_key: {json:key} has more than 512 bytes, so it is stored with a hash"},
-		`{"key":[1]}`:                   {"ordering_key: {json:key} is an object or an array, so the message has none"},
-		`{"at":"Monday"}`:               {"event_time: {json:at} is not a time of the unit date, so the message has none"},
+		`{"key":[1]}`:                   {"ordering_key: {json:key} is an object or an array, so the message has no such key"},
+		`{"at":"Monday"}`:               {"event_time: {json:at} is not a time in the unit date, so the message has no event time"},
 	} {
 		items, err := v.Verify(&providers.Request{Body: []byte(body)})
 		if err != nil || !slices.Equal(items[0].Remarks, want) {

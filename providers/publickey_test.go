@@ -130,11 +130,11 @@ func TestPublicKeyMistakes(t *testing.T) {
 	}{
 		{"another kind of key", inbox.Source{
 			Provider: "wise", Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.ES256))},
-		}, "secrets[0] is another kind of key: expected is an RSA key"},
+		}, "secrets[0] is the wrong kind of key: expected an RSA key"},
 		{"a key where a certificate is expected", inbox.Source{
 			Provider: "paypal", Settings: []byte(`{"config": {"webhook_id": "1"}}`),
 			Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.RS256))},
-		}, "secrets[0] is no certificate"},
+		}, "secrets[0] is not a certificate"},
 		{"an APIv3 key that is cut", inbox.Source{
 			Provider: "wechatpay", Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.RS256)), "apiv3_key=0123456789"},
 		}, "apiv3_key that is not 32 characters"},

@@ -115,7 +115,7 @@ func TestSheetsKeepSecrets(t *testing.T) {
 			if _, err := own.Verify(sample); err == nil {
 				t.Errorf("%s %s: the stand-in's sample has the source's token", name, variant.Name)
 			}
-			if items, _ := standIn.Verify(sample); strings.Contains(fmt.Sprint(items[0].Remarks), "holds a secret") {
+			if items, _ := standIn.Verify(sample); strings.Contains(fmt.Sprint(items[0].Remarks), "contains a secret") {
 				t.Errorf("%s %s: %v", name, variant.Name, items[0].Remarks)
 			}
 		}

@@ -322,7 +322,7 @@ func TestForeignIDTokens(t *testing.T) {
 	other, old := tokenOf("other"), tokenOf("inboxd")
 	for _, test := range []struct{ name, token, says string }{
 		{"of another client", other, "audience"},
-		{"of another sign-in", old, "another sign-in"},
+		{"belongs to another sign-in", old, "another sign-in"},
 		{"changed", old[:len(old)-8] + "AAAAAAAA", "signature"},
 		{"none", "", "malformed"},
 	} {

@@ -535,14 +535,14 @@ func TestStartErrors(t *testing.T) {
 		o    Options
 		want string
 	}{
-		{"no folder", Options{}, "no folder"},
+		{"no folder", Options{}, "Options.Dir is empty"},
 		{
 			"a setting that doesn't exist",
 			Options{Dir: testDir(t), Settings: map[string]string{"fsync": "off", "no_such": "1"}},
 			`unrecognized configuration parameter "no_such"`,
 		},
-		{"a folder with other things in it", Options{Dir: foreign}, "neither empty nor"},
-		{"data of another version", Options{Dir: older}, "holds data of PostgreSQL 9"},
+		{"a folder with other things in it", Options{Dir: foreign}, "is not empty and is not"},
+		{"data of another version", Options{Dir: older}, "contains data of PostgreSQL 9"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -150,10 +150,10 @@ func TestProxyFails(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ name, answer, want string }{
 		{"refuses", "HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 6\r\n\r\nSECRET", "the proxy answered 407"},
-		{"no HTTP", "SECRET\r\n\r\n", "the proxy can't be used: its answer to CONNECT broke off, or is no HTTP"},
-		{"hangs up", "", "the proxy can't be used: its answer to CONNECT broke off, or is no HTTP"},
-		{"too much", "HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 20000) + "\r\n\r\n", "the proxy can't be used: its answer to CONNECT broke off, or is no HTTP"},
-		{"speaks first", "HTTP/1.1 200 OK\r\n\r\nSECRET", "the proxy can't be used: something came before anything was sent"},
+		{"no HTTP", "SECRET\r\n\r\n", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
+		{"hangs up", "", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
+		{"too much", "HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 20000) + "\r\n\r\n", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
+		{"speaks first", "HTTP/1.1 200 OK\r\n\r\nSECRET", "the proxy can't be used: it sent unexpected data after its response to CONNECT"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

@@ -67,7 +67,7 @@ func TestLists(t *testing.T) {
 		{"a denied name", "books.example.", nil, []string{"BOOKS.example"}, denied},
 		{"below a denied name", "a.b.example", nil, []string{"*.example"}, denied},
 		{"a denied name that is allowed", "a.example", []string{"a.example"}, []string{"*.example"}, denied},
-		{"no host", "", nil, nil, "no address of a host"},
+		{"no host", "", nil, nil, "not a valid TCP host address"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

@@ -213,11 +213,11 @@ func TestGroups(t *testing.T) {
 			object{"email": "\u212aim@example.com", "email_verified": true},
 			nil, "im@example.com",
 		},
-		{"a group in another case", "groups", "OPS", object{"groups": ops}, nil, `holds "dev", "ops"`},
+		{"a group in another case", "groups", "OPS", object{"groups": ops}, nil, `contains "dev", "ops"`},
 		{"missing", "groups", "ops", object{"roles": ops}, object{"sub": "s1"}, "is missing; the provider sent aud, exp"},
 		{"empty", "groups", "ops", object{"groups": []string{}}, nil, "is empty"},
-		{"numbers", "groups", "7", object{"groups": []int{7}}, nil, "holds [7]"},
-		{"an object", "realm_access", "ops", object{"realm_access": object{"roles": ops}}, nil, `holds {"roles":`},
+		{"numbers", "groups", "7", object{"groups": []int{7}}, nil, "contains [7]"},
+		{"an object", "realm_access", "ops", object{"realm_access": object{"roles": ops}}, nil, `contains {"roles":`},
 		{
 			"overage", "groups", "ops",
 			object{

@@ -67,7 +67,7 @@ func TestPastedMySQLURLs(t *testing.T) {
 				db.URL + "&dbname=s3cret":        "does not exist: check the name, or create the database (error 1049)",
 				db.URL + "&time_zone=%2Bs3cret:": "does not accept a parameter of the URL",
 				db.URL + "&no_such=s3cret":       "does not accept a parameter of the URL",
-				db.URL + "s3cret":                "its Unix socket does not exist",
+				db.URL + "s3cret":                "the server's Unix socket does not exist",
 			} {
 				leads(t, text, want)
 			}

@@ -33,7 +33,7 @@ func TestMySQLErrorsNameTheRemedy(t *testing.T) {
 			r := s.relay(t, "one")
 			for _, test := range []struct{ before, want, cure string }{
 				{`DO 0`, "the user needs SELECT", `GRANT SELECT, UPDATE, DELETE ON shop.* TO ` + user},
-				{`SET GLOBAL read_only = ON`, "it is read-only", `SET GLOBAL read_only = OFF`},
+				{`SET GLOBAL read_only = ON`, "the server is read-only", `SET GLOBAL read_only = OFF`},
 				{
 					`RENAME TABLE shop.outbox_relay TO shop.away`, "schema.mysql.sql",
 					`RENAME TABLE shop.away TO shop.outbox_relay`,
@@ -68,7 +68,7 @@ func TestMySQLOverTLS(t *testing.T) {
 				t.Fatal(err)
 			}
 			for parameter, want := range map[string]string{
-				"tls=true": "its certificate is not trusted", "ssl-ca=" + db.CA: "",
+				"tls=true": "the server's certificate is not trusted", "ssl-ca=" + db.CA: "",
 			} {
 				s := &service{url: db.URL + "&" + parameter}
 				_, err := s.relay(t, "one").Lead(t.Context(), "one", time.Minute)

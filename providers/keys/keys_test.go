@@ -154,21 +154,21 @@ func TestParseMistakes(t *testing.T) {
 		alg        keys.Algorithm
 		want       string
 	}{
-		{"nothing", " \n", keys.RS256, "is no key"},
+		{"nothing", " \n", keys.RS256, "is not a key"},
 		{"no secret", " ", keys.HS256, "is empty"},
-		{"a password", "correct horse battery staple", keys.EdDSA, "is no key"},
-		{"cut off", private[:len(private)-60], keys.RS256, "is no key"},
-		{"a broken block before a good one", "-----BEGIN PUBLIC KEY-----\nMIIB\n" + public, keys.RS256, "is no key"},
+		{"a password", "correct horse battery staple", keys.EdDSA, "is not a key"},
+		{"cut off", private[:len(private)-60], keys.RS256, "is not a key"},
+		{"a broken block before a good one", "-----BEGIN PUBLIC KEY-----\nMIIB\n" + public, keys.RS256, "is not a key"},
 		{"a sentence before it", "My PayPal key: " + public, keys.RS256, "one word"},
 		{"two keys", public + private, keys.RS256, "several keys"},
 		{"an id before a set", `id {"keys": [` + jwk(rsaPrivate.Public(), "a") + "," + jwk(rsaPrivate.Public(), "b") + "]}", keys.RS256, "several keys"},
-		{"another's certificate", private + certificate, keys.RS256, "isn't the certificate's"},
-		{"another kind", public, keys.ES256, "an ECDSA key on P-256"},
+		{"another's certificate", private + certificate, keys.RS256, "doesn't match the certificate"},
+		{"the wrong kind", public, keys.ES256, "an ECDSA key on P-256"},
 		{"a curve of another size", jwk(must(ecdsa.GenerateKey(elliptic.P384(), rand.Reader)), ""), keys.ES256, "an ECDSA key on P-256"},
 		{"a short key", jwk(short, ""), keys.RS256, "at least 2048 bits"},
-		{"a symmetric JWK", jwk([]byte("secret"), "k"), keys.RS256, "is no key"},
-		{"31 bytes", "whpk_" + base64.StdEncoding.EncodeToString(make([]byte, 31)), keys.EdDSA, "is no key"},
-		{"a seed with another's public key", "whsk_" + base64.StdEncoding.EncodeToString(make([]byte, 64)), keys.EdDSA, "is no key"},
+		{"a symmetric JWK", jwk([]byte("secret"), "k"), keys.RS256, "is not a key"},
+		{"31 bytes", "whpk_" + base64.StdEncoding.EncodeToString(make([]byte, 31)), keys.EdDSA, "is not a key"},
+		{"a seed with another's public key", "whsk_" + base64.StdEncoding.EncodeToString(make([]byte, 64)), keys.EdDSA, "is not a key"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

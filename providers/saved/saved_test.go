@@ -38,7 +38,7 @@ func TestJSON(t *testing.T) {
 		t.Errorf("JSON = %v, and read is %q", err, to.Name)
 	}
 	for text, want := range map[string]string{
-		"{\n \u201cname\u201d: 1}": "line 2, column 2: JSON has no U+201C '\u201c' here",
+		"{\n \u201cname\u201d: 1}": "line 2, column 2: U+201C '\u201c' is not valid JSON here",
 		"{\"name\": \"ü\",\n}":     "line 2, column 1: invalid character '}'",
 		`{"name": `:                "line 1, column 9: unexpected end",
 		`{"name": 17}`:             "line 1, column 12: json: cannot unmarshal number",
