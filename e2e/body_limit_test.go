@@ -116,8 +116,8 @@ func TestBodyLimits(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if answer, err := post(t.Context(), i.public, signed); err != nil || answer.status != tt.want {
-			t.Errorf("%s: %v, %v, want %d", tt.name, answer, err, tt.want)
+		if status := i.postSigned(t, signed); status != tt.want {
+			t.Errorf("%s: answered %d, want %d", tt.name, status, tt.want)
 		}
 	}
 }

@@ -87,7 +87,7 @@ cd /; complete -C 'inboxd sources create x --secret-file et'`,
 	} {
 		t.Run(shell, func(t *testing.T) {
 			t.Parallel()
-			program, err := exec.LookPath(shell)
+			path, err := exec.LookPath(shell)
 			if errors.Is(err, exec.ErrNotFound) && os.Getenv("CI") == "" {
 				t.Skip("there is no " + shell)
 			}
@@ -104,7 +104,7 @@ cd /; complete -C 'inboxd sources create x --secret-file et'`,
 			if shell == "fish" {
 				args = []string{"-c", driver, script}
 			}
-			cmd := exec.CommandContext(t.Context(), program, args...)
+			cmd := exec.CommandContext(t.Context(), path, args...)
 			cmd.Env = inboxdInPath(t, "HOME="+dir, "INBOXD_URL="+i.admin, "INBOXD_TOKEN="+i.token)
 			text, err := cmd.CombinedOutput()
 			if err != nil {

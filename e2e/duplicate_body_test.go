@@ -417,8 +417,8 @@ func TestEasyPostsAttempts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if answer, err := post(t.Context(), i.public, signed); err != nil || answer.status != http.StatusOK {
-			t.Fatalf("answered %s, %v", answer, err)
+		if status := i.postSigned(t, signed); status != http.StatusOK {
+			t.Fatalf("answered %d", status)
 		}
 	}
 	post(`{"id": "evt_1", "pending_urls": ["a", "b"], "status": "pending", "result": {"id": "trk_1"}}`)

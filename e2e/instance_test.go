@@ -24,6 +24,7 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/program"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // testKeys seals the tests' secrets.
@@ -142,6 +143,23 @@ func (i *instance) probe(path string) int {
 	}
 	defer response.Body.Close()
 	_, _ = io.Copy(io.Discard, response.Body)
+	return response.StatusCode
+}
+
+// postSigned sends a request that a verifier has signed, and returns the status of the response.
+func (i *instance) postSigned(t *testing.T, signed *providers.Request) int {
+	t.Helper()
+	url := strings.TrimSuffix(i.public+signed.Path+"?"+signed.RawQuery, "?")
+	request, err := http.NewRequestWithContext(t.Context(), signed.Method, url, bytes.NewReader(signed.Body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	request.Header = signed.Header.Clone()
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
 	return response.StatusCode
 }
 

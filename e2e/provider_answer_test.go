@@ -89,8 +89,8 @@ func TestUnknownKeyWaitsInQuarantine(t *testing.T) {
 		status int
 	}{{"PUB_KEY_ID_OF_ANOTHER_TIME", http.StatusUnauthorized}, {serial, http.StatusOK}} {
 		signed.Header.Set("Wechatpay-Serial", test.serial)
-		if answer, err := post(t.Context(), i.public, signed); err != nil || answer.status != test.status {
-			t.Errorf("with the key %s: %s, %v, want %d", test.serial, answer, err, test.status)
+		if status := i.postSigned(t, signed); status != test.status {
+			t.Errorf("with the key %s: answered %d, want %d", test.serial, status, test.status)
 		}
 	}
 	if kept := i.quarantined(t, 1); kept[0].RefusedFor != string(providers.UnknownKey) {

@@ -361,9 +361,8 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		answer, err := post(t.Context(), i.public, signed)
-		if err != nil || !answer.asExpected(forge) {
-			t.Fatalf("forged: %t, the answer is %s, %v", forge, answer, err)
+		if status := i.postSigned(t, signed); forge && status != http.StatusUnauthorized || !forge && status/100 != 2 {
+			t.Fatalf("forged: %t, answered %d", forge, status)
 		}
 	}
 	for _, q := range i.quarantined(t, 2) {
