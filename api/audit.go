@@ -20,7 +20,7 @@ func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) 
 		Actor: or(p.Actor, ""), Action: inbox.Action(or(p.Action, "")), Object: or(p.Object, ""),
 		From: or(p.From, time.Time{}), To: or(p.To, time.Time{}), Within: within(ctx),
 	}
-	if err := checkSpan(f.From, f.To); err != nil {
+	if err := checkTimeRange(f.From, f.To); err != nil {
 		return nil, err
 	}
 	var err error
@@ -32,11 +32,11 @@ func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) 
 	if f.Job, err = s.jobFilter(ctx, p.Job); err != nil {
 		return nil, err
 	}
-	sealed := f
-	sealed.Within = nil
+	cursorFilter := f
+	cursorFilter.Within = nil
 	var after int64
 	if p.Cursor != nil {
-		position, err := openCursor("audit", sealed, *p.Cursor)
+		position, err := decodeCursor("audit", cursorFilter, *p.Cursor)
 		if err != nil {
 			return nil, err
 		}
@@ -53,7 +53,7 @@ func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) 
 		list.Items[i] = showAuditEntry(e)
 	}
 	if page.Next != 0 {
-		list.Next = sealCursor("audit", sealed, strconv.FormatInt(page.Next, 10))
+		list.Next = encodeCursor("audit", cursorFilter, strconv.FormatInt(page.Next, 10))
 	}
 	return list, nil
 }

@@ -32,7 +32,7 @@ func (s *server) ListBlockedKeys(ctx context.Context, request ListBlockedKeysReq
 		}
 	}
 	if next != (inbox.Lane{}) {
-		list.Next = sealCursor("blocked", request.Name, fmt.Sprintf("%d %s", next.SourceID, next.OrderingKey))
+		list.Next = encodeCursor("blocked", request.Name, fmt.Sprintf("%d %s", next.SourceID, next.OrderingKey))
 	}
 	return list, nil
 }
@@ -41,7 +41,7 @@ func parseLaneCursor(handler string, text *string) (after inbox.Lane, err error)
 	if text == nil {
 		return after, nil
 	}
-	position, err := openCursor("blocked", handler, *text)
+	position, err := decodeCursor("blocked", handler, *text)
 	if err != nil {
 		return after, err
 	}

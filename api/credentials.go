@@ -48,9 +48,9 @@ func (s *server) checkHandler(h *inbox.Handler) error {
 	return orInvalid(s.cfg.Checker.CheckHandler(h))
 }
 
-// credentialsNotMoved is the error for a URL change that would reuse the stored credentials. Without this rule, a
+// credentialsRequired is the error for a URL change that would reuse the stored credentials. Without this rule, a
 // caller who may change the URL could obtain the credentials by pointing the URL at their own server.
-func credentialsNotMoved(what string) error {
+func credentialsRequired(what string) error {
 	return invalid("credentials", "must be given again, since the "+what+" changes; send {} to remove them")
 }
 

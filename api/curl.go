@@ -1,20 +1,26 @@
 package api
 
 import (
+	"context"
 	"fmt"
+	"maps"
+	"net/url"
+	"slices"
 	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
 )
 
-// maxPasted is the size of the largest body that is included in a command. A larger body is read from a file.
-const maxPasted = 64 << 10
+// maxInlineBody is the size of the largest body that is included in a command. A larger body is read from a file.
+const maxInlineBody = 64 << 10
 
 // curlCommand returns a command for sh or fish that sends the request. The command is safe to paste, even if the
-// headers and the body are hostile; see quoteShell. A body larger than maxPasted is read from file.
+// headers and the body are hostile; see quoteShell. A body larger than maxInlineBody is read from file.
 func curlCommand(url string, headers []Header, body []byte, file string) string {
 	const next = " \\\n  "
 	var text strings.Builder
 	data := "@-"
-	if len(body) > maxPasted {
+	if len(body) > maxInlineBody {
 		data = "@" + file
 	} else {
 		quoted, escaped := quoteShell(string(body))
@@ -50,9 +56,9 @@ func quoteWord(text string) string {
 	return quoted
 }
 
-// quotedLine is the maximum number of quoted characters per line. A terminal truncates lines at 4,096 characters. That
-// would drop the closing quote, and the shell would run the rest as commands.
-const quotedLine = 1000
+// maxQuotedLine is the maximum number of quoted characters per line. A terminal truncates lines at 4,096 characters.
+// That would drop the closing quote, and the shell would run the rest as commands.
+const maxQuotedLine = 1000
 
 // quoteShell returns text in single quotes, split over several lines if it is long. Only bytes that have no meaning to
 // a shell, its history expansion or a terminal appear literally: a pasted control character acts as a key press, and
@@ -67,7 +73,7 @@ func quoteShell(text string) (quoted string, escaped bool) {
 	out.WriteByte('\'')
 	line := 0
 	for i := range len(text) {
-		if line >= quotedLine {
+		if line >= maxQuotedLine {
 			out.WriteString("'\\\n'")
 			line = 0
 		}
@@ -81,4 +87,67 @@ func quoteShell(text string) (quoted string, escaped bool) {
 	}
 	out.WriteByte('\'')
 	return out.String(), escaped
+}
+
+// defaultCurlTarget is the default destination of the curl command, a common address for a development server.
+const defaultCurlTarget = "http://localhost:3000"
+
+// GetDeliveryRequest handles GET /deliveries/{id}/request.
+func (s *server) GetDeliveryRequest(
+	ctx context.Context, request GetDeliveryRequestRequestObject,
+) (GetDeliveryRequestResponseObject, error) {
+	id, err := deliveryID(request.ID)
+	if err != nil {
+		return nil, orNotFound(err, "delivery", request.ID)
+	}
+	d, err := s.cfg.Store.Delivery(ctx, id)
+	if err != nil {
+		return nil, orNotFound(err, "delivery", request.ID)
+	}
+	m, err := s.cfg.Store.Message(ctx, id.Message)
+	if err != nil {
+		return nil, orNotFound(err, "delivery", request.ID)
+	}
+	handlers, err := s.cfg.Store.Handlers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(handlers, func(h *inbox.Handler) bool { return h.ID == id.Handler })
+	if i < 0 {
+		return nil, &apiError{
+			kind:   ProblemConflict,
+			detail: "The request can't be signed, because the handler and its secret were deleted.",
+		}
+	}
+	signature, err := s.signatureHeader(ctx, m.SourceID)
+	if err != nil {
+		return nil, err
+	}
+	m.Headers = m.Headers.Shown(signature)
+	claim := inbox.Claim{DeliveryID: id, RetryCount: d.RetryCount, ClaimSeq: d.ClaimSeq, ReplayNo: d.ReplayNo}
+	header, err := s.cfg.Request(handlers[i], m.Source, claim, &m.Message)
+	if err != nil {
+		return nil, &apiError{kind: ProblemConflict, detail: "The request can't be signed: " + err.Error() + "."}
+	}
+	to := or(request.Params.To, "")
+	if to == "" {
+		to = defaultCurlTarget
+		if u, err := url.Parse(handlers[i].URL); err == nil && strings.HasPrefix(u.Scheme, "http") {
+			to += u.EscapedPath()
+		}
+	}
+	answer := GetDeliveryRequest200JSONResponse{URL: to, Headers: []Header{}}
+	var sent []Header // the exact bytes, even if they aren't valid UTF-8
+	for _, name := range slices.Sorted(maps.Keys(header)) {
+		for _, value := range header[name] {
+			sent = append(sent, Header{Name: name, Value: value})
+			answer.Headers = append(answer.Headers, Header{Name: name, Value: strings.ToValidUTF8(value, "\uFFFD")})
+		}
+	}
+	file := bodyFile(m)
+	if len(m.Body) > maxInlineBody {
+		answer.BodyFile = &file
+	}
+	answer.Curl = curlCommand(to, sent, m.Body, file)
+	return answer, nil
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// A cursor contains a position and a seal, which is a hash of the list and the filter. The token's reach isn't part of
-// the seal, because it is looked up again for each page.
+// A cursor contains a position and a checksum of the list and the filter. The token's reach isn't part of
+// the checksum, because it is looked up again for each page.
 
 // formatCursor encodes a position as an opaque cursor, so that clients don't depend on its format.
 func formatCursor(list string, f inbox.Filter, position inbox.DeliveryID) *string {
@@ -20,7 +20,7 @@ func formatCursor(list string, f inbox.Filter, position inbox.DeliveryID) *strin
 		return nil
 	}
 	f.Within = nil
-	return sealCursor(list, f, position.String())
+	return encodeCursor(list, f, position.String())
 }
 
 // parseCursor decodes a cursor. It refuses a cursor that belongs to another list or filter.
@@ -29,7 +29,7 @@ func parseCursor(list string, f inbox.Filter, text *string) (position inbox.Deli
 		return position, nil
 	}
 	f.Within = nil
-	rest, err := openCursor(list, f, *text)
+	rest, err := decodeCursor(list, f, *text)
 	if err != nil {
 		return position, err
 	}
@@ -40,27 +40,27 @@ func parseCursor(list string, f inbox.Filter, text *string) (position inbox.Deli
 	return position, nil
 }
 
-// cursorSeal identifies a list and a filter. It detects mistakes, and doesn't protect against forged cursors.
-func cursorSeal(list string, filter any) string {
+// cursorChecksum identifies a list and a filter. It detects mistakes, and doesn't protect against forged cursors.
+func cursorChecksum(list string, filter any) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %+v", list, filter))
 	return base64.RawURLEncoding.EncodeToString(sum[:6])
 }
 
-func sealCursor(list string, filter any, position string) *string {
-	text := base64.RawURLEncoding.EncodeToString([]byte(cursorSeal(list, filter) + " " + position))
+func encodeCursor(list string, filter any, position string) *string {
+	text := base64.RawURLEncoding.EncodeToString([]byte(cursorChecksum(list, filter) + " " + position))
 	return &text
 }
 
-func openCursor(list string, filter any, text string) (position string, err error) {
+func decodeCursor(list string, filter any, text string) (position string, err error) {
 	plain, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
 		return "", badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
-	seal, position, ok := strings.Cut(string(plain), " ")
+	checksum, position, ok := strings.Cut(string(plain), " ")
 	if !ok {
 		return "", badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
-	if seal != cursorSeal(list, filter) {
+	if checksum != cursorChecksum(list, filter) {
 		return "", badCursor("is a foreign cursor: it belongs to another list or to other filters; repeat the filters " +
 			"of the previous page")
 	}
@@ -76,7 +76,7 @@ func formatLedgerCursor(list string, f inbox.LedgerFilter, position inbox.Ledger
 		return nil
 	}
 	f.Within = nil
-	return sealCursor(list, f, ledgerPosition(position))
+	return encodeCursor(list, f, ledgerPosition(position))
 }
 
 func ledgerPosition(p inbox.LedgerPosition) string {
@@ -88,7 +88,7 @@ func parseLedgerCursor(list string, f inbox.LedgerFilter, text *string) (positio
 		return position, nil
 	}
 	f.Within = nil
-	rest, err := openCursor(list, f, *text)
+	rest, err := decodeCursor(list, f, *text)
 	if err != nil {
 		return position, err
 	}

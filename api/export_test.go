@@ -2,20 +2,20 @@ package api
 
 import "github.com/inboxd/inboxd/inbox"
 
-// Needs returns each operation's required role, and whether the operation accepts scoped tokens.
-func Needs() (roles map[string]inbox.Role, scoped map[string]bool) {
+// Permissions returns each operation's required role, and whether the operation accepts scoped tokens.
+func Permissions() (roles map[string]inbox.Role, scoped map[string]bool) {
 	roles, scoped = make(map[string]inbox.Role), make(map[string]bool)
-	for operation, n := range needs {
+	for operation, n := range permissions {
 		roles[operation], scoped[operation] = n.role, n.scoped
 	}
 	return roles, scoped
 }
 
-// Remembered returns the number of addresses that the limit tracks.
-func (l *GuessLimit) Remembered() int {
+// TrackedAddresses returns the number of addresses that the limit tracks.
+func (l *GuessLimit) TrackedAddresses() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.addresses.young) + len(l.addresses.old)
+	return len(l.addresses.current) + len(l.addresses.previous)
 }
 
 // TailReader exposes tailReader to the external tests.

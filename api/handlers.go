@@ -39,7 +39,7 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	in := request.Body
 	secret := newSigningSecret()
 	h := newHandler(in.Name)
-	take(inbox.HandlerSettings(h), in)
+	applySettings(inbox.HandlerSettings(h), in)
 	h.Secrets, h.Credentials = []inbox.Secret{inbox.Secret(secret)}, toCredentials(in.Credentials)
 	if err := checkNewName(scope(ctx).Handler, in.Name, scope(ctx).Handlers); err != nil {
 		return nil, err
@@ -116,13 +116,13 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		}
 		changed, err := setTarget(ctx, h, in)
 		if err == nil && changed {
-			err = checkOwnAccess(ctx, h)
+			err = checkInstanceAccess(ctx, h)
 		}
 		if err != nil {
 			return err
 		}
 		target := h.URL // the URL in the request may be masked
-		take(inbox.HandlerSettings(h), in)
+		applySettings(inbox.HandlerSettings(h), in)
 		h.URL = target
 		if in.Credentials != nil && !h.Credentials.Empty() || in.URL != nil && inbox.IsQueueURL(h.URL) {
 			if err := s.checkHandler(h); err != nil {
@@ -165,7 +165,7 @@ func (s *server) ResumeHandler(ctx context.Context, request ResumeHandlerRequest
 }
 
 func (s *server) pause(ctx context.Context, why *Reason, name string, paused bool) (HandlerView, error) {
-	h, err := s.cfg.Store.ChangeHandler(ctx, because(actor(ctx), why), name, func(h *inbox.Handler) error {
+	h, err := s.cfg.Store.ChangeHandler(ctx, withReason(actor(ctx), why), name, func(h *inbox.Handler) error {
 		h.Paused = paused
 		return checkSubscriptions(scope(ctx), h.Sources)
 	})
@@ -256,7 +256,7 @@ func (s *server) showHandler(h *inbox.Handler) HandlerView {
 		PauseReason: some(h.PauseReason), Breaker: showBreaker(h.OpenBreaker),
 		CreatedAt: h.CreatedAt.UTC(), UpdatedAt: h.UpdatedAt.UTC(),
 	}
-	show(inbox.HandlerSettings(h), &shown)
+	showSettings(inbox.HandlerSettings(h), &shown)
 	return shown
 }
 
@@ -265,12 +265,6 @@ func showBreaker(b *inbox.OpenBreaker) *OpenBreaker {
 		return nil
 	}
 	return &OpenBreaker{OpenedAt: b.OpenedAt.UTC(), Reason: b.Reason}
-}
-
-// duration parses a duration that was already validated.
-func duration(text string) time.Duration {
-	d, _ := time.ParseDuration(text)
-	return d
 }
 
 // newSigningSecret generates a Standard Webhooks secret: whsec_ followed by 32 random bytes in base64.

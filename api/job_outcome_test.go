@@ -8,8 +8,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestJobOutcomeKeepsToTheScope: a token sees the failures of its own job, and only while the handler is in its scope.
-func TestJobOutcomeKeepsToTheScope(t *testing.T) {
+// TestJobOutcomeRespectsScope: a token sees the failures of its own job, and only while the handler is in its scope.
+func TestJobOutcomeRespectsScope(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
 	g.must(t, 201, "POST", "/api/v1/sources", stripeSource)

@@ -36,7 +36,8 @@ func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) 
 		}
 		return CreateJob200JSONResponse(showPlan(plan)), nil
 	}
-	if err := s.cfg.Store.CreateJob(ctx, because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note}), job); err != nil {
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	if err := s.cfg.Store.CreateJob(ctx, by, job); err != nil {
 		return nil, err
 	}
 	shown, err := s.showJobs(ctx, *job)
@@ -51,11 +52,11 @@ func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 		orderingKey: f.OrderingKey, from: f.From.std(), to: f.To.std(),
 	})
 	if err != nil {
-		return nil, inFilter(err)
+		return nil, prefixFilterFields(err)
 	}
 	filter.ErrorClass, filter.ResponseStatus = inbox.Class(or(f.ErrorClass, "")), or(f.ResponseStatus, 0)
 	filter.LastClass = inbox.Class(or(f.LastErrorClass, ""))
-	filter.LastResponseStatus = answerFilter(f.LastResponseStatus)
+	filter.LastResponseStatus = responseStatusFilter(f.LastResponseStatus)
 	for i, text := range f.Messages {
 		id, err := messageNumber(text)
 		if err != nil {
@@ -141,8 +142,8 @@ func (s *server) checkReplay(ctx context.Context, in *NewJob, job *inbox.Job) er
 	return nil
 }
 
-// inFilter adds the prefix "filter." to the field names of a problem.
-func inFilter(err error) error {
+// prefixFilterFields adds the prefix "filter." to the field names of a problem.
+func prefixFilterFields(err error) error {
 	if e, ok := errors.AsType[*apiError](err); ok {
 		for i := range e.fields {
 			e.fields[i].Field = "filter." + e.fields[i].Field
@@ -156,7 +157,7 @@ func (s *server) ListJobs(ctx context.Context, request ListJobsRequestObject) (L
 	status := inbox.JobStatus(or(request.Params.Status, ""))
 	var after int64
 	if request.Params.Cursor != nil {
-		position, err := openCursor("jobs", status, *request.Params.Cursor)
+		position, err := decodeCursor("jobs", status, *request.Params.Cursor)
 		if err != nil {
 			return nil, err
 		}
@@ -165,14 +166,14 @@ func (s *server) ListJobs(ctx context.Context, request ListJobsRequestObject) (L
 		}
 	}
 	limit := or(request.Params.Limit, defaultLimit)
-	jobs, err := s.cfg.Store.ListJobs(ctx, status, ownJobs(ctx), after, limit+1)
+	jobs, err := s.cfg.Store.ListJobs(ctx, status, jobOwner(ctx), after, limit+1)
 	if err != nil {
 		return nil, err
 	}
 	var list ListJobs200JSONResponse
 	if len(jobs) > limit {
 		jobs = jobs[:limit]
-		list.Next = sealCursor("jobs", status, strconv.FormatInt(jobs[limit-1].ID, 10))
+		list.Next = encodeCursor("jobs", status, strconv.FormatInt(jobs[limit-1].ID, 10))
 	}
 	list.Items, err = s.showJobs(ctx, jobs...)
 	return list, err
@@ -198,7 +199,7 @@ func (s *server) CancelJob(ctx context.Context, request CancelJobRequestObject) 
 	if err != nil {
 		return nil, orNotFound(err, "job", request.ID)
 	}
-	j, err := s.cfg.Store.CancelJob(ctx, because(actor(ctx), request.Body), id)
+	j, err := s.cfg.Store.CancelJob(ctx, withReason(actor(ctx), request.Body), id)
 	if err != nil {
 		return nil, orNotFound(err, "job", request.ID)
 	}
@@ -215,7 +216,7 @@ func (s *server) jobFilter(ctx context.Context, text *string) (int64, error) {
 	id, err := jobNumber(*text)
 	if err == nil {
 		var j inbox.Job
-		own := ownJobs(ctx)
+		own := jobOwner(ctx)
 		if j, err = s.cfg.Store.Job(ctx, id); err == nil && own != 0 && j.By.TokenID != own {
 			err = inbox.ErrNotFound
 		}
@@ -234,21 +235,13 @@ func jobNumber(text string) (int64, error) {
 	return id, nil
 }
 
-// someNumber returns nil for 0.
-func someNumber(id int64) *string {
-	if id == 0 {
-		return nil
-	}
-	return some(strconv.FormatInt(id, 10))
-}
-
 func showJob(j *inbox.Job) Job {
 	f := j.Filter
 	filter := JobFilter{
 		Status: some(JobFilterStatus(f.Status)), Source: some(j.Source), Handler: some(j.Handler), MessageType: some(f.MessageType),
 		MessageID: some(f.MessageID), BizKey: some(f.BizKey), OrderingKey: some(f.OrderingKey), ErrorClass: some(JobFilterErrorClass(f.ErrorClass)),
 		LastErrorClass:     some(JobFilterLastErrorClass(f.LastClass)),
-		LastResponseStatus: showAnswerFilter(f.LastResponseStatus),
+		LastResponseStatus: showResponseStatusFilter(f.LastResponseStatus),
 		ResponseStatus:     some(f.ResponseStatus), From: bodyTime(f.From), To: bodyTime(f.To),
 		Failed: some(slices.Contains(f.Also, inbox.Failed)), Missed: some(f.Missed),
 	}

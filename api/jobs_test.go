@@ -71,9 +71,9 @@ func TestJobs(t *testing.T) {
 	}
 }
 
-// TestRetryWhatFailed checks that a retry job includes FAILED deliveries only on request, and that a dry run reports
-// them otherwise.
-func TestRetryWhatFailed(t *testing.T) {
+// TestRetryFailedDeliveries checks that a retry job includes FAILED deliveries only on request, and that a dry run
+// reports them otherwise.
+func TestRetryFailedDeliveries(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
 	g.must(t, 201, "POST", "/api/v1/sources", stripeSource)

@@ -39,7 +39,7 @@ func unmask(ctx context.Context, field, given string, stored inbox.Secret, c *in
 	return whole, nil
 }
 
-// isMoved reports whether the given URL differs from both the masked and the full form of the stored URL.
-func isMoved(given, masked string, whole inbox.Secret) bool {
+// urlChanged reports whether the given URL differs from both the masked and the full form of the stored URL.
+func urlChanged(given, masked string, whole inbox.Secret) bool {
 	return given != masked && (whole == "" || given != whole.Reveal())
 }

@@ -16,15 +16,15 @@ func refuseNulls(body []byte, t reflect.Type) error {
 	if err := json.Unmarshal(body, &value); err != nil {
 		return err
 	}
-	if found := nulls("", value, t); len(found) > 0 {
+	if found := findNulls("", value, t); len(found) > 0 {
 		return &apiError{kind: ProblemBadRequest, fields: found}
 	}
 	return nil
 }
 
-// nulls returns an error for each null in value, which has the type t. It skips free-form objects. path is the
+// findNulls returns an error for each null in value, which has the type t. It skips free-form objects. path is the
 // location of value in the body.
-func nulls(path string, value any, t reflect.Type) (found []FieldError) {
+func findNulls(path string, value any, t reflect.Type) (found []FieldError) {
 	if value == nil {
 		return []FieldError{{Field: strings.TrimSuffix(path, "."), Detail: "must not be null; omit the field instead"}}
 	}
@@ -35,13 +35,13 @@ func nulls(path string, value any, t reflect.Type) (found []FieldError) {
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(value)) {
 			if inner := memberType(t, name); inner != nil {
-				found = append(found, nulls(path+name+".", value[name], inner)...)
+				found = append(found, findNulls(path+name+".", value[name], inner)...)
 			}
 		}
 	case []any:
 		if t.Kind() == reflect.Slice {
 			for i, item := range value {
-				found = append(found, nulls(fmt.Sprintf("%s[%d].", strings.TrimSuffix(path, "."), i), item, t.Elem())...)
+				found = append(found, findNulls(fmt.Sprintf("%s[%d].", strings.TrimSuffix(path, "."), i), item, t.Elem())...)
 			}
 		}
 	}

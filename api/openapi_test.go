@@ -2,11 +2,20 @@ package api_test
 
 import (
 	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/go-chi/chi/v5"
 	"github.com/goccy/go-yaml"
 
 	"github.com/inboxd/inboxd"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/contract"
 )
 
 // TestOptionalFieldsStayOptional checks that no schema field uses the keyword default. Generators such as
@@ -45,5 +54,98 @@ func TestOptionalFieldsStayOptional(t *testing.T) {
 	}
 	for name, schema := range document.Components.Schemas {
 		look(name, schema)
+	}
+}
+
+// operation is an operation of openapi.yaml. Its path includes the API prefix.
+type operation struct {
+	method, path string
+	id           string
+	role         inbox.Role
+	scoped       bool
+	query        string // values for the required parameters
+}
+
+func operations(t *testing.T) []operation {
+	t.Helper()
+	text, err := os.ReadFile("../openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	type parameter struct {
+		Name, In string
+		Required bool
+	}
+	var contract struct {
+		Servers []struct{ URL string }
+		Paths   map[string]map[string]any
+	}
+	if err := yaml.Unmarshal(text, &contract); err != nil {
+		t.Fatal(err)
+	}
+	var list []operation
+	for _, path := range slices.Sorted(maps.Keys(contract.Paths)) {
+		for _, method := range slices.Sorted(maps.Keys(contract.Paths[path])) {
+			if method == "parameters" {
+				continue
+			}
+			part, err := yaml.Marshal(contract.Paths[path][method])
+			if err != nil {
+				t.Fatal(err)
+			}
+			var o struct {
+				OperationID string     `yaml:"operationId"`
+				Role        inbox.Role `yaml:"x-role"`
+				Scoped      bool       `yaml:"x-scoped"`
+				Parameters  []parameter
+			}
+			if err := yaml.Unmarshal(part, &o); err != nil {
+				t.Fatal(err)
+			}
+			query := url.Values{}
+			for _, p := range o.Parameters {
+				if p.In == "query" && p.Required {
+					query.Set(p.Name, "x")
+				}
+			}
+			list = append(list, operation{
+				method: strings.ToUpper(method), path: contract.Servers[0].URL + path, id: o.OperationID, role: o.Role,
+				scoped: o.Scoped,
+				query:  query.Encode(),
+			})
+		}
+	}
+	return list
+}
+
+// TestContract checks that the routes match openapi.yaml, and that the server returns that file.
+func TestContract(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	var routes []string
+	err := chi.Walk(g.handler.(chi.Routes),
+		func(method, route string, _ http.Handler, _ ...func(http.Handler) http.Handler) error {
+			if route != "/openapi.yaml" && route != "/docs" {
+				routes = append(routes, method+" "+route)
+			}
+			return nil
+		})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var contract []string
+	for _, o := range operations(t) {
+		contract = append(contract, o.method+" "+o.path)
+	}
+	slices.Sort(routes)
+	slices.Sort(contract)
+	if len(contract) == 0 || !slices.Equal(routes, contract) {
+		t.Errorf("the routes are\n%s\nand openapi.yaml has\n%s", strings.Join(routes, "\n"), strings.Join(contract, "\n"))
+	}
+	request, _ := http.NewRequestWithContext(t.Context(), "GET", g.url+"/openapi.yaml", nil) // no token
+	a := do(t, request)
+	text, err := os.ReadFile("../openapi.yaml")
+	if err != nil || a.status != 200 || a.text != string(text) || a.header.Get("Content-Type") != "application/yaml" {
+		t.Errorf("GET /openapi.yaml = %d %s, want the file", a.status, a.header.Get("Content-Type"))
 	}
 }

@@ -32,16 +32,16 @@ func (s *server) ListParkedCauses(
 	return list, nil
 }
 
-// answerFilter converts the last_response_status filter. In the API 0 means no response; in inbox.Filter it means no
-// condition.
-func answerFilter(status *int) int {
+// responseStatusFilter converts the last_response_status filter. In the API 0 means no response; in inbox.Filter it
+// means no condition.
+func responseStatusFilter(status *int) int {
 	if status != nil && *status == 0 {
 		return inbox.NoAnswer
 	}
 	return or(status, 0)
 }
 
-func showAnswerFilter(status int) *int {
+func showResponseStatusFilter(status int) *int {
 	if status == 0 {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -27,8 +28,8 @@ type apiError struct {
 
 func (e *apiError) Error() string { return e.detail }
 
-// names reports whether the error concerns a field with the given prefix. It returns false if e is nil.
-func (e *apiError) names(begin string) bool {
+// hasFieldPrefix reports whether the error concerns a field with the given prefix. It returns false if e is nil.
+func (e *apiError) hasFieldPrefix(begin string) bool {
 	return e != nil &&
 		slices.ContainsFunc(e.fields, func(f FieldError) bool { return strings.HasPrefix(f.Field, begin) })
 }
@@ -85,7 +86,7 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 // writeError converts an error into a response; no other function does. It logs server errors and omits their details
 // from the response, except for the cause of a database error.
 func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err error) {
-	e := explain(err)
+	e := toAPIError(err)
 	if r.Context().Err() == nil && (e.kind == ProblemInternal || e.kind == ProblemUnavailable) {
 		log.Error().Err(err).Str("method", r.Method).Str("path", r.URL.Path).Msg("request failed")
 	}
@@ -105,7 +106,7 @@ func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err 
 	_ = json.NewEncoder(w).Encode(body) // the caller may have disconnected
 }
 
-func explain(err error) *apiError {
+func toAPIError(err error) *apiError {
 	if e, ok := errors.AsType[*apiError](err); ok {
 		return e
 	}
@@ -116,7 +117,9 @@ func explain(err error) *apiError {
 		return &apiError{kind: ProblemUnavailable}
 	}
 	if e, ok := errors.AsType[*InvalidParamFormatError](err); ok {
-		return &apiError{kind: ProblemBadRequest, fields: []FieldError{{Field: e.ParamName, Detail: parameterForm(e.ParamName)}}}
+		return &apiError{
+			kind: ProblemBadRequest, fields: []FieldError{{Field: e.ParamName, Detail: parameterFormat(e.ParamName)}},
+		}
 	}
 	if e, ok := errors.AsType[*RequiredParamError](err); ok {
 		return &apiError{kind: ProblemBadRequest, fields: []FieldError{{Field: e.ParamName, Detail: "is required"}}}
@@ -161,8 +164,8 @@ func explain(err error) *apiError {
 	return &apiError{kind: ProblemInternal}
 }
 
-// parameterForm describes the expected format of a query parameter, for an error message.
-func parameterForm(name string) string {
+// parameterFormat describes the expected format of a query parameter, for an error message.
+func parameterFormat(name string) string {
 	switch name {
 	case "limit":
 		return "must be a single whole number"
@@ -170,4 +173,28 @@ func parameterForm(name string) string {
 		return "must be a single RFC 3339 time, such as 2026-01-31T15:04:05Z"
 	}
 	return "must be given once"
+}
+
+// jsonKind describes a Go type in JSON terms, for an error message.
+func jsonKind(t reflect.Type) string {
+	if t == reflect.TypeFor[Time]() {
+		return "an RFC 3339 time, such as 2026-01-31T15:04:05Z"
+	}
+	switch t.Kind() {
+	case reflect.String:
+		return "a string"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Slice, reflect.Array:
+		return "an array"
+	case reflect.Struct, reflect.Map:
+		return "an object"
+	case reflect.Float64:
+		return "a number"
+	}
+	return "a whole number within range"
+}
+
+func conflict(format string, args ...any) error {
+	return &apiError{kind: ProblemConflict, detail: fmt.Sprintf(format, args...)}
 }

@@ -36,8 +36,8 @@ func (s *server) GetProvider(_ context.Context, request GetProviderRequestObject
 	return shown, json.Unmarshal(text, &shown)
 }
 
-// makeUp generates secrets and settings for a mock source, so that inboxd can sign test events for it.
-func (s *server) makeUp(source *inbox.Source, given *NewSource) error {
+// generateMock generates secrets and settings for a mock source, so that inboxd can sign test events for it.
+func (s *server) generateMock(source *inbox.Source, given *NewSource) error {
 	switch {
 	case len(given.Secrets) > 0:
 		return invalid("mock", "generates the secrets, so secrets must be omitted")

@@ -80,7 +80,7 @@ func (s *server) quarantineFilter(
 
 func formatQuarantineCursor(list string, f inbox.QuarantineFilter, last int64) *string {
 	f.Within = nil
-	return sealCursor(list, f, strconv.FormatInt(last, 10))
+	return encodeCursor(list, f, strconv.FormatInt(last, 10))
 }
 
 func parseQuarantineCursor(list string, f inbox.QuarantineFilter, text *string) (after int64, err error) {
@@ -88,7 +88,7 @@ func parseQuarantineCursor(list string, f inbox.QuarantineFilter, text *string) 
 		return 0, nil
 	}
 	f.Within = nil
-	position, err := openCursor(list, f, *text)
+	position, err := decodeCursor(list, f, *text)
 	if err != nil {
 		return 0, err
 	}
@@ -117,8 +117,8 @@ func (s *server) GetQuarantined(ctx context.Context, request GetQuarantinedReque
 // refusedRequest is the name of a quarantined request in error messages.
 const refusedRequest = "refused request"
 
-// reachesQuarantined returns ErrNotFound if the request's source is outside the token's reach.
-func (s *server) reachesQuarantined(ctx context.Context, id int64) error {
+// checkQuarantineReach returns ErrNotFound if the request's source is outside the token's reach.
+func (s *server) checkQuarantineReach(ctx context.Context, id int64) error {
 	found, err := s.cfg.Store.ListQuarantine(ctx, inbox.QuarantineFilter{IDs: []int64{id}, Within: within(ctx)}, 0, 1)
 	if err == nil && len(found) == 0 {
 		return inbox.ErrNotFound
@@ -145,7 +145,7 @@ func (s *server) VerifyQuarantine(ctx context.Context, request VerifyQuarantineR
 	chosen := filterParams{source: f.Source, from: f.From.std(), to: f.To.std()}
 	filter, err := s.quarantineFilter(ctx, chosen, f.RefusedFor, f.Held)
 	if err != nil {
-		return nil, inFilter(err)
+		return nil, prefixFilterFields(err)
 	}
 	for _, text := range f.IDs {
 		id, err := messageNumber(text)
@@ -166,7 +166,7 @@ func (s *server) VerifyQuarantine(ctx context.Context, request VerifyQuarantineR
 		return nil, err
 	}
 	limit := or(in.Limit, defaultLimit)
-	by := because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	verified, err := s.cfg.Recheck(ctx, by, filter, after, limit, or(in.DryRun, false))
 	if err != nil {
 		return nil, err

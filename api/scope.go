@@ -35,10 +35,10 @@ func scope(ctx context.Context) inbox.Scope {
 	return inbox.Scope{}
 }
 
-// enter stores the reach of a limited token in the context. If the request's path names an object outside that reach,
-// it returns 404, as if the object didn't exist. This covers all paths below /sources, /handlers, /messages,
+// applyScope stores the reach of a limited token in the context. If the request's path names an object outside that
+// reach, it returns 404, as if the object didn't exist. This covers all paths below /sources, /handlers, /messages,
 // /deliveries, /quarantine and /jobs. Each operation must restrict its own lists and check its own request body.
-func (s *server) enter(ctx context.Context, r *http.Request, request any) (context.Context, error) {
+func (s *server) applyScope(ctx context.Context, r *http.Request, request any) (context.Context, error) {
 	scope := scope(ctx)
 	if scope.Everything() {
 		return ctx, nil
@@ -51,45 +51,45 @@ func (s *server) enter(ctx context.Context, r *http.Request, request any) (conte
 	kind, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, prefix+"/"), "/")
 	switch kind {
 	case "sources":
-		if name := pathText(request, "Name"); name != "" && !scope.Source(name) {
+		if name := pathParameter(request, "Name"); name != "" && !scope.Source(name) {
 			return ctx, notFound("source", name)
 		}
 	case "handlers":
-		if name := pathText(request, "Name"); name != "" && !scope.Handler(name) {
+		if name := pathParameter(request, "Name"); name != "" && !scope.Handler(name) {
 			return ctx, notFound("handler", name)
 		}
 	case "messages":
-		if text := pathText(request, "ID"); text != "" {
+		if text := pathParameter(request, "ID"); text != "" {
 			id, err := messageNumber(text)
 			if err == nil {
-				err = s.reaches(ctx, id)
+				err = s.checkMessageReach(ctx, id)
 			}
 			return ctx, orNotFound(err, "message", text)
 		}
 	case "deliveries":
-		if text := pathText(request, "ID"); text != "" {
+		if text := pathParameter(request, "ID"); text != "" {
 			id, err := deliveryID(text)
 			if err == nil && !reach.Handler(id.Handler) {
 				err = inbox.ErrNotFound
 			}
 			if err == nil {
-				err = s.reaches(ctx, id.Message)
+				err = s.checkMessageReach(ctx, id.Message)
 			}
 			return ctx, orNotFound(err, "delivery", text)
 		}
 	case "quarantine":
-		if text := pathText(request, "ID"); text != "" {
+		if text := pathParameter(request, "ID"); text != "" {
 			id, err := messageNumber(text)
 			if err == nil {
-				err = s.reachesQuarantined(ctx, id)
+				err = s.checkQuarantineReach(ctx, id)
 			}
 			return ctx, orNotFound(err, refusedRequest, text)
 		}
 	case "jobs":
-		if text := pathText(request, "ID"); text != "" {
+		if text := pathParameter(request, "ID"); text != "" {
 			id, err := jobNumber(text)
 			if err == nil {
-				err = s.owns(ctx, id)
+				err = s.checkJobOwner(ctx, id)
 			}
 			return ctx, orNotFound(err, "job", text)
 		}
@@ -97,34 +97,34 @@ func (s *server) enter(ctx context.Context, r *http.Request, request any) (conte
 	return ctx, nil
 }
 
-// ownJobs returns the id of the token whose jobs the caller may see, or 0 for all jobs. A limited token sees only its
+// jobOwner returns the id of the token whose jobs the caller may see, or 0 for all jobs. A limited token sees only its
 // own jobs, because the filter of another token's job can select deliveries outside its reach.
-func ownJobs(ctx context.Context) int64 {
+func jobOwner(ctx context.Context) int64 {
 	if within(ctx) == nil {
 		return 0
 	}
 	return actor(ctx).TokenID
 }
 
-// owns returns ErrNotFound if another token created the job.
-func (s *server) owns(ctx context.Context, job int64) error {
+// checkJobOwner returns ErrNotFound if another token created the job.
+func (s *server) checkJobOwner(ctx context.Context, job int64) error {
 	j, err := s.cfg.Store.Job(ctx, job)
-	if err == nil && j.By.TokenID != ownJobs(ctx) {
+	if err == nil && j.By.TokenID != jobOwner(ctx) {
 		return inbox.ErrNotFound
 	}
 	return err
 }
 
-// pathText returns a path parameter from a generated request struct, or "" if the struct has no such field.
-func pathText(request any, field string) string {
+// pathParameter returns a path parameter from a generated request struct, or "" if the struct has no such field.
+func pathParameter(request any, field string) string {
 	if value := reflect.ValueOf(request).FieldByName(field); value.IsValid() && value.Kind() == reflect.String {
 		return value.String()
 	}
 	return ""
 }
 
-// reaches returns ErrNotFound if the message's source is outside the token's reach.
-func (s *server) reaches(ctx context.Context, message int64) error {
+// checkMessageReach returns ErrNotFound if the message's source is outside the token's reach.
+func (s *server) checkMessageReach(ctx context.Context, message int64) error {
 	source, err := s.cfg.Store.SourceOf(ctx, message)
 	if err == nil && !within(ctx).Source(source) {
 		return inbox.ErrNotFound

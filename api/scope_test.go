@@ -79,9 +79,9 @@ FROM (SELECT s::text FROM source AS s UNION ALL SELECT h::text FROM handler AS h
 	return text
 }
 
-// TestForeignThings calls each operation on objects outside the token's scope. The response must be the same as for a
-// missing object, and nothing may change.
-func TestForeignThings(t *testing.T) {
+// TestObjectsOutsideScope calls each operation on objects outside the token's scope. The response must be the same as
+// for a missing object, and nothing may change.
+func TestObjectsOutsideScope(t *testing.T) {
 	t.Parallel()
 	g, mine := twoTenants(t)
 	numbers := g.numbers(t)
@@ -144,8 +144,9 @@ func TestForeignThings(t *testing.T) {
 	}
 }
 
-// TestForeignRows reads each list with one tenant's token. The list must contain that tenant's rows and no others.
-func TestForeignRows(t *testing.T) {
+// TestListsRespectScope reads each list with one tenant's token. The list must contain that tenant's rows and no
+// others.
+func TestListsRespectScope(t *testing.T) {
 	t.Parallel()
 	g, mine := twoTenants(t)
 	numbers := g.numbers(t)

@@ -27,34 +27,34 @@ func (s *server) search(
 	case <-ctx.Done():
 		return page, nil, ctx.Err()
 	}
-	look := finder{server: s, expressions: []string{expression}, sources: make(map[int64]*inbox.Source)}
+	matcher := messageMatcher{server: s, expressions: []string{expression}, sources: make(map[int64]*inbox.Source)}
 	if text != "" {
-		look.text = inbox.NewText(text)
+		matcher.text = inbox.NewText(text)
 	}
-	page, searched, err := s.cfg.Store.SearchMessages(ctx, f, look.find, after, limit)
-	told := &Searched{Messages: searched.Messages, Until: someTime(searched.Until)}
+	page, searched, err := s.cfg.Store.SearchMessages(ctx, f, matcher.find, after, limit)
+	result := &Searched{Messages: searched.Messages, Until: someTime(searched.Until)}
 	// Count only the failures within this page. Messages that were scanned beyond it are scanned again for the next
 	// page.
-	if told.Failed, _ = slices.BinarySearch(look.failed, searched.Messages+1); told.Failed > 0 {
-		told.Failure = &look.failure
+	if result.Failed, _ = slices.BinarySearch(matcher.failed, searched.Messages+1); result.Failed > 0 {
+		result.Failure = &matcher.failure
 	}
-	return page, told, err
+	return page, result, err
 }
 
-// finder matches messages for one page of a search.
-type finder struct {
+// messageMatcher matches messages for one page of a search.
+type messageMatcher struct {
 	*server
 	text        *inbox.Text             // nil if the search has no text
 	expressions []string                // exactly one element, which may be empty
 	sources     map[int64]*inbox.Source // cache; nil if the source no longer exists
 
-	looked  int
+	scanned int
 	failed  []int  // 1-based positions of the messages on which the expression failed
 	failure string // the error of the first failure
 }
 
-func (f *finder) find(ctx context.Context, m *inbox.Message) (bool, error) {
-	f.looked++
+func (f *messageMatcher) find(ctx context.Context, m *inbox.Message) (bool, error) {
+	f.scanned++
 	source, known := f.sources[m.SourceID]
 	if !known {
 		var err error
@@ -79,7 +79,7 @@ func (f *finder) find(ctx context.Context, m *inbox.Message) (bool, error) {
 	}
 	answer := f.cfg.Expressions.Evaluate(m, source, f.expressions)[0]
 	if answer.Failure != "" {
-		f.failed, f.failure = append(f.failed, f.looked), cmp.Or(f.failure, answer.Failure)
+		f.failed, f.failure = append(f.failed, f.scanned), cmp.Or(f.failure, answer.Failure)
 	}
 	return answer.Yes, nil
 }

@@ -64,9 +64,9 @@ func readPreference(next StrictHandlerFunc, _ string) StrictHandlerFunc {
 	}
 }
 
-// checkEntered refuses a strict request if a secret or password in the request has a warning. It doesn't check the
-// secrets that the source already has.
-func (s *server) checkEntered(ctx context.Context, source *inbox.Source, secrets []string, access *Access) error {
+// checkStrictSecrets refuses a strict request if a secret or password in the request has a warning. It doesn't check
+// the secrets that the source already has.
+func (s *server) checkStrictSecrets(ctx context.Context, source *inbox.Source, secrets []string, access *Access) error {
 	if ctx.Value(strictKey{}) == nil {
 		return nil
 	}
@@ -86,9 +86,9 @@ func (s *server) checkEntered(ctx context.Context, source *inbox.Source, secrets
 	return refusal
 }
 
-// checkEnteredSecret is checkEntered for a request with a single secret, in the field "secret".
-func (s *server) checkEnteredSecret(ctx context.Context, source *inbox.Source, secret string) error {
-	err := s.checkEntered(ctx, source, []string{secret}, nil)
+// checkStrictSecret is checkStrictSecrets for a request with a single secret, in the field "secret".
+func (s *server) checkStrictSecret(ctx context.Context, source *inbox.Source, secret string) error {
+	err := s.checkStrictSecrets(ctx, source, []string{secret}, nil)
 	if refusal, ok := errors.AsType[*apiError](err); ok {
 		refusal.fields[0].Field = "secret"
 	}

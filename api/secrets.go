@@ -33,7 +33,7 @@ func (s *server) AddSourceSecret(ctx context.Context, request AddSourceSecretReq
 		return nil, err
 	}
 	secret := inbox.Secret(*in.Secret)
-	by := because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretAdd, request.Name, func(source *inbox.Source, _ time.Time) error {
 		if at := slices.Index(source.Secrets, secret); at >= 0 {
 			return conflict("The source already has this secret, with the id %s.", source.SecretInfo[at].ID)
@@ -54,7 +54,7 @@ func (s *server) RotateSourceSecret(ctx context.Context, request RotateSourceSec
 		return nil, err
 	}
 	overlap := duration(or(in.Overlap, defaultOverlap))
-	by := because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretRotate, request.Name, func(source *inbox.Source, now time.Time) error {
 		source.Secrets, source.SecretInfo = inbox.RotateSecrets(source.Secrets, source.SecretInfo, inbox.Secret(*in.Secret), now, overlap)
 		return nil
@@ -93,13 +93,13 @@ func (s *server) changeSourceSecrets(
 		problem, _ := errors.AsType[*apiError](s.checkSource(ctx, source))
 		// An earlier release accepted secrets in formats that can never verify a request. Drop them, so that they
 		// don't prevent adding the correct secret.
-		var fit []inbox.Secret
+		var usable []inbox.Secret
 		for i, secret := range source.Secrets {
-			if !problem.names(secretField(i)) || isNew(secret) || secret.Reference() {
-				fit = append(fit, secret)
+			if !problem.hasFieldPrefix(secretField(i)) || isNew(secret) || secret.Reference() {
+				usable = append(usable, secret)
 			}
 		}
-		source.Secrets = fit
+		source.Secrets = usable
 		err := s.checkSource(ctx, source)
 		if problem, ok := errors.AsType[*apiError](err); ok {
 			for i, f := range problem.fields {
@@ -109,7 +109,7 @@ func (s *server) changeSourceSecrets(
 			}
 		}
 		if i := slices.IndexFunc(source.Secrets, isNew); err == nil && i >= 0 {
-			return s.checkEnteredSecret(ctx, source, source.Secrets[i].Reveal())
+			return s.checkStrictSecret(ctx, source, source.Secrets[i].Reveal())
 		}
 		return err
 	})
@@ -134,15 +134,15 @@ func (s *server) ListHandlerSecrets(ctx context.Context, request ListHandlerSecr
 // RotateHandlerSecret handles POST /handlers/{name}/secrets/rotate.
 func (s *server) RotateHandlerSecret(ctx context.Context, request RotateHandlerSecretRequestObject) (RotateHandlerSecretResponseObject, error) {
 	in := or(request.Body, HandlerSecretRotation{})
-	var made *string
+	var generated *string
 	if in.Secret == nil {
-		made = new(newSigningSecret())
+		generated = new(newSigningSecret())
 	} else if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
 		return nil, err
 	}
-	secret := inbox.Secret(or(in.Secret, or(made, "")))
+	secret := inbox.Secret(or(in.Secret, or(generated, "")))
 	overlap := duration(or(in.Overlap, defaultOverlap))
-	by := because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	h, err := s.changeHandlerSecrets(ctx, by, inbox.HandlerSecretRotate, request.Name, func(h *inbox.Handler, now time.Time) error {
 		h.Secrets, h.SecretInfo = inbox.RotateSecrets(h.Secrets, h.SecretInfo, secret, now, overlap)
 		return nil
@@ -150,7 +150,7 @@ func (s *server) RotateHandlerSecret(ctx context.Context, request RotateHandlerS
 	if err != nil {
 		return nil, err
 	}
-	return RotateHandlerSecret200JSONResponse{Secret: made, Items: showSecrets(h.SecretInfo)}, nil
+	return RotateHandlerSecret200JSONResponse{Secret: generated, Items: showSecrets(h.SecretInfo)}, nil
 }
 
 // RetireHandlerSecret handles DELETE /handlers/{name}/secrets/{secret}.
@@ -209,10 +209,6 @@ func checkSecretCount(secrets []inbox.Secret) error {
 		return conflict("The limit of %d secrets is reached. Retire a secret first.", maxSecrets)
 	}
 	return nil
-}
-
-func conflict(format string, args ...any) error {
-	return &apiError{kind: ProblemConflict, detail: fmt.Sprintf(format, args...)}
 }
 
 func showSecrets(info []inbox.SecretInfo) []Secret {

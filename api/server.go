@@ -86,86 +86,6 @@ type Checker interface {
 	CheckHost(host string) error
 }
 
-// Store is the database interface of the API. Its methods return the errors of package inbox.
-type Store interface {
-	SourceStore
-	UnregisteredStore
-	HandlerStore
-	MessageStore
-	TaskStore
-	JobStore
-	QuarantineStore
-	LedgerStore
-	AuditStore
-	StatsStore
-	TailStore
-	TokenStore
-	SessionStore
-	ReachStore
-}
-
-// SourceStore stores sources. Unless stated otherwise, a name refers to a source that isn't deleted.
-type SourceStore interface {
-	Sources(ctx context.Context) ([]*inbox.Source, error)
-	// SourceStats returns request statistics for the enabled sources within reach.
-	SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.SourceStats, error)
-	// QueueStates returns the state of each queue that an enabled source within reach reads.
-	QueueStates(ctx context.Context, within *inbox.Reach) ([]inbox.QueueState, error)
-	Source(ctx context.Context, name string) (*inbox.Source, error)
-	CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source) error
-	// ChangeSource calls change with the source and stores the result, unless change fails. The update is atomic.
-	ChangeSource(ctx context.Context, by inbox.Actor, name string, change func(s *inbox.Source, now time.Time) error) (*inbox.Source, error)
-	// ChangeSourceSecrets is like ChangeSource, but stores only the secrets and records action in the audit log.
-	// change receives the database's current time.
-	ChangeSourceSecrets(ctx context.Context, by inbox.Actor, action inbox.Action, name string, change func(s *inbox.Source, now time.Time) error) (*inbox.Source, error)
-	DeleteSource(ctx context.Context, by inbox.Actor, name string) error
-	// AuditTest records in the audit log that a test event is sent to the source.
-	AuditTest(ctx context.Context, by inbox.Actor, source *inbox.Source) error
-	// SourceByID returns a source, even if it is deleted.
-	SourceByID(ctx context.Context, id int64) (*inbox.Source, error)
-	// SourceNamed returns the id of the source with this name. If no current source has the name, it returns the id of
-	// a deleted source.
-	SourceNamed(ctx context.Context, name string) (int64, error)
-}
-
-// HandlerStore stores handlers. Its methods work like those of SourceStore.
-type HandlerStore interface {
-	Handlers(ctx context.Context) ([]*inbox.Handler, error)
-	Handler(ctx context.Context, name string) (*inbox.Handler, error)
-	CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handler) error
-	ChangeHandler(ctx context.Context, by inbox.Actor, name string, change func(*inbox.Handler) error) (*inbox.Handler, error)
-	ChangeHandlerSecrets(ctx context.Context, by inbox.Actor, action inbox.Action, name string, change func(h *inbox.Handler, now time.Time) error) (*inbox.Handler, error)
-	DeleteHandler(ctx context.Context, by inbox.Actor, name string) error
-	HandlerNamed(ctx context.Context, name string) (int64, error)
-	// BlockedKeys lists the ordering keys that a failed delivery blocks, starting after the given lane. Pass next as
-	// after to get the following page.
-	BlockedKeys(ctx context.Context, within *inbox.Reach, handler int64, after inbox.Lane, limit int) (keys []inbox.BlockedKey, next inbox.Lane, err error)
-}
-
-// MessageStore reads messages and deliveries, and changes the status of deliveries. An action that the delivery's
-// status doesn't allow fails with ErrConflict.
-type MessageStore interface {
-	ListMessages(ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int) (inbox.Page[*inbox.MessageState], error)
-	// SearchMessages is like ListMessages, but returns only messages for which find returns true. It also reports how
-	// far it has scanned.
-	SearchMessages(
-		ctx context.Context, f inbox.Filter, find func(context.Context, *inbox.Message) (bool, error),
-		after inbox.DeliveryID, limit int,
-	) (inbox.Page[*inbox.MessageState], inbox.Searched, error)
-	Message(ctx context.Context, id int64) (*inbox.MessageState, error)
-	// MessageHead is Message without the body.
-	MessageHead(ctx context.Context, id int64) (*inbox.MessageState, error)
-	ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int) (inbox.Page[inbox.DeliveryState], error)
-	Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.DeliveryDetail, error)
-	// ParkedCauses groups a handler's parked deliveries by cause. Handler 0 selects all handlers.
-	ParkedCauses(ctx context.Context, within *inbox.Reach, handler int64) ([]inbox.ParkedCause, error)
-	Retry(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64) (inbox.DeliveryState, error)
-	Finish(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status) (inbox.DeliveryState, error)
-	Replay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error)
-	// PlanReplay returns the deliveries that Replay would create, without changing anything.
-	PlanReplay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error)
-}
-
 // prefix is the API's base path, as listed under servers in openapi.yaml.
 const prefix = "/api/v1"
 
@@ -173,7 +93,7 @@ type server struct {
 	cfg      Config
 	site     site
 	sessions SessionStore
-	tails    tails
+	streams  streamCounter
 	reader   tailReader
 	searches chan struct{} // semaphore that limits concurrent searches
 }
@@ -185,14 +105,14 @@ func New(c Config) http.Handler {
 	s := &server{cfg: c, sessions: c.Store, searches: make(chan struct{}, maxSearches), reader: tailReader{store: c.Store}}
 	s.site = newSite(c)
 	if c.ReadOnly {
-		s.sessions = &memory{sessions: make(map[[sha256.Size]byte]kept)}
+		s.sessions = &memorySessions{sessions: make(map[[sha256.Size]byte]memorySession)}
 	}
-	guard := &guard{
+	auth := &authenticator{
 		tokens: c.Store, sessions: s.sessions, guesses: c.Guesses, log: c.Logger, people: c.People, site: s.site,
 	}
 	if c.URL != "" {
 		// The cross-site check compares a request's Origin with its Host header, which some proxies rewrite.
-		if err := guard.sites.AddTrustedOrigin(s.site.origin); err != nil {
+		if err := auth.sites.AddTrustedOrigin(s.site.origin); err != nil {
 			c.Logger.Warn().Err(err).Msg("the configured URL isn't a valid origin")
 		}
 	}
@@ -234,7 +154,7 @@ func New(c Config) http.Handler {
 	}
 	r.Group(func(r chi.Router) {
 		// Authenticate first, so that a request without a token gets no validation errors.
-		r.Use(guard.protect, s.readBody)
+		r.Use(auth.protect, s.readBody)
 		// The last middleware in the list runs first.
 		middleware := []StrictMiddlewareFunc{readPreference, s.checkRequest, s.logChange, s.authorize}
 		HandlerWithOptions(NewStrictHandlerWithOptions(s, middleware, StrictHTTPServerOptions{

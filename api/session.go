@@ -4,11 +4,9 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
-	"maps"
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -71,7 +69,7 @@ func (s *server) identity(ctx context.Context) Identity {
 
 // CreateSession handles POST /session.
 func (s *server) CreateSession(ctx context.Context, _ CreateSessionRequestObject) (CreateSessionResponseObject, error) {
-	if shown(ctx).session {
+	if requestCredential(ctx).session {
 		return nil, forbidden("A session cookie can't create another session. Send a token: Authorization: Bearer inboxd_…")
 	}
 	value := rand.Text()
@@ -79,7 +77,7 @@ func (s *server) CreateSession(ctx context.Context, _ CreateSessionRequestObject
 	if err := s.sessions.CreateSession(ctx, session); err != nil {
 		return nil, err
 	}
-	s.cfg.Guesses.know(session.Hash)
+	s.cfg.Guesses.markValid(session.Hash)
 	answer := CreateSession201JSONResponse{Body: s.identity(ctx)}
 	answer.Headers.SetCookie = new(s.site.cookie(value, sessionLife))
 	if end := time.Now().Add(sessionLife).UTC(); answer.Body.ExpiresAt == nil || end.Before(*answer.Body.ExpiresAt) {
@@ -90,7 +88,7 @@ func (s *server) CreateSession(ctx context.Context, _ CreateSessionRequestObject
 
 // EndSession handles DELETE /session.
 func (s *server) EndSession(ctx context.Context, _ EndSessionRequestObject) (EndSessionResponseObject, error) {
-	if c := shown(ctx); c.session {
+	if c := requestCredential(ctx); c.session {
 		if err := s.sessions.EndSession(ctx, c.hash); err != nil {
 			return nil, err
 		}
@@ -98,63 +96,4 @@ func (s *server) EndSession(ctx context.Context, _ EndSessionRequestObject) (End
 	answer := EndSession204Response{}
 	answer.Headers.SetCookie = new(s.site.cookie("", -time.Second))
 	return answer, nil
-}
-
-// memory stores the sessions of a read-only instance, whose database may be a standby. The sessions are lost when the
-// instance stops.
-type memory struct {
-	mu       sync.Mutex // guards sessions
-	sessions map[[sha256.Size]byte]kept
-}
-
-// kept is a session that is stored in memory.
-type kept struct {
-	ends time.Time
-	by   credential // the credential that created the session
-}
-
-func (m *memory) CreateSession(ctx context.Context, s inbox.Session) error {
-	m.keep(s, shown(ctx))
-	return nil
-}
-
-func (m *memory) SignInPerson(_ context.Context, t *inbox.OperatorToken, s inbox.Session) error {
-	m.keep(s, credential{find: func(context.Context, [sha256.Size]byte) (*inbox.OperatorToken, error) {
-		person := *t
-		person.ID = -1 // matches no token; 0 would give access to jobs that were created without a token
-		return &person, nil
-	}})
-	return nil
-}
-
-func (m *memory) keep(s inbox.Session, by credential) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	maps.DeleteFunc(m.sessions, func(_ [sha256.Size]byte, k kept) bool { return time.Now().After(k.ends) })
-	m.sessions[s.Hash] = kept{time.Now().Add(s.Life), by}
-}
-
-func (m *memory) TokenBySession(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
-	m.mu.Lock()
-	session, ok := m.sessions[hash]
-	m.mu.Unlock()
-	if !ok || time.Now().After(session.ends) {
-		return nil, inbox.ErrNotFound
-	}
-	token, err := session.by.token(ctx)
-	if err == nil && (token.ExpiresAt.IsZero() || session.ends.Before(token.ExpiresAt)) {
-		token.ExpiresAt = session.ends
-	}
-	return token, err
-}
-
-func (m *memory) UseLink(context.Context, [sha256.Size]byte) (*inbox.OperatorToken, error) {
-	return nil, inbox.ErrNotFound
-}
-
-func (m *memory) EndSession(_ context.Context, hash [sha256.Size]byte) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.sessions, hash)
-	return nil
 }

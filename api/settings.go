@@ -8,9 +8,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// take copies the fields of a request body into the settings with the same names. Omitted fields leave their settings
-// unchanged.
-func take(settings []inbox.Setting, body any) {
+// applySettings copies the fields of a request body into the settings with the same names. Omitted fields leave their
+// settings unchanged.
+func applySettings(settings []inbox.Setting, body any) {
 	given := fieldsOf(body)
 	for _, s := range settings {
 		from := given[s.Name]
@@ -27,8 +27,8 @@ func take(settings []inbox.Setting, body any) {
 	}
 }
 
-// show copies the settings into the response fields with the same names. Empty optional fields are omitted.
-func show(settings []inbox.Setting, answer any) {
+// showSettings copies the settings into the response fields with the same names. Empty optional fields are omitted.
+func showSettings(settings []inbox.Setting, answer any) {
 	fields := fieldsOf(answer)
 	for _, s := range settings {
 		from, to := reflect.ValueOf(s.Field).Elem(), fields[s.Name]

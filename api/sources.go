@@ -41,8 +41,8 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 		Name: in.Name, Secrets: toSecrets(in.Secrets), Settings: json.RawMessage("{}"), Enabled: true,
 		Credentials: toCredentials(in.Credentials),
 	}
-	take(inbox.SourceSettings(source), in)
-	s.nameVariant(source)
+	applySettings(inbox.SourceSettings(source), in)
+	s.setDefaultVariant(source)
 	var err error
 	if source.Retention, err = inbox.DefaultRetention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
 		return nil, orInvalid(err)
@@ -60,7 +60,7 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 		return nil, err
 	}
 	if or(in.Mock, false) {
-		if err := s.makeUp(source, in); err != nil {
+		if err := s.generateMock(source, in); err != nil {
 			return nil, err
 		}
 	}
@@ -82,7 +82,7 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 	if err := checkUnmasked("queue", source.Queue); err != nil {
 		return nil, err
 	}
-	if err := s.checkEntered(ctx, source, in.Secrets, in.Access); err != nil {
+	if err := s.checkStrictSecrets(ctx, source, in.Secrets, in.Access); err != nil {
 		return nil, err
 	}
 	if err := s.cfg.Store.CreateSource(ctx, actor(ctx), source); err != nil {
@@ -144,14 +144,14 @@ func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestOb
 		}
 		broken, _ := errors.AsType[*apiError](s.checkSource(ctx, source))
 		before := *source
-		take(inbox.SourceSettings(source), in)
+		applySettings(inbox.SourceSettings(source), in)
 		var err error
 		if source.Retention, err = before.Retention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
 			return orInvalid(err)
 		}
-		if isMoved(source.Queue, before.Queue, before.SecretQueue) {
+		if urlChanged(source.Queue, before.Queue, before.SecretQueue) {
 			if !before.Credentials.Empty() && in.Credentials == nil {
-				return credentialsNotMoved("queue")
+				return credentialsRequired("queue")
 			}
 			source.Queue, err = unmask(ctx, "queue", source.Queue, before.SecretQueue, toCredentials(in.Credentials))
 			if err != nil {
@@ -179,11 +179,11 @@ func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestOb
 		}
 		// An existing problem must not prevent disabling the source. Invalid secrets that an earlier release accepted
 		// must not prevent other changes either.
-		tolerated := in.Secrets == nil && (!or(in.Enabled, true) || broken.names("secrets["))
+		tolerated := in.Secrets == nil && (!or(in.Enabled, true) || broken.hasFieldPrefix("secrets["))
 		if err := s.checkSource(ctx, source); err != nil && (!tolerated || !broken.is(err)) {
 			return err
 		}
-		return s.checkEntered(ctx, source, in.Secrets, in.Access)
+		return s.checkStrictSecrets(ctx, source, in.Secrets, in.Access)
 	})
 	if err != nil {
 		return nil, orNotFound(err, "source", request.Name)
@@ -213,7 +213,7 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 	in := or(request.Body, SourceTest{})
 	// The event is committed in a separate transaction. Write the audit entry first, so that no event exists without
 	// an entry.
-	why := because(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	why := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	if err := s.cfg.Store.AuditTest(ctx, why, source); err != nil {
 		return nil, err
 	}
@@ -284,7 +284,7 @@ func (s *server) checkSource(ctx context.Context, source *inbox.Source) error {
 		return err
 	}
 	if !source.TakesRequests() {
-		if field := aboutRequests(source); field != "" {
+		if field := requestOnlyField(source); field != "" {
 			return invalid(field, "applies only to sources that accept HTTP requests; this source reads its "+
 				string(source.Kind()))
 		}
@@ -301,8 +301,8 @@ func (s *server) checkSource(ctx context.Context, source *inbox.Source) error {
 	return orInvalid(s.cfg.Checker.CheckSource(source))
 }
 
-// aboutRequests returns the name of a field that is set and applies only to HTTP requests, or "" if there is none.
-func aboutRequests(s *inbox.Source) string {
+// requestOnlyField returns the name of a field that is set and applies only to HTTP requests, or "" if there is none.
+func requestOnlyField(s *inbox.Source) string {
 	switch {
 	case len(s.Networks)+len(s.AccessKeys) > 0:
 		return "access"
@@ -345,7 +345,7 @@ func showSource(s *inbox.Source) Source {
 		Name: s.Name, SecretCount: len(s.Secrets), SecretError: orNil(s.SecretFault), Access: showAccess(s),
 		CreatedAt: s.CreatedAt.UTC(), UpdatedAt: s.UpdatedAt.UTC(),
 	}
-	show(inbox.SourceSettings(s), &shown)
+	showSettings(inbox.SourceSettings(s), &shown)
 	return shown
 }
 
@@ -367,20 +367,4 @@ func toSecrets(texts []string) []inbox.Secret {
 		secrets[i] = inbox.Secret(text)
 	}
 	return secrets
-}
-
-// orNil returns nil for an empty string, so that the response omits the field.
-func orNil(text string) *string {
-	if text == "" {
-		return nil
-	}
-	return &text
-}
-
-// or returns *p, or other if the optional field p was omitted.
-func or[T any](p *T, other T) T {
-	if p == nil {
-		return other
-	}
-	return *p
 }

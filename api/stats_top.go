@@ -7,9 +7,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// narrowStats applies the parameters only_handler and top. It returns how many handlers and sources were omitted
+// limitStats applies the parameters only_handler and top. It returns how many handlers and sources were omitted
 // because of top.
-func narrowStats(s *inbox.Stats, p GetStatsParams) (moreHandlers, moreSources int) {
+func limitStats(s *inbox.Stats, p GetStatsParams) (moreHandlers, moreSources int) {
 	if p.OnlyHandler != nil {
 		s.Handlers = slices.DeleteFunc(s.Handlers, func(h inbox.HandlerStats) bool { return h.Handler != *p.OnlyHandler })
 	}

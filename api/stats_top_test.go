@@ -48,15 +48,3 @@ func TestStatsOfSomeHandlers(t *testing.T) {
 		}
 	}
 }
-
-func TestMessageListHasLastResponses(t *testing.T) {
-	t.Parallel()
-	m := into[api.MessageList](t, threeHandlers(t).must(t, http.StatusOK, "GET", "/api/v1/messages", "")).Items[0]
-	got := map[string]int{}
-	for _, d := range *m.Deliveries {
-		got[d.Handler] = d.ResponseStatus
-	}
-	if want := "map[a:200 b:0 c:500]"; fmt.Sprint(got) != want || m.Test {
-		t.Errorf("responses = %v, test = %t; want %s, false", got, m.Test, want)
-	}
-}

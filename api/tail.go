@@ -28,12 +28,12 @@ type TailStore interface {
 const (
 	maxTails         = 100                    // concurrent streams per instance
 	maxScopedTails   = 20                     // per limited token, so that other tokens can still open streams
-	tailCheck        = 3 * time.Second        // how often an idle stream checks that its token is still valid
+	tailTokenCheck   = 3 * time.Second        // how often an idle stream checks that its token is still valid
 	tailInterval     = 500 * time.Millisecond // the poll interval
 	tailHeartbeat    = 15 * time.Second       // the longest time between two ids; must match openapi.yaml
 	tailReadTimeout  = 10 * time.Second       // per query
 	tailWriteTimeout = 10 * time.Second       // per write; a slower client is disconnected
-	tailPiece        = 32 << 10               // the approximate number of bytes per write
+	tailChunkBytes   = 32 << 10               // the approximate number of bytes per write
 )
 
 // tailResponse writes the stream.
@@ -53,19 +53,19 @@ func (s *server) Tail(ctx context.Context, request TailRequestObject) (TailRespo
 	filter.Within = nil // the reach is looked up again for each query
 	var position string
 	if p.LastEventID != nil {
-		if position, err = openCursor("tail", filter, *p.LastEventID); err != nil {
+		if position, err = decodeCursor("tail", filter, *p.LastEventID); err != nil {
 			return nil, badEventID("isn't the id of an event of a stream with these filters")
 		}
 	} else if position, err = s.cfg.Store.TailFrom(ctx, or(p.Since, time.Time{})); err != nil {
 		return nil, err
 	}
 	return tailResponse(func(w http.ResponseWriter) error {
-		leave, err := s.tails.enter(ctx)
+		leave, err := s.streams.enter(ctx)
 		if err != nil {
 			return err
 		}
 		defer leave()
-		page, err := s.look(ctx, filter, position)
+		page, err := s.poll(ctx, filter, position)
 		if errors.Is(err, inbox.ErrRefused) {
 			return badEventID("isn't a valid event id")
 		}
@@ -78,16 +78,16 @@ func (s *server) Tail(ctx context.Context, request TailRequestObject) (TailRespo
 		if err := t.begin(position); err != nil {
 			return nil // the client has disconnected, and the response has already started
 		}
-		if err := s.tell(ctx, t, page); err != nil && ctx.Err() == nil {
+		if err := s.streamEvents(ctx, t, page); err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn().Err(err).Msg("an event stream failed; the client can resume it")
 		}
 		return nil
 	}), nil
 }
 
-// tell streams events, starting with page, until the client disconnects or the instance stops. It catches up with its
-// own queries and then follows the shared reader.
-func (s *server) tell(ctx context.Context, t *tail, page inbox.TailPage) error {
+// streamEvents writes events, starting with page, until the client disconnects or the instance stops. It catches up
+// with its own queries and then follows the shared reader.
+func (s *server) streamEvents(ctx context.Context, t *tail, page inbox.TailPage) error {
 	for caughtUp := false; ; caughtUp = true {
 		for more := true; more; {
 			if t.write(page, !caughtUp && !page.More) != nil {
@@ -95,7 +95,7 @@ func (s *server) tell(ctx context.Context, t *tail, page inbox.TailPage) error {
 			}
 			if more = page.More; more {
 				var err error
-				if page, err = s.look(ctx, t.filter, page.Next); err != nil {
+				if page, err = s.poll(ctx, t.filter, page.Next); err != nil {
 					return err
 				}
 			}
@@ -104,7 +104,7 @@ func (s *server) tell(ctx context.Context, t *tail, page inbox.TailPage) error {
 		if over || err != nil {
 			return err
 		}
-		if page, err = s.look(ctx, t.filter, position); err != nil {
+		if page, err = s.poll(ctx, t.filter, position); err != nil {
 			return err
 		}
 	}
@@ -129,8 +129,8 @@ func (s *server) follow(ctx context.Context, t *tail, position string) (next str
 			}
 			page = told
 		}
-		if !joined || len(page.Events) > 0 || time.Since(checked) >= tailCheck {
-			if filter.Within, err = s.reachNow(ctx); err != nil {
+		if !joined || len(page.Events) > 0 || time.Since(checked) >= tailTokenCheck {
+			if filter.Within, err = s.currentReach(ctx); err != nil {
 				return "", false, err
 			}
 			checked = time.Now()
@@ -163,29 +163,29 @@ func (s *server) join(
 	}
 }
 
-// tails counts the open streams, to enforce their limits.
-type tails struct {
+// streamCounter counts the open streams, to enforce their limits.
+type streamCounter struct {
 	mu     sync.Mutex // guards the fields below
 	all    int
 	scoped map[int64]int // by token
 }
 
 // enter counts a stream until leave is called.
-func (t *tails) enter(ctx context.Context) (leave func(), err error) {
+func (t *streamCounter) enter(ctx context.Context) (leave func(), err error) {
 	token := actor(ctx).TokenID
-	few := within(ctx) != nil
+	limited := within(ctx) != nil
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
 	case t.all >= maxTails:
 		return nil, tooManyStreams("This instance has reached its limit of %d streams. "+
 			"Use another instance, or try again when a stream has ended.", maxTails)
-	case few && t.scoped[token] >= maxScopedTails:
+	case limited && t.scoped[token] >= maxScopedTails:
 		return nil, tooManyStreams("This token has reached its limit of %d streams on this instance. "+
 			"Close a stream first.", maxScopedTails)
 	}
 	t.all++
-	if few {
+	if limited {
 		if t.scoped == nil {
 			t.scoped = make(map[int64]int)
 		}
@@ -195,7 +195,7 @@ func (t *tails) enter(ctx context.Context) (leave func(), err error) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.all--
-		if few {
+		if limited {
 			if t.scoped[token]--; t.scoped[token] == 0 {
 				delete(t.scoped, token)
 			}
@@ -211,9 +211,9 @@ func badEventID(detail string) error {
 	return &apiError{kind: ProblemBadRequest, fields: []FieldError{{Field: "Last-Event-ID", Detail: detail}}}
 }
 
-// look reads the events after position that the token can currently see. It fails if the token is no longer valid.
-func (s *server) look(ctx context.Context, f inbox.Filter, position string) (page inbox.TailPage, err error) {
-	if f.Within, err = s.reachNow(ctx); err != nil {
+// poll reads the events after position that the token can currently see. It fails if the token is no longer valid.
+func (s *server) poll(ctx context.Context, f inbox.Filter, position string) (page inbox.TailPage, err error) {
+	if f.Within, err = s.currentReach(ctx); err != nil {
 		return page, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, tailReadTimeout)
@@ -221,11 +221,11 @@ func (s *server) look(ctx context.Context, f inbox.Filter, position string) (pag
 	return s.cfg.Store.Tail(ctx, f, position)
 }
 
-// reachNow looks up the current reach of the request's token. It fails if the token is no longer valid.
-func (s *server) reachNow(ctx context.Context) (*inbox.Reach, error) {
+// currentReach looks up the current reach of the request's token. It fails if the token is no longer valid.
+func (s *server) currentReach(ctx context.Context) (*inbox.Reach, error) {
 	ctx, cancel := context.WithTimeout(ctx, tailReadTimeout)
 	defer cancel()
-	token, err := shown(ctx).token(ctx)
+	token, err := requestCredential(ctx).token(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("look up the token: %w", err)
 	}
@@ -259,7 +259,7 @@ func (t *tail) begin(position string) error {
 func (t *tail) write(page inbox.TailPage, end bool) error {
 	var text bytes.Buffer
 	for _, e := range page.Events {
-		if text.Len() >= tailPiece {
+		if text.Len() >= tailChunkBytes {
 			if err := t.send(text.Bytes()); err != nil {
 				return err
 			}
@@ -292,7 +292,7 @@ func tailEvent(e inbox.TailEvent) (kind string, line []byte, err error) {
 
 // id writes an id line, which ends the current event. Without a preceding event, the client only stores the id.
 func (t *tail) id(text *bytes.Buffer, position string) {
-	fmt.Fprintf(text, "id: %s\n\n", *sealCursor("tail", t.filter, position))
+	fmt.Fprintf(text, "id: %s\n\n", *encodeCursor("tail", t.filter, position))
 	t.told = time.Now()
 }
 

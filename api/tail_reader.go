@@ -13,11 +13,11 @@ import (
 type tailReader struct {
 	store TailStore
 
-	mu  sync.Mutex   // guards now and the followers of each tailReading
-	now *tailReading // nil if there are no followers
+	mu     sync.Mutex  // guards poller and the followers of each tailPoller
+	poller *tailPoller // nil if there are no followers
 }
 
-type tailReading struct {
+type tailPoller struct {
 	followers map[*tailFollower]bool
 	stop      context.CancelFunc
 	done      chan struct{} // closed when the read goroutine returns
@@ -35,55 +35,55 @@ type tailFollower struct {
 type followerState int
 
 const (
-	followerCame  followerState = iota // the current poll may use a filter that excludes this follower
-	followerWaits                      // waiting for the current poll to finish
-	followerFollows
+	followerNew     followerState = iota // the current poll may use a filter that excludes this follower
+	followerWaiting                      // waiting for the current poll to finish
+	followerActive
 )
 
-// tailAhead is the maximum number of pages that are buffered for a stream.
-const tailAhead = 8
+// tailBufferPages is the maximum number of pages that are buffered for a stream.
+const tailBufferPages = 8
 
 // follow registers a stream until leave is called. Polling starts with the first stream and stops with the last
 // stream.
 func (r *tailReader) follow(source int64) (f *tailFollower, leave func()) {
-	f = &tailFollower{source: source, pages: make(chan inbox.TailPage, tailAhead)}
+	f = &tailFollower{source: source, pages: make(chan inbox.TailPage, tailBufferPages)}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.now == nil {
+	if r.poller == nil {
 		ctx, stop := context.WithCancel(context.Background())
-		r.now = &tailReading{followers: make(map[*tailFollower]bool), stop: stop, done: make(chan struct{})}
-		go r.read(ctx, r.now)
+		r.poller = &tailPoller{followers: make(map[*tailFollower]bool), stop: stop, done: make(chan struct{})}
+		go r.read(ctx, r.poller)
 	}
-	now := r.now
-	now.followers[f] = true
+	poller := r.poller
+	poller.followers[f] = true
 	return f, func() {
 		r.mu.Lock()
-		delete(now.followers, f)
-		last := len(now.followers) == 0 && r.now == now
+		delete(poller.followers, f)
+		last := len(poller.followers) == 0 && r.poller == poller
 		if last {
-			r.now = nil
+			r.poller = nil
 		}
 		r.mu.Unlock()
 		if last {
-			now.stop()
-			<-now.done
+			poller.stop()
+			<-poller.done
 		}
 	}
 }
 
-func (r *tailReader) read(ctx context.Context, now *tailReading) {
-	defer close(now.done)
-	defer now.stop()
+func (r *tailReader) read(ctx context.Context, poller *tailPoller) {
+	defer close(poller.done)
+	defer poller.stop()
 	position, err := r.store.TailFrom(ctx, time.Time{})
 	for err == nil {
-		filter := r.begin(now)
+		filter := r.begin(poller)
 		for more := true; more && err == nil; {
 			var page inbox.TailPage
 			limited, cancel := context.WithTimeout(ctx, tailReadTimeout)
 			page, err = r.store.Tail(limited, filter, position)
 			cancel()
 			if err == nil {
-				r.send(now, page)
+				r.send(poller, page)
 				position, more = page.Next, page.More
 			}
 		}
@@ -95,23 +95,23 @@ func (r *tailReader) read(ctx context.Context, now *tailReading) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.now == now {
-		r.now = nil
+	if r.poller == poller {
+		r.poller = nil
 	}
-	for f := range now.followers {
+	for f := range poller.followers {
 		close(f.pages)
 	}
-	clear(now.followers)
+	clear(poller.followers)
 }
 
 // begin returns the filter for the next poll. New followers start to receive pages when that poll has finished.
-func (r *tailReader) begin(now *tailReading) (filter inbox.Filter) {
+func (r *tailReader) begin(poller *tailPoller) (filter inbox.Filter) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	first := true
-	for f := range now.followers {
-		if f.state == followerCame {
-			f.state = followerWaits
+	for f := range poller.followers {
+		if f.state == followerNew {
+			f.state = followerWaiting
 		}
 		if first {
 			filter.SourceID = f.source
@@ -123,22 +123,22 @@ func (r *tailReader) begin(now *tailReading) (filter inbox.Filter) {
 	return filter
 }
 
-func (r *tailReader) send(now *tailReading, page inbox.TailPage) {
+func (r *tailReader) send(poller *tailPoller, page inbox.TailPage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for f := range now.followers {
-		told := page
+	for f := range poller.followers {
+		next := page
 		switch {
-		case f.state == followerCame, f.state == followerWaits && page.More:
+		case f.state == followerNew, f.state == followerWaiting && page.More:
 			continue
-		case f.state == followerWaits:
-			f.state, told = followerFollows, inbox.TailPage{Next: page.Next}
+		case f.state == followerWaiting:
+			f.state, next = followerActive, inbox.TailPage{Next: page.Next}
 		}
 		select {
-		case f.pages <- told:
+		case f.pages <- next:
 		default:
 			close(f.pages)
-			delete(now.followers, f)
+			delete(poller.followers, f)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func (s *server) ListTasks(ctx context.Context, request ListTasksRequestObject) 
 	list := ListTasks200JSONResponse{Items: []Task{}}
 	if len(found) > limit {
 		found = found[:limit]
-		list.Next = sealCursor("tasks", request.Name, inbox.FormatMessage(found[limit-1].ID))
+		list.Next = encodeCursor("tasks", request.Name, inbox.FormatMessage(found[limit-1].ID))
 	}
 	for _, t := range found {
 		list.Items = append(list.Items, Task{
@@ -68,7 +68,7 @@ func parseTaskCursor(source string, text *string) (after int64, err error) {
 	if text == nil {
 		return 0, nil
 	}
-	position, err := openCursor("tasks", source, *text)
+	position, err := decodeCursor("tasks", source, *text)
 	if err != nil {
 		return 0, err
 	}
@@ -108,7 +108,7 @@ func (s *server) changeTask(
 	}
 	// The two databases can't share a transaction. Write the audit entry first, so that no change exists without an
 	// entry.
-	if err := s.cfg.Store.AuditTask(ctx, because(actor(ctx), why), action, source, id); err != nil {
+	if err := s.cfg.Store.AuditTask(ctx, withReason(actor(ctx), why), action, source, id); err != nil {
 		return err
 	}
 	return orNotFound(change(tasks, ctx, id), "parked task", number)

@@ -3,6 +3,7 @@ package api
 import (
 	"encoding/json"
 	"reflect"
+	"strings"
 	"time"
 )
 
@@ -46,4 +47,22 @@ func bodyTime(t time.Time) *Time {
 		return &Time{*shown}
 	}
 	return nil
+}
+
+// formatDuration is like Duration.String, but omits trailing zero units: 1h instead of 1h0m0s.
+func formatDuration(d time.Duration) string {
+	text := d.String()
+	if strings.HasSuffix(text, "m0s") {
+		text = strings.TrimSuffix(text, "0s")
+	}
+	if strings.HasSuffix(text, "h0m") {
+		text = strings.TrimSuffix(text, "0m")
+	}
+	return text
+}
+
+// duration parses a duration that was already validated.
+func duration(text string) time.Duration {
+	d, _ := time.ParseDuration(text)
+	return d
 }

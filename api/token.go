@@ -37,8 +37,8 @@ func actor(ctx context.Context) inbox.Actor {
 	return inbox.Actor{}
 }
 
-// because adds the operator's reason and note, if any, to the actor.
-func because(by inbox.Actor, why *Reason) inbox.Actor {
+// withReason adds the operator's reason and note, if any, to the actor.
+func withReason(by inbox.Actor, why *Reason) inbox.Actor {
 	if why != nil {
 		by.Reason, by.Note = or(why.Reason, ""), or(why.Note, "")
 	}
@@ -48,7 +48,7 @@ func because(by inbox.Actor, why *Reason) inbox.Actor {
 // RequireToken returns middleware that requires a valid bearer token. It queries the store for every request, so a
 // revoked or expired token is refused immediately.
 func RequireToken(store TokenFinder, guesses *GuessLimit, log zerolog.Logger) func(http.Handler) http.Handler {
-	return (&guard{tokens: store, guesses: guesses, log: log}).protect
+	return (&authenticator{tokens: store, guesses: guesses, log: log}).protect
 }
 
 // RequireEverything returns middleware that requires a token for all sources and handlers. It must run after

@@ -27,7 +27,7 @@ func (s *server) ListUnregistered(
 	}
 	list := ListUnregistered200JSONResponse{Items: []UnregisteredPath{}}
 	for _, p := range paths {
-		if takenByNow(p, sources) {
+		if hasSourceNow(p, sources) {
 			continue
 		}
 		shown := UnregisteredPath{
@@ -42,8 +42,8 @@ func (s *server) ListUnregistered(
 	return list, nil
 }
 
-// takenByNow reports whether a source for the path has been registered or enabled since the requests arrived.
-func takenByNow(p inbox.UnregisteredPath, sources []*inbox.Source) bool {
+// hasSourceNow reports whether a source for the path has been registered or enabled since the requests arrived.
+func hasSourceNow(p inbox.UnregisteredPath, sources []*inbox.Source) bool {
 	return p.Reason != inbox.WrongPathToken && slices.ContainsFunc(sources, func(s *inbox.Source) bool {
 		return s.Enabled && s.TakesRequests() && p.Path == inbox.SourcePath(s.Name)
 	})

@@ -20,8 +20,8 @@ func (s *server) defaultVariant(provider string) string {
 	return ""
 }
 
-// nameVariant sets the provider's default variant on a source that has no variant.
-func (s *server) nameVariant(source *inbox.Source) {
+// setDefaultVariant sets the provider's default variant on a source that has no variant.
+func (s *server) setDefaultVariant(source *inbox.Source) {
 	if source.Variant == "" {
 		source.Variant = s.defaultVariant(source.Provider)
 	}
@@ -48,12 +48,12 @@ func (s *server) changeVariant(source, before *inbox.Source, chosen bool) {
 		if !chosen && before.Variant == s.defaultVariant(before.Provider) {
 			source.Variant = ""
 		}
-		s.nameVariant(source)
+		s.setDefaultVariant(source)
 	case source.Variant != "" || before.Variant == "":
 	case s.isFormerDefault(before): // "" used to mean this variant; the current default would change message ids
 		source.Variant = before.Variant
 	default:
-		s.nameVariant(source)
+		s.setDefaultVariant(source)
 	}
 }
 

@@ -32,9 +32,9 @@ type store interface {
 	get(ctx context.Context, name string, limit int64) ([]byte, error)
 	// list returns the names of the files in a folder, including the folder prefix.
 	list(ctx context.Context, folder string) ([]string, error)
-	// tidy removes partial files from puts that started before the given time and never finished, because their
+	// removeAbandoned removes partial files from puts that started before the given time and never finished, because their
 	// process was killed.
-	tidy(ctx context.Context, before time.Time) error
+	removeAbandoned(ctx context.Context, before time.Time) error
 }
 
 // Open returns the archive at a URL, without accessing it. The URL is file:///folder or s3://bucket/prefix. An S3 URL

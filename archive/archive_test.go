@@ -120,8 +120,8 @@ func TestExportAndRead(t *testing.T) {
 	}
 }
 
-// TestReadRefusesWhatChanged checks that a damaged file is refused.
-func TestReadRefusesWhatChanged(t *testing.T) {
+// TestReadRefusesDamagedFile checks that a damaged file is refused.
+func TestReadRefusesDamagedFile(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	a, err := archive.Open("file://" + filepath.ToSlash(folder))

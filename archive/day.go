@@ -108,12 +108,13 @@ func (w *writer) close(ctx context.Context) error {
 		return fmt.Errorf("store the manifest of %s: %w", w.manifest.Day, err)
 	}
 	// The export is complete. Ignore cleanup errors, because leftover files only waste space.
-	_ = w.archive.store.tidy(ctx, time.Now().Add(-abandoned))
+	_ = w.archive.store.removeAbandoned(ctx, time.Now().Add(-abandonedAfter))
 	return nil
 }
 
-// abandoned is the age at which a partial file is removed. Another instance may still be writing a newer partial file.
-const abandoned = 24 * time.Hour
+// abandonedAfter is the age at which a partial file is removed. Another instance may still be writing a newer partial
+// file.
+const abandonedAfter = 24 * time.Hour
 
 // Read calls each for every message of an export. It verifies the SHA-256 of a file before it decodes the file.
 func (a *Archive) Read(ctx context.Context, m *Manifest, each func(*inbox.ArchivedMessage) error) error {

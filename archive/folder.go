@@ -39,7 +39,7 @@ func (f folder) put(_ context.Context, name string, content []byte) error {
 // partPrefix is the name prefix of files that are still being written.
 const partPrefix = ".part-"
 
-func (f folder) tidy(_ context.Context, before time.Time) error {
+func (f folder) removeAbandoned(_ context.Context, before time.Time) error {
 	var errs []error
 	for _, sub := range []string{"manifests", "days/*"} {
 		parts, err := filepath.Glob(filepath.Join(string(f), sub, partPrefix+"*"))

@@ -59,8 +59,8 @@ func (b *bucket) put(ctx context.Context, name string, content []byte) error {
 	return err
 }
 
-// tidy aborts incomplete multipart uploads, which earlier releases could leave behind.
-func (b *bucket) tidy(ctx context.Context, before time.Time) error {
+// removeAbandoned aborts incomplete multipart uploads, which earlier releases could leave behind.
+func (b *bucket) removeAbandoned(ctx context.Context, before time.Time) error {
 	var errs []error
 	for upload := range b.client.ListIncompleteUploads(ctx, b.name, b.prefix+days, true) {
 		if upload.Err != nil {

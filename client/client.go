@@ -31,8 +31,8 @@ func (e *Error) Error() string {
 	return text.String()
 }
 
-// maxAnswer is the maximum size of a response. It leaves room for the largest message body in base64.
-const maxAnswer = 256 << 20
+// maxResponseBytes is the maximum size of a response. It leaves room for the largest message body in base64.
+const maxResponseBytes = 256 << 20
 
 // New returns a client for the API. url is the address of an instance's operators' listener, without /api/v1.
 func New(url, token string) (*Client, error) {
@@ -54,7 +54,7 @@ func Read[T any](response *http.Response, err error) (T, error) {
 		return answer, err
 	}
 	defer response.Body.Close()
-	body := json.NewDecoder(io.LimitReader(response.Body, maxAnswer))
+	body := json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes))
 	if response.StatusCode/100 != 2 {
 		kind, _, _ := mime.ParseMediaType(response.Header.Get("Content-Type"))
 		problem := &Error{}

@@ -18,34 +18,36 @@ type TailEvent struct {
 }
 
 const (
-	tailQuiet   = 45 * time.Second // idle timeout; the server sends a heartbeat every 15 s
-	tailMaxWait = 15 * time.Second // the longest delay before reconnecting
-	maxTailLine = 1 << 20          // bytes
+	tailIdleTimeout = 45 * time.Second // idle timeout; the server sends a heartbeat every 15 s
+	tailMaxWait     = 15 * time.Second // the longest delay before reconnecting
+	maxTailLine     = 1 << 20          // bytes
 )
 
-// Follow streams events and calls take for each event. It returns nil when ctx is done, or the error of take.
+// Follow streams events and calls handle for each event. It returns nil when ctx is done, or the error of handle.
 //
-// If an established stream is interrupted, Follow calls cut with the error and reconnects until it succeeds. No event
-// is skipped or repeated. Errors that reconnecting can't fix, such as a revoked token, are returned.
-func (c *Client) Follow(ctx context.Context, params TailParams, cut func(error), take func(TailEvent) error) error {
+// If an established stream is interrupted, Follow calls interrupted with the error and reconnects until it succeeds.
+// No event is skipped or repeated. Errors that reconnecting can't fix, such as a revoked token, are returned.
+func (c *Client) Follow(
+	ctx context.Context, params TailParams, interrupted func(error), handle func(TailEvent) error,
+) error {
 	var wait time.Duration
 	for begun := false; ; {
 		err := c.follow(ctx, &params, func(e TailEvent) error {
-			if err := take(e); err != nil {
-				return &takeError{err}
+			if err := handle(e); err != nil {
+				return &fatalError{err}
 			}
 			return nil
 		}, func() { begun, wait = true, 0 })
 		if ctx.Err() != nil {
 			return nil
 		}
-		if stop, ok := errors.AsType[*takeError](err); ok {
+		if stop, ok := errors.AsType[*fatalError](err); ok {
 			return stop.err
 		}
 		if refusal, ok := errors.AsType[*Error](err); !begun || ok && refusal.Status < 500 && refusal.Status != http.StatusTooManyRequests {
 			return err
 		}
-		cut(err)
+		interrupted(err)
 		select {
 		case <-ctx.Done():
 			return nil
@@ -55,17 +57,18 @@ func (c *Client) Follow(ctx context.Context, params TailParams, cut func(error),
 	}
 }
 
-// takeError wraps an error that must end Follow instead of causing a reconnect.
-type takeError struct{ err error }
+// fatalError wraps an error that must end Follow instead of causing a reconnect.
+type fatalError struct{ err error }
 
-func (e *takeError) Error() string { return e.err.Error() }
+func (e *fatalError) Error() string { return e.err.Error() }
 
 // follow reads one connection's stream, and stores the id of the last event in params.
-func (c *Client) follow(ctx context.Context, params *TailParams, take func(TailEvent) error, begun func()) error {
+func (c *Client) follow(ctx context.Context, params *TailParams, handle func(TailEvent) error, begun func()) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	alive := time.AfterFunc(tailQuiet, func() { cancel(fmt.Errorf("the server sent nothing for %s", tailQuiet)) })
-	defer alive.Stop()
+	idle := time.AfterFunc(tailIdleTimeout,
+		func() { cancel(fmt.Errorf("the server sent nothing for %s", tailIdleTimeout)) })
+	defer idle.Stop()
 	response, err := c.Tail(ctx, params)
 	if err != nil {
 		return err
@@ -83,7 +86,7 @@ func (c *Client) follow(ctx context.Context, params *TailParams, take func(TailE
 	lines.Buffer(nil, maxTailLine)
 	var id, kind, data string
 	for lines.Scan() {
-		alive.Reset(tailQuiet)
+		idle.Reset(tailIdleTimeout)
 		field, value, _ := strings.Cut(lines.Text(), ":")
 		value = strings.TrimPrefix(value, " ")
 		switch field {
@@ -102,7 +105,7 @@ func (c *Client) follow(ctx context.Context, params *TailParams, take func(TailE
 				if err != nil {
 					return err
 				}
-				if err := take(event); err != nil {
+				if err := handle(event); err != nil {
 					return err
 				}
 			}
@@ -131,7 +134,7 @@ func parseTailEvent(kind, data string) (event TailEvent, err error) {
 		err = fmt.Errorf("unknown event type %q", kind)
 	}
 	if err != nil {
-		return event, &takeError{fmt.Errorf("read an event: %w", err)}
+		return event, &fatalError{fmt.Errorf("read an event: %w", err)}
 	}
 	return event, nil
 }

@@ -10,22 +10,22 @@ import (
 // finding wraps an inbox.Finding with methods that add the steps to fix it, in order.
 type finding struct{ *inbox.Finding }
 
-// typed adds a step that is only a shell command, without a button, because it needs the operator's input.
-func (f finding) typed(command string) finding {
+// addCommand adds a step that is only a shell command, without a button, because it needs the operator's input.
+func (f finding) addCommand(command string) finding {
 	f.Commands = append(f.Commands, command)
 	return f
 }
 
-// do adds steps that are available both as a shell command and as a button.
-func (f finding) do(actions ...inbox.FindingAction) finding {
+// addActions adds steps that are available both as a shell command and as a button.
+func (f finding) addActions(actions ...inbox.FindingAction) finding {
 	for _, a := range actions {
-		f.or(a).typed(a.Command)
+		f.addAlternative(a).addCommand(a.Command)
 	}
 	return f
 }
 
-// or adds a button that is an alternative to the steps.
-func (f finding) or(a inbox.FindingAction) finding {
+// addAlternative adds a button that is an alternative to the steps.
+func (f finding) addAlternative(a inbox.FindingAction) finding {
 	f.Actions = append(f.Actions, a)
 	return f
 }

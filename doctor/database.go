@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	clockOff       = 10 * time.Second // a larger difference can't be explained by a slow response
-	leastTimeout   = 5 * time.Second  // must match docs/install.md
-	leastFree      = 10               // connections
-	leastAhead     = 24 * time.Hour   // of partitions; the leader creates them two weeks ahead
-	heldLong       = 10 * time.Minute // snapshot age; backups of small databases finish sooner
-	heldMany       = 1_000_000        // transactions since a snapshot whose age is unknown
-	instanceNeeds  = 26               // connections per instance; must match docs/install.md
-	statementShort = "inboxd raises the timeout to 5 s for its own statements. " +
+	maxClockSkew            = 10 * time.Second // a larger difference can't be explained by a slow response
+	minTimeout              = 5 * time.Second  // must match docs/install.md
+	minFreeConnections      = 10
+	minPartitionsAhead      = 24 * time.Hour   // the leader creates them two weeks ahead
+	maxSnapshotAge          = 10 * time.Minute // backups of small databases finish sooner
+	maxSnapshotTransactions = 1_000_000        // for a snapshot whose age is unknown
+	connectionsPerInstance  = 26               // must match docs/install.md
+	shortTimeoutEffect      = "inboxd raises the timeout to 5 s for its own statements. " +
 		"Embedded functions, and VACUUM behind a pooler, can still time out."
-	refusesWrites = "Providers get 503 and retry later. Nothing is delivered."
+	noWritesEffect = "Providers get 503 and retry later. Nothing is delivered."
 )
 
 func (e *examination) clock(at, before, after time.Time) {
@@ -27,10 +27,10 @@ func (e *examination) clock(at, before, after time.Time) {
 	if ahead := at.Sub(after); ahead > off {
 		off, way = ahead, "ahead of"
 	}
-	if off < clockOff {
+	if off < maxClockSkew {
 		return
 	}
-	e.find(warning, "clock_off",
+	e.report(severityWarning, "clock_off",
 		fmt.Sprintf("PostgreSQL's clock is %s %s the clock of this inboxd instance.", off.Round(time.Second), way),
 		"One of the two clocks is wrong. inboxd uses PostgreSQL's clock. "+
 			"If that clock is wrong, valid requests are refused as too old or too new.", "timedatectl set-ntp true")
@@ -41,130 +41,134 @@ func (e *examination) database(c *inbox.Condition) {
 	switch {
 	case e.instance != nil && e.instance.ReadOnly:
 	case c.Standby:
-		e.find(bad, "database_read_only", "The database is read-only: it is a standby.", refusesWrites)
+		e.report(severityError, "database_read_only", "The database is read-only: it is a standby.", noWritesEffect)
 	case c.ReadOnly:
 		const setting = "default_transaction_read_only"
-		e.find(bad, "database_read_only", "The database is read-only: "+setting+" is on.", refusesWrites,
+		e.report(severityError, "database_read_only", "The database is read-only: "+setting+" is on.", noWritesEffect,
 			psql("BEGIN READ WRITE; "+setForRole(c, setting, "off")+"; COMMIT"))
 	}
-	e.rights(c)
+	e.privileges(c)
 	for _, t := range c.Timeouts {
 		problem := fmt.Sprintf("%s is %s for inboxd's sessions; it should be 0, or 5 s or more.", t.Name, t.Limit)
 		switch {
-		case t.Limit >= leastTimeout:
+		case t.Limit >= minTimeout:
 		case t.InURL:
-			e.find(warning, "timeout_short", problem+" Remove the setting from the database URL.", statementShort)
+			e.report(severityWarning, "timeout_short", problem+" Remove the setting from the database URL.", shortTimeoutEffect)
 		default:
-			e.find(warning, "timeout_short", problem, statementShort, psql(setForRole(c, t.Name, "0")))
+			e.report(severityWarning, "timeout_short", problem, shortTimeoutEffect, psql(setForRole(c, t.Name, "0")))
 		}
 	}
 	if !c.Autovacuum {
-		e.find(warning, "autovacuum_off", "autovacuum is off.", "Tables and indexes grow and statements get slow.",
+		e.report(severityWarning, "autovacuum_off", "autovacuum is off.", "Tables and indexes grow and statements get slow.",
 			setForServer("autovacuum", "on")...)
 	}
-	if c.Allowed-c.Connections < leastFree {
-		e.find(warning, "connections_short",
+	if c.Allowed-c.Connections < minFreeConnections {
+		e.report(severityWarning, "connections_short",
 			fmt.Sprintf("%d of PostgreSQL's %d connections are in use.", c.Connections, c.Allowed),
 			fmt.Sprintf("Each instance needs up to %d connections, and responds with 503 if it can't connect. "+
 				"Raise max_connections and restart PostgreSQL.",
-				instanceNeeds),
+				connectionsPerInstance),
 			psql(fmt.Sprintf("ALTER SYSTEM SET max_connections = %d", 2*c.Allowed)))
 	}
 	if c.Pooled {
-		e.find(note, "pooler", "The database URL points to a connection pooler in transaction mode.",
+		e.report(severityNote, "pooler", "The database URL points to a connection pooler in transaction mode.",
 			"This is supported, but statements are planned on every execution, other instances notice new messages later, "+
 				"and migrations need a direct connection to PostgreSQL.")
 	}
 	for _, s := range c.Slots {
-		e.find(bad, "wal_held",
-			fmt.Sprintf("PostgreSQL keeps %s of WAL for the inactive replication slot %s.", size(s.Bytes), s.Name),
+		e.report(severityError, "wal_held",
+			fmt.Sprintf("PostgreSQL keeps %s of WAL for the inactive replication slot %s.", formatBytes(s.Bytes), s.Name),
 			"The disk will fill up, and then no messages can be stored. If a standby still needs the slot, start the "+
 				"standby instead of dropping the slot; otherwise the standby must be recreated.", dropSlot(s.Name))
 	}
 }
 
-// rights checks the privileges of inboxd's role. inboxd creates and drops partitions and vacuums busy tables, which
+// privileges checks the privileges of inboxd's role. inboxd creates and drops partitions and vacuums busy tables, which
 // only a table's owner can do.
-func (e *examination) rights(c *inbox.Condition) {
+func (e *examination) privileges(c *inbox.Condition) {
 	if !c.MayCreate && c.Schema != "" {
-		e.find(bad, "rights_missing", fmt.Sprintf("The role %s may not create tables in the schema %s.", c.Role, c.Schema),
+		e.report(severityError, "rights_missing",
+			fmt.Sprintf("The role %s may not create tables in the schema %s.", c.Role, c.Schema),
 			"Migrations fail, and inboxd can't create partitions for future days. "+
 				"Without partitions, no messages can be stored.",
-			asAdmin(c, fmt.Sprintf("GRANT USAGE, CREATE ON SCHEMA %s TO %s", name(c.Schema), name(c.Role))))
+			asAdmin(c, fmt.Sprintf("GRANT USAGE, CREATE ON SCHEMA %s TO %s", quoteIdentifier(c.Schema),
+				quoteIdentifier(c.Role))))
 	}
 	if len(c.Foreign) > 0 {
-		e.find(bad, "rights_missing",
+		e.report(severityError, "rights_missing",
 			fmt.Sprintf("The role %s doesn't own inboxd's tables: %s is owned by %s.", c.Role, c.Foreign[0], c.Owner),
 			"inboxd can't create partitions for future days. Without partitions, no messages can be stored.",
 			asAdmin(c, fmt.Sprintf(`DO $do$ DECLARE t regclass; BEGIN
 FOR t IN SELECT oid FROM pg_class WHERE relkind IN ($n$r$n$, $n$p$n$)
     AND relnamespace = to_regnamespace($n$%s$n$) AND relowner = to_regrole($n$%s$n$)
 LOOP EXECUTE format($n$ALTER TABLE %%s OWNER TO %s$n$, t); END LOOP; END $do$`,
-				name(c.Schema), name(c.Owner), name(c.Role))))
+				quoteIdentifier(c.Schema), quoteIdentifier(c.Owner), quoteIdentifier(c.Role))))
 	}
 }
 
 // system checks the durability settings, the schema version, the leader, the partitions and old snapshots.
 func (e *examination) system(s *inbox.System) {
 	if !s.Durability.Fsync {
-		e.find(bad, "fsync_off", "fsync is off.",
+		e.report(severityError, "fsync_off", "fsync is off.",
 			"A crash of PostgreSQL's machine can lose acknowledged messages or corrupt the whole database.",
 			setForServer("fsync", "on")...)
 	}
 	if !s.Durability.FullPageWrites {
-		e.find(warning, "full_page_writes_off", "full_page_writes is off.",
+		e.report(severityWarning, "full_page_writes_off", "full_page_writes is off.",
 			"A crash of PostgreSQL's machine can leave partially written pages, unless its file system prevents partial "+
 				"page writes.",
 			setForServer("full_page_writes", "on")...)
 	}
 	if s.Schema.Newer() != "" {
-		e.find(warning, "schema_new",
+		e.report(severityWarning, "schema_new",
 			fmt.Sprintf("A newer release of inboxd has migrated the database to schema %d; this release knows schema %d.",
 				s.Schema.Applied, s.Schema.Known),
 			"This release can run alongside the next release only. Upgrade this instance too.")
 	}
 	if s.Schema.Applied < s.Schema.Known {
-		e.find(bad, "schema_old",
+		e.report(severityError, "schema_old",
 			fmt.Sprintf("The database has schema %d; this release of inboxd needs %d.", s.Schema.Applied, s.Schema.Known),
 			"Statements fail, and providers may get 503.", "inboxd migrate up")
 	}
 	if !s.Leader.ExpiresAt.After(s.At) {
-		e.find(bad, "no_leader", "No inboxd instance with the role processor is running.",
+		e.report(severityError, "no_leader", "No inboxd instance with the role processor is running.",
 			"Nothing is delivered, and no partitions are created for future days.", "inboxd serve --roles processor")
 	}
 	for _, t := range s.Tables {
-		if len(t.Partitions) > 0 && t.Until.Before(s.At.Add(leastAhead)) {
-			e.find(warning, "partitions_missing",
-				fmt.Sprintf("The partitions of the table %s end at %s.", t.Name, moment(t.Until)),
+		if len(t.Partitions) > 0 && t.Until.Before(s.At.Add(minPartitionsAhead)) {
+			e.report(severityWarning, "partitions_missing",
+				fmt.Sprintf("The partitions of the table %s end at %s.", t.Name, formatTime(t.Until)),
 				"The first request of each later day must wait while its partition is created. "+
 					"Check the leader's log to see why it doesn't create partitions in advance.")
 		}
 		for _, p := range t.Partitions {
 			if p.Default {
-				e.find(warning, "default_partition",
+				e.report(severityWarning, "default_partition",
 					fmt.Sprintf("The table %s has a default partition, %s, which inboxd didn't create.", t.Name, p.Name),
 					"Rows in the default partition are never removed, and they prevent creating the partitions for their days.",
-					psql(fmt.Sprintf("ALTER TABLE %s DETACH PARTITION %s", name(t.Name), name(p.Name))))
+					psql(fmt.Sprintf("ALTER TABLE %s DETACH PARTITION %s", quoteIdentifier(t.Name), quoteIdentifier(p.Name))))
 			}
 		}
 	}
-	if h := s.Oldest; h != nil && (h.Open >= heldLong || h.Age >= heldMany) {
+	if h := s.Oldest; h != nil && (h.Open >= maxSnapshotAge || h.Age >= maxSnapshotTransactions) {
 		since := ""
 		if h.Open > 0 {
 			since = " for " + h.Open.Round(time.Second).String()
 		}
-		e.find(warning, "snapshot_held", fmt.Sprintf("The %s %s has held an old snapshot%s.", h.Kind, h.Name, since),
-			"PostgreSQL can't remove dead rows while the snapshot exists, so tables grow and statements get slow.", endOf(h)...)
+		e.report(severityWarning, "snapshot_held",
+			fmt.Sprintf("The %s %s has held an old snapshot%s.", h.Kind, h.Name, since),
+			"PostgreSQL can't remove dead rows while the snapshot exists, so tables grow and statements get slow.",
+			releaseSnapshot(h)...)
 	}
 }
 
 var sessionPID = regexp.MustCompile(`pid (\d+)$`)
 
-// endOf returns the commands that release an old snapshot.
-func endOf(h *inbox.Holder) []string {
+// releaseSnapshot returns the commands that release an old snapshot.
+func releaseSnapshot(h *inbox.Holder) []string {
 	switch pid := sessionPID.FindStringSubmatch(h.Name); {
 	case h.Kind == "prepared transaction":
-		return []string{psql("ROLLBACK PREPARED " + text(h.Name))}
+		return []string{psql("ROLLBACK PREPARED " + quoteLiteral(h.Name))}
 	case h.Kind == "replication slot":
 		return []string{dropSlot(h.Name)}
 	case pid != nil:
@@ -191,8 +195,8 @@ func (e *examination) growth(s *inbox.System, sources []*inbox.Source) {
 		}
 	}
 	of := sources[i].Name
-	e.find(note, "kept_forever", "The messages of the source "+of+" are kept forever.",
+	e.report(severityNote, "kept_forever", "The messages of the source "+of+" are kept forever.",
 		fmt.Sprintf("The disk will eventually fill up. inboxd's tables use %s, of which %s was added yesterday.",
-			size(all), size(day)),
+			formatBytes(all), formatBytes(day)),
 		fmt.Sprintf("inboxd sources change %s --message-days %d", of, inbox.DefaultRetention.MessageDays)).Source = of
 }

@@ -51,21 +51,21 @@ type examination struct {
 }
 
 const (
-	bad     = inbox.SeverityError
-	warning = inbox.SeverityWarning
-	note    = inbox.SeverityNote
+	severityError   = inbox.SeverityError
+	severityWarning = inbox.SeverityWarning
+	severityNote    = inbox.SeverityNote
 )
 
-// find adds a finding. The returned pointer is valid until the next finding is added.
-func (e *examination) find(severity inbox.Severity, kind, problem, effect string, commands ...string) *inbox.Finding {
+// report adds a finding. The returned pointer is valid until the next finding is added.
+func (e *examination) report(severity inbox.Severity, kind, problem, effect string, commands ...string) *inbox.Finding {
 	e.found = append(e.found, inbox.Finding{
 		Severity: severity, Kind: kind, Problem: sentence(problem), Effect: effect, Commands: commands,
 	})
 	return &e.found[len(e.found)-1]
 }
 
-func (e *examination) unread(what string, err error) {
-	e.find(warning, "not_examined", fmt.Sprintf("Could not read %s: %s.", what, err),
+func (e *examination) checkFailed(what string, err error) {
+	e.report(severityWarning, "not_examined", fmt.Sprintf("Could not read %s: %s.", what, err),
 		"This check was skipped, so there may be more problems than are listed here.")
 }
 
@@ -80,7 +80,7 @@ func Examine(ctx context.Context, store Store, instance *Instance, within *inbox
 
 // sortFindings sorts findings by severity, most severe first.
 func sortFindings(found []inbox.Finding) {
-	order := []inbox.Severity{bad, warning, note}
+	order := []inbox.Severity{severityError, severityWarning, severityNote}
 	slices.SortStableFunc(found, func(a, b inbox.Finding) int {
 		return slices.Index(order, a.Severity) - slices.Index(order, b.Severity)
 	})
@@ -95,7 +95,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 			e.clock(condition.At, asked, time.Now())
 			e.database(condition)
 			if !condition.Migrated {
-				e.find(bad, "schema_old", "The database doesn't contain inboxd's tables.",
+				e.report(severityError, "schema_old", "The database doesn't contain inboxd's tables.",
 					"Instances respond to every request with 503.", "inboxd migrate up")
 				return
 			}
@@ -105,14 +105,15 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 		case err == nil:
 			e.system(system)
 		case refused != nil:
-			e.find(bad, "database_away", fmt.Sprintf("The database can't be used: %s.", refused), refusesWrites,
+			e.report(severityError, "database_away", fmt.Sprintf("The database can't be used: %s.", refused), noWritesEffect,
 				psql("SELECT 1"))
 			return
 		default:
-			e.unread("the state of the system", err)
+			e.checkFailed("the state of the system", err)
 		}
 		if refused != nil {
-			e.find(bad, "connections_refused", fmt.Sprintf("The database refuses new connections from inboxd: %s.", refused),
+			e.report(severityError, "connections_refused",
+				fmt.Sprintf("The database refuses new connections from inboxd: %s.", refused),
 				"Running instances keep using their existing connections. An instance that starts now responds with 503.",
 				psql("SELECT 1"))
 		}
@@ -122,7 +123,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 	vitals, errVitals := measure(ctx, store, within)
 	if err := errors.Join(errSources, errHandlers, errVitals); err != nil {
 		if system == nil || system.Schema.Applied >= system.Schema.Known { // otherwise the old schema is the cause
-			e.unread("sources, handlers and deliveries", err)
+			e.checkFailed("sources, handlers and deliveries", err)
 		}
 		return
 	}
@@ -133,7 +134,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 		e.secrets(ctx, store)
 		e.exposures(ctx, store)
 		e.listener(sources, &vitals.Stats)
-		e.strays(ctx, store, sources, vitals.At)
+		e.unregisteredPaths(ctx, store, sources, vitals.At)
 	}
 	judge := Judge{Sources: sources, Handlers: handlers, Vitals: vitals}
 	if e.instance != nil {

@@ -26,7 +26,7 @@ func (e *examination) exposures(ctx context.Context, store Store) {
 	}
 	list, err := privileges.Exposures(ctx)
 	if err != nil {
-		e.unread("the privileges on tables", err)
+		e.checkFailed("the privileges on tables", err)
 	}
 	const (
 		api      = " On Supabase, the role anon applies to anyone who has the public API key."
@@ -35,14 +35,14 @@ func (e *examination) exposures(ctx context.Context, store Store) {
 	for _, x := range list {
 		switch {
 		case x.Source != "":
-			e.find(warning, "outbox_exposed",
+			e.report(severityWarning, "outbox_exposed",
 				"Other roles have privileges on the outbox of the source "+x.Source+": "+x.Roles, ofOutbox,
 				"psql SERVICE_DATABASE_URL -c "+ShellWord(x.Revoke)).Source = x.Source
 		case x.Outbox:
-			e.find(warning, "outbox_exposed",
+			e.report(severityWarning, "outbox_exposed",
 				"Other roles have privileges on an outbox in inboxd's database: "+x.Roles, ofOutbox, psql(x.Revoke))
 		default:
-			e.find(warning, "tables_exposed", "Other roles have privileges on inboxd's tables: "+x.Roles,
+			e.report(severityWarning, "tables_exposed", "Other roles have privileges on inboxd's tables: "+x.Roles,
 				"These roles may be able to read all messages and create API tokens."+api+" If you revoke the default "+
 					"privileges, other new tables of the same owner will need a GRANT. A separate schema for inboxd avoids that.",
 				psql(x.Revoke))

@@ -12,10 +12,10 @@ const (
 	retryLate = 5 * time.Minute
 	// A single failure among successes, or a single success among failures, changes the state only after it has been
 	// the latest result for this long.
-	failureCounts = 30 * time.Second
-	successCounts = 10 * time.Second
-	refusalsFail  = 10 // this many results without a success mean failing, even if all are refusals
-	successesEnd  = 3  // this many consecutive successes end the failing state immediately
+	failureDelay             = 30 * time.Second
+	recoveryDelay            = 10 * time.Second
+	maxResultsWithoutSuccess = 10 // this many results without a success mean failing, even if all are refusals
+	successesToRecover       = 3  // this many consecutive successes end the failing state immediately
 )
 
 // handlerVitals contains the measurements of one handler.
@@ -67,12 +67,12 @@ func (index handlerIndex) of(h *inbox.Handler) *handlerVitals {
 // waiting returns a sentence with the number of waiting deliveries.
 func (m *handlerVitals) waiting() string {
 	n := m.Backlog[inbox.Pending].Add(m.Backlog[inbox.Failed]).Add(m.Backlog[inbox.Waiting])
-	return counted(n, "delivery waits.", "deliveries wait.")
+	return formatCount(n, "delivery waits.", "deliveries wait.")
 }
 
-// counted returns the recent results without repeated refusals, which indicate a problem with the message. If they
-// counted, each retry of one bad message would mark a quiet handler as failing.
-func (m *handlerVitals) counted() string {
+// countedResults returns the recent results without repeated refusals, which indicate a problem with the message. If
+// they counted, each retry of one bad message would mark a quiet handler as failing.
+func (m *handlerVitals) countedResults() string {
 	return strings.ReplaceAll(m.Recent, inbox.AttemptRefused, "")
 }
 
@@ -85,80 +85,80 @@ func (m *handlerVitals) lastError() string {
 }
 
 func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
-	if v.recent(m.DoneAt, activeFor) && !strings.HasSuffix(m.counted(), inbox.AttemptFailed) {
-		v.atLeast(inbox.HealthHealthy)
+	if v.recent(m.DoneAt, activeFor) && !strings.HasSuffix(m.countedResults(), inbox.AttemptFailed) {
+		v.raiseState(inbox.HealthHealthy)
 	}
 	about := "The handler " + h.Name + " "
 	switch {
 	case h.SecretFault != "":
-		v.find(inbox.HealthFailing, bad, "handler_secret", about+"can't use its secrets: "+h.SecretFault,
+		v.report(inbox.HealthFailing, severityError, "handler_secret", about+"can't use its secrets: "+h.SecretFault,
 			"Nothing is sent to the handler. "+m.waiting()+" If the encryption key is lost, create a new secret and give "+
 				"it to the handler.",
-		).typed("inboxd handlers secrets rotate " + h.Name + " --overlap 0s")
+		).addCommand("inboxd handlers secrets rotate " + h.Name + " --overlap 0s")
 	case h.Paused && h.PauseReason != "":
-		v.find(inbox.HealthFailing, bad, "handler_paused", about+"was paused by inboxd: "+h.PauseReason,
-			"Nothing is sent to the handler. "+m.waiting()).do(resume(h.Name), retryAll(h.Name))
+		v.report(inbox.HealthFailing, severityError, "handler_paused", about+"was paused by inboxd: "+h.PauseReason,
+			"Nothing is sent to the handler. "+m.waiting()).addActions(resume(h.Name), retryAll(h.Name))
 	case h.Paused:
-		v.find(inbox.HealthPaused, note, "handler_paused", about+"is paused",
-			"Nothing is sent to the handler. "+m.waiting()).do(resume(h.Name))
+		v.report(inbox.HealthPaused, severityNote, "handler_paused", about+"is paused",
+			"Nothing is sent to the handler. "+m.waiting()).addActions(resume(h.Name))
 	default:
 		v.deliveries(h, m)
 	}
 	if parked := m.Backlog[inbox.ManualRequired]; parked.N > 0 {
 		effect := "Parked deliveries aren't retried automatically. The oldest message was received at " +
-			moment(m.OldestParked) + "."
+			formatTime(m.OldestParked) + "."
 		if m.blocked > 0 {
 			effect += fmt.Sprintf(" They block later messages of %d ordering keys.", m.blocked)
 		}
-		v.find(inbox.HealthDegraded, bad, "deliveries_parked", fmt.Sprintf("%s parked at the handler %s: %s",
-			counted(parked, "delivery is", "deliveries are"), h.Name, m.parked.Error), effect).do(retryAll(h.Name))
+		v.report(inbox.HealthDegraded, severityError, "deliveries_parked", fmt.Sprintf("%s parked at the handler %s: %s",
+			formatCount(parked, "delivery is", "deliveries are"), h.Name, m.parked.Error), effect).addActions(retryAll(h.Name))
 	}
 }
 
 // deliveries assesses a handler that isn't paused and whose secrets can be used.
 func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 	about, failed := "The handler "+h.Name+" ", m.Backlog[inbox.Failed]
-	still := v.deliveriesStill(h, m)
+	stalledFor := v.timeWithoutProgress(h, m)
 	lastError := ""
 	if failed.N > 0 {
 		lastError = " The latest failure was: " + sentence(m.failed.Error)
 	}
 	switch {
 	case m.OpenBreaker != nil:
-		v.find(inbox.HealthFailing, bad, "breaker_open", fmt.Sprintf(
+		v.report(inbox.HealthFailing, severityError, "breaker_open", fmt.Sprintf(
 			"%sis failing, and its breaker has been open since %s: %s",
-			about, moment(m.OpenBreaker.OpenedAt), m.OpenBreaker.Reason),
+			about, formatTime(m.OpenBreaker.OpenedAt), m.OpenBreaker.Reason),
 			"inboxd sends only occasional trial attempts. "+m.waiting()+" After you fix the handler, retry its deliveries.",
-		).do(ping(h.Name), retryAll(h.Name))
+		).addActions(ping(h.Name), retryAll(h.Name))
 	case v.attemptsFail(m):
 		v.handlerFailing(h, m)
-	case still > patience(h, m):
-		v.find(inbox.HealthFailing, bad, "handler_stalled",
-			fmt.Sprintf("%sis stalled: deliveries are due, and no attempt has ended for %s", about, rounded(still)),
+	case stalledFor > stallTimeout(h, m):
+		v.report(inbox.HealthFailing, severityError, "handler_stalled",
+			fmt.Sprintf("%sis stalled: deliveries are due, and no attempt has ended for %s", about, rounded(stalledFor)),
 			m.waiting()+lastError+" Check that the handler is reachable, and that an instance with the role processor is "+
-				"running and supports the handler's URL. That instance's log may show the cause.").do(ping(h.Name))
+				"running and supports the handler's URL. That instance's log may show the cause.").addActions(ping(h.Name))
 	case !m.OldestDue.IsZero() && !v.recent(m.OldestDue, behindAfter):
-		v.handlerBehind(h, m, still, m.waiting()+lastError)
+		v.handlerBehind(h, m, stalledFor, m.waiting()+lastError)
 	case failed.N > 0:
 		kind := "deliveries_failed"
 		if m.failed.Next.Sub(v.now) > retryLate {
 			kind = "retry_late"
 		}
-		v.find(inbox.HealthDegraded, warning, kind, fmt.Sprintf("%s failed at the handler %s: %s",
-			counted(failed, "delivery has", "deliveries have"), h.Name, m.failed.Error),
-			"The handler accepts other messages. inboxd will retry the failed deliveries by "+moment(m.failed.Next)+
+		v.report(inbox.HealthDegraded, severityWarning, kind, fmt.Sprintf("%s failed at the handler %s: %s",
+			formatCount(failed, "delivery has", "deliveries have"), h.Name, m.failed.Error),
+			"The handler accepts other messages. inboxd will retry the failed deliveries by "+formatTime(m.failed.Next)+
 				". You can also retry them now.",
-		).do(retryAll(h.Name))
+		).addActions(retryAll(h.Name))
 	}
 }
 
-func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals, still time.Duration, effect string) {
-	f := v.find(inbox.HealthDegraded, warning, "handler_behind", fmt.Sprintf(
+func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals, stalledFor time.Duration, effect string) {
+	f := v.report(inbox.HealthDegraded, severityWarning, "handler_behind", fmt.Sprintf(
 		"The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))), effect)
-	if still > stalledAfter && m.Backlog[inbox.Processing].N > 0 {
-		f.Effect += fmt.Sprintf(" The handler hasn't responded to any request for %s; its timeout is %s.", rounded(still),
-			h.Timeout)
-		f.do(ping(h.Name))
+	if stalledFor > stalledAfter && m.Backlog[inbox.Processing].N > 0 {
+		f.Effect += fmt.Sprintf(" The handler hasn't responded to any request for %s; its timeout is %s.",
+			rounded(stalledFor), h.Timeout)
+		f.addActions(ping(h.Name))
 		return
 	}
 	change := fmt.Sprintf("--concurrency %d", min(2*h.Concurrency, 1000))
@@ -166,7 +166,7 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals, still time.D
 		change = fmt.Sprintf("--rate-limit %g", 2*h.RateLimit)
 	}
 	f.Effect += " If the handler can take more load, raise its limit."
-	f.typed("inboxd handlers change " + h.Name + " " + change)
+	f.addCommand("inboxd handlers change " + h.Name + " " + change)
 }
 
 func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
@@ -175,12 +175,13 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		effect = m.waiting() + " inboxd retries them with backoff. " +
 			"After you fix the handler, you can retry them immediately."
 	}
-	f := v.find(inbox.HealthFailing, bad, "handler_failing", "The handler "+h.Name+" is failing: "+m.lastError(), effect)
+	f := v.report(inbox.HealthFailing, severityError, "handler_failing",
+		"The handler "+h.Name+" is failing: "+m.lastError(), effect)
 	if inbox.IsQueueURL(h.URL) && h.Credentials.Empty() {
 		f.Effect += " inboxd has no credentials for the handler's queue."
-		f.typed("inboxd handlers change " + h.Name + " --credentials-file -")
+		f.addCommand("inboxd handlers change " + h.Name + " --credentials-file -")
 	}
-	f.do(ping(h.Name), retryAll(h.Name))
+	f.addActions(ping(h.Name), retryAll(h.Name))
 }
 
 // attemptsFail reports whether deliveries have failed and the handler hasn't recovered since. The result doesn't
@@ -190,37 +191,37 @@ func (v *verdict) attemptsFail(m *handlerVitals) bool {
 	if !failed && m.Backlog[inbox.ManualRequired].N == 0 {
 		return false
 	}
-	results := m.counted()
+	results := m.countedResults()
 	mostly := 2*strings.Count(results, inbox.AttemptFailed) > len(results)
 	sinceSuccess := len(m.Recent) - 1 - strings.LastIndex(m.Recent, inbox.AttemptDone)
 	switch {
 	case m.Recent == "": // no instance has reported its attempts yet
 		return failed
-	case sinceSuccess >= refusalsFail || strings.HasSuffix(results, inbox.AttemptFailed) || results == "":
-		return mostly || !v.recent(m.DoneAt, failureCounts)
+	case sinceSuccess >= maxResultsWithoutSuccess || strings.HasSuffix(results, inbox.AttemptFailed) || results == "":
+		return mostly || !v.recent(m.DoneAt, failureDelay)
 	}
-	return mostly && v.recent(m.FailedAt, successCounts) &&
-		!strings.HasSuffix(results, strings.Repeat(inbox.AttemptDone, successesEnd))
+	return mostly && v.recent(m.FailedAt, recoveryDelay) &&
+		!strings.HasSuffix(results, strings.Repeat(inbox.AttemptDone, successesToRecover))
 }
 
-// deliveriesStill returns how long deliveries have been due or in flight without any attempt finishing.
-func (v *verdict) deliveriesStill(h *inbox.Handler, m *handlerVitals) time.Duration {
+// timeWithoutProgress returns how long deliveries have been due or in flight without any attempt finishing.
+func (v *verdict) timeWithoutProgress(h *inbox.Handler, m *handlerVitals) time.Duration {
 	n := m.Backlog
 	// WAITING deliveries should be moving, unless a failed or parked delivery may be blocking their ordering key.
-	headless := n[inbox.Waiting].N > 0 && n[inbox.Failed].N+n[inbox.ManualRequired].N == 0
-	if n[inbox.Pending].N+n[inbox.Processing].N == 0 && m.OldestDue.IsZero() && !headless {
+	unblocked := n[inbox.Waiting].N > 0 && n[inbox.Failed].N+n[inbox.ManualRequired].N == 0
+	if n[inbox.Pending].N+n[inbox.Processing].N == 0 && m.OldestDue.IsZero() && !unblocked {
 		return 0
 	}
 	moved := latest(m.At, h.UpdatedAt) // an update may have resumed or fixed the handler
-	still := v.owe(inbox.Count{N: 1}, time.Time{}, moved)
+	stalledFor := v.trackBacklog(inbox.Count{N: 1}, time.Time{}, moved)
 	if !m.OldestDue.IsZero() { // this works even without a leader
-		still = max(still, v.now.Sub(latest(m.OldestDue, moved)))
+		stalledFor = max(stalledFor, v.now.Sub(latest(m.OldestDue, moved)))
 	}
-	return still
+	return stalledFor
 }
 
-// patience returns how long a working handler can go without a finished attempt, given its timeout and rate limit.
-func patience(h *inbox.Handler, m *handlerVitals) time.Duration {
+// stallTimeout returns how long a working handler can go without a finished attempt, given its timeout and rate limit.
+func stallTimeout(h *inbox.Handler, m *handlerVitals) time.Duration {
 	limit := stalledAfter
 	if m.Backlog[inbox.Processing].N > 0 {
 		limit = max(limit, h.Lease())

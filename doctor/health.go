@@ -10,11 +10,11 @@ import (
 const (
 	// stalledAfter is how long pending work can make no progress before it counts as stalled. It is longer than a
 	// failover to another instance.
-	stalledAfter = time.Minute
-	behindAfter  = time.Minute         // work that makes progress is behind if its oldest item is this old
-	activeFor    = inbox.TrafficWindow // a source or handler is idle after this long without a message
-	sameItem     = 10 * time.Second    // tolerance between instances for the time of the oldest item
-	manyRefused  = 0.2                 // the default of Judge.RefusedRatio
+	stalledAfter        = time.Minute
+	behindAfter         = time.Minute         // work that makes progress is behind if its oldest item is this old
+	activeFor           = inbox.TrafficWindow // a source or handler is idle after this long without a message
+	oldestItemTolerance = 10 * time.Second    // tolerance between instances for the time of the oldest item
+	defaultRefusedRatio = 0.2                 // the default of Judge.RefusedRatio
 )
 
 // Judge assesses the health of sources and handlers. Every report of health comes from a Judge.
@@ -80,17 +80,17 @@ var states = []inbox.HealthState{
 	inbox.HealthFailing,
 }
 
-// atLeast sets the state, unless the current state is worse.
-func (v *verdict) atLeast(state inbox.HealthState) {
+// raiseState sets the state, unless the current state is worse.
+func (v *verdict) raiseState(state inbox.HealthState) {
 	if slices.Index(states, state) > slices.Index(states, v.State) {
 		v.State = state
 	}
 }
 
-// find adds a finding, and sets the state unless the current state is worse. The result is valid until the next
+// report adds a finding, and sets the state unless the current state is worse. The result is valid until the next
 // finding is added.
-func (v *verdict) find(state inbox.HealthState, severity inbox.Severity, kind, problem, effect string) finding {
-	v.atLeast(state)
+func (v *verdict) report(state inbox.HealthState, severity inbox.Severity, kind, problem, effect string) finding {
+	v.raiseState(state)
 	f := inbox.Finding{Severity: severity, Kind: kind, Problem: sentence(problem), Effect: effect, Handler: v.Name}
 	if v.SourceID != 0 {
 		f.Source, f.Handler = v.Name, ""
@@ -102,19 +102,19 @@ func (v *verdict) find(state inbox.HealthState, severity inbox.Severity, kind, p
 // recent reports whether at is less than within ago.
 func (v *verdict) recent(at time.Time, within time.Duration) bool { return v.now.Sub(at) < within }
 
-// owe records the amount of pending work, and returns how long that work has made no progress. oldest is the time of
-// the oldest item, or zero if unknown. moved is when an item was last finished.
+// trackBacklog records the amount of pending work, and returns how long that work has made no progress. oldest is the
+// time of the oldest item, or zero if unknown. moved is when an item was last finished.
 //
 // If oldest is known, it takes precedence over moved, because one partition of a queue can be stuck while the other
 // partitions are read.
-func (v *verdict) owe(n inbox.Count, oldest, moved time.Time) time.Duration {
+func (v *verdict) trackBacklog(n inbox.Count, oldest, moved time.Time) time.Duration {
 	if n.N == 0 {
 		return 0
 	}
-	v.atLeast(inbox.HealthHealthy)
+	v.raiseState(inbox.HealthHealthy)
 	v.Wait = v.before.Wait
 	switch {
-	case v.Wait.Since.IsZero(), n.N < v.Wait.Count, oldest.Sub(v.Wait.Oldest).Abs() > sameItem:
+	case v.Wait.Since.IsZero(), n.N < v.Wait.Count, oldest.Sub(v.Wait.Oldest).Abs() > oldestItemTolerance:
 		v.Wait = inbox.Wait{Since: v.now, Count: n.N, Oldest: oldest}
 	case oldest.IsZero(), n.AtLeast:
 		v.Wait.Since = latest(v.Wait.Since, moved)

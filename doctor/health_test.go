@@ -17,7 +17,7 @@ func ago(seconds int) time.Time { return now.Add(-time.Duration(seconds) * time.
 func summary(a inbox.Assessment) string {
 	text := string(a.State)
 	for _, f := range a.Findings {
-		if f.Severity != note {
+		if f.Severity != severityNote {
 			text += " " + f.Kind
 		}
 	}
@@ -32,11 +32,11 @@ func TestHandlerHealth(t *testing.T) {
 		return inbox.Activity{At: ago(min(done, failed)), DoneAt: ago(done), FailedAt: ago(failed), Recent: recent}
 	}
 	for _, test := range []struct {
-		name, want string
-		handler    inbox.Handler
-		backlog    backlog
-		due, still int // seconds since a delivery became due, and since the leader saw progress
-		activity   inbox.Activity
+		name, want      string
+		handler         inbox.Handler
+		backlog         backlog
+		due, stalledFor int // seconds since a delivery became due, and since the leader saw progress
+		activity        inbox.Activity
 	}{
 		{name: "never used", want: "idle"},
 		{name: "used lately", want: "healthy", activity: results("+", 60, 9999)},
@@ -71,14 +71,14 @@ func TestHandlerHealth(t *testing.T) {
 		},
 		{name: "just due", want: "healthy", backlog: pending, due: 2},
 		{name: "due, without a leader", want: "failing handler_stalled", backlog: pending, due: 61},
-		{name: "released again and again", want: "failing handler_stalled", backlog: pending, due: 1, still: 61},
+		{name: "released again and again", want: "failing handler_stalled", backlog: pending, due: 1, stalledFor: 61},
 		{
 			name: "a lane without a head", want: "failing handler_stalled",
-			backlog: backlog{inbox.Waiting: {N: 1}}, still: 61,
+			backlog: backlog{inbox.Waiting: {N: 1}}, stalledFor: 61,
 		},
 		{
 			name: "slow", want: "degraded handler_behind",
-			backlog: pending, due: 61, still: 61, activity: results("+", 9, 999),
+			backlog: pending, due: 61, stalledFor: 61, activity: results("+", 9, 999),
 		},
 		{
 			name: "just resumed", want: "degraded handler_behind",
@@ -90,9 +90,12 @@ func TestHandlerHealth(t *testing.T) {
 		},
 		{
 			name: "within its timeout", want: "healthy", handler: inbox.Handler{Timeout: 5 * time.Minute},
-			backlog: backlog{inbox.Processing: {N: 1}}, still: 200,
+			backlog: backlog{inbox.Processing: {N: 1}}, stalledFor: 200,
 		},
-		{name: "beyond its lease", want: "failing handler_stalled", backlog: backlog{inbox.Processing: {N: 1}}, still: 200},
+		{
+			name: "beyond its lease", want: "failing handler_stalled", backlog: backlog{inbox.Processing: {N: 1}},
+			stalledFor: 200,
+		},
 		{name: "paused", want: "paused", handler: inbox.Handler{Paused: true}, backlog: failed, due: 999},
 	} {
 		test.handler.ID = 1
@@ -100,8 +103,8 @@ func TestHandlerHealth(t *testing.T) {
 		if test.due > 0 {
 			stats.OldestDue = ago(test.due)
 		}
-		if test.still > 0 {
-			record.Wait = inbox.Wait{Since: ago(test.still), Count: 1}
+		if test.stalledFor > 0 {
+			record.Wait = inbox.Wait{Since: ago(test.stalledFor), Count: 1}
 		}
 		judge := Judge{Handlers: []*inbox.Handler{&test.handler}, Vitals: &inbox.Vitals{
 			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{stats}},

@@ -10,21 +10,21 @@ import (
 )
 
 const (
-	strayRecent = 24 * time.Hour
-	mostStrays  = 5
+	maxUnregisteredAge      = 24 * time.Hour
+	maxUnregisteredFindings = 5
 )
 
 func (e *examination) secrets(ctx context.Context, store Store) {
 	if e.instance != nil && !e.instance.Sealing {
-		e.find(warning, "no_sealing_key", "The instance has no key for encrypting secrets.",
+		e.report(severityWarning, "no_sealing_key", "The instance has no key for encrypting secrets.",
 			"No secret can be stored, so most sources and handlers can't be registered. Create a key and keep a copy of it.",
 			"export INBOXD_SECRET_KEYS=$(inboxd secrets key)", "inboxd serve")
 	}
 	if plain, err := store.PlainSecrets(ctx); err != nil {
-		e.unread("the encryption state of the secrets", err)
+		e.checkFailed("the encryption state of the secrets", err)
 	} else if plain > 0 {
-		e.find(warning, "secrets_plain",
-			counted(inbox.Count{N: int64(plain)}, "secret isn't encrypted.", "secrets aren't encrypted."),
+		e.report(severityWarning, "secrets_plain",
+			formatCount(inbox.Count{N: int64(plain)}, "secret isn't encrypted.", "secrets aren't encrypted."),
 			"Anyone with access to the database or a backup can read unencrypted secrets.", "inboxd secrets rekey")
 	}
 }
@@ -36,9 +36,9 @@ func (e *examination) listener(sources []*inbox.Source, stats *inbox.Stats) {
 		return
 	}
 	for _, s := range sources {
-		unheard := func(t inbox.SourceStats) bool { return t.SourceID == s.ID && t.LastAccepted.IsZero() }
-		if s.PublicURL == "" && s.TakesRequests() && slices.ContainsFunc(stats.Sources, unheard) {
-			e.find(warning, "listener_hidden",
+		neverAccepted := func(t inbox.SourceStats) bool { return t.SourceID == s.ID && t.LastAccepted.IsZero() }
+		if s.PublicURL == "" && s.TakesRequests() && slices.ContainsFunc(stats.Sources, neverAccepted) {
+			e.report(severityWarning, "listener_hidden",
 				"The public listener accepts requests only from this machine, and no public URL is configured.",
 				"Providers can't reach the listener. The source "+s.Name+" hasn't received a message yet.",
 				"inboxd serve --public-url URL").Source = s.Name
@@ -47,29 +47,30 @@ func (e *examination) listener(sources []*inbox.Source, stats *inbox.Stats) {
 	}
 }
 
-// strays reports recent requests to unregistered paths that were probably meant for a source.
-func (e *examination) strays(ctx context.Context, store Store, sources []*inbox.Source, now time.Time) {
+// unregisteredPaths reports recent requests to unregistered paths that were probably meant for a source.
+func (e *examination) unregisteredPaths(ctx context.Context, store Store, sources []*inbox.Source, now time.Time) {
 	paths, err := store.UnregisteredPaths(ctx)
 	if err != nil {
-		e.unread("the list of unregistered paths", err)
+		e.checkFailed("the list of unregistered paths", err)
 		return
 	}
-	told := 0
+	reported := 0
 	for _, p := range paths {
-		if p.Likelihood == 0 || p.Reason == inbox.SourceDisabled || now.Sub(p.LastAt) > strayRecent || told == mostStrays {
+		if p.Likelihood == 0 || p.Reason == inbox.SourceDisabled || now.Sub(p.LastAt) > maxUnregisteredAge ||
+			reported == maxUnregisteredFindings {
 			continue
 		}
 		if p.Reason == inbox.UnknownSource &&
 			slices.ContainsFunc(sources, func(s *inbox.Source) bool { return p.Path == inbox.SourcePath(s.Name) }) {
 			continue // the source has been registered since then
 		}
-		told++
+		reported++
 		problem := "Requests arrive at " + strconv.Quote(p.Path) + ", which matches no source."
 		effect := "If a provider sends these requests, correct the webhook URL at the provider."
 		if meant := inbox.MeantSource(p.Path, sources); meant != nil {
-			e.find(note, "path_unknown", problem, effect, "inboxd sources get "+meant.Name).Source = meant.Name
+			e.report(severityNote, "path_unknown", problem, effect, "inboxd sources get "+meant.Name).Source = meant.Name
 		} else {
-			e.find(note, "path_unknown", problem, effect, "inboxd sources unregistered")
+			e.report(severityNote, "path_unknown", problem, effect, "inboxd sources unregistered")
 		}
 	}
 }

@@ -13,9 +13,9 @@ type SecretAdvisor interface {
 	SecretWarnings(*inbox.Source) []*inbox.InvalidError
 }
 
-// doubtfulSecrets reports a source's secrets that are easy to guess or that the provider probably doesn't sign with.
+// suspiciousSecrets reports a source's secrets that are easy to guess or that the provider probably doesn't sign with.
 // It doesn't change the source's state, because a test setup with a placeholder does work.
-func (v *verdict) doubtfulSecrets(s *inbox.Source, advisor SecretAdvisor) {
+func (v *verdict) suspiciousSecrets(s *inbox.Source, advisor SecretAdvisor) {
 	if advisor == nil {
 		return
 	}
@@ -24,8 +24,8 @@ func (v *verdict) doubtfulSecrets(s *inbox.Source, advisor SecretAdvisor) {
 		if strings.HasPrefix(w.Field, "access.") {
 			what, command = "password", "inboxd sources change "+s.Name+" --username USER --password-file - --overlap 0s"
 		}
-		v.find(inbox.HealthIdle, warning, "source_secret_doubtful", "A "+what+" of the source "+s.Name+" "+w.Detail,
+		v.report(inbox.HealthIdle, severityWarning, "source_secret_doubtful", "A "+what+" of the source "+s.Name+" "+w.Detail,
 			"Anyone who guesses it can send messages. If the provider uses a different "+what+", its requests are refused.",
-		).typed(command)
+		).addCommand(command)
 	}
 }

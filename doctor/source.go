@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	leastRefused   = 10               // a few forged requests on a quiet source don't indicate a problem
-	refusalsGoOnIn = 15 * time.Second // a source has recovered after this long without a refusal
+	minRefused           = 10               // a few forged requests on a quiet source don't indicate a problem
+	refusalRecoveryDelay = 15 * time.Second // a source has recovered after this long without a refusal
 )
 
 // sourceVitals contains the measurements of one source.
@@ -70,7 +70,7 @@ func (index sourceIndex) of(s *inbox.Source) *sourceVitals {
 
 func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 	if v.recent(m.traffic.LastAccepted, activeFor) {
-		v.atLeast(inbox.HealthHealthy)
+		v.raiseState(inbox.HealthHealthy)
 	}
 	about, stay := "The source "+s.Name+" ", "Its messages stay in the "+string(s.Kind())+"."
 	ifRequests := func(effect string) string {
@@ -83,37 +83,37 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 	defer v.unrouted(s, m.unrouted, j.Handlers) // report last: these messages are safely stored
 	switch {
 	case !s.Enabled:
-		v.find(inbox.HealthPaused, note, "source_disabled", about+"is disabled",
-			ifRequests("Requests to the source get 404.")).do(enable(s.Name))
+		v.report(inbox.HealthPaused, severityNote, "source_disabled", about+"is disabled",
+			ifRequests("Requests to the source get 404.")).addActions(enable(s.Name))
 		return
 	case s.SecretFault != "":
 		flag := " --secret-file -"
 		if s.Kind() == inbox.SourceQueue && len(s.Secrets) == 0 {
 			flag = " --credentials-file -"
 		}
-		v.find(inbox.HealthFailing, bad, "source_secret", about+"can't use its secrets: "+s.SecretFault,
+		v.report(inbox.HealthFailing, severityError, "source_secret", about+"can't use its secrets: "+s.SecretFault,
 			ifRequests("Requests to the source get 503.")+" If the encryption key is lost, enter the secret again.",
-		).typed("inboxd sources change " + s.Name + flag)
+		).addCommand("inboxd sources change " + s.Name + flag)
 	case s.Kind() == inbox.SourceQueue:
 		v.queue(s, m, j.Vitals.Led)
 	case s.Kind() == inbox.SourceOutbox:
 		v.outbox(s, m, j.Vitals.Led)
 	default:
-		v.requests(s, m, cmp.Or(j.RefusedRatio, manyRefused))
+		v.requests(s, m, cmp.Or(j.RefusedRatio, defaultRefusedRatio))
 	}
-	v.doubtfulSecrets(s, j.Secrets)
+	v.suspiciousSecrets(s, j.Secrets)
 	if !slices.ContainsFunc(j.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(s.Name) }) {
-		v.find(inbox.HealthIdle, note, "source_without_handler", about+"has no handler that subscribes to it",
-			"Its messages are stored but not delivered.").typed(createHandler(s.Name))
+		v.report(inbox.HealthIdle, severityNote, "source_without_handler", about+"has no handler that subscribes to it",
+			"Its messages are stored but not delivered.").addCommand(createHandler(s.Name))
 	}
 	if t := &m.traffic; t.Silent() {
 		effect := "The provider may have disabled the webhook, or may be calling the wrong URL."
 		if !s.TakesRequests() {
 			effect = "Nothing is written to its " + string(s.Kind()) + ", or inboxd can't read it."
 		}
-		v.find(inbox.HealthDegraded, warning, "source_silent",
+		v.report(inbox.HealthDegraded, severityWarning, "source_silent",
 			fmt.Sprintf("%shas accepted nothing for %s; its silent_after is %s", about, rounded(t.Quiet), t.SilentAfter),
-			effect).typed("inboxd sources get " + s.Name)
+			effect).addCommand("inboxd sources get " + s.Name)
 	}
 }
 
@@ -125,41 +125,41 @@ func createHandler(source string) string {
 func (v *verdict) requests(s *inbox.Source, m *sourceVitals, refusedRatio float64) {
 	const afterwards = " After you fix the cause, verify the refused requests again."
 	about, t := "The source "+s.Name+" ", &m.traffic
-	many := t.Refused >= leastRefused && t.RefusedRatio() >= refusedRatio
+	many := t.Refused >= minRefused && t.RefusedRatio() >= refusedRatio
 	switch r := t.Refusal; {
 	case r != nil:
-		state, severity := inbox.HealthDegraded, warning
+		state, severity := inbox.HealthDegraded, severityWarning
 		effect := "If the provider sent that request, its message wasn't accepted."
 		if t.New() || many || t.RefusedInARow >= inbox.RefusedRun {
-			state, severity, effect = inbox.HealthFailing, bad, "The provider's messages aren't being accepted."
+			state, severity, effect = inbox.HealthFailing, severityError, "The provider's messages aren't being accepted."
 		}
 		show := "inboxd quarantine get " + strconv.FormatInt(r.Request, 10)
 		first := show
 		if r.For == "signature_mismatch" || r.For == "unknown_key" {
 			first = "inboxd sources secrets add " + s.Name + " --secret-file -"
 		}
-		v.find(state, severity, "source_refusing",
+		v.report(state, severity, "source_refusing",
 			fmt.Sprintf("%shas refused its latest request (%s): %s; see `%s`", about, r.For, inbox.Advice(r.For), show),
 			effect+afterwards,
-		).typed(first).do(verifyAgain(s.Name, false))
-	case many && t.LastRefused.After(t.Changed) && v.recent(t.LastRefused, refusalsGoOnIn):
-		v.find(inbox.HealthFailing, bad, "source_refusing",
+		).addCommand(first).addActions(verifyAgain(s.Name, false))
+	case many && t.LastRefused.After(t.Changed) && v.recent(t.LastRefused, refusalRecoveryDelay):
+		v.report(inbox.HealthFailing, severityError, "source_refusing",
 			fmt.Sprintf("%shas refused %d of its latest %d requests", about, t.Refused, t.Refused+t.Accepted),
 			"If the provider sent the refused requests, their messages weren't accepted."+afterwards,
-		).typed("inboxd quarantine list --source " + s.Name).do(verifyAgain(s.Name, false))
+		).addCommand("inboxd quarantine list --source " + s.Name).addActions(verifyAgain(s.Name, false))
 	case t.RefusedInARow > 0: // the source was changed, but the change may be unrelated
 		state := inbox.HealthDegraded
 		if v.before.State == inbox.HealthFailing || v.before.State == inbox.HealthUnknown {
 			state = inbox.HealthUnknown
 		}
-		v.find(state, warning, "source_unconfirmed", about+"has accepted no request since its last refusal",
+		v.report(state, severityWarning, "source_unconfirmed", about+"has accepted no request since its last refusal",
 			"The source was changed after the refusal. "+
 				"Verify the refused requests again to see whether the change fixed the problem.",
-		).do(verifyAgain(s.Name, false))
+		).addActions(verifyAgain(s.Name, false))
 	case m.quarantined.Count.N > 0 && m.quarantined.Oldest.Before(t.Changed):
-		v.find(inbox.HealthIdle, note, "requests_quarantined", fmt.Sprintf("%s in the quarantine of the source %s",
-			counted(m.quarantined.Count, "refused request is", "refused requests are"), s.Name),
+		v.report(inbox.HealthIdle, severityNote, "requests_quarantined", fmt.Sprintf("%s in the quarantine of the source %s",
+			formatCount(m.quarantined.Count, "refused request is", "refused requests are"), s.Name),
 			"The source has been changed since the oldest request was refused, so the requests may be accepted now.",
-		).do(verifyAgain(s.Name, false))
+		).addActions(verifyAgain(s.Name, false))
 	}
 }

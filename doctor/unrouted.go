@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	shownTypes  = 5
-	mostIgnored = 1000 // the maximum length of a source's ignore_unrouted
+	maxShownTypes   = 5
+	maxIgnoredTypes = 1000 // the maximum length of a source's ignore_unrouted
 )
 
 // unrouted reports messages that reached no handler. Types that a handler subscribes to now get one finding, and all
@@ -33,16 +33,16 @@ func (v *verdict) unrouted(s *inbox.Source, types []inbox.UnroutedType, handlers
 		}
 	}
 	if len(wanted) > 0 {
-		v.find(inbox.HealthDegraded, warning, inbox.FindingUnrouted, unroutedProblem(s, wanted),
+		v.report(inbox.HealthDegraded, severityWarning, inbox.FindingUnrouted, unroutedProblem(s, wanted),
 			"A handler subscribes to these types now, but the messages arrived before it subscribed. "+
 				"Replay them to deliver them.",
-		).do(deliverUnrouted(s.Name)).orIgnore(s, wanted)
+		).addActions(deliverUnrouted(s.Name)).orIgnore(s, wanted)
 	}
 	if len(unwanted) > 0 {
-		v.find(inbox.HealthDegraded, warning, inbox.FindingUnrouted, unroutedProblem(s, unwanted),
+		v.report(inbox.HealthDegraded, severityWarning, inbox.FindingUnrouted, unroutedProblem(s, unwanted),
 			"No handler subscribes to these messages. "+
 				"Create a handler and replay them, or ignore these types if they need no handler.",
-		).typed(createHandler(s.Name)).typed(deliverUnrouted(s.Name).Command).orIgnore(s, unwanted)
+		).addCommand(createHandler(s.Name)).addCommand(deliverUnrouted(s.Name).Command).orIgnore(s, unwanted)
 	}
 }
 
@@ -53,7 +53,7 @@ func unroutedProblem(s *inbox.Source, types []inbox.UnroutedType) string {
 	)
 	for _, u := range types {
 		sum = sum.Add(u.Count)
-		if len(named) < shownTypes {
+		if len(named) < maxShownTypes {
 			name := "without a type"
 			if u.Type != "" {
 				name = fmt.Sprintf("%.80q", u.Type)
@@ -62,10 +62,10 @@ func unroutedProblem(s *inbox.Source, types []inbox.UnroutedType) string {
 		}
 	}
 	if more := len(types) - len(named); more > 0 {
-		named = append(named, "and "+counted(inbox.Count{N: int64(more)}, "more type", "more types"))
+		named = append(named, "and "+formatCount(inbox.Count{N: int64(more)}, "more type", "more types"))
 	}
 	return fmt.Sprintf("%s of the source %s reached no handler: %s",
-		counted(sum, "message", "messages"), s.Name, strings.Join(named, ", "))
+		formatCount(sum, "message", "messages"), s.Name, strings.Join(named, ", "))
 }
 
 // literalGlob escapes a message type, so that it matches only itself when it is used as a glob.
@@ -77,7 +77,7 @@ func (f finding) orIgnore(s *inbox.Source, types []inbox.UnroutedType) {
 	for _, u := range types {
 		globs = append(globs, literalGlob.Replace(u.Type))
 	}
-	if len(globs) <= mostIgnored {
-		f.or(ignoreUnrouted(s.Name, globs))
+	if len(globs) <= maxIgnoredTypes {
+		f.addAlternative(ignoreUnrouted(s.Name, globs))
 	}
 }

@@ -69,7 +69,7 @@ func (e *Evaluator) program(text string) (cel.Program, error) {
 func (e *Evaluator) Evaluate(m *inbox.Message, source *inbox.Source, texts []string) []inbox.Answer {
 	e.slots <- struct{}{}
 	defer func() { <-e.slots }()
-	seen := &message{Message: m, source: source, signature: e.signature}
+	variables := &message{Message: m, source: source, signature: e.signature}
 	answers := make([]inbox.Answer, len(texts))
 	for i, text := range texts {
 		program, err := e.program(text)
@@ -77,7 +77,7 @@ func (e *Evaluator) Evaluate(m *inbox.Message, source *inbox.Source, texts []str
 			answers[i].Failure = "this release of inboxd can't compile the expression"
 			continue
 		}
-		result, _, err := program.Eval(seen)
+		result, _, err := program.Eval(variables)
 		if yes, ok := result.(types.Bool); ok && err == nil {
 			answers[i].Yes = bool(yes)
 		} else {
@@ -96,11 +96,12 @@ func explain(err error, text string) string {
 	if known, ok := errors.AsType[*failure](err); ok {
 		return known.Error()
 	}
-	said := err.Error()
-	if key, ok := strings.CutPrefix(said, "no such key: "); ok && strings.Contains(text, key) && !strings.ContainsFunc(key, unicode.IsControl) {
-		return said // the key appears in the expression, so it reveals nothing from the message
+	celText := err.Error()
+	if key, ok := strings.CutPrefix(celText, "no such key: "); ok && strings.Contains(text, key) &&
+		!strings.ContainsFunc(key, unicode.IsControl) {
+		return celText // the key appears in the expression, so it reveals nothing from the message
 	}
-	for _, known := range []struct{ says, means string }{
+	for _, known := range []struct{ text, reason string }{
 		{"no such key", "no such key"},
 		{"index out of bounds", "a list index is out of range"},
 		{"no such overload", "a value has the wrong type"},
@@ -110,16 +111,16 @@ func explain(err error, text string) string {
 		{"modulus by zero", "division by zero"},
 		{"overflow", "a number is out of range"},
 	} {
-		if strings.Contains(said, known.says) {
-			return known.means
+		if strings.Contains(celText, known.text) {
+			return known.reason
 		}
 	}
 	return "a value can't be converted or used in this way"
 }
 
 // failure is an error from this package. Its text contains no message data, so it is safe to show.
-type failure struct{ says string }
+type failure struct{ text string }
 
-func (f *failure) Error() string { return f.says }
+func (f *failure) Error() string { return f.text }
 
-func fail(says string) *types.Err { return types.WrapErr(&failure{says}).(*types.Err) }
+func fail(text string) *types.Err { return types.WrapErr(&failure{text}).(*types.Err) }

@@ -43,7 +43,7 @@ func newEnv() (*cel.Env, error) {
 	}
 	return cel.NewCustomEnv(
 		cel.StdLib(cel.StdLibSubset(library)),
-		cel.CustomTypeAdapter(reader),
+		cel.CustomTypeAdapter(bodyAdapter),
 		cel.CrossTypeNumericComparisons(true),
 		cel.ParserExpressionSizeLimit(MaxSize),
 		cel.ParserRecursionLimit(maxNesting),
@@ -103,7 +103,7 @@ var regex = &interpreter.RegexOptimization{
 func compileText(env *cel.Env, text string) (cel.Program, error) {
 	checked, issues := env.Compile(text)
 	if issues.Err() != nil {
-		return nil, wrong(issues)
+		return nil, compileError(issues)
 	}
 	if kind := checked.OutputType(); !kind.IsExactType(cel.BoolType) && !kind.IsExactType(cel.DynType) {
 		return nil, &inbox.InvalidError{Field: "expression",
@@ -112,13 +112,13 @@ func compileText(env *cel.Env, text string) (cel.Program, error) {
 	return env.Program(checked, cel.CostLimit(maxCost), cel.CostTracking(costs{}), cel.OptimizeRegex(regex))
 }
 
-// wrong converts compile errors into an InvalidError that contains the position of each error.
-func wrong(issues *cel.Issues) error {
-	var says []string
+// compileError converts compile errors into an InvalidError that contains the position of each error.
+func compileError(issues *cel.Issues) error {
+	var text []string
 	for _, e := range issues.Errors() {
-		says = append(says, fmt.Sprintf("line %d, column %d: %s", e.Location.Line(), e.Location.Column()+1, e.Message))
+		text = append(text, fmt.Sprintf("line %d, column %d: %s", e.Location.Line(), e.Location.Column()+1, e.Message))
 	}
-	return &inbox.InvalidError{Field: "expression", Detail: strings.Join(says, "; ")}
+	return &inbox.InvalidError{Field: "expression", Detail: strings.Join(text, "; ")}
 }
 
 // constants is a validator that refuses object literals, and list elements and patterns that aren't literals.

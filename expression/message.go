@@ -98,7 +98,7 @@ func readBody(m *inbox.Message) any {
 		return fail(err.Error())
 	}
 	if value, ok := providers.ReadJSON(body); ok {
-		return reader.NativeToValue(value)
+		return bodyAdapter.NativeToValue(value)
 	}
 	return fail("the body isn't JSON")
 }
@@ -120,7 +120,7 @@ func readNumber(text string) ref.Val {
 // adapter converts the values of a body to CEL values when an expression reads them.
 type adapter struct{ types.Adapter }
 
-var reader = adapter{types.DefaultTypeAdapter}
+var bodyAdapter = adapter{types.DefaultTypeAdapter}
 
 func (a adapter) NativeToValue(value any) ref.Val {
 	switch value := value.(type) {

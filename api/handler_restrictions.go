@@ -9,36 +9,36 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-const needsEverything = " That needs a token for all sources and handlers, but this token is limited to some of them."
+const needsFullScope = " That needs a token for all sources and handlers, but this token is limited to some of them."
 
 // probeTimeout limits the probe that checks whether a broker requires credentials.
 const probeTimeout = 3 * time.Second
 
-// checkOwnAccess prevents a limited token from using a target that inboxd would reach with the instance's own
+// checkInstanceAccess prevents a limited token from using a target that inboxd would reach with the instance's own
 // privileges. It is called when a handler gets a new URL or new credentials.
-func checkOwnAccess(ctx context.Context, h *inbox.Handler) error {
+func checkInstanceAccess(ctx context.Context, h *inbox.Handler) error {
 	if scope(ctx).Everything() {
 		return nil
 	}
 	if _, ok := h.Function(); ok {
-		return forbidden("A function runs with the instance's own access to the database." + needsEverything)
+		return forbidden("A function runs with the instance's own access to the database." + needsFullScope)
 	}
-	if u, _ := inbox.ParseQueueURL(h.URL); inbox.IsQueueURL(h.URL) && !logsIn(u, h.Credentials) {
+	if u, _ := inbox.ParseQueueURL(h.URL); inbox.IsQueueURL(h.URL) && !identifiesUser(u, h.Credentials) {
 		return forbidden("Without credentials, or as RabbitMQ's guest user, inboxd would write to the queue with the " +
-			"instance's own access." + needsEverything)
+			"instance's own access." + needsFullScope)
 	}
 	return nil
 }
 
-// checkTarget runs checkOwnAccess and also probes the broker. The probe can be slow, so don't call it in a
+// checkTarget runs checkInstanceAccess and also probes the broker. The probe can be slow, so don't call it in a
 // transaction.
 func (s *server) checkTarget(ctx context.Context, h *inbox.Handler) error {
-	if err := checkOwnAccess(ctx, h); err != nil || scope(ctx).Everything() || !inbox.IsQueueURL(h.URL) {
+	if err := checkInstanceAccess(ctx, h); err != nil || scope(ctx).Everything() || !inbox.IsQueueURL(h.URL) {
 		return err
 	}
 	if u, _ := inbox.ParseQueueURL(h.URL); s.ignoresCredentials(ctx, u, h) {
 		return forbidden("The broker accepts connections without checking the credentials, so inboxd would write to the " +
-			"queue with the instance's own access." + needsEverything)
+			"queue with the instance's own access." + needsFullScope)
 	}
 	return nil
 }
@@ -60,9 +60,9 @@ func (s *server) checkChangedTarget(ctx context.Context, name string, in *Handle
 
 // setTarget applies the URL and the credentials of a change to a handler, and reports whether they changed.
 func setTarget(ctx context.Context, h *inbox.Handler, in *HandlerChange) (changed bool, err error) {
-	if in.URL != nil && isMoved(*in.URL, h.URL, h.SecretURL) {
+	if in.URL != nil && urlChanged(*in.URL, h.URL, h.SecretURL) {
 		if !h.Credentials.Empty() && in.Credentials == nil {
-			return false, credentialsNotMoved("URL")
+			return false, credentialsRequired("URL")
 		}
 		url, err := unmask(ctx, "url", *in.URL, h.SecretURL, toCredentials(in.Credentials))
 		if err != nil {
@@ -76,9 +76,9 @@ func setTarget(ctx context.Context, h *inbox.Handler, in *HandlerChange) (change
 	return changed, nil
 }
 
-// logsIn reports whether the credentials identify a user to the broker. Any client on the broker's machine can log in
-// as RabbitMQ's guest. A token is sent as the password of the URL's user, so it can log in as guest, too.
-func logsIn(u *inbox.QueueURL, c *inbox.Credentials) bool {
+// identifiesUser reports whether the credentials identify a user to the broker. Any client on the broker's machine can
+// log in as RabbitMQ's guest. A token is sent as the password of the URL's user, so it can log in as guest, too.
+func identifiesUser(u *inbox.QueueURL, c *inbox.Credentials) bool {
 	if c.Empty() {
 		return false
 	}

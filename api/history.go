@@ -75,22 +75,6 @@ func showOutcomeEntry(o inbox.OutcomeEntry) OutcomeEntry {
 	}
 }
 
-// someMessage formats a message number. It returns nil for 0.
-func someMessage(id int64) *string {
-	if id == 0 {
-		return nil
-	}
-	return some(inbox.FormatMessage(id))
-}
-
-// someDelivery formats a delivery id. It returns nil if the id has no handler, as for an unrouted message.
-func someDelivery(id inbox.DeliveryID) *string {
-	if id.Handler == 0 {
-		return nil
-	}
-	return some(id.String())
-}
-
 // ledgerFilter resolves the source and handler names, and parses the message number.
 func (s *server) ledgerFilter(ctx context.Context, message *string, p filterParams) (inbox.LedgerFilter, error) {
 	f, err := s.filter(ctx, p)

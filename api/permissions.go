@@ -8,8 +8,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// need is the permission that an operation requires.
-type need struct {
+// permission describes what an operation requires of a token.
+type permission struct {
 	role inbox.Role
 	// scoped is true if the operation limits itself to the token's sources and handlers. Other operations require a
 	// token for all sources and handlers.
@@ -18,9 +18,9 @@ type need struct {
 	readOnly bool
 }
 
-// needs lists the permission of each operation. It must match x-role and x-scoped in openapi.yaml. An operation that
-// is missing here is always refused.
-var needs = map[string]need{
+// permissions lists the permission of each operation. It must match x-role and x-scoped in openapi.yaml. An operation
+// that is missing here is always refused.
+var permissions = map[string]permission{
 	"ListSources":  {role: inbox.RoleRead, scoped: true},
 	"GetSource":    {role: inbox.RoleRead, scoped: true},
 	"CreateSource": {role: inbox.RoleAdmin, scoped: true},
@@ -110,7 +110,7 @@ var needs = map[string]need{
 
 // authorize is middleware that refuses a request if its token lacks the operation's permission.
 func (s *server) authorize(next StrictHandlerFunc, operation string) StrictHandlerFunc {
-	needed, known := needs[operation]
+	needed, known := permissions[operation]
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken)
 		switch {
@@ -128,7 +128,7 @@ func (s *server) authorize(next StrictHandlerFunc, operation string) StrictHandl
 				detail: "This instance is read-only: send changes to an instance that runs without --read-only.",
 			}
 		}
-		ctx, err := s.enter(ctx, r, request)
+		ctx, err := s.applyScope(ctx, r, request)
 		if err != nil {
 			return nil, err
 		}

@@ -74,46 +74,46 @@ const (
 // This cookie stores the state of a sign-in while the browser is at the provider. It uses SameSite=Lax, because the
 // browser must send it when the provider redirects back.
 const (
-	attemptCookie = "inboxd_sign_in"
-	attemptLife   = 10 * time.Minute
+	signInCookie  = "inboxd_sign_in"
+	signInTimeout = 10 * time.Minute
 )
 
-func (s *server) keepAttempt(w http.ResponseWriter, value string, life time.Duration) {
+func (s *server) setSignInCookie(w http.ResponseWriter, value string, life time.Duration) {
 	http.SetCookie(w, &http.Cookie{
-		Name: attemptCookie, Value: value, Path: s.site.prefix + SignInPath, MaxAge: int(life.Seconds()),
+		Name: signInCookie, Value: value, Path: s.site.prefix + SignInPath, MaxAge: int(life.Seconds()),
 		HttpOnly: true, Secure: s.cfg.Secure, SameSite: http.SameSiteLaxMode,
 	})
 }
 
 func (s *server) beginSignIn(w http.ResponseWriter, r *http.Request) {
-	address, kept, err := s.cfg.People.Provider.Begin(r.Context())
+	address, state, err := s.cfg.People.Provider.Begin(r.Context())
 	if err != nil {
 		s.refuseSignIn(w, r, refusedProvider, err)
 		return
 	}
-	s.keepAttempt(w, kept, attemptLife)
+	s.setSignInCookie(w, state, signInTimeout)
 	http.Redirect(w, r, address, http.StatusSeeOther)
 }
 
 func (s *server) finishSignIn(w http.ResponseWriter, r *http.Request) {
-	kept := ""
-	if c, err := r.Cookie(attemptCookie); err == nil {
-		kept = c.Value
+	state := ""
+	if c, err := r.Cookie(signInCookie); err == nil {
+		state = c.Value
 	}
-	s.keepAttempt(w, "", -time.Second)
-	_, end := s.cfg.Guesses.begin(clientAddress(r), sha256.Sum256([]byte(kept)))
+	s.setSignInCookie(w, "", -time.Second)
+	_, end := s.cfg.Guesses.begin(clientAddress(r), sha256.Sum256([]byte(state)))
 	if end == nil {
 		s.refuseSignIn(w, r, refusedGuesses, errors.New("too many failed sign-ins from this address"))
 		return
 	}
-	person, err := s.cfg.People.Provider.Finish(r.Context(), kept, r.URL.Query())
+	person, err := s.cfg.People.Provider.Finish(r.Context(), state, r.URL.Query())
 	end(false, err != nil)
 	if err != nil {
-		why := refusedProvider
+		reason := refusedProvider
 		if errors.Is(err, openid.ErrState) {
-			why = refusedState
+			reason = refusedState
 		}
-		s.refuseSignIn(w, r, why, err)
+		s.refuseSignIn(w, r, reason, err)
 		return
 	}
 	if person.UserinfoErr != nil {
@@ -136,7 +136,7 @@ func (s *server) finishSignIn(w http.ResponseWriter, r *http.Request) {
 		s.refuseSignIn(w, r, refusedDatabase, err)
 		return
 	}
-	s.cfg.Guesses.know(session.Hash)
+	s.cfg.Guesses.markValid(session.Hash)
 	s.cfg.Logger.Info().Str("token", token.Name).Str("role", string(token.Role)).Msg("a person signed in")
 	w.Header().Add("Set-Cookie", s.site.cookie(value, sessionLife))
 	http.Redirect(w, r, s.site.prefix+consolePath, http.StatusSeeOther)
@@ -145,9 +145,9 @@ func (s *server) finishSignIn(w http.ResponseWriter, r *http.Request) {
 const consolePath = "/console/"
 
 // refuseSignIn logs the error and redirects to the console, which displays its own message for the reason.
-func (s *server) refuseSignIn(w http.ResponseWriter, r *http.Request, why string, err error) {
+func (s *server) refuseSignIn(w http.ResponseWriter, r *http.Request, reason string, err error) {
 	if r.Context().Err() == nil {
-		s.cfg.Logger.Warn().Str("reason", why).Str("error", fmt.Sprintf("%.1000s", err)).Msg("a person isn't signed in")
+		s.cfg.Logger.Warn().Str("reason", reason).Str("error", fmt.Sprintf("%.1000s", err)).Msg("a person isn't signed in")
 	}
-	http.Redirect(w, r, s.site.prefix+consolePath+"#refused="+why, http.StatusSeeOther)
+	http.Redirect(w, r, s.site.prefix+consolePath+"#refused="+reason, http.StatusSeeOther)
 }

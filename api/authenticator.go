@@ -15,8 +15,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// guard authenticates requests by bearer token or session cookie.
-type guard struct {
+// authenticator identifies the caller of a request by its bearer token or session cookie.
+type authenticator struct {
 	tokens   TokenFinder
 	sessions SessionStore // if nil, only bearer tokens are accepted
 	guesses  *GuessLimit
@@ -35,8 +35,8 @@ type credential struct {
 
 type credentialKey struct{}
 
-// shown returns the credential that authenticated the request.
-func shown(ctx context.Context) credential {
+// requestCredential returns the credential that authenticated the request.
+func requestCredential(ctx context.Context) credential {
 	c, _ := ctx.Value(credentialKey{}).(credential)
 	return c
 }
@@ -50,7 +50,7 @@ func (c credential) token(ctx context.Context) (*inbox.OperatorToken, error) {
 }
 
 // credential reads the credential from a request. A bearer token takes precedence over a cookie.
-func (g *guard) credential(r *http.Request) (credential, error) {
+func (g *authenticator) credential(r *http.Request) (credential, error) {
 	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if text = strings.TrimSpace(text); strings.EqualFold(scheme, "Bearer") && text != "" {
 		c := credential{hash: sha256.Sum256([]byte(text)), find: g.tokens.TokenByHash}
@@ -68,7 +68,7 @@ func (g *guard) credential(r *http.Request) (credential, error) {
 
 // bySession returns the token of a session. A user who signed in with OpenID gets the role that the current settings
 // grant.
-func (g *guard) bySession(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
+func (g *authenticator) bySession(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
 	token, err := g.sessions.TokenBySession(ctx, hash)
 	if err == nil && token.Subject != "" {
 		err = g.people.grant(token)
@@ -77,7 +77,7 @@ func (g *guard) bySession(ctx context.Context, hash [sha256.Size]byte) (*inbox.O
 }
 
 // tokenOrLink looks up a token, or else a single-use sign-in link.
-func (g *guard) tokenOrLink(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
+func (g *authenticator) tokenOrLink(ctx context.Context, hash [sha256.Size]byte) (*inbox.OperatorToken, error) {
 	token, err := g.tokens.TokenByHash(ctx, hash)
 	if errors.Is(err, inbox.ErrNotFound) {
 		return g.sessions.UseLink(ctx, hash)
@@ -86,25 +86,25 @@ func (g *guard) tokenOrLink(ctx context.Context, hash [sha256.Size]byte) (*inbox
 }
 
 // unauthorized returns a 401 problem that names the OpenID provider, if one is configured.
-func (g *guard) unauthorized(detail string) error {
+func (g *authenticator) unauthorized(detail string) error {
 	return &apiError{kind: ProblemUnauthorized, detail: detail, signIn: g.people.host()}
 }
 
 // protect is middleware that refuses requests without a valid token.
-func (g *guard) protect(next http.Handler) http.Handler {
+func (g *authenticator) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		shown, err := g.credential(r)
+		cred, err := g.credential(r)
 		if err != nil {
 			w.Header().Set("WWW-Authenticate", `Bearer realm="inboxd"`)
 			writeError(w, r, g.log, err)
 			return
 		}
 		// Prevent cross-site request forgery: a browser can attach the cookie to another site's request.
-		if shown.session && g.sites.Check(r) != nil {
+		if cred.session && g.sites.Check(r) != nil {
 			writeError(w, r, g.log, forbidden("Cross-site requests can't use the session cookie."))
 			return
 		}
-		wait, end := g.guesses.begin(clientAddress(r), shown.hash)
+		wait, end := g.guesses.begin(clientAddress(r), cred.hash)
 		if end == nil {
 			w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(wait.Seconds()))))
 			writeError(w, r, g.log, &apiError{
@@ -113,13 +113,13 @@ func (g *guard) protect(next http.Handler) http.Handler {
 			})
 			return
 		}
-		token, err := shown.token(r.Context())
+		token, err := cred.token(r.Context())
 		unknown := errors.Is(err, inbox.ErrNotFound)
 		end(err == nil, unknown)
 		if unknown {
 			w.Header().Set("WWW-Authenticate", `Bearer realm="inboxd", error="invalid_token"`)
 			err = g.unauthorized("The token is unknown, revoked or expired.")
-			if shown.session {
+			if cred.session {
 				// Delete the cookie. Otherwise an open page would keep sending it and use up the guess limit.
 				w.Header().Set("Set-Cookie", g.site.cookie("", -time.Second))
 				err = g.unauthorized("The session has ended. Sign in again.")
@@ -130,6 +130,6 @@ func (g *guard) protect(next http.Handler) http.Handler {
 			return
 		}
 		ctx := context.WithValue(r.Context(), tokenKey{}, token)
-		next.ServeHTTP(w, r.WithContext(context.WithValue(ctx, credentialKey{}, shown)))
+		next.ServeHTTP(w, r.WithContext(context.WithValue(ctx, credentialKey{}, cred)))
 	})
 }

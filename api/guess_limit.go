@@ -17,9 +17,9 @@ const (
 	guessInterval = 2 * time.Second
 )
 
-// remembered is the minimum number of addresses, and of valid tokens, that a GuessLimit keeps. It keeps at most twice
+// lruSize is the minimum number of addresses, and of valid tokens, that a GuessLimit keeps. It keeps at most twice
 // this number.
-const remembered = 10_000
+const lruSize = 10_000
 
 // GuessLimit limits the rate of requests with unknown tokens, per client address. A recently valid token is never
 // limited, so an attacker can't lock out users who are behind the same proxy.
@@ -28,8 +28,8 @@ type GuessLimit struct {
 	interval time.Duration
 
 	mu        sync.Mutex // guards the fields below
-	addresses recent[netip.Prefix, *rate.Limiter]
-	valid     recent[[32]byte, struct{}] // hashes of tokens
+	addresses lruMap[netip.Prefix, *rate.Limiter]
+	valid     lruMap[[32]byte, struct{}] // hashes of tokens
 }
 
 // NewGuessLimit returns a limit that allows each address burst failures, and then one failure per interval.
@@ -86,13 +86,13 @@ func (l *GuessLimit) begin(address netip.Prefix, hash [32]byte) (wait time.Durat
 			guess.CancelAt(now)
 		}
 		if valid {
-			l.know(hash)
+			l.markValid(hash)
 		}
 	}
 }
 
-// know marks a token as valid, which exempts it from the limit of its address.
-func (l *GuessLimit) know(hash [32]byte) {
+// markValid marks a token as valid, which exempts it from the limit of its address.
+func (l *GuessLimit) markValid(hash [32]byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.valid.put(hash, struct{}{})
@@ -119,29 +119,29 @@ func clientAddress(r *http.Request) netip.Prefix {
 	return network
 }
 
-// recent is a map that evicts keys that weren't used recently. It keeps at least the last `remembered` keys, and at
+// lruMap is a map that evicts keys that weren't used recently. It keeps at least the last lruSize keys, and at
 // most twice that number.
-type recent[K comparable, V any] struct{ young, old map[K]V }
+type lruMap[K comparable, V any] struct{ current, previous map[K]V }
 
-func (m *recent[K, V]) get(key K) (V, bool) {
-	if value, ok := m.young[key]; ok {
+func (m *lruMap[K, V]) get(key K) (V, bool) {
+	if value, ok := m.current[key]; ok {
 		return value, true
 	}
-	value, ok := m.old[key]
+	value, ok := m.previous[key]
 	if ok {
 		m.put(key, value)
 	}
 	return value, ok
 }
 
-func (m *recent[K, V]) put(key K, value V) {
-	if len(m.young) >= remembered || m.young == nil {
-		m.young, m.old = make(map[K]V), m.young
+func (m *lruMap[K, V]) put(key K, value V) {
+	if len(m.current) >= lruSize || m.current == nil {
+		m.current, m.previous = make(map[K]V), m.current
 	}
-	m.young[key] = value
+	m.current[key] = value
 }
 
-func (m *recent[K, V]) drop(key K) {
-	delete(m.young, key)
-	delete(m.old, key)
+func (m *lruMap[K, V]) drop(key K) {
+	delete(m.current, key)
+	delete(m.previous, key)
 }

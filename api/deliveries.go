@@ -1,0 +1,159 @@
+package api
+
+import (
+	"context"
+	"math"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// ListDeliveries handles GET /deliveries.
+func (s *server) ListDeliveries(
+	ctx context.Context, request ListDeliveriesRequestObject,
+) (ListDeliveriesResponseObject, error) {
+	p := request.Params
+	filter, err := s.filter(ctx, filterParams{
+		source: p.Source, handler: p.Handler, messageType: p.MessageType, messageID: p.MessageID, bizKey: p.BizKey,
+		orderingKey: p.OrderingKey, from: p.From, to: p.To,
+	})
+	if err != nil {
+		return nil, err
+	}
+	filter.Status = inbox.Status(or(p.Status, ""))
+	filter.ErrorClass, filter.ResponseStatus = inbox.Class(or(p.ErrorClass, "")), or(p.ResponseStatus, 0)
+	filter.LastClass = inbox.Class(or(p.LastErrorClass, ""))
+	filter.LastResponseStatus = responseStatusFilter(p.LastResponseStatus)
+	if filter.Status == "" && (filter.LastClass != "" || filter.LastResponseStatus != 0) {
+		filter.Status, filter.Also = inbox.ManualRequired, []inbox.Status{inbox.Failed}
+	}
+	if filter.Job, err = s.jobFilter(ctx, p.Job); err != nil {
+		return nil, err
+	}
+	if filter.Skipped = or(p.Skipped, false); filter.Skipped && filter.Job == 0 {
+		return nil, invalid("skipped", "needs a job")
+	}
+	after, err := parseCursor("deliveries", filter, p.Cursor)
+	if err != nil {
+		return nil, err
+	}
+	page, err := s.cfg.Store.ListDeliveries(ctx, filter, after, or(p.Limit, defaultLimit))
+	if err != nil {
+		return nil, err
+	}
+	return ListDeliveries200JSONResponse{
+		Items: showDeliveries(page.Items), Next: formatCursor("deliveries", filter, page.Next),
+	}, nil
+}
+
+// GetDelivery handles GET /deliveries/{id}.
+func (s *server) GetDelivery(ctx context.Context, request GetDeliveryRequestObject) (GetDeliveryResponseObject, error) {
+	id, err := deliveryID(request.ID)
+	if err != nil {
+		return nil, orNotFound(err, "delivery", request.ID)
+	}
+	d, err := s.cfg.Store.Delivery(ctx, id)
+	if err != nil {
+		return nil, orNotFound(err, "delivery", request.ID)
+	}
+	detail := GetDelivery200JSONResponse{
+		Delivery: showDelivery(d.DeliveryState), Attempts: make([]Attempt, len(d.Attempts)),
+		Outcomes: make([]Outcome, len(d.Outcomes)),
+	}
+	for i, a := range d.Attempts {
+		detail.Attempts[i] = showAttempt(a)
+	}
+	for i, o := range d.Outcomes {
+		detail.Outcomes[i] = Outcome{
+			FinishedAt: o.FinishedAt.UTC(), Result: DeliveryStatus(o.Result), ReplayNo: o.ReplayNo, ClaimSeq: o.ClaimSeq,
+			Attempts: o.Attempts, MaxRetryCount: o.MaxRetryCount, ResponseStatus: some(o.ResponseStatus),
+			Duration: someDuration(o.Duration), LastError: some(o.LastError), LateAfter: someMessage(o.LateAfter),
+		}
+	}
+	detail.Hold, err = s.showHold(ctx, id)
+	return detail, err
+}
+
+// RetryDelivery handles POST /deliveries/{id}/retry.
+func (s *server) RetryDelivery(
+	ctx context.Context, request RetryDeliveryRequestObject,
+) (RetryDeliveryResponseObject, error) {
+	id, err := deliveryID(request.ID)
+	if err != nil {
+		return nil, orNotFound(err, "delivery", request.ID)
+	}
+	by := withReason(actor(ctx), &Reason{Reason: request.Body.Reason, Note: request.Body.Note})
+	d, err := s.cfg.Store.Retry(ctx, by, id, request.Body.ClaimSeq)
+	if err != nil {
+		return nil, orNotFound(err, "delivery", request.ID)
+	}
+	s.wake()
+	return RetryDelivery200JSONResponse(showDelivery(d)), nil
+}
+
+// DiscardDelivery handles POST /deliveries/{id}/discard.
+func (s *server) DiscardDelivery(
+	ctx context.Context, request DiscardDeliveryRequestObject,
+) (DiscardDeliveryResponseObject, error) {
+	d, err := s.finish(ctx, request.ID, request.Body, inbox.Discarded)
+	return DiscardDelivery200JSONResponse(d), err
+}
+
+// FinishDelivery handles POST /deliveries/{id}/done.
+func (s *server) FinishDelivery(
+	ctx context.Context, request FinishDeliveryRequestObject,
+) (FinishDeliveryResponseObject, error) {
+	d, err := s.finish(ctx, request.ID, request.Body, inbox.Done)
+	return FinishDelivery200JSONResponse(d), err
+}
+
+func (s *server) finish(ctx context.Context, text string, in *ParkedAction, result inbox.Status) (Delivery, error) {
+	id, err := deliveryID(text)
+	if err != nil {
+		return Delivery{}, orNotFound(err, "delivery", text)
+	}
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	d, err := s.cfg.Store.Finish(ctx, by, id, in.ClaimSeq, result)
+	if err != nil {
+		return Delivery{}, orNotFound(err, "delivery", text)
+	}
+	s.wake() // the next delivery with the same ordering key may be ready now
+	return showDelivery(d), nil
+}
+
+func deliveryID(text string) (inbox.DeliveryID, error) {
+	id, err := inbox.ParseDelivery(text)
+	if err == nil && (id.Message == math.MaxInt64 || id.String() != text) {
+		return id, inbox.ErrNotFound
+	}
+	return id, err
+}
+
+func showAttempt(a inbox.Attempt) Attempt {
+	return Attempt{
+		FinishedAt: a.FinishedAt.UTC(), ClaimSeq: a.ClaimSeq, ReplayNo: a.ReplayNo, RetryCount: a.RetryCount, Stale: a.Stale,
+		ResponseStatus: some(a.ResponseStatus), Duration: someDuration(a.Duration), Class: string(a.Class), Error: a.Error,
+		Owner: a.Owner, ResponseBody: strings.ToValidUTF8(string(a.ResponseBody), "\uFFFD"),
+	}
+}
+
+func showDeliveries(deliveries []inbox.DeliveryState) []Delivery {
+	list := make([]Delivery, len(deliveries))
+	for i, d := range deliveries {
+		list[i] = showDelivery(d)
+	}
+	return list
+}
+
+func showDelivery(d inbox.DeliveryState) Delivery {
+	return Delivery{
+		ID: d.DeliveryID.String(), Message: inbox.FormatMessage(d.Message), Handler: d.Handler, Source: d.Source,
+		MessageID: d.MessageID, MessageType: d.MessageType, BizKey: some(d.BizKey), OrderingKey: some(d.OrderingKey),
+		ReceivedAt: d.ReceivedAt.UTC(), Status: DeliveryStatus(d.Status), RetryCount: d.RetryCount,
+		MaxRetryCount: d.MaxRetryCount,
+		NextRetryTime: someTime(d.NextRetryTime), ClaimSeq: d.ClaimSeq, ClaimedAt: someTime(d.ClaimedAt),
+		LeaseUntil: someTime(d.LeaseUntil), Owner: some(d.Owner), ReplayNo: d.ReplayNo, LastError: some(d.LastError),
+		LastErrorClass: some(string(d.LastClass)), LastResponseStatus: some(d.LastResponseStatus),
+		FinishedAt: someTime(d.FinishedAt), ResponseStatus: some(d.ResponseStatus), Duration: someDuration(d.Duration),
+	}
+}

@@ -1,0 +1,46 @@
+package api_test
+
+import (
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/inboxd/inboxd/api"
+	"github.com/inboxd/inboxd/postgres"
+)
+
+// TestBrokenDatabaseConnection checks that a broken database connection isn't reported as a truncated request body.
+func TestBrokenDatabaseConnection(t *testing.T) {
+	t.Parallel()
+	database, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = database.Close() })
+	go func() {
+		for {
+			conn, err := database.Accept()
+			if err != nil {
+				return
+			}
+			_, _ = conn.Read(make([]byte, 1024)) // otherwise closing would reset the connection
+			_ = conn.Close()
+		}
+	}()
+	db, err := postgres.Open(t.Context(), "postgres://"+database.Addr().String()+"/?sslmode=disable", 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(db.Close)
+	guarded := api.RequireToken(db, api.NewGuessLimit(10, time.Hour), zerolog.Nop())(http.NotFoundHandler())
+	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
+	request.Header.Set("Authorization", "Bearer any")
+	answer := httptest.NewRecorder()
+	if guarded.ServeHTTP(answer, request); answer.Code != http.StatusServiceUnavailable {
+		t.Errorf("answered %d %s, want 503", answer.Code, answer.Body)
+	}
+}

@@ -1,0 +1,41 @@
+package doctor
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// formatCount starts a sentence with a count, such as "1 delivery waits" or "At least 200 deliveries wait".
+func formatCount(c inbox.Count, one, many string) string {
+	switch {
+	case c.AtLeast:
+		return fmt.Sprintf("At least %d %s", c.N, many)
+	case c.N == 1:
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", c.N, many)
+}
+
+// sentence makes text end with exactly one period, unless it ends with a question mark. The text may end with an
+// external error message, with or without its own period.
+func sentence(text string) string {
+	if text = strings.TrimRight(text, ". "); !strings.HasSuffix(text, "?") {
+		text += "."
+	}
+	return text
+}
+
+func rounded(d time.Duration) time.Duration { return d.Round(time.Second) }
+
+func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+
+func formatBytes(bytes int64) string {
+	n, units := float64(bytes), []string{"B", "kB", "MB", "GB", "TB"}
+	for n >= 1000 && len(units) > 1 {
+		n, units = n/1000, units[1:]
+	}
+	return fmt.Sprintf("%.3g %s", n, units[0])
+}
