@@ -1085,24 +1085,27 @@ func (e ListOutcomesParamsResult) Valid() bool {
 	}
 }
 
-// Access Who may send to the source, beside what its sheet verifies; all conditions that are set must be met. It is for
-// providers that sign nothing, and for more certainty with those that do. In a change, omitted fields are
-// unchanged. Token and password are stored encrypted, and never shown; each may be env:NAME or file:/path
-// instead.
+// Access Access restrictions that apply in addition to the provider's signature. A request must meet all conditions that
+// are set. Use them for providers that don't sign requests, or as extra protection. In an update, omitted fields
+// are unchanged. The path token and the password are stored encrypted and never shown. Each of them can also be a
+// reference, env:NAME or file:/path.
 type Access struct {
-	// Networks Networks and addresses that requests may come from, others are answered 403; empty for anywhere. Behind a proxy it needs the setting --trusted-proxies.
+	// Networks The networks and addresses from which requests are allowed. Other requests get 403. An empty list allows
+	// all addresses. Behind a proxy, this requires the setting --trusted-proxies.
 	Networks *[]string `json:"networks,omitempty" validate:"omitnil,max=500,dive,max=64,network"`
 
-	// Overlap How long a token or password that is replaced stays valid, 0s to 720h. By default 24h.
+	// Overlap How long a replaced path token or password stays valid, from 0s to 720h. By default 24h.
 	Overlap *string `json:"overlap,omitempty" validate:"omitnil,duration=0s 720h"`
 
-	// Password Of basic auth; goes with username. Without it requests are answered 401.
+	// Password The password for basic authentication. It requires `username`. Requests without it get 401.
 	Password *string `json:"password,omitempty" validate:"omitnil,min=1,max=16384"`
 
-	// PathToken The provider calls /in/{name}/{path_token}, and all else is answered 404. 16 to 256 letters, digits and . _ ~ -, or empty for none.
+	// PathToken A secret segment of the URL. The provider must call /in/{name}/{path_token}; other requests get 404. Use 16
+	// to 256 letters, digits and the characters . _ ~ -. An empty string removes the token.
 	PathToken *string `json:"path_token,omitempty" validate:"omitnil,max=16384"`
 
-	// Username Of basic auth; goes with password. Without a colon; empty for none.
+	// Username The username for basic authentication. It requires `password` and must not contain a colon. An empty string
+	// turns basic authentication off.
 	Username *string `json:"username,omitempty" validate:"omitnil,max=256"`
 }
 
@@ -1110,7 +1113,7 @@ type Access struct {
 type Attempt struct {
 	ClaimSeq int64 `json:"claim_seq"`
 
-	// Class The kind of failure, such as status, timeout or lease_expired.
+	// Class The error class, such as status, timeout or lease_expired.
 	Class      string    `json:"class"`
 	Duration   *string   `json:"duration,omitempty"`
 	Error      string    `json:"error"`
@@ -1118,14 +1121,14 @@ type Attempt struct {
 	Owner      string    `json:"owner"`
 	ReplayNo   int       `json:"replay_no"`
 
-	// ResponseBody The first KB of the answer. Bytes that are not UTF-8 are replaced.
+	// ResponseBody The first KB of the handler's response. Bytes that are not valid UTF-8 are replaced.
 	ResponseBody   string `json:"response_body"`
 	ResponseStatus *int   `json:"response_status,omitempty"`
 
-	// RetryCount Before the attempt.
+	// RetryCount The delivery's retry count before this attempt.
 	RetryCount int `json:"retry_count"`
 
-	// Stale It was reported after its claim was lost.
+	// Stale True if the instance reported the result after it had lost its claim on the delivery.
 	Stale bool `json:"stale"`
 }
 
@@ -1135,7 +1138,7 @@ type AttemptEntry struct {
 	Delivery string  `json:"delivery"`
 	Handler  string  `json:"handler"`
 
-	// Message The message's number.
+	// Message The message's number, which inboxd assigned (the message's `id`).
 	Message string `json:"message"`
 	Source  string `json:"source"`
 }
@@ -1150,25 +1153,25 @@ type AttemptList struct {
 type AuditEntry struct {
 	Action string `json:"action"`
 
-	// Actor The token's name, or the user of a local command.
+	// Actor The name of the token, or the user who ran a local command.
 	Actor string `json:"actor"`
 
-	// After Secrets are masked; one that is another than before is marked.
+	// After The object after the change. Secrets are masked, and changed secrets are marked.
 	After json.RawMessage `json:"after,omitempty"`
 	At    time.Time       `json:"at"`
 
-	// Before Secrets are masked.
+	// Before The object before the change. Secrets are masked.
 	Before json.RawMessage `json:"before,omitempty"`
 	ID     string          `json:"id"`
 
-	// Job The job that did it, or that was created or cancelled.
+	// Job The id of the job that performed the action, or that was created or cancelled.
 	Job *string `json:"job,omitempty"`
 
-	// Message The message's number.
+	// Message The message's number, which inboxd assigned (the message's `id`).
 	Message *string `json:"message,omitempty"`
 	Note    *string `json:"note,omitempty"`
 
-	// Object The name of a source, handler or token, or the id of a delivery or job.
+	// Object Filter by the name of a source, handler or token, or by the id of a delivery or job.
 	Object string  `json:"object"`
 	Reason *string `json:"reason,omitempty"`
 }
@@ -1179,7 +1182,7 @@ type AuditList struct {
 	Next  *string      `json:"next,omitempty"`
 }
 
-// Backlog The backlog: all unfinished deliveries, by status. `unfinished` in `Stats` is its total.
+// Backlog All unfinished deliveries, counted by status. The total is `unfinished` in `Stats`.
 type Backlog struct {
 	Failed         Count `json:"failed"`
 	ManualRequired Count `json:"manual_required"`
@@ -1190,27 +1193,27 @@ type Backlog struct {
 
 // BasicCredential defines model for BasicCredential.
 type BasicCredential struct {
-	// Password May be empty.
+	// Password The password. It can be empty.
 	Password *string `json:"password,omitempty" validate:"required,max=16384"`
 
-	// Username Without a colon.
+	// Username The username. It must not contain a colon.
 	Username string `json:"username" validate:"required,max=1024"`
 }
 
 // BlockedKey defines model for BlockedKey.
 type BlockedKey struct {
-	// ClaimSeq The fence of its latest claim. An action on the delivery must repeat it.
+	// ClaimSeq The sequence number of the delivery's latest claim. Pass it with any action on the delivery.
 	ClaimSeq int64 `json:"claim_seq"`
 
-	// Delivery What the others wait for.
+	// Delivery The id of the delivery that blocks the key.
 	Delivery  string  `json:"delivery"`
 	LastError *string `json:"last_error,omitempty"`
 
-	// NextRetryTime Of one that is FAILED.
+	// NextRetryTime When the next attempt is due, if the blocking delivery is FAILED.
 	NextRetryTime *time.Time `json:"next_retry_time,omitempty"`
 	OrderingKey   string     `json:"ordering_key"`
 
-	// ReceivedAt When its message came.
+	// ReceivedAt When the blocking delivery's message was received.
 	ReceivedAt time.Time        `json:"received_at"`
 	Source     string           `json:"source"`
 	Status     BlockedKeyStatus `json:"status"`
@@ -1228,11 +1231,11 @@ type BlockedKeyList struct {
 
 // Count defines model for Count.
 type Count struct {
-	// AtLeast Counting reached its limit, so there may be more.
+	// AtLeast True if counting stopped at its limit, so the real count may be higher.
 	AtLeast *bool `json:"at_least,omitempty"`
 	Count   int64 `json:"count"`
 
-	// Estimated Estimated from PostgreSQL's statistics.
+	// Estimated True if the count is estimated from PostgreSQL's statistics.
 	Estimated *bool `json:"estimated,omitempty"`
 }
 
@@ -1240,7 +1243,7 @@ type Count struct {
 type CreatedHandler struct {
 	Handler HandlerView `json:"handler"`
 
-	// Secret The Standard Webhooks secret that signs what the handler is sent. It is shown only once.
+	// Secret The Standard Webhooks secret that signs the handler's deliveries. It is shown only once.
 	Secret string `json:"secret"`
 }
 
@@ -1253,30 +1256,32 @@ type CreatedToken struct {
 
 // CredentialHeader defines model for CredentialHeader.
 type CredentialHeader struct {
-	// Name None that inboxd or the connection sets itself.
+	// Name The header's name. Headers that inboxd or the HTTP connection sets are not allowed.
 	Name string `json:"name" validate:"required,max=256"`
 
-	// Value Its value.
+	// Value The header's value.
 	Value *string `json:"value,omitempty" validate:"required,min=1,max=16384"`
 }
 
-// Credentials Credentials that inboxd sends to the handler in addition to the signature. At most one of `bearer`, `basic`,
-// `oauth2` and a header Authorization. Each secret and each PEM may be env:NAME or file:/path instead, if the
-// setting --credential-refs allows it; every instance looks it up. They are stored encrypted.
+// Credentials Credentials that inboxd sends to the handler in addition to the signature. Set at most one of `bearer`,
+// `basic`, `oauth2` and an Authorization header. Each secret and each PEM value can be a reference, env:NAME or
+// file:/path, if the setting --credential-refs allows it. Every instance resolves references itself. Credentials
+// are stored encrypted.
 type Credentials struct {
 	Basic *BasicCredential `json:"basic,omitempty"`
 
-	// Bearer A token, RFC 6750.
+	// Bearer A bearer token (RFC 6750).
 	Bearer *string `json:"bearer,omitempty" validate:"omitnil,min=1,max=16384"`
 
-	// Headers Set on every request, in place of what the provider sent by these names.
+	// Headers Headers to set on every request. They replace the provider's headers of the same names.
 	Headers []CredentialHeader `json:"headers,omitempty" validate:"omitempty,max=20,dive"`
 
-	// OAuth2 A bearer token by the client credentials grant, RFC 6749 section 4.4. It is cached until it expires; after a
-	// 401 from the handler it is discarded once. The token endpoint is under the egress rules, as the handler is.
+	// OAuth2 inboxd gets a bearer token with the client credentials grant (RFC 6749, section 4.4) and caches it until it
+	// expires. If the handler responds with 401, inboxd discards the cached token once and fetches a new token. The
+	// egress rules apply to the token endpoint as they do to the handler.
 	OAuth2 *OAuth2Credential `json:"oauth2,omitempty"`
 
-	// TLS Needs a URL with https.
+	// TLS TLS settings. They require an https URL.
 	TLS *TLSCredential `json:"tls,omitempty"`
 }
 
@@ -1284,7 +1289,8 @@ type Credentials struct {
 type Delivery struct {
 	BizKey *string `json:"biz_key,omitempty"`
 
-	// ClaimSeq The fence. It grows with each claim; actions repeat it.
+	// ClaimSeq A sequence number that increases each time an instance claims the delivery. Pass it with any action on the
+	// delivery.
 	ClaimSeq  int64      `json:"claim_seq"`
 	ClaimedAt *time.Time `json:"claimed_at,omitempty"`
 
@@ -1295,24 +1301,24 @@ type Delivery struct {
 	ID         string     `json:"id"`
 	LastError  *string    `json:"last_error,omitempty"`
 
-	// LastErrorClass FAILED, MANUAL_REQUIRED: how the latest attempt failed.
+	// LastErrorClass The error class of the latest attempt. Set for FAILED and MANUAL_REQUIRED.
 	LastErrorClass *string `json:"last_error_class,omitempty"`
 
-	// LastResponseStatus FAILED, MANUAL_REQUIRED: its answer. Absent if there was none.
+	// LastResponseStatus The HTTP status of the latest attempt. Set for FAILED and MANUAL_REQUIRED. Absent if there was no response.
 	LastResponseStatus *int       `json:"last_response_status,omitempty"`
 	LeaseUntil         *time.Time `json:"lease_until,omitempty"`
 	MaxRetryCount      int        `json:"max_retry_count"`
 
-	// Message The message's number.
+	// Message The message's number, which inboxd assigned (the message's `id`).
 	Message     string `json:"message"`
 	MessageID   string `json:"message_id"`
 	MessageType string `json:"message_type"`
 
-	// NextRetryTime PENDING, FAILED: when the next attempt is due.
+	// NextRetryTime When the next attempt is due. Set for PENDING and FAILED.
 	NextRetryTime *time.Time `json:"next_retry_time,omitempty"`
 	OrderingKey   *string    `json:"ordering_key,omitempty"`
 
-	// Owner PROCESSING: the instance that holds the claim.
+	// Owner The instance that is processing the delivery. Set for PROCESSING.
 	Owner          *string        `json:"owner,omitempty"`
 	ReceivedAt     time.Time      `json:"received_at"`
 	ReplayNo       int            `json:"replay_no"`
@@ -1324,14 +1330,14 @@ type Delivery struct {
 
 // DeliveryDetail defines model for DeliveryDetail.
 type DeliveryDetail struct {
-	// Attempts The failed attempts, oldest first; at most the latest 1000.
+	// Attempts The failed attempts, oldest first. At most the latest 1000 are returned.
 	Attempts []Attempt `json:"attempts"`
 	Delivery Delivery  `json:"delivery"`
 
-	// Hold What keeps a delivery from its next attempt. Absent if nothing does.
+	// Hold The obstacle that blocks a delivery's next attempt. Absent if the delivery isn't blocked.
 	Hold *Hold `json:"hold,omitempty"`
 
-	// Outcomes One for each time that it ended, oldest first.
+	// Outcomes One outcome for each time that the delivery finished, oldest first.
 	Outcomes []Outcome `json:"outcomes"`
 }
 
@@ -1343,10 +1349,11 @@ type DeliveryList struct {
 
 // DeliveryRequest defines model for DeliveryRequest.
 type DeliveryRequest struct {
-	// BodyFile The command reads the body from this file, since it is too long to be pasted. `GET /messages/{id}/body` has it.
+	// BodyFile Set if the body is too long to include in the command. The command then reads the body from this file.
+	// Download the file with `GET /messages/{id}/body`.
 	BodyFile *string `json:"body_file,omitempty"`
 
-	// Curl A command for a POSIX shell that sends it, whatever the message holds.
+	// Curl A POSIX shell command that sends the request. It is quoted safely for any message content.
 	Curl    string   `json:"curl"`
 	Headers []Header `json:"headers"`
 	URL     string   `json:"url"`
@@ -1357,21 +1364,21 @@ type DeliveryStatus string
 
 // Event defines model for Event.
 type Event struct {
-	// Actor `acted`: the token's name, or the user of a local command.
+	// Actor For `acted`, the name of the token, or the user who ran a local command.
 	Actor *string `json:"actor,omitempty"`
 
-	// At May be in the future for `due` and `lease_ends`.
+	// At The time of the event. It can be in the future for `due` and `lease_ends`.
 	At       time.Time `json:"at"`
 	ClaimSeq *int64    `json:"claim_seq,omitempty"`
 	Class    *string   `json:"class,omitempty"`
 	Delivery *string   `json:"delivery,omitempty"`
 
-	// Detail For people; with `acted` the action, as the audit has it.
+	// Detail A human-readable description. For `acted`, the name of the action in the audit log.
 	Detail   *string `json:"detail,omitempty"`
 	Duration *string `json:"duration,omitempty"`
 	Handler  *string `json:"handler,omitempty"`
 
-	// Job `acted`: the job that did it, if it was one.
+	// Job For `acted`, the id of the job that performed the action, if any.
 	Job      *string   `json:"job,omitempty"`
 	Kind     EventKind `json:"kind"`
 	Note     *string   `json:"note,omitempty"`
@@ -1379,7 +1386,7 @@ type Event struct {
 	Reason   *string   `json:"reason,omitempty"`
 	ReplayNo *int      `json:"replay_no,omitempty"`
 
-	// ResponseBody The first KB of the answer. Bytes that are not UTF-8 are replaced.
+	// ResponseBody The first KB of the handler's response. Bytes that are not valid UTF-8 are replaced.
 	ResponseBody   *string `json:"response_body,omitempty"`
 	ResponseStatus *int    `json:"response_status,omitempty"`
 }
@@ -1397,65 +1404,65 @@ type FieldError struct {
 
 // Finding defines model for Finding.
 type Finding struct {
-	// Actions The commands that need no input, as requests to this API, and alternatives to them.
+	// Actions API requests that are equivalent to the commands that need no input, and alternative fixes.
 	Actions []FindingAction `json:"actions,omitempty"`
 
-	// Commands Shell commands that fix it, in order; empty if that takes more than commands. A word in capitals is a
-	// placeholder.
+	// Commands Shell commands that fix the problem, in order. Empty if commands alone can't fix it. Words in capital
+	// letters are placeholders.
 	Commands []string `json:"commands"`
 
-	// Effect What it leads to.
+	// Effect The consequences of the problem.
 	Effect string `json:"effect"`
 
-	// Handler Its name, if it is a handler's.
+	// Handler The name of the handler, if the finding concerns a handler.
 	Handler *string `json:"handler,omitempty"`
 
-	// Kind Such as `handler_failing`, for programs. There will be more.
+	// Kind A machine-readable code, such as `handler_failing`. Later releases can add codes.
 	Kind string `json:"kind"`
 
-	// Problem What is wrong.
+	// Problem A description of the problem.
 	Problem string `json:"problem"`
 
-	// Severity `error`: messages are refused, lost or held up now. `warning`: they may be. `note`: it works, and may be
-	// intended.
+	// Severity `error`: messages are being refused, lost or delayed now. `warning`: this can happen later. `note`:
+	// everything works, and the condition may be intended.
 	Severity FindingSeverity `json:"severity"`
 
-	// Source Its name, if it is a source's.
+	// Source The name of the source, if the finding concerns a source.
 	Source *string `json:"source,omitempty"`
 }
 
-// FindingSeverity `error`: messages are refused, lost or held up now. `warning`: they may be. `note`: it works, and may be
-// intended.
+// FindingSeverity `error`: messages are being refused, lost or delayed now. `warning`: this can happen later. `note`:
+// everything works, and the condition may be intended.
 type FindingSeverity string
 
 // FindingAction defines model for FindingAction.
 type FindingAction struct {
-	// Body The JSON to send.
+	// Body The JSON body to send.
 	Body map[string]interface{} `json:"body,omitempty"`
 
-	// Command The same in a shell.
+	// Command The equivalent shell command.
 	Command string `json:"command"`
 
-	// Label For a button, such as `Retry all`.
+	// Label A button label, such as `Retry all`.
 	Label  string `json:"label"`
 	Method string `json:"method"`
 
-	// Operation Its operationId, which says what the answer is and which role it takes.
+	// Operation The operationId of the request. It determines the response type and the required role.
 	Operation string `json:"operation"`
 
-	// Path Below the API's root, such as `/jobs`.
+	// Path The path relative to the API's root, such as `/jobs`.
 	Path string `json:"path"`
 }
 
 // FindingList defines model for FindingList.
 type FindingList struct {
-	// Instance The instance that answers.
+	// Instance The instance that served this request.
 	Instance string `json:"instance"`
 
 	// Items Empty if there are no findings.
 	Items []Finding `json:"items"`
 
-	// Version Of that instance.
+	// Version The version of the instance that served this request.
 	Version string `json:"version"`
 }
 
@@ -1478,7 +1485,8 @@ type HandlerView struct {
 	BackoffFactor float64 `json:"backoff_factor"`
 	BackoffJitter float64 `json:"backoff_jitter"`
 
-	// Breaker Present while the breaker is open at an instance. The first successful trial closes it.
+	// Breaker Present while the handler's circuit breaker is open on any instance. The first successful trial attempt closes
+	// the breaker.
 	Breaker         *OpenBreaker `json:"breaker,omitempty"`
 	BreakerAttempts int          `json:"breaker_attempts"`
 	BreakerFailures int          `json:"breaker_failures"`
@@ -1486,37 +1494,39 @@ type HandlerView struct {
 	Concurrency     int          `json:"concurrency"`
 	CreatedAt       time.Time    `json:"created_at"`
 
-	// Credentials The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` says why.
+	// Credentials The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` then
+	// contains the reason.
 	Credentials        *ShownCredentials `json:"credentials,omitempty"`
 	DefaultContentType *string           `json:"default_content_type,omitempty"`
 
-	// Expression A further condition on messages, in CEL.
+	// Expression An additional filter on messages, in CEL.
 	Expression *string `json:"expression,omitempty"`
 
-	// Health Whether a source or a handler works. The CLI, the console, the metrics and the notices all show this.
+	// Health Whether a source or a handler works. The CLI, the console, the metrics and the notices all report this same
+	// state.
 	Health *Health     `json:"health,omitempty"`
 	Late   HandlerLate `json:"late"`
 
-	// MaxAge 0s: the age doesn't matter.
+	// MaxAge A message older than this is parked instead of retried. 0s means no limit.
 	MaxAge        string          `json:"max_age"`
 	MaxRetryCount int             `json:"max_retry_count"`
 	MessageTypes  []string        `json:"message_types"`
 	Name          string          `json:"name"`
 	Ordering      HandlerOrdering `json:"ordering"`
 
-	// PauseReason Why inboxd itself has paused it, such as an answer 410. Absent if an operator did.
+	// PauseReason Why inboxd paused the handler automatically, such as a 410 response. Absent if an operator paused it.
 	PauseReason       *string `json:"pause_reason,omitempty"`
 	Paused            bool    `json:"paused"`
 	PermanentStatuses []int   `json:"permanent_statuses"`
 
-	// RateLimit Attempts per second; 0: no limit.
+	// RateLimit The maximum number of attempts per second. 0 means no limit.
 	RateLimit float64 `json:"rate_limit"`
 
-	// SecretCount How many secrets sign what it is sent; they are never shown.
+	// SecretCount The number of secrets that sign the handler's deliveries. Their values are never shown.
 	SecretCount int `json:"secret_count"`
 
-	// SecretError Why its secrets or credentials can't be used on the instance that answers. Until that is fixed nothing is
-	// sent.
+	// SecretError Why the instance that served this request can't use the handler's secrets or credentials. Until this is
+	// fixed, nothing is sent to the handler.
 	SecretError *string           `json:"secret_error,omitempty"`
 	Sources     []string          `json:"sources"`
 	Timeout     string            `json:"timeout"`
@@ -1545,14 +1555,15 @@ type HandlerChange struct {
 	BreakerPause    *string  `json:"breaker_pause,omitempty" validate:"omitnil,duration=1s 1h"`
 	Concurrency     *int     `json:"concurrency,omitempty" validate:"omitnil,min=1,max=1000"`
 
-	// Credentials They replace all previous credentials; {} removes them. A change of the URL needs them, if there are any.
+	// Credentials Replaces all previous credentials; {} removes them. If the handler has credentials, they must be sent again
+	// when `url` changes.
 	Credentials *Credentials `json:"credentials,omitempty"`
 
-	// DefaultContentType The Content-Type of a body that came without one. If this is empty, JSON is sent as `application/json`.
-	// It has no effect on a queue.
+	// DefaultContentType The Content-Type to send for a message that arrived without one. If this is empty, a JSON body is sent as
+	// `application/json`. It has no effect on a queue handler.
 	DefaultContentType *string `json:"default_content_type,omitempty" validate:"omitnil,max=255,content_type"`
 
-	// Expression An empty string removes it.
+	// Expression An additional filter on messages, in CEL. An empty string removes the filter.
 	Expression        *string                  `json:"expression,omitempty" validate:"omitnil,max=1000"`
 	Late              *HandlerChangeLate       `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
 	MaxAge            *string                  `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
@@ -1587,47 +1598,49 @@ type HandlerSecretRotation struct {
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Overlap How long the old secrets stay valid, 0s to 720h. By default 24h.
+	// Overlap How long the old secrets stay valid, from 0s to 720h. By default 24h.
 	Overlap *string `json:"overlap,omitempty" validate:"omitnil,duration=0s 720h"`
 
-	// Reason Recorded in the audit log.
+	// Reason The reason for the action. It is recorded in the audit log.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 
-	// Secret whsec_ and a key in base64, or env:NAME or file:/path. If omitted, one is generated.
+	// Secret The new secret (whsec_ followed by a base64 key), or a reference to it: env:NAME or file:/path. If omitted,
+	// inboxd generates a secret.
 	Secret *string `json:"secret,omitempty" validate:"omitnil,min=1,max=16384"`
 }
 
 // HandlerStats defines model for HandlerStats.
 type HandlerStats struct {
-	// Attempt Of a sample, the latest ten thousand outcomes of the window at most. `end_to_end` is from received to done,
-	// without replays; `attempt` is how long the attempts took that succeeded.
+	// Attempt Latency percentiles, computed from at most the latest 10,000 outcomes in the window. `end_to_end` is the time
+	// from receipt to successful delivery, excluding replays. `attempt` is the duration of successful attempts.
 	Attempt *Percentiles `json:"attempt,omitempty"`
 
-	// Backlog The backlog: all unfinished deliveries, by status. `unfinished` in `Stats` is its total.
+	// Backlog All unfinished deliveries, counted by status. The total is `unfinished` in `Stats`.
 	Backlog Backlog `json:"backlog"`
 
-	// Breaker Present while the breaker is open at an instance. The first successful trial closes it.
+	// Breaker Present while the handler's circuit breaker is open on any instance. The first successful trial attempt closes
+	// the breaker.
 	Breaker *OpenBreaker `json:"breaker,omitempty"`
 
-	// Deleted The handler was deleted, and its backlog is about to be discarded.
+	// Deleted True if the handler was deleted. Its backlog will be discarded shortly.
 	Deleted   bool `json:"deleted"`
 	Discarded Rate `json:"discarded"`
 	Done      Rate `json:"done"`
 
-	// EndToEnd Of a sample, the latest ten thousand outcomes of the window at most. `end_to_end` is from received to done,
-	// without replays; `attempt` is how long the attempts took that succeeded.
+	// EndToEnd Latency percentiles, computed from at most the latest 10,000 outcomes in the window. `end_to_end` is the time
+	// from receipt to successful delivery, excluding replays. `attempt` is the duration of successful attempts.
 	EndToEnd *Percentiles `json:"end_to_end,omitempty"`
 	Failed   Rate         `json:"failed"`
 	Handler  string       `json:"handler"`
 
-	// OldestDue When the longest due delivery became due.
+	// OldestDue The due time of the delivery that has been due the longest.
 	OldestDue *time.Time `json:"oldest_due,omitempty"`
 
-	// OldestParked When the oldest message that is parked was received.
+	// OldestParked When the oldest parked message was received.
 	OldestParked *time.Time `json:"oldest_parked,omitempty"`
 	Paused       bool       `json:"paused"`
 
-	// Waited How long the longest due delivery has been due.
+	// Waited How long the oldest due delivery has been waiting since it became due.
 	Waited *string `json:"waited,omitempty"`
 }
 
@@ -1635,7 +1648,8 @@ type HandlerStats struct {
 type HandlerStatus struct {
 	Handler string `json:"handler"`
 
-	// ResponseStatus The handler's last response. Absent if it gave none, and while the next attempt is pending or in flight.
+	// ResponseStatus The HTTP status of the handler's last response. Absent if there was no response, and while the next attempt
+	// is pending or in flight.
 	ResponseStatus int            `json:"response_status,omitempty"`
 	Status         DeliveryStatus `json:"status"`
 }
@@ -1646,31 +1660,32 @@ type Header struct {
 	Value string `json:"value"`
 }
 
-// Health Whether a source or a handler works. The CLI, the console, the metrics and the notices all show this.
+// Health Whether a source or a handler works. The CLI, the console, the metrics and the notices all report this same
+// state.
 type Health struct {
-	// Findings The reasons; the worst first.
+	// Findings The reasons for the state, most severe first.
 	Findings []Finding `json:"findings"`
 
-	// Since When it entered this state.
+	// Since When the source or handler entered this state.
 	Since *time.Time `json:"since,omitempty"`
 
-	// State `failing`: its messages don't get through. `degraded`: it works, but some messages are late, failed, parked or
-	// unrouted. `paused`: an operator has paused or disabled it. `idle`: nothing is owed, and no message has got through
-	// lately. `unknown`: it couldn't be measured lately.
+	// State `failing`: messages are not getting through. `degraded`: messages get through, but some are delayed,
+	// failed, parked or unrouted. `paused`: an operator has paused the handler or disabled the source. `idle`:
+	// there is no backlog and no recent traffic. `unknown`: there is no recent measurement.
 	State HealthState `json:"state"`
 }
 
-// HealthState `failing`: its messages don't get through. `degraded`: it works, but some messages are late, failed, parked or
-// unrouted. `paused`: an operator has paused or disabled it. `idle`: nothing is owed, and no message has got through
-// lately. `unknown`: it couldn't be measured lately.
+// HealthState `failing`: messages are not getting through. `degraded`: messages get through, but some are delayed,
+// failed, parked or unrouted. `paused`: an operator has paused the handler or disabled the source. `idle`:
+// there is no backlog and no recent traffic. `unknown`: there is no recent measurement.
 type HealthState string
 
 // History defines model for History.
 type History struct {
-	// From The beginning of the first step.
+	// From The start of the first step.
 	From time.Time `json:"from"`
 
-	// Items The oldest first. Steps without anything are omitted.
+	// Items The steps, oldest first. Steps without activity are omitted.
 	Items []HistoryStep `json:"items"`
 
 	// Step Examples: 1m
@@ -1678,12 +1693,13 @@ type History struct {
 	To   time.Time `json:"to"`
 }
 
-// HistoryStep Each count is of the step in which something happened, so a message may come in one and be done in the next.
+// HistoryStep The counts for one time interval. Each event is counted when it happens, so a message can be accepted in one
+// step and delivered in the next.
 type HistoryStep struct {
 	// Accepted Requests that sources have accepted.
 	Accepted int64 `json:"accepted"`
 
-	// At Its beginning.
+	// At The start of the step.
 	At time.Time `json:"at"`
 
 	// Done Deliveries that handlers have accepted.
@@ -1699,27 +1715,27 @@ type HistoryStep struct {
 	Refused int64 `json:"refused"`
 }
 
-// Hold What keeps a delivery from its next attempt. Absent if nothing does.
+// Hold The obstacle that blocks a delivery's next attempt. Absent if the delivery isn't blocked.
 type Hold struct {
-	// Error The failure behind it.
+	// Error The failure that caused the obstacle.
 	Error *string `json:"error,omitempty"`
 
-	// Obstacle `paused`: the handler is paused. `ordering_key`: an earlier message of its key is failed or parked.
-	// `breaker`: the handler's breaker is open. A retry or replay starts a trial within about a second, and the
-	// breaker is reported again once that has failed.
+	// Obstacle `paused`: the handler is paused. `ordering_key`: an earlier message with the same ordering key has failed
+	// or is parked. `breaker`: the handler's circuit breaker is open. A retry or replay starts a trial attempt
+	// within about a second, and `breaker` is reported again only after that trial has failed.
 	Obstacle string `json:"obstacle"`
 }
 
-// Holder The holder of the oldest snapshot, which keeps VACUUM from removing rows that were deleted since. Absent if
-// there is none.
+// Holder The session, prepared transaction or replication slot with the oldest PostgreSQL snapshot. VACUUM can't remove
+// rows that were deleted after that snapshot was taken. Absent if there is no such snapshot.
 type Holder struct {
 	Kind HolderKind `json:"kind"`
 	Name string     `json:"name"`
 
-	// Open How long it has been open.
+	// Open How long the transaction has been open.
 	Open *string `json:"open,omitempty"`
 
-	// Transactions How many were begun since.
+	// Transactions The number of transactions that have started since the snapshot was taken.
 	Transactions int64 `json:"transactions"`
 }
 
@@ -1728,25 +1744,25 @@ type HolderKind string
 
 // Identity defines model for Identity.
 type Identity struct {
-	// ExpiresAt When the session or the token ends, whichever is first; absent: never.
+	// ExpiresAt When the session or the token expires, whichever comes first. Absent if neither expires.
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`
 
-	// Handlers The same of handlers.
+	// Handlers Glob patterns for the names of the handlers that the token can access.
 	Handlers []string `json:"handlers"`
 
-	// Name The token's name, as the audit has it.
+	// Name The token's name, as it appears in the audit log.
 	Name string `json:"name"`
 
-	// ReadOnly The instance refuses all changes.
+	// ReadOnly True if the instance refuses all changes.
 	ReadOnly bool `json:"read_only"`
 
-	// Role What a token may do; each includes those before it.
+	// Role The token's permissions. Each role includes the permissions of the roles listed before it.
 	Role Role `json:"role"`
 
-	// Sources Globs of the names that the token is for.
+	// Sources Glob patterns for the names of the sources that the token can access.
 	Sources []string `json:"sources"`
 
-	// Version Of the instance.
+	// Version The version of the instance that served this request.
 	Version string `json:"version"`
 }
 
@@ -1761,36 +1777,38 @@ type Instance struct {
 type Job struct {
 	Action JobAction `json:"action"`
 
-	// By The token's name.
+	// By The name of the token that created the job.
 	By        string    `json:"by"`
 	CreatedAt time.Time `json:"created_at"`
 
-	// Error Why it failed, or what it skipped because the database refused it.
+	// Error Why the job failed, or which deliveries it skipped because the database rejected the change.
 	Error *string `json:"error,omitempty"`
 
-	// Filter The same filters as in the lists. It must have more than a status, or set `all`.
+	// Filter Selects the deliveries for a job, with the same filters as the list operations. Set at least one filter other
+	// than `status`, or set `all`.
 	Filter     JobFilter  `json:"filter"`
 	FinishedAt *time.Time `json:"finished_at,omitempty"`
 	ID         string     `json:"id"`
 	Moved      int64      `json:"moved"`
 	Note       *string    `json:"note,omitempty"`
 
-	// Outcome What became of the deliveries that a retry or replay has moved. The status `done` only says that the job has
-	// queued them. Each one is in one of the counts from `delivered` to `uncounted`, which add up to `moved`.
+	// Outcome The results of the deliveries that a retry or replay job has queued. The job status `done` means only that the
+	// job has queued them all. Each delivery is in exactly one of the counts from `delivered` to `uncounted`, and
+	// these counts add up to `moved`.
 	//
-	// A request counts about 10,000 deliveries, and the next request to the same instance continues. So a larger job
-	// has `uncounted` deliveries at first, and its counts can be as old as `counted_at`.
+	// One request counts about 10,000 deliveries, and the next request to the same instance continues counting. A
+	// larger job therefore has `uncounted` deliveries at first, and its counts can be as old as `counted_at`.
 	Outcome *JobOutcome `json:"outcome,omitempty"`
 	Pace    int         `json:"pace"`
 
-	// Progress From 0 to 1, estimated from the job's position among the message numbers.
+	// Progress The job's progress from 0 to 1, estimated from its position in the range of message numbers.
 	Progress float64 `json:"progress"`
 	Reason   *string `json:"reason,omitempty"`
 
-	// Selected Deliveries selected so far.
+	// Selected The number of deliveries selected so far.
 	Selected int64 `json:"selected"`
 
-	// Skipped Deliveries whose status had changed before the job reached them.
+	// Skipped The number of deliveries whose status had changed before the job reached them.
 	Skipped   int64     `json:"skipped"`
 	Status    JobStatus `json:"status"`
 	ToHandler *string   `json:"to_handler,omitempty"`
@@ -1799,72 +1817,75 @@ type Job struct {
 // JobAction defines model for Job.Action.
 type JobAction string
 
-// JobFilter The same filters as in the lists. It must have more than a status, or set `all`.
+// JobFilter Selects the deliveries for a job, with the same filters as the list operations. Set at least one filter other
+// than `status`, or set `all`.
 type JobFilter struct {
-	// All Select everything with the status. Required if no other filter is given.
+	// All Select everything that has the given status. Required if no other filter is set.
 	All    *bool   `json:"all,omitempty"`
 	BizKey *string `json:"biz_key,omitempty" validate:"omitnil,min=1"`
 
-	// ErrorClass An attempt of the delivery failed with this error class.
+	// ErrorClass Select deliveries that had a failed attempt with this error class.
 	ErrorClass *JobFilterErrorClass `json:"error_class,omitempty" validate:"omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired"`
 
-	// Failed For a retry. Also select FAILED deliveries, which are then sent now instead of when they are due.
+	// Failed Only for a retry. Also select FAILED deliveries, and send them immediately instead of at their next retry
+	// time.
 	Failed *bool `json:"failed,omitempty"`
 
-	// From Received at or after this time.
+	// From Select items that were received at or after this time.
 	From *Time `json:"from,omitempty"`
 
-	// Handler Name of a handler.
+	// Handler Filter by handler name.
 	Handler *string `json:"handler,omitempty" validate:"omitnil,min=1"`
 
-	// LastErrorClass For parked or failed deliveries: the error class of the latest attempt, as `/parked` shows it. `unknown`:
-	// an earlier release recorded it.
+	// LastErrorClass Select parked or failed deliveries whose latest attempt has this error class, as `/parked` shows it.
+	// `unknown` matches attempts that an earlier release recorded without a class.
 	LastErrorClass *JobFilterLastErrorClass `json:"last_error_class,omitempty" validate:"omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired unknown"`
 
-	// LastResponseStatus For parked or failed deliveries: the response status of the latest attempt; 0 if there was no response.
+	// LastResponseStatus Select parked or failed deliveries whose latest attempt got this HTTP status. 0 matches attempts without a
+	// response.
 	LastResponseStatus *int `json:"last_response_status,omitempty" validate:"omitnil,min=0,max=599"`
 
-	// MessageID The provider's id of the event.
+	// MessageID The id that the provider gave the event.
 	MessageID *string `json:"message_id,omitempty" validate:"omitnil,min=1"`
 
-	// MessageType A message type, or a glob of types, such as `payment_intent.*`.
+	// MessageType Filter by message type or by a glob of types, such as `payment_intent.*`.
 	MessageType *string `json:"message_type,omitempty" validate:"omitnil,min=1"`
 
-	// Messages Numbers of messages. Unknown numbers are ignored.
+	// Messages The numbers of the messages to select. Unknown numbers are ignored.
 	Messages []string `json:"messages,omitempty" validate:"omitnil,min=1,max=500"`
 
-	// Missed For a replay with `to_handler`, instead of a status. Select the stored messages that this handler
-	// subscribes to and has never had, such as those from before it was created. DUPLICATE messages are omitted.
-	// A dry run counts for 3 s at most.
+	// Missed Only for a replay with `to_handler`. Use this instead of a status. It selects the stored messages that
+	// match the handler's subscription but never had a delivery to the handler, such as messages from before the
+	// handler was created. DUPLICATE messages are omitted. A dry run counts for at most 3 s.
 	Missed      *bool   `json:"missed,omitempty"`
 	OrderingKey *string `json:"ordering_key,omitempty" validate:"omitnil,min=1"`
 
-	// ResponseStatus A failed attempt of the delivery got this response status, and had `error_class` if that is given. A status
-	// below 300 matches the response that finished the delivery.
+	// ResponseStatus Select deliveries that had a failed attempt with this HTTP status. If `error_class` is set, the same
+	// attempt must have that class. A status below 300 matches the response that completed the delivery.
 	ResponseStatus *int `json:"response_status,omitempty" validate:"omitnil,min=100,max=599"`
 
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *string `json:"source,omitempty" validate:"omitnil,min=1"`
 
-	// Status For a replay, DONE and DISCARDED select deliveries. UNROUTED and DUPLICATE select messages, which go to the
-	// handlers that subscribe to them now. The other actions select MANUAL_REQUIRED, which may be omitted; see
-	// also `failed`.
+	// Status For a replay, DONE and DISCARDED select deliveries. UNROUTED and DUPLICATE select messages, which are sent
+	// to the handlers that subscribe to them now. For the other actions, the status must be MANUAL_REQUIRED or
+	// omitted. See also `failed`.
 	Status *JobFilterStatus `json:"status,omitempty" validate:"omitnil,oneof=MANUAL_REQUIRED DONE DISCARDED DUPLICATE UNROUTED"`
 
-	// To Received before this time.
+	// To Select items that were received before this time.
 	To *Time `json:"to,omitempty"`
 }
 
-// JobFilterErrorClass An attempt of the delivery failed with this error class.
+// JobFilterErrorClass Select deliveries that had a failed attempt with this error class.
 type JobFilterErrorClass string
 
-// JobFilterLastErrorClass For parked or failed deliveries: the error class of the latest attempt, as `/parked` shows it. `unknown`:
-// an earlier release recorded it.
+// JobFilterLastErrorClass Select parked or failed deliveries whose latest attempt has this error class, as `/parked` shows it.
+// `unknown` matches attempts that an earlier release recorded without a class.
 type JobFilterLastErrorClass string
 
-// JobFilterStatus For a replay, DONE and DISCARDED select deliveries. UNROUTED and DUPLICATE select messages, which go to the
-// handlers that subscribe to them now. The other actions select MANUAL_REQUIRED, which may be omitted; see
-// also `failed`.
+// JobFilterStatus For a replay, DONE and DISCARDED select deliveries. UNROUTED and DUPLICATE select messages, which are sent
+// to the handlers that subscribe to them now. For the other actions, the status must be MANUAL_REQUIRED or
+// omitted. See also `failed`.
 type JobFilterStatus string
 
 // JobGroup defines model for JobGroup.
@@ -1880,61 +1901,66 @@ type JobList struct {
 	Next  *string `json:"next,omitempty"`
 }
 
-// JobOutcome What became of the deliveries that a retry or replay has moved. The status `done` only says that the job has
-// queued them. Each one is in one of the counts from `delivered` to `uncounted`, which add up to `moved`.
+// JobOutcome The results of the deliveries that a retry or replay job has queued. The job status `done` means only that the
+// job has queued them all. Each delivery is in exactly one of the counts from `delivered` to `uncounted`, and
+// these counts add up to `moved`.
 //
-// A request counts about 10,000 deliveries, and the next request to the same instance continues. So a larger job
-// has `uncounted` deliveries at first, and its counts can be as old as `counted_at`.
+// One request counts about 10,000 deliveries, and the next request to the same instance continues counting. A
+// larger job therefore has `uncounted` deliveries at first, and its counts can be as old as `counted_at`.
 type JobOutcome struct {
-	// CountedAt The time of the oldest count that can still change.
+	// CountedAt When the oldest count that can still change was taken.
 	CountedAt *time.Time `json:"counted_at,omitempty"`
 
-	// Delivered The handler accepted them.
+	// Delivered Deliveries that the handler accepted.
 	Delivered int64 `json:"delivered"`
 
-	// Discarded An operator discarded them, or deleted their handler.
+	// Discarded Deliveries that were discarded by an operator or because their handler was deleted.
 	Discarded int64 `json:"discarded"`
 
-	// Expired Retention has removed their records.
+	// Expired Deliveries whose records were removed at the end of the retention period.
 	Expired int64 `json:"expired"`
 
-	// Failed They failed again, and will be retried.
+	// Failed Deliveries that failed again and will be retried.
 	Failed int64 `json:"failed"`
 
-	// FirstAttemptFailed How many failed in their first attempt after the job, even if they were delivered later.
+	// FirstAttemptFailed The number of deliveries whose first attempt after the job failed, even if they were delivered later.
 	FirstAttemptFailed int64 `json:"first_attempt_failed"`
 
-	// Held Not attempted, because of a paused handler, an open breaker or a failure of their ordering key.
+	// Held Deliveries that haven't been attempted, because the handler is paused, its circuit breaker is open, or a
+	// failed delivery blocks their ordering key.
 	Held int64 `json:"held"`
 
-	// MarkedDone An operator has marked them as delivered.
+	// MarkedDone Deliveries that an operator marked as delivered.
 	MarkedDone int64 `json:"marked_done"`
 
-	// Parked They failed again, and are parked.
+	// Parked Deliveries that failed again and are parked.
 	Parked int64 `json:"parked"`
 
-	// Pending Queued, or in their first attempt.
+	// Pending Deliveries that are queued or in their first attempt.
 	Pending int64 `json:"pending"`
 
-	// Problems The failed, parked and held deliveries, by handler and cause. The 20 largest groups.
+	// Problems The failed, parked and held deliveries, grouped by handler and cause. Only the 20 largest groups are
+	// returned.
 	Problems []JobProblem `json:"problems"`
 
-	// Uncounted Not counted yet. Read the job again.
+	// Uncounted Deliveries that haven't been counted yet. Get the job again to continue counting.
 	Uncounted int64 `json:"uncounted"`
 }
 
 // JobPlan defines model for JobPlan.
 type JobPlan struct {
-	// AtLeast Counting reached its limit, 100,000 deliveries or 15 s: there may be more, also in each group.
+	// AtLeast True if counting stopped at its limit of 100,000 deliveries or 15 s. The real total and the count of each
+	// group may be higher.
 	AtLeast *bool `json:"at_least,omitempty"`
 
-	// Deliveries How many would be moved.
+	// Deliveries The number of deliveries that the job would act on.
 	Deliveries int `json:"deliveries"`
 
-	// Groups By handler and message type, the largest first, at most 1000.
+	// Groups The counts by handler and message type, largest first. At most 1000 groups are returned.
 	Groups []JobGroup `json:"groups"`
 
-	// Instead If none would be moved, the unfinished deliveries that match the filter, whatever their status.
+	// Instead Set if the job would act on no deliveries. Counts the unfinished deliveries that match the rest of the
+	// filter, by status.
 	Instead []Unfinished `json:"instead,omitempty"`
 }
 
@@ -1942,20 +1968,20 @@ type JobPlan struct {
 type JobProblem struct {
 	Deliveries int64 `json:"deliveries"`
 
-	// Error The error of the example's latest attempt, or of the failure that holds it.
+	// Error The error of the example delivery's latest attempt, or the failure that blocks it.
 	Error *string `json:"error,omitempty"`
 
-	// Example The id of the newest of these deliveries.
+	// Example The id of an example delivery, the newest in the group.
 	Example string `json:"example"`
 	Handler string `json:"handler"`
 
-	// Obstacle `failed`, `parked`, or one of those of `Hold`.
+	// Obstacle `failed`, `parked`, or one of the `obstacle` values of `Hold`.
 	Obstacle string `json:"obstacle"`
 
-	// ResponseBody The first KB of the response to the example.
+	// ResponseBody The first KB of the handler's response to the example delivery.
 	ResponseBody *string `json:"response_body,omitempty"`
 
-	// ResponseStatus Absent if there was no response.
+	// ResponseStatus The HTTP status of the handler's response. Absent if there was no response.
 	ResponseStatus *int `json:"response_status,omitempty"`
 }
 
@@ -1966,66 +1992,68 @@ type JobStatus string
 type Message struct {
 	BizKey *string `json:"biz_key,omitempty"`
 
-	// BodySize Bytes.
+	// BodySize The size of the body in bytes.
 	BodySize    int    `json:"body_size"`
 	ContentType string `json:"content_type"`
 
-	// Deliveries Its status at each handler, read together with `status`.
+	// Deliveries The delivery status for each handler. It is read at the same moment as `status`.
 	Deliveries *[]HandlerStatus `json:"deliveries,omitempty"`
 
-	// Discarded A delivery was discarded. With the status DONE, only some of the handlers got the message.
+	// Discarded True if any delivery was discarded. If the status is DONE, only some of the handlers received the message.
 	Discarded bool `json:"discarded"`
 
-	// DuplicateOf The message that had the business key when this one came.
+	// DuplicateOf The number of the earlier message that already had the same business key.
 	DuplicateOf *string `json:"duplicate_of,omitempty"`
 
-	// EventTime When the provider says that it happened.
+	// EventTime When the event happened, according to the provider.
 	EventTime *time.Time `json:"event_time,omitempty"`
 
-	// ID Its number.
+	// ID The message's number, which inboxd assigned.
 	ID string `json:"id"`
 
-	// MessageID The provider's id of the event.
+	// MessageID The id that the provider gave the event.
 	MessageID string `json:"message_id"`
 
-	// MessageType Empty where the provider sends none.
+	// MessageType The type of the event. Empty if the provider sends no type.
 	MessageType string    `json:"message_type"`
 	OrderingKey *string   `json:"ordering_key,omitempty"`
 	ReceivedAt  time.Time `json:"received_at"`
 	Source      string    `json:"source"`
 
-	// Status The first of MANUAL_REQUIRED, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED that any of its deliveries
-	// has; UNROUTED or DUPLICATE if it has none. A token for some handlers sees the status of their deliveries, and
-	// DONE if the message has none of them.
+	// Status The combined status of the message's deliveries. It is the first status in this list that any delivery has:
+	// MANUAL_REQUIRED, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED. A message without deliveries is
+	// UNROUTED or DUPLICATE. For a token that is limited to some handlers, only the deliveries to those handlers
+	// count, and the status is DONE if there are none.
 	Status Status `json:"status"`
 
-	// Test Its `User-Agent` is `inboxd-test`, as that of test events and of `inboxd send`. Left out otherwise. Any sender
-	// can set this header, so it proves nothing.
+	// Test True if the `User-Agent` is `inboxd-test`, as for test events and `inboxd send`. Absent otherwise. Any
+	// sender can set this header, so don't rely on it for security.
 	Test bool `json:"test,omitempty"`
 }
 
 // MessageDetail defines model for MessageDetail.
 type MessageDetail struct {
-	// Body The exact bytes, as base64.
+	// Body The exact body, in base64.
 	Body []byte `json:"body"`
 
-	// DecodedBody Of a body that is compressed or JSON in UTF-16: what inboxd reads, in base64.
+	// DecodedBody The decoded body, in base64. Present if the body is compressed or is JSON in UTF-16.
 	DecodedBody *[]byte    `json:"decoded_body,omitempty"`
 	Deliveries  []Delivery `json:"deliveries"`
 
-	// DifferentFrom The message that had the id first, with another body. That is why message_id has a suffix.
+	// DifferentFrom The number of an earlier message with the same provider id but a different body. If this is set,
+	// `message_id` has a suffix.
 	DifferentFrom *string `json:"different_from,omitempty"`
 
-	// Headers Those that were kept, in the order in which they came. Bytes that are not UTF-8 are replaced.
+	// Headers The stored headers, in the order in which they were received. Bytes that are not valid UTF-8 are replaced.
 	Headers []Header `json:"headers"`
 
-	// IDDerived The provider sent no id that could be used: message_id was derived from the request, by the provider's
-	// sheet.
+	// IDDerived True if the provider sent no usable id. `message_id` was then derived from the request, as the provider's
+	// sheet specifies.
 	IDDerived bool    `json:"id_derived"`
 	Message   Message `json:"message"`
 }
 
-// MessageHead What `MessageDetail` has, but for the body.
+// MessageHead The fields of `MessageDetail`, without the body.
 type MessageHead struct {
 	Deliveries    []Delivery `json:"deliveries"`
 	DifferentFrom *string    `json:"different_from,omitempty"`
@@ -2039,143 +2067,167 @@ type MessageList struct {
 	Items []Message `json:"items"`
 	Next  *string   `json:"next,omitempty"`
 
-	// Searched How far a page of a search has scanned.
+	// Searched The progress of a search within this page.
 	Searched *Searched `json:"searched,omitempty"`
 }
 
 // NewHandler Examples: {"message_types":["payment_intent.*"],"name":"books","sources":["shop"],"url":"https://books.example/events"}
 type NewHandler struct {
-	// BackoffBase Initial backoff: the delay after the first failure, 1ms to 24h. By default 5s.
+	// BackoffBase The delay after the first failure, from 1ms to 24h. By default 5s.
 	BackoffBase *string `json:"backoff_base,omitempty" validate:"omitnil,duration=1ms 24h"`
 
-	// BackoffCap Maximum backoff, 1ms to 168h, at least backoff_base. By default 1h.
+	// BackoffCap The maximum delay between attempts, from 1ms to 168h. It must be at least `backoff_base`. By default 1h.
 	BackoffCap *string `json:"backoff_cap,omitempty" validate:"omitnil,duration=1ms 168h"`
 
-	// BackoffFactor Backoff factor: multiplies the delay after each failure. By default 2.
+	// BackoffFactor The factor by which the delay grows after each failure. By default 2.
 	BackoffFactor *float64 `json:"backoff_factor,omitempty" validate:"omitnil,min=1,max=10"`
 
-	// BackoffJitter Jitter: the largest random fraction that is added to a delay, so that retries spread out. By default 0.1.
+	// BackoffJitter The largest random fraction that is added to a delay, to spread out retries. By default 0.1.
 	BackoffJitter *float64 `json:"backoff_jitter,omitempty" validate:"omitnil,min=0,max=1"`
 
-	// BreakerAttempts Count the failures among this many attempts. Less than `breaker_failures`, such as 0, means in a row. By
-	// default 0.
+	// BreakerAttempts The number of recent attempts in which `breaker_failures` is counted. With a value below
+	// `breaker_failures`, such as 0, the failures must be consecutive. By default 0.
 	BreakerAttempts *int `json:"breaker_attempts,omitempty" validate:"omitnil,min=0,max=1000"`
 
-	// BreakerFailures The breaker opens after this many failures; 0 is never. Messages then wait and keep their retries, and one
-	// trial is sent after each `breaker_pause` or when an operator retries. Responses that blame the message
-	// (400, 409, 413, 415, 422) don't count as failures. Each instance opens its own breaker, and the first
-	// successful trial closes all of them. Deliveries that had failed because of the handler are then retried
-	// immediately, unless they have used half of their retries. By default 0.
+	// BreakerFailures The number of failures that opens the circuit breaker. 0 disables the breaker.
+	//
+	// While the breaker is open, deliveries wait without using up their retries. One trial attempt is sent after
+	// each `breaker_pause`, or when an operator retries a delivery. Statuses that indicate a problem with the
+	// message (400, 409, 413, 415, 422) don't count as failures.
+	//
+	// Each instance opens its own breaker, and the first successful trial closes the breakers of all instances.
+	// Deliveries that failed because of the handler are then retried immediately, unless they have used half of
+	// their retries. By default 0.
 	BreakerFailures *int `json:"breaker_failures,omitempty" validate:"omitnil,min=0,max=1000"`
 
-	// BreakerPause How long an open breaker waits before each trial, 1s to 1h. By default 30s.
+	// BreakerPause How long an open circuit breaker waits before each trial attempt, from 1s to 1h. By default 30s.
 	BreakerPause *string `json:"breaker_pause,omitempty" validate:"omitnil,duration=1s 1h"`
 
-	// Concurrency Concurrency: the maximum number of requests in flight per instance. By default 10.
+	// Concurrency The maximum number of requests in flight, per instance. By default 10.
 	Concurrency *int `json:"concurrency,omitempty" validate:"omitnil,min=1,max=1000"`
 
-	// Credentials Credentials that inboxd sends to the handler in addition to the signature. At most one of `bearer`, `basic`,
-	// `oauth2` and a header Authorization. Each secret and each PEM may be env:NAME or file:/path instead, if the
-	// setting --credential-refs allows it; every instance looks it up. They are stored encrypted.
+	// Credentials Credentials that inboxd sends to the handler in addition to the signature. Set at most one of `bearer`,
+	// `basic`, `oauth2` and an Authorization header. Each secret and each PEM value can be a reference, env:NAME or
+	// file:/path, if the setting --credential-refs allows it. Every instance resolves references itself. Credentials
+	// are stored encrypted.
 	Credentials *Credentials `json:"credentials,omitempty"`
 
-	// DefaultContentType The Content-Type of a body that came without one. If this is empty, JSON is sent as `application/json`.
-	// It has no effect on a queue.
+	// DefaultContentType The Content-Type to send for a message that arrived without one. If this is empty, a JSON body is sent as
+	// `application/json`. It has no effect on a queue handler.
 	DefaultContentType *string `json:"default_content_type,omitempty" validate:"omitnil,max=255,content_type"`
 
-	// Expression A further condition on messages, in CEL, such as `body.amount >= 10000`. It sees `source`, `message_type`,
-	// `message_id`, `biz_key`, `ordering_key`, `headers` and the JSON in `body`. If it fails on a message, the
-	// handler doesn't get it, and the message's timeline says why. Headers that the API shows as `***` aren't
-	// there.
+	// Expression An additional filter on messages, in CEL, such as `body.amount >= 10000`. The expression can use `source`,
+	// `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers` and the JSON in `body`. Headers that the
+	// API shows as `***` are not available. If the expression fails on a message, the handler doesn't receive
+	// that message, and the message's timeline shows the error.
 	Expression *string `json:"expression,omitempty" validate:"omitnil,max=1000"`
 
-	// Late A message is late if the handler has accepted one of the same source and ordering key whose event time is
-	// later. `mark` sends it with the header `inbox-late`; `hold` parks it with the error class `late`, and sends
-	// it with the header if it is retried. By default ignore.
+	// Late What to do with a late message. A message is late if the handler has already accepted a message with the
+	// same source and ordering key and a later event time. `mark` sends the late message with the header
+	// `inbox-late`. `hold` parks it with the error class `late`, and adds that header if an operator retries it.
+	// By default ignore.
 	Late *NewHandlerLate `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
 
-	// MaxAge Maximum age: an older message is parked instead of retried, 0s to 8760h; 0s is no limit. By default 0s.
+	// MaxAge A message older than this is parked instead of retried, from 0s to 8760h. 0s means no limit. By default 0s.
 	MaxAge *string `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
 
-	// MaxRetryCount Retries after the first attempt. Then the delivery is parked: 27 hours after the first attempt, unless this or a `backoff_…` is set. By default 36.
+	// MaxRetryCount The number of retries after the first attempt. When all have failed, the delivery is parked. With the
+	// default retry and backoff settings, this happens 27 hours after the first attempt. By default 36.
 	MaxRetryCount *int `json:"max_retry_count,omitempty" validate:"omitnil,min=0,max=100"`
 
-	// MessageTypes Message types. Each is a type itself, letter for letter, or a glob as Go's path.Match reads it; square brackets are plain text, too.
-	// `*` is every type, an empty text a message without one. By default `["*"]`.
+	// MessageTypes The message types that the handler subscribes to. Each entry matches as an exact type or as a glob (Go's
+	// path.Match syntax), so a type with square brackets needs no escaping. `*` matches every type. An empty
+	// string matches messages without a type. By default `["*"]`.
 	MessageTypes []string `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
 	Name         string   `json:"name" validate:"required,name"`
 
-	// Ordering With `key` the handler gets the messages of a source and ordering key one by one, in the order of their receipt; other keys go on
-	// meanwhile. A change is for messages that come from then on. By default none.
+	// Ordering With `key`, the handler receives messages with the same source and ordering key one at a time, in the order
+	// in which inboxd received them. Different keys are delivered concurrently. A change applies only to messages
+	// that arrive afterwards. By default none.
 	Ordering *NewHandlerOrdering `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
 
-	// Paused Nothing is delivered; the backlog is kept. By default false.
+	// Paused If true, nothing is delivered and messages wait in the backlog. By default false.
 	Paused *bool `json:"paused,omitempty"`
 
-	// PermanentStatuses Permanent statuses: responses that park the delivery without a retry. By default none.
+	// PermanentStatuses HTTP statuses that park the delivery without a retry. By default none.
 	PermanentStatuses []int `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
 
-	// RateLimit Maximum attempts per second of all instances together, such as 0.5 or 200. 0 is no limit. By default 0.
+	// RateLimit The maximum number of attempts per second across all instances, such as 0.5 or 200. 0 means no limit.
+	// By default 0.
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
 
-	// Sources Names of the sources that it subscribes to; `*` is every one that is registered. `inboxd` is the source of
-	// inboxd's own notices, such as that a delivery was parked: JSON with a `text` for people.
+	// Sources The names of the sources that the handler subscribes to. `*` matches every registered source. The built-in
+	// source `inboxd` carries inboxd's own notices, for example when a delivery is parked. A notice is JSON with
+	// a human-readable `text` field.
 	Sources []string `json:"sources" validate:"required,min=1,max=100,dive,required,max=63"`
 
-	// Timeout Timeout of one attempt, 1s to 10m. By default 30s.
+	// Timeout The timeout of one attempt, from 1s to 10m. By default 30s.
 	Timeout *string `json:"timeout,omitempty" validate:"omitnil,duration=1s 10m"`
 
-	// URL http or https, with a host and without user and password; 422 if the egress rules could never allow it. Or func:NAME, a function of the program that inboxd is
-	// built into. Or a message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`, whose password is in `credentials`.
+	// URL Where to deliver messages. There are three forms.
+	//
+	// An http or https URL, with a host and without a user or password. A URL that the egress rules can never
+	// allow gets 422.
+	//
+	// func:NAME, for a function in a program that embeds inboxd.
+	//
+	// A message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`. Put its password in
+	// `credentials`.
 	URL string `json:"url" validate:"required,max=2048,handler_url"`
 
-	// WhenParked With `ordering: key`, what happens to the later messages of a key when one is parked: `block` keeps them until it is retried, done or
-	// discarded, `skip` goes on without it. By default block.
+	// WhenParked With `ordering: key`, what happens to a key's later messages when a delivery is parked. With `block`, they
+	// wait until the parked delivery is retried, marked as delivered or discarded. With `skip`, they are
+	// delivered without waiting. By default block.
 	WhenParked *NewHandlerWhenParked `json:"when_parked,omitempty" validate:"omitnil,oneof=block skip"`
 }
 
-// NewHandlerLate A message is late if the handler has accepted one of the same source and ordering key whose event time is
-// later. `mark` sends it with the header `inbox-late`; `hold` parks it with the error class `late`, and sends
-// it with the header if it is retried. By default ignore.
+// NewHandlerLate What to do with a late message. A message is late if the handler has already accepted a message with the
+// same source and ordering key and a later event time. `mark` sends the late message with the header
+// `inbox-late`. `hold` parks it with the error class `late`, and adds that header if an operator retries it.
+// By default ignore.
 type NewHandlerLate string
 
-// NewHandlerOrdering With `key` the handler gets the messages of a source and ordering key one by one, in the order of their receipt; other keys go on
-// meanwhile. A change is for messages that come from then on. By default none.
+// NewHandlerOrdering With `key`, the handler receives messages with the same source and ordering key one at a time, in the order
+// in which inboxd received them. Different keys are delivered concurrently. A change applies only to messages
+// that arrive afterwards. By default none.
 type NewHandlerOrdering string
 
-// NewHandlerWhenParked With `ordering: key`, what happens to the later messages of a key when one is parked: `block` keeps them until it is retried, done or
-// discarded, `skip` goes on without it. By default block.
+// NewHandlerWhenParked With `ordering: key`, what happens to a key's later messages when a delivery is parked. With `block`, they
+// wait until the parked delivery is retried, marked as delivered or discarded. With `skip`, they are
+// delivered without waiting. By default block.
 type NewHandlerWhenParked string
 
 // NewJob Examples: {"action":"retry","dry_run":true,"filter":{"handler":"books"},"pace":50,"reason":"the handler is fixed"}
 type NewJob struct {
-	// Action `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. With the filter's `failed`,
-	// `retry` also acts on FAILED ones. `replay` sends finished deliveries again.
+	// Action `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
+	// `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
 	Action NewJobAction `json:"action" validate:"required,oneof=retry done discard replay"`
 
-	// DryRun Only count what would change. By default false.
+	// DryRun Count the deliveries that would change, without changing anything. By default false.
 	DryRun *bool `json:"dry_run,omitempty"`
 
-	// Filter The same filters as in the lists. It must have more than a status, or set `all`.
+	// Filter Selects the deliveries for a job, with the same filters as the list operations. Set at least one filter other
+	// than `status`, or set `all`.
 	Filter JobFilter `json:"filter"`
 
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Pace Maximum deliveries per second; 0 is no limit. By default 0.
+	// Pace The maximum number of deliveries per second. 0 means no limit. By default 0.
 	Pace *int `json:"pace,omitempty" validate:"omitnil,min=0,max=100000"`
 
-	// Reason Recorded in the audit log of each delivery; with discard and done also in the outcome's last_error.
+	// Reason The reason for the action. It is recorded in the audit log for each delivery. For discard and done, it is
+	// also recorded in the outcome's `last_error`.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 
-	// ToHandler For a replay, the only handler that gets the messages; by default each handler that had them. If the filter
-	// names a different handler, even a deleted one, `to_handler` gets that handler's messages, except those it
-	// has had.
+	// ToHandler For a replay, send the messages only to this handler. If omitted, each message is sent to the handlers that
+	// it was delivered to before. If the filter names a different handler, even a deleted handler, `to_handler`
+	// receives that handler's messages, except for messages that it already had.
 	ToHandler *string `json:"to_handler,omitempty" validate:"omitnil,min=1"`
 }
 
-// NewJobAction `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. With the filter's `failed`,
-// `retry` also acts on FAILED ones. `replay` sends finished deliveries again.
+// NewJobAction `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
+// `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
 type NewJobAction string
 
 // NewSecret Examples: {"secret":"whsec_…"}
@@ -2183,109 +2235,115 @@ type NewSecret struct {
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Reason Recorded in the audit log.
+	// Reason The reason for the action. It is recorded in the audit log.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 
-	// Secret The secret, or env:NAME or file:/path.
+	// Secret The secret, or a reference to it: env:NAME or file:/path.
 	Secret *string `json:"secret,omitempty" validate:"required,min=1,max=16384"`
 }
 
 // NewSource Examples: {"name":"shop","provider":"stripe","secrets":["whsec_…"]}
 type NewSource struct {
-	// Access Who may send to the source, beside what its sheet verifies; all conditions that are set must be met. It is for
-	// providers that sign nothing, and for more certainty with those that do. In a change, omitted fields are
-	// unchanged. Token and password are stored encrypted, and never shown; each may be env:NAME or file:/path
-	// instead.
+	// Access Access restrictions that apply in addition to the provider's signature. A request must meet all conditions that
+	// are set. Use them for providers that don't sign requests, or as extra protection. In an update, omitted fields
+	// are unchanged. The path token and the password are stored encrypted and never shown. Each of them can also be a
+	// reference, env:NAME or file:/path.
 	Access *Access `json:"access,omitempty"`
 
-	// AnswerDeadline The deadline for the response, 0s to 1m. A request whose commit takes longer gets a 503, and is a duplicate
-	// if it was committed and comes again. Set it a little below the provider's timeout. 0s uses the sheet's. By
-	// default 0s.
+	// AnswerDeadline The deadline for responding to the provider, from 0s to 1m. If the commit takes longer, the request gets
+	// 503. If the commit still succeeds, the provider's retry is detected as a duplicate. Set the deadline
+	// slightly below the provider's timeout. 0s uses the value from the provider's sheet. By default 0s.
 	AnswerDeadline *string `json:"answer_deadline,omitempty" validate:"omitnil,duration=0s 1m"`
 
-	// BodyLimit Bytes of a request's body; 0: the server's default, or more if the provider is known to send more. By default 0.
+	// BodyLimit The maximum size of a request body in bytes. 0 uses the server's default, or a higher limit if the provider
+	// is known to send larger bodies. By default 0.
 	BodyLimit *int64 `json:"body_limit,omitempty" validate:"omitnil,min=0,max=104857600"`
 
 	// Credentials The credentials for the queue.
 	Credentials *Credentials `json:"credentials,omitempty"`
 
-	// Enabled A source that isn't enabled answers 404. By default true.
+	// Enabled A disabled source responds with 404. By default true.
 	Enabled *bool `json:"enabled,omitempty"`
 
-	// IgnoreUnrouted Message types, or globs as in a handler's `message_types`, that it leaves without a handler on purpose. Unrouted
-	// messages of other types are a finding. The list replaces the previous one.
+	// IgnoreUnrouted Message types that intentionally have no handler. Globs work as in a handler's `message_types`. Unrouted
+	// messages of all other types are reported as a finding. The list replaces the previous list.
 	IgnoreUnrouted *[]string `json:"ignore_unrouted,omitempty" validate:"omitnil,max=1000,dive,max=1024,message_type"`
 
-	// KeyDays Days for which duplicate messages and business keys are recognised, at least `outcome_days`. If omitted,
-	// the greater of 45 and `outcome_days`.
+	// KeyDays The number of days for which duplicate messages and business keys are detected. It must be at least
+	// `outcome_days`. If omitted, the value is the greater of 45 and `outcome_days`.
 	KeyDays *int `json:"key_days,omitempty" validate:"omitnil,min=0,max=36500"`
 
-	// MessageDays Days to keep its messages, with headers and body, after the day on which they arrived. Messages with
-	// unfinished deliveries stay longer. 30 if omitted; 0 is forever.
+	// MessageDays The number of days to keep messages, with their headers and bodies, after the day on which they arrived.
+	// Messages with unfinished deliveries are kept longer. 0 keeps messages forever. If omitted, the value is 30.
 	MessageDays *int `json:"message_days,omitempty" validate:"omitnil,min=0,max=36500"`
 
-	// Mock Generate its secrets, and what else its sheet asks for, so that test events can be signed. Requests of the
-	// provider are refused until the source has the provider's own secret. By default false.
+	// Mock Generate the source's secrets and required settings, so that inboxd can sign test events. The provider's
+	// real requests are refused until you add the provider's secret. By default false.
 	Mock *bool `json:"mock,omitempty"`
 
-	// Name Part of its URL, /in/{name}.
+	// Name The source's name. It becomes part of the webhook URL, /in/{name}.
 	Name string `json:"name" validate:"required,name"`
 
-	// OutcomeDays Days to keep outcomes and attempts, at least `message_days`. If omitted, the greater of 30 and
-	// `message_days`.
+	// OutcomeDays The number of days to keep outcomes and attempts. It must be at least `message_days`. If omitted, the value
+	// is the greater of 30 and `message_days`.
 	OutcomeDays *int `json:"outcome_days,omitempty" validate:"omitnil,min=0,max=36500"`
 
-	// Provider The sheet that verifies its requests. `outbox`, which is no sheet, is for events of your own services: the
-	// first of `secrets` is the URL of the service's database, in PostgreSQL, MySQL or MariaDB, and `settings`
-	// may have `schema`, `batch` and `keep`. It needs a token for all sources and handlers.
+	// Provider The provider whose sheet verifies the source's requests.
+	//
+	// The special value `outbox` reads events from the outbox table of one of your own services. The first entry
+	// in `secrets` is then the URL of the service's database (PostgreSQL, MySQL or MariaDB), and `settings` can
+	// contain `schema`, `batch` and `keep`. Creating an outbox source requires a token for all sources and
+	// handlers.
 	//
 	//
 	// Examples: stripe
 	Provider string `json:"provider" validate:"required,max=100"`
 
-	// PublicURL What its provider calls, exactly, but for a path token and a query. Some providers sign it. Left out or empty, it is the
-	// server's public URL and /in/{name}.
+	// PublicURL The exact URL that the provider calls, without the path token and the query string. Some providers include
+	// this URL in the signature. If omitted or empty, it is the server's public URL followed by /in/{name}.
 	PublicURL *string `json:"public_url,omitempty" validate:"omitnil,max=2048,public_url"`
 
-	// Queue The message queue that it reads instead of taking requests, such as `amqps://host/vhost?queue=orders`. It
-	// has no password: that is in `credentials`. The sheet reads a message as it reads a request; `queue` is the
-	// one for messages as the broker has them. It needs a token for all sources and handlers.
+	// Queue The URL of a message queue to read instead of accepting HTTP requests, such as
+	// `amqps://host/vhost?queue=orders`. Put the password in `credentials`, not in the URL. The provider's sheet
+	// processes each queue message like a request. Use the provider `queue` for plain broker messages. Setting
+	// this field requires a token for all sources and handlers.
 	Queue *string `json:"queue,omitempty" validate:"omitnil,max=2048"`
 
-	// RateBurst The burst size of the rate limit; 0 is one second's worth of requests. By default 0.
+	// RateBurst The burst size of the rate limit. 0 allows one second's worth of requests. By default 0.
 	RateBurst *int `json:"rate_burst,omitempty" validate:"omitnil,min=0,max=1000000"`
 
-	// RateLimit Maximum requests per second and instance; more get a 503 with Retry-After. Only verified requests count, so
-	// others can't use up the limit. 0 is no limit. By default 0.
+	// RateLimit The maximum number of requests per second, per instance. Further requests get 503 with Retry-After. Only
+	// verified requests count, so forged requests can't use up the limit. 0 means no limit. By default 0.
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=1000000"`
 
-	// Secrets A request may be signed with any of them.
+	// Secrets The secrets for verifying requests. A request may be signed with any of them.
 	Secrets []string `json:"secrets,omitempty" validate:"omitempty,max=20,dive,max=16384"`
 
-	// Settings What the sheet lets a source configure, and `biz_key`, which any source may have.
+	// Settings The settings that the provider's sheet defines, and `biz_key`, which every source can set.
 	Settings *json.RawMessage `json:"settings,omitempty" validate:"omitnil,object"`
 
-	// SilentAfter The source counts as silent if it accepts no request for this long, 0s to 8760h. `inboxd_source_silent` and
-	// `/stats` report that. 0s is never. By default 0s.
+	// SilentAfter The source is reported as silent if it accepts no request for this long, from 0s to 8760h. The metric
+	// `inboxd_source_silent` and `/stats` show this. 0s disables the check. By default 0s.
 	SilentAfter *string `json:"silent_after,omitempty" validate:"omitnil,duration=0s 8760h"`
 
-	// Variant The sheet's variant; left out for its default.
+	// Variant The variant of the provider's sheet. Omit it to use the provider's default.
 	Variant *string `json:"variant,omitempty" validate:"omitnil,max=100"`
 }
 
 // NewToken Examples: {"expires_at":"2030-01-31T00:00:00Z","name":"ann","role":"operate","sources":["shop*"]}
 type NewToken struct {
-	// ExpiresAt When it expires. By default it doesn't.
+	// ExpiresAt When the token expires. If omitted, it never expires.
 	ExpiresAt *Time `json:"expires_at,omitempty"`
 
-	// Handlers Globs of the names of the handlers that it is for. By default `["*"]`.
+	// Handlers Glob patterns for the names of the handlers that the token can access. By default `["*"]`.
 	Handlers []string `json:"handlers,omitempty" validate:"omitnil,min=1,max=100,dive,min=1,max=100,glob"`
 
-	// Name The name of its user or program. A name can be used only once.
+	// Name The name of the user or program that will use the token. A name can't be reused.
 	Name string `json:"name" validate:"required,token_name"`
 	Role Role   `json:"role" validate:"required,oneof=read operate admin"`
 
-	// Sources Globs of the names of the sources that it is for, as Go's path.Match reads them. By default `["*"]`.
+	// Sources Glob patterns (Go's path.Match syntax) for the names of the sources that the token can access.
+	// By default `["*"]`.
 	Sources []string `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,min=1,max=100,glob"`
 }
 
@@ -2295,65 +2353,68 @@ type NotRouted struct {
 	Reason  string `json:"reason"`
 }
 
-// OAuth2Credential A bearer token by the client credentials grant, RFC 6749 section 4.4. It is cached until it expires; after a
-// 401 from the handler it is discarded once. The token endpoint is under the egress rules, as the handler is.
+// OAuth2Credential inboxd gets a bearer token with the client credentials grant (RFC 6749, section 4.4) and caches it until it
+// expires. If the handler responds with 401, inboxd discards the cached token once and fetches a new token. The
+// egress rules apply to the token endpoint as they do to the handler.
 type OAuth2Credential struct {
-	// Ca Certificates in PEM; one of them must have signed that of the token endpoint. By default the system's are
-	// used.
+	// Ca CA certificates, in PEM, for verifying the token endpoint's certificate. If omitted, the system's CA
+	// certificates are used.
 	Ca       *string `json:"ca,omitempty" validate:"omitnil,min=1,max=16384"`
 	ClientID string  `json:"client_id" validate:"required,max=1024"`
 
-	// ClientIn Where the token endpoint takes client_id and client_secret. By default header.
+	// ClientIn Where to send client_id and client_secret in the token request. By default header.
 	ClientIn *OAuth2CredentialClientIn `json:"client_in,omitempty" validate:"omitnil,oneof=header body"`
 
 	// ClientSecret The client's secret.
 	ClientSecret *string `json:"client_secret,omitempty" validate:"required,min=1,max=16384"`
 
-	// Params What else the token endpoint wants, such as audience.
+	// Params Additional parameters for the token request, such as audience.
 	Params   map[string]string `json:"params,omitempty" validate:"omitempty,max=20,dive,keys,required,max=256,endkeys,max=2048"`
 	Scopes   []string          `json:"scopes,omitempty" validate:"omitempty,max=50,dive,required,max=256"`
 	TokenURL string            `json:"token_url" validate:"required,max=2048,token_url"`
 }
 
-// OAuth2CredentialClientIn Where the token endpoint takes client_id and client_secret. By default header.
+// OAuth2CredentialClientIn Where to send client_id and client_secret in the token request. By default header.
 type OAuth2CredentialClientIn string
 
-// OpenBreaker Present while the breaker is open at an instance. The first successful trial closes it.
+// OpenBreaker Present while the handler's circuit breaker is open on any instance. The first successful trial attempt closes
+// the breaker.
 type OpenBreaker struct {
 	OpenedAt time.Time `json:"opened_at"`
 
-	// Reason How the latest attempt failed.
+	// Reason The error of the latest attempt.
 	Reason string `json:"reason"`
 }
 
-// OutboxStats The outbox of a service, as the instance that relays it counts every 5 seconds.
+// OutboxStats The state of a service's outbox. The instance that relays the outbox measures it every 5 seconds.
 type OutboxStats struct {
-	// CountedAt Absent if it was never measured.
+	// CountedAt The time of the last measurement. Absent if there was none.
 	CountedAt *time.Time `json:"counted_at,omitempty"`
 
-	// OldestDue When the longest due task became due.
+	// OldestDue The due time of the task that has been due the longest.
 	OldestDue *time.Time `json:"oldest_due,omitempty"`
 
-	// OldestParked When the oldest task that is parked was written.
+	// OldestParked When the oldest parked task was written.
 	OldestParked *time.Time `json:"oldest_parked,omitempty"`
 	Parked       Count      `json:"parked"`
 	Pending      Count      `json:"pending"`
 
-	// Problem Why the relay waits for the service's database.
+	// Problem Why the relay can't use the service's database.
 	Problem *string `json:"problem,omitempty"`
 	Source  string  `json:"source"`
 }
 
 // Outcome defines model for Outcome.
 type Outcome struct {
-	// Attempts Since ingest, the replay or the last retry by an operator.
+	// Attempts The number of attempts since the message was received, replayed, or last retried by an operator.
 	Attempts   int       `json:"attempts"`
 	ClaimSeq   int64     `json:"claim_seq"`
 	Duration   *string   `json:"duration,omitempty"`
 	FinishedAt time.Time `json:"finished_at"`
 	LastError  *string   `json:"last_error,omitempty"`
 
-	// LateAfter A message that happened later and that the handler had accepted before.
+	// LateAfter Set if the message was late. The number of a message with a later event time that the handler had already
+	// accepted.
 	LateAfter      *string        `json:"late_after,omitempty"`
 	MaxRetryCount  int            `json:"max_retry_count"`
 	ReplayNo       int            `json:"replay_no"`
@@ -2363,26 +2424,27 @@ type Outcome struct {
 
 // OutcomeEntry defines model for OutcomeEntry.
 type OutcomeEntry struct {
-	// Attempts Since ingest, the replay or the last retry by an operator.
+	// Attempts The number of attempts since the message was received, replayed, or last retried by an operator.
 	Attempts int   `json:"attempts"`
 	ClaimSeq int64 `json:"claim_seq"`
 
-	// ClaimedAt Of the claim that ended it; absent if an operator did.
+	// ClaimedAt When the final attempt was claimed. Absent if an operator finished the delivery.
 	ClaimedAt *time.Time `json:"claimed_at,omitempty"`
 	Delivery  *string    `json:"delivery,omitempty"`
 
-	// DuplicateOf The message that had the business key when this one came.
+	// DuplicateOf The number of the earlier message that already had the same business key.
 	DuplicateOf *string   `json:"duplicate_of,omitempty"`
 	Duration    *string   `json:"duration,omitempty"`
 	FinishedAt  time.Time `json:"finished_at"`
 	Handler     *string   `json:"handler,omitempty"`
 	LastError   *string   `json:"last_error,omitempty"`
 
-	// LateAfter A message that happened later and that the handler had accepted before.
+	// LateAfter Set if the message was late. The number of a message with a later event time that the handler had already
+	// accepted.
 	LateAfter     *string `json:"late_after,omitempty"`
 	MaxRetryCount int     `json:"max_retry_count"`
 
-	// Message The message's number.
+	// Message The message's number, which inboxd assigned (the message's `id`).
 	Message        string    `json:"message"`
 	ReceivedAt     time.Time `json:"received_at"`
 	ReplayNo       int       `json:"replay_no"`
@@ -2399,13 +2461,15 @@ type OutcomeList struct {
 
 // ParkedAction Examples: {"claim_seq":7,"reason":"the handler is fixed"}
 type ParkedAction struct {
-	// ClaimSeq The delivery's current `claim_seq`. The action fails if there was another attempt since.
+	// ClaimSeq The delivery's current `claim_seq`. The action fails if there has been another attempt since you read this
+	// value.
 	ClaimSeq int64 `json:"claim_seq" validate:"required"`
 
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Reason Recorded in the audit log; with discard and done also in the outcome's last_error.
+	// Reason The reason for the action. It is recorded in the audit log. For discard and done, it is also recorded in
+	// the outcome's `last_error`.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 }
 
@@ -2413,27 +2477,28 @@ type ParkedAction struct {
 type ParkedCause struct {
 	Deliveries Count `json:"deliveries"`
 
-	// Example The delivery of the newest message.
+	// Example The id of an example delivery, which has the newest message of the group.
 	Example string `json:"example"`
 	Handler string `json:"handler"`
 
-	// LastError The error of the example.
+	// LastError The error of the example delivery.
 	LastError string `json:"last_error"`
 
-	// LastErrorClass How the latest attempt of each failed; `unknown` if an earlier release recorded it.
+	// LastErrorClass The error class of each delivery's latest attempt. `unknown` if an earlier release recorded the attempt
+	// without a class.
 	LastErrorClass string `json:"last_error_class"`
 
-	// LastResponseStatus 0 without an answer.
+	// LastResponseStatus The HTTP status of each delivery's latest attempt. 0 if there was no response.
 	LastResponseStatus int `json:"last_response_status"`
 
-	// MessageTypes The types of the latest 20 deliveries.
+	// MessageTypes The message types of the latest 20 deliveries.
 	MessageTypes []string  `json:"message_types"`
 	Newest       time.Time `json:"newest"`
 
-	// Oldest When the oldest message that was counted was received.
+	// Oldest When the oldest counted message was received.
 	Oldest time.Time `json:"oldest"`
 
-	// ResponseBody The beginning of what the handler answered to the example.
+	// ResponseBody The beginning of the handler's response to the example delivery.
 	ResponseBody *string `json:"response_body,omitempty"`
 }
 
@@ -2446,38 +2511,88 @@ type ParkedCauseList struct {
 type ParkingPlace struct {
 	Count *Count `json:"count,omitempty"`
 
-	// Find Where this API lists it.
+	// Find The API requests that list these items.
 	Find    []string `json:"find"`
 	Handler *string  `json:"handler,omitempty"`
 
-	// Oldest The oldest of those that were counted.
+	// Oldest The time of the oldest counted item.
 	Oldest *time.Time `json:"oldest,omitempty"`
 
-	// Place `parked`: deliveries that are MANUAL_REQUIRED. `blocked`: ordering keys that one of them blocks. `paused`:
-	// at a paused handler. `handler_secret`: can't be signed. `handler_deleted`, `lease_expired`: the leader has
-	// not processed them yet. `unrouted`: messages that no handler subscribed to. `quarantine`: requests that
-	// were refused. `queue_held`: messages of a queue that can't be read; they are in quarantine, too, and not
-	// counted there. `queue_away`: a queue that isn't read now. `outbox_parked`: tasks of a service's outbox.
-	// `outbox_away`: its database can't be used. `source_disabled`, `source_secret`: requests are answered 404 or
-	// 503 and leave no row; `inboxd_requests_rejected_total` counts them. What inboxd fetches waits where it is.
+	// Place Where the items wait.
+	//
+	// `parked`: deliveries with the status MANUAL_REQUIRED.
+	//
+	// `blocked`: ordering keys that a parked delivery blocks.
+	//
+	// `paused`: deliveries to a paused handler.
+	//
+	// `handler_secret`: deliveries that can't be signed.
+	//
+	// `handler_deleted`: deliveries to a deleted handler that the leader hasn't discarded yet.
+	//
+	// `lease_expired`: deliveries with an expired lease that the leader hasn't recovered yet.
+	//
+	// `unrouted`: messages that no handler subscribed to.
+	//
+	// `quarantine`: refused requests.
+	//
+	// `queue_held`: quarantined queue messages. They aren't counted under `quarantine`.
+	//
+	// `queue_away`: a queue that inboxd isn't reading.
+	//
+	// `outbox_parked`: parked tasks in a service's outbox.
+	//
+	// `outbox_away`: an outbox whose database can't be used.
+	//
+	// `source_disabled`: a disabled source, which responds with 404.
+	//
+	// `source_secret`: a source whose secrets can't be used, which responds with 503.
+	//
+	// In the last two cases, requests are not stored, and `inboxd_requests_rejected_total` counts them. Messages
+	// in the source's queue or outbox stay there.
 	Place  ParkingPlacePlace `json:"place"`
 	Source *string           `json:"source,omitempty"`
 }
 
-// ParkingPlacePlace `parked`: deliveries that are MANUAL_REQUIRED. `blocked`: ordering keys that one of them blocks. `paused`:
-// at a paused handler. `handler_secret`: can't be signed. `handler_deleted`, `lease_expired`: the leader has
-// not processed them yet. `unrouted`: messages that no handler subscribed to. `quarantine`: requests that
-// were refused. `queue_held`: messages of a queue that can't be read; they are in quarantine, too, and not
-// counted there. `queue_away`: a queue that isn't read now. `outbox_parked`: tasks of a service's outbox.
-// `outbox_away`: its database can't be used. `source_disabled`, `source_secret`: requests are answered 404 or
-// 503 and leave no row; `inboxd_requests_rejected_total` counts them. What inboxd fetches waits where it is.
+// ParkingPlacePlace Where the items wait.
+//
+// `parked`: deliveries with the status MANUAL_REQUIRED.
+//
+// `blocked`: ordering keys that a parked delivery blocks.
+//
+// `paused`: deliveries to a paused handler.
+//
+// `handler_secret`: deliveries that can't be signed.
+//
+// `handler_deleted`: deliveries to a deleted handler that the leader hasn't discarded yet.
+//
+// `lease_expired`: deliveries with an expired lease that the leader hasn't recovered yet.
+//
+// `unrouted`: messages that no handler subscribed to.
+//
+// `quarantine`: refused requests.
+//
+// `queue_held`: quarantined queue messages. They aren't counted under `quarantine`.
+//
+// `queue_away`: a queue that inboxd isn't reading.
+//
+// `outbox_parked`: parked tasks in a service's outbox.
+//
+// `outbox_away`: an outbox whose database can't be used.
+//
+// `source_disabled`: a disabled source, which responds with 404.
+//
+// `source_secret`: a source whose secrets can't be used, which responds with 503.
+//
+// In the last two cases, requests are not stored, and `inboxd_requests_rejected_total` counts them. Messages
+// in the source's queue or outbox stay there.
 type ParkingPlacePlace string
 
 // Partition defines model for Partition.
 type Partition struct {
 	Bytes int64 `json:"bytes"`
 
-	// Default inboxd makes no default partition; this one was created by hand.
+	// Default True for a default partition. inboxd never creates a default partition, so it was created manually.
 	Default *bool      `json:"default,omitempty"`
 	From    *time.Time `json:"from,omitempty"`
 	Name    string     `json:"name"`
@@ -2485,8 +2600,8 @@ type Partition struct {
 	To      *time.Time `json:"to,omitempty"`
 }
 
-// Percentiles Of a sample, the latest ten thousand outcomes of the window at most. `end_to_end` is from received to done,
-// without replays; `attempt` is how long the attempts took that succeeded.
+// Percentiles Latency percentiles, computed from at most the latest 10,000 outcomes in the window. `end_to_end` is the time
+// from receipt to successful delivery, excluding replays. `attempt` is the duration of successful attempts.
 type Percentiles struct {
 	P50    string `json:"p50"`
 	P95    string `json:"p95"`
@@ -2496,65 +2611,66 @@ type Percentiles struct {
 
 // Ping defines model for Ping.
 type Ping struct {
-	// Class The kind of failure, as of attempts; empty if there was none.
+	// Class The error class, with the same values as for attempts. Empty if the ping succeeded.
 	Class    string `json:"class"`
 	Duration string `json:"duration"`
 	Error    string `json:"error"`
 
-	// OK The handler answered 2xx.
+	// OK True if the handler responded with 2xx.
 	OK bool `json:"ok"`
 
-	// ResponseBody The first KB of the answer. Bytes that are not UTF-8 are replaced.
+	// ResponseBody The first KB of the handler's response. Bytes that are not valid UTF-8 are replaced.
 	ResponseBody string `json:"response_body"`
 
-	// ResponseStatus Absent if there was no answer.
+	// ResponseStatus The HTTP status of the handler's response. Absent if there was no response.
 	ResponseStatus *int `json:"response_status,omitempty"`
 }
 
 // Problem defines model for Problem.
 type Problem struct {
-	// Confirmable With 422: the request would succeed without `Prefer: handling=strict`.
+	// Confirmable Sent with 422. True if the request would succeed without `Prefer: handling=strict`.
 	Confirmable *bool   `json:"confirmable,omitempty"`
 	Detail      *string `json:"detail,omitempty"`
 
-	// Errors The fields that are wrong.
+	// Errors The invalid fields.
 	Errors []FieldError `json:"errors,omitempty"`
 
-	// SignIn With 401: the host of the OpenID provider. People sign in with it at `/sign-in` of this server.
+	// SignIn Sent with 401. The host of the OpenID provider. Users sign in with that provider at `/sign-in` on this
+	// server.
 	SignIn *string `json:"sign_in,omitempty"`
 	Status int     `json:"status"`
 	Title  string  `json:"title"`
 
-	// Type Stable; programs decide by it.
+	// Type The kind of error. The values are stable, so programs should check this field.
 	Type ProblemType `json:"type"`
 }
 
-// ProblemType Stable; programs decide by it.
+// ProblemType The kind of error. The values are stable, so programs should check this field.
 type ProblemType string
 
 // Provider defines model for Provider.
 type Provider struct {
-	// About What an operator has to do.
+	// About Setup instructions for the operator.
 	About string `json:"about"`
 
-	// Default The variant of a new source that names none. Without it a source has to name one.
+	// Default The default variant for new sources. If absent, a new source must specify a variant.
 	Default *string `json:"default,omitempty"`
 
 	// Facts Notes on the vendor.
 	Facts ProviderFacts `json:"facts"`
 	Name  string        `json:"name"`
 
-	// Unnamed The variant of an older source that names none, if it is another one.
+	// Unnamed The variant used by older sources that specify none, if it differs from `default`.
 	Unnamed  *string           `json:"unnamed,omitempty"`
 	Variants []ProviderVariant `json:"variants"`
 }
 
 // ProviderEntry defines model for ProviderEntry.
 type ProviderEntry struct {
-	// Category payment, subscription, logistics, platform or generic.
+	// Category One of payment, subscription, logistics, platform or generic.
 	Category string `json:"category"`
 
-	// Name What a source names as its `provider`.
+	// Name The value to use in a source's `provider` field.
 	Name string `json:"name"`
 
 	// Vendor The vendor's full name.
@@ -2569,20 +2685,21 @@ type ProviderFacts struct {
 	// Retries The vendor's retry schedule.
 	Retries *string `json:"retries,omitempty"`
 
-	// Sources Where the facts come from.
+	// Sources The references on which these notes are based.
 	Sources []string `json:"sources,omitempty"`
 
-	// Sure How far the sheet was checked against the vendor's libraries and documents: verified, partly or unverified.
+	// Sure How thoroughly the sheet was checked against the vendor's libraries and documentation: verified, partly or
+	// unverified.
 	Sure string `json:"sure"`
 
-	// Timeout How long the vendor waits for an answer.
+	// Timeout How long the vendor waits for a response.
 	Timeout *string `json:"timeout,omitempty"`
 
 	// Vendor The vendor's full name.
 	Vendor string `json:"vendor"`
 }
 
-// ProviderField Something that an operator enters.
+// ProviderField A secret or setting that the operator provides.
 type ProviderField struct {
 	About    string `json:"about"`
 	Name     string `json:"name"`
@@ -2593,72 +2710,77 @@ type ProviderField struct {
 type ProviderList struct {
 	Items []ProviderEntry `json:"items"`
 
-	// URLPrefix What the URL of a new source begins with; its name follows. Missing where that isn't known.
+	// URLPrefix The URL of a new source is this prefix followed by the source's name. Absent if the prefix is unknown.
 	URLPrefix *string `json:"url_prefix,omitempty"`
 }
 
-// ProviderVariant One way in which a vendor signs. The places of ids and keys are templates, as a sheet has them.
+// ProviderVariant One of the ways in which a vendor signs its webhooks. The fields for ids and keys are templates that locate the
+// value in a request, in the syntax of sheets.
 type ProviderVariant struct {
-	// Answer Status and body for what is stored.
+	// Answer The status and body of the response to a request that was stored.
 	Answer string `json:"answer"`
 
-	// BizKey What the sheet suggests.
+	// BizKey The business key that the sheet suggests.
 	BizKey *string `json:"biz_key,omitempty"`
 
-	// BizKeyTypes Message types that come once, as far as the sheet knows.
+	// BizKeyTypes Message types that are known to occur only once for each business key.
 	BizKeyTypes []string `json:"biz_key_types,omitempty"`
 
-	// BodyLimit Bytes of the largest body, if some are known to be large.
+	// BodyLimit The maximum body size in bytes, if the provider is known to send large bodies.
 	BodyLimit *int64 `json:"body_limit,omitempty"`
 
-	// BodyUnsigned Anyone who knows the secret, or has seen a request, can send any body.
+	// BodyUnsigned True if the body isn't signed. Anyone who knows the secret, or has seen one request, can then send any
+	// body.
 	BodyUnsigned bool `json:"body_unsigned"`
 
-	// Config What a source sets in its settings, under `config`.
+	// Config The values that a source sets under `config` in its `settings`.
 	Config []ProviderField `json:"config,omitempty"`
 
-	// Duplicate What another body under the same id is; absent if it is a duplicate.
+	// Duplicate How a request with a known id but a different body is treated. Absent if it is treated as a duplicate.
 	Duplicate   *string `json:"duplicate,omitempty"`
 	MessageID   string  `json:"message_id"`
 	MessageType *string `json:"message_type,omitempty"`
 
-	// Name Empty if there is one way only.
+	// Name The variant's name. Empty if the provider has only one variant.
 	Name        string  `json:"name"`
 	OrderingKey *string `json:"ordering_key,omitempty"`
 
-	// ReplacedBy The variant that new sources should use instead. A source that names this one gets this one.
+	// ReplacedBy The variant that new sources should use instead. A source that specifies the replaced variant still uses
+	// it.
 	ReplacedBy *string `json:"replaced_by,omitempty"`
 	Scheme     string  `json:"scheme"`
 
-	// Secrets The first is given as it is, another one as `name=secret`.
+	// Secrets The secrets that the variant uses. Pass the first secret as a plain value, and further secrets as
+	// `name=secret`.
 	Secrets []ProviderField `json:"secrets,omitempty"`
 
-	// Tolerance How far a request's time may be off, such as `5m0s` or `off`; absent if none is signed.
+	// Tolerance How far a request's timestamp may differ from the server's clock, such as `5m0s` or `off`. Absent if the
+	// provider signs no timestamp.
 	Tolerance *string `json:"tolerance,omitempty"`
 
-	// Warnings How messages can be forged or missed, and what to do about it.
+	// Warnings Ways in which messages can be forged or missed, and how to prevent that.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-// QuarantineFilter All given conditions must match.
+// QuarantineFilter Selects quarantined requests. All given conditions must match.
 type QuarantineFilter struct {
-	// All Everything; instead of all other fields.
+	// All Select all quarantined requests. Use this instead of the other fields.
 	All *bool `json:"all,omitempty"`
 
-	// From Received at or after this time.
+	// From Select items that were received at or after this time.
 	From *Time `json:"from,omitempty"`
 
-	// Held With `true` only messages from a queue.
+	// Held If true, select only messages that came from a message queue.
 	Held *bool `json:"held,omitempty"`
 
-	// IDs Numbers of requests.
+	// IDs The numbers of the requests.
 	IDs        []string `json:"ids,omitempty" validate:"omitnil,min=1,max=500,dive,max=20"`
 	RefusedFor *string  `json:"refused_for,omitempty" validate:"omitnil,max=100"`
 
-	// Source Name of a source.
+	// Source The name of a source.
 	Source *string `json:"source,omitempty"`
 
-	// To Received before this time.
+	// To Select items that were received before this time.
 	To *Time `json:"to,omitempty"`
 }
 
@@ -2670,22 +2792,22 @@ type QuarantineList struct {
 
 // QuarantineVerification Examples: {"dry_run":true,"filter":{"refused_for":"signature_mismatch","source":"shop"}}
 type QuarantineVerification struct {
-	// Cursor The `next` of the answer before.
+	// Cursor The `next` value of the previous response.
 	Cursor *string `json:"cursor,omitempty"`
 
-	// DryRun Change nothing. By default false.
+	// DryRun Report the results without changing anything. By default false.
 	DryRun *bool `json:"dry_run,omitempty"`
 
-	// Filter All given conditions must match.
+	// Filter Selects quarantined requests. All given conditions must match.
 	Filter QuarantineFilter `json:"filter" validate:"required"`
 
-	// Limit Maximum requests to verify. By default 50.
+	// Limit The maximum number of requests to verify. By default 50.
 	Limit *int `json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Reason Recorded in the audit log.
+	// Reason The reason for the action. It is recorded in the audit log.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 }
 
@@ -2693,89 +2815,91 @@ type QuarantineVerification struct {
 type Quarantined struct {
 	BodySize int `json:"body_size"`
 
-	// Client The address it came from.
+	// Client The client's address.
 	Client string `json:"client"`
 
-	// Detail What is wrong with its body or its id, such as which item has no id.
+	// Detail What is wrong with the request's body or id, such as which item has no id.
 	Detail *string `json:"detail,omitempty"`
 
-	// DifferentFrom Of `different_body`: the messages that have its ids, and other bodies.
+	// DifferentFrom For the reason `different_body`, the numbers of the stored messages that have the same ids but different
+	// bodies.
 	DifferentFrom *[]string `json:"different_from,omitempty"`
 
-	// Held It came from a message queue, so it is not sent again. It stays until an operator verifies or deletes it.
+	// Held True if this came from a message queue, which will not send it again. It stays in the quarantine until an
+	// operator verifies or deletes it.
 	Held bool `json:"held"`
 
-	// ID Its number; its first message has the same if it is stored after all.
+	// ID The request's number. If the request is stored later, its first message gets the same number.
 	ID         string    `json:"id"`
 	Method     string    `json:"method"`
 	ReceivedAt time.Time `json:"received_at"`
 
-	// RefusedFor The reason, as `inboxd_requests_rejected_total` has it.
+	// RefusedFor Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
 	RefusedFor string `json:"refused_for"`
 	Source     string `json:"source"`
 }
 
 // QuarantinedDetail defines model for QuarantinedDetail.
 type QuarantinedDetail struct {
-	// Body The exact bytes, in base64.
+	// Body The exact body, in base64.
 	Body []byte `json:"body"`
 
-	// DecodedBody Of a body that is compressed or JSON in UTF-16: what inboxd reads, in base64.
+	// DecodedBody The decoded body, in base64. Present if the body is compressed or is JSON in UTF-16.
 	DecodedBody *[]byte  `json:"decoded_body,omitempty"`
 	Headers     []Header `json:"headers"`
 
-	// Query The names of its parameters; values are `***`.
+	// Query The query string. Its values are shown as `***`.
 	Query   string      `json:"query"`
 	Request Quarantined `json:"request"`
 }
 
-// QueueState The state of a source's queue, as last measured by the instance that reads it.
+// QueueState The state of a source's queue, as last measured by the instance that reads the queue.
 type QueueState struct {
-	// At When it was measured; absent if it never was.
+	// At When the queue was last measured. Absent if it was never measured.
 	At *time.Time `json:"at,omitempty"`
 
-	// Held Messages that can't be read and wait in quarantine.
+	// Held The number of messages from the queue that inboxd couldn't read and has quarantined.
 	Held int64 `json:"held"`
 
-	// Lag Messages that are not stored yet.
+	// Lag The number of messages in the queue that inboxd hasn't stored yet.
 	Lag int64 `json:"lag"`
 
-	// Oldest When the oldest of them was written, if the queue reports that.
+	// Oldest When the oldest message that isn't stored yet was written, if the queue reports that time.
 	Oldest *time.Time `json:"oldest,omitempty"`
 
-	// Problem Why nothing is read.
+	// Problem Why inboxd isn't reading the queue.
 	Problem *string `json:"problem,omitempty"`
 
-	// Skipped Messages that the queue removed before they were read, in the last 7 days; absent if there are none. It
-	// counts positions, so it is an upper bound.
+	// Skipped The number of messages that the queue removed before inboxd read them, in the last 7 days. Absent if there
+	// are none. It is computed from positions in the queue, so it is an upper bound.
 	Skipped *int64 `json:"skipped,omitempty"`
 
-	// SkippedAt When the latest of them were found missing.
+	// SkippedAt When inboxd last detected skipped messages.
 	SkippedAt *time.Time `json:"skipped_at,omitempty"`
 }
 
-// QueueStats A queue that a source reads, as the instance that reads it counts every 5 seconds.
+// QueueStats The state of a source's queue. The instance that reads the queue measures it every 5 seconds.
 type QueueStats struct {
-	// CountedAt Absent if it was never measured.
+	// CountedAt The time of the last measurement. Absent if there was none.
 	CountedAt *time.Time `json:"counted_at,omitempty"`
 
-	// Held Messages that can't be read and wait in quarantine.
+	// Held The number of messages from the queue that inboxd couldn't read and has quarantined.
 	Held int64 `json:"held"`
 
-	// Lag Messages that are not stored yet.
+	// Lag The number of messages in the queue that inboxd hasn't stored yet.
 	Lag int64 `json:"lag"`
 
-	// Oldest When the oldest of them was written, if the queue reports that.
+	// Oldest When the oldest message that isn't stored yet was written, if the queue reports that time.
 	Oldest *time.Time `json:"oldest,omitempty"`
 
-	// Problem Why nothing is read.
+	// Problem Why inboxd isn't reading the queue.
 	Problem *string `json:"problem,omitempty"`
 	Source  string  `json:"source"`
 }
 
 // Rate defines model for Rate.
 type Rate struct {
-	// Estimated The rate is estimated from the latest ten thousand rows.
+	// Estimated True if the rate is estimated from the latest 10,000 rows.
 	Estimated *bool   `json:"estimated,omitempty"`
 	PerMinute float64 `json:"per_minute"`
 }
@@ -2785,40 +2909,41 @@ type Reason struct {
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Reason Recorded in the audit log.
+	// Reason The reason for the action. It is recorded in the audit log.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 }
 
-// Refusal The latest request, if it was refused and the source hasn't been changed since. `GET /quarantine/{id}` has all of it.
+// Refusal The source's latest request. Present only if that request was refused and the source hasn't been changed since.
+// `GET /quarantine/{id}` returns the full request.
 type Refusal struct {
-	// Advice What to check first.
+	// Advice Advice on what to check first.
 	Advice string    `json:"advice"`
 	At     time.Time `json:"at"`
 
-	// RefusedFor The reason, as `inboxd_requests_rejected_total` has it.
+	// RefusedFor Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
 	RefusedFor string `json:"refused_for"`
 
-	// Request Its id in quarantine.
+	// Request The request's id in the quarantine.
 	Request string `json:"request"`
 }
 
 // RefusalReason defines model for RefusalReason.
 type RefusalReason struct {
-	// Advice What to check first.
+	// Advice Advice on what to check first.
 	Advice string `json:"advice"`
 	Count  Count  `json:"count"`
 
-	// Held They came from a message queue, so they are not sent again.
+	// Held True if these came from a message queue, which will not send them again.
 	Held bool `json:"held"`
 
 	// Latest The number of the newest request.
 	Latest string    `json:"latest"`
 	Newest time.Time `json:"newest"`
 
-	// Oldest The oldest of those that were counted.
+	// Oldest When the oldest counted request was received.
 	Oldest time.Time `json:"oldest"`
 
-	// RefusedFor The reason, as `inboxd_requests_rejected_total` has it.
+	// RefusedFor Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
 	RefusedFor string `json:"refused_for"`
 	Source     string `json:"source"`
 }
@@ -2830,16 +2955,16 @@ type RefusalReasonList struct {
 
 // Replay Examples: {"handlers":["books"],"reason":"the books lost it"}
 type Replay struct {
-	// DryRun Change nothing, and return the deliveries that would be created.
+	// DryRun Return the deliveries that would be created, without changing anything.
 	DryRun *bool `json:"dry_run,omitempty"`
 
-	// Handlers Names of handlers; by default all.
+	// Handlers The names of the handlers to replay to. If omitted, all handlers are included.
 	Handlers []string `json:"handlers,omitempty" validate:"omitnil,min=1,max=100,dive,required"`
 
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Reason Recorded in the audit log.
+	// Reason The reason for the action. It is recorded in the audit log.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 }
 
@@ -2848,7 +2973,7 @@ type Replayed struct {
 	Deliveries []Delivery `json:"deliveries"`
 }
 
-// Role What a token may do; each includes those before it.
+// Role The token's permissions. Each role includes the permissions of the roles listed before it.
 type Role string
 
 // RotatedSecret defines model for RotatedSecret.
@@ -2859,18 +2984,19 @@ type RotatedSecret struct {
 	Secret *string `json:"secret,omitempty"`
 }
 
-// Searched How far a page of a search has scanned.
+// Searched The progress of a search within this page.
 type Searched struct {
-	// Failed On how many of them the expression failed.
+	// Failed The number of scanned messages on which the expression failed.
 	Failed int `json:"failed"`
 
-	// Failure Why it failed on the first of these, such as `no such key: amount`.
+	// Failure The error of the first failed evaluation, such as `no such key: amount`.
 	Failure *string `json:"failure,omitempty"`
 
-	// Messages How many messages were scanned.
+	// Messages The number of messages that were scanned.
 	Messages int `json:"messages"`
 
-	// Until When the last of them was received. `next` continues from there; without it nothing is left.
+	// Until When the last scanned message was received. `next` continues from there. If `next` is absent, the search is
+	// complete.
 	Until *time.Time `json:"until,omitempty"`
 }
 
@@ -2879,17 +3005,20 @@ type Secret struct {
 	AddedAt time.Time `json:"added_at"`
 	ID      string    `json:"id"`
 
-	// Kind How it is stored; `plain` is of a build before sealing, `inboxd secrets rekey` seals it.
+	// Kind How the secret is stored. `sealed` means encrypted. `plain` is an unencrypted secret from an older build;
+	// `inboxd secrets rekey` encrypts it.
 	Kind SecretKind `json:"kind"`
 
-	// NotAfter When it expires; absent if it doesn't.
+	// NotAfter When the secret expires. Absent if it never expires.
 	NotAfter *time.Time `json:"not_after,omitempty"`
 
-	// Warning What a source's secret seems to be instead, such as a placeholder. It still verifies.
+	// Warning Why a source's secret looks wrong, such as that it looks like a placeholder. It is still used for
+	// verification.
 	Warning *string `json:"warning,omitempty"`
 }
 
-// SecretKind How it is stored; `plain` is of a build before sealing, `inboxd secrets rekey` seals it.
+// SecretKind How the secret is stored. `sealed` means encrypted. `plain` is an unencrypted secret from an older build;
+// `inboxd secrets rekey` encrypts it.
 type SecretKind string
 
 // SecretList defines model for SecretList.
@@ -2902,28 +3031,28 @@ type SecretRotation struct {
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Overlap How long the old secrets stay valid, 0s to 720h. By default 24h.
+	// Overlap How long the old secrets stay valid, from 0s to 720h. By default 24h.
 	Overlap *string `json:"overlap,omitempty" validate:"omitnil,duration=0s 720h"`
 
-	// Reason Recorded in the audit log.
+	// Reason The reason for the action. It is recorded in the audit log.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 
-	// Secret The new secret, or env:NAME or file:/path.
+	// Secret The new secret, or a reference to it: env:NAME or file:/path.
 	Secret *string `json:"secret,omitempty" validate:"required,min=1,max=16384"`
 }
 
-// ShownAccess Who may send, without any secret.
+// ShownAccess The source's access restrictions, without their secrets.
 type ShownAccess struct {
-	// Networks Empty for anywhere.
+	// Networks The allowed networks. An empty list allows all addresses.
 	Networks []string `json:"networks"`
 
-	// PathToken Whether the source's URL ends in one.
+	// PathToken True if the source's URL ends in a path token.
 	PathToken bool `json:"path_token"`
 
-	// ReplacedUntil When the last replaced token or password expires.
+	// ReplacedUntil When the last replaced path token or password expires.
 	ReplacedUntil *time.Time `json:"replaced_until,omitempty"`
 
-	// Username Of basic auth; absent if it isn't asked for.
+	// Username The username for basic authentication. Absent if basic authentication isn't required.
 	Username *string `json:"username,omitempty"`
 }
 
@@ -2932,12 +3061,13 @@ type ShownBasic struct {
 	Username string `json:"username"`
 }
 
-// ShownCredentials The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` says why.
+// ShownCredentials The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` then
+// contains the reason.
 type ShownCredentials struct {
 	Basic  *ShownBasic `json:"basic,omitempty"`
 	Bearer *bool       `json:"bearer,omitempty"`
 
-	// Headers Their names.
+	// Headers The names of the configured headers.
 	Headers []string     `json:"headers,omitempty"`
 	OAuth2  *ShownOAuth2 `json:"oauth2,omitempty"`
 	TLS     *ShownTLS    `json:"tls,omitempty"`
@@ -2949,7 +3079,7 @@ type ShownOAuth2 struct {
 	ClientIn string `json:"client_in"`
 	OwnCa    bool   `json:"own_ca"`
 
-	// Params Their names.
+	// Params The names of the additional token request parameters.
 	Params   []string `json:"params,omitempty"`
 	Scopes   []string `json:"scopes,omitempty"`
 	TokenURL string   `json:"token_url"`
@@ -2961,108 +3091,116 @@ type ShownTLS struct {
 	NotAfter *time.Time `json:"not_after,omitempty"`
 	OwnCa    bool       `json:"own_ca"`
 
-	// Subject Of the client certificate; absent if there is none, or it can't be found.
+	// Subject The subject of the client certificate. Absent if no certificate is set or if it can't be loaded.
 	Subject *string `json:"subject,omitempty"`
 }
 
 // Source defines model for Source.
 type Source struct {
-	// Access Who may send, without any secret.
+	// Access The source's access restrictions, without their secrets.
 	Access ShownAccess `json:"access"`
 
-	// AnswerDeadline 0s: the sheet's.
+	// AnswerDeadline The deadline for responding to the provider. 0s uses the default from the provider's sheet.
 	AnswerDeadline string `json:"answer_deadline"`
 
-	// BodyLimit Bytes; 0: the server's default, or more if the provider is known to send more.
+	// BodyLimit The maximum body size in bytes. 0 uses the server's default, or a higher limit if the provider is known to
+	// send larger bodies.
 	BodyLimit int64     `json:"body_limit"`
 	CreatedAt time.Time `json:"created_at"`
 
-	// Credentials The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` says why.
+	// Credentials The configured credentials, without their secrets. Empty if they can't be decrypted; `secret_error` then
+	// contains the reason.
 	Credentials *ShownCredentials `json:"credentials,omitempty"`
 	Enabled     bool              `json:"enabled"`
 
-	// Health Whether a source or a handler works. The CLI, the console, the metrics and the notices all show this.
+	// Health Whether a source or a handler works. The CLI, the console, the metrics and the notices all report this same
+	// state.
 	Health *Health `json:"health,omitempty"`
 
-	// IgnoreUnrouted Message types that it leaves without a handler on purpose.
+	// IgnoreUnrouted Message types that intentionally have no handler.
 	IgnoreUnrouted []string `json:"ignore_unrouted,omitempty"`
 
-	// KeyDays Days for which duplicates are recognised.
+	// KeyDays The number of days for which duplicates are detected.
 	KeyDays int `json:"key_days"`
 
-	// MessageDays Days to keep messages; 0 is forever.
+	// MessageDays The number of days to keep messages. 0 keeps them forever.
 	MessageDays int    `json:"message_days"`
 	Name        string `json:"name"`
 
-	// OutcomeDays Days to keep outcomes and attempts.
+	// OutcomeDays The number of days to keep outcomes and attempts.
 	OutcomeDays int    `json:"outcome_days"`
 	Provider    string `json:"provider"`
 
-	// PublicURL What its provider calls; empty: the server's public URL and /in/{name}.
+	// PublicURL The URL that the provider calls. If empty, it is the server's public URL followed by /in/{name}.
 	PublicURL string `json:"public_url"`
 
-	// Queue The message queue that it reads; empty if it accepts requests.
+	// Queue The URL of the message queue that the source reads. Empty if the source accepts HTTP requests.
 	Queue string `json:"queue"`
 
-	// QueueState The state of a source's queue, as last measured by the instance that reads it.
+	// QueueState The state of a source's queue, as last measured by the instance that reads the queue.
 	QueueState *QueueState `json:"queue_state,omitempty"`
 
-	// RateBurst 0 is one second's worth of requests.
+	// RateBurst The burst size of the rate limit. 0 allows one second's worth of requests.
 	RateBurst int `json:"rate_burst"`
 
-	// RateLimit Requests per second; 0: no limit.
+	// RateLimit The maximum number of requests per second. 0 means no limit.
 	RateLimit float64 `json:"rate_limit"`
 
-	// Refusing The latest request, if it was refused and the source hasn't been changed since. `GET /quarantine/{id}` has all of it.
+	// Refusing The source's latest request. Present only if that request was refused and the source hasn't been changed since.
+	// `GET /quarantine/{id}` returns the full request.
 	Refusing *Refusal `json:"refusing,omitempty"`
 
-	// SecretCount How many secrets it has; they are never shown.
+	// SecretCount The number of secrets that the source has. Their values are never shown.
 	SecretCount int `json:"secret_count"`
 
-	// SecretError Why its secrets can't be used on the instance that answers, such as a key or a file that is missing. Until
-	// that is fixed nothing is verified, and requests are answered 503.
+	// SecretError Why the instance that served this request can't use the source's secrets, such as a missing encryption key
+	// or file. Until this is fixed, the source verifies nothing and responds with 503.
 	SecretError *string `json:"secret_error,omitempty"`
 
-	// SecretWarning Which of its secrets or passwords seem to be something else, such as a placeholder. They still verify.
+	// SecretWarning Names the secrets or passwords that look wrong, such as a placeholder. They are still used for
+	// verification.
 	SecretWarning *string         `json:"secret_warning,omitempty"`
 	Settings      json.RawMessage `json:"settings"`
 
-	// SilentAfter 0s: never.
+	// SilentAfter The source is reported as silent if it accepts no request for this long. 0s disables the check.
 	SilentAfter string    `json:"silent_after"`
 	UpdatedAt   time.Time `json:"updated_at"`
 
-	// URL What to enter at its provider. `***` stands for a path token. If no public URL is set, it is the address of the
-	// public listener, which providers may not reach. Missing where that isn't known, and for outboxes.
+	// URL The webhook URL to enter at the provider. `***` stands for the path token. If no public URL is set, this is
+	// the address of the public listener, which providers may be unable to reach. Absent if that address is
+	// unknown, and for outbox sources.
 	URL     *string `json:"url,omitempty"`
 	Variant string  `json:"variant"`
 
-	// Warnings How its messages can be forged or missed with its sheet and settings, and what to do about it.
+	// Warnings Ways in which the source's sheet and settings allow messages to be forged or missed, and how to prevent
+	// that.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
 // SourceChange Examples: {"enabled":false}
 type SourceChange struct {
-	// Access Who may send to the source, beside what its sheet verifies; all conditions that are set must be met. It is for
-	// providers that sign nothing, and for more certainty with those that do. In a change, omitted fields are
-	// unchanged. Token and password are stored encrypted, and never shown; each may be env:NAME or file:/path
-	// instead.
+	// Access Access restrictions that apply in addition to the provider's signature. A request must meet all conditions that
+	// are set. Use them for providers that don't sign requests, or as extra protection. In an update, omitted fields
+	// are unchanged. The path token and the password are stored encrypted and never shown. Each of them can also be a
+	// reference, env:NAME or file:/path.
 	Access *Access `json:"access,omitempty"`
 
-	// AnswerDeadline 0s to 1m.
+	// AnswerDeadline The deadline for responding to the provider, from 0s to 1m.
 	AnswerDeadline *string `json:"answer_deadline,omitempty" validate:"omitnil,duration=0s 1m"`
 	BodyLimit      *int64  `json:"body_limit,omitempty" validate:"omitnil,min=0,max=104857600"`
 
-	// Credentials They replace all previous credentials; {} removes them. A change of the queue needs them, if there are any.
+	// Credentials Replaces all previous credentials; {} removes them. If the source has credentials, they must be sent again
+	// when `queue` changes.
 	Credentials *Credentials `json:"credentials,omitempty"`
 	Enabled     *bool        `json:"enabled,omitempty"`
 
-	// IgnoreUnrouted Message types, or globs as in a handler's `message_types`, that it leaves without a handler on purpose. Unrouted
-	// messages of other types are a finding. The list replaces the previous one.
+	// IgnoreUnrouted Message types that intentionally have no handler. Globs work as in a handler's `message_types`. Unrouted
+	// messages of all other types are reported as a finding. The list replaces the previous list.
 	IgnoreUnrouted *[]string `json:"ignore_unrouted,omitempty" validate:"omitnil,max=1000,dive,max=1024,message_type"`
 	KeyDays        *int      `json:"key_days,omitempty" validate:"omitnil,min=0,max=36500"`
 
-	// MessageDays Within an hour the leader begins to remove what is older. If it is more than `outcome_days` and `key_days`,
-	// and these are omitted, they grow with it.
+	// MessageDays The number of days to keep messages. inboxd starts to remove older messages within an hour. If
+	// `outcome_days` and `key_days` are omitted and lower than this value, they are raised to match it.
 	MessageDays *int             `json:"message_days,omitempty" validate:"omitnil,min=0,max=36500"`
 	OutcomeDays *int             `json:"outcome_days,omitempty" validate:"omitnil,min=0,max=36500"`
 	Provider    *string          `json:"provider,omitempty" validate:"omitnil,min=1,max=100"`
@@ -3073,10 +3211,11 @@ type SourceChange struct {
 	Secrets     []string         `json:"secrets,omitempty" validate:"omitempty,max=20,dive,max=16384"`
 	Settings    *json.RawMessage `json:"settings,omitempty" validate:"omitnil,object"`
 
-	// SilentAfter 0s to 8760h.
+	// SilentAfter The source is reported as silent if it accepts no request for this long, from 0s to 8760h.
 	SilentAfter *string `json:"silent_after,omitempty" validate:"omitnil,duration=0s 8760h"`
 
-	// Variant An empty text keeps the variant. With another provider, it selects that provider's default.
+	// Variant An empty string keeps the current variant. If `provider` changes too, it selects the new provider's default
+	// variant.
 	Variant *string `json:"variant,omitempty" validate:"omitnil,max=100"`
 }
 
@@ -3085,52 +3224,53 @@ type SourceList struct {
 	Items []Source `json:"items"`
 }
 
-// SourceStats Requests of the last 15 minutes, whatever the window, as the instances count them every 5 seconds.
+// SourceStats A source's requests in the last 15 minutes, regardless of the requested window. Instances update these counts
+// every 5 seconds.
 type SourceStats struct {
-	// Accepted Stored, or recognised as duplicates.
+	// Accepted Requests that were stored or detected as duplicates.
 	Accepted int64 `json:"accepted"`
 
-	// LastAccepted Absent if none ever was.
+	// LastAccepted When the source last accepted a request. Absent if it has never accepted a request.
 	LastAccepted *time.Time `json:"last_accepted,omitempty"`
 
-	// Refused For their signature, time or content; see `/quarantine`.
+	// Refused Requests that were refused because of their signature, timestamp or content. See `/quarantine`.
 	Refused int64 `json:"refused"`
 
-	// Silent No request was accepted for longer than its `silent_after`.
+	// Silent True if the source has accepted no request for longer than its `silent_after`.
 	Silent bool   `json:"silent"`
 	Source string `json:"source"`
 }
 
 // SourceTest Examples: {"message_type":"charge.refunded"}
 type SourceTest struct {
-	// MessageType The sample's type; by default the sheet's.
+	// MessageType The message type of the sample event. The default comes from the provider's sheet.
 	MessageType *string `json:"message_type,omitempty" validate:"omitnil,max=200,message_type"`
 
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
-	// Reason Recorded in the audit log.
+	// Reason The reason for the action. It is recorded in the audit log.
 	Reason *string `json:"reason,omitempty" validate:"omitnil,max=500"`
 }
 
 // SourceTested defines model for SourceTested.
 type SourceTested struct {
-	// Advice What to check first if it was refused.
+	// Advice If the request was refused, advice on what to check first.
 	Advice *string `json:"advice,omitempty"`
 
-	// Messages The numbers of its messages.
+	// Messages The numbers of the messages in the request.
 	Messages []string `json:"messages"`
 
-	// RefusedFor The reason, as `inboxd_requests_rejected_total` has it.
+	// RefusedFor Why the request was refused. The values are the reasons of the metric `inboxd_requests_rejected_total`.
 	RefusedFor *string `json:"refused_for,omitempty"`
 
-	// Remarks Why the id, the type, a key or the time of a message isn't what the event has.
+	// Remarks Explains why a message's id, type, key or time differs from the value in the event.
 	Remarks []string `json:"remarks,omitempty"`
 
-	// ResponseBody The first KB of that answer.
+	// ResponseBody The first KB of the response that the provider would have received.
 	ResponseBody string `json:"response_body"`
 
-	// ResponseStatus What the provider would have been answered.
+	// ResponseStatus The HTTP status that the provider would have received.
 	ResponseStatus int                `json:"response_status"`
 	Result         SourceTestedResult `json:"result"`
 }
@@ -3143,33 +3283,34 @@ type Stats struct {
 	At       time.Time `json:"at"`
 	Attempts Rate      `json:"attempts"`
 
-	// Backlog The backlog: all unfinished deliveries, by status. `unfinished` in `Stats` is its total.
+	// Backlog All unfinished deliveries, counted by status. The total is `unfinished` in `Stats`.
 	Backlog  Backlog        `json:"backlog"`
 	Ended    Rate           `json:"ended"`
 	Failed   Rate           `json:"failed"`
 	Handlers []HandlerStats `json:"handlers"`
 
-	// MoreHandlers How many handlers `top` left out.
+	// MoreHandlers The number of handlers that were omitted because of `top`.
 	MoreHandlers int `json:"more_handlers,omitempty"`
 
-	// MoreSources How many sources `top` left out.
+	// MoreSources The number of sources that were omitted because of `top`.
 	MoreSources int `json:"more_sources,omitempty"`
 
-	// Outboxes Of the sources that are enabled.
+	// Outboxes Statistics for the outbox of each enabled outbox source.
 	Outboxes []OutboxStats `json:"outboxes"`
 
-	// Parking Everything that needs attention, by place. Empty places are omitted.
+	// Parking Everything that needs an operator's attention, grouped by the place where it waits. Empty places are
+	// omitted.
 	Parking []ParkingPlace `json:"parking"`
 
-	// Queues That enabled sources read.
+	// Queues Statistics for each queue that an enabled source reads.
 	Queues   []QueueStats `json:"queues"`
 	Received Rate         `json:"received"`
 
-	// Sources Those that are enabled.
+	// Sources Statistics for each enabled source.
 	Sources    []SourceStats `json:"sources"`
 	Unfinished Count         `json:"unfinished"`
 
-	// Window The window for rates and latencies.
+	// Window The time window for rates and latencies.
 	Window string `json:"window"`
 }
 
@@ -3179,19 +3320,19 @@ type Status string
 // Statuses defines model for Statuses.
 type Statuses = Status
 
-// Subscription As a handler has it.
+// Subscription A subscription to test. Its filters work like the handler fields of the same names.
 //
 // Examples: {"expression":"body.data.object.amount \u003e= 10000","message_types":["payment_intent.*"],"sources":["shop"]}
 type Subscription struct {
 	Expression *string `json:"expression,omitempty" validate:"omitnil,max=1000"`
 
-	// Limit How many messages to test. By default 50.
+	// Limit The number of messages to test. By default 50.
 	Limit *int `json:"limit,omitempty" validate:"omitnil,min=1,max=200"`
 
-	// MessageTypes By default `["*"]`.
+	// MessageTypes The message types to subscribe to. By default `["*"]`.
 	MessageTypes []string `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
 
-	// Sources By default `["*"]`.
+	// Sources The names of the sources to subscribe to. By default `["*"]`.
 	Sources []string `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
 }
 
@@ -3199,72 +3340,74 @@ type Subscription struct {
 type System struct {
 	At time.Time `json:"at"`
 
-	// Durability PostgreSQL's settings that decide what a crash loses of what was acknowledged.
+	// Durability The PostgreSQL settings that determine whether a crash can lose acknowledged messages.
 	Durability struct {
 		Fsync          bool `json:"fsync"`
 		FullPageWrites bool `json:"full_page_writes"`
 
-		// Risks What may be lost, and the setting that keeps it; empty if all is well.
+		// Risks Each risk of data loss, with the setting that prevents it. Empty if there are no risks.
 		Risks []string `json:"risks"`
 
-		// SynchronousCommit As inboxd's commits have it: never off, whatever the server says.
+		// SynchronousCommit The value that inboxd's commits use. It is never off, regardless of the server's setting.
 		SynchronousCommit string `json:"synchronous_commit"`
 	} `json:"durability"`
 
-	// Instance The instance that answers.
+	// Instance The instance that served this request.
 	Instance string `json:"instance"`
 
-	// Instances Those that lead or hold claims at this moment. Others leave no trace in the database.
+	// Instances The instances that are currently the leader or are processing deliveries. Other instances are not visible
+	// in the database.
 	Instances []Instance `json:"instances"`
 	Leader    struct {
 		ExpiresAt *time.Time `json:"expires_at,omitempty"`
 
-		// Leading False if there is no leader now; `owner` is then the last one.
+		// Leading False if there is currently no leader. `owner` is then the previous leader.
 		Leading bool   `json:"leading"`
 		Owner   string `json:"owner"`
 		Term    int64  `json:"term"`
 	} `json:"leader"`
 
-	// OldestSnapshot The holder of the oldest snapshot, which keeps VACUUM from removing rows that were deleted since. Absent if
-	// there is none.
+	// OldestSnapshot The session, prepared transaction or replication slot with the oldest PostgreSQL snapshot. VACUUM can't remove
+	// rows that were deleted after that snapshot was taken. Absent if there is no such snapshot.
 	OldestSnapshot *Holder `json:"oldest_snapshot,omitempty"`
 	Postgresql     string  `json:"postgresql"`
 	Schema         struct {
-		// Applied The database's latest migration.
+		// Applied The latest migration that was applied to the database.
 		Applied int64 `json:"applied"`
 
-		// Known The latest that the instance knows.
+		// Known The latest migration that this instance knows.
 		Known int64 `json:"known"`
 	} `json:"schema"`
 	Tables []Table `json:"tables"`
 
-	// Version Of the instance that answers.
+	// Version The version of the instance that served this request.
 	Version string `json:"version"`
 }
 
-// TLSCredential Needs a URL with https.
+// TLSCredential TLS settings. They require an https URL.
 type TLSCredential struct {
-	// Ca Certificates in PEM; one of them must have signed the handler's. By default the system's are used.
+	// Ca CA certificates, in PEM, for verifying the handler's certificate. If omitted, the system's CA certificates
+	// are used.
 	Ca *string `json:"ca,omitempty" validate:"omitnil,min=1,max=16384"`
 
 	// Certificate inboxd's client certificate with its chain, in PEM.
 	Certificate *string `json:"certificate,omitempty" validate:"omitnil,min=1,max=16384"`
 
-	// Key The certificate's key, in PEM.
+	// Key The private key of the client certificate, in PEM.
 	Key *string `json:"key,omitempty" validate:"omitnil,min=1,max=16384"`
 }
 
 // Table defines model for Table.
 type Table struct {
-	// Bytes With indexes.
+	// Bytes The table's size, including its indexes.
 	Bytes int64  `json:"bytes"`
 	Name  string `json:"name"`
 
-	// Partitions By time; none where the table has none.
+	// Partitions The partitions, in chronological order. Empty if the table isn't partitioned.
 	Partitions []Partition `json:"partitions"`
 	Rows       Count       `json:"rows"`
 
-	// Until Where its partitions end.
+	// Until The end of the time range that the table's partitions cover.
 	Until *time.Time `json:"until,omitempty"`
 }
 
@@ -3274,11 +3417,11 @@ type Task struct {
 	BodySize  int       `json:"body_size"`
 	CreatedAt time.Time `json:"created_at"`
 
-	// ID Its number in the outbox.
+	// ID The task's number in the outbox.
 	ID        string `json:"id"`
 	LastError string `json:"last_error"`
 
-	// MessageID What its message's `message_id` will be.
+	// MessageID The `message_id` that the task's message will have.
 	MessageID   string  `json:"message_id"`
 	MessageType string  `json:"message_type"`
 	OrderingKey *string `json:"ordering_key,omitempty"`
@@ -3289,7 +3432,7 @@ type Task struct {
 type TaskList struct {
 	Items []Task `json:"items"`
 
-	// Next Cursor of the next page; absent on the last page.
+	// Next The cursor of the next page. Absent on the last page.
 	Next *string `json:"next,omitempty"`
 }
 
@@ -3298,7 +3441,8 @@ type Timeline struct {
 	Events  []Event `json:"events"`
 	Message Message `json:"message"`
 
-	// NotRouted The handlers that have no delivery of it, and why; by what they subscribe to now.
+	// NotRouted The handlers that have no delivery of the message, with reasons. The reasons are based on the handlers'
+	// current subscriptions.
 	NotRouted []NotRouted `json:"not_routed"`
 }
 
@@ -3307,21 +3451,21 @@ type TokenView struct {
 	CreatedAt time.Time  `json:"created_at"`
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`
 
-	// Handlers Globs of names.
+	// Handlers Glob patterns for the names of the handlers that the token can access.
 	Handlers []string `json:"handlers"`
 	Name     string   `json:"name"`
 
-	// Person A person who has signed in with the OpenID provider. Absent for a token.
+	// Person True if this entry represents a user who signed in with the OpenID provider. Absent for an ordinary token.
 	Person    *bool      `json:"person,omitempty"`
 	RevokedAt *time.Time `json:"revoked_at,omitempty"`
 
-	// Role What a token may do; each includes those before it.
+	// Role The token's permissions. Each role includes the permissions of the roles listed before it.
 	Role Role `json:"role"`
 
-	// Sources Globs of names.
+	// Sources Glob patterns for the names of the sources that the token can access.
 	Sources []string `json:"sources"`
 
-	// Valid Neither revoked nor expired.
+	// Valid True if the token is neither revoked nor expired.
 	Valid bool `json:"valid"`
 }
 
@@ -3332,11 +3476,11 @@ type TokenList struct {
 
 // TriedMessage defines model for TriedMessage.
 type TriedMessage struct {
-	// Message Its number.
+	// Message The message's number, which inboxd assigned.
 	Message     string `json:"message"`
 	MessageType string `json:"message_type"`
 
-	// Reason Why the handler wouldn't get it.
+	// Reason Why the handler wouldn't receive the message.
 	Reason     *string            `json:"reason,omitempty"`
 	ReceivedAt time.Time          `json:"received_at"`
 	Result     TriedMessageResult `json:"result"`
@@ -3348,22 +3492,22 @@ type TriedMessageResult string
 
 // TriedSubscription defines model for TriedSubscription.
 type TriedSubscription struct {
-	// Failed On how many the expression fails, so that the handler wouldn't get them.
+	// Failed The number of messages on which the expression failed. The handler wouldn't receive them.
 	Failed int            `json:"failed"`
 	Items  []TriedMessage `json:"items"`
 
-	// Matched How many of the messages the handler would get.
+	// Matched The number of messages that the handler would receive.
 	Matched   int `json:"matched"`
 	Unmatched int `json:"unmatched"`
 }
 
 // Unfinished defines model for Unfinished.
 type Unfinished struct {
-	// AtLeast Counting stopped at 10,000 deliveries or 15 s: there may be more.
+	// AtLeast True if counting stopped at its limit of 10,000 deliveries or 15 s. The real count may be higher.
 	AtLeast    *bool `json:"at_least,omitempty"`
 	Deliveries int   `json:"deliveries"`
 
-	// NextRetryTime PENDING, FAILED: when the first of them is due.
+	// NextRetryTime When the first of these deliveries is due. Set for PENDING and FAILED.
 	NextRetryTime *time.Time     `json:"next_retry_time,omitempty"`
 	Status        DeliveryStatus `json:"status"`
 }
@@ -3375,49 +3519,50 @@ type UnregisteredList struct {
 
 // UnregisteredPath defines model for UnregisteredPath.
 type UnregisteredPath struct {
-	// Client The address that the latest request came from; empty if that isn't known.
+	// Client The client address of the latest request. Empty if it is unknown.
 	Client  string    `json:"client"`
 	FirstAt time.Time `json:"first_at"`
 	LastAt  time.Time `json:"last_at"`
 
-	// Likely Its requests look like webhooks, or a source has a similar name.
+	// Likely True if the requests look like webhooks, or if a source has a similar name.
 	Likely bool `json:"likely"`
 
-	// Meant The source that was probably meant, if one has a similar name.
+	// Meant The source that the sender probably meant, if a source has a similar name.
 	Meant *string `json:"meant,omitempty"`
 
-	// Method Of the latest request.
+	// Method The HTTP method of the latest request.
 	Method string `json:"method"`
 
-	// Path Escaped, as in a URL.
+	// Path The requested path, URL-escaped.
 	Path string `json:"path"`
 
-	// Reason As `inboxd_requests_rejected_total` has it: `unknown_source`, `source_disabled`, or `path_token` if the source's
-	// path token is missing or wrong.
+	// Reason Why the request got 404: `unknown_source`, `source_disabled`, or `path_token` if the source's path token
+	// was missing or wrong. The metric `inboxd_requests_rejected_total` uses the same values.
 	Reason   string `json:"reason"`
 	Requests int64  `json:"requests"`
 
-	// UserAgent The User-Agent of the latest request, which its sender chooses.
+	// UserAgent The User-Agent header of the latest request. The sender can set it to any value.
 	UserAgent string `json:"user_agent"`
 }
 
 // Verified defines model for Verified.
 type Verified struct {
-	// Detail What is wrong with its body or its id now.
+	// Detail What is wrong with the request's body or id, according to this verification.
 	Detail *string `json:"detail,omitempty"`
 
-	// Duplicate All its messages were already stored.
+	// Duplicate True if all messages in the request were already stored.
 	Duplicate bool `json:"duplicate"`
 
-	// Genuine It has left the quarantine, or would without `dry_run`.
+	// Genuine True if the request passed verification. It has left the quarantine, unless `dry_run` was set.
 	Genuine bool `json:"genuine"`
 
-	// Messages The numbers of its messages.
+	// Messages The numbers of the messages in the request.
 	Messages []string `json:"messages,omitempty"`
 
-	// RefusedFor Why it stays. Beside the reasons of before: `source_deleted`, `source_disabled`, `misconfigured`;
-	// `credentials_not_kept`, if there was no key to seal them with; `handshake`, which brings no message;
-	// `gone`, if another request has verified or deleted it in the meantime.
+	// RefusedFor Why the request was not accepted. In addition to the usual refusal reasons, this can be `source_deleted`,
+	// `source_disabled`, `misconfigured`, `credentials_not_kept` (the request's credentials weren't stored,
+	// because there was no encryption key), `handshake` (the request contains no message), or `gone` (another
+	// call has already verified or deleted the request).
 	RefusedFor *string     `json:"refused_for,omitempty"`
 	Request    Quarantined `json:"request"`
 }
@@ -3496,31 +3641,32 @@ type To = time.Time
 
 // ListAttemptsParams defines parameters for ListAttempts.
 type ListAttemptsParams struct {
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 
-	// Handler Name of a handler; of a deleted one if no other has the name.
+	// Handler Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
 	Handler *HandlerFilter `form:"handler,omitempty" json:"handler,omitempty"`
 
-	// Message The message's number.
+	// Message Filter by message number (the message's `id`).
 	Message *MessageFilter `form:"message,omitempty" json:"message,omitempty"`
 
-	// ErrorClass An attempt of the delivery failed with this error class.
+	// ErrorClass Select deliveries that had a failed attempt with this error class.
 	ErrorClass *ListAttemptsParamsErrorClass `form:"error_class,omitempty" json:"error_class,omitempty" validate:"omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired"`
 
-	// ResponseStatus The handler's response status.
+	// ResponseStatus Filter by the HTTP status of the handler's response.
 	ResponseStatus *ResponseStatusFilter `form:"response_status,omitempty" json:"response_status,omitempty" validate:"omitnil,min=100,max=599"`
 
-	// From Finished at or after this time.
+	// From Select items that finished at or after this time.
 	From *FinishedFrom `form:"from,omitempty" json:"from,omitempty"`
 
-	// To Finished before this time.
+	// To Select items that finished before this time.
 	To *FinishedTo `form:"to,omitempty" json:"to,omitempty"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
@@ -3529,31 +3675,32 @@ type ListAttemptsParamsErrorClass string
 
 // ListAuditParams defines parameters for ListAudit.
 type ListAuditParams struct {
-	// Actor The name of the token, or the user of a local command.
+	// Actor Filter by token name, or by the user who ran a local command.
 	Actor *string `form:"actor,omitempty" json:"actor,omitempty" validate:"omitnil,max=200"`
 
-	// Action Such as `source.change`.
+	// Action Filter by action, such as `source.change`.
 	Action *string `form:"action,omitempty" json:"action,omitempty" validate:"omitnil,max=100"`
 
-	// Object The name of a source, handler or token, or the id of a delivery or job.
+	// Object Filter by the name of a source, handler or token, or by the id of a delivery or job.
 	Object *string `form:"object,omitempty" json:"object,omitempty" validate:"omitnil,max=200"`
 
-	// Message The message's number.
+	// Message Filter by message number (the message's `id`).
 	Message *MessageFilter `form:"message,omitempty" json:"message,omitempty"`
 
-	// Job The number of a job.
+	// Job Filter by job id.
 	Job *string `form:"job,omitempty" json:"job,omitempty"`
 
-	// From At this time or later.
+	// From Select entries written at or after this time.
 	From *time.Time `form:"from,omitempty" json:"from,omitempty"`
 
-	// To Before this time.
+	// To Select entries written before this time.
 	To *time.Time `form:"to,omitempty" json:"to,omitempty"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
@@ -3561,51 +3708,54 @@ type ListAuditParams struct {
 type ListDeliveriesParams struct {
 	Status *DeliveryStatus `form:"status,omitempty" json:"status,omitempty" validate:"omitnil,oneof=MANUAL_REQUIRED PROCESSING FAILED PENDING WAITING DONE DISCARDED"`
 
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 
-	// Handler Name of a handler; of a deleted one if no other has the name.
+	// Handler Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
 	Handler *HandlerFilter `form:"handler,omitempty" json:"handler,omitempty"`
 
-	// MessageType A message type, or a glob of types as handlers have them, such as `payment_intent.*`.
+	// MessageType Filter by message type. Globs work as in a handler's `message_types`, such as `payment_intent.*`.
 	MessageType *MessageTypeFilter `form:"message_type,omitempty" json:"message_type,omitempty"`
 
-	// MessageID The provider's id of the event.
+	// MessageID The id that the provider gave the event.
 	MessageID   *MessageIDFilter   `form:"message_id,omitempty" json:"message_id,omitempty"`
 	BizKey      *BizKeyFilter      `form:"biz_key,omitempty" json:"biz_key,omitempty"`
 	OrderingKey *OrderingKeyFilter `form:"ordering_key,omitempty" json:"ordering_key,omitempty"`
 
-	// ErrorClass An attempt of the delivery failed with this error class.
+	// ErrorClass Select deliveries that had a failed attempt with this error class.
 	ErrorClass *ListDeliveriesParamsErrorClass `form:"error_class,omitempty" json:"error_class,omitempty" validate:"omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired"`
 
-	// ResponseStatus A failed attempt of the delivery got this response status, and had `error_class` if that is given. A status
-	// below 300 matches the response that finished the delivery.
+	// ResponseStatus Select deliveries that had a failed attempt with this HTTP status. If `error_class` is set, the same
+	// attempt must have that class. A status below 300 matches the response that completed the delivery.
 	ResponseStatus *int `form:"response_status,omitempty" json:"response_status,omitempty" validate:"omitnil,min=100,max=599"`
 
-	// LastErrorClass The error class of the latest attempt of a FAILED or MANUAL_REQUIRED delivery. `unknown`: an earlier
-	// release recorded it.
+	// LastErrorClass Select FAILED or MANUAL_REQUIRED deliveries whose latest attempt has this error class. `unknown` matches
+	// attempts that an earlier release recorded without a class.
 	LastErrorClass *ListDeliveriesParamsLastErrorClass `form:"last_error_class,omitempty" json:"last_error_class,omitempty" validate:"omitnil,oneof=status timeout connection tls refused redirect request token late function result unroutable lease_expired unknown"`
 
-	// LastResponseStatus The response status of the latest attempt of such a delivery; 0 if there was no response.
+	// LastResponseStatus Select FAILED or MANUAL_REQUIRED deliveries whose latest attempt got this HTTP status. 0 matches attempts
+	// without a response.
 	LastResponseStatus *int `form:"last_response_status,omitempty" json:"last_response_status,omitempty" validate:"omitnil,min=0,max=599"`
 
-	// Job The number of a job. Lists the deliveries that it moved, or with `skipped` those that it skipped.
+	// Job Select the deliveries that the job with this id acted on. With `skipped`, select the deliveries that the
+	// job skipped.
 	Job *string `form:"job,omitempty" json:"job,omitempty"`
 
-	// Skipped With `job`. Lists the deliveries whose status had changed before the job reached them, or that the database
-	// rejected.
+	// Skipped Requires `job`. Select the deliveries that the job skipped, because their status had changed before the job
+	// reached them or because the database rejected the change.
 	Skipped *bool `form:"skipped,omitempty" json:"skipped,omitempty"`
 
-	// From Received at or after this time.
+	// From Select items that were received at or after this time.
 	From *From `form:"from,omitempty" json:"from,omitempty"`
 
-	// To Received before this time.
+	// To Select items that were received before this time.
 	To *To `form:"to,omitempty" json:"to,omitempty"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
@@ -3617,16 +3767,18 @@ type ListDeliveriesParamsLastErrorClass string
 
 // GetDeliveryRequestParams defines parameters for GetDeliveryRequest.
 type GetDeliveryRequestParams struct {
-	// To Where `curl` sends it. By default `http://localhost:3000`, with the path that the handler's URL has.
+	// To The URL to which the `curl` command sends the request. The default is `http://localhost:3000`, followed by
+	// the path of the handler's URL.
 	To *string `form:"to,omitempty" json:"to,omitempty" validate:"omitnil,max=2000,token_url"`
 }
 
 // ListBlockedKeysParams defines parameters for ListBlockedKeys.
 type ListBlockedKeysParams struct {
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
@@ -3634,10 +3786,11 @@ type ListBlockedKeysParams struct {
 type ListJobsParams struct {
 	Status *JobStatus `form:"status,omitempty" json:"status,omitempty" validate:"omitnil,oneof=running done cancelled failed"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
@@ -3645,54 +3798,56 @@ type ListJobsParams struct {
 type LookUpParams struct {
 	Key string `form:"key" json:"key" validate:"min=1"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
 // ListMessagesParams defines parameters for ListMessages.
 type ListMessagesParams struct {
-	// Status The message's status, or several separated by commas; with `handler`, the status of its delivery to that
-	// handler.
+	// Status Filter by message status. Separate several statuses with commas. With `handler`, the filter applies to the
+	// status of the message's delivery to that handler.
 	Status *Statuses `form:"status,omitempty" json:"status,omitempty" validate:"omitnil,statuses"`
 
-	// Expression In [CEL](https://cel.dev), as handlers have it, such as `body.data.object.amount > 1000`. A message on which it
-	// fails isn't found.
+	// Expression Filter by a [CEL](https://cel.dev) expression, with the same syntax as a handler's `expression`, such as
+	// `body.data.object.amount > 1000`. Messages on which the expression fails are omitted.
 	Expression *string `form:"expression,omitempty" json:"expression,omitempty" validate:"omitnil,min=1,max=1000"`
 
-	// Text Occurs in the body or in a header, in any case, however JSON or a form escapes it. White space beside
-	// punctuation doesn't count. Headers that are shown as `***` aren't searched.
+	// Text Search for this text in the body and the headers. The search ignores case, JSON and form escaping, and
+	// white space next to punctuation. Headers that are shown as `***` aren't searched.
 	Text *string `form:"text,omitempty" json:"text,omitempty" validate:"omitnil,min=1,max=200"`
 
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 
-	// Handler Name of a handler; of a deleted one if no other has the name.
+	// Handler Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
 	Handler *HandlerFilter `form:"handler,omitempty" json:"handler,omitempty"`
 
-	// MessageType A message type, or a glob of types as handlers have them, such as `payment_intent.*`.
+	// MessageType Filter by message type. Globs work as in a handler's `message_types`, such as `payment_intent.*`.
 	MessageType *MessageTypeFilter `form:"message_type,omitempty" json:"message_type,omitempty"`
 
-	// MessageID The provider's id of the event.
+	// MessageID The id that the provider gave the event.
 	MessageID   *MessageIDFilter   `form:"message_id,omitempty" json:"message_id,omitempty"`
 	BizKey      *BizKeyFilter      `form:"biz_key,omitempty" json:"biz_key,omitempty"`
 	OrderingKey *OrderingKeyFilter `form:"ordering_key,omitempty" json:"ordering_key,omitempty"`
 
-	// From Received at or after this time.
+	// From Select items that were received at or after this time.
 	From *From `form:"from,omitempty" json:"from,omitempty"`
 
-	// To Received before this time.
+	// To Select items that were received before this time.
 	To *To `form:"to,omitempty" json:"to,omitempty"`
 
-	// Order `asc` has the oldest first.
+	// Order The sort order. `asc` lists the oldest messages first.
 	Order *ListMessagesParamsOrder `form:"order,omitempty" json:"order,omitempty" validate:"omitnil,oneof=desc asc"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
@@ -3703,28 +3858,29 @@ type ListMessagesParamsOrder string
 type ListOutcomesParams struct {
 	Result *ListOutcomesParamsResult `form:"result,omitempty" json:"result,omitempty" validate:"omitnil,oneof=DONE DISCARDED DUPLICATE UNROUTED"`
 
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 
-	// Handler Name of a handler; of a deleted one if no other has the name.
+	// Handler Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
 	Handler *HandlerFilter `form:"handler,omitempty" json:"handler,omitempty"`
 
-	// Message The message's number.
+	// Message Filter by message number (the message's `id`).
 	Message *MessageFilter `form:"message,omitempty" json:"message,omitempty"`
 
-	// ResponseStatus The handler's response status.
+	// ResponseStatus Filter by the HTTP status of the handler's response.
 	ResponseStatus *ResponseStatusFilter `form:"response_status,omitempty" json:"response_status,omitempty" validate:"omitnil,min=100,max=599"`
 
-	// From Finished at or after this time.
+	// From Select items that finished at or after this time.
 	From *FinishedFrom `form:"from,omitempty" json:"from,omitempty"`
 
-	// To Finished before this time.
+	// To Select items that finished before this time.
 	To *FinishedTo `form:"to,omitempty" json:"to,omitempty"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
@@ -3733,99 +3889,105 @@ type ListOutcomesParamsResult string
 
 // ListParkedCausesParams defines parameters for ListParkedCauses.
 type ListParkedCausesParams struct {
-	// Handler Name of a handler; of a deleted one if no other has the name.
+	// Handler Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
 	Handler *HandlerFilter `form:"handler,omitempty" json:"handler,omitempty"`
 }
 
 // ListQuarantineParams defines parameters for ListQuarantine.
 type ListQuarantineParams struct {
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 
-	// RefusedFor The reason, as `inboxd_requests_rejected_total` has it, such as `signature_mismatch`.
+	// RefusedFor Filter by the reason for the refusal, such as `signature_mismatch`. The values are the reasons of the
+	// metric `inboxd_requests_rejected_total`.
 	RefusedFor *string `form:"refused_for,omitempty" json:"refused_for,omitempty" validate:"omitnil,max=100"`
 
-	// Held With `true` only messages from a queue.
+	// Held If true, select only messages that came from a message queue.
 	Held *bool `form:"held,omitempty" json:"held,omitempty"`
 
-	// From Received at or after this time.
+	// From Select items that were received at or after this time.
 	From *From `form:"from,omitempty" json:"from,omitempty"`
 
-	// To Received before this time.
+	// To Select items that were received before this time.
 	To *To `form:"to,omitempty" json:"to,omitempty"`
 
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
 // ListRefusalReasonsParams defines parameters for ListRefusalReasons.
 type ListRefusalReasonsParams struct {
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 }
 
 // ListTasksParams defines parameters for ListTasks.
 type ListTasksParams struct {
-	// Cursor The `next` of the page before. It only continues the same list with the same filters; anything else is a 400.
+	// Cursor The `next` value of the previous page. A cursor is valid only for the same list with the same filters;
+	// otherwise the request gets 400.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 
-	// Limit Maximum items per page.
+	// Limit The maximum number of items per page.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty" validate:"omitnil,min=1,max=500"`
 }
 
 // GetStatsParams defines parameters for GetStats.
 type GetStatsParams struct {
-	// Minutes The window for rates and latencies, in minutes.
+	// Minutes The time window for rates and latencies, in minutes.
 	Minutes *int `form:"minutes,omitempty" json:"minutes,omitempty" validate:"omitnil,min=1,max=60"`
 
-	// Top Limits `handlers` and `sources` to this many entries each, the busiest first: handlers by backlog and then by
-	// attempts, sources by requests. The totals still cover all.
+	// Top The maximum number of entries in `handlers` and in `sources`, busiest first. Handlers are ranked by backlog
+	// and then by attempts; sources are ranked by requests. The totals still include all handlers and sources.
 	Top *int `form:"top,omitempty" json:"top,omitempty" validate:"omitnil,min=1,max=1000"`
 
-	// OnlyHandler Limits `handlers` to the one with this name. The totals still cover all.
+	// OnlyHandler Return only the handler with this name in `handlers`. The totals still include all handlers.
 	OnlyHandler *string `form:"only_handler,omitempty" json:"only_handler,omitempty"`
 }
 
 // GetHistoryParams defines parameters for GetHistory.
 type GetHistoryParams struct {
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 
-	// Handler Name of a handler; of a deleted one if no other has the name.
+	// Handler Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
 	Handler *HandlerFilter `form:"handler,omitempty" json:"handler,omitempty"`
 
-	// From The beginning; by default an hour before the end. The first step may begin earlier.
+	// From The start of the time range. The default is one hour before `to`. The first step can start earlier.
 	From *time.Time `form:"from,omitempty" json:"from,omitempty"`
 
-	// To The end; by default now.
+	// To The end of the time range. The default is now.
 	To *time.Time `form:"to,omitempty" json:"to,omitempty"`
 
-	// Step How long a step is, in whole minutes, such as 5m. By default it gives 60 steps or fewer, and one more if the first begins earlier.
+	// Step The length of one step, in whole minutes, such as 5m. The default divides the time range into at most 60
+	// steps, plus one if the first step starts before `from`.
 	Step *string `form:"step,omitempty" json:"step,omitempty" validate:"omitnil,duration=1m 24h"`
 }
 
 // TailParams defines parameters for Tail.
 type TailParams struct {
-	// Since Start with the events since this time; by default with those from now on. Last-Event-ID takes precedence.
+	// Since Start with the events since this time. Without it, the stream starts with new events. Last-Event-ID takes
+	// precedence.
 	Since *time.Time `form:"since,omitempty" json:"since,omitempty"`
 
-	// Status Of the message or the delivery, or several separated by commas; with `handler`, a message's delivery to
-	// that handler.
+	// Status Filter by the status of the message or delivery. Separate several statuses with commas. With `handler`, a
+	// message is filtered by the status of its delivery to that handler.
 	Status *Statuses `form:"status,omitempty" json:"status,omitempty" validate:"omitnil,statuses"`
 
-	// Source Name of a source; of a deleted one if no other has the name.
+	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.
 	Source *SourceFilter `form:"source,omitempty" json:"source,omitempty"`
 
-	// Handler Name of a handler; of a deleted one if no other has the name.
+	// Handler Filter by handler name. If no current handler has this name, a deleted handler with this name matches.
 	Handler *HandlerFilter `form:"handler,omitempty" json:"handler,omitempty"`
 
-	// MessageType A message type, or a glob of types as handlers have them, such as `payment_intent.*`.
+	// MessageType Filter by message type. Globs work as in a handler's `message_types`, such as `payment_intent.*`.
 	MessageType *MessageTypeFilter `form:"message_type,omitempty" json:"message_type,omitempty"`
 
-	// LastEventID The id of the last event that was read; it continues the same stream with the same filters, anything else is a 400.
+	// LastEventID The id of the last event that the client received. The request must have the same filters as the original
+	// stream; otherwise it gets 400.
 	LastEventID *string `json:"Last-Event-ID,omitempty"`
 }
 
@@ -3966,36 +4128,38 @@ func WithRequestEditorFn(fn RequestEditorFn) ClientOption {
 // The interface specification for the client above.
 type ClientInterface interface {
 
-	// ListAttempts Failed attempts, the latest first
+	// ListAttempts List failed attempts, newest first
 	//
-	// Also expired leases, and attempts that were reported after their claim was lost.
+	// Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
+	// claim on the delivery.
 	//
 	// Corresponds with GET /attempts (the `ListAttempts` operationId).
 	ListAttempts(ctx context.Context, params *ListAttemptsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListAudit Who changed what, and why; the latest first
+	// ListAudit List audit log entries, newest first
 	//
-	// Each change of a source, handler, token, delivery or job wrote its entry in its own transaction, and nothing changes an
-	// entry. `message`, `object` and `job` are indexed; with the other filters a page looks at 10,000 entries at most.
+	// Each change to a source, handler, token, delivery or job writes an entry in the same transaction. Entries can't
+	// be modified. The filters `message`, `object` and `job` use an index. With the other filters, one page scans at
+	// most 10,000 entries.
 	//
 	// Corresponds with GET /audit (the `ListAudit` operationId).
 	ListAudit(ctx context.Context, params *ListAuditParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListDeliveries Deliveries, newest message first
+	// ListDeliveries List deliveries, newest message first
 	//
-	// A message that reached no handler (UNROUTED, DUPLICATE) has none; find it among the messages.
+	// An UNROUTED or DUPLICATE message has no deliveries. Use `GET /messages` to find it.
 	//
 	// Corresponds with GET /deliveries (the `ListDeliveries` operationId).
 	ListDeliveries(ctx context.Context, params *ListDeliveriesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetDelivery One delivery, with its attempts and outcomes
+	// GetDelivery Get a delivery with its attempts and outcomes
 	//
 	// Corresponds with GET /deliveries/{id} (the `GetDelivery` operationId).
 	GetDelivery(ctx context.Context, id DeliveryID, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// DiscardDeliveryWithBody Discard a parked delivery
 	//
-	// It ends as DISCARDED; a replay can still run it again.
+	// The delivery becomes DISCARDED. It can still be replayed later.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4004,7 +4168,7 @@ type ClientInterface interface {
 
 	// DiscardDelivery Discard a parked delivery
 	//
-	// It ends as DISCARDED; a replay can still run it again.
+	// The delivery becomes DISCARDED. It can still be replayed later.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4013,7 +4177,7 @@ type ClientInterface interface {
 
 	// FinishDeliveryWithBody Mark a parked delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4022,26 +4186,27 @@ type ClientInterface interface {
 
 	// FinishDelivery Mark a parked delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /deliveries/{id}/done (the `FinishDelivery` operationId).
 	FinishDelivery(ctx context.Context, id DeliveryID, body FinishDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetDeliveryRequest A delivery's request, to send to a developer's machine
+	// GetDeliveryRequest Get a delivery as an HTTP request, to send it to a development machine
 	//
-	// The signature is new, and valid for five minutes. The handler's credentials are omitted, and so are headers of
-	// the provider that are shown as `***`, such as its signature. The body is that of the message. 409 when the
-	// handler is deleted or has a secret that can't be used.
+	// The request has a new signature, which is valid for five minutes. Its body is the message's body. The handler's
+	// credentials are omitted. Provider headers that the API shows as `***`, such as the provider's signature, are
+	// omitted too. Returns 409 if the handler was deleted or if one of its secrets can't be used.
 	//
 	// Corresponds with GET /deliveries/{id}/request (the `GetDeliveryRequest` operationId).
 	GetDeliveryRequest(ctx context.Context, id DeliveryID, params *GetDeliveryRequestParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// RetryDeliveryWithBody Retry a parked or failed delivery now
 	//
-	// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-	// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+	// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+	// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+	// its `claim_seq` has changed.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4050,32 +4215,34 @@ type ClientInterface interface {
 
 	// RetryDelivery Retry a parked or failed delivery now
 	//
-	// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-	// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+	// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+	// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+	// its `claim_seq` has changed.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /deliveries/{id}/retry (the `RetryDelivery` operationId).
 	RetryDelivery(ctx context.Context, id DeliveryID, body RetryDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListFindings Problems, and how to fix them
+	// ListFindings List problems and how to fix them
 	//
-	// Checks the database, its settings and rights, the schema, secrets, clocks, listeners, sources, handlers and
-	// outboxes, as `inboxd doctor` does. It answers quickly, however many messages there are. A check that can't run
-	// is a finding, too. A token that is limited to some sources or handlers sees only their findings.
+	// Runs the same checks as `inboxd doctor`: the database, its settings and privileges, the schema, secrets,
+	// clocks, listeners, sources, handlers and outboxes. The response time doesn't depend on the number of messages.
+	// A check that can't run is reported as a finding too. A token that is limited to some sources or handlers sees
+	// only the findings for those sources and handlers.
 	//
 	// Corresponds with GET /findings (the `ListFindings` operationId).
 	ListFindings(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListHandlers All handlers, by name
+	// ListHandlers List all handlers, sorted by name
 	//
 	// Corresponds with GET /handlers (the `ListHandlers` operationId).
 	ListHandlers(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// CreateHandlerWithBody Register a handler
 	//
-	// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-	// stored messages that match it, create a replay job with the filter `missed`.
+	// The handler receives every message that matches its subscription and arrives after this response. To count or
+	// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4084,8 +4251,8 @@ type ClientInterface interface {
 
 	// CreateHandler Register a handler
 	//
-	// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-	// stored messages that match it, create a replay job with the filter `missed`.
+	// The handler receives every message that matches its subscription and arrives after this response. To count or
+	// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4094,8 +4261,9 @@ type ClientInterface interface {
 
 	// TrySubscriptionWithBody Test a subscription on stored messages
 	//
-	// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-	// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+	// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+	// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+	// expression returns 422 with the position of the error.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4104,8 +4272,9 @@ type ClientInterface interface {
 
 	// TrySubscription Test a subscription on stored messages
 	//
-	// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-	// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+	// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+	// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+	// expression returns 422 with the position of the error.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4114,20 +4283,20 @@ type ClientInterface interface {
 
 	// DeleteHandler Delete a handler
 	//
-	// Its unfinished deliveries end as DISCARDED soon after; its name is free again.
+	// The handler's unfinished deliveries become DISCARDED shortly afterwards. Its name can be used again.
 	//
 	// Corresponds with DELETE /handlers/{name} (the `DeleteHandler` operationId).
 	DeleteHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetHandler One handler
+	// GetHandler Get a handler
 	//
 	// Corresponds with GET /handlers/{name} (the `GetHandler` operationId).
 	GetHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ChangeHandlerWithBody Change, pause or resume a handler
 	//
-	// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-	// that they were created with.
+	// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+	// `max_retry_count` that they were created with.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4136,27 +4305,28 @@ type ClientInterface interface {
 
 	// ChangeHandler Change, pause or resume a handler
 	//
-	// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-	// that they were created with.
+	// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+	// `max_retry_count` that they were created with.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with PATCH /handlers/{name} (the `ChangeHandler` operationId).
 	ChangeHandler(ctx context.Context, name Name, body ChangeHandlerJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListBlockedKeys Ordering keys that a failed delivery blocks
+	// ListBlockedKeys List the ordering keys that are blocked by a failed delivery
 	//
-	// For a handler with `ordering: key`, by source and key. A key whose delivery is FAILED continues when a retry
-	// succeeds. A key whose delivery is MANUAL_REQUIRED waits until an operator retries it, marks it as delivered or
-	// discards it. A page may be short, even empty, and still have a `next`.
+	// Applies to a handler with `ordering: key`. The list is sorted by source and key. A key that is blocked by a
+	// FAILED delivery continues when a retry succeeds. A key that is blocked by a MANUAL_REQUIRED delivery waits
+	// until an operator retries that delivery, marks it as delivered or discards it. A page can be short or empty and
+	// still have a `next`.
 	//
 	// Corresponds with GET /handlers/{name}/blocked (the `ListBlockedKeys` operationId).
 	ListBlockedKeys(ctx context.Context, name Name, params *ListBlockedKeysParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// PauseHandlerWithBody Pause a handler
 	//
-	// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-	// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+	// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+	// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4165,28 +4335,29 @@ type ClientInterface interface {
 
 	// PauseHandler Pause a handler
 	//
-	// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-	// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+	// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+	// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /handlers/{name}/pause (the `PauseHandler` operationId).
 	PauseHandler(ctx context.Context, name Name, body PauseHandlerJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// PingHandler Send a handler a test delivery now
+	// PingHandler Send a test delivery to a handler
 	//
-	// One POST of `{"type":"inboxd.ping"}` to the handler's URL, signed and under the egress rules as every delivery
-	// is, from the instance that answers this call. The header `inbox-test: 1` says that it is a test; `webhook-id`
-	// is `msg_0`, which no message has. Nothing is stored or retried. A paused handler is pinged too. It takes at
-	// most the handler's timeout or 30 s, whichever is shorter. The response is always 200, and `ok` has the result.
+	// The instance that serves this call sends one POST with the body `{"type":"inboxd.ping"}` to the handler's URL.
+	// Like every delivery, the request is signed and subject to the egress rules. The header `inbox-test: 1` marks it
+	// as a test, and `webhook-id` is `msg_0`, an id that no message has. Nothing is stored or retried. A paused
+	// handler can be pinged too. The call takes at most the handler's timeout or 30 s, whichever is shorter. The
+	// response status is 200 even if the ping fails; `ok` contains the result.
 	//
 	// Corresponds with POST /handlers/{name}/ping (the `PingHandler` operationId).
 	PingHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ResumeHandlerWithBody Resume a handler
 	//
-	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-	// due; a retry job sends them now.
+	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+	// next retry time. To send them immediately, create a retry job.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4195,15 +4366,15 @@ type ClientInterface interface {
 
 	// ResumeHandler Resume a handler
 	//
-	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-	// due; a retry job sends them now.
+	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+	// next retry time. To send them immediately, create a retry job.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /handlers/{name}/resume (the `ResumeHandler` operationId).
 	ResumeHandler(ctx context.Context, name Name, body ResumeHandlerJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListHandlerSecrets A handler's signing secrets, without their values
+	// ListHandlerSecrets List a handler's signing secrets, without their values
 	//
 	// Expired secrets are omitted.
 	//
@@ -4212,8 +4383,8 @@ type ClientInterface interface {
 
 	// RotateHandlerSecretWithBody Rotate a handler's signing secret
 	//
-	// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-	// any time. With an overlap of `0s` only the new one signs.
+	// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+	// can switch at any time. With an overlap of `0s`, only the new secret is used.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4222,8 +4393,8 @@ type ClientInterface interface {
 
 	// RotateHandlerSecret Rotate a handler's signing secret
 	//
-	// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-	// any time. With an overlap of `0s` only the new one signs.
+	// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+	// can switch at any time. With an overlap of `0s`, only the new secret is used.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4232,12 +4403,12 @@ type ClientInterface interface {
 
 	// RetireHandlerSecret Retire a signing secret of a handler immediately
 	//
-	// 409 if no other secret without an expiry is left.
+	// Returns 409 if this is the last secret that has no expiry time.
 	//
 	// Corresponds with DELETE /handlers/{name}/secrets/{secret} (the `RetireHandlerSecret` operationId).
 	RetireHandlerSecret(ctx context.Context, name Name, secret SecretID, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListJobs Jobs, the latest first
+	// ListJobs List jobs, newest first
 	//
 	// A token that is limited to some sources or handlers sees only the jobs that it has created.
 	//
@@ -4246,17 +4417,18 @@ type ClientInterface interface {
 
 	// CreateJobWithBody Act on all deliveries that match a filter
 	//
-	// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-	// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-	// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+	// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+	// leader continues the job.
 	//
-	// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-	// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-	// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-	// matching deliveries.
+	// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+	// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+	// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+	// response counts the matching deliveries.
 	//
-	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-	// failed and parked deliveries now. The job's `outcome` reports what became of them.
+	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+	// handler's failed and parked deliveries. The job's `outcome` reports their results.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4265,31 +4437,32 @@ type ClientInterface interface {
 
 	// CreateJob Act on all deliveries that match a filter
 	//
-	// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-	// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-	// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+	// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+	// leader continues the job.
 	//
-	// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-	// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-	// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-	// matching deliveries.
+	// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+	// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+	// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+	// response counts the matching deliveries.
 	//
-	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-	// failed and parked deliveries now. The job's `outcome` reports what became of them.
+	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+	// handler's failed and parked deliveries. The job's `outcome` reports their results.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /jobs (the `CreateJob` operationId).
 	CreateJob(ctx context.Context, body CreateJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetJob One job, with its progress and outcome
+	// GetJob Get a job with its progress and outcome
 	//
 	// Corresponds with GET /jobs/{id} (the `GetJob` operationId).
 	GetJob(ctx context.Context, id JobNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// CancelJobWithBody Cancel a job
 	//
-	// This doesn't undo what the job has done. 409 if it isn't running any more.
+	// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4298,52 +4471,53 @@ type ClientInterface interface {
 
 	// CancelJob Cancel a job
 	//
-	// This doesn't undo what the job has done. 409 if it isn't running any more.
+	// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /jobs/{id}/cancel (the `CancelJob` operationId).
 	CancelJob(ctx context.Context, id JobNumber, body CancelJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// LookUp Messages and deliveries with a key, newest first
+	// LookUp Find messages and their deliveries by key, newest first
 	//
-	// The messages of every source whose `biz_key`, `ordering_key` or `message_id` is the key, with their deliveries.
+	// Searches all sources for messages whose `biz_key`, `ordering_key` or `message_id` equals the key.
 	//
 	// Corresponds with GET /lookup (the `LookUp` operationId).
 	LookUp(ctx context.Context, params *LookUpParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListMessages Messages, newest first
+	// ListMessages List messages, newest first
 	//
-	// `expression` and `text` search in headers and bodies. These have no index, so a page scans at most 50,000
-	// messages or 64 MiB, for about a second. `searched` reports how far it got, and `next` continues from there.
-	// Other filters apply first, so a status, a key or a time range makes a search shorter. An instance runs two
-	// searches at a time; others wait.
+	// `expression` and `text` search headers and bodies, which have no index. One page therefore scans at most 50,000
+	// messages or 64 MiB, for about a second. `searched` reports how far the scan got, and `next` continues from
+	// there. The other filters are applied first, so a status, a key or a time range makes a search faster. An
+	// instance runs two searches at a time; further searches wait.
 	//
 	// Corresponds with GET /messages (the `ListMessages` operationId).
 	ListMessages(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetMessage One message, with its headers, body and deliveries
+	// GetMessage Get a message with its headers, body and deliveries
 	//
 	// Corresponds with GET /messages/{id} (the `GetMessage` operationId).
 	GetMessage(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetMessageBody The body alone, byte for byte as it came
+	// GetMessageBody Download a message's body, exactly as it was received
 	//
-	// Always a file to save, whatever type the provider gave it, so no browser shows or runs it.
+	// The body is always served as a download, regardless of the provider's content type, so that a browser doesn't
+	// render or execute it.
 	//
 	// Corresponds with GET /messages/{id}/body (the `GetMessageBody` operationId).
 	GetMessageBody(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetMessageHead One message without its body, which may be long
+	// GetMessageHead Get a message without its body
 	//
 	// Corresponds with GET /messages/{id}/head (the `GetMessageHead` operationId).
 	GetMessageHead(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ReplayMessageWithBody Deliver a message again
 	//
-	// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-	// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-	// a delivery to a named handler isn't finished, or when there is nothing to replay.
+	// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+	// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+	// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4352,83 +4526,88 @@ type ClientInterface interface {
 
 	// ReplayMessage Deliver a message again
 	//
-	// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-	// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-	// a delivery to a named handler isn't finished, or when there is nothing to replay.
+	// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+	// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+	// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /messages/{id}/replay (the `ReplayMessage` operationId).
 	ReplayMessage(ctx context.Context, id MessageNumber, body ReplayMessageJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetTimeline What happened to a message, in order of time
+	// GetTimeline Get a message's history, in chronological order
 	//
-	// Built from the message, the latest 1000 rows of each ledger, and the current sources and handlers. A successful
-	// attempt is the event `done`. A failed attempt began `duration` before its event.
+	// The timeline is built from the message, the current sources and handlers, and the message's latest attempts,
+	// outcomes and audit entries (up to 1000 of each). A successful attempt appears as the event `done`. The event of
+	// a failed attempt has the time at which the attempt ended; subtract `duration` to get its start.
 	//
 	// Corresponds with GET /messages/{id}/timeline (the `GetTimeline` operationId).
 	GetTimeline(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListOutcomes Outcomes of deliveries, the latest first
+	// ListOutcomes List the outcomes of deliveries, newest first
 	//
-	// A message that reached no handler (UNROUTED, DUPLICATE) has one without a delivery.
+	// An outcome records how a delivery finished. An UNROUTED or DUPLICATE message has an outcome without a delivery.
 	//
 	// Corresponds with GET /outcomes (the `ListOutcomes` operationId).
 	ListOutcomes(ctx context.Context, params *ListOutcomesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListParkedCauses Why deliveries are parked, by handler and cause
+	// ListParkedCauses Count parked deliveries by handler and cause
 	//
-	// A cause is a handler, an error class and a response status: those of the latest attempt of each delivery. With
-	// `last_error_class` and `last_response_status` a list or a job selects exactly these deliveries. The latest
-	// 50,000 parked deliveries are counted, and each handler has its share. A count that reached this limit has
-	// `at_least`.
+	// Groups parked deliveries by handler, and by the error class and response status of their latest attempt. To
+	// select exactly the deliveries of one group in a list or a job, filter by `handler`, `last_error_class` and
+	// `last_response_status`. At most the latest 50,000 parked deliveries are counted, and this limit is divided
+	// among the handlers. A count that reached the limit has `at_least`.
 	//
 	// Corresponds with GET /parked (the `ListParkedCauses` operationId).
 	ListParkedCauses(ctx context.Context, params *ListParkedCausesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListProviders All providers, by name
+	// ListProviders List all providers, sorted by name
 	//
-	// These are the sheets that this instance has. `GET /providers/{name}` has the details of one.
+	// Lists the providers for which this instance has a sheet (a provider definition). `GET /providers/{name}`
+	// returns the details of a provider.
 	//
 	// Corresponds with GET /providers (the `ListProviders` operationId).
 	ListProviders(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetProvider A provider's secrets, settings and notes
+	// GetProvider Get a provider's required secrets, settings and notes
 	//
 	// Corresponds with GET /providers/{name} (the `GetProvider` operationId).
 	GetProvider(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListQuarantine Refused requests, the newest first
+	// ListQuarantine List refused requests, newest first
 	//
-	// Requests that a source refused for their signature, time or content, or that PostgreSQL refused for a value.
-	// The settings limit how many are kept, and for how long. Only part of a flood is kept;
-	// `inboxd_quarantine_left_out_total` counts the rest.
+	// Lists requests that a source refused because of their signature, timestamp or content, and requests with a
+	// value that PostgreSQL rejected. The server's settings limit how many requests are kept, and for how long.
+	// During a flood of refused requests only some are kept; `inboxd_quarantine_left_out_total` counts the rest.
 	//
-	// Two kinds were answered with 2xx: `needs_confirmation`, a subscription that an operator has to confirm at the
-	// provider, and `different_body`, a request that has the id of a stored message and a different body.
+	// Two kinds of requests in the list got a 2xx response. `needs_confirmation` is a subscription request that an
+	// operator must confirm at the provider. `different_body` is a request with the id of a stored message but a
+	// different body.
 	//
 	// Corresponds with GET /quarantine (the `ListQuarantine` operationId).
 	ListQuarantine(ctx context.Context, params *ListQuarantineParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListRefusalReasons How many requests were refused, by source and reason
+	// ListRefusalReasons Count refused requests by source and reason
 	//
-	// Counts what is in quarantine. Each source has its share of the rows that are looked at, the newest first; a
-	// count that reached this limit has `at_least`.
+	// Counts the requests in quarantine, newest first. The number of rows that are scanned is limited, and the limit
+	// is divided among the sources. A count that reached the limit has `at_least`.
 	//
 	// Corresponds with GET /quarantine/reasons (the `ListRefusalReasons` operationId).
 	ListRefusalReasons(ctx context.Context, params *ListRefusalReasonsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// VerifyQuarantineWithBody Verify refused requests again
 	//
-	// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-	// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-	// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-	// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-	// and `refused_for` shows which would still be refused.
+	// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+	// the time at which each request arrived. A request that passes is stored with its original arrival time,
+	// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+	// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 	//
-	// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-	// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-	// and a hash.
+	// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+	// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+	//
+	// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+	// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4437,15 +4616,17 @@ type ClientInterface interface {
 
 	// VerifyQuarantine Verify refused requests again
 	//
-	// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-	// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-	// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-	// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-	// and `refused_for` shows which would still be refused.
+	// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+	// the time at which each request arrived. A request that passes is stored with its original arrival time,
+	// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+	// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 	//
-	// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-	// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-	// and a hash.
+	// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+	// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+	//
+	// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+	// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4457,9 +4638,9 @@ type ClientInterface interface {
 	// Corresponds with DELETE /quarantine/{id} (the `DeleteQuarantined` operationId).
 	DeleteQuarantined(ctx context.Context, id QuarantineNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetQuarantined One refused request, with its headers and body
+	// GetQuarantined Get a refused request with its headers and body
 	//
-	// Credentials, signatures and the values of the query are shown as `***`.
+	// Credentials, signatures and the values of query parameters are shown as `***`.
 	//
 	// Corresponds with GET /quarantine/{id} (the `GetQuarantined` operationId).
 	GetQuarantined(ctx context.Context, id QuarantineNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -4471,7 +4652,7 @@ type ClientInterface interface {
 	// Corresponds with DELETE /session (the `EndSession` operationId).
 	EndSession(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetSession The caller's identity and permissions
+	// GetSession Get the caller's identity and permissions
 	//
 	// Describes the request's token, whether it was sent as a bearer token or a cookie.
 	//
@@ -4480,21 +4661,22 @@ type ClientInterface interface {
 
 	// CreateSession Sign in
 	//
-	// Send the token as bearer. The answer sets a cookie that stands for the token for 12 hours, on every instance,
-	// and that no script can read. It ends immediately when the token does. From pages of other sites the cookie
-	// changes nothing. A new session needs the token again; a cookie can't create one.
+	// Send the token as a bearer token. The response sets a session cookie that replaces the token for 12 hours, on
+	// every instance. Scripts can't read the cookie. The session ends immediately when the token expires or is
+	// revoked. Cross-site requests can't use the cookie to make changes. Creating a session always requires the
+	// token; a cookie is not enough.
 	//
 	// Corresponds with POST /session (the `CreateSession` operationId).
 	CreateSession(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListSources All sources, by name
+	// ListSources List all sources, sorted by name
 	//
 	// Corresponds with GET /sources (the `ListSources` operationId).
 	ListSources(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// CreateSourceWithBody Register a source
 	//
-	// It accepts webhooks on every instance within a second.
+	// Every instance accepts webhooks for the new source within a second.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4503,7 +4685,7 @@ type ClientInterface interface {
 
 	// CreateSource Register a source
 	//
-	// It accepts webhooks on every instance within a second.
+	// Every instance accepts webhooks for the new source within a second.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4512,12 +4694,12 @@ type ClientInterface interface {
 
 	// DeleteSource Delete a source
 	//
-	// Its messages stay and are still delivered; its name is free again.
+	// The source's messages are kept and still delivered. Its name can be used again.
 	//
 	// Corresponds with DELETE /sources/{name} (the `DeleteSource` operationId).
 	DeleteSource(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetSource One source
+	// GetSource Get a source
 	//
 	// Corresponds with GET /sources/{name} (the `GetSource` operationId).
 	GetSource(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -4540,7 +4722,7 @@ type ClientInterface interface {
 	// Corresponds with PATCH /sources/{name} (the `ChangeSource` operationId).
 	ChangeSource(ctx context.Context, name Name, body ChangeSourceJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListSourceSecrets A source's secrets, without their values
+	// ListSourceSecrets List a source's secrets, without their values
 	//
 	// Expired secrets are omitted.
 	//
@@ -4549,7 +4731,7 @@ type ClientInterface interface {
 
 	// AddSourceSecretWithBody Add a secret to a source
 	//
-	// Every instance accepts it within a second. The other secrets stay valid.
+	// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4558,7 +4740,7 @@ type ClientInterface interface {
 
 	// AddSourceSecret Add a secret to a source
 	//
-	// Every instance accepts it within a second. The other secrets stay valid.
+	// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4567,9 +4749,9 @@ type ClientInterface interface {
 
 	// RotateSourceSecretWithBody Rotate a source's secret
 	//
-	// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-	// here before the provider signs with it. If the source already has this secret, it is kept and the others
-	// expire.
+	// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+	// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+	// secret, it is kept and the other secrets expire.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4578,9 +4760,9 @@ type ClientInterface interface {
 
 	// RotateSourceSecret Rotate a source's secret
 	//
-	// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-	// here before the provider signs with it. If the source already has this secret, it is kept and the others
-	// expire.
+	// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+	// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+	// secret, it is kept and the other secrets expire.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4589,136 +4771,149 @@ type ClientInterface interface {
 
 	// RetireSourceSecret Retire a secret of a source immediately
 	//
-	// 409 if no other secret without an expiry is left.
+	// Returns 409 if this is the last secret that has no expiry time.
 	//
 	// Corresponds with DELETE /sources/{name}/secrets/{secret} (the `RetireSourceSecret` operationId).
 	RetireSourceSecret(ctx context.Context, name Name, secret SecretID, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTasks Parked tasks of a service's outbox, the oldest first
+	// ListTasks List the parked tasks of a service's outbox, oldest first
 	//
-	// Events that the inbox refused for their content, or whose relay never reported back. They are read from the
-	// service's database: 503 while that is unreachable, 409 if the source has no outbox.
+	// A task is an event in a service's outbox table. It is parked if inboxd refused its content, or if the instance
+	// that relayed it never reported a result. Tasks are read from the service's database. Returns 503 while that
+	// database is unreachable, and 409 if the source has no outbox.
 	//
 	// Corresponds with GET /sources/{name}/tasks (the `ListTasks` operationId).
 	ListTasks(ctx context.Context, name Name, params *ListTasksParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DiscardTaskWithBody Delete a parked task; its event is never sent
+	// DiscardTaskWithBody Delete a parked outbox task without sending its event
 	//
-	// 404 if it isn't parked.
+	// Returns 404 if the task isn't parked.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/discard (the `DiscardTask` operationId).
 	DiscardTaskWithBody(ctx context.Context, name Name, id TaskNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DiscardTask Delete a parked task; its event is never sent
+	// DiscardTask Delete a parked outbox task without sending its event
 	//
-	// 404 if it isn't parked.
+	// Returns 404 if the task isn't parked.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/discard (the `DiscardTask` operationId).
 	DiscardTask(ctx context.Context, name Name, id TaskNumber, body DiscardTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// RetryTaskWithBody Relay a parked task again
+	// RetryTaskWithBody Retry a parked outbox task
 	//
-	// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-	// 404 if it isn't parked.
+	// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+	// before this call. Returns 404 if the task isn't parked.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/retry (the `RetryTask` operationId).
 	RetryTaskWithBody(ctx context.Context, name Name, id TaskNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// RetryTask Relay a parked task again
+	// RetryTask Retry a parked outbox task
 	//
-	// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-	// 404 if it isn't parked.
+	// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+	// before this call. Returns 404 if the task isn't parked.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/retry (the `RetryTask` operationId).
 	RetryTask(ctx context.Context, name Name, id TaskNumber, body RetryTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// TestSourceWithBody Send a source a test event
+	// TestSourceWithBody Send a test event to a source
 	//
-	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-	// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-	// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+	// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+	// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+	// is `inboxd-test`.
 	//
-	// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+	// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+	// doesn't receive webhooks.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /sources/{name}/test (the `TestSource` operationId).
 	TestSourceWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// TestSource Send a source a test event
+	// TestSource Send a test event to a source
 	//
-	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-	// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-	// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+	// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+	// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+	// is `inboxd-test`.
 	//
-	// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+	// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+	// doesn't receive webhooks.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /sources/{name}/test (the `TestSource` operationId).
 	TestSource(ctx context.Context, name Name, body TestSourceJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetStats Rates, backlog, latency and parked deliveries
+	// GetStats Get rates, backlog, latency and parked deliveries
 	//
-	// No query scans a whole table, so it stays fast with many rows. A count that reached its limit has `at_least`,
-	// and one from PostgreSQL's statistics or a sample has `estimated`. All other counts are exact.
+	// This operation scans no table completely, so it stays fast on a large database. A count that reached its limit
+	// has `at_least`. A count that is based on PostgreSQL's statistics or on a sample has `estimated`. All other
+	// counts are exact.
 	//
 	// Corresponds with GET /stats (the `GetStats` operationId).
 	GetStats(ctx context.Context, params *GetStatsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetHistory Counts of requests and attempts over time
+	// GetHistory Get counts of requests and attempts over time
 	//
-	// Instances count by minute, source and handler, so it stays fast with many messages. The history covers 14 days.
-	// An instance stores its counts every 5 s, so one that is killed loses its last counts.
+	// Instances keep counters per minute, source and handler, so this operation stays fast with many messages. The
+	// history covers 14 days. An instance saves its counters every 5 s; if it is killed, its unsaved counts are lost.
 	//
 	// Corresponds with GET /stats/history (the `GetHistory` operationId).
 	GetHistory(ctx context.Context, params *GetHistoryParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetSystem Versions, leader, instances, partitions, and the oldest snapshot
+	// GetSystem Get versions, leader, instances, partitions and the oldest database snapshot
 	//
 	// Corresponds with GET /system (the `GetSystem` operationId).
 	GetSystem(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// Tail Stream messages and deliveries
 	//
-	// Server-sent events. `message` is a message that was stored. `delivery` is a delivery that failed, was parked or
-	// finished. The data of each is one JSON object, a `Message` or a `Delivery`. Filters apply to what the event
-	// shows: a message that is sent as PENDING isn't sent again when it is DONE, but its delivery is.
+	// A stream of server-sent events. A `message` event reports a stored message. A `delivery` event reports a
+	// delivery that failed, was parked or finished. The event's data is one JSON object, a `Message` or a `Delivery`.
+	// Filters apply to the data of each event. A message is sent only once: if it was sent as PENDING, its completion
+	// appears only as a `delivery` event.
 	//
-	// Each event has an id. `Last-Event-ID` resumes the stream after it, with the same filters, on any instance, for
-	// as long as the rows are kept. Nothing is lost, whenever it was committed, and nothing is sent twice. Ids are
-	// also sent without an event: when the stream begins, when it has caught up, and then about every 15 s.
+	// Each event has an id. Send it as `Last-Event-ID`, with the same filters, to resume the stream after that event.
+	// This works on any instance, for as long as the rows are retained. No event is lost or repeated, regardless of
+	// when its transaction committed. The stream also sends an id without an event when it starts, when it has caught
+	// up, and then about every 15 s.
 	//
-	// Events arrive within about a second, in commit order. Among those of the same moment, messages come first, then
-	// failures, then finished deliveries. A delivery whose status has changed since it failed is sent as FAILED, even
-	// if it was parked. For a message that comes out of quarantine only the deliveries are sent.
+	// Events arrive within about a second, in commit order. Among simultaneous events, messages come first, then
+	// failures, then finished deliveries. If a delivery's status has changed since it failed, the failure is sent
+	// with the status FAILED, even if the delivery was parked. For a message that is recovered from the quarantine,
+	// only its deliveries are sent.
 	//
 	// The stream ends when the instance stops, when the token is no longer valid, or when the client stops reading.
-	// Resume it then. An instance serves at most 100 streams, and 20 for a token that is limited to some sources or
-	// handlers. Beyond that it answers 503.
+	// The client should then resume it. An instance serves at most 100 streams, and at most 20 for a token that is
+	// limited to some sources or handlers. Further requests get 503.
 	//
 	// Corresponds with GET /tail (the `Tail` operationId).
 	Tail(ctx context.Context, params *TailParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTokens All tokens, oldest first
+	// ListTokens List all tokens, oldest first
 	//
-	// Includes revoked and expired tokens. Their values are never shown again.
+	// Includes revoked and expired tokens. Token values are not returned.
 	//
 	// Corresponds with GET /tokens (the `ListTokens` operationId).
 	ListTokens(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// CreateTokenWithBody Create a token
 	//
-	// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-	// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+	// The role `read` can view everything except secrets and the audit log.
+	//
+	// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+	// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+	//
+	// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -4727,8 +4922,12 @@ type ClientInterface interface {
 
 	// CreateToken Create a token
 	//
-	// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-	// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+	// The role `read` can view everything except secrets and the audit log.
+	//
+	// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+	// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+	//
+	// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -4737,25 +4936,28 @@ type ClientInterface interface {
 
 	// RevokeToken Revoke a token
 	//
-	// It is refused from now on. Its name stays taken, so that the audit's entries mean one token.
+	// The token is refused from now on. Its name can't be reused, so that each name in the audit log identifies one
+	// token.
 	//
 	// Corresponds with DELETE /tokens/{name} (the `RevokeToken` operationId).
 	RevokeToken(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListUnregistered Requested paths that match no source
+	// ListUnregistered List requested paths that match no source
 	//
-	// Helps to find a mistyped URL at a provider. Every 5 seconds the instances add up their 404 responses. They keep
-	// the 200 likeliest paths, each until it has had no request for 14 days. No client can displace the paths of
-	// others. Possible path tokens are shown as `***`, and queries are omitted. A path that now belongs to a source
-	// isn't listed.
+	// Use this list to find a URL that was mistyped at a provider. The instances record their 404 responses every 5
+	// seconds. inboxd keeps the 200 paths that most likely came from a provider, each for 14 days after its last
+	// request. A client that requests many paths can't push out the paths of other clients. Segments that could be
+	// path tokens are shown as `***`, and query strings are omitted. A path that now belongs to a source isn't
+	// listed.
 	//
 	// Corresponds with GET /unregistered (the `ListUnregistered` operationId).
 	ListUnregistered(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 }
 
-// ListAttempts Failed attempts, the latest first
+// ListAttempts List failed attempts, newest first
 //
-// Also expired leases, and attempts that were reported after their claim was lost.
+// Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
+// claim on the delivery.
 //
 // Corresponds with GET /attempts (the `ListAttempts` operationId).
 func (c *Client) ListAttempts(ctx context.Context, params *ListAttemptsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -4770,10 +4972,11 @@ func (c *Client) ListAttempts(ctx context.Context, params *ListAttemptsParams, r
 	return c.Client.Do(req)
 }
 
-// ListAudit Who changed what, and why; the latest first
+// ListAudit List audit log entries, newest first
 //
-// Each change of a source, handler, token, delivery or job wrote its entry in its own transaction, and nothing changes an
-// entry. `message`, `object` and `job` are indexed; with the other filters a page looks at 10,000 entries at most.
+// Each change to a source, handler, token, delivery or job writes an entry in the same transaction. Entries can't
+// be modified. The filters `message`, `object` and `job` use an index. With the other filters, one page scans at
+// most 10,000 entries.
 //
 // Corresponds with GET /audit (the `ListAudit` operationId).
 func (c *Client) ListAudit(ctx context.Context, params *ListAuditParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -4788,9 +4991,9 @@ func (c *Client) ListAudit(ctx context.Context, params *ListAuditParams, reqEdit
 	return c.Client.Do(req)
 }
 
-// ListDeliveries Deliveries, newest message first
+// ListDeliveries List deliveries, newest message first
 //
-// A message that reached no handler (UNROUTED, DUPLICATE) has none; find it among the messages.
+// An UNROUTED or DUPLICATE message has no deliveries. Use `GET /messages` to find it.
 //
 // Corresponds with GET /deliveries (the `ListDeliveries` operationId).
 func (c *Client) ListDeliveries(ctx context.Context, params *ListDeliveriesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -4805,7 +5008,7 @@ func (c *Client) ListDeliveries(ctx context.Context, params *ListDeliveriesParam
 	return c.Client.Do(req)
 }
 
-// GetDelivery One delivery, with its attempts and outcomes
+// GetDelivery Get a delivery with its attempts and outcomes
 //
 // Corresponds with GET /deliveries/{id} (the `GetDelivery` operationId).
 func (c *Client) GetDelivery(ctx context.Context, id DeliveryID, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -4822,7 +5025,7 @@ func (c *Client) GetDelivery(ctx context.Context, id DeliveryID, reqEditors ...R
 
 // DiscardDeliveryWithBody Discard a parked delivery
 //
-// It ends as DISCARDED; a replay can still run it again.
+// The delivery becomes DISCARDED. It can still be replayed later.
 //
 // Takes any type of body and a specified content type.
 //
@@ -4841,7 +5044,7 @@ func (c *Client) DiscardDeliveryWithBody(ctx context.Context, id DeliveryID, con
 
 // DiscardDelivery Discard a parked delivery
 //
-// It ends as DISCARDED; a replay can still run it again.
+// The delivery becomes DISCARDED. It can still be replayed later.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -4860,7 +5063,7 @@ func (c *Client) DiscardDelivery(ctx context.Context, id DeliveryID, body Discar
 
 // FinishDeliveryWithBody Mark a parked delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 //
 // Takes any type of body and a specified content type.
 //
@@ -4879,7 +5082,7 @@ func (c *Client) FinishDeliveryWithBody(ctx context.Context, id DeliveryID, cont
 
 // FinishDelivery Mark a parked delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -4896,11 +5099,11 @@ func (c *Client) FinishDelivery(ctx context.Context, id DeliveryID, body FinishD
 	return c.Client.Do(req)
 }
 
-// GetDeliveryRequest A delivery's request, to send to a developer's machine
+// GetDeliveryRequest Get a delivery as an HTTP request, to send it to a development machine
 //
-// The signature is new, and valid for five minutes. The handler's credentials are omitted, and so are headers of
-// the provider that are shown as `***`, such as its signature. The body is that of the message. 409 when the
-// handler is deleted or has a secret that can't be used.
+// The request has a new signature, which is valid for five minutes. Its body is the message's body. The handler's
+// credentials are omitted. Provider headers that the API shows as `***`, such as the provider's signature, are
+// omitted too. Returns 409 if the handler was deleted or if one of its secrets can't be used.
 //
 // Corresponds with GET /deliveries/{id}/request (the `GetDeliveryRequest` operationId).
 func (c *Client) GetDeliveryRequest(ctx context.Context, id DeliveryID, params *GetDeliveryRequestParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -4917,8 +5120,9 @@ func (c *Client) GetDeliveryRequest(ctx context.Context, id DeliveryID, params *
 
 // RetryDeliveryWithBody Retry a parked or failed delivery now
 //
-// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+// its `claim_seq` has changed.
 //
 // Takes any type of body and a specified content type.
 //
@@ -4937,8 +5141,9 @@ func (c *Client) RetryDeliveryWithBody(ctx context.Context, id DeliveryID, conte
 
 // RetryDelivery Retry a parked or failed delivery now
 //
-// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+// its `claim_seq` has changed.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -4955,11 +5160,12 @@ func (c *Client) RetryDelivery(ctx context.Context, id DeliveryID, body RetryDel
 	return c.Client.Do(req)
 }
 
-// ListFindings Problems, and how to fix them
+// ListFindings List problems and how to fix them
 //
-// Checks the database, its settings and rights, the schema, secrets, clocks, listeners, sources, handlers and
-// outboxes, as `inboxd doctor` does. It answers quickly, however many messages there are. A check that can't run
-// is a finding, too. A token that is limited to some sources or handlers sees only their findings.
+// Runs the same checks as `inboxd doctor`: the database, its settings and privileges, the schema, secrets,
+// clocks, listeners, sources, handlers and outboxes. The response time doesn't depend on the number of messages.
+// A check that can't run is reported as a finding too. A token that is limited to some sources or handlers sees
+// only the findings for those sources and handlers.
 //
 // Corresponds with GET /findings (the `ListFindings` operationId).
 func (c *Client) ListFindings(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -4974,7 +5180,7 @@ func (c *Client) ListFindings(ctx context.Context, reqEditors ...RequestEditorFn
 	return c.Client.Do(req)
 }
 
-// ListHandlers All handlers, by name
+// ListHandlers List all handlers, sorted by name
 //
 // Corresponds with GET /handlers (the `ListHandlers` operationId).
 func (c *Client) ListHandlers(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -4991,8 +5197,8 @@ func (c *Client) ListHandlers(ctx context.Context, reqEditors ...RequestEditorFn
 
 // CreateHandlerWithBody Register a handler
 //
-// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-// stored messages that match it, create a replay job with the filter `missed`.
+// The handler receives every message that matches its subscription and arrives after this response. To count or
+// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5011,8 +5217,8 @@ func (c *Client) CreateHandlerWithBody(ctx context.Context, contentType string, 
 
 // CreateHandler Register a handler
 //
-// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-// stored messages that match it, create a replay job with the filter `missed`.
+// The handler receives every message that matches its subscription and arrives after this response. To count or
+// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5031,8 +5237,9 @@ func (c *Client) CreateHandler(ctx context.Context, body CreateHandlerJSONReques
 
 // TrySubscriptionWithBody Test a subscription on stored messages
 //
-// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+// expression returns 422 with the position of the error.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5051,8 +5258,9 @@ func (c *Client) TrySubscriptionWithBody(ctx context.Context, contentType string
 
 // TrySubscription Test a subscription on stored messages
 //
-// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+// expression returns 422 with the position of the error.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5071,7 +5279,7 @@ func (c *Client) TrySubscription(ctx context.Context, body TrySubscriptionJSONRe
 
 // DeleteHandler Delete a handler
 //
-// Its unfinished deliveries end as DISCARDED soon after; its name is free again.
+// The handler's unfinished deliveries become DISCARDED shortly afterwards. Its name can be used again.
 //
 // Corresponds with DELETE /handlers/{name} (the `DeleteHandler` operationId).
 func (c *Client) DeleteHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5086,7 +5294,7 @@ func (c *Client) DeleteHandler(ctx context.Context, name Name, reqEditors ...Req
 	return c.Client.Do(req)
 }
 
-// GetHandler One handler
+// GetHandler Get a handler
 //
 // Corresponds with GET /handlers/{name} (the `GetHandler` operationId).
 func (c *Client) GetHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5103,8 +5311,8 @@ func (c *Client) GetHandler(ctx context.Context, name Name, reqEditors ...Reques
 
 // ChangeHandlerWithBody Change, pause or resume a handler
 //
-// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-// that they were created with.
+// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+// `max_retry_count` that they were created with.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5123,8 +5331,8 @@ func (c *Client) ChangeHandlerWithBody(ctx context.Context, name Name, contentTy
 
 // ChangeHandler Change, pause or resume a handler
 //
-// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-// that they were created with.
+// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+// `max_retry_count` that they were created with.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5141,11 +5349,12 @@ func (c *Client) ChangeHandler(ctx context.Context, name Name, body ChangeHandle
 	return c.Client.Do(req)
 }
 
-// ListBlockedKeys Ordering keys that a failed delivery blocks
+// ListBlockedKeys List the ordering keys that are blocked by a failed delivery
 //
-// For a handler with `ordering: key`, by source and key. A key whose delivery is FAILED continues when a retry
-// succeeds. A key whose delivery is MANUAL_REQUIRED waits until an operator retries it, marks it as delivered or
-// discards it. A page may be short, even empty, and still have a `next`.
+// Applies to a handler with `ordering: key`. The list is sorted by source and key. A key that is blocked by a
+// FAILED delivery continues when a retry succeeds. A key that is blocked by a MANUAL_REQUIRED delivery waits
+// until an operator retries that delivery, marks it as delivered or discards it. A page can be short or empty and
+// still have a `next`.
 //
 // Corresponds with GET /handlers/{name}/blocked (the `ListBlockedKeys` operationId).
 func (c *Client) ListBlockedKeys(ctx context.Context, name Name, params *ListBlockedKeysParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5162,8 +5371,8 @@ func (c *Client) ListBlockedKeys(ctx context.Context, name Name, params *ListBlo
 
 // PauseHandlerWithBody Pause a handler
 //
-// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5182,8 +5391,8 @@ func (c *Client) PauseHandlerWithBody(ctx context.Context, name Name, contentTyp
 
 // PauseHandler Pause a handler
 //
-// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5200,12 +5409,13 @@ func (c *Client) PauseHandler(ctx context.Context, name Name, body PauseHandlerJ
 	return c.Client.Do(req)
 }
 
-// PingHandler Send a handler a test delivery now
+// PingHandler Send a test delivery to a handler
 //
-// One POST of `{"type":"inboxd.ping"}` to the handler's URL, signed and under the egress rules as every delivery
-// is, from the instance that answers this call. The header `inbox-test: 1` says that it is a test; `webhook-id`
-// is `msg_0`, which no message has. Nothing is stored or retried. A paused handler is pinged too. It takes at
-// most the handler's timeout or 30 s, whichever is shorter. The response is always 200, and `ok` has the result.
+// The instance that serves this call sends one POST with the body `{"type":"inboxd.ping"}` to the handler's URL.
+// Like every delivery, the request is signed and subject to the egress rules. The header `inbox-test: 1` marks it
+// as a test, and `webhook-id` is `msg_0`, an id that no message has. Nothing is stored or retried. A paused
+// handler can be pinged too. The call takes at most the handler's timeout or 30 s, whichever is shorter. The
+// response status is 200 even if the ping fails; `ok` contains the result.
 //
 // Corresponds with POST /handlers/{name}/ping (the `PingHandler` operationId).
 func (c *Client) PingHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5222,8 +5432,8 @@ func (c *Client) PingHandler(ctx context.Context, name Name, reqEditors ...Reque
 
 // ResumeHandlerWithBody Resume a handler
 //
-// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-// due; a retry job sends them now.
+// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+// next retry time. To send them immediately, create a retry job.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5242,8 +5452,8 @@ func (c *Client) ResumeHandlerWithBody(ctx context.Context, name Name, contentTy
 
 // ResumeHandler Resume a handler
 //
-// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-// due; a retry job sends them now.
+// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+// next retry time. To send them immediately, create a retry job.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5260,7 +5470,7 @@ func (c *Client) ResumeHandler(ctx context.Context, name Name, body ResumeHandle
 	return c.Client.Do(req)
 }
 
-// ListHandlerSecrets A handler's signing secrets, without their values
+// ListHandlerSecrets List a handler's signing secrets, without their values
 //
 // Expired secrets are omitted.
 //
@@ -5279,8 +5489,8 @@ func (c *Client) ListHandlerSecrets(ctx context.Context, name Name, reqEditors .
 
 // RotateHandlerSecretWithBody Rotate a handler's signing secret
 //
-// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-// any time. With an overlap of `0s` only the new one signs.
+// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+// can switch at any time. With an overlap of `0s`, only the new secret is used.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5299,8 +5509,8 @@ func (c *Client) RotateHandlerSecretWithBody(ctx context.Context, name Name, con
 
 // RotateHandlerSecret Rotate a handler's signing secret
 //
-// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-// any time. With an overlap of `0s` only the new one signs.
+// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+// can switch at any time. With an overlap of `0s`, only the new secret is used.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5319,7 +5529,7 @@ func (c *Client) RotateHandlerSecret(ctx context.Context, name Name, body Rotate
 
 // RetireHandlerSecret Retire a signing secret of a handler immediately
 //
-// 409 if no other secret without an expiry is left.
+// Returns 409 if this is the last secret that has no expiry time.
 //
 // Corresponds with DELETE /handlers/{name}/secrets/{secret} (the `RetireHandlerSecret` operationId).
 func (c *Client) RetireHandlerSecret(ctx context.Context, name Name, secret SecretID, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5334,7 +5544,7 @@ func (c *Client) RetireHandlerSecret(ctx context.Context, name Name, secret Secr
 	return c.Client.Do(req)
 }
 
-// ListJobs Jobs, the latest first
+// ListJobs List jobs, newest first
 //
 // A token that is limited to some sources or handlers sees only the jobs that it has created.
 //
@@ -5353,17 +5563,18 @@ func (c *Client) ListJobs(ctx context.Context, params *ListJobsParams, reqEditor
 
 // CreateJobWithBody Act on all deliveries that match a filter
 //
-// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+// leader continues the job.
 //
-// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-// matching deliveries.
+// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+// response counts the matching deliveries.
 //
-// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-// failed and parked deliveries now. The job's `outcome` reports what became of them.
+// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+// handler's failed and parked deliveries. The job's `outcome` reports their results.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5382,17 +5593,18 @@ func (c *Client) CreateJobWithBody(ctx context.Context, contentType string, body
 
 // CreateJob Act on all deliveries that match a filter
 //
-// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+// leader continues the job.
 //
-// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-// matching deliveries.
+// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+// response counts the matching deliveries.
 //
-// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-// failed and parked deliveries now. The job's `outcome` reports what became of them.
+// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+// handler's failed and parked deliveries. The job's `outcome` reports their results.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5409,7 +5621,7 @@ func (c *Client) CreateJob(ctx context.Context, body CreateJobJSONRequestBody, r
 	return c.Client.Do(req)
 }
 
-// GetJob One job, with its progress and outcome
+// GetJob Get a job with its progress and outcome
 //
 // Corresponds with GET /jobs/{id} (the `GetJob` operationId).
 func (c *Client) GetJob(ctx context.Context, id JobNumber, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5426,7 +5638,7 @@ func (c *Client) GetJob(ctx context.Context, id JobNumber, reqEditors ...Request
 
 // CancelJobWithBody Cancel a job
 //
-// This doesn't undo what the job has done. 409 if it isn't running any more.
+// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5445,7 +5657,7 @@ func (c *Client) CancelJobWithBody(ctx context.Context, id JobNumber, contentTyp
 
 // CancelJob Cancel a job
 //
-// This doesn't undo what the job has done. 409 if it isn't running any more.
+// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5462,9 +5674,9 @@ func (c *Client) CancelJob(ctx context.Context, id JobNumber, body CancelJobJSON
 	return c.Client.Do(req)
 }
 
-// LookUp Messages and deliveries with a key, newest first
+// LookUp Find messages and their deliveries by key, newest first
 //
-// The messages of every source whose `biz_key`, `ordering_key` or `message_id` is the key, with their deliveries.
+// Searches all sources for messages whose `biz_key`, `ordering_key` or `message_id` equals the key.
 //
 // Corresponds with GET /lookup (the `LookUp` operationId).
 func (c *Client) LookUp(ctx context.Context, params *LookUpParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5479,12 +5691,12 @@ func (c *Client) LookUp(ctx context.Context, params *LookUpParams, reqEditors ..
 	return c.Client.Do(req)
 }
 
-// ListMessages Messages, newest first
+// ListMessages List messages, newest first
 //
-// `expression` and `text` search in headers and bodies. These have no index, so a page scans at most 50,000
-// messages or 64 MiB, for about a second. `searched` reports how far it got, and `next` continues from there.
-// Other filters apply first, so a status, a key or a time range makes a search shorter. An instance runs two
-// searches at a time; others wait.
+// `expression` and `text` search headers and bodies, which have no index. One page therefore scans at most 50,000
+// messages or 64 MiB, for about a second. `searched` reports how far the scan got, and `next` continues from
+// there. The other filters are applied first, so a status, a key or a time range makes a search faster. An
+// instance runs two searches at a time; further searches wait.
 //
 // Corresponds with GET /messages (the `ListMessages` operationId).
 func (c *Client) ListMessages(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5499,7 +5711,7 @@ func (c *Client) ListMessages(ctx context.Context, params *ListMessagesParams, r
 	return c.Client.Do(req)
 }
 
-// GetMessage One message, with its headers, body and deliveries
+// GetMessage Get a message with its headers, body and deliveries
 //
 // Corresponds with GET /messages/{id} (the `GetMessage` operationId).
 func (c *Client) GetMessage(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5514,9 +5726,10 @@ func (c *Client) GetMessage(ctx context.Context, id MessageNumber, reqEditors ..
 	return c.Client.Do(req)
 }
 
-// GetMessageBody The body alone, byte for byte as it came
+// GetMessageBody Download a message's body, exactly as it was received
 //
-// Always a file to save, whatever type the provider gave it, so no browser shows or runs it.
+// The body is always served as a download, regardless of the provider's content type, so that a browser doesn't
+// render or execute it.
 //
 // Corresponds with GET /messages/{id}/body (the `GetMessageBody` operationId).
 func (c *Client) GetMessageBody(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5531,7 +5744,7 @@ func (c *Client) GetMessageBody(ctx context.Context, id MessageNumber, reqEditor
 	return c.Client.Do(req)
 }
 
-// GetMessageHead One message without its body, which may be long
+// GetMessageHead Get a message without its body
 //
 // Corresponds with GET /messages/{id}/head (the `GetMessageHead` operationId).
 func (c *Client) GetMessageHead(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5548,9 +5761,9 @@ func (c *Client) GetMessageHead(ctx context.Context, id MessageNumber, reqEditor
 
 // ReplayMessageWithBody Deliver a message again
 //
-// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-// a delivery to a named handler isn't finished, or when there is nothing to replay.
+// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5569,9 +5782,9 @@ func (c *Client) ReplayMessageWithBody(ctx context.Context, id MessageNumber, co
 
 // ReplayMessage Deliver a message again
 //
-// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-// a delivery to a named handler isn't finished, or when there is nothing to replay.
+// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5588,10 +5801,11 @@ func (c *Client) ReplayMessage(ctx context.Context, id MessageNumber, body Repla
 	return c.Client.Do(req)
 }
 
-// GetTimeline What happened to a message, in order of time
+// GetTimeline Get a message's history, in chronological order
 //
-// Built from the message, the latest 1000 rows of each ledger, and the current sources and handlers. A successful
-// attempt is the event `done`. A failed attempt began `duration` before its event.
+// The timeline is built from the message, the current sources and handlers, and the message's latest attempts,
+// outcomes and audit entries (up to 1000 of each). A successful attempt appears as the event `done`. The event of
+// a failed attempt has the time at which the attempt ended; subtract `duration` to get its start.
 //
 // Corresponds with GET /messages/{id}/timeline (the `GetTimeline` operationId).
 func (c *Client) GetTimeline(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5606,9 +5820,9 @@ func (c *Client) GetTimeline(ctx context.Context, id MessageNumber, reqEditors .
 	return c.Client.Do(req)
 }
 
-// ListOutcomes Outcomes of deliveries, the latest first
+// ListOutcomes List the outcomes of deliveries, newest first
 //
-// A message that reached no handler (UNROUTED, DUPLICATE) has one without a delivery.
+// An outcome records how a delivery finished. An UNROUTED or DUPLICATE message has an outcome without a delivery.
 //
 // Corresponds with GET /outcomes (the `ListOutcomes` operationId).
 func (c *Client) ListOutcomes(ctx context.Context, params *ListOutcomesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5623,12 +5837,12 @@ func (c *Client) ListOutcomes(ctx context.Context, params *ListOutcomesParams, r
 	return c.Client.Do(req)
 }
 
-// ListParkedCauses Why deliveries are parked, by handler and cause
+// ListParkedCauses Count parked deliveries by handler and cause
 //
-// A cause is a handler, an error class and a response status: those of the latest attempt of each delivery. With
-// `last_error_class` and `last_response_status` a list or a job selects exactly these deliveries. The latest
-// 50,000 parked deliveries are counted, and each handler has its share. A count that reached this limit has
-// `at_least`.
+// Groups parked deliveries by handler, and by the error class and response status of their latest attempt. To
+// select exactly the deliveries of one group in a list or a job, filter by `handler`, `last_error_class` and
+// `last_response_status`. At most the latest 50,000 parked deliveries are counted, and this limit is divided
+// among the handlers. A count that reached the limit has `at_least`.
 //
 // Corresponds with GET /parked (the `ListParkedCauses` operationId).
 func (c *Client) ListParkedCauses(ctx context.Context, params *ListParkedCausesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5643,9 +5857,10 @@ func (c *Client) ListParkedCauses(ctx context.Context, params *ListParkedCausesP
 	return c.Client.Do(req)
 }
 
-// ListProviders All providers, by name
+// ListProviders List all providers, sorted by name
 //
-// These are the sheets that this instance has. `GET /providers/{name}` has the details of one.
+// Lists the providers for which this instance has a sheet (a provider definition). `GET /providers/{name}`
+// returns the details of a provider.
 //
 // Corresponds with GET /providers (the `ListProviders` operationId).
 func (c *Client) ListProviders(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5660,7 +5875,7 @@ func (c *Client) ListProviders(ctx context.Context, reqEditors ...RequestEditorF
 	return c.Client.Do(req)
 }
 
-// GetProvider A provider's secrets, settings and notes
+// GetProvider Get a provider's required secrets, settings and notes
 //
 // Corresponds with GET /providers/{name} (the `GetProvider` operationId).
 func (c *Client) GetProvider(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5675,14 +5890,15 @@ func (c *Client) GetProvider(ctx context.Context, name Name, reqEditors ...Reque
 	return c.Client.Do(req)
 }
 
-// ListQuarantine Refused requests, the newest first
+// ListQuarantine List refused requests, newest first
 //
-// Requests that a source refused for their signature, time or content, or that PostgreSQL refused for a value.
-// The settings limit how many are kept, and for how long. Only part of a flood is kept;
-// `inboxd_quarantine_left_out_total` counts the rest.
+// Lists requests that a source refused because of their signature, timestamp or content, and requests with a
+// value that PostgreSQL rejected. The server's settings limit how many requests are kept, and for how long.
+// During a flood of refused requests only some are kept; `inboxd_quarantine_left_out_total` counts the rest.
 //
-// Two kinds were answered with 2xx: `needs_confirmation`, a subscription that an operator has to confirm at the
-// provider, and `different_body`, a request that has the id of a stored message and a different body.
+// Two kinds of requests in the list got a 2xx response. `needs_confirmation` is a subscription request that an
+// operator must confirm at the provider. `different_body` is a request with the id of a stored message but a
+// different body.
 //
 // Corresponds with GET /quarantine (the `ListQuarantine` operationId).
 func (c *Client) ListQuarantine(ctx context.Context, params *ListQuarantineParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5697,10 +5913,10 @@ func (c *Client) ListQuarantine(ctx context.Context, params *ListQuarantineParam
 	return c.Client.Do(req)
 }
 
-// ListRefusalReasons How many requests were refused, by source and reason
+// ListRefusalReasons Count refused requests by source and reason
 //
-// Counts what is in quarantine. Each source has its share of the rows that are looked at, the newest first; a
-// count that reached this limit has `at_least`.
+// Counts the requests in quarantine, newest first. The number of rows that are scanned is limited, and the limit
+// is divided among the sources. A count that reached the limit has `at_least`.
 //
 // Corresponds with GET /quarantine/reasons (the `ListRefusalReasons` operationId).
 func (c *Client) ListRefusalReasons(ctx context.Context, params *ListRefusalReasonsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5717,15 +5933,17 @@ func (c *Client) ListRefusalReasons(ctx context.Context, params *ListRefusalReas
 
 // VerifyQuarantineWithBody Verify refused requests again
 //
-// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-// and `refused_for` shows which would still be refused.
+// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+// the time at which each request arrived. A request that passes is stored with its original arrival time,
+// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 //
-// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-// and a hash.
+// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+//
+// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+// new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5744,15 +5962,17 @@ func (c *Client) VerifyQuarantineWithBody(ctx context.Context, contentType strin
 
 // VerifyQuarantine Verify refused requests again
 //
-// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-// and `refused_for` shows which would still be refused.
+// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+// the time at which each request arrived. A request that passes is stored with its original arrival time,
+// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 //
-// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-// and a hash.
+// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+//
+// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+// new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5784,9 +6004,9 @@ func (c *Client) DeleteQuarantined(ctx context.Context, id QuarantineNumber, req
 	return c.Client.Do(req)
 }
 
-// GetQuarantined One refused request, with its headers and body
+// GetQuarantined Get a refused request with its headers and body
 //
-// Credentials, signatures and the values of the query are shown as `***`.
+// Credentials, signatures and the values of query parameters are shown as `***`.
 //
 // Corresponds with GET /quarantine/{id} (the `GetQuarantined` operationId).
 func (c *Client) GetQuarantined(ctx context.Context, id QuarantineNumber, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5818,7 +6038,7 @@ func (c *Client) EndSession(ctx context.Context, reqEditors ...RequestEditorFn) 
 	return c.Client.Do(req)
 }
 
-// GetSession The caller's identity and permissions
+// GetSession Get the caller's identity and permissions
 //
 // Describes the request's token, whether it was sent as a bearer token or a cookie.
 //
@@ -5837,9 +6057,10 @@ func (c *Client) GetSession(ctx context.Context, reqEditors ...RequestEditorFn) 
 
 // CreateSession Sign in
 //
-// Send the token as bearer. The answer sets a cookie that stands for the token for 12 hours, on every instance,
-// and that no script can read. It ends immediately when the token does. From pages of other sites the cookie
-// changes nothing. A new session needs the token again; a cookie can't create one.
+// Send the token as a bearer token. The response sets a session cookie that replaces the token for 12 hours, on
+// every instance. Scripts can't read the cookie. The session ends immediately when the token expires or is
+// revoked. Cross-site requests can't use the cookie to make changes. Creating a session always requires the
+// token; a cookie is not enough.
 //
 // Corresponds with POST /session (the `CreateSession` operationId).
 func (c *Client) CreateSession(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5854,7 +6075,7 @@ func (c *Client) CreateSession(ctx context.Context, reqEditors ...RequestEditorF
 	return c.Client.Do(req)
 }
 
-// ListSources All sources, by name
+// ListSources List all sources, sorted by name
 //
 // Corresponds with GET /sources (the `ListSources` operationId).
 func (c *Client) ListSources(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5871,7 +6092,7 @@ func (c *Client) ListSources(ctx context.Context, reqEditors ...RequestEditorFn)
 
 // CreateSourceWithBody Register a source
 //
-// It accepts webhooks on every instance within a second.
+// Every instance accepts webhooks for the new source within a second.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5890,7 +6111,7 @@ func (c *Client) CreateSourceWithBody(ctx context.Context, contentType string, b
 
 // CreateSource Register a source
 //
-// It accepts webhooks on every instance within a second.
+// Every instance accepts webhooks for the new source within a second.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5909,7 +6130,7 @@ func (c *Client) CreateSource(ctx context.Context, body CreateSourceJSONRequestB
 
 // DeleteSource Delete a source
 //
-// Its messages stay and are still delivered; its name is free again.
+// The source's messages are kept and still delivered. Its name can be used again.
 //
 // Corresponds with DELETE /sources/{name} (the `DeleteSource` operationId).
 func (c *Client) DeleteSource(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5924,7 +6145,7 @@ func (c *Client) DeleteSource(ctx context.Context, name Name, reqEditors ...Requ
 	return c.Client.Do(req)
 }
 
-// GetSource One source
+// GetSource Get a source
 //
 // Corresponds with GET /sources/{name} (the `GetSource` operationId).
 func (c *Client) GetSource(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -5977,7 +6198,7 @@ func (c *Client) ChangeSource(ctx context.Context, name Name, body ChangeSourceJ
 	return c.Client.Do(req)
 }
 
-// ListSourceSecrets A source's secrets, without their values
+// ListSourceSecrets List a source's secrets, without their values
 //
 // Expired secrets are omitted.
 //
@@ -5996,7 +6217,7 @@ func (c *Client) ListSourceSecrets(ctx context.Context, name Name, reqEditors ..
 
 // AddSourceSecretWithBody Add a secret to a source
 //
-// Every instance accepts it within a second. The other secrets stay valid.
+// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6015,7 +6236,7 @@ func (c *Client) AddSourceSecretWithBody(ctx context.Context, name Name, content
 
 // AddSourceSecret Add a secret to a source
 //
-// Every instance accepts it within a second. The other secrets stay valid.
+// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6034,9 +6255,9 @@ func (c *Client) AddSourceSecret(ctx context.Context, name Name, body AddSourceS
 
 // RotateSourceSecretWithBody Rotate a source's secret
 //
-// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-// here before the provider signs with it. If the source already has this secret, it is kept and the others
-// expire.
+// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+// secret, it is kept and the other secrets expire.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6055,9 +6276,9 @@ func (c *Client) RotateSourceSecretWithBody(ctx context.Context, name Name, cont
 
 // RotateSourceSecret Rotate a source's secret
 //
-// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-// here before the provider signs with it. If the source already has this secret, it is kept and the others
-// expire.
+// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+// secret, it is kept and the other secrets expire.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6076,7 +6297,7 @@ func (c *Client) RotateSourceSecret(ctx context.Context, name Name, body RotateS
 
 // RetireSourceSecret Retire a secret of a source immediately
 //
-// 409 if no other secret without an expiry is left.
+// Returns 409 if this is the last secret that has no expiry time.
 //
 // Corresponds with DELETE /sources/{name}/secrets/{secret} (the `RetireSourceSecret` operationId).
 func (c *Client) RetireSourceSecret(ctx context.Context, name Name, secret SecretID, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6091,10 +6312,11 @@ func (c *Client) RetireSourceSecret(ctx context.Context, name Name, secret Secre
 	return c.Client.Do(req)
 }
 
-// ListTasks Parked tasks of a service's outbox, the oldest first
+// ListTasks List the parked tasks of a service's outbox, oldest first
 //
-// Events that the inbox refused for their content, or whose relay never reported back. They are read from the
-// service's database: 503 while that is unreachable, 409 if the source has no outbox.
+// A task is an event in a service's outbox table. It is parked if inboxd refused its content, or if the instance
+// that relayed it never reported a result. Tasks are read from the service's database. Returns 503 while that
+// database is unreachable, and 409 if the source has no outbox.
 //
 // Corresponds with GET /sources/{name}/tasks (the `ListTasks` operationId).
 func (c *Client) ListTasks(ctx context.Context, name Name, params *ListTasksParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6109,9 +6331,9 @@ func (c *Client) ListTasks(ctx context.Context, name Name, params *ListTasksPara
 	return c.Client.Do(req)
 }
 
-// DiscardTaskWithBody Delete a parked task; its event is never sent
+// DiscardTaskWithBody Delete a parked outbox task without sending its event
 //
-// 404 if it isn't parked.
+// Returns 404 if the task isn't parked.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6128,9 +6350,9 @@ func (c *Client) DiscardTaskWithBody(ctx context.Context, name Name, id TaskNumb
 	return c.Client.Do(req)
 }
 
-// DiscardTask Delete a parked task; its event is never sent
+// DiscardTask Delete a parked outbox task without sending its event
 //
-// 404 if it isn't parked.
+// Returns 404 if the task isn't parked.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6147,10 +6369,10 @@ func (c *Client) DiscardTask(ctx context.Context, name Name, id TaskNumber, body
 	return c.Client.Do(req)
 }
 
-// RetryTaskWithBody Relay a parked task again
+// RetryTaskWithBody Retry a parked outbox task
 //
-// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-// 404 if it isn't parked.
+// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+// before this call. Returns 404 if the task isn't parked.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6167,10 +6389,10 @@ func (c *Client) RetryTaskWithBody(ctx context.Context, name Name, id TaskNumber
 	return c.Client.Do(req)
 }
 
-// RetryTask Relay a parked task again
+// RetryTask Retry a parked outbox task
 //
-// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-// 404 if it isn't parked.
+// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+// before this call. Returns 404 if the task isn't parked.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6187,13 +6409,15 @@ func (c *Client) RetryTask(ctx context.Context, name Name, id TaskNumber, body R
 	return c.Client.Do(req)
 }
 
-// TestSourceWithBody Send a source a test event
+// TestSourceWithBody Send a test event to a source
 //
-// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+// is `inboxd-test`.
 //
-// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+// doesn't receive webhooks.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6210,13 +6434,15 @@ func (c *Client) TestSourceWithBody(ctx context.Context, name Name, contentType 
 	return c.Client.Do(req)
 }
 
-// TestSource Send a source a test event
+// TestSource Send a test event to a source
 //
-// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+// is `inboxd-test`.
 //
-// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+// doesn't receive webhooks.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6233,10 +6459,11 @@ func (c *Client) TestSource(ctx context.Context, name Name, body TestSourceJSONR
 	return c.Client.Do(req)
 }
 
-// GetStats Rates, backlog, latency and parked deliveries
+// GetStats Get rates, backlog, latency and parked deliveries
 //
-// No query scans a whole table, so it stays fast with many rows. A count that reached its limit has `at_least`,
-// and one from PostgreSQL's statistics or a sample has `estimated`. All other counts are exact.
+// This operation scans no table completely, so it stays fast on a large database. A count that reached its limit
+// has `at_least`. A count that is based on PostgreSQL's statistics or on a sample has `estimated`. All other
+// counts are exact.
 //
 // Corresponds with GET /stats (the `GetStats` operationId).
 func (c *Client) GetStats(ctx context.Context, params *GetStatsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6251,10 +6478,10 @@ func (c *Client) GetStats(ctx context.Context, params *GetStatsParams, reqEditor
 	return c.Client.Do(req)
 }
 
-// GetHistory Counts of requests and attempts over time
+// GetHistory Get counts of requests and attempts over time
 //
-// Instances count by minute, source and handler, so it stays fast with many messages. The history covers 14 days.
-// An instance stores its counts every 5 s, so one that is killed loses its last counts.
+// Instances keep counters per minute, source and handler, so this operation stays fast with many messages. The
+// history covers 14 days. An instance saves its counters every 5 s; if it is killed, its unsaved counts are lost.
 //
 // Corresponds with GET /stats/history (the `GetHistory` operationId).
 func (c *Client) GetHistory(ctx context.Context, params *GetHistoryParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6269,7 +6496,7 @@ func (c *Client) GetHistory(ctx context.Context, params *GetHistoryParams, reqEd
 	return c.Client.Do(req)
 }
 
-// GetSystem Versions, leader, instances, partitions, and the oldest snapshot
+// GetSystem Get versions, leader, instances, partitions and the oldest database snapshot
 //
 // Corresponds with GET /system (the `GetSystem` operationId).
 func (c *Client) GetSystem(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6286,21 +6513,24 @@ func (c *Client) GetSystem(ctx context.Context, reqEditors ...RequestEditorFn) (
 
 // Tail Stream messages and deliveries
 //
-// Server-sent events. `message` is a message that was stored. `delivery` is a delivery that failed, was parked or
-// finished. The data of each is one JSON object, a `Message` or a `Delivery`. Filters apply to what the event
-// shows: a message that is sent as PENDING isn't sent again when it is DONE, but its delivery is.
+// A stream of server-sent events. A `message` event reports a stored message. A `delivery` event reports a
+// delivery that failed, was parked or finished. The event's data is one JSON object, a `Message` or a `Delivery`.
+// Filters apply to the data of each event. A message is sent only once: if it was sent as PENDING, its completion
+// appears only as a `delivery` event.
 //
-// Each event has an id. `Last-Event-ID` resumes the stream after it, with the same filters, on any instance, for
-// as long as the rows are kept. Nothing is lost, whenever it was committed, and nothing is sent twice. Ids are
-// also sent without an event: when the stream begins, when it has caught up, and then about every 15 s.
+// Each event has an id. Send it as `Last-Event-ID`, with the same filters, to resume the stream after that event.
+// This works on any instance, for as long as the rows are retained. No event is lost or repeated, regardless of
+// when its transaction committed. The stream also sends an id without an event when it starts, when it has caught
+// up, and then about every 15 s.
 //
-// Events arrive within about a second, in commit order. Among those of the same moment, messages come first, then
-// failures, then finished deliveries. A delivery whose status has changed since it failed is sent as FAILED, even
-// if it was parked. For a message that comes out of quarantine only the deliveries are sent.
+// Events arrive within about a second, in commit order. Among simultaneous events, messages come first, then
+// failures, then finished deliveries. If a delivery's status has changed since it failed, the failure is sent
+// with the status FAILED, even if the delivery was parked. For a message that is recovered from the quarantine,
+// only its deliveries are sent.
 //
 // The stream ends when the instance stops, when the token is no longer valid, or when the client stops reading.
-// Resume it then. An instance serves at most 100 streams, and 20 for a token that is limited to some sources or
-// handlers. Beyond that it answers 503.
+// The client should then resume it. An instance serves at most 100 streams, and at most 20 for a token that is
+// limited to some sources or handlers. Further requests get 503.
 //
 // Corresponds with GET /tail (the `Tail` operationId).
 func (c *Client) Tail(ctx context.Context, params *TailParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6315,9 +6545,9 @@ func (c *Client) Tail(ctx context.Context, params *TailParams, reqEditors ...Req
 	return c.Client.Do(req)
 }
 
-// ListTokens All tokens, oldest first
+// ListTokens List all tokens, oldest first
 //
-// Includes revoked and expired tokens. Their values are never shown again.
+// Includes revoked and expired tokens. Token values are not returned.
 //
 // Corresponds with GET /tokens (the `ListTokens` operationId).
 func (c *Client) ListTokens(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6334,8 +6564,12 @@ func (c *Client) ListTokens(ctx context.Context, reqEditors ...RequestEditorFn) 
 
 // CreateTokenWithBody Create a token
 //
-// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+// The role `read` can view everything except secrets and the audit log.
+//
+// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+//
+// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6354,8 +6588,12 @@ func (c *Client) CreateTokenWithBody(ctx context.Context, contentType string, bo
 
 // CreateToken Create a token
 //
-// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+// The role `read` can view everything except secrets and the audit log.
+//
+// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+//
+// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6374,7 +6612,8 @@ func (c *Client) CreateToken(ctx context.Context, body CreateTokenJSONRequestBod
 
 // RevokeToken Revoke a token
 //
-// It is refused from now on. Its name stays taken, so that the audit's entries mean one token.
+// The token is refused from now on. Its name can't be reused, so that each name in the audit log identifies one
+// token.
 //
 // Corresponds with DELETE /tokens/{name} (the `RevokeToken` operationId).
 func (c *Client) RevokeToken(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6389,12 +6628,13 @@ func (c *Client) RevokeToken(ctx context.Context, name Name, reqEditors ...Reque
 	return c.Client.Do(req)
 }
 
-// ListUnregistered Requested paths that match no source
+// ListUnregistered List requested paths that match no source
 //
-// Helps to find a mistyped URL at a provider. Every 5 seconds the instances add up their 404 responses. They keep
-// the 200 likeliest paths, each until it has had no request for 14 days. No client can displace the paths of
-// others. Possible path tokens are shown as `***`, and queries are omitted. A path that now belongs to a source
-// isn't listed.
+// Use this list to find a URL that was mistyped at a provider. The instances record their 404 responses every 5
+// seconds. inboxd keeps the 200 paths that most likely came from a provider, each for 14 days after its last
+// request. A client that requests many paths can't push out the paths of other clients. Segments that could be
+// path tokens are shown as `***`, and query strings are omitted. A path that now belongs to a source isn't
+// listed.
 //
 // Corresponds with GET /unregistered (the `ListUnregistered` operationId).
 func (c *Client) ListUnregistered(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -10138,35 +10378,37 @@ func WithBaseURL(baseURL string) ClientOption {
 // ClientWithResponsesInterface is the interface specification for the client with responses above.
 type ClientWithResponsesInterface interface {
 
-	// ListAttemptsWithResponse Failed attempts, the latest first
+	// ListAttemptsWithResponse List failed attempts, newest first
 	//
-	// Also expired leases, and attempts that were reported after their claim was lost.
+	// Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
+	// claim on the delivery.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /attempts (the `ListAttempts` operationId).
 	ListAttemptsWithResponse(ctx context.Context, params *ListAttemptsParams, reqEditors ...RequestEditorFn) (*ListAttemptsResponse, error)
 
-	// ListAuditWithResponse Who changed what, and why; the latest first
+	// ListAuditWithResponse List audit log entries, newest first
 	//
-	// Each change of a source, handler, token, delivery or job wrote its entry in its own transaction, and nothing changes an
-	// entry. `message`, `object` and `job` are indexed; with the other filters a page looks at 10,000 entries at most.
+	// Each change to a source, handler, token, delivery or job writes an entry in the same transaction. Entries can't
+	// be modified. The filters `message`, `object` and `job` use an index. With the other filters, one page scans at
+	// most 10,000 entries.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /audit (the `ListAudit` operationId).
 	ListAuditWithResponse(ctx context.Context, params *ListAuditParams, reqEditors ...RequestEditorFn) (*ListAuditResponse, error)
 
-	// ListDeliveriesWithResponse Deliveries, newest message first
+	// ListDeliveriesWithResponse List deliveries, newest message first
 	//
-	// A message that reached no handler (UNROUTED, DUPLICATE) has none; find it among the messages.
+	// An UNROUTED or DUPLICATE message has no deliveries. Use `GET /messages` to find it.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /deliveries (the `ListDeliveries` operationId).
 	ListDeliveriesWithResponse(ctx context.Context, params *ListDeliveriesParams, reqEditors ...RequestEditorFn) (*ListDeliveriesResponse, error)
 
-	// GetDeliveryWithResponse One delivery, with its attempts and outcomes
+	// GetDeliveryWithResponse Get a delivery with its attempts and outcomes
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10175,7 +10417,7 @@ type ClientWithResponsesInterface interface {
 
 	// DiscardDeliveryWithBodyWithResponse Discard a parked delivery
 	//
-	// It ends as DISCARDED; a replay can still run it again.
+	// The delivery becomes DISCARDED. It can still be replayed later.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10184,7 +10426,7 @@ type ClientWithResponsesInterface interface {
 
 	// DiscardDeliveryWithResponse Discard a parked delivery
 	//
-	// It ends as DISCARDED; a replay can still run it again.
+	// The delivery becomes DISCARDED. It can still be replayed later.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10193,7 +10435,7 @@ type ClientWithResponsesInterface interface {
 
 	// FinishDeliveryWithBodyWithResponse Mark a parked delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10202,18 +10444,18 @@ type ClientWithResponsesInterface interface {
 
 	// FinishDeliveryWithResponse Mark a parked delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /deliveries/{id}/done (the `FinishDelivery` operationId).
 	FinishDeliveryWithResponse(ctx context.Context, id DeliveryID, body FinishDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*FinishDeliveryResponse, error)
 
-	// GetDeliveryRequestWithResponse A delivery's request, to send to a developer's machine
+	// GetDeliveryRequestWithResponse Get a delivery as an HTTP request, to send it to a development machine
 	//
-	// The signature is new, and valid for five minutes. The handler's credentials are omitted, and so are headers of
-	// the provider that are shown as `***`, such as its signature. The body is that of the message. 409 when the
-	// handler is deleted or has a secret that can't be used.
+	// The request has a new signature, which is valid for five minutes. Its body is the message's body. The handler's
+	// credentials are omitted. Provider headers that the API shows as `***`, such as the provider's signature, are
+	// omitted too. Returns 409 if the handler was deleted or if one of its secrets can't be used.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10222,8 +10464,9 @@ type ClientWithResponsesInterface interface {
 
 	// RetryDeliveryWithBodyWithResponse Retry a parked or failed delivery now
 	//
-	// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-	// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+	// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+	// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+	// its `claim_seq` has changed.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10232,26 +10475,28 @@ type ClientWithResponsesInterface interface {
 
 	// RetryDeliveryWithResponse Retry a parked or failed delivery now
 	//
-	// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-	// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+	// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+	// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+	// its `claim_seq` has changed.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /deliveries/{id}/retry (the `RetryDelivery` operationId).
 	RetryDeliveryWithResponse(ctx context.Context, id DeliveryID, body RetryDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*RetryDeliveryResponse, error)
 
-	// ListFindingsWithResponse Problems, and how to fix them
+	// ListFindingsWithResponse List problems and how to fix them
 	//
-	// Checks the database, its settings and rights, the schema, secrets, clocks, listeners, sources, handlers and
-	// outboxes, as `inboxd doctor` does. It answers quickly, however many messages there are. A check that can't run
-	// is a finding, too. A token that is limited to some sources or handlers sees only their findings.
+	// Runs the same checks as `inboxd doctor`: the database, its settings and privileges, the schema, secrets,
+	// clocks, listeners, sources, handlers and outboxes. The response time doesn't depend on the number of messages.
+	// A check that can't run is reported as a finding too. A token that is limited to some sources or handlers sees
+	// only the findings for those sources and handlers.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /findings (the `ListFindings` operationId).
 	ListFindingsWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListFindingsResponse, error)
 
-	// ListHandlersWithResponse All handlers, by name
+	// ListHandlersWithResponse List all handlers, sorted by name
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10260,8 +10505,8 @@ type ClientWithResponsesInterface interface {
 
 	// CreateHandlerWithBodyWithResponse Register a handler
 	//
-	// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-	// stored messages that match it, create a replay job with the filter `missed`.
+	// The handler receives every message that matches its subscription and arrives after this response. To count or
+	// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10270,8 +10515,8 @@ type ClientWithResponsesInterface interface {
 
 	// CreateHandlerWithResponse Register a handler
 	//
-	// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-	// stored messages that match it, create a replay job with the filter `missed`.
+	// The handler receives every message that matches its subscription and arrives after this response. To count or
+	// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10280,8 +10525,9 @@ type ClientWithResponsesInterface interface {
 
 	// TrySubscriptionWithBodyWithResponse Test a subscription on stored messages
 	//
-	// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-	// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+	// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+	// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+	// expression returns 422 with the position of the error.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10290,8 +10536,9 @@ type ClientWithResponsesInterface interface {
 
 	// TrySubscriptionWithResponse Test a subscription on stored messages
 	//
-	// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-	// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+	// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+	// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+	// expression returns 422 with the position of the error.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10300,14 +10547,14 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteHandlerWithResponse Delete a handler
 	//
-	// Its unfinished deliveries end as DISCARDED soon after; its name is free again.
+	// The handler's unfinished deliveries become DISCARDED shortly afterwards. Its name can be used again.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /handlers/{name} (the `DeleteHandler` operationId).
 	DeleteHandlerWithResponse(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*DeleteHandlerResponse, error)
 
-	// GetHandlerWithResponse One handler
+	// GetHandlerWithResponse Get a handler
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10316,8 +10563,8 @@ type ClientWithResponsesInterface interface {
 
 	// ChangeHandlerWithBodyWithResponse Change, pause or resume a handler
 	//
-	// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-	// that they were created with.
+	// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+	// `max_retry_count` that they were created with.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10326,19 +10573,20 @@ type ClientWithResponsesInterface interface {
 
 	// ChangeHandlerWithResponse Change, pause or resume a handler
 	//
-	// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-	// that they were created with.
+	// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+	// `max_retry_count` that they were created with.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with PATCH /handlers/{name} (the `ChangeHandler` operationId).
 	ChangeHandlerWithResponse(ctx context.Context, name Name, body ChangeHandlerJSONRequestBody, reqEditors ...RequestEditorFn) (*ChangeHandlerResponse, error)
 
-	// ListBlockedKeysWithResponse Ordering keys that a failed delivery blocks
+	// ListBlockedKeysWithResponse List the ordering keys that are blocked by a failed delivery
 	//
-	// For a handler with `ordering: key`, by source and key. A key whose delivery is FAILED continues when a retry
-	// succeeds. A key whose delivery is MANUAL_REQUIRED waits until an operator retries it, marks it as delivered or
-	// discards it. A page may be short, even empty, and still have a `next`.
+	// Applies to a handler with `ordering: key`. The list is sorted by source and key. A key that is blocked by a
+	// FAILED delivery continues when a retry succeeds. A key that is blocked by a MANUAL_REQUIRED delivery waits
+	// until an operator retries that delivery, marks it as delivered or discards it. A page can be short or empty and
+	// still have a `next`.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10347,8 +10595,8 @@ type ClientWithResponsesInterface interface {
 
 	// PauseHandlerWithBodyWithResponse Pause a handler
 	//
-	// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-	// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+	// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+	// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10357,20 +10605,21 @@ type ClientWithResponsesInterface interface {
 
 	// PauseHandlerWithResponse Pause a handler
 	//
-	// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-	// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+	// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+	// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /handlers/{name}/pause (the `PauseHandler` operationId).
 	PauseHandlerWithResponse(ctx context.Context, name Name, body PauseHandlerJSONRequestBody, reqEditors ...RequestEditorFn) (*PauseHandlerResponse, error)
 
-	// PingHandlerWithResponse Send a handler a test delivery now
+	// PingHandlerWithResponse Send a test delivery to a handler
 	//
-	// One POST of `{"type":"inboxd.ping"}` to the handler's URL, signed and under the egress rules as every delivery
-	// is, from the instance that answers this call. The header `inbox-test: 1` says that it is a test; `webhook-id`
-	// is `msg_0`, which no message has. Nothing is stored or retried. A paused handler is pinged too. It takes at
-	// most the handler's timeout or 30 s, whichever is shorter. The response is always 200, and `ok` has the result.
+	// The instance that serves this call sends one POST with the body `{"type":"inboxd.ping"}` to the handler's URL.
+	// Like every delivery, the request is signed and subject to the egress rules. The header `inbox-test: 1` marks it
+	// as a test, and `webhook-id` is `msg_0`, an id that no message has. Nothing is stored or retried. A paused
+	// handler can be pinged too. The call takes at most the handler's timeout or 30 s, whichever is shorter. The
+	// response status is 200 even if the ping fails; `ok` contains the result.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10379,8 +10628,8 @@ type ClientWithResponsesInterface interface {
 
 	// ResumeHandlerWithBodyWithResponse Resume a handler
 	//
-	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-	// due; a retry job sends them now.
+	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+	// next retry time. To send them immediately, create a retry job.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10389,15 +10638,15 @@ type ClientWithResponsesInterface interface {
 
 	// ResumeHandlerWithResponse Resume a handler
 	//
-	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-	// due; a retry job sends them now.
+	// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+	// next retry time. To send them immediately, create a retry job.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /handlers/{name}/resume (the `ResumeHandler` operationId).
 	ResumeHandlerWithResponse(ctx context.Context, name Name, body ResumeHandlerJSONRequestBody, reqEditors ...RequestEditorFn) (*ResumeHandlerResponse, error)
 
-	// ListHandlerSecretsWithResponse A handler's signing secrets, without their values
+	// ListHandlerSecretsWithResponse List a handler's signing secrets, without their values
 	//
 	// Expired secrets are omitted.
 	//
@@ -10408,8 +10657,8 @@ type ClientWithResponsesInterface interface {
 
 	// RotateHandlerSecretWithBodyWithResponse Rotate a handler's signing secret
 	//
-	// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-	// any time. With an overlap of `0s` only the new one signs.
+	// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+	// can switch at any time. With an overlap of `0s`, only the new secret is used.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10418,8 +10667,8 @@ type ClientWithResponsesInterface interface {
 
 	// RotateHandlerSecretWithResponse Rotate a handler's signing secret
 	//
-	// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-	// any time. With an overlap of `0s` only the new one signs.
+	// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+	// can switch at any time. With an overlap of `0s`, only the new secret is used.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10428,14 +10677,14 @@ type ClientWithResponsesInterface interface {
 
 	// RetireHandlerSecretWithResponse Retire a signing secret of a handler immediately
 	//
-	// 409 if no other secret without an expiry is left.
+	// Returns 409 if this is the last secret that has no expiry time.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /handlers/{name}/secrets/{secret} (the `RetireHandlerSecret` operationId).
 	RetireHandlerSecretWithResponse(ctx context.Context, name Name, secret SecretID, reqEditors ...RequestEditorFn) (*RetireHandlerSecretResponse, error)
 
-	// ListJobsWithResponse Jobs, the latest first
+	// ListJobsWithResponse List jobs, newest first
 	//
 	// A token that is limited to some sources or handlers sees only the jobs that it has created.
 	//
@@ -10446,17 +10695,18 @@ type ClientWithResponsesInterface interface {
 
 	// CreateJobWithBodyWithResponse Act on all deliveries that match a filter
 	//
-	// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-	// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-	// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+	// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+	// leader continues the job.
 	//
-	// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-	// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-	// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-	// matching deliveries.
+	// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+	// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+	// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+	// response counts the matching deliveries.
 	//
-	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-	// failed and parked deliveries now. The job's `outcome` reports what became of them.
+	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+	// handler's failed and parked deliveries. The job's `outcome` reports their results.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10465,24 +10715,25 @@ type ClientWithResponsesInterface interface {
 
 	// CreateJobWithResponse Act on all deliveries that match a filter
 	//
-	// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-	// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-	// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+	// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+	// leader continues the job.
 	//
-	// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-	// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-	// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-	// matching deliveries.
+	// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+	// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+	// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+	// response counts the matching deliveries.
 	//
-	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-	// failed and parked deliveries now. The job's `outcome` reports what became of them.
+	// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+	// handler's failed and parked deliveries. The job's `outcome` reports their results.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /jobs (the `CreateJob` operationId).
 	CreateJobWithResponse(ctx context.Context, body CreateJobJSONRequestBody, reqEditors ...RequestEditorFn) (*CreateJobResponse, error)
 
-	// GetJobWithResponse One job, with its progress and outcome
+	// GetJobWithResponse Get a job with its progress and outcome
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10491,7 +10742,7 @@ type ClientWithResponsesInterface interface {
 
 	// CancelJobWithBodyWithResponse Cancel a job
 	//
-	// This doesn't undo what the job has done. 409 if it isn't running any more.
+	// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10500,51 +10751,52 @@ type ClientWithResponsesInterface interface {
 
 	// CancelJobWithResponse Cancel a job
 	//
-	// This doesn't undo what the job has done. 409 if it isn't running any more.
+	// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /jobs/{id}/cancel (the `CancelJob` operationId).
 	CancelJobWithResponse(ctx context.Context, id JobNumber, body CancelJobJSONRequestBody, reqEditors ...RequestEditorFn) (*CancelJobResponse, error)
 
-	// LookUpWithResponse Messages and deliveries with a key, newest first
+	// LookUpWithResponse Find messages and their deliveries by key, newest first
 	//
-	// The messages of every source whose `biz_key`, `ordering_key` or `message_id` is the key, with their deliveries.
+	// Searches all sources for messages whose `biz_key`, `ordering_key` or `message_id` equals the key.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /lookup (the `LookUp` operationId).
 	LookUpWithResponse(ctx context.Context, params *LookUpParams, reqEditors ...RequestEditorFn) (*LookUpResponse, error)
 
-	// ListMessagesWithResponse Messages, newest first
+	// ListMessagesWithResponse List messages, newest first
 	//
-	// `expression` and `text` search in headers and bodies. These have no index, so a page scans at most 50,000
-	// messages or 64 MiB, for about a second. `searched` reports how far it got, and `next` continues from there.
-	// Other filters apply first, so a status, a key or a time range makes a search shorter. An instance runs two
-	// searches at a time; others wait.
+	// `expression` and `text` search headers and bodies, which have no index. One page therefore scans at most 50,000
+	// messages or 64 MiB, for about a second. `searched` reports how far the scan got, and `next` continues from
+	// there. The other filters are applied first, so a status, a key or a time range makes a search faster. An
+	// instance runs two searches at a time; further searches wait.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /messages (the `ListMessages` operationId).
 	ListMessagesWithResponse(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*ListMessagesResponse, error)
 
-	// GetMessageWithResponse One message, with its headers, body and deliveries
+	// GetMessageWithResponse Get a message with its headers, body and deliveries
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /messages/{id} (the `GetMessage` operationId).
 	GetMessageWithResponse(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*GetMessageResponse, error)
 
-	// GetMessageBodyWithResponse The body alone, byte for byte as it came
+	// GetMessageBodyWithResponse Download a message's body, exactly as it was received
 	//
-	// Always a file to save, whatever type the provider gave it, so no browser shows or runs it.
+	// The body is always served as a download, regardless of the provider's content type, so that a browser doesn't
+	// render or execute it.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /messages/{id}/body (the `GetMessageBody` operationId).
 	GetMessageBodyWithResponse(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*GetMessageBodyResponse, error)
 
-	// GetMessageHeadWithResponse One message without its body, which may be long
+	// GetMessageHeadWithResponse Get a message without its body
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10553,9 +10805,9 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayMessageWithBodyWithResponse Deliver a message again
 	//
-	// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-	// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-	// a delivery to a named handler isn't finished, or when there is nothing to replay.
+	// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+	// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+	// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10564,80 +10816,83 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayMessageWithResponse Deliver a message again
 	//
-	// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-	// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-	// a delivery to a named handler isn't finished, or when there is nothing to replay.
+	// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+	// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+	// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /messages/{id}/replay (the `ReplayMessage` operationId).
 	ReplayMessageWithResponse(ctx context.Context, id MessageNumber, body ReplayMessageJSONRequestBody, reqEditors ...RequestEditorFn) (*ReplayMessageResponse, error)
 
-	// GetTimelineWithResponse What happened to a message, in order of time
+	// GetTimelineWithResponse Get a message's history, in chronological order
 	//
-	// Built from the message, the latest 1000 rows of each ledger, and the current sources and handlers. A successful
-	// attempt is the event `done`. A failed attempt began `duration` before its event.
+	// The timeline is built from the message, the current sources and handlers, and the message's latest attempts,
+	// outcomes and audit entries (up to 1000 of each). A successful attempt appears as the event `done`. The event of
+	// a failed attempt has the time at which the attempt ended; subtract `duration` to get its start.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /messages/{id}/timeline (the `GetTimeline` operationId).
 	GetTimelineWithResponse(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*GetTimelineResponse, error)
 
-	// ListOutcomesWithResponse Outcomes of deliveries, the latest first
+	// ListOutcomesWithResponse List the outcomes of deliveries, newest first
 	//
-	// A message that reached no handler (UNROUTED, DUPLICATE) has one without a delivery.
+	// An outcome records how a delivery finished. An UNROUTED or DUPLICATE message has an outcome without a delivery.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /outcomes (the `ListOutcomes` operationId).
 	ListOutcomesWithResponse(ctx context.Context, params *ListOutcomesParams, reqEditors ...RequestEditorFn) (*ListOutcomesResponse, error)
 
-	// ListParkedCausesWithResponse Why deliveries are parked, by handler and cause
+	// ListParkedCausesWithResponse Count parked deliveries by handler and cause
 	//
-	// A cause is a handler, an error class and a response status: those of the latest attempt of each delivery. With
-	// `last_error_class` and `last_response_status` a list or a job selects exactly these deliveries. The latest
-	// 50,000 parked deliveries are counted, and each handler has its share. A count that reached this limit has
-	// `at_least`.
+	// Groups parked deliveries by handler, and by the error class and response status of their latest attempt. To
+	// select exactly the deliveries of one group in a list or a job, filter by `handler`, `last_error_class` and
+	// `last_response_status`. At most the latest 50,000 parked deliveries are counted, and this limit is divided
+	// among the handlers. A count that reached the limit has `at_least`.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /parked (the `ListParkedCauses` operationId).
 	ListParkedCausesWithResponse(ctx context.Context, params *ListParkedCausesParams, reqEditors ...RequestEditorFn) (*ListParkedCausesResponse, error)
 
-	// ListProvidersWithResponse All providers, by name
+	// ListProvidersWithResponse List all providers, sorted by name
 	//
-	// These are the sheets that this instance has. `GET /providers/{name}` has the details of one.
+	// Lists the providers for which this instance has a sheet (a provider definition). `GET /providers/{name}`
+	// returns the details of a provider.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /providers (the `ListProviders` operationId).
 	ListProvidersWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListProvidersResponse, error)
 
-	// GetProviderWithResponse A provider's secrets, settings and notes
+	// GetProviderWithResponse Get a provider's required secrets, settings and notes
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /providers/{name} (the `GetProvider` operationId).
 	GetProviderWithResponse(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*GetProviderResponse, error)
 
-	// ListQuarantineWithResponse Refused requests, the newest first
+	// ListQuarantineWithResponse List refused requests, newest first
 	//
-	// Requests that a source refused for their signature, time or content, or that PostgreSQL refused for a value.
-	// The settings limit how many are kept, and for how long. Only part of a flood is kept;
-	// `inboxd_quarantine_left_out_total` counts the rest.
+	// Lists requests that a source refused because of their signature, timestamp or content, and requests with a
+	// value that PostgreSQL rejected. The server's settings limit how many requests are kept, and for how long.
+	// During a flood of refused requests only some are kept; `inboxd_quarantine_left_out_total` counts the rest.
 	//
-	// Two kinds were answered with 2xx: `needs_confirmation`, a subscription that an operator has to confirm at the
-	// provider, and `different_body`, a request that has the id of a stored message and a different body.
+	// Two kinds of requests in the list got a 2xx response. `needs_confirmation` is a subscription request that an
+	// operator must confirm at the provider. `different_body` is a request with the id of a stored message but a
+	// different body.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /quarantine (the `ListQuarantine` operationId).
 	ListQuarantineWithResponse(ctx context.Context, params *ListQuarantineParams, reqEditors ...RequestEditorFn) (*ListQuarantineResponse, error)
 
-	// ListRefusalReasonsWithResponse How many requests were refused, by source and reason
+	// ListRefusalReasonsWithResponse Count refused requests by source and reason
 	//
-	// Counts what is in quarantine. Each source has its share of the rows that are looked at, the newest first; a
-	// count that reached this limit has `at_least`.
+	// Counts the requests in quarantine, newest first. The number of rows that are scanned is limited, and the limit
+	// is divided among the sources. A count that reached the limit has `at_least`.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10646,15 +10901,17 @@ type ClientWithResponsesInterface interface {
 
 	// VerifyQuarantineWithBodyWithResponse Verify refused requests again
 	//
-	// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-	// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-	// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-	// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-	// and `refused_for` shows which would still be refused.
+	// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+	// the time at which each request arrived. A request that passes is stored with its original arrival time,
+	// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+	// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 	//
-	// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-	// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-	// and a hash.
+	// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+	// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+	//
+	// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+	// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10663,15 +10920,17 @@ type ClientWithResponsesInterface interface {
 
 	// VerifyQuarantineWithResponse Verify refused requests again
 	//
-	// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-	// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-	// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-	// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-	// and `refused_for` shows which would still be refused.
+	// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+	// the time at which each request arrived. A request that passes is stored with its original arrival time,
+	// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+	// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 	//
-	// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-	// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-	// and a hash.
+	// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+	// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+	//
+	// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+	// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10685,9 +10944,9 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with DELETE /quarantine/{id} (the `DeleteQuarantined` operationId).
 	DeleteQuarantinedWithResponse(ctx context.Context, id QuarantineNumber, reqEditors ...RequestEditorFn) (*DeleteQuarantinedResponse, error)
 
-	// GetQuarantinedWithResponse One refused request, with its headers and body
+	// GetQuarantinedWithResponse Get a refused request with its headers and body
 	//
-	// Credentials, signatures and the values of the query are shown as `***`.
+	// Credentials, signatures and the values of query parameters are shown as `***`.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10703,7 +10962,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with DELETE /session (the `EndSession` operationId).
 	EndSessionWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*EndSessionResponse, error)
 
-	// GetSessionWithResponse The caller's identity and permissions
+	// GetSessionWithResponse Get the caller's identity and permissions
 	//
 	// Describes the request's token, whether it was sent as a bearer token or a cookie.
 	//
@@ -10714,16 +10973,17 @@ type ClientWithResponsesInterface interface {
 
 	// CreateSessionWithResponse Sign in
 	//
-	// Send the token as bearer. The answer sets a cookie that stands for the token for 12 hours, on every instance,
-	// and that no script can read. It ends immediately when the token does. From pages of other sites the cookie
-	// changes nothing. A new session needs the token again; a cookie can't create one.
+	// Send the token as a bearer token. The response sets a session cookie that replaces the token for 12 hours, on
+	// every instance. Scripts can't read the cookie. The session ends immediately when the token expires or is
+	// revoked. Cross-site requests can't use the cookie to make changes. Creating a session always requires the
+	// token; a cookie is not enough.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /session (the `CreateSession` operationId).
 	CreateSessionWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*CreateSessionResponse, error)
 
-	// ListSourcesWithResponse All sources, by name
+	// ListSourcesWithResponse List all sources, sorted by name
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10732,7 +10992,7 @@ type ClientWithResponsesInterface interface {
 
 	// CreateSourceWithBodyWithResponse Register a source
 	//
-	// It accepts webhooks on every instance within a second.
+	// Every instance accepts webhooks for the new source within a second.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10741,7 +11001,7 @@ type ClientWithResponsesInterface interface {
 
 	// CreateSourceWithResponse Register a source
 	//
-	// It accepts webhooks on every instance within a second.
+	// Every instance accepts webhooks for the new source within a second.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10750,14 +11010,14 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteSourceWithResponse Delete a source
 	//
-	// Its messages stay and are still delivered; its name is free again.
+	// The source's messages are kept and still delivered. Its name can be used again.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /sources/{name} (the `DeleteSource` operationId).
 	DeleteSourceWithResponse(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*DeleteSourceResponse, error)
 
-	// GetSourceWithResponse One source
+	// GetSourceWithResponse Get a source
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10782,7 +11042,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with PATCH /sources/{name} (the `ChangeSource` operationId).
 	ChangeSourceWithResponse(ctx context.Context, name Name, body ChangeSourceJSONRequestBody, reqEditors ...RequestEditorFn) (*ChangeSourceResponse, error)
 
-	// ListSourceSecretsWithResponse A source's secrets, without their values
+	// ListSourceSecretsWithResponse List a source's secrets, without their values
 	//
 	// Expired secrets are omitted.
 	//
@@ -10793,7 +11053,7 @@ type ClientWithResponsesInterface interface {
 
 	// AddSourceSecretWithBodyWithResponse Add a secret to a source
 	//
-	// Every instance accepts it within a second. The other secrets stay valid.
+	// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10802,7 +11062,7 @@ type ClientWithResponsesInterface interface {
 
 	// AddSourceSecretWithResponse Add a secret to a source
 	//
-	// Every instance accepts it within a second. The other secrets stay valid.
+	// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10811,9 +11071,9 @@ type ClientWithResponsesInterface interface {
 
 	// RotateSourceSecretWithBodyWithResponse Rotate a source's secret
 	//
-	// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-	// here before the provider signs with it. If the source already has this secret, it is kept and the others
-	// expire.
+	// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+	// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+	// secret, it is kept and the other secrets expire.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10822,9 +11082,9 @@ type ClientWithResponsesInterface interface {
 
 	// RotateSourceSecretWithResponse Rotate a source's secret
 	//
-	// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-	// here before the provider signs with it. If the source already has this secret, it is kept and the others
-	// expire.
+	// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+	// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+	// secret, it is kept and the other secrets expire.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10833,108 +11093,114 @@ type ClientWithResponsesInterface interface {
 
 	// RetireSourceSecretWithResponse Retire a secret of a source immediately
 	//
-	// 409 if no other secret without an expiry is left.
+	// Returns 409 if this is the last secret that has no expiry time.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /sources/{name}/secrets/{secret} (the `RetireSourceSecret` operationId).
 	RetireSourceSecretWithResponse(ctx context.Context, name Name, secret SecretID, reqEditors ...RequestEditorFn) (*RetireSourceSecretResponse, error)
 
-	// ListTasksWithResponse Parked tasks of a service's outbox, the oldest first
+	// ListTasksWithResponse List the parked tasks of a service's outbox, oldest first
 	//
-	// Events that the inbox refused for their content, or whose relay never reported back. They are read from the
-	// service's database: 503 while that is unreachable, 409 if the source has no outbox.
+	// A task is an event in a service's outbox table. It is parked if inboxd refused its content, or if the instance
+	// that relayed it never reported a result. Tasks are read from the service's database. Returns 503 while that
+	// database is unreachable, and 409 if the source has no outbox.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /sources/{name}/tasks (the `ListTasks` operationId).
 	ListTasksWithResponse(ctx context.Context, name Name, params *ListTasksParams, reqEditors ...RequestEditorFn) (*ListTasksResponse, error)
 
-	// DiscardTaskWithBodyWithResponse Delete a parked task; its event is never sent
+	// DiscardTaskWithBodyWithResponse Delete a parked outbox task without sending its event
 	//
-	// 404 if it isn't parked.
+	// Returns 404 if the task isn't parked.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/discard (the `DiscardTask` operationId).
 	DiscardTaskWithBodyWithResponse(ctx context.Context, name Name, id TaskNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DiscardTaskResponse, error)
 
-	// DiscardTaskWithResponse Delete a parked task; its event is never sent
+	// DiscardTaskWithResponse Delete a parked outbox task without sending its event
 	//
-	// 404 if it isn't parked.
+	// Returns 404 if the task isn't parked.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/discard (the `DiscardTask` operationId).
 	DiscardTaskWithResponse(ctx context.Context, name Name, id TaskNumber, body DiscardTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*DiscardTaskResponse, error)
 
-	// RetryTaskWithBodyWithResponse Relay a parked task again
+	// RetryTaskWithBodyWithResponse Retry a parked outbox task
 	//
-	// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-	// 404 if it isn't parked.
+	// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+	// before this call. Returns 404 if the task isn't parked.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/retry (the `RetryTask` operationId).
 	RetryTaskWithBodyWithResponse(ctx context.Context, name Name, id TaskNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RetryTaskResponse, error)
 
-	// RetryTaskWithResponse Relay a parked task again
+	// RetryTaskWithResponse Retry a parked outbox task
 	//
-	// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-	// 404 if it isn't parked.
+	// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+	// before this call. Returns 404 if the task isn't parked.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /sources/{name}/tasks/{id}/retry (the `RetryTask` operationId).
 	RetryTaskWithResponse(ctx context.Context, name Name, id TaskNumber, body RetryTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*RetryTaskResponse, error)
 
-	// TestSourceWithBodyWithResponse Send a source a test event
+	// TestSourceWithBodyWithResponse Send a test event to a source
 	//
-	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-	// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-	// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+	// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+	// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+	// is `inboxd-test`.
 	//
-	// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+	// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+	// doesn't receive webhooks.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /sources/{name}/test (the `TestSource` operationId).
 	TestSourceWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*TestSourceResponse, error)
 
-	// TestSourceWithResponse Send a source a test event
+	// TestSourceWithResponse Send a test event to a source
 	//
-	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-	// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-	// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+	// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+	// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+	// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+	// is `inboxd-test`.
 	//
-	// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+	// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+	// doesn't receive webhooks.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /sources/{name}/test (the `TestSource` operationId).
 	TestSourceWithResponse(ctx context.Context, name Name, body TestSourceJSONRequestBody, reqEditors ...RequestEditorFn) (*TestSourceResponse, error)
 
-	// GetStatsWithResponse Rates, backlog, latency and parked deliveries
+	// GetStatsWithResponse Get rates, backlog, latency and parked deliveries
 	//
-	// No query scans a whole table, so it stays fast with many rows. A count that reached its limit has `at_least`,
-	// and one from PostgreSQL's statistics or a sample has `estimated`. All other counts are exact.
+	// This operation scans no table completely, so it stays fast on a large database. A count that reached its limit
+	// has `at_least`. A count that is based on PostgreSQL's statistics or on a sample has `estimated`. All other
+	// counts are exact.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /stats (the `GetStats` operationId).
 	GetStatsWithResponse(ctx context.Context, params *GetStatsParams, reqEditors ...RequestEditorFn) (*GetStatsResponse, error)
 
-	// GetHistoryWithResponse Counts of requests and attempts over time
+	// GetHistoryWithResponse Get counts of requests and attempts over time
 	//
-	// Instances count by minute, source and handler, so it stays fast with many messages. The history covers 14 days.
-	// An instance stores its counts every 5 s, so one that is killed loses its last counts.
+	// Instances keep counters per minute, source and handler, so this operation stays fast with many messages. The
+	// history covers 14 days. An instance saves its counters every 5 s; if it is killed, its unsaved counts are lost.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /stats/history (the `GetHistory` operationId).
 	GetHistoryWithResponse(ctx context.Context, params *GetHistoryParams, reqEditors ...RequestEditorFn) (*GetHistoryResponse, error)
 
-	// GetSystemWithResponse Versions, leader, instances, partitions, and the oldest snapshot
+	// GetSystemWithResponse Get versions, leader, instances, partitions and the oldest database snapshot
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10943,30 +11209,33 @@ type ClientWithResponsesInterface interface {
 
 	// TailWithResponse Stream messages and deliveries
 	//
-	// Server-sent events. `message` is a message that was stored. `delivery` is a delivery that failed, was parked or
-	// finished. The data of each is one JSON object, a `Message` or a `Delivery`. Filters apply to what the event
-	// shows: a message that is sent as PENDING isn't sent again when it is DONE, but its delivery is.
+	// A stream of server-sent events. A `message` event reports a stored message. A `delivery` event reports a
+	// delivery that failed, was parked or finished. The event's data is one JSON object, a `Message` or a `Delivery`.
+	// Filters apply to the data of each event. A message is sent only once: if it was sent as PENDING, its completion
+	// appears only as a `delivery` event.
 	//
-	// Each event has an id. `Last-Event-ID` resumes the stream after it, with the same filters, on any instance, for
-	// as long as the rows are kept. Nothing is lost, whenever it was committed, and nothing is sent twice. Ids are
-	// also sent without an event: when the stream begins, when it has caught up, and then about every 15 s.
+	// Each event has an id. Send it as `Last-Event-ID`, with the same filters, to resume the stream after that event.
+	// This works on any instance, for as long as the rows are retained. No event is lost or repeated, regardless of
+	// when its transaction committed. The stream also sends an id without an event when it starts, when it has caught
+	// up, and then about every 15 s.
 	//
-	// Events arrive within about a second, in commit order. Among those of the same moment, messages come first, then
-	// failures, then finished deliveries. A delivery whose status has changed since it failed is sent as FAILED, even
-	// if it was parked. For a message that comes out of quarantine only the deliveries are sent.
+	// Events arrive within about a second, in commit order. Among simultaneous events, messages come first, then
+	// failures, then finished deliveries. If a delivery's status has changed since it failed, the failure is sent
+	// with the status FAILED, even if the delivery was parked. For a message that is recovered from the quarantine,
+	// only its deliveries are sent.
 	//
 	// The stream ends when the instance stops, when the token is no longer valid, or when the client stops reading.
-	// Resume it then. An instance serves at most 100 streams, and 20 for a token that is limited to some sources or
-	// handlers. Beyond that it answers 503.
+	// The client should then resume it. An instance serves at most 100 streams, and at most 20 for a token that is
+	// limited to some sources or handlers. Further requests get 503.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /tail (the `Tail` operationId).
 	TailWithResponse(ctx context.Context, params *TailParams, reqEditors ...RequestEditorFn) (*TailResponse, error)
 
-	// ListTokensWithResponse All tokens, oldest first
+	// ListTokensWithResponse List all tokens, oldest first
 	//
-	// Includes revoked and expired tokens. Their values are never shown again.
+	// Includes revoked and expired tokens. Token values are not returned.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -10975,8 +11244,12 @@ type ClientWithResponsesInterface interface {
 
 	// CreateTokenWithBodyWithResponse Create a token
 	//
-	// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-	// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+	// The role `read` can view everything except secrets and the audit log.
+	//
+	// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+	// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+	//
+	// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10985,8 +11258,12 @@ type ClientWithResponsesInterface interface {
 
 	// CreateTokenWithResponse Create a token
 	//
-	// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-	// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+	// The role `read` can view everything except secrets and the audit log.
+	//
+	// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+	// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+	//
+	// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -10995,19 +11272,21 @@ type ClientWithResponsesInterface interface {
 
 	// RevokeTokenWithResponse Revoke a token
 	//
-	// It is refused from now on. Its name stays taken, so that the audit's entries mean one token.
+	// The token is refused from now on. Its name can't be reused, so that each name in the audit log identifies one
+	// token.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /tokens/{name} (the `RevokeToken` operationId).
 	RevokeTokenWithResponse(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*RevokeTokenResponse, error)
 
-	// ListUnregisteredWithResponse Requested paths that match no source
+	// ListUnregisteredWithResponse List requested paths that match no source
 	//
-	// Helps to find a mistyped URL at a provider. Every 5 seconds the instances add up their 404 responses. They keep
-	// the 200 likeliest paths, each until it has had no request for 14 days. No client can displace the paths of
-	// others. Possible path tokens are shown as `***`, and queries are omitted. A path that now belongs to a source
-	// isn't listed.
+	// Use this list to find a URL that was mistyped at a provider. The instances record their 404 responses every 5
+	// seconds. inboxd keeps the 200 paths that most likely came from a provider, each for 14 days after its last
+	// request. A client that requests many paths can't push out the paths of other clients. Segments that could be
+	// path tokens are shown as `***`, and query strings are omitted. A path that now belongs to a source isn't
+	// listed.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -14662,9 +14941,10 @@ func (r ListUnregisteredResponse) ContentType() string {
 	return ""
 }
 
-// ListAttemptsWithResponse Failed attempts, the latest first
+// ListAttemptsWithResponse List failed attempts, newest first
 //
-// Also expired leases, and attempts that were reported after their claim was lost.
+// Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
+// claim on the delivery.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14677,10 +14957,11 @@ func (c *ClientWithResponses) ListAttemptsWithResponse(ctx context.Context, para
 	return ParseListAttemptsResponse(rsp)
 }
 
-// ListAuditWithResponse Who changed what, and why; the latest first
+// ListAuditWithResponse List audit log entries, newest first
 //
-// Each change of a source, handler, token, delivery or job wrote its entry in its own transaction, and nothing changes an
-// entry. `message`, `object` and `job` are indexed; with the other filters a page looks at 10,000 entries at most.
+// Each change to a source, handler, token, delivery or job writes an entry in the same transaction. Entries can't
+// be modified. The filters `message`, `object` and `job` use an index. With the other filters, one page scans at
+// most 10,000 entries.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14693,9 +14974,9 @@ func (c *ClientWithResponses) ListAuditWithResponse(ctx context.Context, params 
 	return ParseListAuditResponse(rsp)
 }
 
-// ListDeliveriesWithResponse Deliveries, newest message first
+// ListDeliveriesWithResponse List deliveries, newest message first
 //
-// A message that reached no handler (UNROUTED, DUPLICATE) has none; find it among the messages.
+// An UNROUTED or DUPLICATE message has no deliveries. Use `GET /messages` to find it.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14708,7 +14989,7 @@ func (c *ClientWithResponses) ListDeliveriesWithResponse(ctx context.Context, pa
 	return ParseListDeliveriesResponse(rsp)
 }
 
-// GetDeliveryWithResponse One delivery, with its attempts and outcomes
+// GetDeliveryWithResponse Get a delivery with its attempts and outcomes
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14723,7 +15004,7 @@ func (c *ClientWithResponses) GetDeliveryWithResponse(ctx context.Context, id De
 
 // DiscardDeliveryWithBodyWithResponse Discard a parked delivery
 //
-// It ends as DISCARDED; a replay can still run it again.
+// The delivery becomes DISCARDED. It can still be replayed later.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14738,7 +15019,7 @@ func (c *ClientWithResponses) DiscardDeliveryWithBodyWithResponse(ctx context.Co
 
 // DiscardDeliveryWithResponse Discard a parked delivery
 //
-// It ends as DISCARDED; a replay can still run it again.
+// The delivery becomes DISCARDED. It can still be replayed later.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14753,7 +15034,7 @@ func (c *ClientWithResponses) DiscardDeliveryWithResponse(ctx context.Context, i
 
 // FinishDeliveryWithBodyWithResponse Mark a parked delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14768,7 +15049,7 @@ func (c *ClientWithResponses) FinishDeliveryWithBodyWithResponse(ctx context.Con
 
 // FinishDeliveryWithResponse Mark a parked delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and it ends as DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14781,11 +15062,11 @@ func (c *ClientWithResponses) FinishDeliveryWithResponse(ctx context.Context, id
 	return ParseFinishDeliveryResponse(rsp)
 }
 
-// GetDeliveryRequestWithResponse A delivery's request, to send to a developer's machine
+// GetDeliveryRequestWithResponse Get a delivery as an HTTP request, to send it to a development machine
 //
-// The signature is new, and valid for five minutes. The handler's credentials are omitted, and so are headers of
-// the provider that are shown as `***`, such as its signature. The body is that of the message. 409 when the
-// handler is deleted or has a secret that can't be used.
+// The request has a new signature, which is valid for five minutes. Its body is the message's body. The handler's
+// credentials are omitted. Provider headers that the API shows as `***`, such as the provider's signature, are
+// omitted too. Returns 409 if the handler was deleted or if one of its secrets can't be used.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14800,8 +15081,9 @@ func (c *ClientWithResponses) GetDeliveryRequestWithResponse(ctx context.Context
 
 // RetryDeliveryWithBodyWithResponse Retry a parked or failed delivery now
 //
-// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+// its `claim_seq` has changed.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14816,8 +15098,9 @@ func (c *ClientWithResponses) RetryDeliveryWithBodyWithResponse(ctx context.Cont
 
 // RetryDeliveryWithResponse Retry a parked or failed delivery now
 //
-// It becomes PENDING with a full set of retries; a FAILED one doesn't wait until it is due. `GET
-// /deliveries/{id}` shows the result. 409 if it is neither parked nor failed, or if its `claim_seq` has changed.
+// The delivery becomes PENDING and its retry count is reset. A FAILED delivery doesn't wait for its next retry
+// time. `GET /deliveries/{id}` shows the result. Returns 409 if the delivery is neither parked nor failed, or if
+// its `claim_seq` has changed.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14830,11 +15113,12 @@ func (c *ClientWithResponses) RetryDeliveryWithResponse(ctx context.Context, id 
 	return ParseRetryDeliveryResponse(rsp)
 }
 
-// ListFindingsWithResponse Problems, and how to fix them
+// ListFindingsWithResponse List problems and how to fix them
 //
-// Checks the database, its settings and rights, the schema, secrets, clocks, listeners, sources, handlers and
-// outboxes, as `inboxd doctor` does. It answers quickly, however many messages there are. A check that can't run
-// is a finding, too. A token that is limited to some sources or handlers sees only their findings.
+// Runs the same checks as `inboxd doctor`: the database, its settings and privileges, the schema, secrets,
+// clocks, listeners, sources, handlers and outboxes. The response time doesn't depend on the number of messages.
+// A check that can't run is reported as a finding too. A token that is limited to some sources or handlers sees
+// only the findings for those sources and handlers.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14847,7 +15131,7 @@ func (c *ClientWithResponses) ListFindingsWithResponse(ctx context.Context, reqE
 	return ParseListFindingsResponse(rsp)
 }
 
-// ListHandlersWithResponse All handlers, by name
+// ListHandlersWithResponse List all handlers, sorted by name
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14862,8 +15146,8 @@ func (c *ClientWithResponses) ListHandlersWithResponse(ctx context.Context, reqE
 
 // CreateHandlerWithBodyWithResponse Register a handler
 //
-// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-// stored messages that match it, create a replay job with the filter `missed`.
+// The handler receives every message that matches its subscription and arrives after this response. To count or
+// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14878,8 +15162,8 @@ func (c *ClientWithResponses) CreateHandlerWithBodyWithResponse(ctx context.Cont
 
 // CreateHandlerWithResponse Register a handler
 //
-// It gets every message that it subscribes to and that arrives after this response. To count or deliver the
-// stored messages that match it, create a replay job with the filter `missed`.
+// The handler receives every message that matches its subscription and arrives after this response. To count or
+// deliver matching messages that were stored earlier, create a replay job with the filter `missed`.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14894,8 +15178,9 @@ func (c *ClientWithResponses) CreateHandlerWithResponse(ctx context.Context, bod
 
 // TrySubscriptionWithBodyWithResponse Test a subscription on stored messages
 //
-// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+// expression returns 422 with the position of the error.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14910,8 +15195,9 @@ func (c *ClientWithResponses) TrySubscriptionWithBodyWithResponse(ctx context.Co
 
 // TrySubscriptionWithResponse Test a subscription on stored messages
 //
-// Reports for each of the latest messages of these sources whether a handler with this subscription would get it,
-// and if not, why. Nothing is stored or sent. An invalid expression gets a 422 with the position of the error.
+// Checks the latest messages of the given sources against a subscription. For each message, reports whether a
+// handler with this subscription would receive it, and if not, why. Nothing is stored or sent. An invalid
+// expression returns 422 with the position of the error.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14926,7 +15212,7 @@ func (c *ClientWithResponses) TrySubscriptionWithResponse(ctx context.Context, b
 
 // DeleteHandlerWithResponse Delete a handler
 //
-// Its unfinished deliveries end as DISCARDED soon after; its name is free again.
+// The handler's unfinished deliveries become DISCARDED shortly afterwards. Its name can be used again.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14939,7 +15225,7 @@ func (c *ClientWithResponses) DeleteHandlerWithResponse(ctx context.Context, nam
 	return ParseDeleteHandlerResponse(rsp)
 }
 
-// GetHandlerWithResponse One handler
+// GetHandlerWithResponse Get a handler
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -14954,8 +15240,8 @@ func (c *ClientWithResponses) GetHandlerWithResponse(ctx context.Context, name N
 
 // ChangeHandlerWithBodyWithResponse Change, pause or resume a handler
 //
-// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-// that they were created with.
+// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+// `max_retry_count` that they were created with.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14970,8 +15256,8 @@ func (c *ClientWithResponses) ChangeHandlerWithBodyWithResponse(ctx context.Cont
 
 // ChangeHandlerWithResponse Change, pause or resume a handler
 //
-// Omitted fields are unchanged; a list replaces the whole list. Deliveries that exist keep the `max_retry_count`
-// that they were created with.
+// Omitted fields are unchanged. A list replaces the previous list entirely. Existing deliveries keep the
+// `max_retry_count` that they were created with.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -14984,11 +15270,12 @@ func (c *ClientWithResponses) ChangeHandlerWithResponse(ctx context.Context, nam
 	return ParseChangeHandlerResponse(rsp)
 }
 
-// ListBlockedKeysWithResponse Ordering keys that a failed delivery blocks
+// ListBlockedKeysWithResponse List the ordering keys that are blocked by a failed delivery
 //
-// For a handler with `ordering: key`, by source and key. A key whose delivery is FAILED continues when a retry
-// succeeds. A key whose delivery is MANUAL_REQUIRED waits until an operator retries it, marks it as delivered or
-// discards it. A page may be short, even empty, and still have a `next`.
+// Applies to a handler with `ordering: key`. The list is sorted by source and key. A key that is blocked by a
+// FAILED delivery continues when a retry succeeds. A key that is blocked by a MANUAL_REQUIRED delivery waits
+// until an operator retries that delivery, marks it as delivered or discards it. A page can be short or empty and
+// still have a `next`.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15003,8 +15290,8 @@ func (c *ClientWithResponses) ListBlockedKeysWithResponse(ctx context.Context, n
 
 // PauseHandlerWithBodyWithResponse Pause a handler
 //
-// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15019,8 +15306,8 @@ func (c *ClientWithResponses) PauseHandlerWithBodyWithResponse(ctx context.Conte
 
 // PauseHandlerWithResponse Pause a handler
 //
-// Every instance stops claiming its deliveries within a second; attempts in flight finish. Its messages are still
-// accepted, and add to its backlog. Pausing a paused handler changes nothing.
+// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
+// the handler are still accepted and wait in its backlog. Pausing a paused handler has no effect.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15033,12 +15320,13 @@ func (c *ClientWithResponses) PauseHandlerWithResponse(ctx context.Context, name
 	return ParsePauseHandlerResponse(rsp)
 }
 
-// PingHandlerWithResponse Send a handler a test delivery now
+// PingHandlerWithResponse Send a test delivery to a handler
 //
-// One POST of `{"type":"inboxd.ping"}` to the handler's URL, signed and under the egress rules as every delivery
-// is, from the instance that answers this call. The header `inbox-test: 1` says that it is a test; `webhook-id`
-// is `msg_0`, which no message has. Nothing is stored or retried. A paused handler is pinged too. It takes at
-// most the handler's timeout or 30 s, whichever is shorter. The response is always 200, and `ok` has the result.
+// The instance that serves this call sends one POST with the body `{"type":"inboxd.ping"}` to the handler's URL.
+// Like every delivery, the request is signed and subject to the egress rules. The header `inbox-test: 1` marks it
+// as a test, and `webhook-id` is `msg_0`, an id that no message has. Nothing is stored or retried. A paused
+// handler can be pinged too. The call takes at most the handler's timeout or 30 s, whichever is shorter. The
+// response status is 200 even if the ping fails; `ok` contains the result.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15053,8 +15341,8 @@ func (c *ClientWithResponses) PingHandlerWithResponse(ctx context.Context, name 
 
 // ResumeHandlerWithBodyWithResponse Resume a handler
 //
-// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-// due; a retry job sends them now.
+// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+// next retry time. To send them immediately, create a retry job.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15069,8 +15357,8 @@ func (c *ClientWithResponses) ResumeHandlerWithBodyWithResponse(ctx context.Cont
 
 // ResumeHandlerWithResponse Resume a handler
 //
-// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries wait until they are
-// due; a retry job sends them now.
+// The backlog is delivered as fast as the handler's concurrency allows. FAILED deliveries still wait for their
+// next retry time. To send them immediately, create a retry job.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15083,7 +15371,7 @@ func (c *ClientWithResponses) ResumeHandlerWithResponse(ctx context.Context, nam
 	return ParseResumeHandlerResponse(rsp)
 }
 
-// ListHandlerSecretsWithResponse A handler's signing secrets, without their values
+// ListHandlerSecretsWithResponse List a handler's signing secrets, without their values
 //
 // Expired secrets are omitted.
 //
@@ -15100,8 +15388,8 @@ func (c *ClientWithResponses) ListHandlerSecretsWithResponse(ctx context.Context
 
 // RotateHandlerSecretWithBodyWithResponse Rotate a handler's signing secret
 //
-// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-// any time. With an overlap of `0s` only the new one signs.
+// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+// can switch at any time. With an overlap of `0s`, only the new secret is used.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15116,8 +15404,8 @@ func (c *ClientWithResponses) RotateHandlerSecretWithBodyWithResponse(ctx contex
 
 // RotateHandlerSecretWithResponse Rotate a handler's signing secret
 //
-// During `overlap`, deliveries are signed with both the new secret and the old ones, so the handler can switch at
-// any time. With an overlap of `0s` only the new one signs.
+// For the duration `overlap`, deliveries are signed with both the new secret and the old secrets, so the handler
+// can switch at any time. With an overlap of `0s`, only the new secret is used.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15132,7 +15420,7 @@ func (c *ClientWithResponses) RotateHandlerSecretWithResponse(ctx context.Contex
 
 // RetireHandlerSecretWithResponse Retire a signing secret of a handler immediately
 //
-// 409 if no other secret without an expiry is left.
+// Returns 409 if this is the last secret that has no expiry time.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15145,7 +15433,7 @@ func (c *ClientWithResponses) RetireHandlerSecretWithResponse(ctx context.Contex
 	return ParseRetireHandlerSecretResponse(rsp)
 }
 
-// ListJobsWithResponse Jobs, the latest first
+// ListJobsWithResponse List jobs, newest first
 //
 // A token that is limited to some sources or handlers sees only the jobs that it has created.
 //
@@ -15162,17 +15450,18 @@ func (c *ClientWithResponses) ListJobsWithResponse(ctx context.Context, params *
 
 // CreateJobWithBodyWithResponse Act on all deliveries that match a filter
 //
-// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+// leader continues the job.
 //
-// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-// matching deliveries.
+// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+// response counts the matching deliveries.
 //
-// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-// failed and parked deliveries now. The job's `outcome` reports what became of them.
+// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+// handler's failed and parked deliveries. The job's `outcome` reports their results.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15187,17 +15476,18 @@ func (c *ClientWithResponses) CreateJobWithBodyWithResponse(ctx context.Context,
 
 // CreateJobWithResponse Act on all deliveries that match a filter
 //
-// A job acts on the deliveries that match the filter when it is created. It ignores those that are parked or
-// finish later, and skips one whose status has changed before the job reaches it. It starts with the oldest
-// message and works in small transactions on the leader; if that instance dies, the next leader continues.
+// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
+// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
+// leader instance runs the job in small transactions, oldest message first. If that instance fails, the next
+// leader continues the job.
 //
-// Retries and replays are added to a handler only while fewer deliveries are due there than half its
-// `concurrency`, so new messages hardly wait. There is no such limit for a paused handler, or for a retry at a
-// handler whose breaker is open. With `dry_run` nothing is created or changed, and the response counts the
-// matching deliveries.
+// To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
+// deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+// retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
+// response counts the matching deliveries.
 //
-// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` retries the handler's
-// failed and parked deliveries now. The job's `outcome` reports what became of them.
+// After an outage, `{"action": "retry", "filter": {"handler": "books", "failed": true}}` immediately retries the
+// handler's failed and parked deliveries. The job's `outcome` reports their results.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15210,7 +15500,7 @@ func (c *ClientWithResponses) CreateJobWithResponse(ctx context.Context, body Cr
 	return ParseCreateJobResponse(rsp)
 }
 
-// GetJobWithResponse One job, with its progress and outcome
+// GetJobWithResponse Get a job with its progress and outcome
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15225,7 +15515,7 @@ func (c *ClientWithResponses) GetJobWithResponse(ctx context.Context, id JobNumb
 
 // CancelJobWithBodyWithResponse Cancel a job
 //
-// This doesn't undo what the job has done. 409 if it isn't running any more.
+// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15240,7 +15530,7 @@ func (c *ClientWithResponses) CancelJobWithBodyWithResponse(ctx context.Context,
 
 // CancelJobWithResponse Cancel a job
 //
-// This doesn't undo what the job has done. 409 if it isn't running any more.
+// Changes that the job has already made are not undone. Returns 409 if the job is no longer running.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15253,9 +15543,9 @@ func (c *ClientWithResponses) CancelJobWithResponse(ctx context.Context, id JobN
 	return ParseCancelJobResponse(rsp)
 }
 
-// LookUpWithResponse Messages and deliveries with a key, newest first
+// LookUpWithResponse Find messages and their deliveries by key, newest first
 //
-// The messages of every source whose `biz_key`, `ordering_key` or `message_id` is the key, with their deliveries.
+// Searches all sources for messages whose `biz_key`, `ordering_key` or `message_id` equals the key.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15268,12 +15558,12 @@ func (c *ClientWithResponses) LookUpWithResponse(ctx context.Context, params *Lo
 	return ParseLookUpResponse(rsp)
 }
 
-// ListMessagesWithResponse Messages, newest first
+// ListMessagesWithResponse List messages, newest first
 //
-// `expression` and `text` search in headers and bodies. These have no index, so a page scans at most 50,000
-// messages or 64 MiB, for about a second. `searched` reports how far it got, and `next` continues from there.
-// Other filters apply first, so a status, a key or a time range makes a search shorter. An instance runs two
-// searches at a time; others wait.
+// `expression` and `text` search headers and bodies, which have no index. One page therefore scans at most 50,000
+// messages or 64 MiB, for about a second. `searched` reports how far the scan got, and `next` continues from
+// there. The other filters are applied first, so a status, a key or a time range makes a search faster. An
+// instance runs two searches at a time; further searches wait.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15286,7 +15576,7 @@ func (c *ClientWithResponses) ListMessagesWithResponse(ctx context.Context, para
 	return ParseListMessagesResponse(rsp)
 }
 
-// GetMessageWithResponse One message, with its headers, body and deliveries
+// GetMessageWithResponse Get a message with its headers, body and deliveries
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15299,9 +15589,10 @@ func (c *ClientWithResponses) GetMessageWithResponse(ctx context.Context, id Mes
 	return ParseGetMessageResponse(rsp)
 }
 
-// GetMessageBodyWithResponse The body alone, byte for byte as it came
+// GetMessageBodyWithResponse Download a message's body, exactly as it was received
 //
-// Always a file to save, whatever type the provider gave it, so no browser shows or runs it.
+// The body is always served as a download, regardless of the provider's content type, so that a browser doesn't
+// render or execute it.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15314,7 +15605,7 @@ func (c *ClientWithResponses) GetMessageBodyWithResponse(ctx context.Context, id
 	return ParseGetMessageBodyResponse(rsp)
 }
 
-// GetMessageHeadWithResponse One message without its body, which may be long
+// GetMessageHeadWithResponse Get a message without its body
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15329,9 +15620,9 @@ func (c *ClientWithResponses) GetMessageHeadWithResponse(ctx context.Context, id
 
 // ReplayMessageWithBodyWithResponse Deliver a message again
 //
-// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-// a delivery to a named handler isn't finished, or when there is nothing to replay.
+// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15346,9 +15637,9 @@ func (c *ClientWithResponses) ReplayMessageWithBodyWithResponse(ctx context.Cont
 
 // ReplayMessageWithResponse Deliver a message again
 //
-// To the handlers of its finished deliveries, or to those of them that are named. A message that is
-// UNROUTED or DUPLICATE goes to the handlers that subscribe to it now, or to those that are named. 409 when
-// a delivery to a named handler isn't finished, or when there is nothing to replay.
+// Sends the message again to every handler whose delivery has finished. An UNROUTED or DUPLICATE message is sent
+// to the handlers that subscribe to it now. `handlers` limits the replay to the named handlers. Returns 409 if
+// the delivery to a named handler hasn't finished, or if there is nothing to replay.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15361,10 +15652,11 @@ func (c *ClientWithResponses) ReplayMessageWithResponse(ctx context.Context, id 
 	return ParseReplayMessageResponse(rsp)
 }
 
-// GetTimelineWithResponse What happened to a message, in order of time
+// GetTimelineWithResponse Get a message's history, in chronological order
 //
-// Built from the message, the latest 1000 rows of each ledger, and the current sources and handlers. A successful
-// attempt is the event `done`. A failed attempt began `duration` before its event.
+// The timeline is built from the message, the current sources and handlers, and the message's latest attempts,
+// outcomes and audit entries (up to 1000 of each). A successful attempt appears as the event `done`. The event of
+// a failed attempt has the time at which the attempt ended; subtract `duration` to get its start.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15377,9 +15669,9 @@ func (c *ClientWithResponses) GetTimelineWithResponse(ctx context.Context, id Me
 	return ParseGetTimelineResponse(rsp)
 }
 
-// ListOutcomesWithResponse Outcomes of deliveries, the latest first
+// ListOutcomesWithResponse List the outcomes of deliveries, newest first
 //
-// A message that reached no handler (UNROUTED, DUPLICATE) has one without a delivery.
+// An outcome records how a delivery finished. An UNROUTED or DUPLICATE message has an outcome without a delivery.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15392,12 +15684,12 @@ func (c *ClientWithResponses) ListOutcomesWithResponse(ctx context.Context, para
 	return ParseListOutcomesResponse(rsp)
 }
 
-// ListParkedCausesWithResponse Why deliveries are parked, by handler and cause
+// ListParkedCausesWithResponse Count parked deliveries by handler and cause
 //
-// A cause is a handler, an error class and a response status: those of the latest attempt of each delivery. With
-// `last_error_class` and `last_response_status` a list or a job selects exactly these deliveries. The latest
-// 50,000 parked deliveries are counted, and each handler has its share. A count that reached this limit has
-// `at_least`.
+// Groups parked deliveries by handler, and by the error class and response status of their latest attempt. To
+// select exactly the deliveries of one group in a list or a job, filter by `handler`, `last_error_class` and
+// `last_response_status`. At most the latest 50,000 parked deliveries are counted, and this limit is divided
+// among the handlers. A count that reached the limit has `at_least`.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15410,9 +15702,10 @@ func (c *ClientWithResponses) ListParkedCausesWithResponse(ctx context.Context, 
 	return ParseListParkedCausesResponse(rsp)
 }
 
-// ListProvidersWithResponse All providers, by name
+// ListProvidersWithResponse List all providers, sorted by name
 //
-// These are the sheets that this instance has. `GET /providers/{name}` has the details of one.
+// Lists the providers for which this instance has a sheet (a provider definition). `GET /providers/{name}`
+// returns the details of a provider.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15425,7 +15718,7 @@ func (c *ClientWithResponses) ListProvidersWithResponse(ctx context.Context, req
 	return ParseListProvidersResponse(rsp)
 }
 
-// GetProviderWithResponse A provider's secrets, settings and notes
+// GetProviderWithResponse Get a provider's required secrets, settings and notes
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15438,14 +15731,15 @@ func (c *ClientWithResponses) GetProviderWithResponse(ctx context.Context, name 
 	return ParseGetProviderResponse(rsp)
 }
 
-// ListQuarantineWithResponse Refused requests, the newest first
+// ListQuarantineWithResponse List refused requests, newest first
 //
-// Requests that a source refused for their signature, time or content, or that PostgreSQL refused for a value.
-// The settings limit how many are kept, and for how long. Only part of a flood is kept;
-// `inboxd_quarantine_left_out_total` counts the rest.
+// Lists requests that a source refused because of their signature, timestamp or content, and requests with a
+// value that PostgreSQL rejected. The server's settings limit how many requests are kept, and for how long.
+// During a flood of refused requests only some are kept; `inboxd_quarantine_left_out_total` counts the rest.
 //
-// Two kinds were answered with 2xx: `needs_confirmation`, a subscription that an operator has to confirm at the
-// provider, and `different_body`, a request that has the id of a stored message and a different body.
+// Two kinds of requests in the list got a 2xx response. `needs_confirmation` is a subscription request that an
+// operator must confirm at the provider. `different_body` is a request with the id of a stored message but a
+// different body.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15458,10 +15752,10 @@ func (c *ClientWithResponses) ListQuarantineWithResponse(ctx context.Context, pa
 	return ParseListQuarantineResponse(rsp)
 }
 
-// ListRefusalReasonsWithResponse How many requests were refused, by source and reason
+// ListRefusalReasonsWithResponse Count refused requests by source and reason
 //
-// Counts what is in quarantine. Each source has its share of the rows that are looked at, the newest first; a
-// count that reached this limit has `at_least`.
+// Counts the requests in quarantine, newest first. The number of rows that are scanned is limited, and the limit
+// is divided among the sources. A count that reached the limit has `at_least`.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15476,15 +15770,17 @@ func (c *ClientWithResponses) ListRefusalReasonsWithResponse(ctx context.Context
 
 // VerifyQuarantineWithBodyWithResponse Verify refused requests again
 //
-// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-// and `refused_for` shows which would still be refused.
+// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+// the time at which each request arrived. A request that passes is stored with its original arrival time,
+// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 //
-// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-// and a hash.
+// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+//
+// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+// new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15499,15 +15795,17 @@ func (c *ClientWithResponses) VerifyQuarantineWithBodyWithResponse(ctx context.C
 
 // VerifyQuarantineWithResponse Verify refused requests again
 //
-// Uses the sources' current secrets and settings, and the time at which each request arrived. A request that
-// passes is stored with that time, goes to the handlers that subscribe, and leaves the quarantine. If the
-// provider has sent it again since, it is a duplicate. The other requests stay. One call verifies one page of the
-// matching requests, the oldest first; continue with `next` until there is none. With `dry_run` nothing changes,
-// and `refused_for` shows which would still be refused.
+// Verifies quarantined requests with their sources' current secrets and settings. Timestamps are checked against
+// the time at which each request arrived. A request that passes is stored with its original arrival time,
+// delivered to the subscribed handlers, and removed from the quarantine. If the provider has sent it again in the
+// meantime, it is a duplicate. Requests that fail stay in the quarantine.
 //
-// A request whose body differs from that of the message with its id stays, as `different_body`, unless the filter
-// names its number or that reason. It then becomes a separate message, whose id is the provider's followed by `~`
-// and a hash.
+// One call verifies one page of matching requests, oldest first. Repeat the call with `next` until it is absent.
+// With `dry_run`, nothing changes, and `refused_for` shows which requests would still be refused.
+//
+// A request with the id of a stored message but a different body stays in the quarantine as `different_body`,
+// unless the filter selects it by its number or by that reason. In that case it becomes a separate message. The
+// new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15533,9 +15831,9 @@ func (c *ClientWithResponses) DeleteQuarantinedWithResponse(ctx context.Context,
 	return ParseDeleteQuarantinedResponse(rsp)
 }
 
-// GetQuarantinedWithResponse One refused request, with its headers and body
+// GetQuarantinedWithResponse Get a refused request with its headers and body
 //
-// Credentials, signatures and the values of the query are shown as `***`.
+// Credentials, signatures and the values of query parameters are shown as `***`.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15563,7 +15861,7 @@ func (c *ClientWithResponses) EndSessionWithResponse(ctx context.Context, reqEdi
 	return ParseEndSessionResponse(rsp)
 }
 
-// GetSessionWithResponse The caller's identity and permissions
+// GetSessionWithResponse Get the caller's identity and permissions
 //
 // Describes the request's token, whether it was sent as a bearer token or a cookie.
 //
@@ -15580,9 +15878,10 @@ func (c *ClientWithResponses) GetSessionWithResponse(ctx context.Context, reqEdi
 
 // CreateSessionWithResponse Sign in
 //
-// Send the token as bearer. The answer sets a cookie that stands for the token for 12 hours, on every instance,
-// and that no script can read. It ends immediately when the token does. From pages of other sites the cookie
-// changes nothing. A new session needs the token again; a cookie can't create one.
+// Send the token as a bearer token. The response sets a session cookie that replaces the token for 12 hours, on
+// every instance. Scripts can't read the cookie. The session ends immediately when the token expires or is
+// revoked. Cross-site requests can't use the cookie to make changes. Creating a session always requires the
+// token; a cookie is not enough.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15595,7 +15894,7 @@ func (c *ClientWithResponses) CreateSessionWithResponse(ctx context.Context, req
 	return ParseCreateSessionResponse(rsp)
 }
 
-// ListSourcesWithResponse All sources, by name
+// ListSourcesWithResponse List all sources, sorted by name
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15610,7 +15909,7 @@ func (c *ClientWithResponses) ListSourcesWithResponse(ctx context.Context, reqEd
 
 // CreateSourceWithBodyWithResponse Register a source
 //
-// It accepts webhooks on every instance within a second.
+// Every instance accepts webhooks for the new source within a second.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15625,7 +15924,7 @@ func (c *ClientWithResponses) CreateSourceWithBodyWithResponse(ctx context.Conte
 
 // CreateSourceWithResponse Register a source
 //
-// It accepts webhooks on every instance within a second.
+// Every instance accepts webhooks for the new source within a second.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15640,7 +15939,7 @@ func (c *ClientWithResponses) CreateSourceWithResponse(ctx context.Context, body
 
 // DeleteSourceWithResponse Delete a source
 //
-// Its messages stay and are still delivered; its name is free again.
+// The source's messages are kept and still delivered. Its name can be used again.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15653,7 +15952,7 @@ func (c *ClientWithResponses) DeleteSourceWithResponse(ctx context.Context, name
 	return ParseDeleteSourceResponse(rsp)
 }
 
-// GetSourceWithResponse One source
+// GetSourceWithResponse Get a source
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15696,7 +15995,7 @@ func (c *ClientWithResponses) ChangeSourceWithResponse(ctx context.Context, name
 	return ParseChangeSourceResponse(rsp)
 }
 
-// ListSourceSecretsWithResponse A source's secrets, without their values
+// ListSourceSecretsWithResponse List a source's secrets, without their values
 //
 // Expired secrets are omitted.
 //
@@ -15713,7 +16012,7 @@ func (c *ClientWithResponses) ListSourceSecretsWithResponse(ctx context.Context,
 
 // AddSourceSecretWithBodyWithResponse Add a secret to a source
 //
-// Every instance accepts it within a second. The other secrets stay valid.
+// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15728,7 +16027,7 @@ func (c *ClientWithResponses) AddSourceSecretWithBodyWithResponse(ctx context.Co
 
 // AddSourceSecretWithResponse Add a secret to a source
 //
-// Every instance accepts it within a second. The other secrets stay valid.
+// Every instance accepts the new secret within a second. The source's other secrets stay valid.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15743,9 +16042,9 @@ func (c *ClientWithResponses) AddSourceSecretWithResponse(ctx context.Context, n
 
 // RotateSourceSecretWithBodyWithResponse Rotate a source's secret
 //
-// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-// here before the provider signs with it. If the source already has this secret, it is kept and the others
-// expire.
+// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+// secret, it is kept and the other secrets expire.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15760,9 +16059,9 @@ func (c *ClientWithResponses) RotateSourceSecretWithBodyWithResponse(ctx context
 
 // RotateSourceSecretWithResponse Rotate a source's secret
 //
-// The new secret is valid on every instance within a second, and the old ones stay valid for `overlap`. Add it
-// here before the provider signs with it. If the source already has this secret, it is kept and the others
-// expire.
+// The new secret is valid on every instance within a second. The old secrets stay valid for the duration
+// `overlap`. Rotate here before the provider starts to sign with the new secret. If the source already has this
+// secret, it is kept and the other secrets expire.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15777,7 +16076,7 @@ func (c *ClientWithResponses) RotateSourceSecretWithResponse(ctx context.Context
 
 // RetireSourceSecretWithResponse Retire a secret of a source immediately
 //
-// 409 if no other secret without an expiry is left.
+// Returns 409 if this is the last secret that has no expiry time.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15790,10 +16089,11 @@ func (c *ClientWithResponses) RetireSourceSecretWithResponse(ctx context.Context
 	return ParseRetireSourceSecretResponse(rsp)
 }
 
-// ListTasksWithResponse Parked tasks of a service's outbox, the oldest first
+// ListTasksWithResponse List the parked tasks of a service's outbox, oldest first
 //
-// Events that the inbox refused for their content, or whose relay never reported back. They are read from the
-// service's database: 503 while that is unreachable, 409 if the source has no outbox.
+// A task is an event in a service's outbox table. It is parked if inboxd refused its content, or if the instance
+// that relayed it never reported a result. Tasks are read from the service's database. Returns 503 while that
+// database is unreachable, and 409 if the source has no outbox.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15806,9 +16106,9 @@ func (c *ClientWithResponses) ListTasksWithResponse(ctx context.Context, name Na
 	return ParseListTasksResponse(rsp)
 }
 
-// DiscardTaskWithBodyWithResponse Delete a parked task; its event is never sent
+// DiscardTaskWithBodyWithResponse Delete a parked outbox task without sending its event
 //
-// 404 if it isn't parked.
+// Returns 404 if the task isn't parked.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15821,9 +16121,9 @@ func (c *ClientWithResponses) DiscardTaskWithBodyWithResponse(ctx context.Contex
 	return ParseDiscardTaskResponse(rsp)
 }
 
-// DiscardTaskWithResponse Delete a parked task; its event is never sent
+// DiscardTaskWithResponse Delete a parked outbox task without sending its event
 //
-// 404 if it isn't parked.
+// Returns 404 if the task isn't parked.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15836,10 +16136,10 @@ func (c *ClientWithResponses) DiscardTaskWithResponse(ctx context.Context, name 
 	return ParseDiscardTaskResponse(rsp)
 }
 
-// RetryTaskWithBodyWithResponse Relay a parked task again
+// RetryTaskWithBodyWithResponse Retry a parked outbox task
 //
-// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-// 404 if it isn't parked.
+// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+// before this call. Returns 404 if the task isn't parked.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15852,10 +16152,10 @@ func (c *ClientWithResponses) RetryTaskWithBodyWithResponse(ctx context.Context,
 	return ParseRetryTaskResponse(rsp)
 }
 
-// RetryTaskWithResponse Relay a parked task again
+// RetryTaskWithResponse Retry a parked outbox task
 //
-// It gets a full set of retries. Within its ordering key it follows the tasks that were written before this call.
-// 404 if it isn't parked.
+// The task's retry count is reset. Within its ordering key, the task is relayed after the tasks that were written
+// before this call. Returns 404 if the task isn't parked.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15868,13 +16168,15 @@ func (c *ClientWithResponses) RetryTaskWithResponse(ctx context.Context, name Na
 	return ParseRetryTaskResponse(rsp)
 }
 
-// TestSourceWithBodyWithResponse Send a source a test event
+// TestSourceWithBodyWithResponse Send a test event to a source
 //
-// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+// is `inboxd-test`.
 //
-// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+// doesn't receive webhooks.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15887,13 +16189,15 @@ func (c *ClientWithResponses) TestSourceWithBodyWithResponse(ctx context.Context
 	return ParseTestSourceResponse(rsp)
 }
 
-// TestSourceWithResponse Send a source a test event
+// TestSourceWithResponse Send a test event to a source
 //
-// inboxd generates a sample event, signs it with the source's first secret, and processes it like a request: it
-// is verified, stored, and delivered to all handlers that subscribe. No connection is opened. The request comes
-// from an address that the source allows, and its `User-Agent` is `inboxd-test`.
+// inboxd generates a sample event, signs it with the source's first secret, and processes it like a real request.
+// The event is verified, stored, and delivered to all subscribed handlers. The request is simulated inside the
+// instance, without a network connection. Its client address is one that the source allows, and its `User-Agent`
+// is `inboxd-test`.
 //
-// 409 if the source accepts no requests, if only the provider can sign them, or if this instance accepts none.
+// Returns 409 if the source doesn't accept HTTP requests, if only the provider can sign them, or if this instance
+// doesn't receive webhooks.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -15906,10 +16210,11 @@ func (c *ClientWithResponses) TestSourceWithResponse(ctx context.Context, name N
 	return ParseTestSourceResponse(rsp)
 }
 
-// GetStatsWithResponse Rates, backlog, latency and parked deliveries
+// GetStatsWithResponse Get rates, backlog, latency and parked deliveries
 //
-// No query scans a whole table, so it stays fast with many rows. A count that reached its limit has `at_least`,
-// and one from PostgreSQL's statistics or a sample has `estimated`. All other counts are exact.
+// This operation scans no table completely, so it stays fast on a large database. A count that reached its limit
+// has `at_least`. A count that is based on PostgreSQL's statistics or on a sample has `estimated`. All other
+// counts are exact.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15922,10 +16227,10 @@ func (c *ClientWithResponses) GetStatsWithResponse(ctx context.Context, params *
 	return ParseGetStatsResponse(rsp)
 }
 
-// GetHistoryWithResponse Counts of requests and attempts over time
+// GetHistoryWithResponse Get counts of requests and attempts over time
 //
-// Instances count by minute, source and handler, so it stays fast with many messages. The history covers 14 days.
-// An instance stores its counts every 5 s, so one that is killed loses its last counts.
+// Instances keep counters per minute, source and handler, so this operation stays fast with many messages. The
+// history covers 14 days. An instance saves its counters every 5 s; if it is killed, its unsaved counts are lost.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15938,7 +16243,7 @@ func (c *ClientWithResponses) GetHistoryWithResponse(ctx context.Context, params
 	return ParseGetHistoryResponse(rsp)
 }
 
-// GetSystemWithResponse Versions, leader, instances, partitions, and the oldest snapshot
+// GetSystemWithResponse Get versions, leader, instances, partitions and the oldest database snapshot
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15953,21 +16258,24 @@ func (c *ClientWithResponses) GetSystemWithResponse(ctx context.Context, reqEdit
 
 // TailWithResponse Stream messages and deliveries
 //
-// Server-sent events. `message` is a message that was stored. `delivery` is a delivery that failed, was parked or
-// finished. The data of each is one JSON object, a `Message` or a `Delivery`. Filters apply to what the event
-// shows: a message that is sent as PENDING isn't sent again when it is DONE, but its delivery is.
+// A stream of server-sent events. A `message` event reports a stored message. A `delivery` event reports a
+// delivery that failed, was parked or finished. The event's data is one JSON object, a `Message` or a `Delivery`.
+// Filters apply to the data of each event. A message is sent only once: if it was sent as PENDING, its completion
+// appears only as a `delivery` event.
 //
-// Each event has an id. `Last-Event-ID` resumes the stream after it, with the same filters, on any instance, for
-// as long as the rows are kept. Nothing is lost, whenever it was committed, and nothing is sent twice. Ids are
-// also sent without an event: when the stream begins, when it has caught up, and then about every 15 s.
+// Each event has an id. Send it as `Last-Event-ID`, with the same filters, to resume the stream after that event.
+// This works on any instance, for as long as the rows are retained. No event is lost or repeated, regardless of
+// when its transaction committed. The stream also sends an id without an event when it starts, when it has caught
+// up, and then about every 15 s.
 //
-// Events arrive within about a second, in commit order. Among those of the same moment, messages come first, then
-// failures, then finished deliveries. A delivery whose status has changed since it failed is sent as FAILED, even
-// if it was parked. For a message that comes out of quarantine only the deliveries are sent.
+// Events arrive within about a second, in commit order. Among simultaneous events, messages come first, then
+// failures, then finished deliveries. If a delivery's status has changed since it failed, the failure is sent
+// with the status FAILED, even if the delivery was parked. For a message that is recovered from the quarantine,
+// only its deliveries are sent.
 //
 // The stream ends when the instance stops, when the token is no longer valid, or when the client stops reading.
-// Resume it then. An instance serves at most 100 streams, and 20 for a token that is limited to some sources or
-// handlers. Beyond that it answers 503.
+// The client should then resume it. An instance serves at most 100 streams, and at most 20 for a token that is
+// limited to some sources or handlers. Further requests get 503.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15980,9 +16288,9 @@ func (c *ClientWithResponses) TailWithResponse(ctx context.Context, params *Tail
 	return ParseTailResponse(rsp)
 }
 
-// ListTokensWithResponse All tokens, oldest first
+// ListTokensWithResponse List all tokens, oldest first
 //
-// Includes revoked and expired tokens. Their values are never shown again.
+// Includes revoked and expired tokens. Token values are not returned.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -15997,8 +16305,12 @@ func (c *ClientWithResponses) ListTokensWithResponse(ctx context.Context, reqEdi
 
 // CreateTokenWithBodyWithResponse Create a token
 //
-// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+// The role `read` can view everything except secrets and the audit log.
+//
+// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+//
+// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -16013,8 +16325,12 @@ func (c *ClientWithResponses) CreateTokenWithBodyWithResponse(ctx context.Contex
 
 // CreateTokenWithResponse Create a token
 //
-// `read` sees everything but secrets and the audit. `operate` also retries, finishes, discards and replays, verifies and
-// deletes what is in quarantine, sends sources test events, and pauses, resumes and pings handlers. `admin` also changes sources, handlers and tokens, and reads the audit.
+// The role `read` can view everything except secrets and the audit log.
+//
+// The role `operate` can also retry, discard and replay deliveries and mark them as delivered; verify and delete
+// quarantined requests; send test events to sources; and pause, resume and ping handlers.
+//
+// The role `admin` can also change sources, handlers and tokens, and read the audit log.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -16029,7 +16345,8 @@ func (c *ClientWithResponses) CreateTokenWithResponse(ctx context.Context, body 
 
 // RevokeTokenWithResponse Revoke a token
 //
-// It is refused from now on. Its name stays taken, so that the audit's entries mean one token.
+// The token is refused from now on. Its name can't be reused, so that each name in the audit log identifies one
+// token.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -16042,12 +16359,13 @@ func (c *ClientWithResponses) RevokeTokenWithResponse(ctx context.Context, name 
 	return ParseRevokeTokenResponse(rsp)
 }
 
-// ListUnregisteredWithResponse Requested paths that match no source
+// ListUnregisteredWithResponse List requested paths that match no source
 //
-// Helps to find a mistyped URL at a provider. Every 5 seconds the instances add up their 404 responses. They keep
-// the 200 likeliest paths, each until it has had no request for 14 days. No client can displace the paths of
-// others. Possible path tokens are shown as `***`, and queries are omitted. A path that now belongs to a source
-// isn't listed.
+// Use this list to find a URL that was mistyped at a provider. The instances record their 404 responses every 5
+// seconds. inboxd keeps the 200 paths that most likely came from a provider, each for 14 days after its last
+// request. A client that requests many paths can't push out the paths of other clients. Segments that could be
+// path tokens are shown as `***`, and query strings are omitted. A path that now belongs to a source isn't
+// listed.
 //
 // Returns a wrapper object for the known response body format(s).
 //
