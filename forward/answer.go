@@ -16,29 +16,29 @@ import (
 // was sent with the request, or "".
 func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *http.Response, r *inbox.Result) {
 	r.ResponseStatus = resp.StatusCode
-	newToken := p.shows.tokens.answered(token, resp.StatusCode)
-	said := resp.Header.Get("Inbox-Result")
-	done := said == "done" || said == "" && resp.StatusCode >= 200 && resp.StatusCode <= 299
-	keep := keptAnswer
+	newToken := p.auth.tokens.answered(token, resp.StatusCode)
+	resultHeader := resp.Header.Get("Inbox-Result")
+	done := resultHeader == "done" || resultHeader == "" && resp.StatusCode >= 200 && resp.StatusCode <= 299
+	keep := maxStoredAnswer
 	if done && r.Message != pingMessage {
 		keep = 0
 	}
-	r.ResponseBody = p.shows.mask(drain(resp, keep), token)
+	r.ResponseBody = p.auth.mask(drain(resp, keep), token)
 	if done {
 		r.Verdict = inbox.VerdictDone
 		return
 	}
 	now := t.cfg.Clock()
-	judgeFailure(h, said, resp, now, r)
+	judgeFailure(h, resultHeader, resp, now, r)
 	if to := redirectTarget(resp); to != "" {
-		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(p.shows.mask([]byte(to), token)))
+		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(p.auth.mask([]byte(to), token)))
 	}
 	at, err := time.Parse(time.RFC3339, resp.Header.Get("Inbox-Retry-At"))
 	if err == nil && r.Verdict == inbox.VerdictRetry && at.After(now) {
 		r.Delay = min(at.Sub(now), inbox.MaxRetryAfter)
 	}
 	if reason := resp.Header.Get("Inbox-Reason"); reason != "" {
-		r.Error = inbox.ErrorText(r.Error + ": " + string(p.shows.mask([]byte(reason), token)))
+		r.Error = inbox.ErrorText(r.Error + ": " + string(p.auth.mask([]byte(reason), token)))
 	}
 	if newToken {
 		r.Verdict = inbox.VerdictRetry // even if 401 is a permanent status: the token may be the only problem
@@ -47,16 +47,16 @@ func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *ht
 }
 
 // judgeFailure fills in r for an answer that is not a success. resultHeader is the value of its inbox-result header.
-func judgeFailure(h *inbox.Handler, said string, resp *http.Response, now time.Time, r *inbox.Result) {
+func judgeFailure(h *inbox.Handler, resultHeader string, resp *http.Response, now time.Time, r *inbox.Result) {
 	r.Class, r.Error = inbox.ClassStatus, "answered "+strconv.Itoa(resp.StatusCode)
-	switch said {
+	switch resultHeader {
 	case "":
 	case "permanent":
 		r.Verdict = inbox.VerdictPermanent
 		fallthrough
 	case "retry":
 		r.Class = inbox.ClassResult
-		r.Error += ", inbox-result " + said
+		r.Error += ", inbox-result " + resultHeader
 		return
 	default: // retry, so that a typo in the header doesn't lose the message
 		r.Class = inbox.ClassResult

@@ -14,12 +14,12 @@ import (
 )
 
 // auth contains a handler's credentials in the form in which they are sent. The zero value sends no credentials.
-type showing struct {
+type auth struct {
 	authorization string
 	headers       []fixedHeader
-	tls           *tls.Config // nil means the default TLS settings
-	tokens        *tokens     // nil unless the handler uses OAuth 2
-	words         []string    // the secrets as they are sent, which mask hides in answers
+	tls           *tls.Config  // nil means the default TLS settings
+	tokens        *tokenSource // nil unless the handler uses OAuth 2
+	secrets       []string     // the secrets as they are sent, which mask hides in answers
 }
 
 // fixedHeader is a header whose value is the same on every request.
@@ -30,7 +30,7 @@ type fixedHeader struct {
 
 // newAuth validates and prepares a handler's credentials. scheme is the scheme of the handler's URL. All errors are of
 // type *inbox.InvalidError.
-func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
+func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 	if c.Empty() {
 		return s, nil
 	}
@@ -58,9 +58,9 @@ func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 			kinds++
 		}
 		s.headers = append(s.headers, fixedHeader{name, []string{h.Value.Reveal()}})
-		s.words = append(s.words, h.Value.Reveal())
+		s.secrets = append(s.secrets, h.Value.Reveal())
 		if _, rest, ok := strings.Cut(h.Value.Reveal(), " "); ok {
-			s.words = append(s.words, rest) // the key without its scheme, as in "ApiKey <key>"
+			s.secrets = append(s.secrets, rest) // the key without its scheme, as in "ApiKey <key>"
 		}
 	}
 	if c.Bearer != "" {
@@ -69,7 +69,7 @@ func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 			return s, err
 		}
 		s.authorization = "Bearer " + c.Bearer.Reveal()
-		s.words = append(s.words, c.Bearer.Reveal())
+		s.secrets = append(s.secrets, c.Bearer.Reveal())
 	}
 	if c.Basic != nil {
 		kinds++
@@ -82,14 +82,14 @@ func newShowing(c *inbox.Credentials, scheme string) (s showing, err error) {
 		}
 		encoded := base64.StdEncoding.EncodeToString([]byte(c.Basic.Username + ":" + c.Basic.Password.Reveal()))
 		s.authorization = "Basic " + encoded
-		s.words = append(s.words, encoded, c.Basic.Password.Reveal())
+		s.secrets = append(s.secrets, encoded, c.Basic.Password.Reveal())
 	}
 	if c.OAuth2 != nil {
 		kinds++
-		if s.tokens, err = newTokens(c.OAuth2); err != nil {
+		if s.tokens, err = newTokenSource(c.OAuth2); err != nil {
 			return s, err
 		}
-		s.words = append(s.words, c.OAuth2.ClientSecret.Reveal())
+		s.secrets = append(s.secrets, c.OAuth2.ClientSecret.Reveal())
 	}
 	if kinds > 1 {
 		return s, &inbox.InvalidError{
@@ -136,7 +136,7 @@ func Certificate(c *inbox.TLSCredential) *x509.Certificate {
 }
 
 // apply adds the credentials to a request's headers. They replace any headers of the same names from the provider.
-func (s *showing) apply(header http.Header, authorization string) {
+func (s *auth) apply(header http.Header, authorization string) {
 	for _, h := range s.headers {
 		header[h.name] = h.values
 	}

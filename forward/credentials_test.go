@@ -93,7 +93,7 @@ func TestAnswersAreMasked(t *testing.T) {
 		pad = strings.Repeat("x", n)
 		got := string(f.Forward(t.Context(), h, "shop", c, m).ResponseBody)
 		for _, secret := range []string{"the-planted-key", "bWU6YS1sb25nLXBhc3N3b3Jk"} {
-			if strings.Contains(got, secret[:shortestWord]) {
+			if strings.Contains(got, secret[:minSecretLength]) {
 				t.Fatalf("with %d bytes in front, kept %q", n, got[n:])
 			}
 		}
@@ -134,7 +134,7 @@ func TestAnswersAreMaskedInEverySpelling(t *testing.T) {
 		if got := string(f.Forward(t.Context(), h, "shop", c, m).ResponseBody); strings.Contains(got, "pl4nt") || !strings.Contains(got, "***") || !strings.HasSuffix(got, " here") {
 			t.Errorf("%s: kept %q", name, got)
 		}
-		for n := 1024 - len(spelling); n < 1024-shortestWord; n++ { // cut off within it
+		for n := 1024 - len(spelling); n < 1024-minSecretLength; n++ { // cut off within it
 			answer = strings.Repeat("-", n) + spelling + " here"
 			if got := string(f.Forward(t.Context(), h, "shop", c, m).ResponseBody); strings.Contains(strings.NewReplacer(`\/`, "/", "&#x2F;", "/", "%2F", "/", "%2f", "/").Replace(got), "pl4nt/") {
 				t.Errorf("%s, %d bytes in front: kept %q", name, n, got[n-1:])

@@ -16,7 +16,7 @@ var contentCodings = []string{
 // addEncoding adds the Content-Encoding of a message from a queue. AMQP clients put a character set in that field
 // ("UTF-8", "binary", Spring's "gzip:UTF-8"), and HTTP servers answer 415 to an unknown coding. So the header keeps
 // only valid HTTP codings. If anything was removed, the original value is sent as Inbox-Original-Content-Encoding.
-func (f *fields) addEncoding(value string) {
+func (f *headerBuilder) addEncoding(value string) {
 	words := strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(",: \t", r) })
 	codings := slices.DeleteFunc(slices.Clone(words), func(word string) bool {
 		return !slices.Contains(contentCodings, strings.ToLower(word))
@@ -25,6 +25,6 @@ func (f *fields) addEncoding(value string) {
 		f.add(headerContentEncoding, value)
 		return
 	}
-	f.addOwn(headerContentEncoding, strings.Join(codings, ", "))
+	f.addNonEmpty(headerContentEncoding, strings.Join(codings, ", "))
 	f.add(originalPrefix+headerContentEncoding, value)
 }

@@ -730,7 +730,7 @@ func TestForwardOnce(t *testing.T) {
 func TestForwardKeepAlive(t *testing.T) {
 	t.Parallel()
 	for _, status := range []int{200, 500} {
-		for _, size := range []int{0, 10, keptAnswer, 60 << 10} {
+		for _, size := range []int{0, 10, maxStoredAnswer, 60 << 10} {
 			url, accepted := serveRaw(t, func(conn net.Conn, _ *http.Request) {
 				_, _ = fmt.Fprintf(conn, "HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s", status, size, strings.Repeat("x", size))
 			})
@@ -738,7 +738,7 @@ func TestForwardKeepAlive(t *testing.T) {
 			c, m := testMessage("{}")
 			for range 5 {
 				r := f.Forward(t.Context(), handlerAt(url), "shop", c, m)
-				if r.ResponseStatus != status || status == 500 && len(r.ResponseBody) != min(size, keptAnswer) {
+				if r.ResponseStatus != status || status == 500 && len(r.ResponseBody) != min(size, maxStoredAnswer) {
 					t.Errorf("result = %s", show(r))
 				}
 			}

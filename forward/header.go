@@ -35,13 +35,13 @@ const (
 	ownPrefix      = "Inbox-"
 	originalPrefix = "Inbox-Original-"
 
-	ownHeaders = 16 // the maximum number of inboxd's own headers in a request
+	maxOwnHeaders = 16 // the maximum number of inboxd's own headers in a request
 )
 
 // renamedHeaders maps the name of a provider's header to the name under which it is forwarded. An empty name drops the
 // header. Of the headers not listed here, those that start with Inbox- get originalPrefix, those that match
 // inbox.IsDroppedHeader are dropped, and all others are forwarded unchanged.
-var passedAs = map[string]string{
+var renamedHeaders = map[string]string{
 	// The outgoing connection sets these itself. An outbox event may have been stored with them.
 	"Host": "", "Http2-Settings": "",
 
@@ -61,18 +61,18 @@ var passedAs = map[string]string{
 
 // isReserved reports whether a header is controlled by inboxd or by the connection.
 func isReserved(name string) bool {
-	_, renamed := passedAs[name]
+	_, renamed := renamedHeaders[name]
 	return renamed || inbox.IsConnectionHeader(name) || strings.HasPrefix(name, ownPrefix)
 }
 
 // headerBuilder builds an http.Header. All headers with a single value share one allocation.
-type fields struct {
+type headerBuilder struct {
 	header http.Header
 	values []string
 }
 
 // add adds a header value. It skips a value that would make http.Transport reject the request.
-func (f *fields) add(name, value string) {
+func (f *headerBuilder) add(name, value string) {
 	if value = strings.Trim(value, " \t"); !validValue(value) {
 		return
 	}
@@ -86,7 +86,7 @@ func (f *fields) add(name, value string) {
 }
 
 // addNonEmpty is like add, but skips an empty value.
-func (f *fields) addOwn(name, value string) {
+func (f *headerBuilder) addNonEmpty(name, value string) {
 	if value != "" {
 		f.add(name, value)
 	}
@@ -94,8 +94,8 @@ func (f *fields) addOwn(name, value string) {
 
 // header returns the headers of one attempt, signed with the timestamp now.
 func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Message, now time.Time) http.Header {
-	n := bytes.Count(m.Headers, []byte{'\n'}) + ownHeaders
-	f := fields{header: make(http.Header, n), values: make([]string, 0, n)}
+	n := bytes.Count(m.Headers, []byte{'\n'}) + maxOwnHeaders
+	f := headerBuilder{header: make(http.Header, n), values: make([]string, 0, n)}
 	traceparent, tracestate := f.addProvider(m.Headers)
 
 	// All generated values are slices of one string, to save allocations.
@@ -135,11 +135,11 @@ func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Mess
 	if c.LateAfter != 0 {
 		f.add(headerLate, "msg_"+strconv.FormatInt(c.LateAfter, 10))
 	}
-	f.addOwn(headerSource, source)
-	f.addOwn(headerMessageID, inbox.HTTPHeaderValue(m.MessageID))
-	f.addOwn(headerMessageType, inbox.HTTPHeaderValue(m.MessageType))
-	f.addOwn(headerBizKey, inbox.HTTPHeaderValue(m.BizKey))
-	f.addOwn("Content-Type", m.ReceivedType())
+	f.addNonEmpty(headerSource, source)
+	f.addNonEmpty(headerMessageID, inbox.HTTPHeaderValue(m.MessageID))
+	f.addNonEmpty(headerMessageType, inbox.HTTPHeaderValue(m.MessageType))
+	f.addNonEmpty(headerBizKey, inbox.HTTPHeaderValue(m.BizKey))
+	f.addNonEmpty("Content-Type", m.ReceivedType())
 	f.add("User-Agent", userAgent)
 	return f.header
 }
@@ -147,15 +147,15 @@ func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Mess
 // ProviderHeader returns the headers that a message arrived with, including Content-Type, in the form in which
 // handlers receive them.
 func ProviderHeader(m *inbox.Message) http.Header {
-	f := fields{header: make(http.Header)}
+	f := headerBuilder{header: make(http.Header)}
 	f.addProvider(m.Headers)
-	f.addOwn("Content-Type", m.ReceivedType())
+	f.addNonEmpty("Content-Type", m.ReceivedType())
 	return f.header
 }
 
 // addProvider adds the provider's headers, and escapes characters that HTTP doesn't allow. It returns the trace
 // context headers instead of adding them.
-func (f *fields) addProvider(headers inbox.Headers) (traceparent, tracestate []string) {
+func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracestate []string) {
 	var connection []string
 	for name, value := range headers.All() {
 		name, value = textproto.CanonicalMIMEHeaderKey(inbox.HTTPHeaderName(name)), inbox.HTTPHeaderValue(value)
@@ -176,7 +176,7 @@ func (f *fields) addProvider(headers inbox.Headers) (traceparent, tracestate []s
 		if looksReserved(name) || inbox.IsDroppedHeader(name) { // older stored messages may have such headers
 			continue
 		}
-		if to, ok := passedAs[name]; ok {
+		if to, ok := renamedHeaders[name]; ok {
 			name = to
 		} else if strings.HasPrefix(name, ownPrefix) {
 			name = originalPrefix + name

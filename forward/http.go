@@ -17,15 +17,15 @@ import (
 
 // Limits of an attempt.
 const (
-	keptAnswer  = 1024             // bytes of a failed attempt's answer that are stored
-	drainLimit  = 64 << 10         // bytes of an answer that are discarded so that the connection can be reused
-	answerTime  = time.Second      // time to read an answer's body after its headers have arrived
-	headerLimit = 64 << 10         // maximum size of an answer's headers, in bytes
-	tlsTime     = 10 * time.Second // time limit of a TLS handshake
+	maxStoredAnswer = 1024             // bytes of a failed attempt's answer that are stored
+	drainLimit      = 64 << 10         // bytes of an answer that are discarded so that the connection can be reused
+	bodyTimeout     = time.Second      // time to read an answer's body after its headers have arrived
+	headerLimit     = 64 << 10         // maximum size of an answer's headers, in bytes
+	tlsTimeout      = 10 * time.Second // time limit of a TLS handshake
 
 	// idleTimeout is shorter than the 5 s after which Node and uvicorn close an idle connection. A request that is sent
 	// at that moment fails, and a POST can't be resent safely because the server may have read it.
-	idleTime = 4 * time.Second
+	idleTimeout = 4 * time.Second
 
 	// maxIdle is the maximum number of idle connections per host. Connections in use are limited only by the handler's
 	// concurrency, which is at most 1000.
@@ -49,7 +49,7 @@ func newHTTPTarget(cfg Config) *httpTarget {
 	t := &httpTarget{cfg: cfg, userAgent: "inboxd/" + cfg.Version, prepared: make(map[int64]*prepared)}
 	t.transport = t.newTransport(&tls.Config{})
 	if t.plain = t.transport; !cfg.NetHTTP {
-		t.plain = &http1.Transport{Dial: cfg.Dial, MaxHeader: headerLimit, MaxIdle: maxIdle, IdleTime: idleTime}
+		t.plain = &http1.Transport{Dial: cfg.Dial, MaxHeader: headerLimit, MaxIdle: maxIdle, IdleTime: idleTimeout}
 	}
 	return t
 }
@@ -68,11 +68,11 @@ func (t *httpTarget) newTransport(own *tls.Config) *http.Transport {
 			MinVersion:         tls.VersionTLS12,
 			ClientSessionCache: tls.NewLRUClientSessionCache(16),
 		},
-		TLSHandshakeTimeout: tlsTime,
+		TLSHandshakeTimeout: tlsTimeout,
 		// Don't request or decompress gzip, so that an answer is stored as it arrived.
 		DisableCompression:     true,
 		MaxIdleConnsPerHost:    maxIdle,
-		IdleConnTimeout:        idleTime,
+		IdleConnTimeout:        idleTimeout,
 		MaxResponseHeaderBytes: headerLimit,
 		WriteBufferSize:        16 << 10, // most messages fit into one write
 		ForceAttemptHTTP2:      true,     // a custom DialContext would otherwise disable HTTP/2
@@ -156,7 +156,7 @@ func (t *httpTarget) exchange(
 
 	token, authorization, err := p.authorize(limited)
 	if err != nil {
-		p.shows.tokens.failed(ctx, err, h.Timeout, r)
+		p.auth.tokens.failed(ctx, err, h.Timeout, r)
 		return
 	}
 	x := &progress{}
@@ -165,7 +165,7 @@ func (t *httpTarget) exchange(
 	if m.ContentType == "" {
 		setContentType(req.Header, h, m.Body)
 	}
-	p.shows.apply(req.Header, authorization)
+	p.auth.apply(req.Header, authorization)
 	setBody(req, m.Body)
 
 	resp, err := p.transport.RoundTrip(req)
@@ -174,7 +174,7 @@ func (t *httpTarget) exchange(
 		return
 	}
 	defer resp.Body.Close()
-	timer.Reset(min(answerTime, h.Timeout-time.Since(started)))
+	timer.Reset(min(bodyTimeout, h.Timeout-time.Since(started)))
 	t.judge(h, p, token, resp, r)
 }
 

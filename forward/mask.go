@@ -9,36 +9,36 @@ import (
 )
 
 // minSecretLength is the length of the shortest secret that mask hides. Shorter strings would match by chance.
-const shortestWord = 6
+const minSecretLength = 6
 
-var maskedWord = []byte("***")
+var maskText = []byte("***")
 
 // mask replaces the credentials with *** in an answer that will be stored. A handler's error page may echo the
 // request, escaped as JSON, HTML or part of a URL. mask also hides the start of a secret at the end of a truncated
 // answer.
-func (s *showing) mask(answer []byte, token string) []byte {
-	words := s.words
+func (s *auth) mask(answer []byte, token string) []byte {
+	secrets := s.secrets
 	if token != "" {
-		words = append(slices.Clip(words), token)
+		secrets = append(slices.Clip(secrets), token)
 	}
-	for _, word := range words {
-		if len(word) >= shortestWord {
-			answer = maskWord(answer, word)
+	for _, secret := range secrets {
+		if len(secret) >= minSecretLength {
+			answer = maskSecret(answer, secret)
 		}
 	}
 	return answer
 }
 
-func maskWord(answer []byte, word string) []byte {
+func maskSecret(answer []byte, secret string) []byte {
 	var masked []byte
 	rest := 0 // start of the part of answer that is not yet copied to masked
 	for i := 0; i < len(answer); {
-		n := spelledWord(answer[i:], word)
+		n := matchSecret(answer[i:], secret)
 		if n == 0 {
 			i++
 			continue
 		}
-		masked = append(append(masked, answer[rest:i]...), maskedWord...)
+		masked = append(append(masked, answer[rest:i]...), maskText...)
 		i += n
 		rest = i
 	}
@@ -50,11 +50,11 @@ func maskWord(answer []byte, word string) []byte {
 
 // matchSecret returns the length of the secret, possibly escaped, at the start of text, or 0 if it isn't there. If
 // text ends after at least minSecretLength bytes of the secret, the rest of text counts as a match.
-func spelledWord(text []byte, word string) int {
+func matchSecret(text []byte, secret string) int {
 	at := 0
-	for i := range len(word) {
-		n, cut := spelledByte(text[at:], word[i])
-		if cut && i >= shortestWord {
+	for i := range len(secret) {
+		n, cut := matchByte(text[at:], secret[i])
+		if cut && i >= minSecretLength {
 			return len(text)
 		}
 		if n == 0 {
@@ -67,7 +67,7 @@ func spelledWord(text []byte, word string) int {
 
 // matchByte returns the length of b at the start of text, or 0 if it isn't there. Unless b is a letter or digit, it
 // may be escaped as in JSON, HTML or a URL. cut reports that text ends before the match can be decided.
-func spelledByte(text []byte, b byte) (n int, cut bool) {
+func matchByte(text []byte, b byte) (n int, cut bool) {
 	if len(text) == 0 {
 		return 0, true
 	}

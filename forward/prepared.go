@@ -31,36 +31,36 @@ type prepared struct {
 
 	request       http.Request // the template that each request is copied from
 	authorization string       // the fixed Authorization header; "" if there is none
-	shows         showing
+	auth          auth
 	transport     transport // set by prepare
-	own           bool      // no other handler shares the transport
+	ownsTransport bool      // no other handler shares the transport
 	signers       []*signer
 	err           error // set if the handler's settings are unusable
 }
 
 var errURL = errors.New("the handler's URL must be an http or https URL with a host")
 
-func (p *prepared) fits(h *inbox.Handler) bool {
+func (p *prepared) matches(h *inbox.Handler) bool {
 	return p != nil && p.url == h.URL && p.faulty == (h.SecretFault != "") && slices.Equal(p.secrets, h.Secrets) &&
 		p.credentials.Equal(h.Credentials)
 }
 
 // close closes the idle connections that only this handler uses.
 func (p *prepared) close() {
-	if p.own {
+	if p.ownsTransport {
 		p.transport.CloseIdleConnections()
 	}
-	if p.shows.tokens != nil && p.shows.tokens.roots != nil {
-		p.shows.tokens.client.CloseIdleConnections()
+	if p.auth.tokens != nil && p.auth.tokens.roots != nil {
+		p.auth.tokens.client.CloseIdleConnections()
 	}
 }
 
 // authorize returns the Authorization header for an attempt and the OAuth 2 token in it. Either may be "".
 func (p *prepared) authorize(ctx context.Context) (token, authorization string, err error) {
-	if p.shows.tokens == nil {
+	if p.auth.tokens == nil {
 		return "", p.authorization, nil
 	}
-	return p.shows.tokens.get(ctx)
+	return p.auth.tokens.get(ctx)
 }
 
 // prepare returns the cached entry for the handler, and rebuilds it if the URL, secrets or credentials have changed.
@@ -69,12 +69,12 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	t.mu.RLock()
 	p := t.prepared[h.ID]
 	t.mu.RUnlock()
-	if p.fits(h) {
+	if p.matches(h) {
 		return p, p.err
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if p = t.prepared[h.ID]; p.fits(h) {
+	if p = t.prepared[h.ID]; p.matches(h) {
 		return p, p.err // another goroutine built it in the meantime, and it may already have a token
 	}
 	if p != nil {
@@ -82,10 +82,10 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	}
 	p = newPrepared(h)
 	p.transport = t.plain
-	if p.own = p.err == nil && p.request.URL.Scheme == "https"; p.own {
-		p.transport = t.newTransport(cmp.Or(p.shows.tls, &tls.Config{}))
+	if p.ownsTransport = p.err == nil && p.request.URL.Scheme == "https"; p.ownsTransport {
+		p.transport = t.newTransport(cmp.Or(p.auth.tls, &tls.Config{}))
 	}
-	if tokens := p.shows.tokens; tokens != nil {
+	if tokens := p.auth.tokens; tokens != nil {
 		tokens.client = t.tokenClient(tokens.roots)
 	}
 	if len(t.prepared) >= maxPrepared {
@@ -123,9 +123,9 @@ func newPrepared(h *inbox.Handler) *prepared {
 	if p.signers, p.err = newSigners(h.Secrets); p.err != nil {
 		return p
 	}
-	if p.shows, p.err = newShowing(h.Credentials, u.Scheme); p.err == nil && p.shows.authorization != "" {
-		p.authorization = p.shows.authorization
+	if p.auth, p.err = newAuth(h.Credentials, u.Scheme); p.err == nil && p.auth.authorization != "" {
+		p.authorization = p.auth.authorization
 	}
-	p.shows.words = append(p.shows.words, inbox.URLSecrets(h.URL, nil)...) // error pages echo the URL
+	p.auth.secrets = append(p.auth.secrets, inbox.URLSecrets(h.URL, nil)...) // error pages echo the URL
 	return p
 }

@@ -28,18 +28,18 @@ type queueTarget struct {
 
 // queueWriter is an open writer for a handler's queue, with the handler's settings at the time it was opened.
 type queueWriter struct {
-	handler inbox.Handler
-	signers prepared
-	writer  queue.Writer
-	idle    *time.Timer            // closes the writer when it is unused, as after the handler is deleted
-	away    atomic.Pointer[string] // why the queue accepts no messages; nil while it accepts them
-	closed  atomic.Bool
+	handler     inbox.Handler
+	signers     prepared
+	writer      queue.Writer
+	idle        *time.Timer            // closes the writer when it is unused, as after the handler is deleted
+	unavailable atomic.Pointer[string] // why the queue accepts no messages; nil while it accepts them
+	closed      atomic.Bool
 }
 
 // writerIdleTimeout is how long an unused writer stays open. It is longer than any attempt.
-const idleQueue = 15 * time.Minute
+const writerIdleTimeout = 15 * time.Minute
 
-func (w *queueWriter) fits(h *inbox.Handler) bool {
+func (w *queueWriter) matches(h *inbox.Handler) bool {
 	return w != nil && w.handler.URL == h.URL && w.handler.SecretFault == h.SecretFault &&
 		slices.Equal(w.handler.Secrets, h.Secrets) && w.handler.Credentials.Equal(h.Credentials)
 }
@@ -50,24 +50,24 @@ func (w *queueWriter) close() {
 }
 
 // probeInterval is the time between checks of whether an unavailable queue accepts messages again.
-const awayPause = time.Second
+const probeInterval = time.Second
 
 // suspend stops the claiming of the handler's deliveries until the queue accepts messages again, because every attempt
 // would fail.
-func (w *queueWriter) wait(why string) {
-	if w.away.Swap(&why) == nil {
-		time.AfterFunc(awayPause, w.look)
+func (w *queueWriter) suspend(why string) {
+	if w.unavailable.Swap(&why) == nil {
+		time.AfterFunc(probeInterval, w.probe)
 	}
 }
 
-func (w *queueWriter) look() {
+func (w *queueWriter) probe() {
 	ctx, cancel := context.WithTimeout(context.Background(), w.handler.Timeout)
 	defer cancel()
 	if !w.closed.Load() && errors.Is(w.writer.Check(ctx), queue.ErrNotSent) {
-		time.AfterFunc(awayPause, w.look)
+		time.AfterFunc(probeInterval, w.probe)
 		return
 	}
-	w.away.Store(nil)
+	w.unavailable.Store(nil)
 }
 
 // open returns the handler's writer, and recreates it if the URL, secrets or credentials have changed.
@@ -75,8 +75,8 @@ func (t *queueTarget) open(h *inbox.Handler) (*queueWriter, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	known := t.writers[h.ID]
-	if known.fits(h) {
-		known.idle.Reset(idleQueue)
+	if known.matches(h) {
+		known.idle.Reset(writerIdleTimeout)
 		return known, nil
 	}
 	w, err := t.newWriter(h)
@@ -84,7 +84,7 @@ func (t *queueTarget) open(h *inbox.Handler) (*queueWriter, error) {
 		return nil, err
 	}
 	// Attempts may still be using the previous writer, so leave it to its idle timer to close it.
-	t.writers[h.ID], w.idle = w, time.AfterFunc(idleQueue, func() { t.drop(h.ID, w) })
+	t.writers[h.ID], w.idle = w, time.AfterFunc(writerIdleTimeout, func() { t.drop(h.ID, w) })
 	return w, nil
 }
 
@@ -145,14 +145,14 @@ func (t *queueTarget) serves(h *inbox.Handler) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	w := t.writers[h.ID]
-	return !w.fits(h) || w.away.Load() == nil
+	return !w.matches(h) || w.unavailable.Load() == nil
 }
 
 func (t *queueTarget) problems() (lines []string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, w := range t.writers {
-		if why := w.away.Load(); why != nil {
+		if why := w.unavailable.Load(); why != nil {
 			lines = append(lines, "handler "+w.handler.Name+" waits for its queue: "+*why)
 		}
 	}
@@ -199,7 +199,7 @@ func (t *queueTarget) forward(
 			r = failedWrite(limited, r, err)
 		}
 		if cancel(); errors.Is(err, queue.ErrNotSent) {
-			w.wait(r.Error)
+			w.suspend(r.Error)
 		}
 	} else {
 		r.Verdict, r.Class, r.Error = inbox.VerdictRetry, inbox.ClassRequest, inbox.ErrorText(err.Error())

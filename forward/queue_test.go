@@ -79,11 +79,11 @@ func TestQueueVerdicts(t *testing.T) {
 			t.Error("deliveries are claimed for a queue that takes nothing")
 		}
 		broker.says(nil)
-		time.Sleep(2 * awayPause)
+		time.Sleep(2 * probeInterval)
 		if !f.Serves(h) {
 			t.Error("the queue takes messages again, and nothing is claimed for it")
 		}
-		time.Sleep(2 * idleQueue)
+		time.Sleep(2 * writerIdleTimeout)
 		if n := broker.open.Load(); n != 0 {
 			t.Errorf("%d connections stay, to a handler that gets nothing", n)
 		}

@@ -18,7 +18,7 @@ const (
 // queueTokens renews a broker's token after two thirds of its lifetime. For an HTTP handler it is enough to replace a
 // token when it is rejected, but a broker closes the connection at that point.
 type queueTokens struct {
-	source *tokens
+	source *tokenSource
 
 	mu      sync.Mutex // guards the fields below
 	token   string

@@ -26,7 +26,9 @@ func TestQueueTokenIsRenewedEarly(t *testing.T) {
 	for name, expiresIn := range map[string]string{"by expires_in": `, "expires_in": 90`, "by exp alone": ""} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				source, err := newTokens(&inbox.OAuth2Credential{TokenURL: "http://id.test", ClientID: "a", ClientSecret: "b"})
+				source, err := newTokenSource(&inbox.OAuth2Credential{
+					TokenURL: "http://id.test", ClientID: "a", ClientSecret: "b",
+				})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -20,26 +20,26 @@ import (
 )
 
 // tokenTimeout is the time limit of one request to a token endpoint.
-const tokenTime = 10 * time.Second
+const tokenTimeout = 10 * time.Second
 
 // tokenSource gets a handler's bearer tokens with the OAuth 2.0 client credentials grant, and caches the latest token
 // until it expires. Only one fetch runs at a time. Concurrent callers wait for it and share its result.
-type tokens struct {
-	config clientcredentials.Config
-	host   string         // the token endpoint's host
-	roots  *x509.CertPool // trusted CAs for the token endpoint; nil means the default CAs
-	client *http.Client   // set by prepare
-	turn   chan struct{}  // a semaphore; contains one element while a fetch runs
+type tokenSource struct {
+	config   clientcredentials.Config
+	host     string         // the token endpoint's host
+	roots    *x509.CertPool // trusted CAs for the token endpoint; nil means the default CAs
+	client   *http.Client   // set by prepare
+	fetching chan struct{}  // a semaphore; contains one element while a fetch runs
 
-	mu      sync.Mutex // guards the fields below
-	token   *oauth2.Token
-	fault   error // the error of the latest completed fetch
-	ended   int   // the number of completed fetches
-	forgot  bool  // the handler rejected a token, and no new token has been fetched yet
-	suspect bool  // the token replaced a rejected one, and the handler hasn't accepted it yet
+	mu        sync.Mutex // guards the fields below
+	token     *oauth2.Token
+	lastErr   error // the error of the latest completed fetch
+	fetches   int   // the number of completed fetches
+	discarded bool  // the handler rejected a token, and no new token has been fetched yet
+	suspect   bool  // the token replaced a rejected one, and the handler hasn't accepted it yet
 }
 
-func newTokens(c *inbox.OAuth2Credential) (*tokens, error) {
+func newTokenSource(c *inbox.OAuth2Credential) (*tokenSource, error) {
 	if !inbox.IsWebURL(c.TokenURL) {
 		return nil, &inbox.InvalidError{
 			Field:  "credentials.oauth2.token_url",
@@ -52,12 +52,12 @@ func newTokens(c *inbox.OAuth2Credential) (*tokens, error) {
 	if c.ClientSecret.Blank() {
 		return nil, &inbox.InvalidError{Field: "credentials.oauth2.client_secret", Detail: "is missing"}
 	}
-	t := &tokens{
+	t := &tokenSource{
 		config: clientcredentials.Config{
 			ClientID: c.ClientID, ClientSecret: c.ClientSecret.Reveal(), TokenURL: c.TokenURL, Scopes: c.Scopes,
 			EndpointParams: url.Values{}, AuthStyle: oauth2.AuthStyleInHeader, // auto-detection would cost a second request
 		},
-		turn: make(chan struct{}, 1),
+		fetching: make(chan struct{}, 1),
 	}
 	if c.InBody {
 		t.config.AuthStyle = oauth2.AuthStyleInParams
@@ -98,7 +98,7 @@ func (t *httpTarget) queueToken(c *inbox.Credentials) (func(context.Context) (st
 	if c == nil || c.OAuth2 == nil {
 		return nil, nil
 	}
-	tokens, err := newTokens(c.OAuth2)
+	tokens, err := newTokenSource(c.OAuth2)
 	if err != nil {
 		return nil, err
 	}
@@ -107,13 +107,13 @@ func (t *httpTarget) queueToken(c *inbox.Credentials) (func(context.Context) (st
 }
 
 // get returns a token that hasn't expired, and the Authorization header for it.
-func (t *tokens) get(ctx context.Context) (token, authorization string, err error) {
-	known, ended, _ := t.current()
+func (t *tokenSource) get(ctx context.Context) (token, authorization string, err error) {
+	known, fetches, _ := t.current()
 	if known == nil {
 		select {
-		case t.turn <- struct{}{}:
-			known, err = t.fetch(ctx, ended)
-			<-t.turn
+		case t.fetching <- struct{}{}:
+			known, err = t.fetch(ctx, fetches)
+			<-t.fetching
 		case <-ctx.Done():
 			err = context.Cause(ctx)
 		}
@@ -126,62 +126,62 @@ func (t *tokens) get(ctx context.Context) (token, authorization string, err erro
 
 // current returns the cached token and the number of completed fetches. If there is no valid token, it returns nil and
 // the error of the latest fetch.
-func (t *tokens) current() (token *oauth2.Token, ended int, failed error) {
+func (t *tokenSource) current() (token *oauth2.Token, fetches int, failed error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.token.Valid() {
-		return t.token, t.ended, nil
+		return t.token, t.fetches, nil
 	}
-	return nil, t.ended, t.fault
+	return nil, t.fetches, t.lastErr
 }
 
 // fetch requests a token, unless another fetch has completed while the caller waited. seen is the number of completed
 // fetches before the wait. The caller must have acquired t.fetching.
-func (t *tokens) fetch(ctx context.Context, seen int) (*oauth2.Token, error) {
-	token, ended, failed := t.current()
+func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error) {
+	token, fetches, failed := t.current()
 	if token != nil {
 		return token, nil
 	}
-	if ended != seen && failed != nil {
+	if fetches != seen && failed != nil {
 		return nil, failed
 	}
-	limited, cancel := context.WithTimeout(ctx, tokenTime)
+	limited, cancel := context.WithTimeout(ctx, tokenTimeout)
 	defer cancel()
 	token, err := t.config.Token(context.WithValue(limited, oauth2.HTTPClient, t.client))
 	if ctx.Err() != nil && err != nil {
 		return nil, context.Cause(ctx) // only this caller gave up, so don't share the error with waiting callers
 	}
 	if err == nil && (!validValue(token.AccessToken) || !validName(token.Type())) {
-		err = errTokenForm
+		err = errInvalidToken
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.ended++
-	if t.fault = err; err != nil {
+	t.fetches++
+	if t.lastErr = err; err != nil {
 		return nil, err
 	}
-	t.token, t.suspect, t.forgot = token, t.forgot, false
+	t.token, t.suspect, t.discarded = token, t.discarded, false
 	return token, nil
 }
 
-var errTokenForm = errors.New("the token is not a valid header value")
+var errInvalidToken = errors.New("the token is not a valid header value")
 
 // answered processes the status with which the handler answered a request with the token. It reports whether a retry
 // with a new token may help. t may be nil.
-func (t *tokens) answered(token string, status int) (newToken bool) {
+func (t *tokenSource) answered(token string, status int) (newToken bool) {
 	switch {
 	case t == nil:
 		return false
 	case status == http.StatusUnauthorized:
 		return t.refused(token)
 	}
-	t.taken(token)
+	t.accepted(token)
 	return false
 }
 
 // refused discards a token to which the handler answered 401. It reports false, and keeps the token, if a new one is
 // unlikely to help: the token already replaced a rejected one and has never been accepted.
-func (t *tokens) refused(token string) bool {
+func (t *tokenSource) refused(token string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.token == nil || t.token.AccessToken != token {
@@ -190,12 +190,12 @@ func (t *tokens) refused(token string) bool {
 	if t.suspect {
 		return false
 	}
-	t.token, t.forgot = nil, true
+	t.token, t.discarded = nil, true
 	return true
 }
 
 // accepted notes that the handler answered the token with a status other than 401.
-func (t *tokens) taken(token string) {
+func (t *tokenSource) accepted(token string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.token != nil && t.token.AccessToken == token {
@@ -204,7 +204,7 @@ func (t *tokens) taken(token string) {
 }
 
 // failed fills in r for an attempt that sent nothing because no token was available.
-func (t *tokens) failed(ctx context.Context, err error, timeout time.Duration, r *inbox.Result) {
+func (t *tokenSource) failed(ctx context.Context, err error, timeout time.Duration, r *inbox.Result) {
 	switch {
 	case ctx.Err() != nil:
 		r.Verdict = inbox.VerdictRelease
@@ -219,7 +219,7 @@ func (t *tokens) failed(ctx context.Context, err error, timeout time.Duration, r
 
 // explain describes why no token was obtained. Of the endpoint's answer it includes only the status, the error code
 // and the redirect target, because the rest may contain secrets.
-func (t *tokens) explain(err error) (inbox.Class, string) {
+func (t *tokenSource) explain(err error) (inbox.Class, string) {
 	class, text := inbox.ClassToken, "the answer can't be used"
 	var timeout net.Error
 	if answer, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
@@ -243,7 +243,7 @@ func (t *tokens) explain(err error) (inbox.Class, string) {
 			class = c
 		}
 	} else if errors.As(err, &timeout) && timeout.Timeout() || errors.Is(err, context.DeadlineExceeded) {
-		text = fmt.Sprintf("no answer within %v", tokenTime)
+		text = fmt.Sprintf("no answer within %v", tokenTimeout)
 	}
 	return class, "no token from " + t.host + ": " + text
 }

@@ -28,7 +28,7 @@ type access struct {
 // pathToken matches a valid path token: long enough not to be guessed, with only characters that proxies don't escape.
 var pathToken = regexp.MustCompile(`^[A-Za-z0-9._~-]{16,256}$`)
 
-func (a *access) nothing() bool { return len(a.networks)+len(a.tokens)+len(a.basic) == 0 }
+func (a *access) empty() bool { return len(a.networks)+len(a.tokens)+len(a.basic) == 0 }
 
 // newAccess compiles a source's access settings. Its error is an *inbox.InvalidError.
 func newAccess(source *inbox.Source) (access, error) {
@@ -62,9 +62,11 @@ func CheckAccess(source *inbox.Source) error {
 }
 
 // matchesAny reports whether the hash of value is one of hashes. It compares in constant time.
-func knows(hashes [][32]byte, shown string) bool { return among(hashes, sha256.Sum256([]byte(shown))) }
+func matchesAny(hashes [][32]byte, value string) bool {
+	return containsHash(hashes, sha256.Sum256([]byte(value)))
+}
 
-func among(hashes [][32]byte, hash [32]byte) bool {
+func containsHash(hashes [][32]byte, hash [32]byte) bool {
 	found := 0
 	for i := range hashes {
 		found |= subtle.ConstantTimeCompare(hashes[i][:], hash[:])
@@ -84,7 +86,7 @@ func (a *access) refuses(client netip.Addr, h http.Header) (reason string) {
 		return wrongAddress
 	}
 	if len(a.basic) > 0 {
-		if shown, ok := providers.BasicAuth(h); !ok || !knows(a.basic, shown) {
+		if value, ok := providers.BasicAuth(h); !ok || !matchesAny(a.basic, value) {
 			return wrongPassword
 		}
 	}
@@ -106,7 +108,7 @@ func (in *ingress) challenge(answer http.Header, request *providers.Request) {
 // admit applies the source's access checks. If the request fails one, admit writes the answer and returns false.
 func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool {
 	token, asked := chi.URLParam(r, "token"), &in.access
-	if token == "" && asked.nothing() {
+	if token == "" && asked.empty() {
 		return true
 	}
 	client := clientAddress(r, s.cfg.TrustedProxies)
@@ -116,20 +118,20 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool
 		http.Error(w, text, status)
 		return false
 	}
-	if (token != "" || len(asked.tokens) > 0) && !knows(asked.tokens, token) {
+	if (token != "" || len(asked.tokens) > 0) && !matchesAny(asked.tokens, token) {
 		// Answer as for an unknown source, so that the answer doesn't reveal which source names exist.
-		s.noteStray(r, inbox.WrongPathToken)
+		s.countPath(r, inbox.WrongPathToken)
 		return refuse(inbox.WrongPathToken, noSuchSource, http.StatusNotFound)
 	}
 	if token != "" {
-		forgetToken(r.Header, token)
+		stripToken(r.Header, token)
 	}
 	reason := asked.refuses(client, r.Header)
 	if reason == "" {
 		return true
 	}
 	// Quarantine the request, because it may be genuine: a list of a provider's addresses gets out of date.
-	s.keepUnread(w, r, in, client, reason)
+	s.quarantineUnread(w, r, in, client, reason)
 	if reason == wrongAddress {
 		return refuse(reason, "requests from this address are not allowed", http.StatusForbidden)
 	}
@@ -139,24 +141,24 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool
 
 // stripToken removes the headers that contain the path token. Proxies copy the URL into headers, and headers are
 // stored and forwarded to handlers.
-func forgetToken(h http.Header, token string) { forget(h, "/"+token, "%2F"+token, "%2f"+token) }
+func stripToken(h http.Header, token string) { stripHeaders(h, "/"+token, "%2F"+token, "%2f"+token) }
 
 // stripParameter is like stripToken for a secret in the named query parameter.
-func forgetParameter(h http.Header, query, name string) {
+func stripParameter(h http.Header, query, name string) {
 	for part := range strings.SplitSeq(query, "&") {
 		written, value, _ := strings.Cut(part, "=")
 		if read, _ := url.QueryUnescape(written); read != name || value == "" {
 			continue
 		}
-		forget(h, part, url.QueryEscape(part), written+"%3d"+value)
+		stripHeaders(h, part, url.QueryEscape(part), written+"%3d"+value)
 		if plain, err := url.QueryUnescape(value); err == nil {
-			forget(h, name+"="+plain) // Azure App Service copies the parameter unescaped
+			stripHeaders(h, name+"="+plain) // Azure App Service copies the parameter unescaped
 		}
 	}
 }
 
 // stripHeaders removes the headers that contain any of the texts.
-func forget(h http.Header, texts ...string) {
+func stripHeaders(h http.Header, texts ...string) {
 	for name, values := range h {
 		if slices.ContainsFunc(values, func(value string) bool {
 			return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(value, text) })

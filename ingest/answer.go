@@ -56,9 +56,9 @@ func (s *Server) count(submitted *submission, traffic *counter) (accepted int) {
 
 // follow waits in the background for a commit whose request has timed out. Then it counts the stored messages and
 // releases the request's bytes in the intake.
-func (s *Server) follow(submitted *submission, traffic *counter, held int64) {
+func (s *Server) follow(submitted *submission, traffic *counter, reserved int64) {
 	s.followed.Go(func() {
-		defer s.intake.release(held)
+		defer s.intake.release(reserved)
 		<-submitted.done
 		if len(submitted.stored) > 0 {
 			s.count(submitted, traffic)
@@ -88,7 +88,7 @@ func (s *Server) notStored(w http.ResponseWriter, r *http.Request, a *arrival, e
 		return
 	}
 	s.rejected(w, name, refusedRow)
-	s.keep(r, a.in, a.request, refusedRow)
+	s.quarantineRequest(r, a.in, a.request, refusedRow)
 	s.log.Warn().Str("source", name).Err(err).Msg("the database refused a message")
 	const why = "the message can't be stored: its id, type or a key is too long or not valid text"
 	http.Error(w, why, http.StatusUnprocessableEntity)
@@ -99,7 +99,7 @@ const refusedRow = "refused"
 
 // rejectionReason returns the reason for an error from the verifier. An error that is not a refusal counts as
 // providers.KeyUnavailable.
-func whyRejected(err error) providers.Reason {
+func rejectionReason(err error) providers.Reason {
 	if rejected, ok := errors.AsType[*providers.RejectError](err); ok {
 		return rejected.Reason
 	}
@@ -107,7 +107,7 @@ func whyRejected(err error) providers.Reason {
 }
 
 // rejectionDetail returns the explanation for operators in an error from the verifier, or "" if it has none.
-func detailOf(err error) string {
+func rejectionDetail(err error) string {
 	if rejected, ok := errors.AsType[*providers.RejectError](err); ok {
 		return rejected.Detail
 	}
@@ -117,8 +117,8 @@ func detailOf(err error) string {
 // reject quarantines and answers a request that failed verification. The answer reveals at most the general reason,
 // never the expected value.
 func (s *Server) reject(w http.ResponseWriter, r *http.Request, in *ingress, request *providers.Request, err error) {
-	name, reason := in.source.Name, whyRejected(err)
-	s.keep(r, in, request, string(reason))
+	name, reason := in.source.Name, rejectionReason(err)
+	s.quarantineRequest(r, in, request, string(reason))
 	if reason == providers.KeyUnavailable {
 		s.fail(w, name, string(reason), err)
 		return
@@ -148,7 +148,7 @@ func (s *Server) tooLarge(w http.ResponseWriter, in *ingress) {
 }
 
 // bodyFailed answers a request whose body is incomplete, is too large or didn't fit into the intake.
-func (s *Server) noBody(w http.ResponseWriter, in *ingress, err error) {
+func (s *Server) bodyFailed(w http.ResponseWriter, in *ingress, err error) {
 	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
 	switch {
 	case tooLarge:

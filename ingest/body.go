@@ -12,9 +12,9 @@ import (
 const (
 	// initialBuffer is the buffer size before the first byte of a body arrives. It is not reserved in the intake until
 	// then, and is about as much memory as the connection uses anyway.
-	freeRoom = 4 << 10
+	initialBuffer = 4 << 10
 	// minGrownBuffer is the smallest size that a full buffer grows to, unless the body is known to be smaller.
-	firstRoom = 64 << 10
+	minGrownBuffer = 64 << 10
 )
 
 // errStalled means that a body stopped arriving, and either the read timed out or other requests needed its memory.
@@ -27,36 +27,36 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request, limit int64) (
 	if size < 0 { // the length is unknown, as with chunked encoding
 		from, size = http.MaxBytesReader(w, r.Body, limit), limit+1
 	}
-	body = make([]byte, 0, min(size, freeRoom))
+	body = make([]byte, 0, min(size, initialBuffer))
 	for len(body) == 0 && err == nil {
 		body, err = readMore(from, body)
 	}
 	if len(body) == 0 {
-		return s.endOf(nil, err)
+		return s.finishRead(nil, err)
 	}
-	if !s.intake.hold(int64(cap(body))) {
+	if !s.intake.reserve(int64(cap(body))) {
 		return nil, errIntakeFull
 	}
 	if err == nil {
 		return s.readRest(w, from, size, body)
 	}
-	return s.endOf(body, err)
+	return s.finishRead(body, err)
 }
 
 // readRest reads the rest of a body that didn't arrive in the first read.
 func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, body []byte) ([]byte, error) {
-	up := s.intake.enter(int64(cap(body)), func() {
+	up := s.intake.startUpload(int64(cap(body)), func() {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Unix(1, 0))
 	})
 	var err error
 	for err == nil {
 		if have := int64(len(body)); have == int64(cap(body)) && have < size {
-			room := min(size, max(2*have, firstRoom))
-			if !up.grow(room - have) {
+			newCap := min(size, max(2*have, minGrownBuffer))
+			if !up.grow(newCap - have) {
 				err = errIntakeFull
 				break
 			}
-			body = append(make([]byte, 0, room), body...)
+			body = append(make([]byte, 0, newCap), body...)
 		}
 		had := len(body)
 		body, err = readMore(from, body)
@@ -65,12 +65,12 @@ func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, bod
 	if up.done() {
 		return nil, errStalled
 	}
-	return s.endOf(body, err)
+	return s.finishRead(body, err)
 }
 
 // finishRead returns the body if err is io.EOF. For any other error it releases the body's memory and returns the
 // error.
-func (s *Server) endOf(body []byte, err error) ([]byte, error) {
+func (s *Server) finishRead(body []byte, err error) ([]byte, error) {
 	if errors.Is(err, io.EOF) {
 		return body, nil
 	}

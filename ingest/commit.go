@@ -27,7 +27,7 @@ type Snapshots interface {
 
 // changeHolder is an optional extension of Snapshots. Hold refreshes the snapshot and blocks changes to sources and
 // handlers until release is called.
-type changeHolder interface {
+type ChangeHolder interface {
 	Hold(ctx context.Context) (release func(), err error)
 }
 
@@ -40,7 +40,7 @@ type Express func(snapshot *inbox.Snapshot, messages []inbox.Message) (stored fu
 var errIntakeFull = fmt.Errorf("the intake is full: %w", inbox.ErrUnavailable)
 
 // errCommitTimeout means that the commit didn't finish before the request had to be answered.
-var errLate = fmt.Errorf("wait for the commit: %w: %w", inbox.ErrUnavailable, context.DeadlineExceeded)
+var errCommitTimeout = fmt.Errorf("wait for the commit: %w: %w", inbox.ErrUnavailable, context.DeadlineExceeded)
 
 // submission contains the messages of one request, or of one batch from an outbox or queue, while they wait for a
 // commit. They are committed in one transaction unless the submission is large; see submitLarge.
@@ -66,8 +66,8 @@ type committer struct {
 	cfg     Config
 	metrics *metrics
 
-	large large
-	apart chan struct{} // a semaphore; one part of a large submission is committed at a time
+	large         largeSubmissions
+	largePartSlot chan struct{} // a semaphore; one part of a large submission is committed at a time
 
 	mu       sync.Mutex
 	changed  *sync.Cond    // signals changes to the fields below
@@ -78,18 +78,18 @@ type committer struct {
 }
 
 func newCommitter(cfg Config, m *metrics) *committer {
-	c := &committer{cfg: cfg, metrics: m, apart: make(chan struct{}, 1)}
+	c := &committer{cfg: cfg, metrics: m, largePartSlot: make(chan struct{}, 1)}
 	c.changed = sync.NewCond(&c.mu)
 	return c
 }
 
 // minConcurrentRows is the smallest batch that gets its own statement while another statement is in flight. For a
 // smaller batch it is cheaper to wait for the other commit.
-const besideRows = 64
+const minConcurrentRows = 64
 
 // errReroute returns a submission to its submitter to be routed again. Sources or handlers have changed, so handlers'
 // expressions must be evaluated again. Doing that in a flusher would delay other submissions.
-var errAsksAgain = errors.New("the messages must be routed again")
+var errReroute = errors.New("the messages must be routed again")
 
 // errChanging means that routing was retried maxReroutes times because sources or handlers kept changing.
 var errChanging = fmt.Errorf("%w: sources and handlers change faster than they can be read", inbox.ErrUnavailable)
@@ -100,9 +100,9 @@ var errChanging = fmt.Errorf("%w: sources and handlers change faster than they c
 //
 // submit deliberately takes no context. net/http cancels a request's context when the sender closes its half of the
 // connection, which doesn't mean that the sender has withdrawn the message.
-func (c *committer) submit(s *submission, late <-chan time.Time) ([]inbox.Stored, error) {
+func (c *committer) submit(s *submission, timeout <-chan time.Time) ([]inbox.Stored, error) {
 	if c.isLarge(s) {
-		return c.submitLarge(s, late)
+		return c.submitLarge(s, timeout)
 	}
 	for range maxReroutes {
 		s.done, s.err = make(chan struct{}), nil
@@ -111,12 +111,12 @@ func (c *committer) submit(s *submission, late <-chan time.Time) ([]inbox.Stored
 		}
 		select {
 		case <-s.done:
-			if !errors.Is(s.err, errAsksAgain) {
+			if !errors.Is(s.err, errReroute) {
 				return s.stored, s.err
 			}
 			s.route(c.cfg.Snapshots.Current())
-		case <-late:
-			return nil, errLate
+		case <-timeout:
+			return nil, errCommitTimeout
 		}
 	}
 	return nil, fmt.Errorf("route a request: %w", errChanging)
@@ -160,7 +160,7 @@ func (c *committer) run(ctx context.Context) {
 }
 
 func (c *committer) mayFlush() bool {
-	return c.rows > 0 && (c.inFlight == 0 || c.rows >= min(max(c.inFlight, besideRows), c.cfg.BatchRows))
+	return c.rows > 0 && (c.inFlight == 0 || c.rows >= min(max(c.inFlight, minConcurrentRows), c.cfg.BatchRows))
 }
 
 // next waits until a batch may be flushed and removes it from the queue. It returns zero rows when the committer is
@@ -204,14 +204,14 @@ func (c *committer) flushed(rows int) {
 const maxReroutes = 10
 
 // reroutesBeforeLock is how often a batch is routed again before it blocks further changes to sources and handlers.
-const patientTries = 2
+const reroutesBeforeLock = 2
 
 // flush commits a batch and completes each of its submissions. If the database refuses a row, flush splits the batch
 // in halves until the refused submission is alone, so that all others are committed.
 func (c *committer) flush(ctx context.Context, batch []*submission) {
 	stored, err := c.insert(ctx, batch)
-	if errors.Is(err, errAsksAgain) {
-		if batch = c.giveBack(batch); len(batch) > 0 {
+	if errors.Is(err, errReroute) {
+		if batch = c.returnForReroute(batch); len(batch) > 0 {
 			c.flush(ctx, batch)
 		}
 		return
@@ -246,13 +246,13 @@ func unclaimed(r inbox.Route) bool { return r.ClaimSeq == 0 }
 
 // returnForReroute completes the submissions that their submitters must route again, and returns the rest of the
 // batch.
-func (c *committer) giveBack(batch []*submission) []*submission {
+func (c *committer) returnForReroute(batch []*submission) []*submission {
 	snapshot := c.cfg.Snapshots.Current()
 	return slices.DeleteFunc(batch, func(s *submission) bool {
-		if !s.asksAgain(snapshot) {
+		if !s.needsExpressions(snapshot) {
 			return false
 		}
-		s.err = errAsksAgain
+		s.err = errReroute
 		close(s.done)
 		return true
 	})
@@ -266,8 +266,8 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 		snapshot := c.cfg.Snapshots.Current()
 		rows = rows[:0]
 		for _, s := range batch {
-			if s.asksAgain(snapshot) {
-				return nil, errAsksAgain
+			if s.needsExpressions(snapshot) {
+				return nil, errReroute
 			}
 			if s.version != snapshot.Version {
 				s.route(snapshot)
@@ -275,13 +275,13 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 			rows = append(rows, s.messages...)
 		}
 		c.metrics.batchSize.Observe(float64(len(rows)))
-		tell := c.cfg.Express(snapshot, rows)
+		report := c.cfg.Express(snapshot, rows)
 		stored, err := c.cfg.Store.Insert(ctx, snapshot.Version, rows)
-		tell(stored)
+		report(stored)
 		if !errors.Is(err, inbox.ErrStaleSnapshot) {
 			return stored, err
 		}
-		if holder, ok := c.cfg.Snapshots.(changeHolder); ok && try == patientTries {
+		if holder, ok := c.cfg.Snapshots.(ChangeHolder); ok && try == reroutesBeforeLock {
 			release, err := holder.Hold(ctx)
 			if err != nil {
 				return nil, err
@@ -304,6 +304,6 @@ func (s *submission) route(snapshot *inbox.Snapshot) {
 
 // needsExpressions reports whether the submission was routed with a different snapshot, and routing it with this
 // snapshot requires evaluating expressions.
-func (s *submission) asksAgain(snapshot *inbox.Snapshot) bool {
+func (s *submission) needsExpressions(snapshot *inbox.Snapshot) bool {
 	return s.version != snapshot.Version && slices.ContainsFunc(s.messages, func(m inbox.Message) bool { return snapshot.Asks(s.source.Name, m.MessageType) })
 }

@@ -179,16 +179,16 @@ func TestBatchBesideAnother(t *testing.T) {
 		first, second int // messages; those of the second come one by one
 		beside        bool
 	}{
-		{"as large", besideRows + 1, besideRows + 1, true},
-		{"smaller", besideRows + 1, besideRows, false},
-		{"large enough beside a small one", 1, besideRows, true},
-		{"small beside a small one", 1, besideRows - 1, false},
+		{"as large", minConcurrentRows + 1, minConcurrentRows + 1, true},
+		{"smaller", minConcurrentRows + 1, minConcurrentRows, false},
+		{"large enough beside a small one", 1, minConcurrentRows, true},
+		{"small beside a small one", 1, minConcurrentRows - 1, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				store := &fakeStore{keys: map[string]int64{}, hold: make(chan struct{})}
 				c := newTestCommitter(store, &fakeSnapshots{current: &inbox.Snapshot{}})
-				c.cfg.Flushers, c.cfg.BatchRows, c.cfg.IntakeCount = 2, 4*besideRows, 4*besideRows
+				c.cfg.Flushers, c.cfg.BatchRows, c.cfg.IntakeCount = 2, 4*minConcurrentRows, 4*minConcurrentRows
 				var first []string
 				for n := range test.first {
 					first = append(first, fmt.Sprint("a", n))
@@ -227,7 +227,7 @@ func TestLargeBodiesTravelAlone(t *testing.T) {
 	store := &fakeStore{keys: map[string]int64{}}
 	c := newTestCommitter(store, &fakeSnapshots{current: &inbox.Snapshot{}})
 	large := messagesOf("large")
-	large.bytes = loneBytes + 1
+	large.bytes = largeBytes + 1
 	submitAll(t, c, store, messagesOf("first"), messagesOf("a"), large, messagesOf("b"), messagesOf("c"))
 	want := [][]string{{"first"}, {"large"}, {"a", "b", "c"}}
 	if fmt.Sprint(store.started) != fmt.Sprint(want) {

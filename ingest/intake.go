@@ -12,13 +12,13 @@ import (
 // When the intake is full, a body must deliver minUploadBytes within each stallTimeout. Otherwise it counts as stalled
 // and may be aborted to free memory.
 const (
-	uploadStride = 16 << 10
-	uploadPause  = 500 * time.Millisecond
+	minUploadBytes = 16 << 10
+	stallTimeout   = 500 * time.Millisecond
 )
 
 // reserveTimeout is how long a request waits for memory. That is long enough for stalled bodies to be aborted and for
 // requests in flight to be answered.
-const roomPatience = 4 * uploadPause
+const reserveTimeout = 4 * stallTimeout
 
 // intake limits the memory of requests that are not answered yet. While memory is available, a reservation needs no
 // lock.
@@ -32,33 +32,33 @@ type intake struct {
 
 	queued atomic.Int64 // length of waiting, readable without the lock
 
-	mu      sync.Mutex // guards the fields below
-	waiting list.List  // of *waiter, in order of arrival
-	wanted  int64      // total bytes that the waiters need
-	uploads list.List  // of *upload; the one with the longest time since progress is first
-	leaving int64      // bytes that aborted uploads are about to release
+	mu       sync.Mutex // guards the fields below
+	waiting  list.List  // of *waiter, in order of arrival
+	wanted   int64      // total bytes that the waiters need
+	uploads  list.List  // of *upload; the one with the longest time since progress is first
+	aborting int64      // bytes that aborted uploads are about to release
 }
 
 // waiter is a request that waits for memory.
-type wish struct {
-	bytes int64
-	given chan struct{} // closed when the memory is reserved
+type waiter struct {
+	bytes   int64
+	granted chan struct{} // closed when the memory is reserved
 }
 
 // upload is a body that has not arrived completely yet.
 type upload struct {
 	intake *intake
-	end    func() // aborts the read of the body
+	abort  func() // aborts the read of the body
 
-	held  int64         // bytes reserved
-	place *list.Element // in intake.uploads; nil while it waits for memory, and after an abort
-	moved time.Time     // when it last completed minUploadBytes
-	ended bool
-	came  int64 // bytes since progressAt; only the reading goroutine accesses it
+	reserved   int64         // bytes reserved
+	element    *list.Element // in intake.uploads; nil while it waits for memory, and after an abort
+	progressAt time.Time     // when it last completed minUploadBytes
+	aborted    bool
+	received   int64 // bytes since progressAt; only the reading goroutine accesses it
 }
 
 // tryReserve reserves n bytes if they are available. It never blocks.
-func (i *intake) take(n int64) bool {
+func (i *intake) tryReserve(n int64) bool {
 	if i.used.Add(n) > i.limit {
 		i.used.Add(-n)
 		return false
@@ -69,22 +69,22 @@ func (i *intake) take(n int64) bool {
 
 // release frees n reserved bytes and passes them on to waiters.
 func (i *intake) release(n int64) {
-	i.giveBack(n)
+	i.subtract(n)
 	if i.queued.Load() > 0 {
 		i.mu.Lock()
 		defer i.mu.Unlock()
-		i.serve()
+		i.grantWaiters()
 	}
 }
 
-func (i *intake) giveBack(n int64) {
+func (i *intake) subtract(n int64) {
 	i.used.Add(-n)
 	i.gauge.Sub(float64(n))
 }
 
 // reserve reserves n bytes, and waits up to reserveTimeout for them. It reports whether it succeeded.
-func (i *intake) hold(n int64) bool {
-	if i.take(n) {
+func (i *intake) reserve(n int64) bool {
+	if i.tryReserve(n) {
 		return true
 	}
 	i.mu.Lock()
@@ -95,100 +95,100 @@ func (i *intake) hold(n int64) bool {
 // wait waits until n bytes are reserved or reserveTimeout has passed. The caller must lock i.mu. wait unlocks it while
 // it blocks.
 func (i *intake) wait(n int64) bool {
-	mine := &wish{n, make(chan struct{})}
-	place := i.waiting.PushBack(mine)
+	w := &waiter{n, make(chan struct{})}
+	element := i.waiting.PushBack(w)
 	i.wanted += n
 	i.queued.Add(1)
-	i.serve() // memory may have been released before this waiter was visible in queued
-	giveUp := time.NewTimer(roomPatience)
+	i.grantWaiters() // memory may have been released before this waiter was visible in queued
+	giveUp := time.NewTimer(reserveTimeout)
 	defer giveUp.Stop()
 	for {
-		look := time.NewTimer(i.makeRoom(time.Now()))
+		recheck := time.NewTimer(i.abortStalled(time.Now()))
 		i.mu.Unlock()
-		late := false
+		timedOut := false
 		select {
-		case <-mine.given:
-		case <-look.C:
+		case <-w.granted:
+		case <-recheck.C:
 		case <-giveUp.C:
-			late = true
+			timedOut = true
 		}
-		look.Stop()
+		recheck.Stop()
 		i.mu.Lock()
 		select {
-		case <-mine.given:
+		case <-w.granted:
 			return true
 		default:
 		}
-		if late {
-			i.forget(place)
+		if timedOut {
+			i.removeWaiter(element)
 			return false
 		}
 	}
 }
 
 // grantWaiters reserves memory for every waiter that fits. The caller must lock i.mu.
-func (i *intake) serve() {
-	for place := i.waiting.Front(); place != nil; {
-		next, mine := place.Next(), place.Value.(*wish)
-		if i.take(mine.bytes) {
-			i.forget(place)
-			close(mine.given)
+func (i *intake) grantWaiters() {
+	for element := i.waiting.Front(); element != nil; {
+		next, w := element.Next(), element.Value.(*waiter)
+		if i.tryReserve(w.bytes) {
+			i.removeWaiter(element)
+			close(w.granted)
 		}
-		place = next
+		element = next
 	}
 }
 
-func (i *intake) forget(place *list.Element) {
-	i.waiting.Remove(place)
-	i.wanted -= place.Value.(*wish).bytes
+func (i *intake) removeWaiter(element *list.Element) {
+	i.waiting.Remove(element)
+	i.wanted -= element.Value.(*waiter).bytes
 	i.queued.Add(-1)
 }
 
 // abortStalled aborts as many stalled uploads as the waiters need. It returns how long to wait before checking again.
-func (i *intake) makeRoom(now time.Time) time.Duration {
-	for i.leaving < i.wanted && i.uploads.Len() > 0 {
+func (i *intake) abortStalled(now time.Time) time.Duration {
+	for i.aborting < i.wanted && i.uploads.Len() > 0 {
 		up := i.uploads.Front().Value.(*upload)
-		if rest := uploadPause - now.Sub(up.moved); rest > 0 {
+		if rest := stallTimeout - now.Sub(up.progressAt); rest > 0 {
 			return rest
 		}
-		i.leave(up)
-		i.leaving += up.held
-		up.ended = true
-		up.end()
+		i.removeUpload(up)
+		i.aborting += up.reserved
+		up.aborted = true
+		up.abort()
 	}
-	return uploadPause
+	return stallTimeout
 }
 
 // startUpload registers an incomplete body that has already reserved memory. abort must interrupt the read of the
 // body, and may be called from any goroutine.
-func (i *intake) enter(held int64, end func()) *upload {
-	up := &upload{intake: i, end: end, held: held}
+func (i *intake) startUpload(reserved int64, abort func()) *upload {
+	up := &upload{intake: i, abort: abort, reserved: reserved}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.join(up)
+	i.addUpload(up)
 	return up
 }
 
-func (i *intake) join(up *upload) {
-	up.moved, up.came = time.Now(), 0
-	up.place = i.uploads.PushBack(up)
+func (i *intake) addUpload(up *upload) {
+	up.progressAt, up.received = time.Now(), 0
+	up.element = i.uploads.PushBack(up)
 }
 
-func (i *intake) leave(up *upload) {
-	i.uploads.Remove(up.place)
-	up.place = nil
+func (i *intake) removeUpload(up *upload) {
+	i.uploads.Remove(up.element)
+	up.element = nil
 }
 
 // progress notes that n more bytes have arrived.
 func (u *upload) progress(n int) {
-	if u.came += int64(n); u.came < uploadStride {
+	if u.received += int64(n); u.received < minUploadBytes {
 		return
 	}
-	u.came = 0
+	u.received = 0
 	u.intake.mu.Lock()
 	defer u.intake.mu.Unlock()
-	if u.moved = time.Now(); u.place != nil {
-		u.intake.uploads.MoveToBack(u.place)
+	if u.progressAt = time.Now(); u.element != nil {
+		u.intake.uploads.MoveToBack(u.element)
 	}
 }
 
@@ -196,37 +196,37 @@ func (u *upload) progress(n int) {
 // because the delay is not the sender's fault.
 func (u *upload) grow(n int64) bool {
 	i := u.intake
-	grown := i.take(n)
+	grown := i.tryReserve(n)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if u.ended {
+	if u.aborted {
 		if grown {
-			i.giveBack(n)
-			i.serve()
+			i.subtract(n)
+			i.grantWaiters()
 		}
 		return false
 	}
-	i.leave(u)
+	i.removeUpload(u)
 	if !grown && !i.wait(n) {
 		return false
 	}
-	u.held += n
-	i.join(u)
+	u.reserved += n
+	i.addUpload(u)
 	return true
 }
 
 // done unregisters the upload and reports whether it was aborted. If so, its memory is released. Otherwise the caller
 // must release the memory.
-func (u *upload) done() (ended bool) {
+func (u *upload) done() (aborted bool) {
 	i := u.intake
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if u.ended {
-		i.leaving -= u.held
-		i.giveBack(u.held)
-		i.serve()
-	} else if u.place != nil {
-		i.leave(u)
+	if u.aborted {
+		i.aborting -= u.reserved
+		i.subtract(u.reserved)
+		i.grantWaiters()
+	} else if u.element != nil {
+		i.removeUpload(u)
 	}
-	return u.ended
+	return u.aborted
 }

@@ -28,7 +28,7 @@ func TestStillUploadsGiveWay(t *testing.T) {
 				t.Fatalf("%s has no room", name)
 			}
 			var up *upload
-			up = i.enter(each, func() {
+			up = i.startUpload(each, func() {
 				ended = append(ended, name)
 				given.Go(func() { up.done() }) // as its reader does
 			})
@@ -39,8 +39,8 @@ func TestStillUploadsGiveWay(t *testing.T) {
 		begin("first")
 		begin("second")
 		begin("third")
-		time.Sleep(uploadPause)
-		moving.progress(uploadStride)
+		time.Sleep(stallTimeout)
+		moving.progress(minUploadBytes)
 		if !i.hold(2 * each) {
 			t.Error("two that are still didn't give way")
 		}
@@ -68,7 +68,7 @@ func TestRoomIsWaitedFor(t *testing.T) {
 			t.Errorf("room that was given back after a second was taken after %s", time.Since(began))
 		}
 		i.release(90) // all
-		one, other := i.enter(0, func() {}), i.enter(0, func() {})
+		one, other := i.startUpload(0, func() {}), i.startUpload(0, func() {})
 		if !one.grow(50) || !other.grow(50) {
 			t.Fatal("there is room for two")
 		}

@@ -21,10 +21,10 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 		return !inbox.IsDroppedHeader(name) && name != items[0].TokenHeader && // TokenHeader contains the secret
 			(!decoded || name != "Content-Encoding")
 	}
-	var made [2][2]inbox.Headers // headers shared between items, indexed by [derived][unsigned]
+	var sharedHeaders [2][2]inbox.Headers // headers shared between items, indexed by [derived][unsigned]
 	var remarked map[string]inbox.Headers
 	for i, item := range items {
-		shared := &made[btoi(item.Derived)][btoi(item.Secret < 0)]
+		shared := &sharedHeaders[btoi(item.Derived)][btoi(item.Secret < 0)]
 		if *shared == nil {
 			notes := inbox.Notes{ContentType: contentType, Derived: item.Derived}
 			if item.Secret >= 0 { // a request may contain both signed and unsigned items
@@ -37,11 +37,11 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 			if remarked == nil {
 				remarked = make(map[string]inbox.Headers)
 			}
-			alike := fmt.Sprint(item.Derived, item.Secret < 0, item.Remarks)
-			if remarked[alike] == nil {
-				remarked[alike] = headers.WithRemarks(item.Remarks...)
+			key := fmt.Sprint(item.Derived, item.Secret < 0, item.Remarks)
+			if remarked[key] == nil {
+				remarked[key] = headers.WithRemarks(item.Remarks...)
 			}
-			headers = remarked[alike]
+			headers = remarked[key]
 		}
 		if item.LeftPacked {
 			headers = headers.LeftPacked()

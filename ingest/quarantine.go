@@ -28,14 +28,14 @@ type QuarantineStore interface {
 
 // Limits of the quarantine writer. Anyone can send forged requests, so these limits bound the cost of a flood.
 const (
-	sampleBurst = 100      // requests per source and reason that are stored before sampling starts
-	sampleRate  = 5        // requests per second that are stored after the burst
-	sampleBytes = 16 << 10 // a request counts once more for each multiple of this size
-	queueBytes  = 16 << 20 // maximum size of the write buffer, also while the database is unreachable
-	storePace   = time.Second
-	trimPace    = 10 * time.Second // between trims while new requests arrive
-	agePace     = time.Minute      // between trims otherwise, to remove expired requests
-	storeWait   = 5 * time.Second  // time limit of one statement
+	sampleBurst    = 100      // requests per source and reason that are stored before sampling starts
+	sampleRate     = 5        // requests per second that are stored after the burst
+	sampleBytes    = 16 << 10 // a request counts once more for each multiple of this size
+	queueBytes     = 16 << 20 // maximum size of the write buffer, also while the database is unreachable
+	storeInterval  = time.Second
+	trimInterval   = 10 * time.Second // between trims while new requests arrive
+	expireInterval = time.Minute      // between trims otherwise, to remove expired requests
+	storeTimeout   = 5 * time.Second  // time limit of one statement
 )
 
 // quarantine stores refused requests asynchronously. HTTP handlers only append to a bounded buffer, and one goroutine
@@ -48,22 +48,22 @@ type quarantine struct {
 	clock   func() time.Time // Config.Clock, which also sets the requests' arrival times
 
 	mu       sync.Mutex // guards samplers, waiting and the two sizes
-	samplers map[sampled]*rate.Limiter
+	samplers map[sampleKey]*rate.Limiter
 	waiting  []inbox.Quarantined
 	weight   int64 // estimated size of waiting
 	bytes    int64 // estimated size of waiting, of the batch in flight and of reservations
 
-	different different
+	different differentCounts
 }
 
-type sampled struct {
+type sampleKey struct {
 	source int64
 	reason string
 }
 
 // add buffers a refused request unless a limit is exceeded, and reports whether it did. It never blocks.
-func (q *quarantine) keep(in *ingress, request *providers.Request, client netip.Addr, reason string) bool {
-	if !q.wants(in, reason, int64(len(request.Body)), request.Header) {
+func (q *quarantine) add(in *ingress, request *providers.Request, client netip.Addr, reason string) bool {
+	if !q.reserve(in, reason, int64(len(request.Body)), request.Header) {
 		return false
 	}
 	q.put(in, request, client, reason)
@@ -72,26 +72,26 @@ func (q *quarantine) keep(in *ingress, request *providers.Request, client netip.
 
 // reserve reports whether a request with the given body size will be stored. If so, it reserves buffer space, and the
 // caller must call put or unreserve.
-func (q *quarantine) wants(in *ingress, reason string, body int64, h http.Header) bool {
+func (q *quarantine) reserve(in *ingress, reason string, body int64, h http.Header) bool {
 	if q.store == nil || q.limits.Count == 0 {
 		return false
 	}
-	why := q.leaveOut(sampled{in.source.ID, reason}, weight(body, h))
+	why := q.reserveBytes(sampleKey{in.source.ID, reason}, estimateSize(body, h))
 	if why != "" {
 		q.metrics.leftOut.WithLabelValues(in.source.Name, why).Inc()
 	}
 	return why == ""
 }
 
-func (q *quarantine) giveBack(body int64, h http.Header) {
+func (q *quarantine) unreserve(body int64, h http.Header) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.bytes -= weight(body, h)
+	q.bytes -= estimateSize(body, h)
 }
 
 // estimateSize estimates the memory of a buffered request. Headers count twice, because both the original and a masked
 // copy are kept.
-func weight(body int64, h http.Header) int64 {
+func estimateSize(body int64, h http.Header) int64 {
 	size := body + 1024
 	for name, values := range h {
 		for _, value := range values {
@@ -106,7 +106,7 @@ func (q *quarantine) put(in *ingress, request *providers.Request, client netip.A
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.waiting = append(q.waiting, kept)
-	q.weight += weight(int64(len(request.Body)), request.Header)
+	q.weight += estimateSize(int64(len(request.Body)), request.Header)
 }
 
 // describe returns the quarantine record for a request.
@@ -120,7 +120,7 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 	case providers.MalformedBody, providers.NoMessageID, providers.TooLarge:
 		// Verify again to get the error's detail. Only sampled requests get here, so the cost is small.
 		_, err := in.verifier.Verify(request)
-		kept.Headers = kept.Headers.WithRemarks(detailOf(err))
+		kept.Headers = kept.Headers.WithRemarks(rejectionDetail(err))
 	}
 	if client.IsValid() {
 		kept.Client = client.String()
@@ -130,10 +130,10 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 
 // reserveBytes reserves buffer space for a request and returns "". If a limit is exceeded, it returns the reason
 // instead.
-func (q *quarantine) leaveOut(kind sampled, size int64) string {
+func (q *quarantine) reserveBytes(kind sampleKey, size int64) string {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if why := q.isTooMuch(kind, size); why != "" {
+	if why := q.exceededLimit(kind, size); why != "" {
 		return why
 	}
 	if q.bytes+size > queueBytes {
@@ -145,7 +145,7 @@ func (q *quarantine) leaveOut(kind sampled, size int64) string {
 
 // exceededLimit returns the reason why a request exceeds the size or sampling limit, or "" if it doesn't. The caller
 // must lock q.mu.
-func (q *quarantine) isTooMuch(kind sampled, size int64) string {
+func (q *quarantine) exceededLimit(kind sampleKey, size int64) string {
 	sampler := q.samplers[kind]
 	if sampler == nil {
 		sampler = rate.NewLimiter(sampleRate, sampleBurst)
@@ -166,7 +166,7 @@ func (q *quarantine) run(ctx context.Context) {
 	if q.store == nil {
 		return
 	}
-	ticker := time.NewTicker(storePace)
+	ticker := time.NewTicker(storeInterval)
 	defer ticker.Stop()
 	touched, trimmed := make(map[int64]bool), time.Time{}
 	for done := false; !done; {
@@ -177,7 +177,7 @@ func (q *quarantine) run(ctx context.Context) {
 		}
 		q.flush(context.WithoutCancel(ctx), touched)
 		q.different.flush(context.WithoutCancel(ctx), q.store, touched)
-		if since := time.Since(trimmed); !done && (since >= agePace || len(touched) > 0 && since >= trimPace) {
+		if since := time.Since(trimmed); !done && (since >= expireInterval || len(touched) > 0 && since >= trimInterval) {
 			trimmed = time.Now()
 			q.trim(ctx, touched)
 		}
@@ -198,7 +198,7 @@ func (q *quarantine) flush(ctx context.Context, touched map[int64]bool) {
 	for i := range batch {
 		batch[i].Waited = now.Sub(batch[i].ReceivedAt)
 	}
-	ctx, cancel := context.WithTimeout(ctx, storeWait)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	err := q.store.Quarantine(ctx, batch)
 	q.mu.Lock()
@@ -223,7 +223,7 @@ func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 	for id := range touched {
 		sources = append(sources, id)
 	}
-	ctx, cancel := context.WithTimeout(ctx, storeWait)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if q.store.TrimQuarantine(ctx, sources, q.limits) == nil {
 		clear(touched)

@@ -60,7 +60,7 @@ func newTestQuarantine(f *fakeQuarantine) *quarantine {
 	f.trimmed = make(map[int64]int)
 	return &quarantine{
 		store: f, limits: inbox.QuarantineLimits{Count: 10, Bytes: queueBytes}, metrics: newMetrics(prometheus.NewRegistry()), log: zerolog.Nop(),
-		clock: time.Now, samplers: make(map[sampled]*rate.Limiter),
+		clock: time.Now, samplers: make(map[sampleKey]*rate.Limiter),
 	}
 }
 
@@ -93,9 +93,9 @@ func TestQuarantineOfAFlood(t *testing.T) {
 		const seconds, each = 30, 10_000
 		for range seconds {
 			for range each {
-				q.keep(in, &providers.Request{Now: time.Now(), Body: []byte("{}")}, netip.Addr{}, "signature_mismatch")
+				q.add(in, &providers.Request{Now: time.Now(), Body: []byte("{}")}, netip.Addr{}, "signature_mismatch")
 			}
-			q.keep(in, &providers.Request{Now: time.Now()}, netip.Addr{}, "no_message_id")
+			q.add(in, &providers.Request{Now: time.Now()}, netip.Addr{}, "no_message_id")
 			time.Sleep(time.Second)
 		}
 		cancel()
@@ -127,7 +127,7 @@ func TestQuarantineWithoutDatabase(t *testing.T) {
 		came := time.Now()
 		const large = 1<<20 - 1024 // and what else it takes
 		for n := range 40 {
-			q.keep(in, &providers.Request{Now: came, Body: make([]byte, large)}, netip.Addr{}, fmt.Sprint("reason ", n))
+			q.add(in, &providers.Request{Now: came, Body: make([]byte, large)}, netip.Addr{}, fmt.Sprint("reason ", n))
 		}
 		if !time.Now().Equal(came) {
 			t.Error("keep waited")
@@ -141,7 +141,7 @@ func TestQuarantineWithoutDatabase(t *testing.T) {
 			t.Errorf("%d were kept after %s, want %d", kept, f.kept[0].Waited, queueBytes>>20)
 		}
 		// There is room again, and what waits at the end is stored.
-		q.keep(in, &providers.Request{Now: time.Now(), Body: make([]byte, 1<<20)}, netip.Addr{}, "the last")
+		q.add(in, &providers.Request{Now: time.Now(), Body: make([]byte, 1<<20)}, netip.Addr{}, "the last")
 		cancel()
 		<-ended
 		if last := f.kept[len(f.kept)-1]; last.RefusedFor != "the last" {
@@ -163,7 +163,7 @@ func TestHead(t *testing.T) {
 	f := &fakeQuarantine{}
 	q, in := newTestQuarantine(f), newTestIngress(t)
 	in.signature = "x-proof"
-	q.keep(in, request, netip.Addr{}, "r")
+	q.add(in, request, netip.Addr{}, "r")
 	want := "Authorization: ***\r\nX-Hub-Signature: ***\r\nX-Odd: \xff: \x00\r\nX-Proof: ***\r\nX-Two: a\r\nX-Two: \r\n"
 	if kept := q.waiting[0]; string(kept.Headers) != want || kept.Query != "token=***&***" {
 		t.Errorf("shown are %q and %q", kept.Headers, kept.Query)
@@ -197,7 +197,7 @@ func TestQuarantineByTheClockOfRequests(t *testing.T) {
 	f := &fakeQuarantine{}
 	q, in := newTestQuarantine(f), newTestIngress(t)
 	q.clock = func() time.Time { return time.Now().Add(time.Hour) }
-	q.keep(in, &providers.Request{Now: q.clock()}, netip.Addr{}, "r")
+	q.add(in, &providers.Request{Now: q.clock()}, netip.Addr{}, "r")
 	q.flush(t.Context(), make(map[int64]bool))
 	if waited := f.kept[0].Waited; waited < 0 {
 		t.Errorf("the request has waited for %s", waited)

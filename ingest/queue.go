@@ -48,13 +48,13 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 		read := in.read(batch, s.cfg.Clock())
 		readable := make([]queued, 0, len(read))
 		for _, q := range read {
-			switch reason := whyRejected(q.err); {
+			switch reason := rejectionReason(q.err); {
 			case q.err == nil:
 				readable = append(readable, q)
 			case reason == providers.KeyUnavailable:
 				return fmt.Errorf("%w: %w", inbox.ErrUnavailable, q.err)
 			default:
-				unreadable = append(unreadable, s.held(in, q, string(reason)))
+				unreadable = append(unreadable, s.describeQueued(in, q, string(reason)))
 			}
 		}
 		if err := s.commitQueued(ctx, in, readable); err != nil {
@@ -64,7 +64,7 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 	}
 	// Quarantine these last. If a commit above fails, the batch is retried, and each retry would quarantine them again.
 	for _, kept := range unreadable {
-		if err := s.hold(ctx, in, kept); err != nil {
+		if err := s.quarantineMessage(ctx, in, kept); err != nil {
 			return err
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 }
 
 // messagesPerGoroutine is the number of messages in a batch for which read starts one goroutine.
-const readTogether = 32
+const messagesPerGoroutine = 32
 
 // readBytes limits the memory of the messages that are committed together. The items decoded from a body can be much
 // larger than the body.
@@ -92,7 +92,7 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 		next, size  atomic.Int64 // indexes are taken in order, so the result is a prefix of the batch
 		unavailable atomic.Bool
 	)
-	for range (len(all) + readTogether - 1) / readTogether {
+	for range (len(all) + messagesPerGoroutine - 1) / messagesPerGoroutine {
 		wg.Go(func() {
 			for size.Load() <= readBytes && !unavailable.Load() {
 				i := int(next.Add(1)) - 1
@@ -105,8 +105,8 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 					s := newSubmission(in.source, q.request.Header, items)
 					s.keepOriginal(q.original, q.request.Body, items)
 					q.messages = s.messages
-					size.Add(int64(s.bytes + len(items)*(itemRoom+len(s.messages[0].Headers))))
-				} else if whyRejected(err) == providers.KeyUnavailable {
+					size.Add(int64(s.bytes + len(items)*(itemOverhead+len(s.messages[0].Headers))))
+				} else if rejectionReason(err) == providers.KeyUnavailable {
 					unavailable.Store(true)
 				}
 			}
@@ -133,7 +133,7 @@ func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) 
 	_, err := s.committer.submit(all, nil)
 	switch {
 	case errors.Is(err, inbox.ErrRefused) && len(batch) == 1:
-		return s.hold(ctx, in, s.held(in, batch[0], refusedRow))
+		return s.quarantineMessage(ctx, in, s.describeQueued(in, batch[0], refusedRow))
 	case errors.Is(err, inbox.ErrRefused):
 		half := len(batch) / 2
 		if err := s.commitQueued(ctx, in, batch[:half]); err != nil {
@@ -174,7 +174,7 @@ func (s *Server) holdOtherBodies(ctx context.Context, in *ingress, batch []queue
 		if len(differ) == 0 {
 			continue
 		}
-		kept := s.held(in, q, inbox.DifferentBody)
+		kept := s.describeQueued(in, q, inbox.DifferentBody)
 		kept.Differences, kept.Position = differ, "" // the same body may arrive again at another position
 		ctx, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)
 		err = store.QuarantineDifferent(ctx, kept)
@@ -188,7 +188,7 @@ func (s *Server) holdOtherBodies(ctx context.Context, in *ingress, batch []queue
 
 // quarantineMessage synchronously quarantines a queue message that can't be stored in the inbox. It returns nil after
 // the commit.
-func (s *Server) hold(ctx context.Context, in *ingress, kept inbox.Quarantined) error {
+func (s *Server) quarantineMessage(ctx context.Context, in *ingress, kept inbox.Quarantined) error {
 	if s.quarantine.store == nil {
 		return errNoQuarantine
 	}
@@ -202,7 +202,7 @@ func (s *Server) hold(ctx context.Context, in *ingress, kept inbox.Quarantined) 
 	return nil
 }
 
-func (s *Server) held(in *ingress, q queued, reason string) inbox.Quarantined {
+func (s *Server) describeQueued(in *ingress, q queued, reason string) inbox.Quarantined {
 	kept := describe(in, q.request, netip.Addr{}, reason)
 	kept.Held, kept.Position = true, q.request.Header.Get(inbox.HeaderQueuePosition)
 	// The head is stored only if there is an encryption key. So the producer's original headers also go into Headers,

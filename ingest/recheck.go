@@ -175,7 +175,7 @@ func (c *Recheck) read(snapshot *inbox.Snapshot, q *inbox.Quarantined) (s *submi
 		items, err = verifier.Verify(request)
 	}
 	if err != nil {
-		return nil, string(whyRejected(err)), detailOf(err)
+		return nil, string(rejectionReason(err)), rejectionDetail(err)
 	}
 	s = newSubmission(source, header, items)
 	_, headers, _ := bytes.Cut(head, []byte("\r\n"))

@@ -65,15 +65,15 @@ type Config struct {
 
 // Server handles /in/{source} and /in/{source}/{token}. Messages arrive by POST. Handshakes may use other methods.
 type Server struct {
-	cfg        Config
-	committer  *committer
-	quarantine *quarantine
-	traffic    *traffic
-	strays     *strays
-	metrics    *metrics
-	log        zerolog.Logger
-	intake     intake
-	followed   sync.WaitGroup // commits that continue after their request was answered with 503
+	cfg         Config
+	committer   *committer
+	quarantine  *quarantine
+	traffic     *traffic
+	pathCounter *pathCounter
+	metrics     *metrics
+	log         zerolog.Logger
+	intake      intake
+	followed    sync.WaitGroup // commits that continue after their request was answered with 503
 
 	sources atomic.Pointer[compiled]
 }
@@ -83,10 +83,11 @@ func New(cfg Config) *Server {
 	cfg.setDefaults()
 	m := newMetrics(cfg.Registerer)
 	s := &Server{
-		cfg: cfg, metrics: m, committer: newCommitter(cfg, m), strays: newStrays(cfg.Unregistered, cfg.Snapshots, cfg.Logger),
+		cfg: cfg, metrics: m, committer: newCommitter(cfg, m),
+		pathCounter: newPathCounter(cfg.Unregistered, cfg.Snapshots, cfg.Logger),
 		quarantine: &quarantine{
 			store: cfg.Quarantine, limits: cfg.QuarantineLimits, metrics: m, log: cfg.Logger, clock: cfg.Clock,
-			samplers: make(map[sampled]*rate.Limiter),
+			samplers: make(map[sampleKey]*rate.Limiter),
 		},
 		traffic: &traffic{store: cfg.Traffic, counters: make(map[int64]*counter)},
 		// Metrics count every refusal, but the log is sampled. Otherwise an outage would log thousands of lines a second.
@@ -125,7 +126,7 @@ func (s *Server) Run(ctx context.Context) error {
 	wg.Go(func() { s.committer.run(ctx) })
 	wg.Go(func() { s.quarantine.run(ctx) })
 	wg.Go(func() { s.traffic.run(ctx) })
-	wg.Go(func() { atPace(ctx, s.strays.flush) })
+	wg.Go(func() { flushPeriodically(ctx, s.pathCounter.flush) })
 	wg.Wait()
 	s.followed.Wait()
 	return nil
@@ -138,16 +139,16 @@ const noSuchSource = "no such source"
 //
 // Each step that stops the request also writes the answer.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	came, snapshot := s.cfg.Clock(), s.cfg.Snapshots.Current()
+	arrivedAt, snapshot := s.cfg.Clock(), s.cfg.Snapshots.Current()
 	in := s.find(w, r, snapshot)
 	if in == nil {
 		return
 	}
-	a, ok := s.receive(w, r, in, came)
+	a, ok := s.receive(w, r, in, arrivedAt)
 	if !ok {
 		return
 	}
-	defer func() { s.intake.release(a.held) }()
+	defer func() { s.intake.release(a.reserved) }()
 	items, ok := s.authenticate(w, r, &a)
 	if !ok {
 		return
@@ -185,7 +186,7 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request, snapshot *inbox.Sn
 		return nil
 	}
 	if parameter := in.verifier.TokenParameter(); parameter != "" {
-		forgetParameter(r.Header, r.URL.RawQuery, parameter)
+		stripParameter(r.Header, r.URL.RawQuery, parameter)
 	}
 	if !s.admit(w, r, in) {
 		return nil
@@ -198,22 +199,24 @@ type arrival struct {
 	in       *ingress
 	request  *providers.Request
 	complete time.Time // when the last byte arrived; latency and deadlines are measured from here
-	held     int64     // bytes reserved in the intake, released after the answer
+	reserved int64     // bytes reserved in the intake, released after the answer
 }
 
 // receive reads the request's body. If that fails, it writes the answer and returns false.
-func (s *Server) receive(w http.ResponseWriter, r *http.Request, in *ingress, came time.Time) (a arrival, ok bool) {
+func (s *Server) receive(
+	w http.ResponseWriter, r *http.Request, in *ingress, arrivedAt time.Time,
+) (a arrival, ok bool) {
 	if r.ContentLength > in.bodyLimit {
 		s.tooLarge(w, in)
 		return arrival{}, false
 	}
 	body, err := s.readBody(w, r, in.bodyLimit)
 	if err != nil {
-		s.noBody(w, in, err)
+		s.bodyFailed(w, in, err)
 		return arrival{}, false
 	}
-	a = arrival{in: in, held: int64(cap(body)), complete: time.Now()}
-	a.request = newRequest(r, in, s.cfg.PublicURL, body, came)
+	a = arrival{in: in, reserved: int64(cap(body)), complete: time.Now()}
+	a.request = newRequest(r, in, s.cfg.PublicURL, body, arrivedAt)
 	return a, true
 }
 
@@ -252,7 +255,7 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival
 func (s *Server) greet(w http.ResponseWriter, r *http.Request, a *arrival, greeting *providers.Greeting) {
 	name := a.in.source.Name
 	if greeting.Confirm != nil &&
-		!s.quarantine.keep(a.in, a.request, clientAddress(r, s.cfg.TrustedProxies), needsConfirmation) {
+		!s.quarantine.add(a.in, a.request, clientAddress(r, s.cfg.TrustedProxies), needsConfirmation) {
 		// A 2xx would lose the confirmation URL, and the subscription could never be confirmed. So answer 503.
 		s.fail(w, name, "confirmation_not_kept", errNotKept)
 		return
@@ -266,33 +269,33 @@ func (s *Server) greet(w http.ResponseWriter, r *http.Request, a *arrival, greet
 func (s *Server) store(
 	r *http.Request, a *arrival, items []providers.Item, snapshot *inbox.Snapshot,
 ) (*submission, error) {
-	if more := s.roomOf(items, a.held); more > 0 {
-		take := s.intake.hold
+	if more := s.extraMemory(items, a.reserved); more > 0 {
+		reserve := s.intake.reserve
 		if items[0].Decoded {
-			take = s.intake.take // don't wait: the large decoded body is already in memory
+			reserve = s.intake.tryReserve // don't wait: the large decoded body is already in memory
 		}
-		if !take(more) {
+		if !reserve(more) {
 			return nil, errIntakeFull
 		}
-		a.held += more
+		a.reserved += more
 	}
 	submitted := newSubmission(a.in.source, r.Header, items)
 	submitted.route(snapshot)
 
-	patience := s.cfg.CommitTimeout
+	maxWait := s.cfg.CommitTimeout
 	if a.in.deadline > 0 {
-		patience = min(patience, a.in.deadline-time.Since(a.complete))
+		maxWait = min(maxWait, a.in.deadline-time.Since(a.complete))
 	}
-	late := time.NewTimer(patience) // a timer costs a tenth of a context with a deadline
-	defer late.Stop()
-	_, err := s.committer.submit(submitted, late.C)
-	if errors.Is(err, errLate) {
-		s.follow(submitted, a.in.traffic, a.held)
-		a.held = 0
+	timeout := time.NewTimer(maxWait) // a timer costs a tenth of a context with a deadline
+	defer timeout.Stop()
+	_, err := s.committer.submit(submitted, timeout.C)
+	if errors.Is(err, errCommitTimeout) {
+		s.follow(submitted, a.in.traffic, a.reserved)
+		a.reserved = 0
 		return nil, err
 	}
 	if err == nil {
-		err = s.keepOtherBodies(r, a.in, a.request, submitted, late.C)
+		err = s.keepDifferentBodies(r, a.in, a.request, submitted, timeout.C)
 	}
 	if err != nil && len(submitted.stored) > 0 {
 		s.count(submitted, a.in.traffic)
@@ -300,31 +303,33 @@ func (s *Server) store(
 	return submitted, err
 }
 
-func newRequest(r *http.Request, in *ingress, publicURL string, body []byte, came time.Time) *providers.Request {
+func newRequest(r *http.Request, in *ingress, publicURL string, body []byte, arrivedAt time.Time) *providers.Request {
 	path := r.URL.EscapedPath()
 	return &providers.Request{
 		Method: r.Method, Path: path, RawQuery: r.URL.RawQuery, URL: in.source.URL(publicURL, path, r.URL.RawQuery),
-		Header: r.Header, Body: body, Now: came, BodyLimit: in.bodyLimit,
+		Header: r.Header, Body: body, Now: arrivedAt, BodyLimit: in.bodyLimit,
 	}
 }
 
 // quarantineRequest counts a refused request and queues it for the quarantine, subject to sampling.
-func (s *Server) keep(r *http.Request, in *ingress, request *providers.Request, reason string) {
+func (s *Server) quarantineRequest(r *http.Request, in *ingress, request *providers.Request, reason string) {
 	in.traffic.refused.Add(1)
-	s.quarantine.keep(in, request, clientAddress(r, s.cfg.TrustedProxies), reason)
+	s.quarantine.add(in, request, clientAddress(r, s.cfg.TrustedProxies), reason)
 }
 
 // quarantineUnread is like quarantineRequest for a request whose body has not been read. It reads the body only if the
 // quarantine will store it, so most requests of a flood are refused without reading their bodies.
-func (s *Server) keepUnread(w http.ResponseWriter, r *http.Request, in *ingress, client netip.Addr, reason string) {
+func (s *Server) quarantineUnread(
+	w http.ResponseWriter, r *http.Request, in *ingress, client netip.Addr, reason string,
+) {
 	in.traffic.refused.Add(1)
 	size := r.ContentLength
-	if size < 0 || size > in.bodyLimit || !s.quarantine.wants(in, reason, size, r.Header) {
+	if size < 0 || size > in.bodyLimit || !s.quarantine.reserve(in, reason, size, r.Header) {
 		return
 	}
 	body, err := s.readBody(w, r, in.bodyLimit)
 	if err != nil {
-		s.quarantine.giveBack(size, r.Header)
+		s.quarantine.unreserve(size, r.Header)
 		return
 	}
 	defer s.intake.release(int64(cap(body)))

@@ -15,7 +15,7 @@ type TrafficStore interface {
 }
 
 // trafficInterval is how often an instance writes its counts to the store.
-const trafficPace = 5 * time.Second
+const trafficInterval = 5 * time.Second
 
 // traffic counts each source's accepted and refused requests, and adds them to totals in the database. One instance's
 // metrics can't show whether a source is silent or refused across all instances.
@@ -43,13 +43,13 @@ func (t *traffic) of(source int64) *counter {
 // run flushes the counts periodically, and one last time when ctx is done.
 func (t *traffic) run(ctx context.Context) {
 	if t.store != nil {
-		atPace(ctx, t.flush)
+		flushPeriodically(ctx, t.flush)
 	}
 }
 
 // flushPeriodically calls flush every trafficInterval, and one last time when ctx is done.
-func atPace(ctx context.Context, flush func(context.Context)) {
-	ticker := time.NewTicker(trafficPace)
+func flushPeriodically(ctx context.Context, flush func(context.Context)) {
+	ticker := time.NewTicker(trafficInterval)
 	defer ticker.Stop()
 	for done := false; !done; {
 		select {
@@ -74,7 +74,7 @@ func (t *traffic) flush(ctx context.Context) {
 	if len(counts) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, storeWait)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if t.store.CountRequests(ctx, counts) == nil {
 		return

@@ -18,8 +18,8 @@ func (s *Server) NotFound(w http.ResponseWriter, r *http.Request) { s.unregister
 // normalizeRoute parses the path again after the router has found no source. It ignores extra slashes and decodes
 // escaped letters (RFC 3986 section 6.2.2.2). If that gives a different source name, it sets the URL parameters and
 // returns true.
-func nameSource(r *http.Request) bool {
-	parts := partsOf(r)
+func normalizeRoute(r *http.Request) bool {
+	parts := pathSegments(r)
 	if len(parts) < 2 || len(parts) > 3 || parts[0] != "in" {
 		return false
 	}
@@ -34,13 +34,13 @@ func nameSource(r *http.Request) bool {
 }
 
 // pathSegments returns the non-empty segments of the request's path, still escaped.
-func partsOf(r *http.Request) []string {
+func pathSegments(r *http.Request) []string {
 	return strings.FieldsFunc(r.URL.EscapedPath(), func(c rune) bool { return c == '/' })
 }
 
 // unregistered answers 404 for a source that is disabled, or that doesn't exist (in is nil).
 func (s *Server) unregistered(w http.ResponseWriter, r *http.Request, in *ingress) {
-	if in == nil && nameSource(r) {
+	if in == nil && normalizeRoute(r) {
 		s.ServeHTTP(w, r)
 		return
 	}
@@ -49,15 +49,15 @@ func (s *Server) unregistered(w http.ResponseWriter, r *http.Request, in *ingres
 		name, reason = in.source.Name, inbox.SourceDisabled
 	}
 	s.rejected(w, name, reason)
-	s.noteStray(r, reason)
+	s.countPath(r, reason)
 	http.Error(w, noSuchSource, http.StatusNotFound)
 }
 
 // countPath counts a request by its path, to help operators find a mistake in a webhook URL.
-func (s *Server) noteStray(r *http.Request, reason string) {
+func (s *Server) countPath(r *http.Request, reason string) {
 	client := clientAddress(r, s.cfg.TrustedProxies)
-	s.strays.count(stray{
-		pathReason: pathReason{s.shownPath(partsOf(r)), reason},
+	s.pathCounter.count(pathCount{
+		pathReason: pathReason{s.shownPath(pathSegments(r)), reason},
 		// A handshake may be a GET without a body, but its path starts with /in/.
 		webhook: strings.HasPrefix(r.URL.Path, "/in/") || r.ContentLength != 0 && r.Method != http.MethodGet,
 		method:  r.Method, client: client, userAgent: r.UserAgent(),
@@ -65,7 +65,7 @@ func (s *Server) noteStray(r *http.Request, reason string) {
 }
 
 // maxShownSegments is the number of segments that are kept of a path that names no source.
-const shownParts = 3
+const maxShownSegments = 3
 
 // shownPath returns a path that is safe to store and show. It hides everything after a source's name, because that is
 // where the path token goes. It also hides segments that look like tokens, because a sender may have omitted the name.
@@ -73,7 +73,7 @@ func (s *Server) shownPath(parts []string) string {
 	var (
 		sources = s.ingresses(s.cfg.Snapshots.Current())
 		shown   strings.Builder
-		end     = shownParts
+		end     = maxShownSegments
 	)
 	for i, part := range parts {
 		if i == end {
@@ -120,7 +120,8 @@ func mayBeToken(part string, sources map[string]*ingress) bool {
 		if len(in.access.tokens) == 0 {
 			continue
 		}
-		if rest, ok := strings.CutPrefix(part, name); among(in.access.tokens, hash) || ok && knows(in.access.tokens, rest) {
+		rest, ok := strings.CutPrefix(part, name)
+		if containsHash(in.access.tokens, hash) || ok && matchesAny(in.access.tokens, rest) {
 			return true
 		}
 	}

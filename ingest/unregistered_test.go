@@ -91,7 +91,7 @@ func TestUnregisteredPathsHoldNoToken(t *testing.T) {
 		if w.Code != http.StatusNotFound || w.Body.String() != noSuchSource+"\n" {
 			t.Errorf("%s is answered %d %q, which is not what every unknown path is answered", test.path, w.Code, w.Body)
 		}
-		server.strays.flush(t.Context())
+		server.pathCounter.flush(t.Context())
 		if _, ok := store.paths[test.want]; !ok || len(store.paths) != 1 {
 			t.Errorf("%s %s is kept as %v, want %s", test.method, test.path, store.paths, test.want)
 		}
@@ -108,15 +108,15 @@ func TestUnregisteredPathsHoldNoToken(t *testing.T) {
 // TestScannersLeaveRoom: however many paths are tried, a provider's only request is there in the end.
 func TestScannersLeaveRoom(t *testing.T) {
 	store := new(fakeUnregistered)
-	s := newStrays(store, &fakeSnapshots{current: &inbox.Snapshot{Version: 1}}, zerolog.Nop())
+	s := newPathCounter(store, &fakeSnapshots{current: &inbox.Snapshot{Version: 1}}, zerolog.Nop())
 	scan := func(webhook bool, clients int) {
 		for n := range 20_000 {
 			client := netip.AddrFrom4([4]byte{10, 0, byte(n % clients >> 8), byte(n % clients)})
 			path := fmt.Sprint("/scan/", webhook, clients, n)
-			s.count(stray{pathReason: pathReason{path, inbox.UnknownSource}, client: client, webhook: webhook})
+			s.count(pathCount{pathReason: pathReason{path, inbox.UnknownSource}, client: client, webhook: webhook})
 		}
 	}
-	provider := stray{
+	provider := pathCount{
 		pathReason: pathReason{"/in/shpo", inbox.UnknownSource}, client: netip.MustParseAddr("192.0.2.1"), webhook: true,
 		userAgent: strings.Repeat("\xff", 1000),
 	}
@@ -133,7 +133,7 @@ func TestScannersLeaveRoom(t *testing.T) {
 	s.flush(t.Context())
 	got := store.paths["/in/shpo unknown_source"]
 	if got.Requests != 2 || got.Likelihood != 1 || got.Client != "192.0.2.1" || len(got.UserAgent) > 3*maxAgent ||
-		len(store.paths) > maxStrays {
+		len(store.paths) > maxPaths {
 		t.Errorf("of %d paths the provider's is %+v", len(store.paths), got)
 	}
 	if len(s.waiting)+len(s.clients) != 0 {

@@ -17,38 +17,38 @@ type batch struct {
 	claimedAt time.Time               // local time just before the claim; no lease started earlier
 	now       time.Time               // the database's time of the claim
 	late      map[inbox.DeliveryID]inbox.Overtaken
-	terms     map[int64]int // each handler's breaker epoch at the claim; nil if no handler has a breaker
+	epochs    map[int64]int // each handler's breaker epoch at the claim; nil if no handler has a breaker
 }
 
 // add notes that the batch contains claims for the handler.
 func (b *batch) add(handler int64, state *handlerState) {
 	b.states[handler] = state
 	if b.snapshot.Handler(handler).Breaker.Failures > 0 {
-		if b.terms == nil {
-			b.terms = make(map[int64]int)
+		if b.epochs == nil {
+			b.epochs = make(map[int64]int)
 		}
-		b.terms[handler] = state.breaker.claimed()
+		b.epochs[handler] = state.breaker.claimed()
 	}
 }
 
 // read loads the messages of a committed batch of claims and dispatches them.
-func (p *Processor) read(work context.Context, b *batch) {
-	ctx, cancel := context.WithTimeout(work, ClaimTimeout)
+func (p *Processor) read(workCtx context.Context, b *batch) {
+	ctx, cancel := context.WithTimeout(workCtx, ClaimTimeout)
 	messages, err := p.cfg.Store.Messages(ctx, b.claims)
 	slow := errors.Is(ctx.Err(), context.DeadlineExceeded)
 	cancel()
 	for _, state := range b.states {
 		if slow {
-			state.readable.Store(max(state.line.inHand.Load()/2, 1))
-		} else if readable := state.readable.Load(); readable > 0 {
-			state.readable.Store(readable + 1)
+			state.readLimit.Store(max(state.slotQueue.outstanding.Load()/2, 1))
+		} else if readLimit := state.readLimit.Load(); readLimit > 0 {
+			state.readLimit.Store(readLimit + 1)
 		}
 	}
 	if err != nil {
 		p.release(b, err)
 		return
 	}
-	p.dispatch(work, b, messages)
+	p.dispatch(workCtx, b, messages)
 }
 
 func (p *Processor) release(b *batch, err error) {
@@ -60,34 +60,34 @@ func (p *Processor) release(b *batch, err error) {
 }
 
 // dispatch queues each delivery for a slot of its handler, and starts attempts in the free slots.
-func (p *Processor) dispatch(work context.Context, b *batch, messages map[int64]*inbox.Message) {
-	ctx, cancel := context.WithTimeout(work, ClaimTimeout)
-	err := p.lookForLate(ctx, b, messages)
+func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int64]*inbox.Message) {
+	ctx, cancel := context.WithTimeout(workCtx, ClaimTimeout)
+	err := p.findLate(ctx, b, messages)
 	cancel()
 	if err != nil {
 		p.release(b, err)
 		return
 	}
 	for _, c := range b.claims {
-		b.states[c.Handler].line.join(turn{b, c, messages[c.Message]})
+		b.states[c.Handler].slotQueue.enqueue(queuedDelivery{b, c, messages[c.Message]})
 	}
 	for id, state := range b.states {
 		slots := b.snapshot.Handler(id).Concurrency
-		for t, ok := state.line.begin(slots); ok; t, ok = state.line.begin(slots) {
-			p.attempts.Go(func() { p.serve(work, state, t) })
+		for t, ok := state.slotQueue.acquireSlot(slots); ok; t, ok = state.slotQueue.acquireSlot(slots) {
+			p.attempts.Go(func() { p.serve(workCtx, state, t) })
 		}
 	}
 }
 
 // serve occupies one slot of a handler. It attempts queued deliveries one after another until the queue is empty.
-func (p *Processor) serve(work context.Context, state *handlerState, t turn) {
-	for ok := true; ok; t, ok = state.line.another(t.batch.snapshot.Handler(t.claim.Handler).Concurrency) {
-		p.finish(t.batch, p.attempt(work, t.batch, t.claim, t.message))
+func (p *Processor) serve(workCtx context.Context, state *handlerState, t queuedDelivery) {
+	for ok := true; ok; t, ok = state.slotQueue.passSlot(t.batch.snapshot.Handler(t.claim.Handler).Concurrency) {
+		p.finish(t.batch, p.attempt(workCtx, t.batch, t.claim, t.message))
 	}
 }
 
 // findLate stores in b.late which claims are late. It skips the query if none of the handlers detects late arrivals.
-func (p *Processor) lookForLate(ctx context.Context, b *batch, messages map[int64]*inbox.Message) (err error) {
+func (p *Processor) findLate(ctx context.Context, b *batch, messages map[int64]*inbox.Message) (err error) {
 	var (
 		claims []inbox.Claim
 		events []inbox.InOrder
@@ -105,7 +105,7 @@ func (p *Processor) lookForLate(ctx context.Context, b *batch, messages map[int6
 
 // attempt makes one attempt of a delivery through the Carrier. If the message must not be sent now, the result
 // releases or parks the delivery instead.
-func (p *Processor) attempt(work context.Context, b *batch, c inbox.Claim, m *inbox.Message) inbox.Result {
+func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m *inbox.Message) inbox.Result {
 	handler := b.snapshot.Handler(c.Handler)
 	if m == nil {
 		return inbox.Result{
@@ -115,14 +115,14 @@ func (p *Processor) attempt(work context.Context, b *batch, c inbox.Claim, m *in
 	}
 	// The lease must last until the attempt ends. Otherwise another processor could claim the delivery while the handler
 	// is still processing it.
-	if work.Err() != nil || handler.Lease()-time.Since(b.claimedAt) < handler.Timeout || p.mustWait(b, c.Handler) {
+	if workCtx.Err() != nil || handler.Lease()-time.Since(b.claimedAt) < handler.Timeout || p.mustWait(b, c.Handler) {
 		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
 	}
 	if c.RetryCount == 0 && c.ReplayNo == 0 {
 		p.cfg.Metrics.wait.Observe((b.now.Sub(c.ReceivedAt) + time.Since(b.claimedAt)).Seconds())
 	}
 	if late, ok := b.late[c.DeliveryID]; ok {
-		if holdsBack(handler, late, c) {
+		if parksLate(handler, late, c) {
 			p.cfg.Metrics.late.WithLabelValues(handler.Name, "held").Inc()
 			return inbox.Result{
 				Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassLate,
@@ -136,7 +136,7 @@ func (p *Processor) attempt(work context.Context, b *batch, c inbox.Claim, m *in
 	if s := b.snapshot.SourceByID(c.SourceID); s != nil {
 		source = s.Name
 	}
-	result := p.cfg.Carrier.Forward(work, handler, source, c, m)
+	result := p.cfg.Carrier.Forward(workCtx, handler, source, c, m)
 	if result.Verdict == inbox.VerdictRelease {
 		return result
 	}
@@ -153,7 +153,7 @@ func (p *Processor) attempt(work context.Context, b *batch, c inbox.Claim, m *in
 
 // parksLate reports whether a late delivery must be parked instead of sent. It is always sent if an operator asked for
 // that, either by a replay or by retrying a delivery that was parked as late.
-func holdsBack(h *inbox.Handler, late inbox.Overtaken, c inbox.Claim) bool {
+func parksLate(h *inbox.Handler, late inbox.Overtaken, c inbox.Claim) bool {
 	return h.Late == inbox.LateHold && !late.Held && c.ReplayNo == 0
 }
 
@@ -161,17 +161,17 @@ func holdsBack(h *inbox.Handler, late inbox.Overtaken, c inbox.Claim) bool {
 // for a slot.
 func (p *Processor) mustWait(b *batch, handler int64) bool {
 	h := p.cfg.Snapshots.Current().Handler(handler)
-	if h != nil && (h.Paused || b.states[handler].departure.isGone(h)) {
+	if h != nil && (h.Paused || b.states[handler].goneDetector.isGone(h)) {
 		return true
 	}
-	term, has := b.terms[handler]
-	return has && b.states[handler].breaker.opened(term)
+	epoch, has := b.epochs[handler]
+	return has && b.states[handler].breaker.opened(epoch)
 }
 
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
 func (b *batch) limitAge(r *inbox.Result) {
-	most := b.snapshot.Handler(r.Handler).MaxAge
-	if most > 0 && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > most {
+	maxAge := b.snapshot.Handler(r.Handler).MaxAge
+	if maxAge > 0 && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > maxAge {
 		r.Verdict, r.Error = inbox.VerdictPermanent, inbox.ErrorText("too old for another attempt; "+r.Error)
 	}
 }
@@ -179,19 +179,19 @@ func (b *batch) limitAge(r *inbox.Result) {
 // finish passes a result to the recorder. It wakes the claim loop if the handler has capacity for more claims.
 func (p *Processor) finish(b *batch, r inbox.Result) {
 	state := b.states[r.Handler]
-	if term, ok := b.terms[r.Handler]; ok && state.breaker.finished(term, &r) {
+	if epoch, ok := b.epochs[r.Handler]; ok && state.breaker.finished(epoch, &r) {
 		p.logBreaker(b.snapshot.Handler(r.Handler).Name, &r)
 	}
-	p.heed(b.snapshot.Handler(r.Handler), &state.departure, &r)
+	p.detectGone(b.snapshot.Handler(r.Handler), &state.goneDetector, &r)
 	if r.Verdict == inbox.VerdictRetry {
 		b.limitAge(&r)
 	}
 	p.recorder.put(r)
-	switch soon, ok := state.line.finished(); {
+	switch delay, ok := state.slotQueue.finished(); {
 	case !ok:
-	case soon == 0:
+	case delay == 0:
 		p.Wake()
 	default:
-		time.AfterFunc(soon, p.Wake)
+		time.AfterFunc(delay, p.Wake)
 	}
 }

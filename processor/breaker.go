@@ -53,7 +53,7 @@ type breaker struct {
 
 	// epoch increases with each state change and each trial. An attempt from an earlier epoch may have started minutes
 	// ago, so its result doesn't affect the breaker.
-	term int
+	epoch int
 }
 
 // slots returns how many of the handler's free slots the breaker allows to be used.
@@ -74,7 +74,7 @@ func (b *breaker) slots(free int, settings inbox.Breaker) int {
 }
 
 // trialDue reports whether the breaker is open and its pause is over, so that the instance should ask for a trial.
-func (b *breaker) waits() bool {
+func (b *breaker) trialDue() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
@@ -93,24 +93,24 @@ func (b *breaker) claimed() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.open && !time.Now().Before(b.tryUntil) {
-		return b.term - 1 // the breaker opened during the claim, so these deliveries are not trials
+		return b.epoch - 1 // the breaker opened during the claim, so these deliveries are not trials
 	}
 	b.trying = b.open
-	return b.term
+	return b.epoch
 }
 
 // opened reports whether the breaker has opened since the given epoch.
-func (b *breaker) opened(term int) bool {
+func (b *breaker) opened(epoch int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.open && term != b.term
+	return b.open && epoch != b.epoch
 }
 
 // reset starts a new epoch and clears the history of attempts.
 func (b *breaker) reset(open bool) {
 	b.open, b.trying, b.tryUntil = open, false, time.Time{}
 	b.recent, b.next, b.failures = make([]bool, max(b.settings.Failures, b.settings.Attempts)), 0, 0
-	b.term++
+	b.epoch++
 }
 
 func (b *breaker) close() {
@@ -121,12 +121,12 @@ func (b *breaker) close() {
 
 // finished updates the breaker with the result of a claim from the given epoch. If the result is a failed trial, it is
 // marked so that it doesn't count as a retry. finished reports whether the breaker opened or closed.
-func (b *breaker) finished(term int, r *inbox.Result) (changed bool) {
+func (b *breaker) finished(epoch int, r *inbox.Result) (changed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	failed, known := blames(r)
+	failed, known := blamesHandler(r)
 	switch {
-	case term != b.term:
+	case epoch != b.epoch:
 		if failed && !b.open { // the handler has recovered since the attempt began, so retry immediately
 			r.Delay = 0
 		}
@@ -175,7 +175,7 @@ var messageStatuses = []int{400, 409, 413, 415, 422}
 
 // blamesHandler reports whether a result shows a problem with the handler rather than with one message. known is false
 // if nothing was sent, so that the result says nothing about the handler.
-func blames(r *inbox.Result) (failed, known bool) {
+func blamesHandler(r *inbox.Result) (failed, known bool) {
 	switch {
 	case r.Verdict == inbox.VerdictRelease,
 		r.Verdict == inbox.VerdictPermanent && (r.Class == inbox.ClassLate || r.Class == inbox.ClassRequest):
@@ -188,7 +188,7 @@ func blames(r *inbox.Result) (failed, known bool) {
 
 // logBreaker logs that the result opened or closed a breaker.
 func (p *Processor) logBreaker(handler string, r *inbox.Result) {
-	if failed, _ := blames(r); failed {
+	if failed, _ := blamesHandler(r); failed {
 		p.cfg.Logger.Warn().Str("handler", handler).Str("class", string(r.Class)).
 			Int("response_status", r.ResponseStatus).
 			Msg("a breaker opened: deliveries to the handler wait, except for periodic trials")
@@ -201,7 +201,7 @@ const (
 	breakersEvery  = time.Second      // report interval while a breaker is open
 	breakersRepeat = 10 * time.Second // report interval while all breakers are closed
 
-	hastenMost = 5000 // deliveries per handler that one call of Hasten makes due
+	maxHastened = 5000 // deliveries per handler that one call of Hasten makes due
 )
 
 // reportBreakers periodically stores which breakers are open, for operators and other instances, until ctx is done.
@@ -210,9 +210,9 @@ func (p *Processor) reportBreakers(ctx context.Context) {
 	ticker := time.NewTicker(breakersEvery)
 	defer ticker.Stop()
 	var (
-		told   []int64
-		toldAt time.Time
-		mended = make(map[int64]inbox.Place) // by handler whose breaker has closed: where Hasten continues
+		reported   []int64
+		reportedAt time.Time
+		recovered  = make(map[int64]inbox.Place) // by handler whose breaker has closed: where Hasten continues
 	)
 	for {
 		select {
@@ -221,12 +221,12 @@ func (p *Processor) reportBreakers(ctx context.Context) {
 		case <-ticker.C:
 		}
 		p.askForTrials(ctx)
-		open, some := p.openBreakers()
-		if len(open)+len(told)+len(mended) == 0 && (!some || time.Since(toldAt) < breakersRepeat) {
+		open, anyBreaker := p.openBreakers()
+		if len(open)+len(reported)+len(recovered) == 0 && (!anyBreaker || time.Since(reportedAt) < breakersRepeat) {
 			continue
 		}
 		for i := range open {
-			open[i].Told = slices.Contains(told, open[i].HandlerID)
+			open[i].Told = slices.Contains(reported, open[i].HandlerID)
 		}
 		timeout, cancel := context.WithTimeout(ctx, ClaimTimeout)
 		closed, err := p.cfg.Breakers.ReportBreakers(timeout, p.cfg.Owner, open)
@@ -237,28 +237,28 @@ func (p *Processor) reportBreakers(ctx context.Context) {
 			}
 			continue
 		}
-		for _, id := range told {
-			mended[id] = inbox.Place{}
+		for _, id := range reported {
+			recovered[id] = inbox.Place{}
 		}
 		for _, b := range open {
-			delete(mended, b.HandlerID)
+			delete(recovered, b.HandlerID)
 		}
-		for id, after := range mended {
-			if next, ok := p.hasten(ctx, id, after, hastenMost); ok && next == (inbox.Place{}) {
-				delete(mended, id)
+		for id, after := range recovered {
+			if next, ok := p.hasten(ctx, id, after, maxHastened); ok && next == (inbox.Place{}) {
+				delete(recovered, id)
 			} else if ok {
-				mended[id] = next
+				recovered[id] = next
 			}
 		}
-		told, toldAt = told[:0], time.Now()
+		reported, reportedAt = reported[:0], time.Now()
 		for _, b := range open {
 			if slices.Contains(closed, b.HandlerID) {
 				p.closeBreaker(b.HandlerID)
 			} else {
-				told = append(told, b.HandlerID)
+				reported = append(reported, b.HandlerID)
 			}
 		}
-		if len(told) > 0 {
+		if len(reported) > 0 {
 			p.serveTrialRequests(ctx)
 		}
 	}
@@ -299,7 +299,7 @@ func (p *Processor) askForTrials(ctx context.Context) {
 	pauses := make(map[int64]time.Duration)
 	p.mu.Lock()
 	for _, h := range p.cfg.Snapshots.Current().Handlers {
-		if state := p.handlers[h.ID]; h.Breaker.Failures > 0 && state != nil && state.breaker.waits() {
+		if state := p.handlers[h.ID]; h.Breaker.Failures > 0 && state != nil && state.breaker.trialDue() {
 			pauses[h.ID] = h.Breaker.Pause
 		}
 	}
@@ -329,7 +329,7 @@ func (p *Processor) askForTrials(ctx context.Context) {
 
 // openBreakers returns the open breakers, and whether any handler has a breaker at all. It also updates the breaker
 // gauge.
-func (p *Processor) openBreakers() (open []inbox.OpenBreaker, some bool) {
+func (p *Processor) openBreakers() (open []inbox.OpenBreaker, anyBreaker bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.cfg.Metrics.breakers.Reset()
@@ -338,7 +338,7 @@ func (p *Processor) openBreakers() (open []inbox.OpenBreaker, some bool) {
 		if h.Breaker.Failures == 0 || state == nil {
 			continue
 		}
-		some = true
+		anyBreaker = true
 		gauge := p.cfg.Metrics.breakers.WithLabelValues(h.Name)
 		gauge.Set(0)
 		if reason, isOpen := state.breaker.isOpen(); isOpen {
@@ -346,5 +346,5 @@ func (p *Processor) openBreakers() (open []inbox.OpenBreaker, some bool) {
 			gauge.Set(1)
 		}
 	}
-	return open, some
+	return open, anyBreaker
 }

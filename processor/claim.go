@@ -23,7 +23,7 @@ const (
 const ClaimTimeout = 5 * time.Second
 
 // claimLoop claims deliveries until ctx is done. The attempts that it starts run under workCtx.
-func (p *Processor) claimLoop(ctx, work context.Context) {
+func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 	poll := pollMin
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -44,7 +44,7 @@ func (p *Processor) claimLoop(ctx, work context.Context) {
 			}
 		}
 		started := time.Now()
-		claimed, more := p.claim(ctx, work)
+		claimed, more := p.claim(ctx, workCtx)
 		wait := poll
 		switch {
 		case more:
@@ -69,14 +69,14 @@ func (p *Processor) claimLoop(ctx, work context.Context) {
 
 // claim runs one claim statement and starts loading and sending the claimed messages. claimed reports whether it
 // claimed any delivery. more reports whether further deliveries may be ready.
-func (p *Processor) claim(ctx, work context.Context) (claimed, more bool) {
+func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 	snapshot, started := p.cfg.Snapshots.Current(), time.Now()
-	wants, more := p.wants(work, snapshot, started)
+	wants, more := p.wants(workCtx, snapshot, started)
 	if len(wants) == 0 {
 		p.cfg.Metrics.claimTurn.SetToCurrentTime()
 		return false, more
 	}
-	claims, now, err := p.take(ctx, wants)
+	claims, now, err := p.runClaim(ctx, wants)
 	if err != nil {
 		p.round.skips = 0 // don't skip the next claim: it releases any rows that this one committed
 		p.cfg.Logger.Warn().Err(err).Msg("can't claim deliveries; retrying")
@@ -86,34 +86,34 @@ func (p *Processor) claim(ctx, work context.Context) (claimed, more bool) {
 	p.cfg.Metrics.claimLatency.Observe(time.Since(started).Seconds())
 
 	b := &batch{claims: claims, snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started, now: now}
-	if p.share(b, wants) {
+	if p.distribute(b, wants) {
 		more = true
 	}
 	if len(claims) == 0 {
 		return false, more
 	}
 	p.cfg.Metrics.transitions.WithLabelValues(string(inbox.Processing)).Add(float64(len(claims)))
-	p.attempts.Go(func() { p.read(work, b) })
+	p.attempts.Go(func() { p.read(workCtx, b) })
 	return true, more
 }
 
 // wants returns how many deliveries to claim for each handler, according to its free capacity. more reports whether
 // some handlers need to be checked again without waiting for the next poll.
 func (p *Processor) wants(
-	work context.Context, snapshot *inbox.Snapshot, now time.Time,
+	workCtx context.Context, snapshot *inbox.Snapshot, now time.Time,
 ) (wants []inbox.Want, more bool) {
-	p.takePaces()
+	p.receiveGrants()
 	var asks []inbox.PaceAsk
 	in := p.round.part(len(snapshot.Handlers))
 	more = p.round.left > 0
 	for i, h := range snapshot.Handlers {
 		state := p.state(h.ID)
-		if h.Paused || !p.cfg.Serves(h) || state.departure.isGone(h) || !in(i) && state.quiet() {
+		if h.Paused || !p.cfg.Serves(h) || state.goneDetector.isGone(h) || !in(i) && state.idle() {
 			continue
 		}
-		free := state.line.room(state.slots(h), now)
+		free := state.slotQueue.capacity(state.slots(h), now)
 		if free <= 0 {
-			if state.line.full() {
+			if state.slotQueue.full() {
 				more = true
 			}
 			continue
@@ -122,14 +122,14 @@ func (p *Processor) wants(
 			free = state.breaker.slots(free, h.Breaker)
 		}
 		if h.RateLimit > 0 && free > 0 {
-			free, asks = p.keepPace(h, state, free, asks)
+			free, asks = p.applyRateLimit(h, state, free, asks)
 		}
 		if free > 0 {
 			bound := state.cursor.next(now)
 			wants = append(wants, inbox.Want{HandlerID: h.ID, Free: free, Bound: bound, Lease: h.Lease()})
 		}
 	}
-	p.askPaces(work, asks)
+	p.requestGrants(workCtx, asks)
 	return wants, more
 }
 
@@ -148,7 +148,7 @@ func (p *Processor) state(handler int64) *handlerState {
 
 // runClaim runs the claim statement. A shutdown doesn't cancel it, because a canceled statement may still commit, and
 // its deliveries would then be blocked until their leases expire.
-func (p *Processor) take(ctx context.Context, wants []inbox.Want) ([]inbox.Claim, time.Time, error) {
+func (p *Processor) runClaim(ctx context.Context, wants []inbox.Want) ([]inbox.Claim, time.Time, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ClaimTimeout)
 	defer cancel()
 	return p.cfg.Store.Claim(ctx, p.cfg.Owner, newToken(), wants)
@@ -156,7 +156,7 @@ func (p *Processor) take(ctx context.Context, wants []inbox.Want) ([]inbox.Claim
 
 // distribute updates each handler's state with the claims that it got. It reports whether any handler may have more
 // ready deliveries.
-func (p *Processor) share(b *batch, wants []inbox.Want) (more bool) {
+func (p *Processor) distribute(b *batch, wants []inbox.Want) (more bool) {
 	found := make(map[int64][]inbox.Claim, len(wants))
 	for _, c := range b.claims {
 		found[c.Handler] = append(found[c.Handler], c)
@@ -164,8 +164,8 @@ func (p *Processor) share(b *batch, wants []inbox.Want) (more bool) {
 	for _, w := range wants {
 		state, got := p.handlers[w.HandlerID], found[w.HandlerID]
 		full := state.cursor.claimed(got, w.Free, b.now, b.claimedAt)
-		state.line.claimed(len(got), full)
-		state.pace.claimed(len(got), full)
+		state.slotQueue.claimed(len(got), full)
+		state.rateBudget.claimed(len(got), full)
 		if len(got) > 0 {
 			b.add(w.HandlerID, state)
 		}

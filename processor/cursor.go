@@ -10,7 +10,7 @@ import (
 const (
 	// commitGrace is how long a transaction may take to commit and still be seen by the next scan from the floor. The
 	// margin is needed because a row's due time is the start time of its transaction.
-	grace        = 10 * time.Second
+	commitGrace  = 10 * time.Second
 	floorEvery   = 500 * time.Millisecond
 	fullPassEach = 30 * time.Second // a full scan finds slower commits, replays, and rows of a new primary's clock
 )
@@ -57,7 +57,7 @@ func (c *cursor) next(now time.Time) time.Time {
 // may be ready.
 func (c *cursor) claimed(found []inbox.Claim, free int, dbNow, at time.Time) (more bool) {
 	if c.pass != passCursor {
-		c.floor = dbNow.Add(-grace)
+		c.floor = dbNow.Add(-commitGrace)
 		if len(found) > 0 && found[0].NextRetryTime.Before(c.floor) {
 			c.floor = found[0].NextRetryTime
 		}

@@ -49,8 +49,8 @@ func TestCursor(t *testing.T) {
 	}
 	c.claimed(nil, 2, db, at)
 	at = at.Add(time.Millisecond)
-	if bound := c.next(at); !bound.Equal(db.Add(-grace)) {
-		t.Errorf("next look from %v, want %v before the database's time", bound, grace)
+	if bound := c.next(at); !bound.Equal(db.Add(-commitGrace)) {
+		t.Errorf("next look from %v, want %v before the database's time", bound, commitGrace)
 	}
 	c.claimed(nil, 2, db.Add(time.Millisecond), at)
 

@@ -8,17 +8,17 @@ import (
 )
 
 // reservation is the capacity that one handler has reserved for a batch of messages that is being stored.
-type express struct {
+type reservation struct {
 	state    *handlerState
 	hold     *inbox.Hold
 	reserved int // the number of deliveries
 }
 
 // openExpress enables or disables Express. Attempts that Express starts run under workCtx.
-func (p *Processor) openExpress(work context.Context, open bool) {
+func (p *Processor) openExpress(workCtx context.Context, expressOpen bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.work, p.open = work, open
+	p.workCtx, p.expressOpen = workCtx, expressOpen
 }
 
 // Express arranges for deliveries to be claimed by the same statement that stores their messages, up to each handler's
@@ -31,24 +31,24 @@ func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) 
 	started, token := time.Now(), newToken()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	taken := p.reserve(snapshot, messages, token)
-	if !p.open { // Run may already be in attempts.Wait, and calling Add at that point would be a race
+	reservations := p.reserve(snapshot, messages, token)
+	if !p.expressOpen { // Run may already be in attempts.Wait, and calling Add at that point would be a race
 		return func([]inbox.Stored) {}
 	}
-	work := p.work
+	workCtx := p.workCtx
 	p.attempts.Add(1)
 	return func(stored []inbox.Stored) {
 		defer p.attempts.Done()
 		b := &batch{snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started}
-		read := b.addStored(messages, stored, taken, token)
-		for _, e := range taken {
+		read := b.addStored(messages, stored, reservations, token)
+		for _, e := range reservations {
 			if e.reserved > 0 { // unused: the message was a duplicate or was not stored
-				e.state.line.inHand.Add(int64(-e.reserved))
+				e.state.slotQueue.outstanding.Add(int64(-e.reserved))
 			}
 		}
 		if len(b.claims) > 0 {
 			p.cfg.Metrics.transitions.WithLabelValues(string(inbox.Processing)).Add(float64(len(b.claims)))
-			p.attempts.Go(func() { p.dispatch(work, b, read) })
+			p.attempts.Go(func() { p.dispatch(workCtx, b, read) })
 		}
 	}
 }
@@ -57,29 +57,29 @@ func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) 
 // reservations by handler id.
 func (p *Processor) reserve(
 	snapshot *inbox.Snapshot, messages []inbox.Message, token inbox.Token,
-) map[int64]*express {
-	taken := make(map[int64]*express)
+) map[int64]*reservation {
+	reservations := make(map[int64]*reservation)
 	for i := range messages {
 		for j := range messages[i].Routes {
 			r := &messages[i].Routes[j]
 			r.Hold, r.ClaimSeq = nil, 0
-			e := taken[r.HandlerID]
+			e := reservations[r.HandlerID]
 			if e == nil {
-				e = p.mayExpress(snapshot.Handler(r.HandlerID), token)
-				taken[r.HandlerID] = e
+				e = p.newReservation(snapshot.Handler(r.HandlerID), token)
+				reservations[r.HandlerID] = e
 			}
-			if e.state != nil && !r.InOrder && e.state.line.reserve() {
+			if e.state != nil && !r.InOrder && e.state.slotQueue.reserve() {
 				r.Hold = e.hold
 				e.reserved++
 			}
 		}
 	}
-	return taken
+	return reservations
 }
 
 // addStored adds the claims that the insert created to the batch. It returns their messages by message number.
 func (b *batch) addStored(
-	messages []inbox.Message, stored []inbox.Stored, taken map[int64]*express, token inbox.Token,
+	messages []inbox.Message, stored []inbox.Stored, reservations map[int64]*reservation, token inbox.Token,
 ) map[int64]*inbox.Message {
 	claimed := make(map[int64]*inbox.Message)
 	for i := range stored {
@@ -89,7 +89,7 @@ func (b *batch) addStored(
 			if r.ClaimSeq == 0 {
 				continue
 			}
-			e := taken[r.HandlerID]
+			e := reservations[r.HandlerID]
 			e.reserved--
 			if b.states[r.HandlerID] == nil {
 				b.add(r.HandlerID, e.state)
@@ -107,11 +107,12 @@ func (b *batch) addStored(
 
 // newReservation returns an empty reservation for a handler. Its state is nil if the handler's deliveries must go
 // through the claim loop.
-func (p *Processor) mayExpress(h *inbox.Handler, token inbox.Token) *express {
+func (p *Processor) newReservation(h *inbox.Handler, token inbox.Token) *reservation {
 	state := p.handlers[h.ID]
-	if !p.open || state == nil || h.Paused || state.departure.isGone(h) || h.RateLimit > 0 || !p.cfg.Serves(h) ||
+	if !p.expressOpen || state == nil || h.Paused || state.goneDetector.isGone(h) ||
+		h.RateLimit > 0 || !p.cfg.Serves(h) ||
 		h.Breaker.Failures > 0 && state.breaker.slots(2, h.Breaker) < 2 { // an open breaker allows at most one slot
-		return &express{}
+		return &reservation{}
 	}
-	return &express{state: state, hold: &inbox.Hold{Owner: p.cfg.Owner, Token: token, Lease: h.Lease()}}
+	return &reservation{state: state, hold: &inbox.Hold{Owner: p.cfg.Owner, Token: token, Lease: h.Lease()}}
 }

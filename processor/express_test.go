@@ -65,7 +65,7 @@ func TestExpressFillsFreeSlots(t *testing.T) {
 		if done, _ := q.finished(); done != 3*2 {
 			t.Errorf("%d delivered, want the 2 that were stored of the 4 that were held, 3 times", done)
 		}
-		if held := p.handlers[h.ID].line.inHand.Load(); held != 0 {
+		if held := p.handlers[h.ID].slotQueue.outstanding.Load(); held != 0 {
 			t.Errorf("%d slots are still held", held)
 		}
 	})
@@ -97,7 +97,7 @@ func TestStopDoesntWaitForExpress(t *testing.T) {
 
 // TestExpressLeavesRoom: while older deliveries wait, new ones have half of the room at most.
 func TestExpressLeavesRoom(t *testing.T) {
-	var l line
+	var l slotQueue
 	if room := l.room(8, time.Now()); room != 8 {
 		t.Fatalf("there is room for %d, want 8", room)
 	}

@@ -19,7 +19,7 @@ type GoneStore interface {
 }
 
 // goneWindow is how recent a successful delivery must be to keep a handler's first 410 from pausing it.
-const lately = 24 * time.Hour
+const goneWindow = 24 * time.Hour
 
 // goneDetector decides whether a handler that answers 410 is gone for good. Standard Webhooks tells the sender to stop
 // after a 410. But some applications answer 410 for a single message, such as one about a deleted order. So a handler
@@ -27,24 +27,26 @@ const lately = 24 * time.Hour
 //
 // If only one message ever got the 410, that message is parked and the handler is not paused. Otherwise one bad
 // message in a quiet hour would block all later messages.
-type departure struct {
-	first atomic.Pointer[farewell] // the first 410 since the last success; nil if there is none
-	left  atomic.Int64             // the handler's UpdatedAt when it was found gone; 0 if it wasn't
+type goneDetector struct {
+	first       atomic.Pointer[goneAnswer] // the first 410 since the last success; nil if there is none
+	goneVersion atomic.Int64               // the handler's UpdatedAt when it was found gone; 0 if it wasn't
 }
 
 // goneAnswer records a 410 answer.
-type farewell struct {
+type goneAnswer struct {
 	at      time.Time
 	message int64
 	others  atomic.Bool // other messages also got a 410
 }
 
 // isGone reports whether this version of the handler was found gone. Any change to the handler resets that.
-func (d *departure) isGone(h *inbox.Handler) bool { return d.left.Load() == h.UpdatedAt.UnixNano() }
+func (d *goneDetector) isGone(h *inbox.Handler) bool {
+	return d.goneVersion.Load() == h.UpdatedAt.UnixNano()
+}
 
 // detectGone updates the detector with a result, and pauses the handler if it is gone. An attempt at a gone handler
 // doesn't count as a retry: the message waits until an operator resumes the handler.
-func (p *Processor) heed(h *inbox.Handler, d *departure, r *inbox.Result) {
+func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Result) {
 	if r.Verdict == inbox.VerdictDone && d.first.Load() != nil {
 		d.first.Store(nil)
 	}
@@ -55,7 +57,7 @@ func (p *Processor) heed(h *inbox.Handler, d *departure, r *inbox.Result) {
 		r.Uncounted = true
 		return
 	}
-	within := lately
+	within := goneWindow
 	if first := d.first.Load(); first != nil {
 		if r.Message != first.message {
 			first.others.Store(true)
@@ -67,7 +69,7 @@ func (p *Processor) heed(h *inbox.Handler, d *departure, r *inbox.Result) {
 			r.Verdict = inbox.VerdictPermanent
 			return
 		}
-	} else if !d.first.CompareAndSwap(nil, &farewell{at: time.Now(), message: r.Message}) {
+	} else if !d.first.CompareAndSwap(nil, &goneAnswer{at: time.Now(), message: r.Message}) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), recordTimeout) // a shutdown must not cancel it
@@ -79,7 +81,7 @@ func (p *Processor) heed(h *inbox.Handler, d *departure, r *inbox.Result) {
 		p.cfg.Logger.Warn().Str("handler", h.Name).Err(err).Msg("can't pause a handler that answered 410")
 	}
 	if gone {
-		d.left.Store(h.UpdatedAt.UnixNano())
+		d.goneVersion.Store(h.UpdatedAt.UnixNano())
 		r.Uncounted = true
 	}
 }

@@ -76,36 +76,36 @@ type Processor struct {
 	wake     chan struct{} // capacity 1; tells the claim loop to poll immediately
 	recorder *recorder
 
-	mu       sync.Mutex              // guards workCtx, expressOpen and handlers; see state for an exception
-	handlers map[int64]*handlerState // by handler id; only the claim loop adds entries
-	attempts sync.WaitGroup
-	work     context.Context // the context of attempts that Express starts
-	open     bool            // whether Express may start attempts
+	mu          sync.Mutex              // guards workCtx, expressOpen and handlers; see state for an exception
+	handlers    map[int64]*handlerState // by handler id; only the claim loop adds entries
+	attempts    sync.WaitGroup
+	workCtx     context.Context // the context of attempts that Express starts
+	expressOpen bool            // whether Express may start attempts
 
 	// Only the claim loop accesses the following fields, except that fetchGrants sends to the channel.
-	given  chan []inbox.Pace // capacity 1; the reply to the latest request for rate limit grants
-	asking bool              // a request for grants is in flight
-	round  round
+	grants         chan []inbox.Pace // capacity 1; the reply to the latest request for rate limit grants
+	awaitingGrants bool              // a request for grants is in flight
+	round          round
 }
 
 // handlerState is this instance's in-memory state for one handler.
 type handlerState struct {
-	cursor    cursor
-	line      line
-	breaker   breaker // unused if the handler has no breaker
-	pace      pace    // unused if the handler has no rate limit
-	departure departure
+	cursor       cursor
+	slotQueue    slotQueue
+	breaker      breaker    // unused if the handler has no breaker
+	rateBudget   rateBudget // unused if the handler has no rate limit
+	goneDetector goneDetector
 
 	// readLimit caps the number of claims, so that their messages can be loaded within ClaimTimeout even if they are
 	// large and the disk is slow. A load that times out sets it to half of the outstanding claims. Every other load
 	// raises it by one. Zero means no limit.
-	readable atomic.Int64
+	readLimit atomic.Int64
 }
 
 // slots returns the number of concurrent attempts to claim deliveries for.
 func (s *handlerState) slots(h *inbox.Handler) int {
-	if readable := int(s.readable.Load()); readable > 0 {
-		return min(h.Concurrency, readable)
+	if readLimit := int(s.readLimit.Load()); readLimit > 0 {
+		return min(h.Concurrency, readLimit)
 	}
 	return h.Concurrency
 }
@@ -120,9 +120,9 @@ func New(cfg Config) *Processor {
 	}
 	p := &Processor{
 		cfg: cfg, wake: make(chan struct{}, 1), recorder: newRecorder(cfg),
-		handlers: make(map[int64]*handlerState), given: make(chan []inbox.Pace, 1),
+		handlers: make(map[int64]*handlerState), grants: make(chan []inbox.Pace, 1),
 	}
-	p.recorder.stepped = p.Wake
+	p.recorder.lanesAdvanced = p.Wake
 	return p
 }
 
@@ -138,7 +138,7 @@ func (p *Processor) Wake() {
 // and releases the claims that were not sent. It returns after all results are recorded.
 func (p *Processor) Run(ctx context.Context) error {
 	// Attempts may continue for the drain time after ctx ends. Recording continues until after the last attempt.
-	work, cancelWork := context.WithCancel(context.WithoutCancel(ctx))
+	workCtx, cancelWork := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancelWork()
 	var recording sync.WaitGroup
 	recordCtx, stopRecording := context.WithCancel(context.WithoutCancel(ctx))
@@ -146,9 +146,9 @@ func (p *Processor) Run(ctx context.Context) error {
 	recording.Go(func() { p.recorder.run(recordCtx) })
 	if p.cfg.Results != nil {
 		counting, stopCounting := context.WithCancel(context.WithoutCancel(ctx))
-		var told sync.WaitGroup
-		told.Go(func() { p.recorder.tally.run(counting) })
-		defer told.Wait()
+		var counter sync.WaitGroup
+		counter.Go(func() { p.recorder.resultCounter.run(counting) })
+		defer counter.Wait()
 		defer stopCounting() // runs after all results are recorded
 	}
 
@@ -158,9 +158,9 @@ func (p *Processor) Run(ctx context.Context) error {
 		reporting.Go(func() { p.reportBreakers(ctx) })
 	}
 
-	p.openExpress(work, true)
-	p.claimLoop(ctx, work)
-	p.openExpress(work, false)
+	p.openExpress(workCtx, true)
+	p.claimLoop(ctx, workCtx)
+	p.openExpress(workCtx, false)
 
 	timer := time.AfterFunc(p.cfg.Drain, cancelWork)
 	p.attempts.Wait()

@@ -17,24 +17,24 @@ const (
 	// ordering key ends the wait, because the next delivery of that key depends on it.
 	recordInterval = 50 * time.Millisecond
 
-	recordTimeout = 15 * time.Second // limits one statement, and also the final flush at shutdown
-	recordPause   = 100 * time.Millisecond
-	recordPauseTo = time.Second
+	recordTimeout    = 15 * time.Second // limits one statement, and also the final flush at shutdown
+	minRecordBackoff = 100 * time.Millisecond
+	maxRecordBackoff = time.Second
 )
 
 // recorder stores results in batches. Results that arrive while a statement runs form the next batch.
 type recorder struct {
-	cfg     Config
-	results chan inbox.Result // closed by close, after the last put
-	urgent  chan struct{}     // capacity 1; signals a result that another delivery waits for
-	stepped func()            // called after a delivery with an ordering key has ended
-	tally   tally
+	cfg           Config
+	results       chan inbox.Result // closed by close, after the last put
+	urgent        chan struct{}     // capacity 1; signals a result that another delivery waits for
+	lanesAdvanced func()            // called after a delivery with an ordering key has ended
+	resultCounter resultCounter
 }
 
 func newRecorder(cfg Config) *recorder {
 	return &recorder{
 		cfg: cfg, results: make(chan inbox.Result, maxUnrecorded), urgent: make(chan struct{}, 1),
-		tally: tally{store: cfg.Results, counts: make(map[[2]int64]*inbox.Results)},
+		resultCounter: resultCounter{store: cfg.Results, counts: make(map[[2]int64]*inbox.Results)},
 	}
 }
 
@@ -95,7 +95,7 @@ func (r *recorder) gather(first inbox.Result) []inbox.Result {
 // record stores a batch, and retries while the database is unreachable. A lost result would make the handler receive
 // the message again.
 func (r *recorder) record(ctx context.Context, batch []inbox.Result) {
-	pause := recordPause
+	pause := minRecordBackoff
 	for {
 		timeout, cancel := context.WithTimeout(ctx, recordTimeout)
 		recorded, err := r.cfg.Store.Record(timeout, r.cfg.Owner, batch)
@@ -121,17 +121,17 @@ func (r *recorder) record(ctx context.Context, batch []inbox.Result) {
 				Msg("stopped before all results were recorded; those deliveries are retried when their leases expire")
 			return
 		case <-time.After(pause):
-			pause = min(pause*2, recordPauseTo)
+			pause = min(pause*2, maxRecordBackoff)
 		}
 	}
 }
 
 func (r *recorder) count(batch []inbox.Result, recorded []inbox.Recorded) {
-	r.tally.add(batch, recorded)
-	stepped := false
+	r.resultCounter.add(batch, recorded)
+	lanesAdvanced := false
 	for i, rec := range recorded {
 		ended := rec.Status == inbox.Done || rec.Status == inbox.ManualRequired
-		stepped = stepped || ended && batch[i].OrderingKey != ""
+		lanesAdvanced = lanesAdvanced || ended && batch[i].OrderingKey != ""
 		if rec.Stale {
 			if batch[i].Verdict != inbox.VerdictRelease {
 				r.cfg.Metrics.stale.Inc()
@@ -144,7 +144,7 @@ func (r *recorder) count(batch []inbox.Result, recorded []inbox.Recorded) {
 				Int("response_status", batch[i].ResponseStatus).Msg("parked: MANUAL_REQUIRED")
 		}
 	}
-	if stepped {
-		r.stepped()
+	if lanesAdvanced {
+		r.lanesAdvanced()
 	}
 }

@@ -15,12 +15,12 @@ import (
 
 // Limits and intervals of the queue reader.
 const (
-	queueBatch   = 256             // messages that are fetched and committed together
-	queuePause   = time.Second     // delay before retrying after a failed read
-	holdEvery    = 5 * time.Second // interval for telling the broker that a batch is still in progress
-	queueReport  = 5 * time.Second // interval between reports of the queue's state
-	settleTime   = 5 * time.Second // time limit for acknowledging a batch
-	waitsForLong = time.Minute     // operators are notified when a queue is blocked for this long
+	queueBatch    = 256             // messages that are fetched and committed together
+	queuePause    = time.Second     // delay before retrying after a failed read
+	holdEvery     = 5 * time.Second // interval for telling the broker that a batch is still in progress
+	queueReport   = 5 * time.Second // interval between reports of the queue's state
+	settleTimeout = 5 * time.Second // time limit for acknowledging a batch
+	notifyAfter   = time.Minute     // operators are notified when a queue is blocked for this long
 )
 
 // reader moves messages from a queue into the inbox, one batch at a time. It acknowledges a batch only after all its
@@ -33,11 +33,11 @@ type reader struct {
 	metrics *queueMetrics
 	log     zerolog.Logger
 
-	problem atomic.Pointer[string] // why the reader is blocked; nil if it isn't
-	since   time.Time              // when the problem began; only run accesses this and the fields below
-	told    time.Time              // the value of since in the last notice about a problem
-	heldOf  int64                  // the oldest quarantined message in the last notice about them
-	countAt time.Time              // time of the next report
+	problem        atomic.Pointer[string] // why the reader is blocked; nil if it isn't
+	since          time.Time              // when the problem began; only run accesses this and the fields below
+	notified       time.Time              // the value of since in the last notice about a problem
+	notifiedOldest int64                  // the oldest quarantined message in the last notice about them
+	countAt        time.Time              // time of the next report
 }
 
 func (r *Relays) openQueue(_ context.Context, source *inbox.Source) (feed, error) {
@@ -56,7 +56,7 @@ type unopened struct {
 func (u unopened) Next(context.Context, int) ([]inbox.QueueMessage, error) { return nil, u.why }
 func (u unopened) Close()                                                  {}
 
-func (r *reader) waitsFor() string {
+func (r *reader) blockedBy() string {
 	if problem := r.problem.Load(); problem != nil {
 		return *problem
 	}
@@ -84,9 +84,9 @@ func (r *reader) open() {
 }
 
 // read stores batches until ctx is done, or until reading has failed for longer than failureTimeout.
-func (r *reader) read(ctx context.Context, patience time.Duration) {
+func (r *reader) read(ctx context.Context, failureTimeout time.Duration) {
 	r.countAt = time.Time{}
-	for worked := time.Now(); ctx.Err() == nil && time.Since(worked) <= patience; {
+	for worked := time.Now(); ctx.Err() == nil && time.Since(worked) <= failureTimeout; {
 		// The timeout lets the loop report regularly even if the queue is empty.
 		wait, cancel := context.WithTimeout(ctx, queueReport)
 		batch, err := r.queue.Next(wait, queueBatch)
@@ -122,7 +122,7 @@ func (r *reader) persist(ctx context.Context, write func() error) {
 
 // store commits a batch to the inbox, retrying for as long as necessary, and then acknowledges it.
 func (r *reader) store(ctx context.Context, batch []inbox.QueueMessage) {
-	held := time.Now()
+	extendedAt := time.Now()
 	for {
 		err := r.cfg.Inbox.Take(ctx, r.source, batch)
 		if err == nil {
@@ -132,8 +132,8 @@ func (r *reader) store(ctx context.Context, batch []inbox.QueueMessage) {
 			return // the broker redelivers the batch
 		}
 		r.setProblem(ctx, err.Error())
-		if time.Since(held) >= holdEvery {
-			held = time.Now()
+		if time.Since(extendedAt) >= holdEvery {
+			extendedAt = time.Now()
 			if err := r.queue.Hold(ctx); err != nil {
 				r.setProblem(ctx, err.Error())
 				return // the broker has taken the batch back, or will
@@ -143,7 +143,7 @@ func (r *reader) store(ctx context.Context, batch []inbox.QueueMessage) {
 		pause(ctx, commitPause)
 	}
 	// Acknowledge even during a shutdown, so that the next instance doesn't read the batch again.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTimeout)
 	defer cancel()
 	if err := r.queue.Settle(ctx); err != nil {
 		r.setProblem(ctx, err.Error())

@@ -13,7 +13,7 @@ const (
 	leasePoll   = time.Second     // interval for renewing the lease, and for checking whether it is free
 	// handOverAfter is how long reads may fail before the instance releases the lease, because another instance may be
 	// able to reach the broker. It must exceed the 16 s that a RabbitMQ reader may wait before it subscribes.
-	passAfter = 20 * time.Second
+	handOverAfter = 20 * time.Second
 )
 
 // QueueStore stores the leases and gaps of queue sources, which all instances share.
@@ -64,7 +64,7 @@ func (r *reader) readWithLease(ctx context.Context) {
 		defer end()
 		r.renewLease(leased)
 	})
-	r.read(leased, passAfter)
+	r.read(leased, handOverAfter)
 	r.queue.Close() // close before releasing the lease, so that the next reader finds the queue free
 	end()
 	renewal.Wait()
@@ -83,13 +83,13 @@ func (r *reader) readWithLease(ctx context.Context) {
 func (r *reader) awaitLease(ctx context.Context) bool {
 	var failed time.Time // time of the last database error
 	for ; ctx.Err() == nil; pause(ctx, leasePoll) {
-		asking, cancel := context.WithTimeout(ctx, leaseLength)
-		free, problem, err := r.cfg.Queues.QueueLease(asking, r.source.ID, r.cfg.Owner, leaseLength)
+		timeout, cancel := context.WithTimeout(ctx, leaseLength)
+		free, problem, err := r.cfg.Queues.QueueLease(timeout, r.source.ID, r.cfg.Owner, leaseLength)
 		taken := false
 		// Every lease expires during a database outage, so give its owner time to renew it afterwards. A takeover would
 		// return the owner's messages to the broker, which counts that as a redelivery.
 		if err == nil && free && time.Since(failed) > leaseLength {
-			taken, err = r.cfg.Queues.TakeQueueLease(asking, r.source.ID, r.cfg.Owner, leaseLength)
+			taken, err = r.cfg.Queues.TakeQueueLease(timeout, r.source.ID, r.cfg.Owner, leaseLength)
 		}
 		cancel()
 		if taken {
@@ -109,8 +109,8 @@ func (r *reader) awaitLease(ctx context.Context) bool {
 // the reader keeps its messages, because no other instance could store them either.
 func (r *reader) renewLease(ctx context.Context) {
 	for pause(ctx, leasePoll); ctx.Err() == nil; pause(ctx, leasePoll) {
-		asking, cancel := context.WithTimeout(ctx, leaseLength)
-		renewed, err := r.cfg.Queues.TakeQueueLease(asking, r.source.ID, r.cfg.Owner, leaseLength)
+		timeout, cancel := context.WithTimeout(ctx, leaseLength)
+		renewed, err := r.cfg.Queues.TakeQueueLease(timeout, r.source.ID, r.cfg.Owner, leaseLength)
 		cancel()
 		if err == nil && !renewed {
 			r.log.Warn().Msg("the lease on the queue expired, and another instance has taken it")

@@ -164,13 +164,13 @@ func TestLeasePassesToInstanceThatReachesTheBroker(t *testing.T) {
 		store, b := &sharedStore{}, &watchedQueue{}
 		first, _ := startReader(t, "a", store, &watchedQueue{broken: true})
 		second, _ := startReader(t, "b", store, b)
-		later(passAfter / 2)
-		if got := second.waitsFor(); got != "connection refused" {
+		later(handOverAfter / 2)
+		if got := second.blockedBy(); got != "connection refused" {
 			t.Errorf("while nothing is read, the instance without the lease reports %q", got)
 		}
-		later(passAfter)
-		if !b.reading.Load() || first.waitsFor() != "" || second.waitsFor() != "" {
-			t.Errorf("b reads: %t; the problems are %q and %q", b.reading.Load(), first.waitsFor(), second.waitsFor())
+		later(handOverAfter)
+		if !b.reading.Load() || first.blockedBy() != "" || second.blockedBy() != "" {
+			t.Errorf("b reads: %t; the problems are %q and %q", b.reading.Load(), first.blockedBy(), second.blockedBy())
 		}
 	})
 }
@@ -215,8 +215,8 @@ func TestGapIsRecordedBeforeReadingGoesOn(t *testing.T) {
 		}
 		store.cut()
 		later(30 * time.Second)
-		if !q.reading.Load() || r.waitsFor() != "" {
-			t.Errorf("reading doesn't go on: %q", r.waitsFor())
+		if !q.reading.Load() || r.blockedBy() != "" {
+			t.Errorf("reading doesn't go on: %q", r.blockedBy())
 		}
 		stop()
 		told := r.cfg.Teller.(*tellFake).told

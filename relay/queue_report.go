@@ -63,7 +63,7 @@ func (r *reader) report(ctx context.Context) {
 	r.countAt = time.Now().Add(queueReport)
 	ctx, cancel := context.WithTimeout(ctx, queueReport)
 	defer cancel()
-	name, state := r.source.Name, inbox.QueueState{Problem: r.waitsFor()}
+	name, state := r.source.Name, inbox.QueueState{Problem: r.blockedBy()}
 	r.metrics.setUp(name, state.Problem == "")
 	if skipped, err := r.cfg.Queues.SkippedMessages(ctx, r.source.ID); err == nil {
 		r.metrics.skipped.WithLabelValues(name).Set(float64(skipped))
@@ -75,14 +75,14 @@ func (r *reader) report(ctx context.Context) {
 		return
 	}
 	// a hanging count may have exceeded ctx's deadline
-	ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), saveTime)
+	ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), saveTimeout)
 	defer cancel()
 	held, err := r.cfg.States.SaveQueueState(ctx, r.source.ID, state)
 	if err != nil {
 		return // the database is unreachable, which is reported elsewhere
 	}
 	r.metrics.held.WithLabelValues(name).Set(float64(held.N))
-	r.tell(ctx, held)
+	r.notify(ctx, held)
 }
 
 // count asks the broker for the queue's backlog and updates the gauges.
@@ -104,20 +104,20 @@ func (r *reader) count(ctx context.Context) inbox.QueueState {
 }
 
 // notify sends operators one notice about quarantined messages, and one about a reader that stays blocked.
-func (r *reader) tell(ctx context.Context, held inbox.HeldMessages) {
+func (r *reader) notify(ctx context.Context, held inbox.HeldMessages) {
 	name, id := r.source.Name, r.source.ID
-	if held.N > 0 && held.Oldest != r.heldOf {
+	if held.N > 0 && held.Oldest != r.notifiedOldest {
 		err := r.cfg.Teller.Tell(ctx, inbox.Notice{
 			ID: fmt.Sprintf("%s/%d/%d", inbox.NoticeQueueHeld, id, held.Oldest), Type: inbox.NoticeQueueHeld, Source: name,
 			Text: fmt.Sprintf("The queue of %s had messages that can't be read. They won't be resent, so they are in "+
 				"quarantine. To see them, run: inboxd quarantine list --held --source %s", name, name),
 		})
 		if err == nil {
-			r.heldOf = held.Oldest
+			r.notifiedOldest = held.Oldest
 		}
 	}
-	problem := r.waitsFor()
-	if problem == "" || time.Since(r.since) < waitsForLong || r.told.Equal(r.since) {
+	problem := r.blockedBy()
+	if problem == "" || time.Since(r.since) < notifyAfter || r.notified.Equal(r.since) {
 		return
 	}
 	err := r.cfg.Teller.Tell(ctx, inbox.Notice{
@@ -129,7 +129,7 @@ func (r *reader) tell(ctx context.Context, held inbox.HeldMessages) {
 		),
 	})
 	if err == nil {
-		r.told = r.since
+		r.notified = r.since
 	}
 }
 

@@ -167,7 +167,7 @@ func TestSilentQueueIsNotEmpty(t *testing.T) {
 		ctx, stop := context.WithTimeout(t.Context(), queueReport+queuePause/2)
 		defer stop()
 		r.run(ctx)
-		if r.waitsFor() == "" {
+		if r.blockedBy() == "" {
 			t.Error("a queue whose server doesn't answer is taken for an empty one")
 		}
 	})

@@ -16,43 +16,43 @@ import (
 
 // largeBytes is the size above which a submission is committed separately, so that other submissions don't wait for
 // its transfer to the database.
-const loneBytes = 256 << 10
+const largeBytes = 256 << 10
 
 // errStopping means that a shutdown interrupted a large submission. The rest is stored when the sender retries.
 var errStopping = fmt.Errorf("%w: the instance is shutting down", inbox.ErrUnavailable)
 
 const (
-	manyItems = 256     // above this number of items, their overhead is reserved in the intake
-	itemRoom  = 1 << 10 // approximate memory of a message, excluding its body
+	manyItems    = 256     // above this number of items, their overhead is reserved in the intake
+	itemOverhead = 1 << 10 // approximate memory of a message, excluding its body
 )
 
 // extraMemory returns how many bytes to reserve for a request's messages, in addition to the bytes already reserved
 // for its body. A tiny item uses a hundred times its length in memory. The result is capped at half of the remaining
 // limit, so that a request always fits if it is the only one.
-func (s *Server) roomOf(items []providers.Item, held int64) int64 {
-	var room int64
+func (s *Server) extraMemory(items []providers.Item, reserved int64) int64 {
+	var size int64
 	if len(items) > manyItems {
-		room = int64(len(items)) * itemRoom
+		size = int64(len(items)) * itemOverhead
 	}
 	if items[0].Decoded { // decoded items are copies, not slices of the request's body
 		for i := range items {
-			room += int64(len(items[i].Body))
+			size += int64(len(items[i].Body))
 		}
 	}
-	return min(room, (s.intake.limit-held)/2)
+	return min(size, (s.intake.limit-reserved)/2)
 }
 
 // isLarge reports whether a submission is so large that it would delay other submissions in the same or the next
 // batch.
 func (c *committer) isLarge(s *submission) bool {
-	return len(s.messages) > c.cfg.BatchRows || s.bytes > loneBytes
+	return len(s.messages) > c.cfg.BatchRows || s.bytes > largeBytes
 }
 
 // submitLarge is submit for a large submission. It bypasses the flushers, so that other submissions don't wait for it.
 //
 // The commit may take longer than the sender waits, even if every message is a duplicate. So a retry of the same
 // request doesn't start over. It waits for the first commit and uses its result.
-func (c *committer) submitLarge(s *submission, late <-chan time.Time) ([]inbox.Stored, error) {
+func (c *committer) submitLarge(s *submission, timeout <-chan time.Time) ([]inbox.Stored, error) {
 	for {
 		first, again := c.large.join(s)
 		if !again {
@@ -63,9 +63,9 @@ func (c *committer) submitLarge(s *submission, late <-chan time.Time) ([]inbox.S
 		}
 		select {
 		case <-first.done:
-		case <-late:
+		case <-timeout:
 			c.large.keep(first)
-			return nil, errLate
+			return nil, errCommitTimeout
 		}
 		c.large.forget(first)
 		if !again {
@@ -83,60 +83,60 @@ func (c *committer) submitLarge(s *submission, late <-chan time.Time) ([]inbox.S
 
 // largeSubmissions tracks the large submissions that are in flight, and finished ones whose senders haven't received
 // the result yet.
-type large struct {
-	mu     sync.Mutex
-	byWhat map[[sha256.Size]byte]*submission
-	late   []*submission // submissions whose senders got a 503, oldest first
+type largeSubmissions struct {
+	mu       sync.Mutex
+	byHash   map[[sha256.Size]byte]*submission
+	timedOut []*submission // submissions whose senders got a 503, oldest first
 }
 
 // maxTimedOut is how many timed-out submissions are remembered for their senders' retries.
-const maxLate = 16
+const maxTimedOut = 16
 
 // join returns the tracked submission with the same messages, and true. If there is none, it starts tracking s and
 // returns s and false.
-func (l *large) join(s *submission) (first *submission, again bool) {
+func (l *largeSubmissions) join(s *submission) (first *submission, again bool) {
 	hash := sha256.New()
 	for i := range s.messages {
 		m := &s.messages[i]
 		_, _ = fmt.Fprintf(hash, "%d %q ", m.SourceID, m.MessageID)
 		hash.Write(m.BodyHash[:])
 	}
-	what := [sha256.Size]byte(hash.Sum(nil))
+	key := [sha256.Size]byte(hash.Sum(nil))
 	s.done, s.err = make(chan struct{}), nil
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if first = l.byWhat[what]; first != nil {
+	if first = l.byHash[key]; first != nil {
 		close(s.done) // s itself will not be committed
 		return first, true
 	}
-	if l.byWhat == nil {
-		l.byWhat = make(map[[sha256.Size]byte]*submission)
+	if l.byHash == nil {
+		l.byHash = make(map[[sha256.Size]byte]*submission)
 	}
-	l.byWhat[what] = s
+	l.byHash[key] = s
 	return s, false
 }
 
 // keep remembers a timed-out submission for the sender's retry, unless a retry has already received its result.
-func (l *large) keep(s *submission) {
+func (l *largeSubmissions) keep(s *submission) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if slices.Contains(l.late, s) || !slices.Contains(slices.Collect(maps.Values(l.byWhat)), s) {
+	if slices.Contains(l.timedOut, s) || !slices.Contains(slices.Collect(maps.Values(l.byHash)), s) {
 		return
 	}
-	if l.late = append(l.late, s); len(l.late) > maxLate {
-		l.drop(l.late[0])
+	if l.timedOut = append(l.timedOut, s); len(l.timedOut) > maxTimedOut {
+		l.drop(l.timedOut[0])
 	}
 }
 
-func (l *large) forget(s *submission) {
+func (l *largeSubmissions) forget(s *submission) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.drop(s)
 }
 
-func (l *large) drop(s *submission) {
-	maps.DeleteFunc(l.byWhat, func(_ [sha256.Size]byte, known *submission) bool { return known == s })
-	l.late = slices.DeleteFunc(l.late, func(kept *submission) bool { return kept == s })
+func (l *largeSubmissions) drop(s *submission) {
+	maps.DeleteFunc(l.byHash, func(_ [sha256.Size]byte, known *submission) bool { return known == s })
+	l.timedOut = slices.DeleteFunc(l.timedOut, func(kept *submission) bool { return kept == s })
 }
 
 // commitParts commits a submission in consecutive parts of limited size, because a statement's time grows faster than
@@ -173,10 +173,10 @@ func (c *committer) nextPart(s *submission) *submission {
 func (c *committer) commitPart(part *submission) error {
 	for range maxReroutes {
 		part.done, part.err = make(chan struct{}), nil
-		c.apart <- struct{}{}
+		c.largePartSlot <- struct{}{}
 		c.flush(context.Background(), []*submission{part})
-		<-c.apart
-		if !errors.Is(part.err, errAsksAgain) {
+		<-c.largePartSlot
+		if !errors.Is(part.err, errReroute) {
 			return part.err
 		}
 		part.route(c.cfg.Snapshots.Current())

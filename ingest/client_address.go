@@ -18,31 +18,31 @@ func clientAddress(r *http.Request, proxies []netip.Prefix) netip.Addr {
 	if !network.Contain(proxies, peer) {
 		return peer
 	}
-	legacy := namedBy(strings.Split(strings.Join(r.Header["X-Forwarded-For"], ","), ","))
+	legacy := nonEmpty(strings.Split(strings.Join(r.Header["X-Forwarded-For"], ","), ","))
 	standard, ok := forwardedFor(strings.Join(r.Header["Forwarded"], ","))
 	switch {
 	case !ok:
 		return netip.Addr{}
 	case len(standard) == 0:
-		return beyond(proxies, legacy)
+		return lastUntrusted(proxies, legacy)
 	case len(legacy) == 0:
-		return beyond(proxies, standard)
+		return lastUntrusted(proxies, standard)
 	}
 	// Both headers are present. The proxy may have set only one, and the client may have forged the other. There is no
 	// way to tell which is which, so they must agree.
-	if client := beyond(proxies, legacy); client == beyond(proxies, standard) {
+	if client := lastUntrusted(proxies, legacy); client == lastUntrusted(proxies, standard) {
 		return client
 	}
 	return netip.Addr{}
 }
 
 // nonEmpty removes the empty elements of a header list (RFC 9110 section 5.6.1).
-func namedBy(list []string) []string {
+func nonEmpty(list []string) []string {
 	return slices.DeleteFunc(list, func(entry string) bool { return strings.Trim(entry, " \t") == "" })
 }
 
 // lastUntrusted returns the rightmost address that is not a trusted proxy. Entries to its left may be forged.
-func beyond(proxies []netip.Prefix, chain []string) netip.Addr {
+func lastUntrusted(proxies []netip.Prefix, chain []string) netip.Addr {
 	for _, entry := range slices.Backward(chain) {
 		if address := parseAddress(strings.TrimSpace(entry)); !network.Contain(proxies, address) {
 			return address

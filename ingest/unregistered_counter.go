@@ -22,33 +22,33 @@ type UnregisteredStore interface {
 
 // Anyone can send requests to any path, so these limits bound the cost.
 const (
-	maxStrays   = 256  // paths in the buffer
-	maxOfClient = 32   // paths in the buffer from one client network
-	maxTold     = 1000 // paths that are remembered as already logged
-	maxAgent    = 100  // bytes of a User-Agent that are stored
+	maxPaths          = 256  // paths in the buffer
+	maxPathsPerClient = 32   // paths in the buffer from one client network
+	maxLogged         = 1000 // paths that are remembered as already logged
+	maxAgent          = 100  // bytes of a User-Agent that are stored
 )
 
 // pathCounter buffers counts of requests to unregistered paths until they are stored. The buffer is bounded. One
 // client can't crowd out the others, and paths that look like webhooks replace paths that don't.
-type strays struct {
+type pathCounter struct {
 	store     UnregisteredStore
 	snapshots Snapshots
 	log       zerolog.Logger
 
 	mu      sync.Mutex // guards waiting and clients
-	waiting map[pathReason]*stray
+	waiting map[pathReason]*pathCount
 	clients map[string]*int // number of buffered paths, by client network
 
-	told map[pathReason]bool // paths that were already logged; only flush accesses it
+	logged map[pathReason]bool // paths that were already logged; only flush accesses it
 }
 
 type pathReason struct{ path, reason string }
 
 // pathCount summarizes the requests to one path.
-type stray struct {
+type pathCount struct {
 	pathReason
 	webhook         bool // at least one request looked like a webhook or a handshake
-	ofClient        *int // its network's entry in pathCounter.clients, while it is buffered
+	clientPaths     *int // its network's entry in pathCounter.clients, while it is buffered
 	requests        int64
 	first, last     time.Time // local time
 	method, network string    // these and the fields below describe the latest request
@@ -56,15 +56,15 @@ type stray struct {
 	userAgent       string
 }
 
-func newStrays(store UnregisteredStore, snapshots Snapshots, log zerolog.Logger) *strays {
-	return &strays{
+func newPathCounter(store UnregisteredStore, snapshots Snapshots, log zerolog.Logger) *pathCounter {
+	return &pathCounter{
 		store: store, snapshots: snapshots, log: log.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Minute}),
-		waiting: make(map[pathReason]*stray), clients: make(map[string]*int), told: make(map[pathReason]bool),
+		waiting: make(map[pathReason]*pathCount), clients: make(map[string]*int), logged: make(map[pathReason]bool),
 	}
 }
 
 // count adds one request to the buffer.
-func (s *strays) count(request stray) {
+func (s *pathCounter) count(request pathCount) {
 	request.requests, request.first = 1, time.Now()
 	request.last = request.first
 	request.network = networkOf(request.client)
@@ -86,18 +86,18 @@ func networkOf(client netip.Addr) string {
 	return client.String()
 }
 
-func (s *strays) add(added *stray) {
+func (s *pathCounter) add(added *pathCount) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	known := s.waiting[added.pathReason]
 	if known == nil {
-		added.ofClient = s.clients[added.network]
-		if added.ofClient == nil {
-			added.ofClient = new(int)
+		added.clientPaths = s.clients[added.network]
+		if added.clientPaths == nil {
+			added.clientPaths = new(int)
 		}
 		if s.makeRoom(added) {
-			s.waiting[added.pathReason], s.clients[added.network] = added, added.ofClient
-			*added.ofClient++
+			s.waiting[added.pathReason], s.clients[added.network] = added, added.clientPaths
+			*added.clientPaths++
 		}
 		return
 	}
@@ -105,7 +105,7 @@ func (s *strays) add(added *stray) {
 	if added.last.After(known.last) {
 		sum = *added
 	}
-	sum.network, sum.ofClient = known.network, known.ofClient // the path stays charged to its first network
+	sum.network, sum.clientPaths = known.network, known.clientPaths // the path stays charged to its first network
 	sum.requests = known.requests + added.requests
 	sum.webhook = known.webhook || added.webhook
 	if sum.first = known.first; added.first.Before(known.first) {
@@ -115,25 +115,25 @@ func (s *strays) add(added *stray) {
 }
 
 // makeRoom reports whether the buffer can take a new path, and evicts another path if necessary.
-func (s *strays) makeRoom(added *stray) bool {
-	crowded := *added.ofClient >= maxOfClient
-	if !crowded && len(s.waiting) < maxStrays {
+func (s *pathCounter) makeRoom(added *pathCount) bool {
+	crowded := *added.clientPaths >= maxPathsPerClient
+	if !crowded && len(s.waiting) < maxPaths {
 		return true
 	}
-	var out *stray
+	var out *pathCount
 	for _, known := range s.waiting {
-		if crowded && known.ofClient != added.ofClient {
+		if crowded && known.clientPaths != added.clientPaths {
 			continue
 		}
-		if out == nil || known.givesWay(out) {
+		if out == nil || known.evictsBefore(out) {
 			out = known
 		}
 	}
-	if !out.givesWay(added) {
+	if !out.evictsBefore(added) {
 		return false
 	}
 	delete(s.waiting, out.pathReason)
-	if *out.ofClient--; *out.ofClient == 0 {
+	if *out.clientPaths--; *out.clientPaths == 0 {
 		delete(s.clients, out.network)
 	}
 	return true
@@ -141,15 +141,15 @@ func (s *strays) makeRoom(added *stray) bool {
 
 // evictsBefore reports whether s should be evicted in favor of other. Paths that don't look like webhooks go first,
 // and then paths of the client that has clearly more paths.
-func (s *stray) givesWay(other *stray) bool {
+func (s *pathCount) evictsBefore(other *pathCount) bool {
 	if s.webhook != other.webhook {
 		return other.webhook
 	}
-	return *s.ofClient > *other.ofClient+1
+	return *s.clientPaths > *other.clientPaths+1
 }
 
 // flush logs and stores the buffered counts. If storing fails, it keeps them for the next flush.
-func (s *strays) flush(ctx context.Context) {
+func (s *pathCounter) flush(ctx context.Context) {
 	s.mu.Lock()
 	waiting := slices.Collect(maps.Values(s.waiting))
 	clear(s.waiting)
@@ -178,11 +178,11 @@ func (s *strays) flush(ctx context.Context) {
 	slices.SortFunc(paths, func(a, b inbox.UnregisteredPath) int {
 		return cmp.Or(cmp.Compare(b.Likelihood, a.Likelihood), strings.Compare(a.Path, b.Path))
 	})
-	s.tell(paths)
+	s.logNew(paths)
 	if s.store == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, storeWait)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if s.store.CountUnregistered(ctx, paths) != nil {
 		for _, w := range waiting {
@@ -193,16 +193,16 @@ func (s *strays) flush(ctx context.Context) {
 
 // logNew logs the paths that were not logged before, in the given order. It skips paths that show no sign of being
 // meant for a source.
-func (s *strays) tell(paths []inbox.UnregisteredPath) {
-	if len(s.told) > maxTold {
-		clear(s.told)
+func (s *pathCounter) logNew(paths []inbox.UnregisteredPath) {
+	if len(s.logged) > maxLogged {
+		clear(s.logged)
 	}
 	for _, p := range paths {
 		key := pathReason{p.Path, p.Reason}
-		if p.Likelihood == 0 || s.told[key] {
+		if p.Likelihood == 0 || s.logged[key] {
 			continue
 		}
-		s.told[key] = true
+		s.logged[key] = true
 		s.log.Info().Str("path", p.Path).Str("reason", p.Reason).Int64("requests", p.Requests).Str("method", p.Method).
 			Str("client", p.Client).Str("user_agent", p.UserAgent).
 			Msg("received requests for a path that matches no source")

@@ -15,10 +15,10 @@ type PaceStore interface {
 
 // grantInterval is the minimum time between an instance's requests while it is granted fewer attempts than it asks
 // for.
-const paceEvery = 100 * time.Millisecond
+const grantInterval = 100 * time.Millisecond
 
 // rateBudget tracks the granted attempts that this instance has left for a handler with a rate limit.
-type pace struct {
+type rateBudget struct {
 	left   int
 	wanted int // the number of attempts in the latest request
 	askAt  time.Time
@@ -26,7 +26,7 @@ type pace struct {
 
 // claimed subtracts n used attempts. If no more deliveries are ready, the unused attempts are dropped. One is kept, so
 // that an idle instance can deliver the next message without asking first.
-func (p *pace) claimed(n int, more bool) {
+func (p *rateBudget) claimed(n int, more bool) {
 	p.left -= n
 	if !more {
 		p.left = min(p.left, 1)
@@ -34,41 +34,41 @@ func (p *pace) claimed(n int, more bool) {
 }
 
 // ask returns how many attempts to request now, or 0 if no request is needed or allowed yet.
-func (p *pace) ask(free int, rate float64, backlog bool) int {
+func (p *rateBudget) ask(free int, rate float64, backlog bool) int {
 	if p.left > 0 || time.Now().Before(p.askAt) {
 		return 0
 	}
 	p.wanted = 1 // without a backlog, there may be nothing to deliver
 	if backlog {
-		p.wanted = max(free, int(rate*paceEvery.Seconds()))
+		p.wanted = max(free, int(rate*grantInterval.Seconds()))
 	}
 	return p.wanted
 }
 
 // applyRateLimit returns how many free slots a handler with a rate limit may use now. It never blocks. If the budget
 // is used up, it appends a request to asks, and the reply wakes the claim loop.
-func (p *Processor) keepPace(
+func (p *Processor) applyRateLimit(
 	h *inbox.Handler, state *handlerState, free int, asks []inbox.PaceAsk,
 ) (int, []inbox.PaceAsk) {
-	if !p.asking {
-		if n := state.pace.ask(free, h.RateLimit, !state.cursor.last.IsZero()); n > 0 {
+	if !p.awaitingGrants {
+		if n := state.rateBudget.ask(free, h.RateLimit, !state.cursor.last.IsZero()); n > 0 {
 			asks = append(asks, inbox.PaceAsk{HandlerID: h.ID, Rate: h.RateLimit, Wanted: n})
 		}
 	}
-	return min(free, state.pace.left), asks
+	return min(free, state.rateBudget.left), asks
 }
 
 // receiveGrants applies the reply to the latest request, if it has arrived.
-func (p *Processor) takePaces() {
+func (p *Processor) receiveGrants() {
 	select {
-	case given := <-p.given:
-		p.asking = false
-		for _, g := range given {
-			pace := &p.handlers[g.HandlerID].pace
-			pace.left = g.Given
-			if g.Given < pace.wanted {
-				wait := max(g.Next, paceEvery)
-				pace.askAt = time.Now().Add(wait)
+	case grants := <-p.grants:
+		p.awaitingGrants = false
+		for _, g := range grants {
+			rateBudget := &p.handlers[g.HandlerID].rateBudget
+			rateBudget.left = g.Given
+			if g.Given < rateBudget.wanted {
+				wait := max(g.Next, grantInterval)
+				rateBudget.askAt = time.Now().Add(wait)
 				time.AfterFunc(wait, p.Wake)
 			}
 		}
@@ -76,23 +76,23 @@ func (p *Processor) takePaces() {
 	}
 }
 
-func (p *Processor) askPaces(work context.Context, asks []inbox.PaceAsk) {
+func (p *Processor) requestGrants(workCtx context.Context, asks []inbox.PaceAsk) {
 	if len(asks) > 0 {
-		p.asking = true
-		p.attempts.Go(func() { p.lookUpPaces(work, asks) })
+		p.awaitingGrants = true
+		p.attempts.Go(func() { p.fetchGrants(workCtx, asks) })
 	}
 }
 
-func (p *Processor) lookUpPaces(ctx context.Context, asks []inbox.PaceAsk) {
+func (p *Processor) fetchGrants(ctx context.Context, asks []inbox.PaceAsk) {
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
-	given, err := p.cfg.Paces.Pace(ctx, asks)
+	grants, err := p.cfg.Paces.Pace(ctx, asks)
 	if err != nil {
 		p.cfg.Logger.Warn().Err(err).Msg("can't check rate limits; deliveries to handlers with a rate limit wait")
 		for _, a := range asks {
-			given = append(given, inbox.Pace{HandlerID: a.HandlerID, Next: pollMin})
+			grants = append(grants, inbox.Pace{HandlerID: a.HandlerID, Next: pollMin})
 		}
 	}
-	p.given <- given
+	p.grants <- grants
 	p.Wake()
 }

@@ -10,7 +10,7 @@ import (
 // withFakeSecrets returns a copy of the ingress for a test event. The copy has random values for all secrets that a
 // request contains in plain text: the token, the path token and the password. A source's settings control what is
 // stored of a test event, so an admin of the source could otherwise use a test to read the real secrets.
-func (in *ingress) standIn() (*ingress, error) {
+func (in *ingress) withFakeSecrets() (*ingress, error) {
 	standIn, source := *in, *in.source
 	standIn.source, source.AccessKeys = &source, slices.Clone(source.AccessKeys)
 	for i := range source.AccessKeys {

@@ -60,7 +60,7 @@ type States interface {
 }
 
 // saveTimeout is the time limit for storing the state of an outbox or a queue.
-const saveTime = 2 * time.Second
+const saveTimeout = 2 * time.Second
 
 // outboxFeed is a relay that also reports the state of its outbox.
 type outboxFeed struct {
@@ -68,10 +68,10 @@ type outboxFeed struct {
 	cfg     *Config
 	metrics *relayMetrics
 
-	fault   atomic.Pointer[string] // the error of the last check; nil if it passed
-	checkAt time.Time              // time of the next check
-	countAt time.Time              // time of the next count
-	told    time.Time              // OldestParked of the last notice about parked tasks
+	fault    atomic.Pointer[string] // the error of the last check; nil if it passed
+	checkAt  time.Time              // time of the next check
+	countAt  time.Time              // time of the next count
+	notified time.Time              // OldestParked of the last notice about parked tasks
 }
 
 func (r *Relays) openOutbox(ctx context.Context, source *inbox.Source) (feed, error) {
@@ -94,7 +94,7 @@ func (o *outboxFeed) run(ctx context.Context) {
 	o.relay.run(ctx, o.report)
 }
 
-func (o *outboxFeed) waitsFor() string {
+func (o *outboxFeed) blockedBy() string {
 	if problem := cmp.Or(o.problem.Load(), o.fault.Load()); problem != nil {
 		return *problem
 	}
@@ -103,7 +103,7 @@ func (o *outboxFeed) waitsFor() string {
 
 // Checker is an optional extension of Store. Check finds faults that don't make a claim fail, such as rows that are
 // hidden from the relay.
-type checker interface {
+type Checker interface {
 	Check(ctx context.Context) error
 }
 
@@ -113,7 +113,7 @@ const checkEvery = 10 * time.Second
 // check checks the outbox for faults. A fault is reported as the source's problem, but the relay continues with the
 // tasks that it can see.
 func (o *outboxFeed) check(ctx context.Context) {
-	store, ok := o.Store.(checker)
+	store, ok := o.Store.(Checker)
 	if !ok || o.problem.Load() != nil || time.Now().Before(o.checkAt) {
 		return
 	}
@@ -135,7 +135,7 @@ func (o *outboxFeed) report(ctx context.Context) {
 	o.check(ctx)
 	name, problem := o.source.Name, o.problem.Load()
 	up := o.metrics.up.WithLabelValues(name)
-	if o.waitsFor() == "" {
+	if o.blockedBy() == "" {
 		up.Set(1)
 	} else {
 		up.Set(0)
@@ -173,14 +173,14 @@ func (o *outboxFeed) report(ctx context.Context) {
 		o.metrics.pending.WithLabelValues(name).Set(float64(state.Pending.N))
 		o.metrics.oldest.WithLabelValues(name).Set(age)
 		o.metrics.parked.WithLabelValues(name).Set(float64(state.Parked.N))
-		o.tellParked(ctx, &state)
+		o.notifyParked(ctx, &state)
 	}
-	state.Problem = cmp.Or(o.waitsFor(), state.Problem)
+	state.Problem = cmp.Or(o.blockedBy(), state.Problem)
 	// Save the state even if a hanging turn or count has exceeded ctx's deadline: that is when it matters most.
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveTimeout)
 	defer cancel()
 	if err := o.cfg.States.SaveOutboxState(ctx, o.source.ID, state); err != nil {
 		o.cfg.Logger.Warn().Str("source", name).Err(err).Msg("can't store the outbox's state")
@@ -189,8 +189,8 @@ func (o *outboxFeed) report(ctx context.Context) {
 
 // notifyParked notifies operators of parked tasks. A task doesn't record when it was parked, so the notice is repeated
 // only when the oldest parked task changes.
-func (o *outboxFeed) tellParked(ctx context.Context, state *inbox.OutboxState) {
-	if state.Parked.N == 0 || o.told.Equal(state.OldestParked) {
+func (o *outboxFeed) notifyParked(ctx context.Context, state *inbox.OutboxState) {
+	if state.Parked.N == 0 || o.notified.Equal(state.OldestParked) {
 		return
 	}
 	name := o.source.Name
@@ -203,7 +203,7 @@ func (o *outboxFeed) tellParked(ctx context.Context, state *inbox.OutboxState) {
 		),
 	})
 	if err == nil {
-		o.told = state.OldestParked
+		o.notified = state.OldestParked
 	} else if ctx.Err() == nil {
 		o.cfg.Logger.Warn().Str("source", name).Err(err).Msg("can't notify operators of parked events")
 	}

@@ -30,14 +30,14 @@ var errDifferentRefused = fmt.Errorf("%w: can't quarantine a request with a diff
 
 // keepDifferentBodies handles a request that has a known message id but a different body. It must succeed before the
 // request is answered with 2xx.
-func (s *Server) keepOtherBodies(
-	r *http.Request, in *ingress, request *providers.Request, submitted *submission, late <-chan time.Time,
+func (s *Server) keepDifferentBodies(
+	r *http.Request, in *ingress, request *providers.Request, submitted *submission, timeout <-chan time.Time,
 ) error {
 	differ, err := differences(submitted)
 	if err != nil || len(differ) == 0 {
 		return err
 	}
-	if err := s.storeApart(submitted, in.traffic, late); err != nil {
+	if err := s.storeApart(submitted, in.traffic, timeout); err != nil {
 		return err
 	}
 	if differ, err = differences(submitted); err != nil || len(differ) == 0 {
@@ -65,7 +65,7 @@ func differences(submitted *submission) (differ []inbox.Difference, err error) {
 
 // storeApart commits messages with a different body again, under new ids. It does so only if the provider's sheet says
 // that a different body is a different message.
-func (s *Server) storeApart(submitted *submission, traffic *counter, late <-chan time.Time) error {
+func (s *Server) storeApart(submitted *submission, traffic *counter, timeout <-chan time.Time) error {
 	apart := &submission{source: submitted.source}
 	var places []int
 	for i, row := range submitted.stored {
@@ -78,8 +78,8 @@ func (s *Server) storeApart(submitted *submission, traffic *counter, late <-chan
 		return nil
 	}
 	apart.route(s.cfg.Snapshots.Current())
-	stored, err := s.committer.submit(apart, late)
-	if errors.Is(err, errLate) {
+	stored, err := s.committer.submit(apart, timeout)
+	if errors.Is(err, errCommitTimeout) {
 		s.follow(apart, traffic, 0)
 	}
 	if err != nil {
@@ -88,7 +88,7 @@ func (s *Server) storeApart(submitted *submission, traffic *counter, late <-chan
 	for i, at := range places {
 		if !stored[i].Duplicate {
 			id := submitted.messages[at].MessageID
-			s.quarantine.different.note(inbox.DifferentBodies{
+			s.quarantine.different.add(inbox.DifferentBodies{
 				SourceID: submitted.source.ID, MessageID: id, Count: 1, Stored: stored[i].ID,
 			})
 		}
@@ -103,9 +103,9 @@ func (q *quarantine) keepDifferent(ctx context.Context, source *inbox.Source, ke
 	if !ok {
 		return nil
 	}
-	if !q.hasRoom(source, int64(len(kept.Body)+len(kept.Headers)+len(kept.Head))) {
+	if !q.allowDifferent(source, int64(len(kept.Body)+len(kept.Headers)+len(kept.Head))) {
 		for _, d := range inbox.CountDifferences(source.ID, kept.Differences) {
-			q.different.note(d)
+			q.different.add(d)
 		}
 		return nil
 	}
@@ -121,12 +121,12 @@ func (q *quarantine) keepDifferent(ctx context.Context, source *inbox.Source, ke
 
 // allowDifferent reports whether a request with a different body is within the quarantine's limits. If it isn't, it is
 // counted in the metrics.
-func (q *quarantine) hasRoom(source *inbox.Source, size int64) bool {
+func (q *quarantine) allowDifferent(source *inbox.Source, size int64) bool {
 	if q.limits.Count == 0 {
 		return false
 	}
 	q.mu.Lock()
-	why := q.isTooMuch(sampled{source.ID, inbox.DifferentBody}, size)
+	why := q.exceededLimit(sampleKey{source.ID, inbox.DifferentBody}, size)
 	q.mu.Unlock()
 	if why != "" {
 		q.metrics.leftOut.WithLabelValues(source.Name, why).Inc()
@@ -135,38 +135,38 @@ func (q *quarantine) hasRoom(source *inbox.Source, size int64) bool {
 }
 
 // maxPendingCounts limits the number of messages with buffered counts, such as while the database is unreachable.
-const maxNotes = 10_000
+const maxPendingCounts = 10_000
 
 // differentCounts buffers the counts for DifferentStore.CountDifferentBodies, so that a flood of requests doesn't
 // cause a write for each request.
-type different struct {
+type differentCounts struct {
 	mu      sync.Mutex
-	notes   map[noted]inbox.DifferentBodies
+	counts  map[messageKey]inbox.DifferentBodies
 	touched map[int64]bool // sources with new requests in the quarantine, which may need trimming
 }
 
-type noted struct {
+type messageKey struct {
 	source    int64
 	messageID string
 }
 
-func (d *different) note(n inbox.DifferentBodies) {
+func (d *differentCounts) add(n inbox.DifferentBodies) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	key := noted{n.SourceID, n.MessageID}
-	before, ok := d.notes[key]
-	if !ok && len(d.notes) >= maxNotes {
+	key := messageKey{n.SourceID, n.MessageID}
+	before, ok := d.counts[key]
+	if !ok && len(d.counts) >= maxPendingCounts {
 		return
 	}
-	if d.notes == nil {
-		d.notes = make(map[noted]inbox.DifferentBodies)
+	if d.counts == nil {
+		d.counts = make(map[messageKey]inbox.DifferentBodies)
 	}
 	n.Count += before.Count
 	n.Stored = max(n.Stored, before.Stored)
-	d.notes[key] = n
+	d.counts[key] = n
 }
 
-func (d *different) touch(source int64) {
+func (d *differentCounts) touch(source int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.touched == nil {
@@ -176,28 +176,28 @@ func (d *different) touch(source int64) {
 }
 
 // flush writes the buffered counts. It adds the sources with new requests in the quarantine to touched.
-func (d *different) flush(ctx context.Context, to QuarantineStore, touched map[int64]bool) {
+func (d *differentCounts) flush(ctx context.Context, to QuarantineStore, touched map[int64]bool) {
 	d.mu.Lock()
-	notes := d.notes
-	d.notes = nil
+	counts := d.counts
+	d.counts = nil
 	for source := range d.touched {
 		touched[source] = true
 	}
 	d.touched = nil
 	d.mu.Unlock()
 	store, ok := to.(DifferentStore)
-	if len(notes) == 0 || !ok {
+	if len(counts) == 0 || !ok {
 		return
 	}
-	list := make([]inbox.DifferentBodies, 0, len(notes))
-	for _, n := range notes {
+	list := make([]inbox.DifferentBodies, 0, len(counts))
+	for _, n := range counts {
 		list = append(list, n)
 	}
-	ctx, cancel := context.WithTimeout(ctx, storeWait)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if err := store.CountDifferentBodies(ctx, list); err != nil && !errors.Is(err, inbox.ErrRefused) {
 		for _, n := range list {
-			d.note(n)
+			d.add(n)
 		}
 	}
 }

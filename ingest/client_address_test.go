@@ -103,7 +103,7 @@ func TestForgetToken(t *testing.T) {
 		"Referer":     {"https://example.com/?key=" + token + "&to=/in/shop/" + token},
 		"X-Signature": {token}, "X-Id": {"/in/shop"},
 	}
-	forgetToken(h, token)
+	stripToken(h, token)
 	if len(h) != 2 || h.Get("X-Signature") == "" || h.Get("X-Id") == "" {
 		t.Errorf("what is left is %v", h)
 	}

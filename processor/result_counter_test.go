@@ -28,7 +28,7 @@ func (f *fakeResults) CountResults(_ context.Context, results []inbox.Results) e
 func TestTallyOutlastsAnOutage(t *testing.T) {
 	t.Parallel()
 	store := &fakeResults{err: inbox.ErrUnavailable}
-	counted := &newRecorder(Config{Results: store}).tally
+	counted := &newRecorder(Config{Results: store}).resultCounter
 	done, released := inbox.Result{Verdict: inbox.VerdictDone}, inbox.Result{Verdict: inbox.VerdictRelease}
 	retried := inbox.Result{Verdict: inbox.VerdictRetry}
 	counted.add([]inbox.Result{done, done, released, retried},
@@ -46,7 +46,7 @@ func TestTallyOutlastsAnOutage(t *testing.T) {
 func TestTallyKeepsTheOrderOfRecentResults(t *testing.T) {
 	t.Parallel()
 	store := &fakeResults{err: inbox.ErrUnavailable}
-	counted := &newRecorder(Config{Results: store}).tally
+	counted := &newRecorder(Config{Results: store}).resultCounter
 	add := func(status inbox.Status, source int64, retries, answer int) {
 		result := inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassStatus, ResponseStatus: answer}
 		result.SourceID, result.RetryCount = source, retries

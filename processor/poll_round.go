@@ -7,10 +7,10 @@ import (
 
 // maxIdlePerClaim is the maximum number of idle handlers that one claim statement checks. With thousands of handlers,
 // successive claims check one part each. Otherwise checking idle handlers would dominate the time of a claim.
-const mostQuiet = 512
+const maxIdlePerClaim = 512
 
 // maxSkippedRounds is the maximum number of consecutive polls that may skip their round.
-const mostSkips = 60
+const maxSkippedRounds = 60
 
 // DueStore lets an idle instance with thousands of handlers poll with one cheap query instead of many claims.
 type DueStore interface {
@@ -31,11 +31,11 @@ type round struct {
 // skipRound reports whether a poll can skip its round, because there are many handlers and none has a due delivery.
 func (p *Processor) skipRound(ctx context.Context) bool {
 	snapshot := p.cfg.Snapshots.Current()
-	if p.cfg.Due == nil || p.round.left > 0 || len(snapshot.Handlers) <= mostQuiet {
+	if p.cfg.Due == nil || p.round.left > 0 || len(snapshot.Handlers) <= maxIdlePerClaim {
 		return false
 	}
 	if p.round.skips--; p.round.skips < 0 {
-		p.round.skips = mostSkips
+		p.round.skips = maxSkippedRounds
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
@@ -50,16 +50,16 @@ func (p *Processor) skipRound(ctx context.Context) bool {
 // part advances the round. The returned function reports whether the next claim checks the handler at index i of the
 // snapshot even if that handler is idle.
 func (r *round) part(handlers int) (in func(i int) bool) {
-	if handlers <= mostQuiet {
+	if handlers <= maxIdlePerClaim {
 		r.next, r.left = 0, 0
 		return func(int) bool { return true }
 	}
 	from := r.next % handlers
-	r.next, r.left = from+mostQuiet, r.left-mostQuiet
-	return func(i int) bool { return (i-from+handlers)%handlers < mostQuiet }
+	r.next, r.left = from+maxIdlePerClaim, r.left-maxIdlePerClaim
+	return func(i int) bool { return (i-from+handlers)%handlers < maxIdlePerClaim }
 }
 
 // idle reports whether the last scan found no backlog for the handler and the handler has no outstanding claims.
-func (s *handlerState) quiet() bool {
-	return !s.cursor.fullAt.IsZero() && s.cursor.last.IsZero() && s.line.inHand.Load() == 0
+func (s *handlerState) idle() bool {
+	return !s.cursor.fullAt.IsZero() && s.cursor.last.IsZero() && s.slotQueue.outstanding.Load() == 0
 }

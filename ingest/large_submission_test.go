@@ -74,7 +74,7 @@ func TestLargeOneIsSentAgain(t *testing.T) {
 		store := &fakeStore{keys: map[string]int64{}, hold: make(chan struct{})}
 		c := newTestCommitter(store, &fakeSnapshots{current: &inbox.Snapshot{}})
 		for range 2 {
-			if _, err := c.submit(manyMessages(20), time.After(time.Second)); !errors.Is(err, errLate) {
+			if _, err := c.submit(manyMessages(20), time.After(time.Second)); !errors.Is(err, errCommitTimeout) {
 				t.Errorf("while it is held: %v, want errLate", err)
 			}
 		}
@@ -84,7 +84,7 @@ func TestLargeOneIsSentAgain(t *testing.T) {
 		if err != nil || len(stored) != 20 || !stored[19].Duplicate || stored[19].ID != 20 || len(store.started) != 3 {
 			t.Errorf("sent again: %+v, %v, after %d batches, want the numbers of before", stored, err, len(store.started))
 		}
-		if len(c.large.byWhat)+len(c.large.late) != 0 {
+		if len(c.large.byHash)+len(c.large.timedOut) != 0 {
 			t.Errorf("still remembered: %+v", &c.large)
 		}
 	})
@@ -184,11 +184,11 @@ func TestRememberedWithoutBodies(t *testing.T) {
 	mount(router, server)
 	post := func() int {
 		w := httptest.NewRecorder()
-		body := strings.NewReader(`"` + strings.Repeat("x", loneBytes) + `"`)
+		body := strings.NewReader(`"` + strings.Repeat("x", largeBytes) + `"`)
 		router.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/in/shop", body))
 		return w.Code
 	}
-	if status, held := post(), server.intake.used.Load(); status != http.StatusServiceUnavailable || held <= loneBytes {
+	if status, held := post(), server.intake.used.Load(); status != http.StatusServiceUnavailable || held <= largeBytes {
 		t.Errorf("while it is being committed: %d, and %d bytes are taken; want 503 and its bytes", status, held)
 	}
 	close(store.hold)

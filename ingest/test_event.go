@@ -35,7 +35,7 @@ func (s *Server) Test(ctx context.Context, source, messageType string) (inbox.Te
 	if !in.source.Enabled {
 		return inbox.Tested{}, &inbox.ConflictError{Detail: "The source is disabled: its requests are answered 404."}
 	}
-	in, err := in.standIn()
+	in, err := in.withFakeSecrets()
 	if err != nil {
 		return inbox.Tested{}, fmt.Errorf("create a test event: %w", err)
 	}

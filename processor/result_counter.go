@@ -15,13 +15,13 @@ type ResultStore interface {
 }
 
 const (
-	tallyPace    = 5 * time.Second // how often an instance writes its counts to the store
-	tallyTimeout = 5 * time.Second
+	resultFlushInterval = 5 * time.Second // how often an instance writes its counts to the store
+	resultFlushTimeout  = 5 * time.Second
 )
 
 // resultCounter counts recorded results in memory and periodically writes the counts to the store. If the instance is
 // killed, the counts since the last write are lost.
-type tally struct {
+type resultCounter struct {
 	store ResultStore
 
 	mu     sync.Mutex
@@ -30,7 +30,7 @@ type tally struct {
 }
 
 // add counts the results of a recorded batch.
-func (t *tally) add(batch []inbox.Result, recorded []inbox.Recorded) {
+func (t *resultCounter) add(batch []inbox.Result, recorded []inbox.Recorded) {
 	if t.store == nil {
 		return
 	}
@@ -40,7 +40,7 @@ func (t *tally) add(batch []inbox.Result, recorded []inbox.Recorded) {
 		if rec.Stale || batch[i].Verdict == inbox.VerdictRelease {
 			continue
 		}
-		n := t.of(batch[i].SourceID, batch[i].DeliveryID.Handler)
+		n := t.entry(batch[i].SourceID, batch[i].DeliveryID.Handler)
 		switch rec.Status {
 		case inbox.Done:
 			n.Done++
@@ -49,12 +49,12 @@ func (t *tally) add(batch []inbox.Result, recorded []inbox.Recorded) {
 		default:
 			n.Failed++
 		}
-		t.note(n.HandlerID, letterOf(&batch[i], rec.Status))
+		t.appendRecent(n.HandlerID, resultLetter(&batch[i], rec.Status))
 	}
 }
 
 // resultLetter returns the letter that represents an attempt in the handler's recent results.
-func letterOf(r *inbox.Result, status inbox.Status) string {
+func resultLetter(r *inbox.Result, status inbox.Status) string {
 	answered := r.Class == inbox.ClassResult || r.Class == inbox.ClassFunction || r.Class == inbox.ClassUnroutable ||
 		r.Class == inbox.ClassStatus && r.ResponseStatus <= http.StatusNotImplemented // 502 and up may be a proxy's
 	switch {
@@ -69,7 +69,7 @@ func letterOf(r *inbox.Result, status inbox.Status) string {
 }
 
 // appendRecent appends letters to a handler's recent results. The caller must lock t.mu.
-func (t *tally) note(handler int64, results string) {
+func (t *resultCounter) appendRecent(handler int64, results string) {
 	if t.recent == nil {
 		t.recent = make(map[int64][]byte)
 	}
@@ -78,7 +78,7 @@ func (t *tally) note(handler int64, results string) {
 }
 
 // entry returns the counts for a source and handler, and creates them if necessary. The caller must lock t.mu.
-func (t *tally) of(source, handler int64) *inbox.Results {
+func (t *resultCounter) entry(source, handler int64) *inbox.Results {
 	key := [2]int64{source, handler}
 	n := t.counts[key]
 	if n == nil {
@@ -89,8 +89,8 @@ func (t *tally) of(source, handler int64) *inbox.Results {
 }
 
 // run flushes the counts periodically, and one last time when ctx is done.
-func (t *tally) run(ctx context.Context) {
-	ticker := time.NewTicker(tallyPace)
+func (t *resultCounter) run(ctx context.Context) {
+	ticker := time.NewTicker(resultFlushInterval)
 	defer ticker.Stop()
 	for done := false; !done; {
 		select {
@@ -103,7 +103,7 @@ func (t *tally) run(ctx context.Context) {
 }
 
 // flush writes the counts to the store. If that fails, it keeps them for the next flush.
-func (t *tally) flush(ctx context.Context) {
+func (t *resultCounter) flush(ctx context.Context) {
 	t.mu.Lock()
 	counts := make([]inbox.Results, 0, len(t.counts))
 	for _, n := range t.counts {
@@ -116,7 +116,7 @@ func (t *tally) flush(ctx context.Context) {
 	if len(counts) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, tallyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, resultFlushTimeout)
 	defer cancel()
 	if t.store.CountResults(ctx, counts) == nil {
 		return
@@ -124,10 +124,10 @@ func (t *tally) flush(ctx context.Context) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, n := range counts {
-		sum := t.of(n.SourceID, n.HandlerID)
+		sum := t.entry(n.SourceID, n.HandlerID)
 		sum.Done, sum.Failed, sum.Parked = sum.Done+n.Done, sum.Failed+n.Failed, sum.Parked+n.Parked
 		newer := string(t.recent[n.HandlerID])
 		delete(t.recent, n.HandlerID)
-		t.note(n.HandlerID, n.Recent+newer)
+		t.appendRecent(n.HandlerID, n.Recent+newer)
 	}
 }
