@@ -28,13 +28,18 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 	}
 	submitted.route(snapshot)
 	stored, err := s.committer.submit(submitted, nil)
-	if err == nil {
-		err = s.keepOtherEvents(context.WithoutCancel(ctx), submitted)
-	}
 	if err != nil {
 		return nil, err
 	}
-	s.count(submitted, s.traffic.of(source.ID))
+	traffic := s.traffic.of(source.ID)
+	err = s.keepDifferentBodies(ctx, submitted, traffic, nil, func(i int) (inbox.Quarantined, int, error) {
+		kept, err := describeEvent(&messages[i])
+		return kept, i + 1, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	s.count(submitted, traffic)
 	return stored, nil
 }
 

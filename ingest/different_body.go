@@ -4,17 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"sync"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/providers"
 )
 
 // DifferentStore is an optional extension of QuarantineStore. It stores requests that have a known message id but a
 // different body. Such requests are answered with 2xx. If the QuarantineStore doesn't implement DifferentStore, they
-// are not stored.
+// are not stored, and Server.Take fails for such a message from a queue.
 type DifferentStore interface {
 	// QuarantineDifferent stores a request in the quarantine. Repeats of the same request are stored only once.
 	QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error
@@ -28,39 +26,60 @@ var errNotCompared = fmt.Errorf("%w: can't compare a duplicate with the stored m
 
 var errDifferentRefused = fmt.Errorf("%w: can't quarantine a request with a different body", inbox.ErrUnavailable)
 
-// keepDifferentBodies handles a request that has a known message id but a different body. It must succeed before the
-// request is answered with 2xx.
-func (s *Server) keepDifferentBodies(
-	r *http.Request, in *ingress, request *providers.Request, submitted *submission, timeout <-chan time.Time,
-) error {
-	differ, err := differences(submitted)
-	if err != nil || len(differ) == 0 {
-		return err
-	}
-	if err := s.storeApart(submitted, in.traffic, timeout); err != nil {
-		return err
-	}
-	if differ, err = differences(submitted); err != nil || len(differ) == 0 {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), s.cfg.CommitTimeout)
-	defer cancel()
-	kept := describe(in, request, clientAddress(r, s.cfg.TrustedProxies), inbox.DifferentBody)
-	kept.Differences, kept.Waited = differ, s.cfg.Clock().Sub(request.Now)
-	return s.quarantine.keepDifferent(ctx, submitted.source, &kept)
-}
+// describeFunc returns the quarantine record for the request, outbox event or queue message that contained message i of
+// a submission. end is the index after the last message that it contained. Calls have increasing values of i.
+type describeFunc func(i int) (kept inbox.Quarantined, end int, err error)
 
-// differences returns the messages whose bodies differ from the stored messages with the same ids.
-func differences(submitted *submission) (differ []inbox.Difference, err error) {
-	for i := range submitted.stored {
-		switch row := &submitted.stored[i]; {
-		case row.Duplicate && row.ID == 0:
-			return nil, errNotCompared
-		case row.DifferentBody:
-			differ = append(differ, submitted.messages[i].Differs(row.ID))
+// keepDifferentBodies makes sure that no data is lost when a committed submission has messages with a known id but a
+// different body. If the provider's sheet says that such a message is a new one, it is stored under a new id. Otherwise
+// its request, outbox event or queue message is quarantined. The caller may acknowledge the submission only after this
+// has succeeded. timeout limits the wait for the additional commit, and ctx's cancellation is ignored.
+func (s *Server) keepDifferentBodies(
+	ctx context.Context, submitted *submission, traffic *counter, timeout <-chan time.Time, describe describeFunc,
+) error {
+	if found, err := submitted.hasDifferentBody(); !found {
+		return err
+	}
+	if err := s.storeApart(submitted, traffic, timeout); err != nil {
+		return err
+	}
+	if found, err := submitted.hasDifferentBody(); !found {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.CommitTimeout)
+	defer cancel()
+	for i := 0; i < len(submitted.stored); {
+		if !submitted.stored[i].DifferentBody {
+			i++
+			continue
+		}
+		kept, end, err := describe(i)
+		if err != nil {
+			return err
+		}
+		for ; i < end; i++ {
+			if row := &submitted.stored[i]; row.DifferentBody {
+				kept.Differences = append(kept.Differences, submitted.messages[i].Differs(row.ID))
+			}
+		}
+		if err := s.quarantineDifferent(ctx, submitted.source, &kept); err != nil {
+			return err
 		}
 	}
-	return differ, nil
+	return nil
+}
+
+// hasDifferentBody reports whether any message has a known id but a different body. It returns false and errNotCompared
+// if that is unknown for one of the messages.
+func (s *submission) hasDifferentBody() (found bool, err error) {
+	for i := range s.stored {
+		row := &s.stored[i]
+		if row.Duplicate && row.ID == 0 {
+			return false, errNotCompared
+		}
+		found = found || row.DifferentBody
+	}
+	return found, nil
 }
 
 // storeApart commits messages with a different body again, under new ids. It does so only if the provider's sheet says
@@ -97,11 +116,21 @@ func (s *Server) storeApart(submitted *submission, traffic *counter, timeout <-c
 	return nil
 }
 
-// keepDifferent stores a request synchronously. A request beyond the quarantine's limits is only counted.
-func (q *quarantine) keepDifferent(ctx context.Context, source *inbox.Source, kept *inbox.Quarantined) error {
+// quarantineDifferent synchronously stores a record with a different body. A request or an outbox event beyond the
+// quarantine's limits is only counted. A queue message (kept.Held) is exempt from the limits and must be stored.
+func (s *Server) quarantineDifferent(ctx context.Context, source *inbox.Source, kept *inbox.Quarantined) error {
+	q := s.quarantine
 	store, ok := q.store.(DifferentStore)
-	if !ok {
+	switch {
+	case !ok && kept.Held:
+		return errNoQuarantine
+	case !ok:
 		return nil
+	case kept.Held:
+		// Each message gets its own timeout. With a shared one, a large batch could time out on every retry.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.CommitTimeout)
+		defer cancel()
+		return store.QuarantineDifferent(ctx, *kept)
 	}
 	if !q.allowDifferent(source, int64(len(kept.Body)+len(kept.Headers)+len(kept.Head))) {
 		for _, d := range inbox.CountDifferences(source.ID, kept.Differences) {

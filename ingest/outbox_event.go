@@ -1,7 +1,6 @@
 package ingest
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"time"
@@ -21,35 +20,15 @@ type keptEvent struct {
 	Headers     inbox.Headers
 }
 
-// keepOtherEvents is like keepDifferentBodies for outbox events. Each event is quarantined separately.
-func (s *Server) keepOtherEvents(ctx context.Context, submitted *submission) error {
-	differ, err := differences(submitted)
-	if err != nil || len(differ) == 0 {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)
-	defer cancel()
-	for i, row := range submitted.stored {
-		if !row.DifferentBody {
-			continue
-		}
-		m := &submitted.messages[i]
-		head, err := json.Marshal(keptEvent{
-			MessageID: m.MessageID, MessageType: m.MessageType, EventTime: m.EventTime, BizKey: m.BizKey,
-			OrderingKey: m.OrderingKey, ContentType: m.ContentType, Headers: m.Headers,
-		})
-		if err != nil {
-			return err
-		}
-		err = s.quarantine.keepDifferent(ctx, submitted.source, &inbox.Quarantined{
-			SourceID: m.SourceID, RefusedFor: inbox.DifferentBody, Headers: m.Headers.Masked(""),
-			Body: m.Body, Head: head, Differences: []inbox.Difference{m.Differs(row.ID)},
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+// describeEvent returns the quarantine record for an outbox event that has a known id but a different body.
+func describeEvent(m *inbox.Message) (inbox.Quarantined, error) {
+	head, err := json.Marshal(keptEvent{
+		MessageID: m.MessageID, MessageType: m.MessageType, EventTime: m.EventTime, BizKey: m.BizKey,
+		OrderingKey: m.OrderingKey, ContentType: m.ContentType, Headers: m.Headers,
+	})
+	return inbox.Quarantined{
+		SourceID: m.SourceID, RefusedFor: inbox.DifferentBody, Headers: m.Headers.Masked(""), Body: m.Body, Head: head,
+	}, err
 }
 
 // readEvent rebuilds the message of a quarantined outbox event.

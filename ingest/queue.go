@@ -143,46 +143,19 @@ func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) 
 	case err != nil:
 		return err
 	}
-	if err := s.holdOtherBodies(ctx, in, batch, all); err != nil {
+	next, end := 0, 0 // batch[:next] contains all.messages[:end]
+	err = s.keepDifferentBodies(ctx, all, in.traffic, nil, func(i int) (inbox.Quarantined, int, error) {
+		for ; end <= i; next++ {
+			end += len(batch[next].messages)
+		}
+		kept := s.describeQueued(in, batch[next-1], inbox.DifferentBody)
+		kept.Position = "" // the same body may arrive again at another position
+		return kept, end, nil
+	})
+	if err != nil {
 		return err
 	}
 	s.count(all, in.traffic)
-	return nil
-}
-
-// holdOtherBodies is like keepDifferentBodies for messages from a queue.
-func (s *Server) holdOtherBodies(ctx context.Context, in *ingress, batch []queued, all *submission) error {
-	differ, err := differences(all)
-	if err != nil || len(differ) == 0 {
-		return err
-	}
-	if err := s.storeApart(all, in.traffic, nil); err != nil {
-		return err
-	}
-	store, ok := s.quarantine.store.(DifferentStore)
-	if !ok {
-		return errNoQuarantine
-	}
-	from := 0
-	for _, q := range batch {
-		to := from + len(q.messages)
-		differ, err := differences(&submission{messages: all.messages[from:to], stored: all.stored[from:to]})
-		from = to
-		if err != nil {
-			return err
-		}
-		if len(differ) == 0 {
-			continue
-		}
-		kept := s.describeQueued(in, q, inbox.DifferentBody)
-		kept.Differences, kept.Position = differ, "" // the same body may arrive again at another position
-		ctx, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)
-		err = store.QuarantineDifferent(ctx, kept)
-		cancel()
-		if err != nil {
-			return err
-		}
-	}
 	return nil
 }
 
@@ -202,6 +175,7 @@ func (s *Server) quarantineMessage(ctx context.Context, in *ingress, kept inbox.
 	return nil
 }
 
+// describeQueued returns the quarantine record for a queue message.
 func (s *Server) describeQueued(in *ingress, q queued, reason string) inbox.Quarantined {
 	kept := describe(in, q.request, netip.Addr{}, reason)
 	kept.Held, kept.Position = true, q.request.Header.Get(inbox.HeaderQueuePosition)

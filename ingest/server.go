@@ -295,7 +295,12 @@ func (s *Server) store(
 		return nil, err
 	}
 	if err == nil {
-		err = s.keepDifferentBodies(r, a.in, a.request, submitted, timeout.C)
+		describeRequest := func(int) (inbox.Quarantined, int, error) {
+			kept := describe(a.in, a.request, clientAddress(r, s.cfg.TrustedProxies), inbox.DifferentBody)
+			kept.Waited = s.cfg.Clock().Sub(a.request.Now)
+			return kept, len(submitted.messages), nil
+		}
+		err = s.keepDifferentBodies(r.Context(), submitted, a.in.traffic, timeout.C, describeRequest)
 	}
 	if err != nil && len(submitted.stored) > 0 {
 		s.count(submitted, a.in.traffic)
