@@ -21,6 +21,14 @@ var latencyBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1
 // NewMetrics registers the metrics with names that start with prefix. by is the name of the label that identifies the
 // handler, such as "handler" or "source".
 func NewMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
+	m := NewBasicMetrics(r, prefix, by)
+	r.MustRegister(m.late, m.breakers)
+	return m
+}
+
+// NewBasicMetrics is like NewMetrics, but doesn't register the metrics of late arrivals and circuit breakers. It is for
+// a Processor whose handlers use neither.
+func NewBasicMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 	m := &Metrics{
 		transitions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "_transitions_total",
@@ -65,6 +73,6 @@ func NewMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 		}, []string{by}),
 	}
 	r.MustRegister(m.transitions, m.attempts, m.attemptSeconds, m.claimLatency, m.claimTurn,
-		m.wait, m.endToEnd, m.stale, m.late, m.breakers)
+		m.wait, m.endToEnd, m.stale)
 	return m
 }

@@ -30,7 +30,7 @@ func newRelayMetrics(r prometheus.Registerer) *relayMetrics {
 		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "inboxd_outbox_" + name, Help: help}, []string{"source"})
 	}
 	m := &relayMetrics{
-		Metrics: processor.NewMetrics(r, "inboxd_outbox", "source"),
+		Metrics: processor.NewBasicMetrics(r, "inboxd_outbox", "source"),
 		reclaimed: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "inboxd_outbox_reclaimed_total",
 			Help: "Outbox tasks that were reclaimed after their lease expired.",
