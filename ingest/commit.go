@@ -25,7 +25,7 @@ type Snapshots interface {
 	Refresh(ctx context.Context) error
 }
 
-// changeHolder is an optional extension of Snapshots. Hold refreshes the snapshot and blocks changes to sources and
+// ChangeHolder is an optional extension of Snapshots. Hold refreshes the snapshot and blocks changes to sources and
 // handlers until release is called.
 type ChangeHolder interface {
 	Hold(ctx context.Context) (release func(), err error)

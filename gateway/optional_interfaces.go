@@ -1,0 +1,18 @@
+package gateway
+
+import (
+	"github.com/inboxd/inboxd/ingest"
+	"github.com/inboxd/inboxd/outbox/tasks"
+	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/processor"
+	"github.com/inboxd/inboxd/relay"
+)
+
+// The parts find these optional interfaces by type assertion. Without the checks below, a changed method signature
+// would still compile and silently turn the feature off.
+var (
+	_ ingest.DifferentStore       = (*postgres.DB)(nil)
+	_ ingest.ChangeHolder         = (*postgres.Snapshots)(nil)
+	_ processor.TrialRequestStore = (*postgres.DB)(nil)
+	_ relay.Checker               = tasks.Checker(nil)
+)
