@@ -24,7 +24,7 @@ func TestStillUploadsGiveWay(t *testing.T) {
 			given sync.WaitGroup
 		)
 		begin := func(name string) *upload {
-			if !i.hold(each) {
+			if !i.reserve(each) {
 				t.Fatalf("%s has no room", name)
 			}
 			var up *upload
@@ -41,14 +41,14 @@ func TestStillUploadsGiveWay(t *testing.T) {
 		begin("third")
 		time.Sleep(stallTimeout)
 		moving.progress(minUploadBytes)
-		if !i.hold(2 * each) {
+		if !i.reserve(2 * each) {
 			t.Error("two that are still didn't give way")
 		}
 		given.Wait()
 		if !slices.Equal(ended, []string{"first", "second"}) {
 			t.Errorf("%v were ended, want the first and the second", ended)
 		}
-		if moving.done() || i.used.Load() != 4*each || i.queued.Load() != 0 || i.wanted != 0 || i.leaving != 0 {
+		if moving.done() || i.used.Load() != 4*each || i.queued.Load() != 0 || i.wanted != 0 || i.aborting != 0 {
 			t.Errorf("afterwards: %+v", i)
 		}
 	})
@@ -59,12 +59,12 @@ func TestStillUploadsGiveWay(t *testing.T) {
 func TestRoomIsWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := newTestIntake(100)
-		if !i.hold(100) || i.hold(1) {
+		if !i.reserve(100) || i.reserve(1) {
 			t.Fatal("there is room for 100 bytes and no more")
 		}
 		time.AfterFunc(time.Second, func() { i.release(60) })
 		began := time.Now()
-		if !i.hold(50) || time.Since(began) != time.Second {
+		if !i.reserve(50) || time.Since(began) != time.Second {
 			t.Errorf("room that was given back after a second was taken after %s", time.Since(began))
 		}
 		i.release(90) // all

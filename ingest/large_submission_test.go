@@ -193,13 +193,13 @@ func TestRememberedWithoutBodies(t *testing.T) {
 	}
 	close(store.hold)
 	server.followed.Wait()
-	late := server.committer.large.late
+	late := server.committer.large.timedOut
 	if held := server.intake.used.Load(); held != 0 || len(late) != 1 || late[0].messages != nil {
 		t.Errorf("after its commit %d bytes are taken, and remembered is %+v", held, late)
 	}
 	source.AnswerDeadline = 0
 	server.sources.Store(&compiled{}) // compiled again
-	if status := post(); status != http.StatusOK || len(store.started) != 1 || len(server.committer.large.late) != 0 {
+	if status := post(); status != http.StatusOK || len(store.started) != 1 || len(server.committer.large.timedOut) != 0 {
 		t.Errorf("sent again: %d after %d commits, want 200 after the one", status, len(store.started))
 	}
 }

@@ -377,7 +377,7 @@ func TestOldAttemptsDontCloseABreaker(t *testing.T) {
 			t.Errorf("%d slots in the pause, want 0", n)
 		}
 		time.Sleep(time.Minute)
-		if n := b.slots(10, h.Breaker); n != 0 || !b.waits() {
+		if n := b.slots(10, h.Breaker); n != 0 || !b.trialDue() {
 			t.Errorf("%d slots after the pause, want 0 until it is this instance's turn", n)
 		}
 		b.allow()

@@ -98,7 +98,7 @@ func TestStopDoesntWaitForExpress(t *testing.T) {
 // TestExpressLeavesRoom: while older deliveries wait, new ones have half of the room at most.
 func TestExpressLeavesRoom(t *testing.T) {
 	var l slotQueue
-	if room := l.room(8, time.Now()); room != 8 {
+	if room := l.capacity(8, time.Now()); room != 8 {
 		t.Fatalf("there is room for %d, want 8", room)
 	}
 	l.claimed(0, true)
