@@ -57,7 +57,7 @@ func (cmd *allCommand) Run(ctx context.Context, p *Program) error {
 			if err := drop(); err != nil {
 				return err
 			}
-			if databaseURL, drop, err = anotherDatabase(ctx, serverURL, "inboxd_bench"); err != nil {
+			if databaseURL, drop, err = createDatabase(ctx, serverURL, "inboxd_bench"); err != nil {
 				return err
 			}
 		}
@@ -96,9 +96,9 @@ func (p *Program) parse(args []string) (benchmark, error) {
 	return bench, nil
 }
 
-// anotherDatabase creates an empty database on the server, and returns its URL and a function that drops it. An
+// createDatabase creates an empty database on the server, and returns its URL and a function that drops it. An
 // existing database with that name is dropped first.
-func anotherDatabase(ctx context.Context, serverURL, name string) (databaseURL string, drop func() error, err error) {
+func createDatabase(ctx context.Context, serverURL, name string) (databaseURL string, drop func() error, err error) {
 	to, err := url.Parse(serverURL)
 	if err != nil || to.Scheme == "" {
 		return "", nil, errors.New("--database-url must be a URL, such as postgres://user@host/database")

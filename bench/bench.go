@@ -98,17 +98,17 @@ func (b *database) open(ctx context.Context, log io.Writer) (url string, stop fu
 	}
 	buffers := max(memory()/4, 128) // PostgreSQL's documentation recommends a quarter as a starting point
 	if b.HugePages {
-		takeBack, err := allowHugePages(buffers)
+		restore, err := allowHugePages(buffers)
 		if err != nil {
 			return "", nil, errors.Join(err, os.RemoveAll(dir))
 		}
 		defer func() {
 			if err != nil {
-				takeBack(log)
+				restore(log)
 				return
 			}
 			stopCluster := stop
-			stop = func() { stopCluster(); takeBack(log) }
+			stop = func() { stopCluster(); restore(log) }
 		}()
 	}
 	settings := map[string]string{
@@ -142,7 +142,7 @@ func (b *database) open(ctx context.Context, log io.Writer) (url string, stop fu
 // allowHugePages lets the kernel allocate huge pages on demand for buffers MB of shared buffers, plus PostgreSQL's
 // other shared memory. The pages are freed when PostgreSQL exits. If the kernel can't allocate them, PostgreSQL uses
 // normal pages.
-func allowHugePages(buffers int) (takeBack func(log io.Writer), err error) {
+func allowHugePages(buffers int) (restore func(log io.Writer), err error) {
 	const file = "/proc/sys/vm/nr_overcommit_hugepages" // https://docs.kernel.org/admin-guide/mm/hugetlbpage.html
 	before, err := os.ReadFile(file)
 	if err == nil {

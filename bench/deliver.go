@@ -81,12 +81,12 @@ func (cmd *deliverCommand) measure(
 // runRiver measures River with as many no-op jobs as there are messages.
 func (cmd *deliverCommand) runRiver(ctx context.Context, databaseURL string) (figure, error) {
 	args := append(strings.Fields(cmd.River), "--database-url", databaseURL, "--jobs", strconv.Itoa(cmd.Messages))
-	var complaints bytes.Buffer
+	var stderr bytes.Buffer
 	command := exec.CommandContext(ctx, args[0], args[1:]...)
-	command.Stderr = &complaints
+	command.Stderr = &stderr
 	text, err := command.Output()
 	if err != nil {
-		return figure{}, fmt.Errorf("run River: %w: %s", err, &complaints)
+		return figure{}, fmt.Errorf("run River: %w: %s", err, &stderr)
 	}
 	var report struct{ Runs []figure }
 	if err := json.Unmarshal(text, &report); err != nil || len(report.Runs) == 0 {
@@ -194,8 +194,8 @@ func fillBacklog(ctx context.Context, databaseURL string, messages, size int) er
 	return nil
 }
 
-// answer serves handle on a free loopback port until the server is closed.
-func answer(handle http.HandlerFunc) (server *http.Server, address string, err error) {
+// startServer serves handle on a free loopback port until the server is closed.
+func startServer(handle http.HandlerFunc) (server *http.Server, address string, err error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, "", fmt.Errorf("start the handler: %w", err)
@@ -228,7 +228,7 @@ func (cmd *sinkCommand) Run(ctx context.Context, p *Program) error {
 	if cmd.Times {
 		arrived = make([]int64, cmd.Messages)
 	}
-	server, address, err := answer(func(_ http.ResponseWriter, r *http.Request) {
+	server, address, err := startServer(func(_ http.ResponseWriter, r *http.Request) {
 		if cmd.Times {
 			id := r.Header.Get("Inbox-Message-Id")
 			if no, err := strconv.Atoi(id[strings.LastIndexByte(id, '_')+1:]); err == nil && no < len(arrived) {

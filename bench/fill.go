@@ -71,11 +71,11 @@ func fillMessages(ctx context.Context, databaseURL string, rows int, log io.Writ
 		return fmt.Errorf("connect to the benchmark's database: %w", err)
 	}
 	defer conn.Close(context.WithoutCancel(ctx))
-	var there bool
+	var exists bool
 	err = conn.QueryRow(ctx, `
 SELECT EXISTS (SELECT FROM inbox_message WHERE id = $1::bigint AND message_id = 'evt_' || md5($1::bigint::text))`,
-		rows).Scan(&there)
-	if err != nil || there {
+		rows).Scan(&exists)
+	if err != nil || exists {
 		return err
 	}
 	if err := register(ctx, conn, "http://127.0.0.1:9/", 10, true); err != nil {

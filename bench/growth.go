@@ -38,7 +38,7 @@ func (cmd *growthCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) (figures []figure, err error) {
 	// Use two databases on one server, so that each round can measure both.
-	emptyURL, drop, err := anotherDatabase(ctx, databaseURL, "inboxd_bench_empty")
+	emptyURL, drop, err := createDatabase(ctx, databaseURL, "inboxd_bench_empty")
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (cmd *growthCommand) measure(
 				}
 			}
 		}
-		down, err := cmd.takeInWhileDown(ctx, conn, databaseURL)
+		down, err := cmd.ingestWhileDown(ctx, conn, databaseURL)
 		return []figure{
 			measured("growth: ingest into empty tables", inEmpty.rate(), "messages/s"),
 			measured("growth: ingest beside many rows", in.rate(), "messages/s"),
@@ -132,9 +132,9 @@ func (cmd *growthCommand) runOnce(ctx context.Context, conn *pgx.Conn, databaseU
 	return err
 }
 
-// takeInWhileDown measures ingest while the handler refuses all connections. Response times matter then, because a
+// ingestWhileDown measures ingest while the handler refuses all connections. Response times matter then, because a
 // provider may disable an endpoint that responds slowly.
-func (cmd *growthCommand) takeInWhileDown(
+func (cmd *growthCommand) ingestWhileDown(
 	ctx context.Context, conn *pgx.Conn, databaseURL string,
 ) (in ingestRun, err error) {
 	if err := register(ctx, conn, "http://127.0.0.1:9/", growthConcurrency, false); err != nil {

@@ -87,7 +87,7 @@ func (cmd *idleCommand) statements(ctx context.Context, conn *pgx.Conn) (perSeco
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, logStatements(ctx, conn, "DEFAULT")) }()
-	place, err := logSize(ctx, conn)
+	offset, err := logSize(ctx, conn)
 	if err != nil {
 		return 0, err
 	}
@@ -96,7 +96,7 @@ func (cmd *idleCommand) statements(ctx context.Context, conn *pgx.Conn) (perSeco
 		return 0, err
 	}
 	seconds := time.Since(started).Seconds()
-	count, err := countStatements(ctx, conn, place)
+	count, err := countStatements(ctx, conn, offset)
 	return float64(count) / seconds, err
 }
 

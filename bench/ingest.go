@@ -274,12 +274,13 @@ func (cmd *loadCommand) Run(ctx context.Context, p *Program) error {
 			return err
 		}
 	}
-	if _, err := shoot(ctx, target.Host, min(cmd.Connections, max(warmUp, 1)), requests[:warmUp], 0, true); err != nil {
+	warmConnections := min(cmd.Connections, max(warmUp, 1))
+	if _, err := sendRequests(ctx, target.Host, warmConnections, requests[:warmUp], 0, true); err != nil {
 		return err
 	}
 	fmt.Fprintln(p.Out, "warm")
 	report := loadReport{Started: time.Now()}
-	sent, err := shoot(ctx, target.Host, cmd.Connections, requests[warmUp:], cmd.Rate, false)
+	sent, err := sendRequests(ctx, target.Host, cmd.Connections, requests[warmUp:], cmd.Rate, false)
 	if err != nil {
 		return err
 	}
@@ -333,20 +334,20 @@ func rawRequest(verifier *providers.Verifier, host string, body []byte) ([]byte,
 	return raw.Bytes(), nil
 }
 
-// shot records when a request was sent, or scheduled if there is a rate, and when its response was read.
-type shot struct{ at, answered time.Time }
+// requestTiming records when a request was sent, or scheduled if there is a rate, and when its response was read.
+type requestTiming struct{ at, answered time.Time }
 
-// shoot sends the requests over the given number of connections. A rate of 0 means full speed. If patient is set, it
-// retries after a 503. That can happen on a busy machine while a gateway opens all its database connections.
-func shoot(
-	ctx context.Context, host string, connections int, requests [][]byte, rate int, patient bool,
-) ([]shot, error) {
+// sendRequests sends the requests over the given number of connections. A rate of 0 means full speed. If retry503 is
+// set, it retries after a 503. That can happen on a busy machine while a gateway opens all its database connections.
+func sendRequests(
+	ctx context.Context, host string, connections int, requests [][]byte, rate int, retry503 bool,
+) ([]requestTiming, error) {
 	var (
-		next  atomic.Int64
-		wg    sync.WaitGroup
-		shots = make([]shot, len(requests))
-		errs  = make([]error, connections)
-		began = time.Now()
+		next    atomic.Int64
+		wg      sync.WaitGroup
+		timings = make([]requestTiming, len(requests))
+		errs    = make([]error, connections)
+		began   = time.Now()
 	)
 	for i := range connections {
 		wg.Go(func() {
@@ -373,27 +374,27 @@ func shoot(
 					errs[i] = err
 					return
 				}
-				status, err := readAnswer(reader)
-				for patient && err == nil && status == 503 {
+				status, err := readResponse(reader)
+				for retry503 && err == nil && status == 503 {
 					if _, err = conn.Write(requests[n]); err == nil {
-						status, err = readAnswer(reader)
+						status, err = readResponse(reader)
 					}
 				}
 				if err != nil || status != 200 {
 					errs[i] = errors.Join(err, fmt.Errorf("request %d got status %d", n, status))
 					return
 				}
-				shots[n] = shot{at, time.Now()}
+				timings[n] = requestTiming{at, time.Now()}
 			}
 		})
 	}
 	wg.Wait()
-	return shots, errors.Join(errs...)
+	return timings, errors.Join(errs...)
 }
 
-// readAnswer reads an HTTP/1.1 response with a Content-Length and returns its status. It is minimal, because the load
+// readResponse reads an HTTP/1.1 response with a Content-Length and returns its status. It is minimal, because the load
 // generator competes with the gateway for CPU time.
-func readAnswer(r *bufio.Reader) (status int, err error) {
+func readResponse(r *bufio.Reader) (status int, err error) {
 	line, err := r.ReadSlice('\n')
 	if err != nil {
 		return 0, err

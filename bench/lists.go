@@ -30,10 +30,10 @@ type listsCommand struct {
 
 // listsRun is the result of one request over all rounds.
 type listsRun struct {
-	name         string
-	median, most float64 // milliseconds
-	items        int     // -1 if the response is not a list
-	next         bool    // the list has another page
+	name            string
+	median, slowest float64 // milliseconds
+	items           int     // -1 if the response is not a list
+	next            bool    // the list has another page
 
 	path string // request path with its cursor; empty if it is not an API request
 }
@@ -66,9 +66,9 @@ func (cmd *listsCommand) measure(
 	token, err := db.CreateToken(ctx, actor, &inbox.OperatorToken{
 		Name: fmt.Sprintf("bench %d", started.UnixNano()), Role: inbox.RoleAdmin, Scope: inbox.Everything(),
 	})
-	some := ""
+	scopedToken := ""
 	if err == nil {
-		some, err = db.CreateToken(ctx, actor, &inbox.OperatorToken{
+		scopedToken, err = db.CreateToken(ctx, actor, &inbox.OperatorToken{
 			Name: fmt.Sprintf("bench some %d", started.UnixNano()), Role: inbox.RoleAdmin,
 			Scope: inbox.Scope{Sources: []string{"bench-[12]"}, Handlers: []string{"bench-[34]"}},
 		})
@@ -83,7 +83,7 @@ func (cmd *listsCommand) measure(
 	if err != nil {
 		return nil, err
 	}
-	runs, err := cmd.measureAll(ctx, address, token, some, began)
+	runs, err := cmd.measureAll(ctx, address, token, scopedToken, began)
 	_, stopErr := gateway.stop()
 	if err := errors.Join(err, stopErr); err != nil {
 		return nil, err
@@ -116,7 +116,7 @@ func listsFigures(runs []listsRun) []figure {
 		}
 		switch run.name {
 		case nameReady, nameReadyAtWork:
-			ready = max(ready, run.most)
+			ready = max(ready, run.slowest)
 		case nameScrape, nameScrapeAtWork:
 			scrape = max(scrape, run.median)
 		default:
@@ -124,7 +124,7 @@ func listsFigures(runs []listsRun) []figure {
 				search = max(search, run.median)
 				continue
 			}
-			page, request = max(page, run.median), max(request, run.most)
+			page, request = max(page, run.median), max(request, run.slowest)
 		}
 	}
 	return []figure{
@@ -172,7 +172,7 @@ func logLists(log io.Writer, runs []listsRun) error {
 		if run.next {
 			next = "yes"
 		}
-		fmt.Fprintf(table, "%.1f\t%.1f\t%s\t%s\t  %s\n", run.median, run.most, items, next, run.name)
+		fmt.Fprintf(table, "%.1f\t%.1f\t%s\t%s\t  %s\n", run.median, run.slowest, items, next, run.name)
 	}
 	return table.Flush()
 }
@@ -219,22 +219,22 @@ func measureAtWork(ctx context.Context, databaseURL string) (runs []listsRun, er
 		}
 	}
 	return []listsRun{
-		{name: nameReadyAtWork, median: ready, most: ready, items: -1},
-		{name: nameScrapeAtWork, median: median(times), most: slices.Max(times), items: -1},
+		{name: nameReadyAtWork, median: ready, slowest: ready, items: -1},
+		{name: nameScrapeAtWork, median: median(times), slowest: slices.Max(times), items: -1},
 	}, nil
 }
 
 // measureAll waits until the gateway is ready, and then measures all lists. It repeats the lists that scopes affect
-// with the scoped token some.
+// with scopedToken.
 func (cmd *listsCommand) measureAll(
-	ctx context.Context, address, token, some string, began time.Time,
+	ctx context.Context, address, token, scopedToken string, began time.Time,
 ) ([]listsRun, error) {
 	base := "http://" + address
 	if err := awaitReady(ctx, address); err != nil {
 		return nil, err
 	}
 	ready := milliseconds(time.Since(began))
-	runs := []listsRun{{name: nameReady, median: ready, most: ready, items: -1}}
+	runs := []listsRun{{name: nameReady, median: ready, slowest: ready, items: -1}}
 
 	now := time.Now().UTC()
 	at := func(ago time.Duration) string { return url.QueryEscape(now.Add(-ago).Format(time.RFC3339)) }
@@ -284,7 +284,7 @@ func (cmd *listsCommand) measureAll(
 		"/outcomes?", "/audit?", "/parked?",
 		fmt.Sprintf("/lookup?key=order+%d", middle/3), "/stats",
 	} {
-		more, err := cmd.measureList(ctx, base, path, some)
+		more, err := cmd.measureList(ctx, base, path, scopedToken)
 		if err != nil {
 			return nil, err
 		}
@@ -353,7 +353,7 @@ func (cmd *listsCommand) measureOne(
 		}
 		times = append(times, milliseconds(took))
 	}
-	return listsRun{name: name, median: median(times), most: slices.Max(times), items: -1}, text, nil
+	return listsRun{name: name, median: median(times), slowest: slices.Max(times), items: -1}, text, nil
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

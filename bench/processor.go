@@ -30,9 +30,9 @@ type attemptReport struct {
 	Claims  []time.Duration `json:",omitempty"` // durations of the claims since the last report
 }
 
-// mostClaims keeps a report within 4096 bytes (pipe(7), PIPE_BUF). Such writes are atomic, so the reports of several
+// maxClaims keeps a report within 4096 bytes (pipe(7), PIPE_BUF). Such writes are atomic, so the reports of several
 // processes don't interleave.
-const mostClaims = 200
+const maxClaims = 200
 
 func (cmd *processorCommand) Run(ctx context.Context, p *Program) error {
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 4)
@@ -70,7 +70,7 @@ func (r *attemptReporter) Claim(
 	defer func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if len(r.claims) < mostClaims {
+		if len(r.claims) < maxClaims {
 			r.claims = append(r.claims, time.Since(started))
 		}
 	}()

@@ -252,7 +252,7 @@ type replaySink struct {
 func startReplaySink(work time.Duration) (*replaySink, error) {
 	s := &replaySink{arrived: make(map[string]time.Time), more: make(chan struct{})}
 	var err error
-	s.server, s.address, err = answer(func(_ http.ResponseWriter, r *http.Request) {
+	s.server, s.address, err = startServer(func(_ http.ResponseWriter, r *http.Request) {
 		id, now := r.Header.Get("Inbox-Message-Id"), time.Now()
 		s.mu.Lock()
 		if _, ok := s.arrived[id]; !ok {

@@ -47,7 +47,7 @@ func (cmd *snapshotCommand) measure(
 ) (figures []figure, err error) {
 	// A snapshot keeps dead rows only in its own database. The other database is filled with about as many messages as
 	// this one will receive.
-	freeURL, drop, err := anotherDatabase(ctx, databaseURL, "inboxd_bench_free")
+	freeURL, drop, err := createDatabase(ctx, databaseURL, "inboxd_bench_free")
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +78,7 @@ func (cmd *snapshotCommand) measure(
 	defer free.stop()
 
 	tenth := cmd.Duration / 10
-	var warm, first, last, without flowed
+	var warm, first, last, without flowStats
 	if err := held.run(ctx, tenth, &warm); err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func (cmd *snapshotCommand) measure(
 		}
 	}
 	for n := range 9 {
-		var one flowed
+		var one flowStats
 		if err := held.run(ctx, tenth, &one); err != nil {
 			return nil, err
 		}
@@ -149,18 +149,18 @@ type flow struct {
 	arrived           atomic.Int64
 }
 
-// flowed sums the results of one or more runs.
-type flowed struct {
+// flowStats sums the results of one or more runs.
+type flowStats struct {
 	messages          float64
 	took, postgresCPU time.Duration
 	claims, claiming  float64 // and the seconds they took
 }
 
-func (f flowed) rate() float64  { return f.messages / f.took.Seconds() }               // messages per second
-func (f flowed) cpu() float64   { return 1000 * f.postgresCPU.Seconds() / f.messages } // seconds for 1000 messages
-func (f flowed) claim() float64 { return 1000 * f.claiming / f.claims }                // milliseconds, on average
+func (f flowStats) rate() float64  { return f.messages / f.took.Seconds() }               // messages per second
+func (f flowStats) cpu() float64   { return 1000 * f.postgresCPU.Seconds() / f.messages } // seconds for 1000 messages
+func (f flowStats) claim() float64 { return 1000 * f.claiming / f.claims }                // milliseconds, on average
 
-func (f flowed) String() string {
+func (f flowStats) String() string {
 	return fmt.Sprintf("%.0f messages/s, claims %.2f ms, PostgreSQL CPU %.3f s/1000", f.rate(), f.claim(), f.cpu())
 }
 
@@ -171,7 +171,7 @@ func (cmd *snapshotCommand) startFlow(
 	for range cmd.UnderWay {
 		f.room <- struct{}{}
 	}
-	handler, handlerAddress, err := answer(func(_ http.ResponseWriter, r *http.Request) {
+	handler, handlerAddress, err := startServer(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		f.arrived.Add(1)
 		select {
@@ -219,7 +219,7 @@ func (f *flow) stop() {
 }
 
 // run sends for the duration, waits until all messages have arrived, and adds the results to sum.
-func (f *flow) run(ctx context.Context, duration time.Duration, sum *flowed) error {
+func (f *flow) run(ctx context.Context, duration time.Duration, sum *flowStats) error {
 	claims, claiming, err := f.claims(ctx)
 	if err != nil {
 		return err
@@ -274,7 +274,7 @@ func (f *flow) feed(ctx context.Context, over <-chan struct{}) error {
 		}
 		for status := 0; status != http.StatusOK; {
 			if _, err = conn.Write(request); err == nil {
-				status, err = readAnswer(reader)
+				status, err = readResponse(reader)
 			}
 			if err != nil || status != http.StatusOK && status != http.StatusServiceUnavailable {
 				return errors.Join(err, fmt.Errorf("a message got status %d", status))

@@ -41,11 +41,11 @@ func (c checker) CheckHandler(h *inbox.Handler) error {
 	return c.forwarder.Check(resolved)
 }
 
-func (c checker) checkTokenHost(shown *inbox.Credentials) error {
-	if shown == nil || shown.OAuth2 == nil {
+func (c checker) checkTokenHost(credentials *inbox.Credentials) error {
+	if credentials == nil || credentials.OAuth2 == nil {
 		return nil
 	}
-	u, err := url.Parse(shown.OAuth2.TokenURL)
+	u, err := url.Parse(credentials.OAuth2.TokenURL)
 	if err != nil {
 		return nil // other validation reports an invalid URL
 	}

@@ -18,7 +18,7 @@ type Function func(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error
 // functions adapts the in-process handlers for the forwarder, if this instance has the role processor. Each function
 // gets its own connection pool, so that a hanging function can't block the storing of messages.
 func (g *Gateway) functions(ctx context.Context) (map[string]forward.Function, error) {
-	if !g.has("processor") {
+	if !g.hasRole("processor") {
 		return nil, nil
 	}
 	functions := make(map[string]forward.Function, len(g.cfg.Functions))

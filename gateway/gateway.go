@@ -38,9 +38,9 @@ type Gateway struct {
 	owner    string // the instance's name, unique among the instances
 	registry *prometheus.Registry
 
-	opened  []func()                          // close functions, in the order of opening
-	parts   []func(ctx context.Context) error // run until the gateway stops
-	senders []func(ctx context.Context) error // like parts, for the components that pass messages to ingest
+	closers    []func()                          // close functions, in the order of opening
+	components []func(ctx context.Context) error // run until the gateway stops
+	senders    []func(ctx context.Context) error // the components that pass messages to ingest
 
 	db        *postgres.DB // for ingest and processor
 	adminDB   *postgres.DB // for the API and jobs
@@ -60,7 +60,7 @@ type Gateway struct {
 	relays    *relay.Relays        // for outboxes and queues; nil without the role ingest
 	public    *listener            // nil without the role ingest
 	admin     *listener
-	people    *api.People // nil without an OpenID provider
+	signIn    *api.People // nil without an OpenID provider
 }
 
 // New opens the listeners and creates the components. It doesn't wait for the database. While the database is
@@ -92,17 +92,17 @@ func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 	return g, nil
 }
 
-func (g *Gateway) has(role string) bool { return slices.Contains(g.cfg.Settings.Roles, role) }
+func (g *Gateway) hasRole(role string) bool { return slices.Contains(g.cfg.Settings.Roles, role) }
 
 // Metrics returns the registry that is served at /metrics.
 func (g *Gateway) Metrics() *prometheus.Registry { return g.registry }
 
 // Close releases the resources that New opened, in reverse order. Run calls it before returning.
 func (g *Gateway) Close() {
-	for _, close := range slices.Backward(g.opened) {
+	for _, close := range slices.Backward(g.closers) {
 		close()
 	}
-	g.opened = nil
+	g.closers = nil
 }
 
 // Run serves until ctx is done, and then shuts down in order. It fails the readiness probe, finishes open requests,
@@ -112,11 +112,11 @@ func (g *Gateway) Run(ctx context.Context) error {
 	if err := g.snapshots.Refresh(ctx); err != nil {
 		g.cfg.Log.Warn().Err(err).Msg("the database can't be read yet")
 	}
-	g.warnOfSecrets(ctx)
-	g.warnOfDatabase(ctx)
+	g.logSecretWarnings(ctx)
+	g.logDatabaseWarnings(ctx)
 	group, ctx := errgroup.WithContext(ctx)
 	context.AfterFunc(ctx, g.health.drain)
-	for _, run := range g.parts {
+	for _, run := range g.components {
 		group.Go(func() error { return run(ctx) })
 	}
 	g.cfg.Log.Info().Strs("roles", g.cfg.Settings.Roles).Str("version", g.cfg.Version).
@@ -126,8 +126,8 @@ func (g *Gateway) Run(ctx context.Context) error {
 	return err
 }
 
-// takeIn runs ingest and the components that pass messages to it. They wait for its commits, so ingest stops last.
-func (g *Gateway) takeIn(ctx context.Context) error {
+// runIngest runs ingest and the components that pass messages to it. They wait for its commits, so ingest stops last.
+func (g *Gateway) runIngest(ctx context.Context) error {
 	committing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	var committers errgroup.Group
@@ -141,8 +141,8 @@ func (g *Gateway) takeIn(ctx context.Context) error {
 	return errors.Join(err, committers.Wait())
 }
 
-// committed wakes the processors: this instance's directly, and other instances' with a hint through the database.
-func (g *Gateway) committed() {
+// wakeProcessors wakes this instance's processor directly, and the others with a hint through the database.
+func (g *Gateway) wakeProcessors() {
 	if g.processor != nil {
 		g.processor.Wake()
 	}

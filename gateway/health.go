@@ -31,9 +31,9 @@ type health struct {
 
 // readyCache limits the load that probes put on the database.
 const (
-	readyCache   = 250 * time.Millisecond
-	readyTimeout = time.Second
-	readyEvery   = 5 * time.Second // how often the metric is updated, even without probes
+	readyCache    = 250 * time.Millisecond
+	readyTimeout  = time.Second
+	readyInterval = 5 * time.Second // how often the metric is updated, even without probes
 )
 
 var errDraining = errors.New("draining")
@@ -47,11 +47,11 @@ func (h *health) drain() {
 
 // watch updates the readiness metric until ctx is done, so that a scrape never queries the database.
 func (h *health) watch(ctx context.Context) error {
-	ticker := time.NewTicker(readyEvery)
+	ticker := time.NewTicker(readyInterval)
 	defer ticker.Stop()
 	for {
 		if h.ready(ctx) == nil {
-			h.lookAtSchema(ctx)
+			h.checkSchema(ctx)
 		}
 		select {
 		case <-ctx.Done():
@@ -61,8 +61,8 @@ func (h *health) watch(ctx context.Context) error {
 	}
 }
 
-// lookAtSchema checks whether a newer release has migrated the database, which may happen at any time.
-func (h *health) lookAtSchema(ctx context.Context) {
+// checkSchema checks whether a newer release has migrated the database, which may happen at any time.
+func (h *health) checkSchema(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	schema, err := h.db.Schema(ctx)
@@ -89,8 +89,8 @@ func (h *health) notes() []string {
 	return []string{h.newer}
 }
 
-// alive is the liveness probe. It always responds with 200.
-var alive = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
+// livenessProbe always responds with 200, which shows that the process is alive.
+var livenessProbe = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
 
 // probe returns a readiness probe. notes returns warnings that are appended for operators. If notes is nil, the probe
 // is public and omits the details of database errors.

@@ -18,7 +18,7 @@ type listener struct {
 }
 
 func (g *Gateway) openPublic(context.Context) (err error) {
-	if !g.has("ingest") {
+	if !g.hasRole("ingest") {
 		return nil
 	}
 	settings := &g.cfg.Settings
@@ -34,15 +34,15 @@ func (g *Gateway) openPublic(context.Context) (err error) {
 
 func (g *Gateway) openAdmin(context.Context) (err error) {
 	settings := &g.cfg.Settings
-	if g.people, err = settings.people(); err != nil {
+	if g.signIn, err = settings.signIn(); err != nil {
 		return err
 	}
 	g.admin, err = g.listen("operators'", settings.AdminListen, settings.AdminTLSCert, settings.AdminTLSKey)
 	if err != nil {
 		return err
 	}
-	g.parts = append(g.parts, func(ctx context.Context) error {
-		return g.serve(ctx, g.admin, belowPrefix(g.adminPrefix(), mux(g.adminRoutes(ctx.Done()))))
+	g.components = append(g.components, func(ctx context.Context) error {
+		return g.serve(ctx, g.admin, stripOptionalPrefix(g.adminPrefix(), mux(g.adminRoutes(ctx.Done()))))
 	})
 	return nil
 }
@@ -56,7 +56,7 @@ func (g *Gateway) listen(name, address, cert, key string) (*listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the %s listener: %w", name, err)
 	}
-	g.opened = append(g.opened, func() { _ = opened.Close() })
+	g.closers = append(g.closers, func() { _ = opened.Close() })
 	return &listener{opened, certificate}, nil
 }
 

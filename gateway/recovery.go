@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// jumpsEvery is how often an instance checks whether the database's sequences have jumped after a recovery.
-const jumpsEvery = 5 * time.Second
+// jumpCheckInterval is how often an instance checks whether the database's sequences have jumped after a recovery.
+const jumpCheckInterval = 5 * time.Second
 
 // reportJumps logs these jumps and sends notices about them, until ctx is done. Only one instance reports each jump.
 func (g *Gateway) reportJumps(ctx context.Context) error {
-	ticker := time.NewTicker(jumpsEvery)
+	ticker := time.NewTicker(jumpCheckInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -18,7 +18,7 @@ func (g *Gateway) reportJumps(ctx context.Context) error {
 			return nil
 		case <-ticker.C:
 		}
-		timeout, cancel := context.WithTimeout(ctx, jumpsEvery)
+		timeout, cancel := context.WithTimeout(ctx, jumpCheckInterval)
 		// The notice needs a current snapshot to be routed to its handlers. The readiness check reports database errors.
 		if g.snapshots.Refresh(timeout) == nil {
 			notices, err := g.db.ReportJumps(timeout)

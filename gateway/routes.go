@@ -21,22 +21,22 @@ import (
 type route struct {
 	methods string // empty means all methods; the handler then checks the method itself
 	path    string
-	answers http.Handler
+	handler http.Handler
 }
 
 const (
-	toRead = "GET HEAD"
-	others = "" // matches all paths that have no route of their own
+	readMethods = "GET HEAD"
+	otherPaths  = "" // matches all paths that have no route of their own
 )
 
 // publicRoutes lists all routes of the public listener. Each comment names the route's callers and their purpose.
 func (g *Gateway) publicRoutes() []route {
 	return []route{
-		{"", "/in/{source}", g.ingest},                    // providers, to send webhooks
-		{"", "/in/{source}/{token}", g.ingest},            // the same, for a source whose URL ends in a token
-		{toRead, "/healthz", alive},                       // process supervisors, to check that the process is alive
-		{toRead, "/readyz", g.health.probe(nil)},          // load balancers, to check that it can accept requests
-		{"", others, http.HandlerFunc(g.ingest.NotFound)}, // providers with a wrong URL, which is reported to operators
+		{"", "/in/{source}", g.ingest},                        // providers, to send webhooks
+		{"", "/in/{source}/{token}", g.ingest},                // the same, for a source whose URL ends in a token
+		{readMethods, "/healthz", livenessProbe},              // process supervisors, to check that the process is alive
+		{readMethods, "/readyz", g.health.probe(nil)},         // load balancers, to check that it can accept requests
+		{"", otherPaths, http.HandlerFunc(g.ingest.NotFound)}, // providers with a wrong URL, which is reported to operators
 	}
 }
 
@@ -48,47 +48,47 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 	guard := func(next http.Handler) http.Handler {
 		return api.RequireToken(g.adminDB, guesses, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(next))
 	}
-	scrape, detailed := promhttp.HandlerFor(g.registry, promhttp.HandlerOpts{}), g.health.probe(g.waiting)
+	scrape, detailed := promhttp.HandlerFor(g.registry, promhttp.HandlerOpts{}), g.health.probe(g.readinessWarnings)
 	metrics := guard(scrape)
 	if g.admin.local() {
-		metrics = g.openToDirect(scrape, metrics)
+		metrics = g.allowDirect(scrape, metrics)
 	}
-	ready := g.openToDirect(detailed, detailedIfAllowed(guard, detailed, g.health.probe(nil)))
+	ready := g.allowDirect(detailed, detailedIfAllowed(guard, detailed, g.health.probe(nil)))
 	routes := []route{
-		{toRead, "/healthz", alive}, // as on the public listener
-		{toRead, "/readyz", ready},  // as on the public listener; operators also see warnings
-		{"", "/metrics", metrics},   // Prometheus, for alerts and dashboards
+		{readMethods, "/healthz", livenessProbe}, // as on the public listener
+		{readMethods, "/readyz", ready},          // as on the public listener; operators also see warnings
+		{"", "/metrics", metrics},                // Prometheus, for alerts and dashboards
 	}
-	if !g.has("admin") {
+	if !g.hasRole("admin") {
 		return routes
 	}
 	server := g.api(guesses, draining)
 	home, pages := console.Home(g.adminPrefix()), console.Below(g.adminPrefix())
 	return append(routes, []route{
-		{"", "/api/v1/*", server},           // inboxd's commands and operators' programs
-		{"", "/openapi.yaml", server},       // client generators
-		{"", "/docs", server},               // developers, to read the API reference
-		{toRead, "/", home},                 // browsers
-		{toRead, "/console", home},          // browsers, if the trailing slash is omitted
-		{toRead, console.Path + "*", pages}, // browsers, to load the console
-		{toRead, api.SignInPath, server},    // browsers, to sign in with an OpenID provider
-		{toRead, api.CallbackPath, server},  // browsers, redirected back by the OpenID provider
-		{"", others, server},                // users with a wrong URL, who are pointed to /docs
+		{"", "/api/v1/*", server},                // inboxd's commands and operators' programs
+		{"", "/openapi.yaml", server},            // client generators
+		{"", "/docs", server},                    // developers, to read the API reference
+		{readMethods, "/", home},                 // browsers
+		{readMethods, "/console", home},          // browsers, if the trailing slash is omitted
+		{readMethods, console.Path + "*", pages}, // browsers, to load the console
+		{readMethods, api.SignInPath, server},    // browsers, to sign in with an OpenID provider
+		{readMethods, api.CallbackPath, server},  // browsers, redirected back by the OpenID provider
+		{"", otherPaths, server},                 // users with a wrong URL, who are pointed to /docs
 	}...)
 }
 
 // mux returns a router for the routes.
 func mux(routes []route) *chi.Mux {
 	r := chi.NewRouter()
-	for _, one := range routes {
+	for _, entry := range routes {
 		switch {
-		case one.path == others:
-			r.NotFound(one.answers.ServeHTTP)
-		case one.methods == "":
-			r.Handle(one.path, one.answers)
+		case entry.path == otherPaths:
+			r.NotFound(entry.handler.ServeHTTP)
+		case entry.methods == "":
+			r.Handle(entry.path, entry.handler)
 		default:
-			for method := range strings.FieldsSeq(one.methods) {
-				r.Method(method, one.path, one.answers)
+			for method := range strings.FieldsSeq(entry.methods) {
+				r.Method(method, entry.path, entry.handler)
 			}
 		}
 	}
@@ -98,27 +98,27 @@ func mux(routes []route) *chi.Mux {
 // api returns the handler for the operators' API and its documentation.
 func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Handler {
 	recheck := &ingest.Recheck{
-		Store: g.adminDB, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.committed,
+		Store: g.adminDB, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.wakeProcessors,
 		Failures: g.failures, PublicURL: g.cfg.Settings.PublicURL, BodyLimit: g.cfg.Settings.BodyLimit,
 	}
 	return api.New(api.Config{
-		Store: g.adminDB, Checker: checker{g.catalog, g.adminDB, g.dialer, g.forwarder}, Changed: g.changed,
-		Ready: g.committed, Ping: g.ping, Request: g.request,
-		Recheck: recheck.Run, Examine: g.examine, Expressions: g.evaluator,
+		Store: g.adminDB, Checker: checker{g.catalog, g.adminDB, g.dialer, g.forwarder}, Changed: g.applyChange,
+		Ready: g.wakeProcessors, Ping: g.ping, Request: g.request,
+		Recheck: recheck.Run, Examine: g.findings, Expressions: g.evaluator,
 		SourceHealth: g.sourceHealth, HandlerHealth: g.handlerHealth,
 		Tasks: func(ctx context.Context, s *inbox.Source) (api.Tasks, error) {
 			return tasks.Open(ctx, g.adminDB.ResolveSource(s))
 		},
 		Logger: g.cfg.Log, Version: g.cfg.Version, PublicURL: cmp.Or(g.cfg.Settings.PublicURL, g.PublicURL()),
-		Catalog: g.catalog, Test: g.test, ReadOnly: g.cfg.Settings.ReadOnly,
-		URL: g.cfg.Settings.AdminURL, People: g.people,
+		Catalog: g.catalog, Test: g.ingestTestEvent, ReadOnly: g.cfg.Settings.ReadOnly,
+		URL: g.cfg.Settings.AdminURL, People: g.signIn,
 		Secure:   g.admin.certificate != nil || strings.HasPrefix(g.cfg.Settings.AdminURL, "https:"),
 		Instance: g.owner, Guesses: guesses, Draining: draining,
 	})
 }
 
-// waiting returns the warnings of a ready instance: a newer schema, and problems with outboxes and queues.
-func (g *Gateway) waiting() (lines []string) {
+// readinessWarnings returns the warnings of a ready instance: a newer schema, and problems with outboxes and queues.
+func (g *Gateway) readinessWarnings() (lines []string) {
 	if g.relays != nil {
 		lines = g.relays.Problems()
 	}
@@ -127,8 +127,8 @@ func (g *Gateway) waiting() (lines []string) {
 	return append(g.health.notes(), lines...)
 }
 
-// changed applies a change to a source or handler in this instance immediately.
-func (g *Gateway) changed(ctx context.Context) {
+// applyChange applies a change to a source or handler in this instance immediately.
+func (g *Gateway) applyChange(ctx context.Context) {
 	if err := g.snapshots.Refresh(ctx); err != nil {
 		g.cfg.Log.Warn().Err(err).Msg("the change is not loaded yet")
 	}
@@ -147,8 +147,9 @@ func (g *Gateway) ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	return g.forwarder.Ping(ctx, g.adminDB.ResolveHandler(h))
 }
 
-// test ingests a test event for a source. The event is passed directly to this instance, not over the network.
-func (g *Gateway) test(ctx context.Context, source, messageType string) (inbox.Tested, error) {
+// ingestTestEvent ingests a test event for a source. The event is passed directly to this instance, not over the
+// network.
+func (g *Gateway) ingestTestEvent(ctx context.Context, source, messageType string) (inbox.Tested, error) {
 	if g.ingest == nil {
 		return inbox.Tested{}, &inbox.ConflictError{
 			Detail: "This instance doesn't accept webhooks. Use an instance that has the role ingest.",

@@ -14,10 +14,10 @@ func TestRoutes(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t, "postgres://127.0.0.1/nowhere") // it isn't asked for anything
 	for name, routes := range map[string][]route{"public": g.publicRoutes(), "operators'": g.adminRoutes(nil)} {
-		listed := mux(slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r.path == others }))
+		listed := mux(slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r.path == otherPaths }))
 		walked := 0
 		for _, one := range routes {
-			part, ok := one.answers.(chi.Routes)
+			part, ok := one.handler.(chi.Routes)
 			if !ok {
 				continue
 			}

@@ -73,8 +73,8 @@ func (f *SecretSettings) keys() (*seal.Keyring, error) {
 	return keys, nil
 }
 
-// sealing reports whether an encryption key is configured.
-func (f *SecretSettings) sealing() bool { return f.SecretKeys != "" || f.SecretKeysFile != "" }
+// hasKeys reports whether an encryption key is configured.
+func (f *SecretSettings) hasKeys() bool { return f.SecretKeys != "" || f.SecretKeysFile != "" }
 
 // Secrets returns the keys and the reference resolver to open the database with.
 func (f *SecretSettings) Secrets() (postgres.Secrets, error) {
@@ -290,7 +290,7 @@ func (f *Settings) Secrets() (postgres.Secrets, error) {
 		}
 	}
 	secrets.LookupCredential = func(reference string) (inbox.Secret, error) {
-		if !mayRefer(f.CredentialRefs, reference) {
+		if !referenceAllowed(f.CredentialRefs, reference) {
 			return "", fmt.Errorf("the credential %s is not allowed by --credential-refs", reference)
 		}
 		return lookupSecret(reference)
@@ -298,8 +298,9 @@ func (f *Settings) Secrets() (postgres.Secrets, error) {
 	return secrets, errors.Join(errs...)
 }
 
-// mayRefer reports whether a glob matches the reference. It rejects unclean paths, which could escape a directory.
-func mayRefer(globs []string, reference string) bool {
+// referenceAllowed reports whether a glob matches the reference. It rejects unclean paths, which could escape a
+// directory.
+func referenceAllowed(globs []string, reference string) bool {
 	if file, ok := strings.CutPrefix(reference, "file:"); ok && filepath.Clean(file) != file {
 		return false
 	}

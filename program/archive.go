@@ -43,12 +43,12 @@ type archiveList struct {
 	JSON bool   `help:"Print the result as JSON."`
 }
 
-func (cmd *archiveList) Run(ctx context.Context, c *console) error {
-	place, err := openArchive(&cmd.ArchiveSettings)
+func (cmd *archiveList) Run(ctx context.Context, c *commandIO) error {
+	store, err := openArchive(&cmd.ArchiveSettings)
 	if err != nil {
 		return err
 	}
-	list, err := place.Manifests(ctx, cmd.Day)
+	list, err := store.Manifests(ctx, cmd.Day)
 	if err != nil {
 		return err
 	}
@@ -63,13 +63,14 @@ func (cmd *archiveList) Run(ctx context.Context, c *console) error {
 		for _, f := range m.Files {
 			size += f.Bytes
 		}
-		fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\n", m.Day, m.Messages, size, foreign(strings.Join(slices.Sorted(maps.Keys(m.Sources)), " ")), m.MadeAt.Format(time.RFC3339))
+		fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\n", m.Day, m.Messages, size,
+			untrusted(strings.Join(slices.Sorted(maps.Keys(m.Sources)), " ")), m.MadeAt.Format(time.RFC3339))
 	}
 	return table.Flush()
 }
 
-// archiveChoice selects messages of one day in the archive.
-type archiveChoice struct {
+// archiveSelection selects messages of one day in the archive.
+type archiveSelection struct {
 	gateway.DatabaseSettings
 	gateway.ArchiveSettings
 	Day     string   `arg:"" placeholder:"DAY" help:"Day on which the messages were received, in UTC, such as 2026-01-31."`
@@ -85,18 +86,18 @@ const (
 )
 
 // restore copies the selected messages into the database and returns their numbers.
-func (cmd *archiveChoice) restore(ctx context.Context, out io.Writer, db *postgres.DB) (chosen []int64, err error) {
+func (cmd *archiveSelection) restore(ctx context.Context, out io.Writer, db *postgres.DB) (chosen []int64, err error) {
 	if _, err := time.Parse(time.DateOnly, cmd.Day); err != nil {
 		return nil, fmt.Errorf("%q is not a date: use the form 2026-01-31", cmd.Day)
 	}
 	if cmd.Days < 1 {
 		return nil, errors.New("--days must be 1 or more")
 	}
-	place, err := openArchive(&cmd.ArchiveSettings)
+	store, err := openArchive(&cmd.ArchiveSettings)
 	if err != nil {
 		return nil, err
 	}
-	list, err := place.Manifests(ctx, cmd.Day)
+	list, err := store.Manifests(ctx, cmd.Day)
 	if err != nil {
 		return nil, err
 	}
@@ -118,8 +119,8 @@ func (cmd *archiveChoice) restore(ctx context.Context, out io.Writer, db *postgr
 		if cmd.Source != "" && list[i].Sources[cmd.Source] == 0 {
 			continue
 		}
-		err := place.Read(ctx, &list[i], func(m *inbox.ArchivedMessage) error {
-			id, ok, err := cmd.chooses(m)
+		err := store.Read(ctx, &list[i], func(m *inbox.ArchivedMessage) error {
+			id, ok, err := cmd.selects(m)
 			if err != nil || !ok {
 				return err
 			}
@@ -144,7 +145,7 @@ func (cmd *archiveChoice) restore(ctx context.Context, out io.Writer, db *postgr
 	return chosen, err
 }
 
-func (cmd *archiveChoice) chooses(m *inbox.ArchivedMessage) (id int64, ok bool, err error) {
+func (cmd *archiveSelection) selects(m *inbox.ArchivedMessage) (id int64, ok bool, err error) {
 	var row struct {
 		ID        int64  `json:"id"`
 		MessageID string `json:"message_id"`
@@ -156,9 +157,9 @@ func (cmd *archiveChoice) chooses(m *inbox.ArchivedMessage) (id int64, ok bool, 
 	return row.ID, named && (cmd.Source == "" || cmd.Source == m.Source), nil
 }
 
-type archiveRestore struct{ archiveChoice }
+type archiveRestore struct{ archiveSelection }
 
-func (cmd *archiveRestore) Run(ctx context.Context, c *console) error {
+func (cmd *archiveRestore) Run(ctx context.Context, c *commandIO) error {
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 1)
 	if err != nil {
 		return err
@@ -169,13 +170,13 @@ func (cmd *archiveRestore) Run(ctx context.Context, c *console) error {
 }
 
 type archiveReplay struct {
-	archiveChoice
+	archiveSelection
 	ToHandler string `placeholder:"NAME" help:"Deliver only to this handler. By default, each message goes to the handlers that received it before."`
 	Pace      int    `placeholder:"N" help:"Maximum deliveries per second; 0 means no limit."`
 	waitFlags
 }
 
-func (cmd *archiveReplay) Run(ctx context.Context, c *console) error {
+func (cmd *archiveReplay) Run(ctx context.Context, c *commandIO) error {
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 2) // creating a job takes two connections
 	if err != nil {
 		return err
@@ -200,7 +201,7 @@ func (cmd *archiveReplay) Run(ctx context.Context, c *console) error {
 	if len(cmd.Message) > 0 {
 		job.Filter.Messages = chosen
 	}
-	if err := db.CreateJob(ctx, commandLine(), job); err != nil {
+	if err := db.CreateJob(ctx, commandLineActor(), job); err != nil {
 		return err
 	}
 	if _, err := fmt.Fprintf(c.out, "job %d delivers them again; see inboxd jobs get %[1]d\n", job.ID); err != nil {

@@ -21,7 +21,7 @@ type auditCommand struct {
 	To      *time.Time `placeholder:"TIME" help:"Before this time."`
 }
 
-func (cmd *auditCommand) Run(ctx context.Context, c *console) error {
+func (cmd *auditCommand) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -40,7 +40,8 @@ func (cmd *auditCommand) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "AT\tACTOR\tACTION\tOBJECT\tMESSAGE\tREASON\tNOTE")
 		for _, e := range found.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", stamp(e.At), foreign(e.Actor), e.Action, foreign(e.Object), orDash(e.Message), orDash(e.Reason), orDash(e.Note))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", stamp(e.At), untrusted(e.Actor), e.Action, untrusted(e.Object),
+				orDash(e.Message), orDash(e.Reason), orDash(e.Note))
 		}
 	})
 }

@@ -21,7 +21,7 @@ type completionCommand struct {
 	Shell string `arg:"" enum:"bash,zsh,fish" help:"Shell for which to print the script: bash, zsh or fish."`
 }
 
-func (cmd *completionCommand) Run(c *console) error {
+func (cmd *completionCommand) Run(c *commandIO) error {
 	_, err := fmt.Fprint(c.out, completionScripts[cmd.Shell])
 	return err
 }
@@ -81,7 +81,7 @@ type completeCommand struct {
 	Timeout time.Duration `name:"completion-timeout" default:"2s" help:"How long to wait for names from the server."`
 }
 
-func (cmd *completeCommand) Run(ctx context.Context, k *kong.Kong, c *console) error {
+func (cmd *completeCommand) Run(ctx context.Context, k *kong.Kong, c *commandIO) error {
 	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
 	defer cancel()
 	for _, word := range complete(ctx, k.Model.Node, cmd.Words) {
@@ -94,8 +94,8 @@ func (cmd *completeCommand) Run(ctx context.Context, k *kong.Kong, c *console) e
 
 type completion struct{ text, help string }
 
-// nameOf returns the kind of object that a flag or argument names: "source", "handler", "provider", or "".
-func nameOf(node *kong.Node, v *kong.Value) string {
+// objectKind returns the kind of object that a flag or argument names: "source", "handler", "provider", or "".
+func objectKind(node *kong.Node, v *kong.Value) string {
 	name := v.Name
 	if v.Flag == nil && name == "name" && node.Name != "create" {
 		path := strings.Fields(node.Path())
@@ -116,13 +116,13 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 		words = []string{""}
 	}
 	last := words[len(words)-1]
-	var of *kong.Flag // the flag whose value comes next
+	var pending *kong.Flag // the flag whose value comes next
 	arguments, flags := 0, true
 	given := make(map[string]string) // values of flags
 	values := func(v *kong.Value) (found []completion) {
 		texts := choices(v)
-		if kind := nameOf(node, v); kind != "" {
-			texts = namesOf(ctx, kind, func(name string) string { return settingOf(node, name, given) })
+		if kind := objectKind(node, v); kind != "" {
+			texts = listNames(ctx, kind, func(name string) string { return flagValue(node, name, given) })
 		}
 		for _, text := range texts {
 			found = append(found, completion{text: text})
@@ -131,15 +131,15 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 	}
 	for _, word := range words[:len(words)-1] {
 		switch {
-		case of != nil && word == "=": // bash passes = as a separate word
-		case of != nil:
-			given[of.Name], of = word, nil
+		case pending != nil && word == "=": // bash passes = as a separate word
+		case pending != nil:
+			given[pending.Name], pending = word, nil
 		case flags && word == "--":
 			flags = false
 		case flags && strings.HasPrefix(word, "-"):
 			name, value, valued := strings.Cut(word, "=")
-			if of = findFlag(node, name); of != nil && (valued || of.IsBool()) {
-				given[of.Name], of = value, nil
+			if pending = findFlag(node, name); pending != nil && (valued || pending.IsBool()) {
+				given[pending.Name], pending = value, nil
 			}
 		default:
 			switch child := findChild(node, word); {
@@ -151,13 +151,13 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 			}
 		}
 	}
-	if of != nil {
+	if pending != nil {
 		last = strings.TrimPrefix(last, "=")
-		return startingWith(last, listed(of, last), values(of.Value))
+		return startingWith(last, listPrefix(pending, last), values(pending.Value))
 	}
 	if name, value, valued := strings.Cut(last, "="); valued && flags {
-		if of = findFlag(node, name); of != nil {
-			return startingWith(last, name+"="+listed(of, value), values(of.Value))
+		if pending = findFlag(node, name); pending != nil {
+			return startingWith(last, name+"="+listPrefix(pending, value), values(pending.Value))
 		}
 	}
 	var found []completion
@@ -182,8 +182,8 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 	return startingWith(last, "", found)
 }
 
-// settingOf returns the effective value of a flag: from the command line, else the environment, else its default.
-func settingOf(node *kong.Node, name string, given map[string]string) string {
+// flagValue returns the effective value of a flag: from the command line, else the environment, else its default.
+func flagValue(node *kong.Node, name string, given map[string]string) string {
 	flag := findFlag(node, "--"+name)
 	if text, ok := given[name]; ok || flag == nil {
 		return text
@@ -196,8 +196,8 @@ func settingOf(node *kong.Node, name string, given map[string]string) string {
 	return flag.Default
 }
 
-// listed returns the part of a list flag's value before its last item.
-func listed(flag *kong.Flag, value string) string {
+// listPrefix returns the part of a list flag's value before its last item.
+func listPrefix(flag *kong.Flag, value string) string {
 	if !flag.IsSlice() {
 		return ""
 	}

@@ -33,13 +33,13 @@ func keyboard(stdout, stderr io.Writer) io.Reader {
 
 // connectForSecrets is like connect, for commands that send a source's secrets. In an interactive session, the client
 // asks for confirmation if a value doesn't look like a secret, such as a placeholder. It never prompts a script.
-func (f *remoteFlags) connectForSecrets(c *console) (*client.Client, error) {
+func (f *remoteFlags) connectForSecrets(c *commandIO) (*client.Client, error) {
 	api, err := f.connect()
 	if c.keyboard == nil {
 		c.keyboard = keyboard(c.out, c.err)
 	}
 	if err == nil && c.keyboard != nil && !f.JSON {
-		api.Client = &confirmingClient{next: api.Client, console: c}
+		api.Client = &confirmingClient{next: api.Client, commandIO: c}
 	}
 	return api, err
 }
@@ -47,8 +47,8 @@ func (f *remoteFlags) connectForSecrets(c *console) (*client.Client, error) {
 // confirmingClient asks the API for strict validation. If only strict validation rejects a request, the client prompts
 // the user, and on confirmation repeats the request without it.
 type confirmingClient struct {
-	next    client.HttpRequestDoer
-	console *console
+	next      client.HttpRequestDoer
+	commandIO *commandIO
 }
 
 func (d *confirmingClient) Do(request *http.Request) (*http.Response, error) {
@@ -73,20 +73,20 @@ func (d *confirmingClient) Do(request *http.Request) (*http.Response, error) {
 		return response, nil
 	}
 	for _, field := range problem.Errors {
-		d.console.warn(field.Field + " " + field.Detail)
+		d.commandIO.warn(field.Field + " " + field.Detail)
 	}
-	if !d.console.confirm(request.Context(), "Use it anyway, such as for a test?") {
+	if !d.commandIO.confirm(request.Context(), "Use it anyway, such as for a test?") {
 		return response, nil
 	}
 	if request.Body, err = request.GetBody(); err != nil {
 		return nil, err
 	}
-	d.console.confirmed = true
+	d.commandIO.confirmed = true
 	return d.next.Do(request)
 }
 
 // confirm asks a yes/no question. End of input and an interrupt count as no.
-func (c *console) confirm(ctx context.Context, question string) bool {
+func (c *commandIO) confirm(ctx context.Context, question string) bool {
 	fmt.Fprintf(c.err, "%s [y/N] ", question)
 	typed := make(chan string, 1)
 	go func() { // a read from a terminal can't be cancelled; it ends with the process
@@ -102,13 +102,13 @@ func (c *console) confirm(ctx context.Context, question string) bool {
 }
 
 // warn prints a warning from the API, unless the user has just confirmed it.
-func (c *console) warn(text string) {
+func (c *commandIO) warn(text string) {
 	if !c.confirmed {
-		fmt.Fprintf(c.err, "warning: %s\n", foreign(text))
+		fmt.Fprintf(c.err, "warning: %s\n", untrusted(text))
 	}
 }
 
-func (c *console) warnOfSecrets(secrets ...client.Secret) {
+func (c *commandIO) warnAboutSecrets(secrets ...client.Secret) {
 	for _, s := range secrets {
 		if s.Warning != nil {
 			c.warn("the secret " + s.ID + " " + *s.Warning)

@@ -30,7 +30,7 @@ type deliveryFilter struct {
 }
 
 func collectDeliveries(
-	ctx context.Context, c *console, api *client.Client, pages pageFlags, params client.ListDeliveriesParams,
+	ctx context.Context, c *commandIO, api *client.Client, pages pageFlags, params client.ListDeliveriesParams,
 ) (list[client.Delivery], error) {
 	return collect(c, pages, func(cursor *string, limit int) ([]client.Delivery, *string, error) {
 		params.Cursor, params.Limit = cursor, &limit
@@ -80,7 +80,7 @@ type deliveriesList struct {
 	Skipped *bool                  `help:"With --job, list the deliveries that the job skipped instead."`
 }
 
-func (cmd *deliveriesList) Run(ctx context.Context, c *console) error {
+func (cmd *deliveriesList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -98,7 +98,8 @@ func deliveryTable(w io.Writer, deliveries []client.Delivery) {
 	fmt.Fprintln(w, "ID\tHANDLER\tSOURCE\tMESSAGE ID\tSTATUS\tRETRIES\tCLAIM SEQ\tLAST ERROR")
 	for _, d := range deliveries {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d/%d\t%d\t%s\n",
-			d.ID, d.Handler, d.Source, foreign(d.MessageID), d.Status, d.RetryCount, d.MaxRetryCount, d.ClaimSeq, orDash(d.LastError))
+			d.ID, d.Handler, d.Source, untrusted(d.MessageID), d.Status, d.RetryCount, d.MaxRetryCount, d.ClaimSeq,
+			orDash(d.LastError))
 	}
 }
 
@@ -108,7 +109,7 @@ type deliveriesRequest struct {
 	To *string `placeholder:"URL" help:"URL that the curl command calls. The default is http://localhost:3000 with the path of the handler's URL."`
 }
 
-func (cmd *deliveriesRequest) Run(ctx context.Context, c *console) error {
+func (cmd *deliveriesRequest) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -130,7 +131,7 @@ type deliveriesGet struct {
 	ID string `arg:"" help:"ID of the delivery, such as 83.6, as inboxd deliveries list shows it."`
 }
 
-func (cmd *deliveriesGet) Run(ctx context.Context, c *console) error {
+func (cmd *deliveriesGet) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -164,12 +165,12 @@ type deliveriesRetry struct {
 func (cmd *deliveriesRetry) Validate() error {
 	many := !reflect.DeepEqual(cmd.jobFilter(), client.JobFilter{}) || !reflect.DeepEqual(cmd.jobFlags, jobFlags{})
 	if many == (cmd.ID != "") {
-		return errOneOrMany
+		return errIDOrFilter
 	}
 	return cmd.checkWait(cmd.waitFlags)
 }
 
-func (cmd *deliveriesRetry) Run(ctx context.Context, c *console) error {
+func (cmd *deliveriesRetry) Run(ctx context.Context, c *commandIO) error {
 	if cmd.ID == "" {
 		failed := true
 		job := client.NewJob{Action: client.NewJobActionRetry, Filter: cmd.jobFilter(), Reason: cmd.Reason, Note: cmd.Note}
@@ -227,19 +228,19 @@ func deliveriesOf(ctx context.Context, api *client.Client, id string) ([]client.
 		found, err := client.Read[client.DeliveryDetail](api.GetDelivery(ctx, id))
 		return []client.Delivery{found.Delivery}, err
 	}
-	found, err := ofMessage[client.MessageDetail](ctx, api, id, func(number string) (*http.Response, error) {
+	found, err := withMessage[client.MessageDetail](ctx, api, id, func(number string) (*http.Response, error) {
 		return api.GetMessage(ctx, number)
 	})
 	return found.Deliveries, err
 }
 
 // attemptDetail formats an attempt's result, duration and response body as one line.
-func attemptDetail(result string, duration *string, body string) foreign {
+func attemptDetail(result string, duration *string, body string) untrusted {
 	if duration != nil {
 		result += " in " + *duration
 	}
 	if body = strings.Join(strings.Fields(body), " "); body != "" {
 		result += ": " + body
 	}
-	return foreign(result)
+	return untrusted(result)
 }

@@ -46,14 +46,14 @@ const (
 // stepTimeout is how long a step of the demonstration may take.
 const stepTimeout = time.Minute
 
-func (cmd *devCommand) Run(ctx context.Context, c *console) (err error) {
+func (cmd *devCommand) Run(ctx context.Context, c *commandIO) (err error) {
 	d := &dev{out: c.out}
 	if err := cmd.prepareDir(ctx); err != nil {
 		return err
 	}
 	databaseURL, stopDatabase, err := devpg.Ensure(ctx, devpg.Options{
 		URL: cmd.DatabaseURL, Dir: filepath.Join(cmd.Dir, "postgres"),
-		Settings: map[string]string{"jit": "off"}, Log: d.say,
+		Settings: map[string]string{"jit": "off"}, Log: d.log,
 	})
 	if err != nil {
 		return err
@@ -64,23 +64,23 @@ func (cmd *devCommand) Run(ctx context.Context, c *console) (err error) {
 		err = errors.Join(err, stopDatabase(stop))
 	}()
 	if !cmd.Existing {
-		if err := refuseOthers(ctx, databaseURL); err != nil {
+		if err := refuseInstallation(ctx, databaseURL); err != nil {
 			return err
 		}
 	}
 	if err := postgres.Migrate(ctx, databaseURL); err != nil {
 		return err
 	}
-	d.say("PostgreSQL is ready, the schema is up to date")
+	d.log("PostgreSQL is ready, the schema is up to date")
 	token, err := cmd.token(ctx, databaseURL)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, cmd.endToken(context.WithoutCancel(ctx), databaseURL, token)) }()
+	defer func() { err = errors.Join(err, cmd.revokeToken(context.WithoutCancel(ctx), databaseURL, token)) }()
 
 	cfg := defaultConfig(databaseURL)
 	settings := &cfg.Settings
-	settings.Listen, settings.AdminListen = freeOr(cmd.Listen), freeOr(cmd.AdminListen)
+	settings.Listen, settings.AdminListen = addressOrFreePort(cmd.Listen), addressOrFreePort(cmd.AdminListen)
 	settings.LogLevel, settings.DrainDelay = cmd.LogLevel, 0
 	if settings.SecretKeys, err = cmd.secretKey(); err != nil {
 		return err
@@ -109,13 +109,13 @@ func (cmd *devCommand) Run(ctx context.Context, c *console) (err error) {
 		}
 		if running.Err() == nil {
 			if err != nil {
-				d.say("the demonstration failed: " + err.Error())
+				d.log("the demonstration failed: " + err.Error())
 			}
 			link, err := d.link(running, databaseURL)
 			if err != nil {
-				d.say("can't create a sign-in link, so sign in to the console with the token: " + err.Error())
+				d.log("can't create a sign-in link, so sign in to the console with the token: " + err.Error())
 			}
-			d.invite(link, cmd.shownURL(databaseURL), filepath.Join(cmd.Dir, secretKeyFile))
+			d.printNextSteps(link, cmd.shownURL(databaseURL), filepath.Join(cmd.Dir, secretKeyFile))
 		}
 		return nil
 	})
@@ -149,14 +149,14 @@ func (cmd *devCommand) prepareDir(ctx context.Context) error {
 
 const tokenFile = "token"
 
-// refuseOthers returns an error if the database belongs to a real installation, which dev must not modify.
-func refuseOthers(ctx context.Context, databaseURL string) error {
+// refuseInstallation returns an error if the database belongs to a real installation, which dev must not modify.
+func refuseInstallation(ctx context.Context, databaseURL string) error {
 	db, err := postgres.Open(ctx, databaseURL, 1)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	names, err := db.SourcesNotOf(ctx, devToken)
+	names, err := db.SourcesNotOf(ctx, devTokenPrefix)
 	if err != nil || len(names) == 0 {
 		return err
 	}
@@ -166,10 +166,10 @@ func refuseOthers(ctx context.Context, databaseURL string) error {
 }
 
 const (
-	// devToken is the name prefix of the tokens that dev creates.
-	devToken = "dev-"
-	// devTokenLife limits how long a token stays valid if its process is killed before revoking it.
-	devTokenLife = 7 * 24 * time.Hour
+	// devTokenPrefix is the name prefix of the tokens that dev creates.
+	devTokenPrefix = "dev-"
+	// devTokenLifetime limits how long a token stays valid if its process is killed before revoking it.
+	devTokenLifetime = 7 * 24 * time.Hour
 )
 
 // token creates an API token, or reuses the token of an earlier run that was killed.
@@ -186,8 +186,8 @@ func (cmd *devCommand) token(ctx context.Context, databaseURL string) (string, e
 		}
 	}
 	token, err := db.CreateToken(ctx, inbox.Actor{Name: devActor}, &inbox.OperatorToken{
-		Name: devToken + randomText(6), Role: inbox.RoleAdmin, Scope: inbox.Everything(),
-		ExpiresAt: time.Now().Add(devTokenLife),
+		Name: devTokenPrefix + randomText(6), Role: inbox.RoleAdmin, Scope: inbox.Everything(),
+		ExpiresAt: time.Now().Add(devTokenLifetime),
 	})
 	if err != nil {
 		return "", err
@@ -197,8 +197,8 @@ func (cmd *devCommand) token(ctx context.Context, databaseURL string) (string, e
 
 const devActor = "inboxd dev"
 
-// endToken revokes the token, because it has the admin role and was printed to the terminal.
-func (cmd *devCommand) endToken(ctx context.Context, databaseURL, token string) error {
+// revokeToken revokes the token, because it has the admin role and was printed to the terminal.
+func (cmd *devCommand) revokeToken(ctx context.Context, databaseURL, token string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	db, err := postgres.Open(ctx, databaseURL, 1)
@@ -228,8 +228,8 @@ func (cmd *devCommand) secretKey() (string, error) {
 	return gateway.ReadKeys(path)
 }
 
-// freeOr returns address, or a free loopback port if address is in use.
-func freeOr(address string) string {
+// addressOrFreePort returns address, or a free loopback port if address is in use.
+func addressOrFreePort(address string) string {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
 		return "127.0.0.1:0"
@@ -253,7 +253,7 @@ type dev struct {
 	api    *client.Client
 }
 
-func (d *dev) say(text string) { fmt.Fprintf(d.out, "%s  %s\n", time.Now().Format(clock), text) }
+func (d *dev) log(text string) { fmt.Fprintf(d.out, "%s  %s\n", time.Now().Format(clockFormat), text) }
 
 // demonstrate sends a signed, a duplicate and a forged webhook, and checks the responses and the delivery. It returns
 // an error at the first step that fails.
@@ -306,22 +306,22 @@ func (d *dev) demonstrate(ctx context.Context, cfg *gateway.Config) error {
 	if err := echo.await(step, "msg_"+first.message); err != nil {
 		return err
 	}
-	d.say("at the handler    POST " + echo.url + " with webhook-id msg_" + first.message + ", answered 200")
+	d.log("at the handler    POST " + echo.url + " with webhook-id msg_" + first.message + ", answered 200")
 	if err := d.awaitDone(step, first.message); err != nil {
 		return err
 	}
-	d.say("final status      message " + first.message + " is DONE at " + demoHandler)
+	d.log("final status      message " + first.message + " is DONE at " + demoHandler)
 	return nil
 }
 
-func (d *dev) step(ctx context.Context, name string, signed *providers.Request) (sent, error) {
+func (d *dev) step(ctx context.Context, name string, signed *providers.Request) (sendResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	answer, err := post(ctx, d.public, signed)
 	if err != nil {
-		return sent{}, fmt.Errorf("%s: %w", name, err)
+		return sendResult{}, fmt.Errorf("%s: %w", name, err)
 	}
-	d.say(fmt.Sprintf("%-17s %s", name, answer))
+	d.log(fmt.Sprintf("%-17s %s", name, answer))
 	return answer, nil
 }
 
@@ -343,7 +343,7 @@ func (d *dev) register(ctx context.Context, echoURL string) error {
 	if err != nil {
 		return fmt.Errorf("register the handler: %w", err)
 	}
-	d.say("source " + demoSource + " (provider stripe) and handler " + demoHandler + " are registered")
+	d.log("source " + demoSource + " (provider stripe) and handler " + demoHandler + " are registered")
 	return nil
 }
 
@@ -371,8 +371,8 @@ func (d *dev) awaitDone(ctx context.Context, message string) error {
 	}
 }
 
-// linkLife is how long the printed sign-in link is valid.
-const linkLife = 10 * time.Minute
+// linkLifetime is how long the printed sign-in link is valid.
+const linkLifetime = 10 * time.Minute
 
 // link returns a console URL that signs the user in once. The credential is in the fragment, which browsers don't send
 // to servers. The page removes it from the browser history.
@@ -389,13 +389,13 @@ func (d *dev) link(ctx context.Context, databaseURL string) (string, error) {
 	}
 	text := rand.Text()
 	err = db.CreateSession(ctx, inbox.Session{
-		Hash: sha256.Sum256([]byte(text)), TokenID: token.ID, Life: linkLife, Once: true,
+		Hash: sha256.Sum256([]byte(text)), TokenID: token.ID, Life: linkLifetime, Once: true,
 	})
 	return page + "#once=" + text, err
 }
 
-// invite prints the URLs and the commands to try next.
-func (d *dev) invite(link, databaseURL, keyFile string) {
+// printNextSteps prints the URLs and the commands to try next.
+func (d *dev) printNextSteps(link, databaseURL, keyFile string) {
 	self := os.Args[0]
 	if strings.Contains(self, "go-build") {
 		self = "go run ./cmd/inboxd"

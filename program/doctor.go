@@ -28,12 +28,12 @@ type doctorCommand struct {
 	printFlags
 }
 
-// lookTimeout limits each step separately, so that later steps still run if a firewall drops packets.
-const lookTimeout = 15 * time.Second
+// checkTimeout limits each step separately, so that later steps still run if a firewall drops packets.
+const checkTimeout = 15 * time.Second
 
-func (cmd *doctorCommand) Run(ctx context.Context, c *console) error {
+func (cmd *doctorCommand) Run(ctx context.Context, c *commandIO) error {
 	status := 0
-	found, err := cmd.ask(ctx)
+	found, err := cmd.fetchFindings(ctx)
 	if err != nil {
 		found = client.FindingList{Version: buildVersion()}
 		findings := []inbox.Finding{cmd.explain(err)}
@@ -41,7 +41,7 @@ func (cmd *doctorCommand) Run(ctx context.Context, c *console) error {
 			status = exitRefused
 		}
 		if cmd.DatabaseURL != "" {
-			more, err := cmd.lookAtDatabase(ctx)
+			more, err := cmd.checkDatabase(ctx)
 			if err != nil {
 				more = []inbox.Finding{{
 					Severity: inbox.SeverityError, Kind: "setting_wrong", Problem: "A setting can't be used: " + err.Error() + ".",
@@ -62,7 +62,7 @@ func (cmd *doctorCommand) Run(ctx context.Context, c *console) error {
 			found.Items = append(found.Items, shown)
 		}
 	}
-	if err := cmd.show(c, found, func(w io.Writer) { tellFindings(w, found) }); err != nil {
+	if err := cmd.show(c, found, func(w io.Writer) { printFindings(w, found) }); err != nil {
 		return err
 	}
 	for _, f := range found.Items {
@@ -76,53 +76,53 @@ func (cmd *doctorCommand) Run(ctx context.Context, c *console) error {
 	return nil
 }
 
-func (cmd *doctorCommand) ask(ctx context.Context) (client.FindingList, error) {
+func (cmd *doctorCommand) fetchFindings(ctx context.Context) (client.FindingList, error) {
 	api, err := (&remoteFlags{apiFlags: cmd.apiFlags, Token: cmd.Token}).connect()
 	if err != nil {
 		return client.FindingList{}, err
 	}
-	asking, cancel := context.WithTimeout(ctx, lookTimeout)
+	asking, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	found, err := client.Read[client.FindingList](api.ListFindings(asking))
 	if err == nil {
-		found.Items = append(found.Items, tryURLs(ctx, api)...)
+		found.Items = append(found.Items, probeURLs(ctx, api)...)
 	}
 	return found, err
 }
 
 // Limits for probing the sources' URLs.
 const (
-	triedURLs  = 3
-	tryTimeout = 4 * time.Second
+	maxProbedURLs = 3
+	probeTimeout  = 4 * time.Second
 )
 
-// tryURLs checks whether the URLs that providers call are reachable from this machine. A DNS failure, an expired
+// probeURLs checks whether the URLs that providers call are reachable from this machine. A DNS failure, an expired
 // certificate or a proxy that can't reach inboxd would block providers too. Other responses are ignored, because a
 // proxy may forward only the paths of sources.
-func tryURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+func probeURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	sources, err := client.Read[client.SourceList](api.ListSources(ctx))
 	if err != nil {
 		return nil
 	}
-	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	caller := http.Client{Timeout: tryTimeout, CheckRedirect: stay}
+	noRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	caller := http.Client{Timeout: probeTimeout, CheckRedirect: noRedirect}
 	tried := make(map[string]bool)
 	for _, s := range sources.Items {
 		if s.URL == nil || !s.Enabled {
 			continue
 		}
-		front, _, ok := strings.Cut(*s.URL, inbox.SourcePath(s.Name))
+		baseURL, _, ok := strings.Cut(*s.URL, inbox.SourcePath(s.Name))
 		if called, err := url.Parse(*s.URL); !ok && err == nil {
-			front = called.Scheme + "://" + called.Host
+			baseURL = called.Scheme + "://" + called.Host
 		}
-		if tried[front] || len(tried) == triedURLs {
+		if tried[baseURL] || len(tried) == maxProbedURLs {
 			continue
 		}
-		tried[front] = true
+		tried[baseURL] = true
 		problem := ""
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, front+"/healthz", nil)
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL+"/healthz", nil)
 		if err == nil {
 			var answer *http.Response
 			if answer, err = caller.Do(request); err == nil {
@@ -140,7 +140,7 @@ func tryURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
 				Severity: client.SeverityWarning, Kind: "url_unreachable", Source: new(s.Name),
 				Problem:  fmt.Sprintf("The URL of the source %s can't be reached from this machine: %s.", s.Name, problem),
 				Effect:   "If its provider can't reach it either, no messages arrive.",
-				Commands: []string{"curl --verbose " + doctor.ShellWord(front+"/healthz")},
+				Commands: []string{"curl --verbose " + doctor.ShellWord(baseURL+"/healthz")},
 			})
 		}
 	}
@@ -154,14 +154,14 @@ const tokenRefused = "token_refused"
 func (cmd *doctorCommand) explain(err error) inbox.Finding {
 	f, reason := inbox.Finding{Severity: inbox.SeverityError}, strings.TrimSuffix(err.Error(), ".")
 	refusal, refused := errors.AsType[*client.Error](err)
-	stranger, strange := errors.AsType[*strangerError](err)
+	wrongServer, isWrongServer := errors.AsType[*wrongServerError](err)
 	_, failed := errors.AsType[*net.OpError](err)
 	switch {
-	case strange, !refused && !failed && !errors.Is(err, context.DeadlineExceeded): // an invalid URL, or a TLS error
+	case isWrongServer, !refused && !failed && !errors.Is(err, context.DeadlineExceeded): // an invalid URL, or a TLS error
 		f.Kind, f.Problem = "api_elsewhere", "inboxd's API can't be queried: "+reason+"."
-		if strange {
+		if isWrongServer {
 			f.Problem = fmt.Sprintf("%s responds with %s and isn't inboxd's API, so the token was not sent.",
-				stranger.url, stranger.status)
+				wrongServer.url, wrongServer.status)
 		}
 		f.Effect = "Commands need the URL of inboxd's operators' listener: http:// followed by its --admin-listen " +
 			"address, or https:// if it has a certificate."
@@ -193,10 +193,10 @@ func (cmd *doctorCommand) explain(err error) inbox.Finding {
 	return f
 }
 
-// lookAtDatabase runs the checks that an instance would run. It skips secret references, which only instances can
+// checkDatabase runs the checks that an instance would run. It skips secret references, which only instances can
 // resolve. Without a key, it also skips encrypted secrets.
-func (cmd *doctorCommand) lookAtDatabase(ctx context.Context) ([]inbox.Finding, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+func (cmd *doctorCommand) checkDatabase(ctx context.Context) ([]inbox.Finding, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	secrets, err := cmd.Secrets()
 	if err != nil {
@@ -237,10 +237,10 @@ func (s withoutKeys) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	return list, err
 }
 
-func tellFindings(w io.Writer, found client.FindingList) {
+func printFindings(w io.Writer, found client.FindingList) {
 	if len(found.Items) == 0 {
 		fmt.Fprintf(w, "Nothing needs attention (checked by instance %s, release %s).\n",
-			foreign(found.Instance), foreign(found.Version))
+			untrusted(found.Instance), untrusted(found.Version))
 	}
 	for i, f := range found.Items {
 		if i > 0 {

@@ -30,14 +30,14 @@ func handlerTable(w io.Writer, handlers []client.HandlerView) {
 	fmt.Fprintln(w, "NAME\tURL\tSOURCES\tTYPES\tCONCURRENCY\tTIMEOUT\tRETRIES\tPAUSED\tHEALTH\tPROBLEM")
 	for _, h := range handlers {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%d\t%t\t%s\n",
-			h.Name, foreign(h.URL), strings.Join(h.Sources, ","), foreign(strings.Join(h.MessageTypes, ",")),
+			h.Name, untrusted(h.URL), strings.Join(h.Sources, ","), untrusted(strings.Join(h.MessageTypes, ",")),
 			h.Concurrency, h.Timeout, h.MaxRetryCount, h.Paused, healthColumns(h.Health))
 	}
 }
 
 type handlersList struct{ remoteFlags }
 
-func (cmd *handlersList) Run(ctx context.Context, c *console) error {
+func (cmd *handlersList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -49,13 +49,13 @@ func (cmd *handlersList) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) { handlerTable(w, found.Items) })
 }
 
-// oneHandler is the base of commands that print a handler's current state.
-type oneHandler struct {
+// handlerCommand is the base of commands that print a handler's current state.
+type handlerCommand struct {
 	remoteFlags
 	Name string `arg:""`
 }
 
-func (cmd *oneHandler) run(c *console, call func(api *client.Client) (*http.Response, error)) error {
+func (cmd *handlerCommand) run(c *commandIO, call func(api *client.Client) (*http.Response, error)) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -70,9 +70,9 @@ func (cmd *oneHandler) run(c *console, call func(api *client.Client) (*http.Resp
 	})
 }
 
-type handlersGet struct{ oneHandler }
+type handlersGet struct{ handlerCommand }
 
-func (cmd *handlersGet) Run(ctx context.Context, c *console) error {
+func (cmd *handlersGet) Run(ctx context.Context, c *commandIO) error {
 	return cmd.run(c, func(api *client.Client) (*http.Response, error) { return api.GetHandler(ctx, cmd.Name) })
 }
 
@@ -121,7 +121,7 @@ func (cmd *handlersCreate) Validate() error {
 	return nil
 }
 
-func (cmd *handlersCreate) Run(ctx context.Context, c *console) error {
+func (cmd *handlersCreate) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -130,15 +130,15 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *console) error {
 	if err != nil {
 		return err
 	}
-	made, err := client.Read[client.CreatedHandler](api.CreateHandler(ctx, withFlags(client.NewHandler{
+	created, err := client.Read[client.CreatedHandler](api.CreateHandler(ctx, withFlags(client.NewHandler{
 		Name: cmd.Name, URL: cmd.HandlerTo, Sources: cmd.Source, Paused: cmd.Paused, Credentials: credentials,
 	}, &cmd.handlerFlags)))
 	if err != nil {
 		return err
 	}
-	err = cmd.show(c, made, func(w io.Writer) {
-		handlerTable(w, []client.HandlerView{made.Handler})
-		fmt.Fprintf(w, "\nSigning secret (shown only once): %s\n", made.Secret)
+	err = cmd.show(c, created, func(w io.Writer) {
+		handlerTable(w, []client.HandlerView{created.Handler})
+		fmt.Fprintf(w, "\nSigning secret (shown only once): %s\n", created.Secret)
 	})
 	if err != nil {
 		return err
@@ -146,12 +146,12 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *console) error {
 	if cmd.Since != nil {
 		return cmd.deliverMissed(ctx, c, api, cmd.Name, cmd.waitFlags)
 	}
-	offerMissed(ctx, c, api, cmd.Name)
+	hintMissed(ctx, c, api, cmd.Name)
 	return nil
 }
 
 type handlersChange struct {
-	oneHandler
+	handlerCommand
 	handlerFlags
 	HandlerTo *string  `type:"url" name:"to" placeholder:"URL" help:"URL to which the handler's messages are delivered."`
 	Source    []string `placeholder:"NAME" help:"Sources whose messages the handler receives; * means all sources."`
@@ -167,7 +167,7 @@ func (cmd *handlersChange) Validate() error {
 	return nil
 }
 
-func (cmd *handlersChange) Run(ctx context.Context, c *console) error {
+func (cmd *handlersChange) Run(ctx context.Context, c *commandIO) error {
 	credentials, err := readCredentials(cmd.CredentialsFile)
 	if err != nil {
 		return err
@@ -191,7 +191,7 @@ func (cmd *handlersChange) Run(ctx context.Context, c *console) error {
 		return cmp.Or(err, cmd.deliverMissed(ctx, c, api, cmd.Name, cmd.waitFlags))
 	}
 	if cmd.Source != nil || cmd.MessageTypes != nil || cmd.Expression != nil {
-		offerMissed(ctx, c, api, cmd.Name)
+		hintMissed(ctx, c, api, cmd.Name)
 	}
 	return err
 }
@@ -201,7 +201,7 @@ type handlersDelete struct {
 	Name string `arg:""`
 }
 
-func (cmd *handlersDelete) Run(ctx context.Context, _ *console) error {
+func (cmd *handlersDelete) Run(ctx context.Context, _ *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -211,18 +211,18 @@ func (cmd *handlersDelete) Run(ctx context.Context, _ *console) error {
 }
 
 type handlersPause struct {
-	oneHandler
+	handlerCommand
 	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
-func (cmd *handlersPause) Run(ctx context.Context, c *console) error {
+func (cmd *handlersPause) Run(ctx context.Context, c *commandIO) error {
 	return cmd.run(c, func(api *client.Client) (*http.Response, error) {
 		return api.PauseHandler(ctx, cmd.Name, client.Reason{Reason: cmd.Reason})
 	})
 }
 
 type handlersResume struct {
-	oneHandler
+	handlerCommand
 	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 	retryFlag
 }
@@ -235,7 +235,7 @@ func (cmd *handlersResume) Validate() error {
 	return nil
 }
 
-func (cmd *handlersResume) Run(ctx context.Context, c *console) error {
+func (cmd *handlersResume) Run(ctx context.Context, c *commandIO) error {
 	err := cmd.run(c, func(api *client.Client) (*http.Response, error) {
 		return api.ResumeHandler(ctx, cmd.Name, client.Reason{Reason: cmd.Reason})
 	})
@@ -253,13 +253,13 @@ type retryFlag struct {
 
 // retryFailed retries the handler's failed deliveries if --retry is set. Otherwise, if there are any, it prints the
 // command that retries them.
-func (cmd *oneHandler) retryFailed(ctx context.Context, c *console, flag retryFlag, reason *string) error {
+func (cmd *handlerCommand) retryFailed(ctx context.Context, c *commandIO, flag retryFlag, reason *string) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
 	}
 	if !flag.Retry {
-		tellFailed(ctx, c, api, client.JobFilter{Handler: &cmd.Name})
+		hintFailed(ctx, c, api, client.JobFilter{Handler: &cmd.Name})
 		return nil
 	}
 	job, err := client.Read[client.Job](api.CreateJob(ctx, client.NewJob{
@@ -277,7 +277,7 @@ type handlersPing struct {
 	Name string `arg:""`
 }
 
-func (cmd *handlersPing) Run(ctx context.Context, c *console) error {
+func (cmd *handlersPing) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -289,14 +289,14 @@ func (cmd *handlersPing) Run(ctx context.Context, c *console) error {
 	err = cmd.show(c, ping, func(w io.Writer) {
 		switch {
 		case !ping.OK:
-			fmt.Fprintf(w, "failed after %s: %s: %s\n", ping.Duration, ping.Class, foreign(ping.Error))
+			fmt.Fprintf(w, "failed after %s: %s: %s\n", ping.Duration, ping.Class, untrusted(ping.Error))
 		case ping.ResponseStatus != nil:
 			fmt.Fprintf(w, "ok: answered %d in %s\n", *ping.ResponseStatus, ping.Duration)
 		default: // a queue or a function has no status
 			fmt.Fprintf(w, "ok: reached in %s\n", ping.Duration)
 		}
 		if ping.ResponseBody != "" {
-			fmt.Fprintf(w, "%s\n", foreign(ping.ResponseBody))
+			fmt.Fprintf(w, "%s\n", untrusted(ping.ResponseBody))
 		}
 	})
 	if err == nil && !ping.OK {
@@ -311,7 +311,7 @@ type handlersBlocked struct {
 	Name string `arg:""`
 }
 
-func (cmd *handlersBlocked) Run(ctx context.Context, c *console) error {
+func (cmd *handlersBlocked) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -326,7 +326,8 @@ func (cmd *handlersBlocked) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "SOURCE\tORDERING KEY\tDELIVERY\tCLAIM SEQ\tSTATUS\tRECEIVED\tWAITING\tERROR")
 		for _, k := range found.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\n", k.Source, foreign(k.OrderingKey), k.Delivery, k.ClaimSeq, k.Status, stamp(k.ReceivedAt), count(k.Waiting), orDash(k.LastError))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\n", k.Source, untrusted(k.OrderingKey), k.Delivery, k.ClaimSeq,
+				k.Status, stamp(k.ReceivedAt), count(k.Waiting), orDash(k.LastError))
 		}
 	})
 }
@@ -339,7 +340,7 @@ type handlersTry struct {
 	Limit      *int     `placeholder:"N" help:"Number of recent messages to test, at most 200. The default is 50."`
 }
 
-func (cmd *handlersTry) Run(ctx context.Context, c *console) error {
+func (cmd *handlersTry) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -353,7 +354,8 @@ func (cmd *handlersTry) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, tried, func(w io.Writer) {
 		fmt.Fprintln(w, "MESSAGE\tRECEIVED\tSOURCE\tTYPE\tRESULT\tREASON")
 		for _, m := range tried.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Message, stamp(m.ReceivedAt), m.Source, foreign(m.MessageType), m.Result, orDash(m.Reason))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Message, stamp(m.ReceivedAt), m.Source, untrusted(m.MessageType),
+				m.Result, orDash(m.Reason))
 		}
 		fmt.Fprintf(w, "\n%d matched, %d unmatched, %d failed\n", tried.Matched, tried.Unmatched, tried.Failed)
 	})

@@ -17,7 +17,7 @@ func healthColumns(h *client.Health) string {
 	if len(h.Findings) > 0 && h.Findings[0].Severity != client.SeverityNote {
 		problem = oneLine(h.Findings[0].Problem)
 	}
-	return fmt.Sprintf("%s\t%s", foreign(h.State), problem)
+	return fmt.Sprintf("%s\t%s", untrusted(h.State), problem)
 }
 
 // printHealth prints when the current health state began, and all findings with their commands.
@@ -26,7 +26,7 @@ func printHealth(w io.Writer, h *client.Health) {
 		return
 	}
 	if h.Since != nil {
-		fmt.Fprintf(w, "\nIts health has been %s since %s.\n", foreign(h.State), stamp(*h.Since))
+		fmt.Fprintf(w, "\nIts health has been %s since %s.\n", untrusted(h.State), stamp(*h.Since))
 	}
 	for _, f := range h.Findings {
 		fmt.Fprintln(w)

@@ -23,7 +23,7 @@ type helpCommand struct {
 	Markdown bool     `help:"Print the reference of all commands as Markdown. With the command serve, print the reference of the server's settings."`
 }
 
-func (cmd *helpCommand) Run(k *kong.Kong, c *console) error {
+func (cmd *helpCommand) Run(k *kong.Kong, c *commandIO) error {
 	node := k.Model.Node
 	for _, word := range cmd.Command {
 		child := findChild(node, word)
@@ -51,7 +51,7 @@ func (cmd *helpCommand) Run(k *kong.Kong, c *console) error {
 type versionFlag bool
 
 // BeforeReset runs as soon as the flag is parsed, so --version needs no command.
-func (versionFlag) BeforeReset(k *kong.Kong, c *console) error {
+func (versionFlag) BeforeReset(k *kong.Kong, c *commandIO) error {
 	defer k.Exit(0)
 	return versionCommand{}.Run(c)
 }
@@ -86,7 +86,7 @@ func writeHelp(w io.Writer, node *kong.Node) error {
 	for _, group := range flagGroups(node) {
 		var rows []helpRow
 		for _, flag := range group.flags {
-			help := strings.TrimSpace(flagHelp(flag) + " " + inParentheses(node, flag))
+			help := strings.TrimSpace(flagHelp(flag) + " " + defaultAndEnv(node, flag))
 			rows = append(rows, helpRow{flagName(flag), help})
 		}
 		section(group.title, rows)
@@ -98,7 +98,7 @@ func writeHelp(w io.Writer, node *kong.Node) error {
 	return err
 }
 
-func inParentheses(node *kong.Node, flag *kong.Flag) string {
+func defaultAndEnv(node *kong.Node, flag *kong.Flag) string {
 	var parts []string
 	if value := defaultOf(node, flag); value != "" {
 		parts = append(parts, "default "+value)
@@ -117,10 +117,10 @@ type helpRow struct{ name, help string }
 
 // writeRows prints rows as two columns. A name that is too long for its column gets its own line.
 func writeRows(page *strings.Builder, rows []helpRow) {
-	const most = 26
+	const maxNameWidth = 26
 	column := 0
 	for _, row := range rows {
-		if n := utf8.RuneCountInString(row.name); n <= most {
+		if n := utf8.RuneCountInString(row.name); n <= maxNameWidth {
 			column = max(column, n)
 		}
 	}
@@ -205,7 +205,7 @@ func argumentName(argument *kong.Positional) string {
 }
 
 func argumentHelp(node *kong.Node, argument *kong.Positional) string {
-	if kind := nameOf(node, argument); argument.Help == "" && kind != "" {
+	if kind := objectKind(node, argument); argument.Help == "" && kind != "" {
 		return "Name of the " + kind + "."
 	}
 	return argument.Help

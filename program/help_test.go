@@ -22,7 +22,7 @@ func run(t *testing.T, words ...string) (status int, stdout, stderr string) {
 // parserFor returns what Run reads these words with.
 func parserFor(t *testing.T, words ...string) *kong.Kong {
 	t.Helper()
-	k, err := newParser(t.Context(), &console{out: io.Discard, err: io.Discard}, func(int) {}, onlyNamed(words))
+	k, err := newParser(t.Context(), &commandIO{out: io.Discard, err: io.Discard}, func(int) {}, onlyNamedCommand(words))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,7 +23,7 @@ type jobsList struct {
 	Status *client.JobStatus `placeholder:"S" help:"Filter by job status: running, done, cancelled or failed."`
 }
 
-func (cmd *jobsList) Run(ctx context.Context, c *console) error {
+func (cmd *jobsList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ type jobsGet struct {
 	waitFlags
 }
 
-func (cmd *jobsGet) Run(ctx context.Context, c *console) error {
+func (cmd *jobsGet) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ type jobsCancel struct {
 	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
-func (cmd *jobsCancel) Run(ctx context.Context, c *console) error {
+func (cmd *jobsCancel) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -89,18 +89,18 @@ func (cmd *jobsCancel) Run(ctx context.Context, c *console) error {
 	return cmd.showJob(c, job)
 }
 
-func (f *remoteFlags) showJob(c *console, job client.Job) error {
+func (f *remoteFlags) showJob(c *commandIO, job client.Job) error {
 	return f.show(c, job, func(w io.Writer) {
 		jobTable(w, []client.Job{job})
 		writeProblems(w, job.Outcome)
-		if o := job.Outcome; o != nil && o.CountedAt != nil && job.Moved > countedAtOnce {
+		if o := job.Outcome; o != nil && o.CountedAt != nil && job.Moved > countedPerRequest {
 			fmt.Fprintf(w, "The oldest of these counts is from %s.\n", stamp(*o.CountedAt))
 		}
 	})
 }
 
-// countedAtOnce is how many of a job's deliveries the API counts per request.
-const countedAtOnce = 10_000
+// countedPerRequest is how many of a job's deliveries the API counts per request.
+const countedPerRequest = 10_000
 
 func jobTable(w io.Writer, jobs []client.Job) {
 	fmt.Fprintln(w, "ID\tCREATED\tBY\tACTION\tHANDLER\tSTATUS\tPROGRESS\tMOVED\tSKIPPED\tOUTCOME\tERROR")
@@ -132,7 +132,7 @@ func (f jobFlags) checkWait(wait waitFlags) error {
 
 // runJob creates a job and waits for it to finish. With --dry-run, it prints what the job would do.
 func (f *remoteFlags) runJob(
-	ctx context.Context, c *console, flags jobFlags, wait waitFlags, job client.NewJob,
+	ctx context.Context, c *commandIO, flags jobFlags, wait waitFlags, job client.NewJob,
 ) error {
 	api, err := f.connect()
 	if err != nil {
@@ -154,35 +154,35 @@ func (f *remoteFlags) runJob(
 		if err := f.show(c, plan, func(w io.Writer) { planTable(w, plan) }); err != nil {
 			return err
 		}
-		tellInstead(c, job.Filter, plan)
+		explainEmptySelection(c, job.Filter, plan)
 		return nil
 	}
-	made, err := client.Read[client.Job](api.CreateJob(ctx, job))
+	created, err := client.Read[client.Job](api.CreateJob(ctx, job))
 	if err == nil && !flags.Detach {
-		made, err = wait.followJob(ctx, c, made, jobReader(ctx, api, made.ID))
+		created, err = wait.followJob(ctx, c, created, jobReader(ctx, api, created.ID))
 	}
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(f.showJob(c, made), wait.jobStatus(made)); err != nil {
+	if err := cmp.Or(f.showJob(c, created), wait.jobStatus(created)); err != nil {
 		return err
 	}
-	if o := made.Outcome; o != nil && (o.Pending+o.Uncounted > 0 || made.Status == client.JobRunning) {
-		fmt.Fprintln(c.err, "To wait for the outcome: inboxd jobs get", made.ID, "--wait")
+	if o := created.Outcome; o != nil && (o.Pending+o.Uncounted > 0 || created.Status == client.JobRunning) {
+		fmt.Fprintln(c.err, "To wait for the outcome: inboxd jobs get", created.ID, "--wait")
 	}
 	switch {
-	case made.Status == client.JobDone && made.Moved == 0:
+	case created.Status == client.JobDone && created.Moved == 0:
 		dry := true
 		job.DryRun = &dry
 		// The job has succeeded, so a failure to get this hint is ignored.
 		if plan, err := client.Read[client.JobPlan](api.CreateJob(ctx, job)); err == nil {
-			tellInstead(c, job.Filter, plan)
+			explainEmptySelection(c, job.Filter, plan)
 		}
 	case job.Action == client.NewJobActionRetry && job.Filter.Failed == nil && job.Filter.Messages == nil:
-		tellFailed(ctx, c, api, job.Filter)
+		hintFailed(ctx, c, api, job.Filter)
 	}
 	if job.Action == client.NewJobActionRetry && job.Filter.Handler != nil && !wait.Wait {
-		tellHeld(ctx, c, api, *job.Filter.Handler)
+		hintHandlerBlocked(ctx, c, api, *job.Filter.Handler)
 	}
 	return nil
 }
@@ -194,10 +194,10 @@ func planTable(w io.Writer, plan client.JobPlan) {
 	}
 	fmt.Fprintln(w, "HANDLER\tTYPE\tDELIVERIES")
 	for _, g := range plan.Groups {
-		fmt.Fprintf(w, "%s\t%s\t%s%d\n", g.Handler, foreign(g.MessageType), least, g.Deliveries)
+		fmt.Fprintf(w, "%s\t%s\t%s%d\n", g.Handler, untrusted(g.MessageType), least, g.Deliveries)
 	}
 	fmt.Fprintf(w, "all\t\t%s%d\n", least, plan.Deliveries)
 }
 
-// errOneOrMany is returned if a command gets both an ID and a filter, or neither.
-var errOneOrMany = errors.New("give either an id or filter flags such as --handler")
+// errIDOrFilter is returned if a command gets both an ID and a filter, or neither.
+var errIDOrFilter = errors.New("give either an id or filter flags such as --handler")

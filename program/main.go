@@ -85,8 +85,8 @@ type commands struct {
 // done, and returns the exit status.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions map[string]HandlerFunc) int {
 	status := -1
-	c := &console{out: stdout, err: stderr, functions: functions}
-	parser, err := newParser(ctx, c, func(code int) { status = code }, onlyNamed(args))
+	c := &commandIO{out: stdout, err: stderr, functions: functions}
+	parser, err := newParser(ctx, c, func(code int) { status = code }, onlyNamedCommand(args))
 	if err != nil {
 		fmt.Fprintln(stderr, "inboxd:", err)
 		return 2
@@ -96,18 +96,18 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 		return status
 	}
 	if wrong, ok := errors.AsType[*kong.ParseError](err); ok {
-		return refuse(stderr, selected(wrong.Context), err)
+		return reportUsageError(stderr, selected(wrong.Context), err)
 	}
-	if err := wrongChoice(selected(command)); err != nil {
-		return refuse(stderr, selected(command), err)
+	if err := checkEnums(selected(command)); err != nil {
+		return reportUsageError(stderr, selected(command), err)
 	}
-	c.times.say(stderr)
+	c.times.printInterpreted(stderr)
 	err = command.Run()
 	if exit, ok := errors.AsType[exitError](err); ok {
 		return int(exit)
 	}
 	if err != nil {
-		fmt.Fprintf(jsontext.Escaping(stderr), "inboxd: %v%s\n", err, misspelt(ctx, selected(command), err))
+		fmt.Fprintf(jsontext.Escaping(stderr), "inboxd: %v%s\n", err, suggestName(ctx, selected(command), err))
 		if refusal, ok := errors.AsType[*client.Error](err); ok {
 			return remoteStatus(refusal)
 		}
@@ -117,12 +117,12 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 }
 
 // newParser returns the command-line parser. It calls exit when a flag such as --help has done all the work.
-func newParser(ctx context.Context, c *console, exit func(status int), only kong.Option) (*kong.Kong, error) {
+func newParser(ctx context.Context, c *commandIO, exit func(status int), only kong.Option) (*kong.Kong, error) {
 	return kong.New(&commands{}, only,
 		kong.Name("inboxd"),
 		kong.Description("inboxd verifies webhooks, stores them in PostgreSQL and delivers them to your services."),
 		kong.DefaultEnvars("INBOXD"),
-		kong.PostBuild(keepSettings),
+		kong.PostBuild(restrictEnvFlags),
 		kong.Help(func(_ kong.HelpOptions, k *kong.Context) error { return writeHelp(c.out, selected(k)) }),
 		kong.Writers(c.out, c.err),
 		kong.Exit(exit),
@@ -130,17 +130,17 @@ func newParser(ctx context.Context, c *console, exit func(status int), only kong
 		kong.TypeMapper(reflect.TypeFor[*client.Status](), statusFlag),
 		kong.TypeMapper(reflect.TypeFor[*client.DeliveryStatus](), statusFlag),
 		kong.TypeMapper(reflect.TypeFor[*client.JobFilterStatus](), statusFlag),
-		kong.NamedMapper("url", savedAs(saved.URL)),
-		kong.NamedMapper("value", savedAs(saved.Unquoted)),
+		kong.NamedMapper("url", cleaningMapper(saved.URL)),
+		kong.NamedMapper("value", cleaningMapper(saved.Unquoted)),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.Bind(c),
 		kong.Bind(&bench.Program{Out: c.out, Err: c.err, Parse: parseCommand, Config: defaultConfig}),
 	)
 }
 
-// onlyNamed omits all commands except the one named by the first argument, because building the flags of all
+// onlyNamedCommand omits all commands except the one named by the first argument, because building the flags of all
 // commands takes longer than most commands run. Help, completion and the error for an unknown command need them all.
-func onlyNamed(args []string) kong.Option {
+func onlyNamedCommand(args []string) kong.Option {
 	all := kong.IgnoreFields()
 	if len(args) == 0 || args[0] == "help" || args[0] == "complete" {
 		return all
@@ -176,9 +176,9 @@ func parseCommand(commands any, args []string) (any, error) {
 	return parsed.Selected().Target.Addr().Interface(), nil
 }
 
-// savedAs decodes a flag whose value often comes from a file or the environment. read removes what surrounds the
+// cleaningMapper decodes a flag whose value often comes from a file or the environment. read removes what surrounds the
 // value there, such as quotes and white space.
-func savedAs(read func(string) string) kong.MapperFunc {
+func cleaningMapper(read func(string) string) kong.MapperFunc {
 	return func(ctx *kong.DecodeContext, target reflect.Value) error {
 		var text string
 		if err := ctx.Scan.PopValueInto("text", &text); err != nil {
@@ -201,12 +201,12 @@ func selected(k *kong.Context) *kong.Node {
 	return k.Model.Node
 }
 
-// refuse prints a usage error and returns its exit status. If only the subcommand is missing, it prints the
+// reportUsageError prints a usage error and returns its exit status. If only the subcommand is missing, it prints the
 // available subcommands instead.
-func refuse(stderr io.Writer, node *kong.Node, err error) int {
+func reportUsageError(stderr io.Writer, node *kong.Node, err error) int {
 	text := err.Error()
 	wrong, parsing := errors.AsType[*kong.ParseError](err)
-	choice := wrongChoice(node)
+	choice := checkEnums(node)
 	switch {
 	case parsing && wrong.Context.Error == nil && len(node.Children) > 0:
 		_ = writeHelp(stderr, node)

@@ -40,7 +40,7 @@ type messagesList struct {
 	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
 }
 
-func (cmd *messagesList) Run(ctx context.Context, c *console) error {
+func (cmd *messagesList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -84,7 +84,8 @@ func messageTable(w io.Writer, messages []client.Message) {
 		if m.Status == client.StatusDONE && m.Discarded {
 			status += ", partly DISCARDED"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.ID, stamp(m.ReceivedAt), m.Source, foreign(m.MessageType), foreign(m.MessageID), orDash(m.BizKey), status)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.ID, stamp(m.ReceivedAt), m.Source, untrusted(m.MessageType),
+			untrusted(m.MessageID), orDash(m.BizKey), status)
 	}
 }
 
@@ -108,12 +109,12 @@ type messagesGet struct {
 	bodyFlags
 }
 
-func (cmd *messagesGet) Run(ctx context.Context, c *console) error {
+func (cmd *messagesGet) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
 	}
-	found, err := ofMessage[client.MessageDetail](ctx, api, cmd.ID, func(number string) (*http.Response, error) {
+	found, err := withMessage[client.MessageDetail](ctx, api, cmd.ID, func(number string) (*http.Response, error) {
 		return api.GetMessage(ctx, number)
 	})
 	if err != nil {
@@ -133,7 +134,7 @@ func (cmd *messagesGet) Run(ctx context.Context, c *console) error {
 		deliveryTable(w, found.Deliveries)
 		fmt.Fprintln(w, "\nHEADER\tVALUE")
 		for _, h := range found.Headers {
-			fmt.Fprintf(w, "%s\t%s\n", foreign(h.Name), foreign(h.Value))
+			fmt.Fprintf(w, "%s\t%s\n", untrusted(h.Name), untrusted(h.Value))
 		}
 	})
 }
@@ -143,12 +144,12 @@ type messagesTimeline struct {
 	ID string `arg:"" help:"The number that inboxd gave the message, or the ID that the provider gave it, such as evt_123."`
 }
 
-func (cmd *messagesTimeline) Run(ctx context.Context, c *console) error {
+func (cmd *messagesTimeline) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
 	}
-	found, err := ofMessage[client.Timeline](ctx, api, cmd.ID, func(number string) (*http.Response, error) {
+	found, err := withMessage[client.Timeline](ctx, api, cmd.ID, func(number string) (*http.Response, error) {
 		return api.GetTimeline(ctx, number)
 	})
 	if err != nil {
@@ -160,17 +161,17 @@ func (cmd *messagesTimeline) Run(ctx context.Context, c *console) error {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", stamp(e.At), e.Kind, orDash(e.Handler), eventDetail(e))
 		}
 		for _, n := range found.NotRouted {
-			fmt.Fprintf(w, "-\tnot routed\t%s\t%s\n", n.Handler, foreign(n.Reason))
+			fmt.Fprintf(w, "-\tnot routed\t%s\t%s\n", n.Handler, untrusted(n.Reason))
 		}
 	})
 }
 
 // eventDetail describes a timeline event. For an attempt it adds the duration and the response. For an operator's
 // action it adds the actor, the job and the reason.
-func eventDetail(e client.Event) foreign {
+func eventDetail(e client.Event) untrusted {
 	detail := orDash(e.Detail)
 	if e.ResponseStatus != nil && (e.Kind == client.EventKindDone || detail == "") {
-		detail = foreign(fmt.Sprintf("answered %d", *e.ResponseStatus))
+		detail = untrusted(fmt.Sprintf("answered %d", *e.ResponseStatus))
 	}
 	if e.Duration != nil {
 		body := ""
@@ -180,13 +181,13 @@ func eventDetail(e client.Event) foreign {
 		return attemptDetail(string(detail), e.Duration, body)
 	}
 	if e.Actor != nil {
-		detail += foreign(" by " + *e.Actor)
+		detail += untrusted(" by " + *e.Actor)
 	}
 	if e.Job != nil {
-		detail += foreign(", job " + *e.Job)
+		detail += untrusted(", job " + *e.Job)
 	}
 	if e.Reason != nil {
-		detail += foreign(": " + *e.Reason)
+		detail += untrusted(": " + *e.Reason)
 	}
 	return detail
 }
@@ -197,7 +198,7 @@ type lookupCommand struct {
 	Key string `arg:"" help:"Value to search for: a message's business key, its ordering key, or the ID that the provider gave it."`
 }
 
-func (cmd *lookupCommand) Run(ctx context.Context, c *console) error {
+func (cmd *lookupCommand) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ type parkedList struct {
 	failedFilter
 }
 
-func (cmd *parkedList) Run(ctx context.Context, c *console) error {
+func (cmd *parkedList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ type parkedCauses struct {
 	Handler *string `placeholder:"NAME" help:"Filter by handler name."`
 }
 
-func (cmd *parkedCauses) Run(ctx context.Context, c *console) error {
+func (cmd *parkedCauses) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (cmd *parkedCauses) Run(ctx context.Context, c *console) error {
 		for _, cause := range found.Items {
 			fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\n",
 				cause.Handler, cause.LastErrorClass, cause.LastResponseStatus, count(cause.Deliveries), stamp(cause.Oldest),
-				foreign(strings.Join(cause.MessageTypes, ", ")), foreign(cause.LastError))
+				untrusted(strings.Join(cause.MessageTypes, ", ")), untrusted(cause.LastError))
 		}
 	})
 }
@@ -83,7 +83,7 @@ func (cmd *parkedAction) Validate() error {
 	many := !reflect.DeepEqual(cmd.jobFilter(), client.JobFilter{}) || !reflect.DeepEqual(cmd.jobFlags, jobFlags{})
 	switch {
 	case cmd.ID != "" && many, cmd.ID == "" && !many:
-		return errOneOrMany
+		return errIDOrFilter
 	case cmd.ID == "" && cmd.ClaimSeq != nil:
 		return errors.New("--claim-seq needs the id of a delivery")
 	}
@@ -91,7 +91,7 @@ func (cmd *parkedAction) Validate() error {
 }
 
 func (cmd *parkedAction) act(
-	ctx context.Context, c *console, action client.NewJobAction, wait waitFlags,
+	ctx context.Context, c *commandIO, action client.NewJobAction, wait waitFlags,
 	call func(
 		*client.Client, context.Context, string, client.ParkedAction, ...client.RequestEditorFn,
 	) (*http.Response, error),
@@ -134,18 +134,18 @@ func (cmd *parkedRetry) Validate() error {
 	return cmp.Or(cmd.parkedAction.Validate(), cmd.checkWait(cmd.waitFlags))
 }
 
-func (cmd *parkedRetry) Run(ctx context.Context, c *console) error {
+func (cmd *parkedRetry) Run(ctx context.Context, c *commandIO) error {
 	return cmd.act(ctx, c, "retry", cmd.waitFlags, (*client.Client).RetryDelivery)
 }
 
 type parkedDone struct{ parkedAction }
 
-func (cmd *parkedDone) Run(ctx context.Context, c *console) error {
+func (cmd *parkedDone) Run(ctx context.Context, c *commandIO) error {
 	return cmd.act(ctx, c, "done", waitFlags{}, (*client.Client).FinishDelivery)
 }
 
 type parkedDiscard struct{ parkedAction }
 
-func (cmd *parkedDiscard) Run(ctx context.Context, c *console) error {
+func (cmd *parkedDiscard) Run(ctx context.Context, c *commandIO) error {
 	return cmd.act(ctx, c, "discard", waitFlags{}, (*client.Client).DiscardDelivery)
 }

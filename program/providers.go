@@ -26,7 +26,7 @@ type providersList struct {
 	Markdown bool `help:"Print the reference of all providers as Markdown."`
 }
 
-func (cmd *providersList) Run(c *console) error {
+func (cmd *providersList) Run(c *commandIO) error {
 	catalog, err := cmd.Catalog()
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ type providersShow struct {
 	Name string `arg:""`
 }
 
-func (cmd *providersShow) Run(c *console) error {
+func (cmd *providersShow) Run(c *commandIO) error {
 	catalog, err := cmd.Catalog()
 	if err != nil {
 		return err
@@ -136,14 +136,14 @@ type providersCheck struct {
 	File []string `arg:"" help:"Provider definitions to check, each named NAME.yaml."`
 }
 
-func (cmd *providersCheck) Run(c *console) error {
+func (cmd *providersCheck) Run(c *commandIO) error {
 	var errs []error
 	warnings := 0
 	for _, file := range cmd.File {
 		errs = append(errs, providers.Check(file))
 		found, _ := providers.CheckWarnings(file) // Check has reported a sheet that can't be read
 		for _, warning := range found {
-			fmt.Fprintf(c.err, "Warning: %s\n", foreign(warning))
+			fmt.Fprintf(c.err, "Warning: %s\n", untrusted(warning))
 		}
 		warnings += len(found)
 	}
@@ -172,7 +172,7 @@ type difference struct {
 	Why        string `json:"why"`
 }
 
-func (cmd *providersVerify) Run(c *console) error {
+func (cmd *providersVerify) Run(c *commandIO) error {
 	catalog, err := cmd.Catalog()
 	if err != nil {
 		return err

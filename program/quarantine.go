@@ -37,7 +37,7 @@ type quarantineList struct {
 	quarantineFilter
 }
 
-func (cmd *quarantineList) Run(ctx context.Context, c *console) error {
+func (cmd *quarantineList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -63,7 +63,7 @@ func quarantineTable(w io.Writer, requests []client.Quarantined) {
 			reason += ", from " + strings.Join(*q.DifferentFrom, " ")
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%d\n",
-			q.ID, stamp(q.ReceivedAt), q.Source, reason, foreign(q.Client), foreign(q.Method), q.BodySize)
+			q.ID, stamp(q.ReceivedAt), q.Source, reason, untrusted(q.Client), untrusted(q.Method), q.BodySize)
 	}
 }
 
@@ -72,7 +72,7 @@ type quarantineReasons struct {
 	Source *string `placeholder:"NAME" help:"Filter by source name."`
 }
 
-func (cmd *quarantineReasons) Run(ctx context.Context, c *console) error {
+func (cmd *quarantineReasons) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ type quarantineGet struct {
 	bodyFlags
 }
 
-func (cmd *quarantineGet) Run(ctx context.Context, c *console) error {
+func (cmd *quarantineGet) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -113,11 +113,11 @@ func (cmd *quarantineGet) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		quarantineTable(w, []client.Quarantined{found.Request})
 		if detail := found.Request.Detail; detail != nil {
-			fmt.Fprintf(w, "\nReason: %s\n", foreign(*detail))
+			fmt.Fprintf(w, "\nReason: %s\n", untrusted(*detail))
 		}
-		fmt.Fprintf(w, "\nQUERY\t%s\n", foreign(found.Query))
+		fmt.Fprintf(w, "\nQUERY\t%s\n", untrusted(found.Query))
 		for _, h := range found.Headers {
-			fmt.Fprintf(w, "%s\t%s\n", foreign(h.Name), foreign(h.Value))
+			fmt.Fprintf(w, "%s\t%s\n", untrusted(h.Name), untrusted(h.Value))
 		}
 	})
 }
@@ -147,7 +147,7 @@ func (cmd *quarantineVerify) Validate() error {
 	return jobFlags{DryRun: cmd.DryRun}.checkWait(cmd.waitFlags)
 }
 
-func (cmd *quarantineVerify) Run(ctx context.Context, c *console) error {
+func (cmd *quarantineVerify) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -234,7 +234,7 @@ type quarantineDelete struct {
 	IDs []string `arg:"" name:"id" help:"Numbers of the refused requests to delete."`
 }
 
-func (cmd *quarantineDelete) Run(ctx context.Context, _ *console) error {
+func (cmd *quarantineDelete) Run(ctx context.Context, _ *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err

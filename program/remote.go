@@ -58,7 +58,7 @@ type remoteFlags struct {
 func (f *remoteFlags) connect() (*client.Client, error) {
 	api, err := client.New(f.API, f.Token)
 	if err == nil {
-		api.Client = &introduced{client: api.Client, url: f.API}
+		api.Client = &verifiedClient{client: api.Client, url: f.API}
 	}
 	return api, err
 }
@@ -69,7 +69,7 @@ type printFlags struct {
 }
 
 // show prints document as JSON if --json is set. Otherwise it calls table, and aligns the tab-separated columns.
-func (f *printFlags) show(c *console, document any, table func(w io.Writer)) error {
+func (f *printFlags) show(c *commandIO, document any, table func(w io.Writer)) error {
 	if f.JSON {
 		encoder := json.NewEncoder(jsontext.Escaping(c.out))
 		encoder.SetIndent("", "  ")
@@ -95,21 +95,21 @@ type list[T any] struct {
 // maxPage is the API's maximum page size.
 const maxPage = 500
 
-// lookingAfter is how long a list may take before a progress line appears on the terminal.
-const lookingAfter = time.Second
+// progressDelay is how long a list may take before a progress line appears on the terminal.
+const progressDelay = time.Second
 
 // collect fetches pages until it has enough items or the list ends. A filter with few matches can take many pages.
 func collect[T any](
-	c *console, f pageFlags, page func(cursor *string, limit int) ([]T, *string, error),
+	c *commandIO, f pageFlags, page func(cursor *string, limit int) ([]T, *string, error),
 ) (list[T], error) {
 	found := list[T]{Items: []T{}}
 	if f.Limit < 1 {
 		return found, errors.New("--limit must be 1 or more")
 	}
 	var cursor *string
-	started, told := time.Now(), false
+	started, shown := time.Now(), false
 	defer func() {
-		if told {
+		if shown {
 			fmt.Fprint(c.err, "\r\x1b[K")
 		}
 	}()
@@ -127,7 +127,7 @@ func collect[T any](
 			break
 		}
 		cursor = next
-		if told = told || time.Since(started) > lookingAfter && isTerminal(c.err); told {
+		if shown = shown || time.Since(started) > progressDelay && isTerminal(c.err); shown {
 			fmt.Fprintf(c.err, "\rSearching older entries: %s elapsed, %d found",
 				time.Since(started).Round(time.Second), len(found.Items))
 		}
@@ -189,11 +189,11 @@ func readInput(file string, limit int64) ([]byte, error) {
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// foreign is untrusted text. It is printed in quotes if it contains characters that could affect a terminal or a
+// untrusted is untrusted text. It is printed in quotes if it contains characters that could affect a terminal or a
 // table.
-type foreign string
+type untrusted string
 
-func (f foreign) String() string {
+func (f untrusted) String() string {
 	if f == "" {
 		return "-"
 	}
@@ -203,9 +203,9 @@ func (f foreign) String() string {
 	return string(f)
 }
 
-func orDash(text *string) foreign {
+func orDash(text *string) untrusted {
 	if text == nil {
 		return ""
 	}
-	return foreign(*text)
+	return untrusted(*text)
 }

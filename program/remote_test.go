@@ -6,7 +6,7 @@ import (
 
 func TestForeignTextCantSteerTheTerminal(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[foreign]string{
+	for text, want := range map[untrusted]string{
 		"": "-", "order.paid": "order.paid", "Größe 12, “neu”": "Größe 12, “neu”",
 		"\x1b[2Jgone": `"\x1b[2Jgone"`, "a\tb\nc": `"a\tb\nc"`, "a\u202eb": `"a\u202eb"`, `say "hi"`: `"say \"hi\""`, "\xff": `"\xff"`,
 	} {

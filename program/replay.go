@@ -33,7 +33,7 @@ func (cmd *replayCommand) Validate() error {
 	case cmd.Status != nil && *cmd.Status == client.JobFilterStatusMANUALREQUIRED:
 		return errors.New("parked deliveries are retried, not replayed: use inboxd parked retry")
 	case cmd.Message != "" && many, cmd.Message == "" && !many:
-		return errOneOrMany
+		return errIDOrFilter
 	case cmd.Missed && (cmd.Status != nil || len(cmd.ToHandler) != 1):
 		return errors.New("--missed needs exactly one --to-handler, and can't be combined with --status")
 	case many && cmd.Status == nil && !cmd.Missed:
@@ -44,7 +44,7 @@ func (cmd *replayCommand) Validate() error {
 	return cmd.checkWait(cmd.waitFlags)
 }
 
-func (cmd *replayCommand) Run(ctx context.Context, c *console) error {
+func (cmd *replayCommand) Run(ctx context.Context, c *commandIO) error {
 	if cmd.Message == "" {
 		job := client.NewJob{Action: "replay", Filter: cmd.jobFilter(), Reason: cmd.Reason, Note: cmd.Note}
 		job.Filter.Status = cmd.Status
@@ -60,7 +60,7 @@ func (cmd *replayCommand) Run(ctx context.Context, c *console) error {
 	if err != nil {
 		return err
 	}
-	found, err := ofMessage[client.Replayed](ctx, api, cmd.Message, func(number string) (*http.Response, error) {
+	found, err := withMessage[client.Replayed](ctx, api, cmd.Message, func(number string) (*http.Response, error) {
 		return api.ReplayMessage(ctx, number, client.Replay{
 			Handlers: cmd.ToHandler, DryRun: &cmd.DryRun, Reason: cmd.Reason, Note: cmd.Note,
 		})

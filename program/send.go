@@ -32,7 +32,7 @@ type sendCommand struct {
 	Forge  bool   `help:"Sign with a wrong key, to check that the source responds with 401."`
 }
 
-func (cmd *sendCommand) Run(ctx context.Context, c *console) error {
+func (cmd *sendCommand) Run(ctx context.Context, c *commandIO) error {
 	if cmd.Count < 1 {
 		return errors.New("--count must be 1 or more")
 	}
@@ -68,7 +68,7 @@ func (cmd *sendCommand) Run(ctx context.Context, c *console) error {
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(c.out, "%s  %s\n", time.Now().Format(clock), answer)
+		fmt.Fprintf(c.out, "%s  %s\n", time.Now().Format(clockFormat), answer)
 		if answer.asExpected(cmd.Forge) {
 			continue
 		}
@@ -80,8 +80,8 @@ func (cmd *sendCommand) Run(ctx context.Context, c *console) error {
 	return nil
 }
 
-// clock is the format for printing a time of day.
-const clock = "15:04:05.000"
+// clockFormat is the format for printing a time of day.
+const clockFormat = "15:04:05.000"
 
 func (cmd *sendCommand) body() ([]byte, error) {
 	switch cmd.File {
@@ -104,8 +104,8 @@ func (cmd *sendCommand) listener(ctx context.Context) (string, error) {
 	return append(urls, "http://127.0.0.1:8080")[0], err
 }
 
-// sent is the gateway's response to a test message.
-type sent struct {
+// sendResult is the gateway's response to a test message.
+type sendResult struct {
 	status    int
 	message   string // the message's number
 	duplicate bool
@@ -113,14 +113,14 @@ type sent struct {
 	took      time.Duration
 }
 
-func (s sent) asExpected(forged bool) bool {
+func (s sendResult) asExpected(forged bool) bool {
 	if forged {
 		return s.status == http.StatusUnauthorized
 	}
 	return s.status/100 == 2
 }
 
-func (s sent) String() string {
+func (s sendResult) String() string {
 	text := fmt.Sprintf("%d %s in %s", s.status, http.StatusText(s.status), s.took.Round(100*time.Microsecond))
 	switch {
 	case s.duplicate:
@@ -134,14 +134,14 @@ func (s sent) String() string {
 }
 
 // post sends a signed request.
-func post(ctx context.Context, to string, signed *providers.Request) (sent, error) {
+func post(ctx context.Context, to string, signed *providers.Request) (sendResult, error) {
 	url := strings.TrimSuffix(to, "/") + signed.Path
 	if signed.RawQuery != "" {
 		url += "?" + signed.RawQuery
 	}
 	request, err := http.NewRequestWithContext(ctx, signed.Method, url, bytes.NewReader(signed.Body))
 	if err != nil {
-		return sent{}, fmt.Errorf("create the request: %w", err)
+		return sendResult{}, fmt.Errorf("create the request: %w", err)
 	}
 	request.Header = signed.Header.Clone()
 	if request.UserAgent() == "" {
@@ -150,14 +150,14 @@ func post(ctx context.Context, to string, signed *providers.Request) (sent, erro
 	started := time.Now()
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return sent{}, fmt.Errorf("post to the source: %w; is inboxd running there?", err)
+		return sendResult{}, fmt.Errorf("post to the source: %w; is inboxd running there?", err)
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, 200))
 	if err != nil {
-		return sent{}, fmt.Errorf("read the response: %w", err)
+		return sendResult{}, fmt.Errorf("read the response: %w", err)
 	}
-	return sent{
+	return sendResult{
 		status: response.StatusCode, message: response.Header.Get("Inbox-Message"),
 		duplicate: response.Header.Get("Inbox-Duplicate") != "", text: strings.TrimSpace(string(text)), took: time.Since(started),
 	}, nil

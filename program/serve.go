@@ -20,7 +20,7 @@ type serveCommand struct {
 	MigrateFirst bool `name:"migrate" help:"Apply pending database migrations before starting the server."`
 }
 
-func (cmd *serveCommand) Run(ctx context.Context, c *console) error {
+func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 	log := cmd.Logger(c.err)
 	if cmd.SecretKeysFile != "" && cmd.SecretKeys == "" {
 		if err := gateway.MakeKeys(cmd.SecretKeysFile, "first"); err != nil {
@@ -52,7 +52,7 @@ type migrateCommand struct {
 
 type migrateUp struct{ gateway.DatabaseSettings }
 
-func (cmd *migrateUp) Run(ctx context.Context, c *console) error {
+func (cmd *migrateUp) Run(ctx context.Context, c *commandIO) error {
 	if err := postgres.Migrate(ctx, cmd.DatabaseURL); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (cmd *migrateUp) Run(ctx context.Context, c *console) error {
 
 type migrateStatus struct{ gateway.DatabaseSettings }
 
-func (cmd *migrateStatus) Run(ctx context.Context, c *console) error {
+func (cmd *migrateStatus) Run(ctx context.Context, c *commandIO) error {
 	migrations, err := postgres.MigrationStatus(ctx, cmd.DatabaseURL)
 	if err != nil {
 		return err
@@ -105,7 +105,7 @@ type checkCommand struct {
 	JSON bool `help:"Print the result as JSON."`
 }
 
-func (cmd *checkCommand) Run(ctx context.Context, c *console) error {
+func (cmd *checkCommand) Run(ctx context.Context, c *commandIO) error {
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 1)
 	if err != nil {
 		return err

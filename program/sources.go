@@ -45,7 +45,7 @@ func sourceTable(w io.Writer, sources []client.Source) {
 }
 
 // accessText summarizes the access rules that apply in addition to the provider's signature.
-func accessText(a client.ShownAccess) foreign {
+func accessText(a client.ShownAccess) untrusted {
 	var needs []string
 	if a.PathToken {
 		needs = append(needs, "path token")
@@ -56,12 +56,12 @@ func accessText(a client.ShownAccess) foreign {
 	if len(a.Networks) > 0 {
 		needs = append(needs, "from "+strings.Join(a.Networks, " "))
 	}
-	return foreign(strings.Join(needs, ", "))
+	return untrusted(strings.Join(needs, ", "))
 }
 
 type sourcesList struct{ remoteFlags }
 
-func (cmd *sourcesList) Run(ctx context.Context, c *console) error {
+func (cmd *sourcesList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -73,8 +73,8 @@ func (cmd *sourcesList) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		sourceTable(w, found.Items)
 		// The error is ignored: a scoped token may not list unregistered paths, and an older server may lack the route.
-		if strays, err := client.Read[client.UnregisteredList](api.ListUnregistered(ctx)); err == nil {
-			hintAtMistakes(w, strays.Items)
+		if unregistered, err := client.Read[client.UnregisteredList](api.ListUnregistered(ctx)); err == nil {
+			hintUnregistered(w, unregistered.Items)
 		}
 	})
 }
@@ -84,7 +84,7 @@ type sourcesGet struct {
 	Name string `arg:""`
 }
 
-func (cmd *sourcesGet) Run(ctx context.Context, c *console) error {
+func (cmd *sourcesGet) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (cmd *sourcesGet) Run(ctx context.Context, c *console) error {
 	}
 	return cmd.show(c, found, func(w io.Writer) {
 		sourceTable(w, []client.Source{found})
-		tellURL(w, found)
+		printSourceURL(w, found)
 		printSheetWarnings(w, found)
 		printHealth(w, found.Health)
 	})
@@ -109,7 +109,7 @@ type sourcesTest struct {
 	Note   *string `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
 }
 
-func (cmd *sourcesTest) Run(ctx context.Context, c *console) error {
+func (cmd *sourcesTest) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -128,10 +128,10 @@ func (cmd *sourcesTest) Run(ctx context.Context, c *console) error {
 			fmt.Fprintf(w, "duplicate of message %s\n", strings.Join(tested.Messages, ", "))
 		default:
 			fmt.Fprintf(w, "refused for %s: %s\nThe provider would get the response %d %s\n",
-				orDash(tested.RefusedFor), orDash(tested.Advice), tested.ResponseStatus, foreign(tested.ResponseBody))
+				orDash(tested.RefusedFor), orDash(tested.Advice), tested.ResponseStatus, untrusted(tested.ResponseBody))
 		}
 		for _, remark := range tested.Remarks {
-			fmt.Fprintln(w, foreign(remark))
+			fmt.Fprintln(w, untrusted(remark))
 		}
 	})
 	if err == nil && tested.Result == client.TestRefused {
@@ -209,18 +209,18 @@ func (f *sourceFlags) access() (*client.Access, error) {
 	return access, nil
 }
 
-// shownSource is a source together with its newly generated secret path.
-type shownSource struct {
+// sourceWithPath is a source together with its newly generated secret path.
+type sourceWithPath struct {
 	client.Source
 	Path string `json:"path,omitempty"`
 }
 
-// end prints the source after it was created or changed.
-func (f *sourceFlags) end(c *console, remote *remoteFlags, now client.Source, access *client.Access) error {
+// printSource prints the source after it was created or changed.
+func (f *sourceFlags) printSource(c *commandIO, remote *remoteFlags, now client.Source, access *client.Access) error {
 	if now.SecretWarning != nil {
 		c.warn(*now.SecretWarning)
 	}
-	shown := shownSource{Source: now}
+	shown := sourceWithPath{Source: now}
 	if f.NewPathToken {
 		shown.Path = "/in/" + now.Name + "/" + *access.PathToken
 		if now.URL != nil {
@@ -229,7 +229,7 @@ func (f *sourceFlags) end(c *console, remote *remoteFlags, now client.Source, ac
 	}
 	return remote.show(c, shown, func(w io.Writer) {
 		sourceTable(w, []client.Source{now})
-		tellURL(w, shown.Source)
+		printSourceURL(w, shown.Source)
 		if shown.Path != "" {
 			fmt.Fprintf(w, "The path token is shown only once. The URL ends in %s\n", shown.Path)
 		}
@@ -237,12 +237,12 @@ func (f *sourceFlags) end(c *console, remote *remoteFlags, now client.Source, ac
 	})
 }
 
-// tellURL prints the URL to configure at the provider, with a hint if it is a loopback URL.
-func tellURL(w io.Writer, source client.Source) {
+// printSourceURL prints the URL to configure at the provider, with a hint if it is a loopback URL.
+func printSourceURL(w io.Writer, source client.Source) {
 	if source.URL == nil {
 		return
 	}
-	fmt.Fprintf(w, "\nEnter this URL at the provider: %s\n", foreign(*source.URL))
+	fmt.Fprintf(w, "\nEnter this URL at the provider: %s\n", untrusted(*source.URL))
 	called, err := url.Parse(*source.URL)
 	if err != nil {
 		return
@@ -282,7 +282,7 @@ type sourcesCreate struct {
 	Mock     bool   `aliases:"trial" help:"Create a source for testing with inboxd send. Its secrets are generated, and so is a public URL if the provider signs the URL. Requests from the real provider are refused."`
 }
 
-func (cmd *sourcesCreate) Run(ctx context.Context, c *console) error {
+func (cmd *sourcesCreate) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connectForSecrets(c)
 	if err != nil {
 		return err
@@ -308,14 +308,14 @@ func (cmd *sourcesCreate) Run(ctx context.Context, c *console) error {
 			return err
 		}
 	}
-	made, err := client.Read[client.Source](api.CreateSource(ctx, withFlags(client.NewSource{
+	created, err := client.Read[client.Source](api.CreateSource(ctx, withFlags(client.NewSource{
 		Name: cmd.Name, Provider: cmd.Provider, Settings: settings, Secrets: secrets,
 		Access: access, Credentials: credentials,
 	}, &cmd.sourceFlags)))
 	if err != nil {
 		return err
 	}
-	return cmd.end(c, &cmd.remoteFlags, made, access)
+	return cmd.printSource(c, &cmd.remoteFlags, created, access)
 }
 
 // mock generates the secrets, and the settings and public URL if the flags don't provide them.
@@ -354,7 +354,7 @@ type sourcesChange struct {
 	Provider *string `placeholder:"SHEET" help:"Provider whose signature scheme verifies the source's requests, such as stripe. See inboxd providers list."`
 }
 
-func (cmd *sourcesChange) Run(ctx context.Context, c *console) error {
+func (cmd *sourcesChange) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connectForSecrets(c)
 	if err != nil {
 		return err
@@ -381,7 +381,7 @@ func (cmd *sourcesChange) Run(ctx context.Context, c *console) error {
 	if err != nil {
 		return err
 	}
-	return cmd.end(c, &cmd.remoteFlags, now, access)
+	return cmd.printSource(c, &cmd.remoteFlags, now, access)
 }
 
 type sourcesDelete struct {
@@ -389,7 +389,7 @@ type sourcesDelete struct {
 	Name string `arg:""`
 }
 
-func (cmd *sourcesDelete) Run(ctx context.Context, _ *console) error {
+func (cmd *sourcesDelete) Run(ctx context.Context, _ *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err

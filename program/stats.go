@@ -16,7 +16,7 @@ type statsCommand struct {
 	Minutes *int `placeholder:"N" help:"Calculate rates and latencies over this many past minutes. The default is 5."`
 }
 
-func (cmd *statsCommand) Run(ctx context.Context, c *console) error {
+func (cmd *statsCommand) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -117,7 +117,7 @@ func stampOrDash(t *time.Time) string {
 
 type systemCommand struct{ remoteFlags }
 
-func (cmd *systemCommand) Run(ctx context.Context, c *console) error {
+func (cmd *systemCommand) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err

@@ -19,7 +19,7 @@ type tailCommand struct {
 	Since   *time.Time     `span:"" placeholder:"TIME" help:"Start from this time, or from this long ago, such as 10m. The default is now."`
 }
 
-func (cmd *tailCommand) Run(ctx context.Context, c *console) error {
+func (cmd *tailCommand) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -41,19 +41,21 @@ func (cmd *tailCommand) Run(ctx context.Context, c *console) error {
 
 func tailLine(e client.TailEvent) string {
 	if m := e.Message; m != nil {
-		return fmt.Sprintf("%s  message   %s  %s  %s  %s  %s", stamp(m.ReceivedAt), m.ID, m.Source, foreign(m.MessageType), foreign(m.MessageID), m.Status)
+		return fmt.Sprintf("%s  message   %s  %s  %s  %s  %s", stamp(m.ReceivedAt), m.ID, m.Source,
+			untrusted(m.MessageType), untrusted(m.MessageID), m.Status)
 	}
 	d := e.Delivery
 	at := d.ReceivedAt
 	if d.FinishedAt != nil {
 		at = *d.FinishedAt
 	}
-	line := fmt.Sprintf("%s  delivery  %s  %s  %s  %s  to %s  %s", stamp(at), d.ID, d.Source, foreign(d.MessageType), foreign(d.MessageID), d.Handler, d.Status)
+	line := fmt.Sprintf("%s  delivery  %s  %s  %s  %s  to %s  %s", stamp(at), d.ID, d.Source, untrusted(d.MessageType),
+		untrusted(d.MessageID), d.Handler, d.Status)
 	if d.ResponseStatus != nil {
 		line += fmt.Sprintf("  %d in %s", *d.ResponseStatus, orDash(d.Duration))
 	}
 	if d.LastError != nil {
-		line += fmt.Sprintf("  %s", foreign(*d.LastError))
+		line += fmt.Sprintf("  %s", untrusted(*d.LastError))
 	}
 	return line
 }

@@ -29,7 +29,7 @@ type tokensCreate struct {
 	Handlers []string   `name:"handler" placeholder:"GLOB" default:"*" help:"Limit the token to handlers whose names match this glob. The flag can be repeated."`
 }
 
-func (cmd *tokensCreate) Run(ctx context.Context, c *console) error {
+func (cmd *tokensCreate) Run(ctx context.Context, c *commandIO) error {
 	token := &inbox.OperatorToken{Name: cmd.Name, Role: inbox.Role(cmd.Role), Scope: inbox.Scope{Sources: cmd.Sources, Handlers: cmd.Handlers}}
 	if err := token.Scope.Check(); err != nil {
 		return err
@@ -45,7 +45,7 @@ func (cmd *tokensCreate) Run(ctx context.Context, c *console) error {
 		return err
 	}
 	defer db.Close()
-	text, err := db.CreateToken(ctx, commandLine(), token)
+	text, err := db.CreateToken(ctx, commandLineActor(), token)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (cmd *tokensCreate) Run(ctx context.Context, c *console) error {
 
 type tokensList struct{ gateway.DatabaseSettings }
 
-func (cmd *tokensList) Run(ctx context.Context, c *console) error {
+func (cmd *tokensList) Run(ctx context.Context, c *commandIO) error {
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 1)
 	if err != nil {
 		return err
@@ -89,13 +89,13 @@ type tokensRevoke struct {
 	Name string `arg:"" help:"Name of the token to revoke."`
 }
 
-func (cmd *tokensRevoke) Run(ctx context.Context, c *console) error {
+func (cmd *tokensRevoke) Run(ctx context.Context, c *commandIO) error {
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 1)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	if err := db.RevokeToken(ctx, commandLine(), cmd.Name); err != nil {
+	if err := db.RevokeToken(ctx, commandLineActor(), cmd.Name); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintln(c.out, "revoked", cmd.Name)

@@ -11,7 +11,7 @@ import (
 
 type sourcesUnregistered struct{ remoteFlags }
 
-func (cmd *sourcesUnregistered) Run(ctx context.Context, c *console) error {
+func (cmd *sourcesUnregistered) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -23,8 +23,9 @@ func (cmd *sourcesUnregistered) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "PATH\tREASON\tREQUESTS\tFIRST\tLAST\tMETHOD\tCLIENT\tUSER AGENT\tLIKELY SOURCE")
 		for _, p := range found.Items {
-			fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", foreign(p.Path), p.Reason, p.Requests,
-				stamp(p.FirstAt), stamp(p.LastAt), foreign(p.Method), foreign(p.Client), foreign(p.UserAgent), orDash(p.Meant))
+			fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", untrusted(p.Path), p.Reason, p.Requests,
+				stamp(p.FirstAt), stamp(p.LastAt), untrusted(p.Method), untrusted(p.Client), untrusted(p.UserAgent),
+				orDash(p.Meant))
 		}
 	})
 }
@@ -32,30 +33,30 @@ func (cmd *sourcesUnregistered) Run(ctx context.Context, c *console) error {
 // maxHints limits how many unregistered paths the list of sources mentions.
 const maxHints = 5
 
-// hintAtMistakes prints the paths that are probably mistyped in a provider's configuration.
-func hintAtMistakes(w io.Writer, paths []client.UnregisteredPath) {
-	told := 0
+// hintUnregistered prints the paths that are probably mistyped in a provider's configuration.
+func hintUnregistered(w io.Writer, paths []client.UnregisteredPath) {
+	shown := 0
 	for _, p := range paths {
 		if !p.Likely {
 			continue
 		}
-		if told++; told > maxHints {
+		if shown++; shown > maxHints {
 			fmt.Fprintln(w, "`inboxd sources unregistered` lists more such paths")
 			return
 		}
-		if told == 1 {
+		if shown == 1 {
 			fmt.Fprintln(w)
 		}
 		times := "once"
 		if p.Requests > 1 {
 			times = fmt.Sprintf("%d times, last", p.Requests)
 		}
-		fmt.Fprintf(w, "requests came to %s, %s at %s%s\n", foreign(p.Path), times, stamp(p.LastAt), mistake(p))
+		fmt.Fprintf(w, "requests came to %s, %s at %s%s\n", untrusted(p.Path), times, stamp(p.LastAt), pathMistake(p))
 	}
 }
 
-// mistake describes the probable mistake in a path.
-func mistake(p client.UnregisteredPath) string {
+// pathMistake describes the probable mistake in a path.
+func pathMistake(p client.UnregisteredPath) string {
 	switch {
 	case p.Meant == nil:
 		return "; no source has this path"

@@ -11,7 +11,7 @@ var version = ""
 
 type versionCommand struct{}
 
-func (versionCommand) Run(c *console) error {
+func (versionCommand) Run(c *commandIO) error {
 	_, err := fmt.Fprintln(c.out, "inboxd", buildVersion())
 	return err
 }

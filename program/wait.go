@@ -21,8 +21,8 @@ type waitFlags struct {
 }
 
 const (
-	followEvery = 500 * time.Millisecond // how often progress is polled
-	reportEvery = 10 * time.Second       // how often it is printed if the output is not a terminal
+	pollInterval   = 500 * time.Millisecond // how often progress is polled
+	reportInterval = 10 * time.Second       // how often it is printed if the output is not a terminal
 )
 
 var errNoProgress = errors.New("nothing has changed within --wait-timeout; inboxd doctor may show why")
@@ -30,7 +30,7 @@ var errNoProgress = errors.New("nothing has changed within --wait-timeout; inbox
 // follow calls poll until it reports done, and prints its progress to standard error. It returns errNoProgress if the
 // progress doesn't change within timeout. A timeout of 0 means no limit.
 func follow(
-	ctx context.Context, c *console, timeout time.Duration, poll func() (progress string, done bool, err error),
+	ctx context.Context, c *commandIO, timeout time.Duration, poll func() (progress string, done bool, err error),
 ) error {
 	terminal := isTerminal(c.err)
 	if terminal {
@@ -49,21 +49,21 @@ func follow(
 		}
 		if terminal {
 			fmt.Fprintf(c.err, "\r%.79s\x1b[K", progress) // a line that wraps can't be overwritten
-		} else if time.Since(reported) >= reportEvery {
+		} else if time.Since(reported) >= reportInterval {
 			reported = time.Now()
 			fmt.Fprintln(c.err, progress)
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(followEvery):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
 // followJob waits for a job to end and, with --wait, for the first attempts. A timeout doesn't stop the job.
 func (f waitFlags) followJob(
-	ctx context.Context, c *console, job client.Job, read func() (client.Job, error),
+	ctx context.Context, c *commandIO, job client.Job, read func() (client.Job, error),
 ) (client.Job, error) {
 	var timeout time.Duration
 	if f.Wait {
@@ -108,7 +108,7 @@ func (f waitFlags) jobStatus(job client.Job) error {
 }
 
 // awaitJob implements --wait for commands that use standard output for another result. It prints to standard error.
-func (f waitFlags) awaitJob(ctx context.Context, c *console, job client.Job, read func() (client.Job, error)) error {
+func (f waitFlags) awaitJob(ctx context.Context, c *commandIO, job client.Job, read func() (client.Job, error)) error {
 	if !f.Wait {
 		return nil
 	}
@@ -139,7 +139,7 @@ func progressLine(job client.Job) string {
 // awaitDeliveries waits for the first attempt of each delivery, and prints the outcome. It takes the deliveries as
 // they were when retried or replayed, and returns their new state. The error is an exitError if any was not delivered.
 func (f waitFlags) awaitDeliveries(
-	ctx context.Context, c *console, api *client.Client, deliveries []client.Delivery,
+	ctx context.Context, c *commandIO, api *client.Client, deliveries []client.Delivery,
 ) ([]client.Delivery, error) {
 	var outcome client.JobOutcome
 	now := slices.Clone(deliveries)
@@ -171,7 +171,7 @@ func (f waitFlags) awaitDeliveries(
 }
 
 // awaitMessages waits for the first attempts of newly stored messages. An UNROUTED message counts as a failure.
-func (f waitFlags) awaitMessages(ctx context.Context, c *console, api *client.Client, numbers []string) error {
+func (f waitFlags) awaitMessages(ctx context.Context, c *commandIO, api *client.Client, numbers []string) error {
 	var (
 		deliveries []client.Delivery
 		unrouted   int
@@ -199,7 +199,7 @@ func (f waitFlags) awaitMessages(ctx context.Context, c *console, api *client.Cl
 }
 
 // awaitStoredJob is like awaitJob, for commands that access the database directly.
-func (f waitFlags) awaitStoredJob(ctx context.Context, c *console, db *postgres.DB, id int64) error {
+func (f waitFlags) awaitStoredJob(ctx context.Context, c *commandIO, db *postgres.DB, id int64) error {
 	job := client.Job{ID: fmt.Sprint(id), Action: client.JobActionReplay}
 	return f.awaitJob(ctx, c, job, func() (client.Job, error) {
 		j, err := db.Job(ctx, id)

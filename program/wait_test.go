@@ -28,7 +28,7 @@ func TestFollowIsNotSilent(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var printed strings.Builder
-		err := follow(t.Context(), &console{err: &printed}, 25*time.Second, func() (string, bool, error) {
+		err := follow(t.Context(), &commandIO{err: &printed}, 25*time.Second, func() (string, bool, error) {
 			return "3 in progress", false, nil
 		})
 		if !errors.Is(err, errNoProgress) || printed.String() != "3 in progress\n3 in progress\n" {

@@ -1,3 +1,3 @@
-// Package oracle signs people in to inboxd with a certified OpenID provider. It is a module of its own, since inboxd
-// doesn't need that provider.
+// Package oracle tests signing in to inboxd against a certified OpenID provider. It is a separate module, so that
+// inboxd doesn't depend on that provider.
 package oracle

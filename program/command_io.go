@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// console holds the streams of a command, and the state that all commands share.
-type console struct {
+// commandIO holds the streams of a command, and the state that all commands share.
+type commandIO struct {
 	out io.Writer // results
 	err io.Writer // logs, warnings and errors
 
@@ -35,8 +35,8 @@ func isTerminal(w io.Writer) bool {
 	return err == nil && info.Mode()&os.ModeCharDevice != 0
 }
 
-// commandLine returns the audit log's actor for commands that access the database directly.
-func commandLine() inbox.Actor {
+// commandLineActor returns the audit log's actor for commands that access the database directly.
+func commandLineActor() inbox.Actor {
 	name := "command line"
 	if u, err := user.Current(); err == nil {
 		name += " as " + u.Username

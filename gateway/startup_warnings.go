@@ -6,9 +6,9 @@ import (
 	"github.com/inboxd/inboxd/doctor"
 )
 
-// warnOfSecrets logs a missing encryption key, and secrets that are unencrypted or unusable.
-func (g *Gateway) warnOfSecrets(ctx context.Context) {
-	if !g.cfg.Settings.sealing() {
+// logSecretWarnings logs a missing encryption key, and secrets that are unencrypted or unusable.
+func (g *Gateway) logSecretWarnings(ctx context.Context) {
+	if !g.cfg.Settings.hasKeys() {
 		g.cfg.Log.Warn().Msg("no encryption key is configured, so secrets can't be stored; " +
 			"`inboxd secrets key` generates one for INBOXD_SECRET_KEYS")
 	}
@@ -33,10 +33,10 @@ func (g *Gateway) warnOfSecrets(ctx context.Context) {
 	}
 }
 
-// warnOfDatabase logs the PostgreSQL settings and privileges that put messages at risk.
-func (g *Gateway) warnOfDatabase(ctx context.Context) {
+// logDatabaseWarnings logs the PostgreSQL settings and privileges that put messages at risk.
+func (g *Gateway) logDatabaseWarnings(ctx context.Context) {
 	if g.snapshots.Current().Version == 0 {
-		return // as in warnOfSecrets
+		return // as in logSecretWarnings
 	}
 	for _, f := range doctor.Exposures(ctx, g.adminDB) {
 		g.cfg.Log.Warn().Strs("commands", f.Commands).Msg(f.Problem)

@@ -24,7 +24,7 @@ type tasksList struct {
 	Source string `arg:""`
 }
 
-func (cmd *tasksList) Run(ctx context.Context, c *console) error {
+func (cmd *tasksList) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -36,14 +36,15 @@ func (cmd *tasksList) Run(ctx context.Context, c *console) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "ID\tCREATED\tTYPE\tBIZ KEY\tORDERING KEY\tRETRIES\tBYTES\tERROR")
 		for _, t := range found.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\n", t.ID, stamp(t.CreatedAt), foreign(t.MessageType), orDash(t.BizKey), orDash(t.OrderingKey),
-				t.RetryCount, t.BodySize, foreign(t.LastError))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\n", t.ID, stamp(t.CreatedAt), untrusted(t.MessageType),
+				orDash(t.BizKey), orDash(t.OrderingKey),
+				t.RetryCount, t.BodySize, untrusted(t.LastError))
 		}
 	})
 }
 
 func parkedTasks(
-	ctx context.Context, c *console, api *client.Client, source string, pages pageFlags,
+	ctx context.Context, c *commandIO, api *client.Client, source string, pages pageFlags,
 ) (list[client.Task], error) {
 	return collect(c, pages, func(cursor *string, limit int) ([]client.Task, *string, error) {
 		page, err := client.Read[client.TaskList](api.ListTasks(ctx, source, &client.ListTasksParams{Cursor: cursor, Limit: &limit}))
@@ -70,7 +71,7 @@ func (f *tasksFlags) Validate() error {
 }
 
 func (f *tasksFlags) each(
-	ctx context.Context, c *console,
+	ctx context.Context, c *commandIO,
 	act func(api *client.Client, id string, why client.Reason) (*http.Response, error),
 ) error {
 	api, err := f.connect()
@@ -99,7 +100,7 @@ type tasksRetry struct {
 	waitFlags
 }
 
-func (cmd *tasksRetry) Run(ctx context.Context, c *console) error {
+func (cmd *tasksRetry) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -121,7 +122,7 @@ func (cmd *tasksRetry) Run(ctx context.Context, c *console) error {
 }
 
 // awaitTasks waits until each task is stored as a message or parked again, and then for the messages' first attempts.
-func (cmd *tasksRetry) awaitTasks(ctx context.Context, c *console, api *client.Client, tasks []client.Task) error {
+func (cmd *tasksRetry) awaitTasks(ctx context.Context, c *commandIO, api *client.Client, tasks []client.Task) error {
 	var (
 		stored  []string
 		failure error
@@ -130,7 +131,7 @@ func (cmd *tasksRetry) awaitTasks(ctx context.Context, c *console, api *client.C
 		parked, err := parkedTasks(ctx, c, api, cmd.Source, pageFlags{Limit: maxPage, All: true})
 		for ; err == nil && len(tasks) > 0; tasks = tasks[1:] {
 			if i := slices.IndexFunc(parked.Items, func(t client.Task) bool { return t.ID == tasks[0].ID }); i >= 0 {
-				fmt.Fprintf(c.err, "Task %s is parked again: %s\n", tasks[0].ID, foreign(parked.Items[i].LastError))
+				fmt.Fprintf(c.err, "Task %s is parked again: %s\n", tasks[0].ID, untrusted(parked.Items[i].LastError))
 				failure = exitError(1)
 				continue
 			}
@@ -151,7 +152,7 @@ func (cmd *tasksRetry) awaitTasks(ctx context.Context, c *console, api *client.C
 
 type tasksDiscard struct{ tasksFlags }
 
-func (cmd *tasksDiscard) Run(ctx context.Context, c *console) error {
+func (cmd *tasksDiscard) Run(ctx context.Context, c *commandIO) error {
 	return cmd.each(ctx, c, func(api *client.Client, id string, why client.Reason) (*http.Response, error) {
 		return api.DiscardTask(ctx, cmd.Source, id, why)
 	})

@@ -20,7 +20,7 @@ type secretsKey struct {
 	ID string `placeholder:"ID" help:"ID of the new key. The default is the current date and time."`
 }
 
-func (cmd *secretsKey) Run(c *console) error {
+func (cmd *secretsKey) Run(c *commandIO) error {
 	id := cmd.ID
 	if id == "" {
 		id = time.Now().UTC().Format("20060102-150405")
@@ -38,7 +38,7 @@ type secretsRekey struct {
 	gateway.SecretSettings
 }
 
-func (cmd *secretsRekey) Run(ctx context.Context, c *console) error {
+func (cmd *secretsRekey) Run(ctx context.Context, c *commandIO) error {
 	secrets, err := cmd.Secrets()
 	if err != nil {
 		return err
@@ -48,7 +48,7 @@ func (cmd *secretsRekey) Run(ctx context.Context, c *console) error {
 		return err
 	}
 	defer db.Close()
-	resealed, err := db.Rekey(ctx, commandLine())
+	resealed, err := db.Rekey(ctx, commandLineActor())
 	if err != nil {
 		return fmt.Errorf("%d secrets were re-encrypted before this error: %w", resealed, err)
 	}

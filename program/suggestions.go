@@ -35,14 +35,14 @@ var statusFlag kong.MapperFunc = func(ctx *kong.DecodeContext, target reflect.Va
 	return nil
 }
 
-// wrongChoice returns an error if an enum flag or argument has a value that is not allowed.
-func wrongChoice(node *kong.Node) error {
+// checkEnums returns an error if an enum flag or argument has a value that is not allowed.
+func checkEnums(node *kong.Node) error {
 	for _, value := range node.Values() {
 		allowed := choices(value)
 		if !value.Set || len(allowed) == 0 {
 			continue
 		}
-		for _, text := range textsOf(value.Target) {
+		for _, text := range stringValues(value.Target) {
 			if !slices.Contains(allowed, text) {
 				return fmt.Errorf("%s must be one of %s, not %q%s",
 					value.ShortSummary(), strings.Join(allowed, ", "), text, didYouMean(text, allowed))
@@ -52,16 +52,16 @@ func wrongChoice(node *kong.Node) error {
 	return nil
 }
 
-// textsOf returns the strings in v, which may be a string, a slice or a pointer.
-func textsOf(v reflect.Value) (texts []string) {
+// stringValues returns the strings in v, which may be a string, a slice or a pointer.
+func stringValues(v reflect.Value) (texts []string) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		if !v.IsNil() {
-			return textsOf(v.Elem())
+			return stringValues(v.Elem())
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			texts = append(texts, textsOf(v.Index(i))...)
+			texts = append(texts, stringValues(v.Index(i))...)
 		}
 	case reflect.String:
 		if v.Type() == reflect.TypeFor[client.Status]() {
@@ -72,8 +72,9 @@ func textsOf(v reflect.Value) (texts []string) {
 	return texts
 }
 
-// misspelt returns a "Did you mean" line if a command failed because it names an unknown source, handler or provider.
-func misspelt(ctx context.Context, node *kong.Node, failure error) string {
+// suggestName returns a "Did you mean" line if a command failed because it names an unknown source, handler or
+// provider.
+func suggestName(ctx context.Context, node *kong.Node, failure error) string {
 	refusal, remote := errors.AsType[*client.Error](failure)
 	aboutValues := []int{http.StatusBadRequest, http.StatusNotFound, http.StatusUnprocessableEntity}
 	if !errors.Is(failure, inbox.ErrNotFound) && !(remote && slices.Contains(aboutValues, refusal.Status)) {
@@ -81,17 +82,17 @@ func misspelt(ctx context.Context, node *kong.Node, failure error) string {
 	}
 	settings := func(flag string) string {
 		if found := findFlag(node, "--"+flag); found != nil {
-			return strings.Join(textsOf(found.Target), "")
+			return strings.Join(stringValues(found.Target), "")
 		}
 		return ""
 	}
 	for _, value := range node.Values() {
-		kind := nameOf(node, value)
+		kind := objectKind(node, value)
 		if kind == "" || !value.Set {
 			continue
 		}
-		names := namesOf(ctx, kind, settings)
-		for _, text := range textsOf(value.Target) {
+		names := listNames(ctx, kind, settings)
+		for _, text := range stringValues(value.Target) {
 			if !slices.Contains(names, text) {
 				if hint := didYouMean(text, names); hint != "" {
 					return hint
@@ -102,9 +103,9 @@ func misspelt(ctx context.Context, node *kong.Node, failure error) string {
 	return ""
 }
 
-// namesOf returns the names of all sources, handlers or providers, or nil on any error. settings returns the value of
+// listNames returns the names of all sources, handlers or providers, or nil on any error. settings returns the value of
 // a connection flag, such as "api".
-func namesOf(ctx context.Context, kind string, settings func(flag string) string) (names []string) {
+func listNames(ctx context.Context, kind string, settings func(flag string) string) (names []string) {
 	if kind == "provider" {
 		if catalog, err := providers.Load(settings("providers-dir")); err == nil {
 			names = catalog.Names()
@@ -132,7 +133,7 @@ func namesOf(ctx context.Context, kind string, settings func(flag string) string
 	return names
 }
 
-// storedNames is like namesOf, for commands that access the database directly.
+// storedNames is like listNames, for commands that access the database directly.
 func storedNames(ctx context.Context, kind, databaseURL string) (names []string) {
 	if databaseURL == "" {
 		return nil

@@ -13,9 +13,9 @@ import (
 
 const retryCommand = "inboxd deliveries retry"
 
-// tellInstead explains why a job selected no deliveries. It prints the unfinished deliveries that match the filter,
-// when they are due, and the command that retries them now.
-func tellInstead(c *console, filter client.JobFilter, plan client.JobPlan) {
+// explainEmptySelection explains why a job selected no deliveries. It prints the unfinished deliveries that match the
+// filter, when they are due, and the command that retries them now.
+func explainEmptySelection(c *commandIO, filter client.JobFilter, plan client.JobPlan) {
 	if plan.Deliveries > 0 {
 		return
 	}
@@ -23,28 +23,28 @@ func tellInstead(c *console, filter client.JobFilter, plan client.JobPlan) {
 		fmt.Fprintln(c.err, "No deliveries were selected.")
 		return
 	}
-	var there []string
-	again := false
+	var unfinished []string
+	retryable := false
 	for _, u := range plan.Instead {
 		text := fmt.Sprintf("%d %s", u.Deliveries, u.Status)
 		if u.AtLeast != nil {
 			text = "at least " + text
 		}
 		if u.Status == client.DeliveryStatusFAILED && u.NextRetryTime != nil {
-			text += ", next due " + nearTime(*u.NextRetryTime)
+			text += ", next due " + shortLocalTime(*u.NextRetryTime)
 		}
-		there = append(there, text)
-		again = again || u.Status == client.DeliveryStatusFAILED || u.Status == client.DeliveryStatusMANUALREQUIRED
+		unfinished = append(unfinished, text)
+		retryable = retryable || u.Status == client.DeliveryStatusFAILED || u.Status == client.DeliveryStatusMANUALREQUIRED
 	}
-	fmt.Fprintln(c.err, "No deliveries were selected. Unfinished deliveries:", strings.Join(there, "; "))
-	if again {
+	fmt.Fprintln(c.err, "No deliveries were selected. Unfinished deliveries:", strings.Join(unfinished, "; "))
+	if retryable {
 		fmt.Fprintln(c.err, "To retry the failed deliveries now: "+retryCommand+filterArguments(filter))
 	}
 }
 
-// tellFailed prints the retry command if FAILED deliveries match the filter. It only adds a hint after a command has
-// succeeded, so it ignores errors. The same is true of tellHeld.
-func tellFailed(ctx context.Context, c *console, api *client.Client, f client.JobFilter) {
+// hintFailed prints the retry command if FAILED deliveries match the filter. It only adds a hint after a command has
+// succeeded, so it ignores errors. The same is true of hintHandlerBlocked.
+func hintFailed(ctx context.Context, c *commandIO, api *client.Client, f client.JobFilter) {
 	one, failed := 1, client.DeliveryStatusFAILED
 	found, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &client.ListDeliveriesParams{
 		Status: &failed, Source: f.Source, Handler: f.Handler, MessageType: f.MessageType, MessageID: f.MessageID,
@@ -59,8 +59,8 @@ func tellFailed(ctx context.Context, c *console, api *client.Client, f client.Jo
 	}
 }
 
-// tellHeld prints a hint if the handler is paused or its circuit breaker is open.
-func tellHeld(ctx context.Context, c *console, api *client.Client, name string) {
+// hintHandlerBlocked prints a hint if the handler is paused or its circuit breaker is open.
+func hintHandlerBlocked(ctx context.Context, c *commandIO, api *client.Client, name string) {
 	h, err := client.Read[client.HandlerView](api.GetHandler(ctx, name))
 	switch {
 	case err != nil:
@@ -68,12 +68,12 @@ func tellHeld(ctx context.Context, c *console, api *client.Client, name string) 
 		fmt.Fprintf(c.err, "%s is paused, so its messages wait. To send them: inboxd handlers resume %s\n", name, name)
 	case h.Breaker != nil:
 		fmt.Fprintf(c.err, "The breaker of %s is open, so its messages wait until a trial succeeds: %s\n",
-			name, foreign(h.Breaker.Reason))
+			name, untrusted(h.Breaker.Reason))
 	}
 }
 
-// nearTime formats t in the local time zone. It omits the date if that is today.
-func nearTime(t time.Time) string {
+// shortLocalTime formats t in the local time zone. It omits the date if that is today.
+func shortLocalTime(t time.Time) string {
 	if t = t.Local(); t.Format(time.DateOnly) == time.Now().Format(time.DateOnly) {
 		return t.Format("15:04")
 	}

@@ -21,7 +21,7 @@ func missedJob(handler string) client.NewJob {
 
 // deliverMissed sends a handler the stored messages that --since selects.
 func (f sinceFlag) deliverMissed(
-	ctx context.Context, c *console, api *client.Client, handler string, wait waitFlags,
+	ctx context.Context, c *commandIO, api *client.Client, handler string, wait waitFlags,
 ) error {
 	request := missedJob(handler)
 	if !f.Since.IsZero() {
@@ -42,9 +42,9 @@ func (f sinceFlag) deliverMissed(
 	return wait.awaitJob(ctx, c, job, jobReader(ctx, api, job.ID))
 }
 
-// offerMissed prints how many stored messages match the handler but were never sent to it, and how to deliver them.
+// hintMissed prints how many stored messages match the handler but were never sent to it, and how to deliver them.
 // The command has already succeeded, so an error is only a warning.
-func offerMissed(ctx context.Context, c *console, api *client.Client, handler string) {
+func hintMissed(ctx context.Context, c *commandIO, api *client.Client, handler string) {
 	request := missedJob(handler)
 	request.DryRun = new(true)
 	plan, err := client.Read[client.JobPlan](api.CreateJob(ctx, request))

@@ -48,8 +48,8 @@ func (g *Gateway) isOwnHost(host string) bool {
 	return called.Port() == port
 }
 
-// openToDirect serves direct requests with open, and all other requests with guarded.
-func (g *Gateway) openToDirect(open, guarded http.Handler) http.Handler {
+// allowDirect serves direct requests with open, and all other requests with guarded.
+func (g *Gateway) allowDirect(open, guarded http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if g.isDirect(r) {
 			open.ServeHTTP(w, r)
@@ -63,20 +63,20 @@ func (g *Gateway) openToDirect(open, guarded http.Handler) http.Handler {
 // its status even if its token is invalid or the database that stores tokens is down.
 func detailedIfAllowed(guard func(http.Handler) http.Handler, detailed, brief http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		answers := brief
+		handler := brief
 		if r.Header.Get("Authorization") != "" {
 			ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
 			defer cancel()
-			allow := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { answers = detailed })
-			guard(allow).ServeHTTP(discarded{}, r.WithContext(ctx))
+			allow := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { handler = detailed })
+			guard(allow).ServeHTTP(discardWriter{}, r.WithContext(ctx))
 		}
-		answers.ServeHTTP(w, r)
+		handler.ServeHTTP(w, r)
 	})
 }
 
-// discarded is an http.ResponseWriter that discards the response.
-type discarded struct{}
+// discardWriter is an http.ResponseWriter that discards the response.
+type discardWriter struct{}
 
-func (discarded) Header() http.Header            { return http.Header{} }
-func (discarded) Write(text []byte) (int, error) { return len(text), nil }
-func (discarded) WriteHeader(int)                {}
+func (discardWriter) Header() http.Header            { return http.Header{} }
+func (discardWriter) Write(text []byte) (int, error) { return len(text), nil }
+func (discardWriter) WriteHeader(int)                {}

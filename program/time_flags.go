@@ -23,7 +23,7 @@ const timeForms = "TIME can be 14:00, 'yesterday 18:00', '2026-12-20 19:00', 202
 func takesTime(flag *kong.Flag) bool { return flag.Target.Type() == reflect.TypeFor[*time.Time]() }
 
 // timeFlags decodes flags of type *time.Time. It records how it interpreted each value that was not in RFC 3339.
-type timeFlags struct{ understood []string }
+type timeFlags struct{ interpreted []string }
 
 // Decode parses one time flag. These struct tags modify it:
 //
@@ -47,20 +47,20 @@ func (f *timeFlags) Decode(ctx *kong.DecodeContext, target reflect.Value) error 
 	_, inexact := time.Parse(time.RFC3339, text)
 	_, span := parseSpan(text, at, true)
 	if inexact != nil && !(span && ctx.Value.Tag.Has("span")) {
-		f.understood = append(f.understood, ctx.Value.Name+" "+spoken(at))
+		f.interpreted = append(f.interpreted, ctx.Value.Name+" "+formatWithUTC(at))
 	}
 	return nil
 }
 
-// say prints the interpreted times, so that the user can notice a mistake.
-func (f *timeFlags) say(w io.Writer) {
-	if len(f.understood) > 0 {
-		fmt.Fprintln(w, strings.Join(f.understood, ", "))
+// printInterpreted prints the interpreted times, so that the user can notice a mistake.
+func (f *timeFlags) printInterpreted(w io.Writer) {
+	if len(f.interpreted) > 0 {
+		fmt.Fprintln(w, strings.Join(f.interpreted, ", "))
 	}
 }
 
-// spoken formats a time in its own zone, and also in UTC, which lists use.
-func spoken(at time.Time) string {
+// formatWithUTC formats a time in its own zone, and also in UTC, which lists use.
+func formatWithUTC(at time.Time) string {
 	text := at.Format("2006-01-02 15:04:05 MST")
 	if _, offset := at.Zone(); offset != 0 {
 		text += " (" + stamp(at) + ")"
@@ -69,10 +69,10 @@ func spoken(at time.Time) string {
 }
 
 var (
-	typedDays  = regexp.MustCompile(`^(\d{1,5})([dw])(.*)$`)
-	typedClock = regexp.MustCompile(`(?i)^(?:(today|yesterday|tomorrow|\d{4}-\d\d-\d\d)(?:[ T]+|$))?` +
+	daysPattern  = regexp.MustCompile(`^(\d{1,5})([dw])(.*)$`)
+	clockPattern = regexp.MustCompile(`(?i)^(?:(today|yesterday|tomorrow|\d{4}-\d\d-\d\d)(?:[ T]+|$))?` +
 		`(?:(\d{1,2})(?::(\d\d)(?::(\d\d))?)?(?: ?(am|pm))?)?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?$`)
-	typedDate = regexp.MustCompile(`^(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})\b`)
+	datePattern = regexp.MustCompile(`^(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})\b`)
 )
 
 // parseTime parses a time in one of the timeForms. A missing day or zone is taken from now. A time without a day must
@@ -88,25 +88,25 @@ func parseTime(text string, now time.Time, ahead bool) (time.Time, error) {
 	if at, ok := parseSpan(strings.TrimSuffix(text, " ago"), now, ahead && !strings.HasSuffix(text, " ago")); ok {
 		return at, nil
 	}
-	if d := typedDate.FindStringSubmatch(text); d != nil {
+	if d := datePattern.FindStringSubmatch(text); d != nil {
 		dates := strings.Join(datesOf(d[1], d[2], d[3]), " or ")
 		return time.Time{}, fmt.Errorf("%q: a date must begin with the year: use %s", text, dates)
 	}
-	typed := typedClock.FindStringSubmatch(text)
-	if typed == nil || typed[1] == "" && typed[2] == "" || typed[2] != "" && typed[3] == "" && typed[5] == "" {
+	match := clockPattern.FindStringSubmatch(text)
+	if match == nil || match[1] == "" && match[2] == "" || match[2] != "" && match[3] == "" && match[5] == "" {
 		return time.Time{}, fmt.Errorf("%q is not a time: use a form such as 14:00, 'yesterday 18:00', '2026-12-20 19:00', "+
 			"2026-12-20, 2h or 2026-12-20T19:00:00Z", text)
 	}
 	zone := now.Location()
-	if typed[6] != "" {
+	if match[6] != "" {
 		zone = time.UTC
-		if offset, err := time.Parse("-0700", strings.ReplaceAll(typed[6], ":", "")); err == nil {
+		if offset, err := time.Parse("-0700", strings.ReplaceAll(match[6], ":", "")); err == nil {
 			zone = offset.Location()
 		}
 	}
 	now = now.In(zone)
 	day := now
-	switch strings.ToLower(typed[1]) {
+	switch strings.ToLower(match[1]) {
 	case "", "today":
 	case "yesterday":
 		day = now.AddDate(0, 0, -1)
@@ -114,16 +114,16 @@ func parseTime(text string, now time.Time, ahead bool) (time.Time, error) {
 		day = now.AddDate(0, 0, 1)
 	default:
 		var err error
-		if day, err = time.Parse(time.DateOnly, typed[1]); err != nil {
-			return time.Time{}, fmt.Errorf("%s is not a valid date", typed[1])
+		if day, err = time.Parse(time.DateOnly, match[1]); err != nil {
+			return time.Time{}, fmt.Errorf("%s is not a valid date", match[1])
 		}
 	}
-	clock, err := parseClock(typed[2], typed[3], typed[4], strings.ToLower(typed[5]))
+	clock, err := parseClock(match[2], match[3], match[4], strings.ToLower(match[5]))
 	if err != nil {
 		return time.Time{}, fmt.Errorf("%q: %w", text, err)
 	}
 	at, err := onDay(day, clock, zone)
-	if err != nil || typed[1] != "" {
+	if err != nil || match[1] != "" {
 		return at, err
 	}
 	if ahead && at.Before(now) {
@@ -141,12 +141,12 @@ func parseSpan(text string, now time.Time, ahead bool) (time.Time, bool) {
 	if ahead {
 		sign = 1
 	}
-	if typed := typedDays.FindStringSubmatch(text); typed != nil {
-		n, _ := strconv.Atoi(typed[1]) // it has five digits at most
-		if typed[2] == "w" {
+	if match := daysPattern.FindStringSubmatch(text); match != nil {
+		n, _ := strconv.Atoi(match[1]) // it has five digits at most
+		if match[2] == "w" {
 			n *= 7
 		}
-		if now, text = now.AddDate(0, 0, sign*n), typed[3]; text == "" {
+		if now, text = now.AddDate(0, 0, sign*n), match[3]; text == "" {
 			return now, true
 		}
 	}

@@ -35,7 +35,7 @@ func (f *OIDCSettings) check(adminURL string) error {
 		return nil
 	}
 	var errs []error
-	if !trusty(f.OIDCIssuer) {
+	if !isSecureURL(f.OIDCIssuer) {
 		errs = append(errs, fmt.Errorf("--oidc-issuer: %q is not an https URL", f.OIDCIssuer))
 	}
 	if f.OIDCClientID == "" {
@@ -52,8 +52,8 @@ func (f *OIDCSettings) check(adminURL string) error {
 	return errors.Join(append(errs, err, err2)...)
 }
 
-// trusty reports whether text is an https URL or a loopback http URL, so that the server can't be impersonated.
-func trusty(text string) bool {
+// isSecureURL reports whether text is an https URL or a loopback http URL, so that the server can't be impersonated.
+func isSecureURL(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		return false
@@ -102,9 +102,9 @@ func (f *OIDCSettings) grants() (grants []api.Grant, err error) {
 // providerTimeout limits each request to the OpenID provider, because a user is waiting for it.
 const providerTimeout = 10 * time.Second
 
-// people returns the sign-in configuration, or nil if there is no OpenID provider. The issuer URL is set by the
+// signIn returns the sign-in configuration, or nil if there is no OpenID provider. The issuer URL is set by the
 // operator and is often private, so the egress lists for handlers don't apply to it. The egress proxy does.
-func (f *Settings) people() (*api.People, error) {
+func (f *Settings) signIn() (*api.People, error) {
 	if f.OIDCIssuer == "" {
 		return nil, nil
 	}

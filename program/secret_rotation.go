@@ -63,13 +63,13 @@ func (f *secretInput) read() (*string, error) {
 
 var errNoSecret = errors.New("give the secret with --secret-file or --secret-ref")
 
-// manySecrets is the base of commands that print the current list of secrets.
-type manySecrets struct {
+// secretListCommand is the base of commands that print the current list of secrets.
+type secretListCommand struct {
 	remoteFlags
 	Name string `arg:""`
 }
 
-func (cmd *manySecrets) run(c *console, call func(api *client.Client) (*http.Response, error)) error {
+func (cmd *secretListCommand) run(c *commandIO, call func(api *client.Client) (*http.Response, error)) error {
 	api, err := cmd.connectForSecrets(c)
 	if err != nil {
 		return err
@@ -78,13 +78,13 @@ func (cmd *manySecrets) run(c *console, call func(api *client.Client) (*http.Res
 	if err != nil {
 		return err
 	}
-	c.warnOfSecrets(now.Items...)
+	c.warnAboutSecrets(now.Items...)
 	return cmd.show(c, now, func(w io.Writer) { secretTable(w, now.Items) })
 }
 
-type sourceSecretsList struct{ manySecrets }
+type sourceSecretsList struct{ secretListCommand }
 
-func (cmd *sourceSecretsList) Run(ctx context.Context, c *console) error {
+func (cmd *sourceSecretsList) Run(ctx context.Context, c *commandIO) error {
 	return cmd.run(c, func(api *client.Client) (*http.Response, error) { return api.ListSourceSecrets(ctx, cmd.Name) })
 }
 
@@ -95,7 +95,7 @@ type sourceSecretsAdd struct {
 	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
-func (cmd *sourceSecretsAdd) Run(ctx context.Context, c *console) error {
+func (cmd *sourceSecretsAdd) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connectForSecrets(c)
 	if err != nil {
 		return err
@@ -111,18 +111,18 @@ func (cmd *sourceSecretsAdd) Run(ctx context.Context, c *console) error {
 	if err != nil {
 		return err
 	}
-	c.warnOfSecrets(added)
+	c.warnAboutSecrets(added)
 	return cmd.show(c, added, func(w io.Writer) { secretTable(w, []client.Secret{added}) })
 }
 
 type sourceSecretsRotate struct {
-	manySecrets
+	secretListCommand
 	secretInput
 	Overlap *string `placeholder:"D" help:"How long the old secrets stay valid. The default is 24h."`
 	Reason  *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
-func (cmd *sourceSecretsRotate) Run(ctx context.Context, c *console) error {
+func (cmd *sourceSecretsRotate) Run(ctx context.Context, c *commandIO) error {
 	secret, err := cmd.read()
 	if err == nil && secret == nil {
 		err = errNoSecret
@@ -144,7 +144,7 @@ type retireSecret struct {
 
 type sourceSecretsRetire struct{ retireSecret }
 
-func (cmd *sourceSecretsRetire) Run(ctx context.Context, _ *console) error {
+func (cmd *sourceSecretsRetire) Run(ctx context.Context, _ *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -153,9 +153,9 @@ func (cmd *sourceSecretsRetire) Run(ctx context.Context, _ *console) error {
 	return err
 }
 
-type handlerSecretsList struct{ manySecrets }
+type handlerSecretsList struct{ secretListCommand }
 
-func (cmd *handlerSecretsList) Run(ctx context.Context, c *console) error {
+func (cmd *handlerSecretsList) Run(ctx context.Context, c *commandIO) error {
 	return cmd.run(c, func(api *client.Client) (*http.Response, error) { return api.ListHandlerSecrets(ctx, cmd.Name) })
 }
 
@@ -167,7 +167,7 @@ type handlerSecretsRotate struct {
 	Reason  *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 }
 
-func (cmd *handlerSecretsRotate) Run(ctx context.Context, c *console) error {
+func (cmd *handlerSecretsRotate) Run(ctx context.Context, c *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err
@@ -191,7 +191,7 @@ func (cmd *handlerSecretsRotate) Run(ctx context.Context, c *console) error {
 
 type handlerSecretsRetire struct{ retireSecret }
 
-func (cmd *handlerSecretsRetire) Run(ctx context.Context, _ *console) error {
+func (cmd *handlerSecretsRetire) Run(ctx context.Context, _ *commandIO) error {
 	api, err := cmd.connect()
 	if err != nil {
 		return err

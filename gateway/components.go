@@ -27,8 +27,8 @@ const (
 	// leaderConnections is the size of the leader's own pool. Reusing connections matters: a connection's first query on
 	// a table with many partitions costs ten times as much as later ones.
 	leaderConnections = 2
-	// upkeepConnections is the size of the pool for the leader's slow tasks: retention, archiving and VACUUM.
-	upkeepConnections = 2
+	// maintenanceConnections is the size of the pool for the leader's slow tasks: retention, archiving and VACUUM.
+	maintenanceConnections = 2
 )
 
 // openCatalog loads the sheets, and sets up the fetching of vendors' public keys.
@@ -51,7 +51,7 @@ func (g *Gateway) openCatalog(context.Context) (err error) {
 			g.cfg.Log.Warn().Str("url", url).Err(err).Msg("a provider's key can't be fetched")
 		},
 	})
-	g.opened = append(g.opened, published.Close)
+	g.closers = append(g.closers, published.Close)
 	g.catalog.Fetch(published)
 	return nil
 }
@@ -65,7 +65,7 @@ func (g *Gateway) connect(ctx context.Context, connections int, options ...postg
 	if err != nil {
 		return nil, err
 	}
-	g.opened = append(g.opened, db.Close)
+	g.closers = append(g.closers, db.Close)
 	return db, nil
 }
 
@@ -79,9 +79,9 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 		return err
 	}
 	g.snapshots, g.hints = g.db.Snapshots(), g.db.Hints()
-	g.parts = append(g.parts, g.snapshots.Run, g.hints.Run)
+	g.components = append(g.components, g.snapshots.Run, g.hints.Run)
 	if !g.cfg.Settings.ReadOnly {
-		g.parts = append(g.parts, g.reportJumps)
+		g.components = append(g.components, g.reportJumps)
 	}
 	if g.adminDB, err = g.connect(ctx, adminConnections, options...); err != nil {
 		return err
@@ -115,7 +115,7 @@ func (g *Gateway) openHealth(ctx context.Context) error {
 		Name: "inboxd_ready", Help: "1 if this instance is ready, as reported by /readyz; otherwise 0. Updated every 5 s.",
 	})}
 	g.registry.MustRegister(g.health.metric)
-	g.parts = append(g.parts, g.health.watch)
+	g.components = append(g.components, g.health.watch)
 	return nil
 }
 
@@ -134,12 +134,12 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 		Dial: g.dialer.DialContext, Version: g.cfg.Version, Clock: g.snapshots.Now,
 		NetHTTP: g.cfg.Settings.NetHTTP, Functions: functions, Queues: queues, Instance: g.owner, Logger: g.cfg.Log,
 	})
-	g.opened = append(g.opened, g.forwarder.Close)
+	g.closers = append(g.closers, g.forwarder.Close)
 	return nil
 }
 
 func (g *Gateway) openProcessor(context.Context) error {
-	if !g.has("processor") {
+	if !g.hasRole("processor") {
 		return nil
 	}
 	g.processor = processor.New(processor.Config{
@@ -147,7 +147,7 @@ func (g *Gateway) openProcessor(context.Context) error {
 		Snapshots: g.snapshots, Carrier: g.forwarder, Serves: g.forwarder.Serves, Owner: g.owner, Logger: g.cfg.Log,
 		Metrics: processor.NewMetrics(g.registry, "inboxd", "handler"), Drain: g.cfg.Settings.Drain,
 	})
-	g.parts = append(g.parts, g.processor.Run, func(ctx context.Context) error {
+	g.components = append(g.components, g.processor.Run, func(ctx context.Context) error {
 		return g.hints.Listen(ctx, g.processor.Wake)
 	})
 	return nil
@@ -155,7 +155,7 @@ func (g *Gateway) openProcessor(context.Context) error {
 
 // openLeader creates the maintenance tasks that one instance with the role processor runs for all instances.
 func (g *Gateway) openLeader(ctx context.Context) error {
-	if !g.has("processor") {
+	if !g.hasRole("processor") {
 		return nil
 	}
 	settings, log := &g.cfg.Settings, g.cfg.Log
@@ -164,19 +164,19 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 		RefusedRatio: settings.RefusedRatio,
 	})
 	jobs := leader.NewJobs(leader.JobsConfig{
-		Store: g.adminDB, Leading: lead.Leading, Ready: g.committed, Registerer: g.registry, Logger: log,
+		Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Registerer: g.registry, Logger: log,
 	})
-	db, err := g.connect(ctx, upkeepConnections)
+	db, err := g.connect(ctx, maintenanceConnections)
 	if err != nil {
 		return err
 	}
-	place, err := settings.OpenArchive()
+	store, err := settings.OpenArchive()
 	if err != nil {
 		return err
 	}
 	var archiver leader.Archiver
-	if place != nil {
-		archiver = &archive.Exporter{Store: db, Archive: place}
+	if store != nil {
+		archiver = &archive.Exporter{Store: db, Archive: store}
 	}
 	retention := leader.NewRetention(leader.RetentionConfig{
 		Store: db, Archiver: archiver, Leading: lead.Leading, Registerer: g.registry, Logger: log,
@@ -189,13 +189,13 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 		Store: g.leaderDB, Snapshots: g.snapshots, Assess: g.assessAll, Leading: lead.Leading, Registerer: g.registry,
 		Logger: log,
 	})
-	g.parts = append(g.parts, lead.Run, monitor.Run, jobs.Run, retention.Run, vacuum.Run)
+	g.components = append(g.components, lead.Run, monitor.Run, jobs.Run, retention.Run, vacuum.Run)
 	return nil
 }
 
 func (g *Gateway) openIngest(context.Context) error {
 	g.failures = ingest.NewFailures(g.registry)
-	if !g.has("ingest") {
+	if !g.hasRole("ingest") {
 		return nil
 	}
 	settings := &g.cfg.Settings
@@ -212,7 +212,7 @@ func (g *Gateway) openIngest(context.Context) error {
 		express = g.processor.Express
 	}
 	g.ingest = ingest.New(ingest.Config{
-		Store: store, Express: express, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.committed,
+		Store: store, Express: express, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.wakeProcessors,
 		Registerer: g.registry, Logger: g.cfg.Log, Quarantine: g.db, Traffic: g.db, Unregistered: g.db,
 		Failures: g.failures, SignatureHeader: g.catalog.SignatureHeader, Clock: g.snapshots.Now,
 		QuarantineLimits: inbox.QuarantineLimits{
@@ -222,13 +222,13 @@ func (g *Gateway) openIngest(context.Context) error {
 		IntakeBytes: settings.IntakeBytes, IntakeCount: settings.IntakeCount, Flushers: settings.Flushers,
 		BatchRows: settings.BatchRows, CommitTimeout: settings.CommitTimeout,
 	})
-	g.parts = append(g.parts, g.takeIn)
+	g.components = append(g.components, g.runIngest)
 	return nil
 }
 
 // openRelays creates the relays, which fetch messages from outboxes and queues.
 func (g *Gateway) openRelays(context.Context) error {
-	if !g.has("ingest") {
+	if !g.hasRole("ingest") {
 		return nil
 	}
 	g.relays = relay.New(relay.Config{

@@ -9,18 +9,18 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// introduced checks that the server is inboxd's API before it sends the token or a body, which may contain a
+// verifiedClient checks that the server is inboxd's API before it sends the token or a body, which may contain a
 // provider's secret. Users mistake --url for a handler's URL, because the API calls that field url.
-type introduced struct {
+type verifiedClient struct {
 	client client.HttpRequestDoer
 	url    string
 
-	mu    sync.Mutex
-	known bool
+	mu       sync.Mutex
+	verified bool
 }
 
-func (i *introduced) Do(request *http.Request) (*http.Response, error) {
-	if err := i.ask(request); err != nil {
+func (i *verifiedClient) Do(request *http.Request) (*http.Response, error) {
+	if err := i.verify(request); err != nil {
 		return nil, err
 	}
 	return i.client.Do(request)
@@ -29,11 +29,11 @@ func (i *introduced) Do(request *http.Request) (*http.Response, error) {
 // realm is the WWW-Authenticate challenge of inboxd's API.
 const realm = `Bearer realm="inboxd"`
 
-// ask identifies the server with one unauthenticated request, unless that has already succeeded.
-func (i *introduced) ask(first *http.Request) error {
+// verify identifies the server with one unauthenticated request, unless that has already succeeded.
+func (i *verifiedClient) verify(first *http.Request) error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if i.known {
+	if i.verified {
 		return nil
 	}
 	url := strings.TrimSuffix(i.url, "/") + "/api/v1/system"
@@ -46,18 +46,18 @@ func (i *introduced) ask(first *http.Request) error {
 		return err
 	}
 	_ = answer.Body.Close()
-	i.known = answer.StatusCode == http.StatusUnauthorized &&
+	i.verified = answer.StatusCode == http.StatusUnauthorized &&
 		strings.HasPrefix(answer.Header.Get("WWW-Authenticate"), realm)
-	if !i.known {
-		return &strangerError{i.url, answer.Status}
+	if !i.verified {
+		return &wrongServerError{i.url, answer.Status}
 	}
 	return nil
 }
 
-// strangerError reports that the server at the API's URL is not inboxd's API.
-type strangerError struct{ url, status string }
+// wrongServerError reports that the server at the API's URL is not inboxd's API.
+type wrongServerError struct{ url, status string }
 
-func (e *strangerError) Error() string {
+func (e *wrongServerError) Error() string {
 	return fmt.Sprintf("%s responds with %s and isn't inboxd's API, so neither the token nor any data was sent.\n"+
 		"--api (or --url) is the URL of inboxd's operators' listener; use --to for a handler's URL", e.url, e.status)
 }

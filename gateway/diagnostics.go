@@ -9,13 +9,13 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// examine returns the findings of inboxd doctor, from this instance's point of view.
-func (g *Gateway) examine(ctx context.Context, within *inbox.Reach) []inbox.Finding {
+// findings runs the checks of inboxd doctor from this instance's point of view.
+func (g *Gateway) findings(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 	settings := &g.cfg.Settings
 	known := settings.PublicURL != "" || len(settings.TrustedProxies) > 0
 	return doctor.Examine(ctx, instanceView{g.adminDB, g}, &doctor.Instance{
 		ReadOnly:     settings.ReadOnly,
-		Sealing:      settings.sealing(),
+		Sealing:      settings.hasKeys(),
 		Hidden:       !known && g.public != nil && g.public.local(),
 		RefusedRatio: settings.RefusedRatio,
 		Secrets:      g.checker(),
@@ -32,7 +32,7 @@ var _ doctor.VitalsStore = instanceView{}
 
 func (c instanceView) Sources(ctx context.Context) ([]*inbox.Source, error) {
 	sources, err := c.DB.Sources(ctx)
-	return c.gateway.withFaults(sources), err
+	return c.gateway.markUnverifiable(sources), err
 }
 
 func (g *Gateway) checker() checker { return checker{g.catalog, g.adminDB, g.dialer, g.forwarder} }
@@ -46,9 +46,9 @@ func (c instanceView) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	return c.DB.Handlers(ctx) // the snapshot may not be loaded yet
 }
 
-// withFaults sets SecretFault on the sources whose requests this instance can't verify. For example, a secret file may
-// have changed, or a sheet may be missing.
-func (g *Gateway) withFaults(sources []*inbox.Source) []*inbox.Source {
+// markUnverifiable sets SecretFault on the sources whose requests this instance can't verify. For example, a secret
+// file may have changed, or a sheet may be missing.
+func (g *Gateway) markUnverifiable(sources []*inbox.Source) []*inbox.Source {
 	sources = slices.Clone(sources)
 	for i, s := range sources {
 		if !s.Enabled || !s.TakesRequests() || s.SecretFault != "" {
@@ -64,7 +64,7 @@ func (g *Gateway) withFaults(sources []*inbox.Source) []*inbox.Source {
 
 func (g *Gateway) judge(sources []*inbox.Source, handlers []*inbox.Handler, vitals *inbox.Vitals) *doctor.Judge {
 	return &doctor.Judge{
-		Sources: g.withFaults(sources), Handlers: handlers, Vitals: vitals, RefusedRatio: g.cfg.Settings.RefusedRatio,
+		Sources: g.markUnverifiable(sources), Handlers: handlers, Vitals: vitals, RefusedRatio: g.cfg.Settings.RefusedRatio,
 		Secrets: g.checker(),
 	}
 }
@@ -76,30 +76,30 @@ func (g *Gateway) assessAll(snapshot *inbox.Snapshot, vitals *inbox.Vitals) []in
 
 // sourceHealth returns the health of each of the sources.
 func (g *Gateway) sourceHealth(ctx context.Context, sources []*inbox.Source) ([]inbox.Assessment, error) {
-	these := &inbox.Reach{Sources: make([]int64, len(sources)), Handlers: []int64{}}
+	reach := &inbox.Reach{Sources: make([]int64, len(sources)), Handlers: []int64{}}
 	for i, s := range sources {
-		these.Sources[i] = s.ID
+		reach.Sources[i] = s.ID
 	}
-	slices.Sort(these.Sources)
-	vitals, err := g.adminDB.Vitals(ctx, these)
+	slices.Sort(reach.Sources)
+	vitals, err := g.adminDB.Vitals(ctx, reach)
 	if err != nil {
 		return nil, err
 	}
-	return g.judge(sources, g.snapshots.Current().Handlers, vitals).Assess(these), nil
+	return g.judge(sources, g.snapshots.Current().Handlers, vitals).Assess(reach), nil
 }
 
 // handlerHealth returns the health of each handler. It counts only deliveries from the sources in within.
 func (g *Gateway) handlerHealth(
 	ctx context.Context, handlers []*inbox.Handler, within *inbox.Reach,
 ) ([]inbox.Assessment, error) {
-	these := &inbox.Reach{}
+	reach := &inbox.Reach{}
 	if within != nil {
-		*these = *within
+		*reach = *within
 	}
 	if len(handlers) == 1 {
-		these.Handlers = []int64{handlers[0].ID}
+		reach.Handlers = []int64{handlers[0].ID}
 	}
-	vitals, err := g.adminDB.Vitals(ctx, these)
+	vitals, err := g.adminDB.Vitals(ctx, reach)
 	if err != nil {
 		return nil, err
 	}

@@ -12,9 +12,9 @@ import (
 var (
 	// plainPrefix matches a path prefix that needs no escaping in a URL, a cookie or HTML.
 	plainPrefix = regexp.MustCompile(`^(/[\w.~-]+)+$`)
-	// ownPrefix matches prefixes that collide with the routes of the operators' listener. With such a prefix, inboxd
+	// reservedPrefix matches prefixes that collide with the routes of the operators' listener. With such a prefix, inboxd
 	// couldn't tell whether a proxy has stripped it.
-	ownPrefix = regexp.MustCompile(`^/(api$|(api/v1|console|docs|healthz|metrics|openapi\.yaml|readyz|sign-in)(/|$))`)
+	reservedPrefix = regexp.MustCompile(`^/(api$|(api/v1|console|docs|healthz|metrics|openapi\.yaml|readyz|sign-in)(/|$))`)
 )
 
 // checkAdminURL accepts an origin, with or without a path prefix.
@@ -28,7 +28,7 @@ func checkAdminURL(text string) error {
 		return fmt.Errorf("--admin-url: %q ends in a slash; remove it", text)
 	case u.Path != "" && (!plainPrefix.MatchString(u.Path) || path.Clean(u.Path) != u.Path):
 		return fmt.Errorf("--admin-url: the path %q must be like /ops/inboxd, with only letters, digits and - _ . ~", u.Path)
-	case ownPrefix.MatchString(u.Path):
+	case reservedPrefix.MatchString(u.Path):
 		return fmt.Errorf("--admin-url: inboxd uses the path %s itself; omit it, or choose another prefix", u.Path)
 	}
 	return nil
@@ -43,8 +43,8 @@ func (g *Gateway) adminPrefix() string {
 	return u.Path
 }
 
-// belowPrefix serves each path with and without the prefix: some proxies remove it, and others pass it on.
-func belowPrefix(prefix string, next http.Handler) http.Handler {
+// stripOptionalPrefix serves each path with and without the prefix: some proxies remove it, and others pass it on.
+func stripOptionalPrefix(prefix string, next http.Handler) http.Handler {
 	if prefix == "" {
 		return next
 	}

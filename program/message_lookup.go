@@ -10,12 +10,12 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// maxNamesakes limits how many messages with the same provider ID are listed.
-const maxNamesakes = 20
+// maxSameID limits how many messages with the same provider ID are listed.
+const maxSameID = 20
 
-// ofMessage resolves name to a message number, and passes the number to call. name can be the number itself, the
+// withMessage resolves name to a message number, and passes the number to call. name can be the number itself, the
 // webhook-id that handlers receive, or the provider's ID, which is what users usually know.
-func ofMessage[T any](
+func withMessage[T any](
 	ctx context.Context, api *client.Client, name string, call func(number string) (*http.Response, error),
 ) (T, error) {
 	number, _, _ := strings.Cut(strings.TrimPrefix(name, "msg_"), "#")
@@ -23,8 +23,8 @@ func ofMessage[T any](
 	if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Status != http.StatusNotFound {
 		return answer, err
 	}
-	namesakes := &client.ListMessagesParams{MessageID: &name, Limit: new(maxNamesakes)}
-	found, failure := client.Read[client.MessageList](api.ListMessages(ctx, namesakes))
+	sameID := &client.ListMessagesParams{MessageID: &name, Limit: new(maxSameID)}
+	found, failure := client.Read[client.MessageList](api.ListMessages(ctx, sameID))
 	switch {
 	case failure != nil:
 		return answer, failure
@@ -34,7 +34,7 @@ func ofMessage[T any](
 		return client.Read[T](call(found.Items[0].ID))
 	}
 	var text strings.Builder
-	text.WriteString("several messages have the id " + foreign(name).String() + "; use one of these numbers instead:\n")
+	text.WriteString("several messages have the id " + untrusted(name).String() + "; use one of these numbers instead:\n")
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	messageTable(table, found.Items)
 	_ = table.Flush() // writing to memory can't fail
