@@ -39,7 +39,7 @@ test('first run: a person clicks until the provider’s event has reached a hand
   await page.getByText('answers 200').waitFor()
 
   // The page's own lines verify what the service got.
-  await page.getByText('The lines that verify it').click()
+  await page.getByText('Code that verifies a delivery').click()
   await page.getByLabel('Language').selectOption('Node.js')
   const lines = ((await page.locator('pre.code').textContent()) ?? '').replace(/^import.*\n/, '')
   const genuine = new Function('createHmac', 'timingSafeEqual', lines + '\nreturn genuine')(createHmac, timingSafeEqual)
@@ -93,7 +93,7 @@ test('who has no secret and no service yet can try it', async t => {
 test('who connects a service of their own is told what keeps inboxd from reading it', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/start' })
-  await page.getByRole('button', { name: 'By its outbox' }).click()
+  await page.getByRole('button', { name: 'Through its outbox' }).click()
   await page.getByLabel('URL of its database').fill('postgres://127.0.0.1:1/none')
   await page.getByRole('button', { name: 'Create the source' }).click()
   await page.getByRole('button', { name: 'I have none yet' }).click()
@@ -105,7 +105,7 @@ test('who connects a service of their own is told what keeps inboxd from reading
   await page.getByLabel('Where things stand').fill('{')
   await page.getByRole('textbox', { name: 'Secret' }).fill('shared')
   await page.getByRole('button', { name: 'Create the source' }).click()
-  await page.getByText('The settings aren’t JSON').waitFor()
+  await page.getByText('The settings aren’t valid JSON').waitFor()
 })
 
 test('a source is looked at, changed and deleted', async t => {
@@ -157,7 +157,7 @@ test('a source is looked at, changed and deleted', async t => {
   assert.equal(await fromStripe(inboxd, 'shop', 'whsec_2', 'evt_4'), 404)
   await lookAround(page, 'source')
 
-  await page.getByRole('button', { name: 'Ask for a password…' }).click()
+  await page.getByRole('button', { name: 'Require a password…' }).click()
   await page.getByLabel('User').fill('stripe')
   await page.getByLabel('Password', { exact: true }).fill('of the test')
   await page.getByRole('button', { name: 'Change', exact: true }).click()

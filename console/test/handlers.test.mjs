@@ -71,7 +71,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await page.getByRole('button', { name: 'Change', exact: true }).click()
   await page.getByText('and shows it a bearer token').waitFor()
   await page.getByRole('button', { name: 'Replace…' }).click()
-  await page.getByRole('button', { name: 'Make a new one' }).click()
+  await page.getByRole('button', { name: 'Create a new secret' }).click()
   await page.locator('.once code').waitFor()
   await page.getByRole('button', { name: 'Retire…' }).last().click()
   await page.getByRole('button', { name: 'Retire', exact: true }).click()

@@ -98,7 +98,7 @@ test('a command is safe to paste, whatever a type is called', async t => {
   }
   // A terminal would take these for keys that somebody pressed.
   for (const type of ['a\u0003\nid\n', 'a\u001b[200~', 'a\u202eb'])
-    assert.equal(await commandFor(type), 'The command line can’t name this.')
+    assert.equal(await commandFor(type), 'This can’t be written safely as a command.')
 })
 
 test('a job tells what it moved and what it skipped', async t => {

@@ -72,7 +72,7 @@ test('the audit shows who changed what', async t => {
   await page.getByLabel('To', { exact: true }).fill(today)
   await page.getByRole('row', { name: /Source created billing/ }).waitFor()
   await page.getByLabel('To', { exact: true }).fill('2020-01-01')
-  await page.getByText('No change fits these filters.').waitFor()
+  await page.getByText('No changes match these filters.').waitFor()
   await look(page, 'audit-none')
 })
 

@@ -8,7 +8,7 @@ import type { Me } from './signin'
 
 type Action = Schemas['FindingAction']
 
-// An action that isn't named here needs an admin and a confirmation.
+// These actions run without confirmation. All others are confirmed first and, except for jobs, need an admin.
 const immediate = ['PingHandler', 'ResumeHandler', 'VerifyQuarantine']
 export const allowed = (a: Action, me: Me): boolean =>
   me.may([...immediate, 'CreateJob'].includes(a.operation) ? 'operate' : 'admin')
@@ -38,7 +38,7 @@ function verified(all: Array<Schemas['Verified']>): JSX.Element {
   )
 }
 
-// perform sends the action and shows its result, which may be a part of it first.
+// perform sends the action and shows its result. A long action shows its progress first.
 async function perform(a: Action, reason: string, show: (result: JSX.Element) => void, changed: () => void) {
   switch (a.operation) {
     case 'PingHandler':
@@ -89,7 +89,7 @@ export function ActionButton({ run, confirm }: { run: Run; confirm: (run: Run) =
   )
 }
 
-// Confirm asks before an action that changes a setting or sends many deliveries, and counts those.
+// Confirm asks before an action that changes a setting or sends many deliveries. It shows the number of deliveries.
 export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
   const { action: a, subject, show, changed } = run
   const job = a.operation === 'CreateJob'

@@ -4,7 +4,7 @@ import { confirmSecret } from './confirm'
 
 export type Schemas = components['schemas']
 
-// root is the path prefix below which a proxy serves inboxd, such as /inboxd; mostly it is empty.
+// root is the path prefix under which a proxy serves inboxd, such as /inboxd. It is usually empty.
 export const root = new URL('..', document.querySelector('script')!.src).pathname.slice(0, -1)
 
 export class Refused extends Error {
@@ -16,16 +16,16 @@ export class Refused extends Error {
 const invalid = (title: string, detail: string) =>
   new Refused({ type: 'urn:inboxd:problem:invalid', title, status: 422, detail })
 
-// object reads what somebody has typed, and fails as a call does.
+// object parses JSON that the user typed. On invalid input it throws the same error type as an API call.
 export function object(text: string): Record<string, unknown> {
   try {
     return JSON.parse(text)
   } catch (e) {
-    throw invalid('The settings aren’t JSON', (e as Error).message)
+    throw invalid('The settings aren’t valid JSON', (e as Error).message)
   }
 }
 
-// number does the same. By itself JavaScript would send 0 for an empty field, and null for a word.
+// number parses a number that the user typed. Plain JavaScript would send 0 for an empty field and null for a word.
 export function number(field: string, text: string): number {
   if (!/^-?\d*\.?\d+$/.test(text)) throw invalid(field, 'must be a number, such as 20 or 0.5.')
   return Number(text)
@@ -65,7 +65,7 @@ export async function call<P extends keyof paths, V extends Verb>(
 
 export const silence = 'inboxd doesn’t answer.'
 
-// send is call without types. It can show a token, and read an answer as bytes.
+// send is the untyped form of call. It can also send a bearer token and read the response as bytes.
 export async function send(
   verb: string,
   path: string,
@@ -85,7 +85,7 @@ export async function send(
   )
   const unanswered = (e: unknown): never => {
     if (o.signal?.aborted === true) throw e
-    const detail = silence + (verb === 'get' ? '' : ' It may have acted: look before you try again.')
+    const detail = silence + (verb === 'get' ? '' : ' The request may have succeeded, so check before you try again.')
     throw new Refused({ type: 'urn:inboxd:problem:unavailable', title: 'No answer', status: 0, detail })
   }
   const response = await fetch(root + '/api/v1' + path + (query.size > 0 ? '?' + query : ''), {
@@ -94,7 +94,7 @@ export async function send(
     headers: {
       ...(o.token === undefined ? {} : { Authorization: 'Bearer ' + o.token }),
       ...(o.body === undefined ? {} : { 'Content-Type': 'application/json' }),
-      // The API then refuses a placeholder as a secret, so that the person is asked first.
+      // With this header the API refuses a secret that looks like a placeholder, so the user is asked first.
       ...(o.body === undefined || o.confirmed === true ? {} : { Prefer: 'handling=strict' })
     },
     body: o.body === undefined ? null : JSON.stringify(o.body)
@@ -109,7 +109,7 @@ export async function send(
           type: 'urn:inboxd:problem:unavailable',
           title: `Answer ${response.status}`,
           status: response.status,
-          detail: 'A proxy answers in place of inboxd.'
+          detail: 'The response came from a proxy, not from inboxd.'
         }
   if (problem.confirmable === true && (await confirmSecret(problem.errors ?? [])))
     return send(verb, path, { ...o, confirmed: true })

@@ -8,7 +8,7 @@ import { Compare } from './payload'
 
 type Entry = Schemas['AuditEntry']
 
-// done says what became of the thing that an action begins with.
+// done maps the verb of an audit action to its label.
 const done: Record<string, string> = {
   accept: 'accepted',
   cancel: 'cancelled',
@@ -17,18 +17,18 @@ const done: Record<string, string> = {
   delete: 'deleted',
   discard: 'discarded',
   done: 'marked as delivered',
-  rekey: 'sealed with a new key',
+  rekey: 're-encrypted with a new key',
   replay: 'replayed',
   retry: 'retried',
   revoke: 'revoked',
-  'secret.add': 'got another secret',
-  'secret.retire': 'lost a secret',
-  'secret.rotate': 'got a new secret',
+  'secret.add': 'secret added',
+  'secret.retire': 'secret retired',
+  'secret.rotate': 'secret replaced',
   sign_in: 'signed in',
   test: 'tested'
 }
 
-// actions are those that one can choose; inboxd may know more.
+// actions are the choices of the filter. The audit may contain other actions too.
 const actions: Record<string, string> = {
   source: 'create change delete test secret.add secret.rotate secret.retire',
   handler: 'create change delete secret.rotate secret.retire',
@@ -51,7 +51,7 @@ const options = Object.entries(actions).flatMap(([kind, names]) =>
   names.split(' ').map((name): [string, string] => [`${kind}.${name}`, word(`${kind}.${name}`)])
 )
 
-// place is where the thing is now; undefined if it is nowhere.
+// place returns the link to an entry's object, or undefined if the object has no page.
 function place(e: Entry): string | undefined {
   const [kind, ...rest] = e.action.split('.')
   if (e.message !== undefined) return link('/messages/' + e.message)
@@ -103,10 +103,10 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
         <p>Who changed what, and why</p>
       </header>
       <div class="filters" role="group" aria-label="Filters">
-        <Choice name="What" value={filter.action} options={options} onPick={v => set({ action: v })} />
+        <Choice name="Action" value={filter.action} options={options} onPick={v => set({ action: v })} />
         {(
           [
-            ['actor', 'Who', 'anybody'],
+            ['actor', 'Actor', 'any'],
             ['object', 'Name or number', 'any']
           ] as const
         ).map(([name, label, placeholder]) => (
@@ -147,18 +147,18 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
         <p class="empty">
           {list.data.next === undefined
             ? any
-              ? 'No change fits these filters.'
-              : 'Nobody has changed anything yet.'
-            : 'None among the latest 10,000 changes. Older ones may fit.'}
+              ? 'No changes match these filters.'
+              : 'There are no changes yet.'
+            : 'No match in the latest 10,000 changes. Older changes may match.'}
         </p>
       ) : (
         <table class="list audit">
           <thead>
             <tr>
-              <th scope="col">When</th>
-              <th scope="col">Who</th>
-              <th scope="col">What</th>
-              <th scope="col">Why, and what differs</th>
+              <th scope="col">Time</th>
+              <th scope="col">Actor</th>
+              <th scope="col">Action</th>
+              <th scope="col">Reason and changes</th>
             </tr>
           </thead>
           <tbody>
@@ -182,7 +182,7 @@ function Row({ of: e, filter }: { of: Entry; filter: Record<string, string | und
         <Time at={e.at} />
       </td>
       <td class="wrap">
-        <a href={link('/audit', { ...filter, actor: e.actor })} title="All that this one has changed">
+        <a href={link('/audit', { ...filter, actor: e.actor })} title="Show all changes by this actor">
           {e.actor}
         </a>
       </td>
@@ -202,9 +202,9 @@ function Row({ of: e, filter }: { of: Entry; filter: Record<string, string | und
           <details>
             <summary>
               {e.before === undefined
-                ? 'As it was made'
+                ? 'Initial values'
                 : e.after === undefined
-                  ? 'As it was'
+                  ? 'Last values'
                   : fields.slice(0, 4).join(', ') + (fields.length > 4 ? ` and ${fields.length - 4} more` : '')}
             </summary>
             <Compare before={JSON.stringify(e.before ?? {})} now={JSON.stringify(e.after ?? {})} />

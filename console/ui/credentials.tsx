@@ -1,4 +1,4 @@
-// What a handler is shown beside the signature, and the secrets that sign.
+// A handler's signing secrets, and the credentials that inboxd sends to it.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { Ask, Once, Time, Trouble, useGet } from './lib'
@@ -8,11 +8,11 @@ import type { Me } from './signin'
 type Credentials = Schemas['Credentials']
 
 const kinds = {
-  none: 'nothing',
+  none: 'none',
   header: 'a header',
   bearer: 'a bearer token',
   basic: 'user and password',
-  oauth2: 'a token by OAuth 2.0',
+  oauth2: 'an OAuth 2.0 token',
   tls: 'a client certificate'
 }
 
@@ -34,11 +34,11 @@ const fields: Record<
     ['url', 'URL of the token endpoint', 'text', true],
     ['name', 'Client id', 'text', true],
     ['secret', 'Client secret', 'secret', true],
-    ['scopes', 'Scopes, with spaces between them', 'text', false]
+    ['scopes', 'Scopes, separated by spaces', 'text', false]
   ],
   tls: [
     ['secret', 'Certificate with its chain, in PEM', 'long', true],
-    ['key', 'Its key, in PEM', 'long', true]
+    ['key', 'Private key, in PEM', 'long', true]
   ]
 }
 
@@ -96,7 +96,7 @@ export function shown(c: Schemas['ShownCredentials'] | undefined): string {
     ...(c?.headers ?? []).map(h => 'the header ' + h),
     c?.bearer === true ? 'a bearer token' : '',
     c?.basic === undefined ? '' : `the user ${c.basic.username} with a password`,
-    c?.oauth2 === undefined ? '' : `a token of ${c.oauth2.token_url} for ${c.oauth2.client_id}`,
+    c?.oauth2 === undefined ? '' : `a token from ${c.oauth2.token_url} for ${c.oauth2.client_id}`,
     c?.tls?.subject === undefined ? '' : `the certificate ${c.tls.subject}`
   ].filter(t => t !== '')
   return all.join(', ')
@@ -134,7 +134,7 @@ export function Secrets({ handler: h, me, done }: Props): JSX.Element {
         ) : null}
       </header>
       <p class="about">
-        inboxd signs what the handler gets{shown(h.credentials) === '' ? '' : `, and shows it ${shown(h.credentials)}`}.
+        inboxd signs each delivery{shown(h.credentials) === '' ? '' : `, and authenticates with ${shown(h.credentials)}`}.
       </p>
       {made === '' ? null : <Once text={made} label="Copy the secret" />}
       <Trouble error={list.error} retry={list.reload} />
@@ -173,7 +173,7 @@ export function Secrets({ handler: h, me, done }: Props): JSX.Element {
       {ask === undefined ? null : ask === 'rotate' ? (
         <Ask
           title={`Replace the signing secret of ${name}?`}
-          act="Make a new one"
+          act="Create a new secret"
           close={close}
           onAct={async (reason, fields) => {
             const body = { reason, overlap: fields.get('overlap') as string }
@@ -181,7 +181,7 @@ export function Secrets({ handler: h, me, done }: Props): JSX.Element {
             changed()
           }}
         >
-          <p>Until the old ones end, each delivery carries both signatures, so the handler can change at any time.</p>
+          <p>Until the old secrets expire, deliveries carry both signatures, so the handler can switch at any time.</p>
           <label class="wide">
             The current secrets
             <Overlap />
@@ -189,7 +189,7 @@ export function Secrets({ handler: h, me, done }: Props): JSX.Element {
         </Ask>
       ) : ask === 'credentials' ? (
         <Ask
-          title={`Change what ${name} is shown?`}
+          title={`Change the credentials for ${name}?`}
           act="Change"
           why={false}
           close={close}
@@ -200,8 +200,8 @@ export function Secrets({ handler: h, me, done }: Props): JSX.Element {
         >
           <p>
             {shown(h.credentials) === ''
-              ? 'So far that is the signature alone.'
-              : `It takes the place of ${shown(h.credentials)}.`}
+              ? 'inboxd currently sends only the signature.'
+              : `The new credentials replace ${shown(h.credentials)}.`}
           </p>
           <CredentialFields />
         </Ask>
@@ -217,7 +217,7 @@ export function Secrets({ handler: h, me, done }: Props): JSX.Element {
             changed()
           }}
         >
-          <p>A handler that verifies by it alone refuses what it gets from now on.</p>
+          <p>If the handler knows only this secret, it will refuse all deliveries.</p>
         </Ask>
       )}
     </section>

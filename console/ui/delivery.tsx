@@ -1,4 +1,4 @@
-// One delivery on the page of its message: its attempts, the handler's response, and what can be done.
+// One delivery on the message page: its attempts, the handler's response, and the operator's actions.
 import { type JSX, useState } from 'view'
 import { call, type Refused, type Schemas } from './api'
 import { brief, link, Status, Time, Trouble, useLoad } from './lib'
@@ -8,7 +8,7 @@ import { fold, pause } from './timeline'
 type Delivery = Schemas['Delivery']
 type Event = Schemas['Event']
 
-// Retried says what became of a retry. seq is the delivery's claim_seq before it.
+// Retried shows the result of a retry. seq is the delivery's claim_seq before the retry.
 function Retried({ d, seq }: { d: Delivery; seq: number }): JSX.Element | null {
   if (d.status === 'DONE' && d.claimed_at !== undefined)
     return (
@@ -21,7 +21,7 @@ function Retried({ d, seq }: { d: Delivery; seq: number }): JSX.Element | null {
   return failed ? <b class="bad">Failed again</b> : <b>Waiting for the response…</b>
 }
 
-// DeliveryCard shows each attempt as a step, with the pause between, and equal failures as one.
+// DeliveryCard shows each attempt as a step, with the delay between steps. Consecutive equal failures are one step.
 export function DeliveryCard({
   d,
   events,
@@ -49,7 +49,7 @@ export function DeliveryCard({
   )
   const hold = queued ? detail.data?.hold : undefined
   const steps = fold(events.filter(e => ['failed', 'done', 'discarded', 'stale'].includes(e.kind)))
-  // After a retry, an earlier response would pass for the new one.
+  // After a retry, hide earlier responses: they would be mistaken for the new one.
   const last = events.findLast(e => e.kind === 'failed' && (seq === undefined || (e.claim_seq ?? 0) > seq))
   return (
     <article class={'delivery ' + (d.status === 'MANUAL_REQUIRED' ? 'parked' : '')}>

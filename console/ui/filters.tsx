@@ -13,11 +13,11 @@ export const searches = {
 } as const
 export type By = keyof typeof searches
 
-// Bound is one end of the time of a list, in the zone in which times are shown.
+// Bound edits the start or end of a list's time range, in the time zone that the console displays.
 export function Bound({ name, at, set }: { name: string; at?: string; set: (at?: string) => void }): JSX.Element {
   const field = useRef<HTMLInputElement>(null)
   useEffect(() => {
-    if (field.current === document.activeElement) return // a date that is half typed stays
+    if (field.current === document.activeElement) return // don't overwrite a date while the user types it
     const t = new Date(at ?? '')
     const offset = inUTC ? 0 : t.getTimezoneOffset()
     field.current!.valueAsNumber = (Math.floor(+t / 60e3) - offset) * 60e3
@@ -36,7 +36,7 @@ export function Bound({ name, at, set }: { name: string; at?: string; set: (at?:
   )
 }
 
-// Search has one field, and asks where to look: a key has an index, what is in a message has none.
+// Search is a text field with a choice of search type. Keys are indexed; the content of messages is not.
 export function Search({
   by = 'key',
   text,

@@ -1,4 +1,4 @@
-// What needs attention: the API's findings, one card for each source or handler, with their actions as buttons.
+// The API's findings, as one card for each source or handler, with a button for each action.
 import { type JSX, useState } from 'view'
 import { ActionButton, allowed, Confirm, type Run } from './actions'
 import type { Schemas } from './api'
@@ -14,20 +14,20 @@ type Finding = Schemas['Finding']
 export const bySubject = (all: Finding[]): Map<string, Finding[]> =>
   Map.groupBy(all, f => (f.handler ? '/handlers/' + f.handler : f.source ? '/sources/' + f.source : f.kind))
 
-// details returns the list that has the things that a finding counts.
+// details returns the link to the list of items that a finding counts.
 function details({ kind, source, handler }: Finding): string | undefined {
   if (kind === 'deliveries_parked') return link('/parked', { handler })
   if (kind === 'messages_unrouted') return link('/messages', { source, status: 'UNROUTED' })
   if (/^(source_refusing|requests_quarantined|queue_held)$/.test(kind)) return link('/quarantine', { source })
 }
 
-// withTimes shows the times in a finding's text as all others are shown.
+// withTimes formats the timestamps in a finding's text like all other times in the console.
 const withTimes = (text: string) =>
   text
     .split(/(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/)
     .map((part, i) => (i % 2 === 0 || Number.isNaN(Date.parse(part)) ? part : <Time at={part} />))
 
-// Acted is a card on which the operator has pressed a button. It stays in its place after its findings have gone.
+// Acted is a card on which the operator has pressed a button. It keeps its position after its findings are resolved.
 interface Acted {
   place: number
   results: Record<string, JSX.Element> // by the action's command

@@ -8,7 +8,7 @@ import { Missed } from './missed'
 import { Ping } from './parked'
 import { Subscribe, type Subscription } from './subscription'
 
-// NewHandler makes one, and shows its secret once.
+// NewHandler creates a handler and shows its secret once.
 export function NewHandler({ source }: { source: string }): JSX.Element {
   const [draft, edit] = useState<Subscription>({ sources: [source], message_types: ['*'], expression: '' })
   const [made, tell] = useState<Schemas['CreatedHandler']>()
@@ -19,12 +19,12 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
       <>
         <Crumbs />
         <header class="top">
-          <h1>{name} is created</h1>
+          <h1>{name} was created</h1>
         </header>
         <div class="start">
-          <p>Its service verifies by this secret that a message comes from inboxd:</p>
+          <p>Your service uses this secret to verify that a message comes from inboxd:</p>
           <Once text={made.secret} label="Copy the secret" />
-          <p class="hint">It gets the messages that arrive from now on.</p>
+          <p class="hint">The handler receives the messages that arrive from now on.</p>
           <Missed handler={name} />
           <div class="filters">
             <a class="button primary" href={link('/handlers/' + name)}>
@@ -59,16 +59,16 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
       >
         <div class="fields">
           <label class="wide">
-            Name <small>small letters, digits, - and _</small>
+            Name <small>lowercase letters, digits, - and _</small>
             <input name="name" required pattern="[a-z0-9][a-z0-9_\-]*" maxLength={63} autocomplete="off" />
           </label>
           <label class="wide">
-            URL <small>where its messages go</small>
+            URL <small>where messages are delivered</small>
             <input name="url" required maxLength={2048} autocomplete="off" placeholder="https://" />
           </label>
         </div>
         <details>
-          <summary>Credentials that its service asks for</summary>
+          <summary>Credentials that your service requires</summary>
           <CredentialFields />
         </details>
         <Subscribe value={draft} onChange={edit} />

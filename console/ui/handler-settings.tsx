@@ -30,13 +30,13 @@ export function Subscribed({ handler: h, me, done }: { handler: Handler; me: Me;
         <h2>Subscription</h2>
         {me.may('operate') && draft === undefined ? (
           <button type="button" onClick={() => edit(was)}>
-            {me.may('admin') ? 'Try and change…' : 'Try something else…'}
+            {me.may('admin') ? 'Test and change…' : 'Test another subscription…'}
           </button>
         ) : null}
       </header>
       {draft === undefined ? (
         <p>
-          It gets {subscribed(h)}. {h.expression === undefined ? null : <code>{h.expression}</code>}
+          Receives {subscribed(h)}. {h.expression === undefined ? null : <code>{h.expression}</code>}
         </p>
       ) : (
         <form
@@ -78,7 +78,7 @@ const saves = (n: number): string => `Save ${n === 1 ? '1 change' : `${n} change
 const settings: Array<
   [field: keyof Schemas['HandlerChange'] & keyof Handler, word: string, about: string, off?: string, unit?: string]
 > = [
-  ['url', 'URL', 'where its messages go'],
+  ['url', 'URL', 'where messages are delivered'],
   ['concurrency', 'Concurrency', 'requests in flight from each instance', undefined, 'requests'],
   ['rate_limit', 'Rate limit', 'attempts per second of all instances; 0 is none', 'none', 'per second'],
   ['timeout', 'Timeout', 'for a response, such as 30s'],

@@ -1,4 +1,4 @@
-// One handler: how it does, what waits for it, and what it is set to.
+// The page of one handler: its health, backlog and settings.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { Secrets } from './credentials'
@@ -124,8 +124,8 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
         >
           <p>
             {h.paused
-              ? 'What waited is delivered, as fast as the handler takes it.'
-              : 'Nothing more is sent to it within a second. Its messages are kept, and wait.'}
+              ? 'Waiting messages are delivered as fast as the handler accepts them.'
+              : 'Deliveries stop within a second. Messages are kept until you resume the handler.'}
           </p>
         </Ask>
       ) : ask === 'delete' ? (
@@ -144,7 +144,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
             {s === undefined
               ? 'Its unfinished deliveries are discarded.'
               : `Its backlog of ${count(backlog(s))} is discarded.`}{' '}
-            The messages stay, and a replay can bring them to another handler.
+            The messages are kept, and you can replay them to another handler.
           </p>
         </Ask>
       ) : null}
@@ -214,7 +214,7 @@ function Failures({ name }: { name: string }): JSX.Element {
   )
 }
 
-// History is what operators did to the handler.
+// History lists the audit entries of the handler.
 function History({ name }: { name: string }): JSX.Element {
   const list = useGet('/audit', { query: { object: name, limit: 10 } })
   const text = (of: unknown) => JSON.stringify(of ?? {})

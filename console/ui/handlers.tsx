@@ -63,8 +63,8 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
         <p class="empty">{list.error === undefined ? 'Loading…' : ''}</p>
       ) : list.data.items.length === 0 ? (
         <div class="empty">
-          <h2>Messages reach nobody</h2>
-          <p>They are stored. A new handler gets those that arrive from then on, and you can send it earlier ones.</p>
+          <h2>There are no handlers</h2>
+          <p>Messages are stored but not delivered. A new handler receives new messages, and you can replay earlier ones.</p>
         </div>
       ) : (
         <Table words={['Handler', 'Health']} numbers={handlerColumns}>

@@ -17,7 +17,7 @@ const looks: Record<State, [tone: string, shape?: string]> = {
   idle: ['quiet']
 }
 
-// Health shows unknown for a health that couldn't be loaded, or is outdated.
+// Health shows the state "unknown" if the health couldn't be loaded or is outdated.
 export function Health({ of }: { of: Schemas['Health'] | undefined }): JSX.Element {
   const state = of?.state ?? 'unknown'
   const [tone, shape] = looks[state] ?? looks.unknown

@@ -20,11 +20,11 @@ const ranges: Record<string, [word: string, ms: number]> = {
 // rangeOf returns the range that a page's URL names, in milliseconds.
 export const rangeOf = (query: URLSearchParams): number => ranges[query.get('last') ?? '']?.[1] ?? 3600e3
 
-// span reads a duration as the API writes it, such as 1h30m.
+// span converts a duration from the API, such as 1h30m, to milliseconds.
 const span = (text: string) =>
   [...text.matchAll(/(\d+)([hm])/g)].reduce((t, [, n, unit]) => t + +n! * (unit === 'h' ? 3600e3 : 60e3), 0)
 
-// ceiling is the top of a scale: a round number whose half is whole too.
+// ceiling returns the maximum of a chart's scale: a round number whose half is also an integer.
 function ceiling(most: number): number {
   const unit = 2 * 10 ** Math.max(0, Math.floor(Math.log10(most / 2)))
   return Math.max(1, Math.ceil(most / unit)) * unit

@@ -1,4 +1,4 @@
-// Jobs: one action on many deliveries. Who asked for it and why, how far it has come, and what it left alone.
+// The list of jobs. A job applies one action to many deliveries.
 import { type ComponentChildren, type JSX, useEffect, useRef, useState } from 'view'
 import { call, type Refused, type Schemas } from './api'
 import { Ask, Copy, count, type Loaded, link, Status, Time, Trouble, useGet, useLoad } from './lib'
@@ -11,7 +11,7 @@ type Filter = Schemas['JobFilter']
 
 const verbs = { retry: 'Retry', done: 'Mark as delivered', discard: 'Discard', replay: 'Replay' }
 
-// commandOf is the same on the command line; undefined if that can't be pasted.
+// commandOf returns the equivalent command line, or undefined if it isn't safe to paste.
 export function commandOf(
   job: Pick<Job, 'action' | 'filter'> & { to_handler?: string | undefined; pace?: number }
 ): string | undefined {
@@ -46,7 +46,7 @@ export function Command({ text }: { text: string | undefined }): JSX.Element {
   return (
     <p class="command">
       {text === undefined ? (
-        <small>The command line can’t name this.</small>
+        <small>This can’t be written safely as a command.</small>
       ) : (
         <>
           <code>{text}</code> <Copy text={text} label="Copy as a command" />
@@ -56,7 +56,7 @@ export function Command({ text }: { text: string | undefined }): JSX.Element {
   )
 }
 
-// classes say how an attempt failed, where its answer doesn't.
+// classes are the labels of error classes.
 const classes: Record<string, string> = {
   timeout: 'timeout',
   connection: 'no connection',
@@ -68,12 +68,12 @@ const classes: Record<string, string> = {
   late: 'arrived late',
   function: 'the function failed',
   result: 'the handler’s inbox-result',
-  unroutable: 'no queue for it',
+  unroutable: 'not routed to any queue',
   lease_expired: 'the lease expired',
   unknown: 'reason not recorded'
 }
 
-// filterText says in words what a job chose.
+// filterText describes a job's filter in words.
 function filterText(f: Filter): string {
   const status = f.last_response_status ?? f.response_status
   const parts: Array<[string, string | number | undefined]> = [
@@ -130,7 +130,7 @@ function Cancel({ job, me, changed }: { job: Job; me: Me; changed: () => void })
   )
 }
 
-// useJob follows a job: quickly while it is in progress, slowly while its deliveries wait for something.
+// useJob polls a job: every second while it is in progress, and less often while its deliveries wait.
 function useJob(id: string): Loaded<Job> {
   const [every, poll] = useState(1000)
   const job = useGet('/jobs/{id}', { path: { id } }, every)
@@ -157,7 +157,7 @@ function Card({ job, children }: { job: Job; children?: ComponentChildren }): JS
   )
 }
 
-// FollowJob shows what becomes of a job's deliveries, and calls changed whenever its counts change.
+// FollowJob shows the results of a job's deliveries, and calls changed whenever its counts change.
 export function FollowJob({ id, changed }: { id: string; changed?: () => void }): JSX.Element {
   const job = useJob(id)
   const state = job.data === undefined ? '' : `${job.data.status} ${counts(job.data)}`
@@ -172,8 +172,8 @@ export function FollowJob({ id, changed }: { id: string; changed?: () => void })
   )
 }
 
-// Latest shows the jobs that run or ended within the last minute, and the latest one whose deliveries are unfinished.
-// A job that was shown stays, so that its result is seen.
+// Latest shows the jobs that are running or ended within the last minute, and the latest job with unfinished
+// deliveries. A job stays visible once it has been shown, so that the user sees its result.
 export function Latest({ me, at, changed }: { me: Me; at?: string; changed: () => void }): JSX.Element {
   const [quick, poll] = useState(false)
   const jobs = useGet('/jobs', { query: { limit: 5 } }, quick ? 1000 : 5000)
@@ -284,7 +284,7 @@ export function Jobs({ query, me }: { query: URLSearchParams; me: Me }): JSX.Ele
   )
 }
 
-// Pages leads through a list that is too long for one.
+// Pages links to the first and the next page of a list.
 export function Pages({
   path,
   filter = {},
@@ -298,7 +298,7 @@ export function Pages({
 }) {
   if (cursor === undefined && next === undefined) return null
   return (
-    <nav class="pages" aria-label="Parts of the list">
+    <nav class="pages" aria-label="Pages of the list">
       {cursor === undefined ? null : (
         <a class="button" href={link(path, filter)}>
           Latest
@@ -375,7 +375,7 @@ export function OneJob({ id, me }: { id: string; me: Me }): JSX.Element {
   )
 }
 
-// Part lists what a job has moved or skipped, as it is now.
+// Part lists the deliveries that a job has moved or skipped, with their current status.
 function Part({ job, skipped }: { job: Job; skipped: boolean }): JSX.Element {
   const [cursors, turn] = useState<string[]>([])
   const cursor = cursors.at(-1)
@@ -447,7 +447,7 @@ function Deliveries({ items }: { items: Array<Schemas['Delivery']> }): JSX.Eleme
   )
 }
 
-// Many says what a job would do before it does it.
+// Many previews a job with a dry run, and creates the job when the user confirms.
 export function Many({
   action,
   filter,

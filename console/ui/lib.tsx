@@ -4,17 +4,17 @@ import { type Asked, call, type Got, type Path, Refused, root, type Schemas, sil
 
 const base = root + '/console'
 
-// The session's cookie is for the prefix, so a page that was opened without it moves there.
+// The session cookie applies only under the path prefix, so add the prefix to a URL that lacks it.
 if (!location.pathname.startsWith(base))
   history.replaceState(null, '', root + location.pathname + location.search + location.hash)
 
-// go changes the page without loading it; filters replace, so that Back leaves the list.
+// go navigates without a page load. Filters use replace, so that the Back button leaves the list.
 export function go(to: string, replace = false): void {
   history[replace ? 'replaceState' : 'pushState'](null, '', base + to)
   dispatchEvent(new PopStateEvent('popstate'))
 }
 
-// here is the path of this page, as go takes it.
+// here returns the path of the current page, in the form that go accepts.
 export const here = (): string => location.pathname.slice(base.length) || '/'
 
 export function usePlace(): { path: string; query: URLSearchParams } {
@@ -63,7 +63,7 @@ export const link = (path: string, query: Record<string, string | undefined> = {
 
 export interface Loaded<T> {
   data?: T
-  current: T | undefined // data, unless the latest poll has failed or is overdue: health is shown from this alone
+  current: T | undefined // data, unless the latest poll failed or is overdue; health uses only this
   error?: Refused
   busy: boolean
   reload: () => void
@@ -71,8 +71,8 @@ export interface Loaded<T> {
 
 const overdue = 20e3 // milliseconds
 
-// useLoad keeps what it has while it loads the next, so that nothing flickers, and doesn't poll in a hidden tab. While
-// inboxd is unreachable it retries by itself.
+// useLoad loads data and, if every is set, polls at that interval. It keeps the old data during a reload, so nothing
+// flickers. It doesn't poll in a hidden tab, and it retries while inboxd is unreachable.
 export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, key: string, every = 0): Loaded<T> {
   const [state, set] = useState<{ data?: T; at?: number; error?: Refused; busy: boolean }>({ busy: true })
   const [turn, again] = useState(0)
@@ -85,7 +85,7 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, key: strin
       clearTimeout(timer)
       if (ms > 0) timer = setTimeout(() => (document.hidden ? rest(ms) : reload()), ms)
     }
-    // The data is outdated if this poll is late, as after a tab was hidden, or gets no answer.
+    // The data is outdated if this poll starts late (the tab was hidden) or gets no response.
     set(s => ({ ...s, busy: true, at: document.hidden || Date.now() - s.at! < every + overdue ? s.at : undefined }))
     if (every > 0)
       timer = setTimeout(() => {
@@ -135,7 +135,7 @@ export function useKeys(keys: Record<string, (e: KeyboardEvent) => void>): void 
   }, [])
 }
 
-// Times are the reader's, or UTC for all of a team. Whoever changes that loads the page again.
+// Times are shown in the browser's time zone or in UTC. Changing this preference reloads the page.
 export const inUTC = localStorage.getItem('times') === 'UTC'
 const format = (o: Intl.DateTimeFormatOptions) =>
   new Intl.DateTimeFormat('en-GB', inUTC ? { ...o, timeZone: 'UTC' } : o)
@@ -157,7 +157,8 @@ export function ago(at: string | number): string {
   return s < 0 ? `in ${Math.ceil(-n)} ${unit}` : `${Math.floor(n)} ${unit} ago`
 }
 
-// justAfter ends a span that has this time in it: the API's have microseconds, and its spans leave their end out.
+// justAfter returns the end of a time range that includes at. The API's times have microseconds, and its ranges
+// exclude their end.
 export const justAfter = (at: string): string => new Date(+new Date(at) + 1).toISOString()
 
 export function Time({ at, relative = false }: { at: string; relative?: boolean }): JSX.Element {
@@ -191,7 +192,7 @@ export const brief = (d = ''): string =>
     )
     .join(' ')
 
-// Statuses: word, tone, what it means, and a shape of its own, so that colour is never alone.
+// statuses has the label, colour, explanation and icon of each status. No status is shown by colour alone.
 export const statuses: Record<string, [word: string, tone: string, about: string, shape: string]> = {
   MANUAL_REQUIRED: [
     'Parked',
@@ -211,11 +212,11 @@ export const statuses: Record<string, [word: string, tone: string, about: string
     'An attempt is in flight',
     'M8 2.5a5.5 5.5 0 1 0 0 11a5.5 5.5 0 1 0 0-11M8 2.5v11'
   ],
-  PENDING: ['Pending', 'wait', 'Is about to be sent', 'M8 2.5a5.5 5.5 0 1 0 0 11a5.5 5.5 0 1 0 0-11'],
+  PENDING: ['Pending', 'wait', 'Ready to be sent', 'M8 2.5a5.5 5.5 0 1 0 0 11a5.5 5.5 0 1 0 0-11'],
   WAITING: ['Waiting', 'wait', 'Waits for an earlier message of its ordering key', 'M3 4.5h10M3 8h10M3 11.5h6'],
   DONE: ['Done', 'good', 'Delivered', 'M2.8 8.6l3.4 3.4l7-7.4'],
   DISCARDED: ['Discarded', 'quiet', 'An operator discarded it, or its handler was deleted', 'M4 4l8 8M12 4l-8 8'],
-  DUPLICATE: ['Duplicate', 'quiet', 'The business key had come before', 'M2.5 5.5h8v8h-8zM5.5 5.3V2.5h8v8h-2.8'],
+  DUPLICATE: ['Duplicate', 'quiet', 'An earlier message has the same business key', 'M2.5 5.5h8v8h-8zM5.5 5.3V2.5h8v8h-2.8'],
   UNROUTED: ['Unrouted', 'note', 'No handler subscribed to it', 'M2.5 8h7M7 5.2L9.8 8L7 10.8M13.2 3.5v9']
 }
 
@@ -248,7 +249,7 @@ const marks: Record<string, string> = {
   quiet: 'PENDING'
 }
 
-// Mark says how something does that has no status, with the same tones and shapes.
+// Mark shows a state that isn't a delivery status, with the same colours and icons.
 export function Mark({
   tone,
   word,
@@ -289,7 +290,7 @@ export function Trouble({ error, retry }: { error: Refused | undefined; retry?: 
   )
 }
 
-// copy puts a text on the clipboard. Browsers have navigator.clipboard only for pages with TLS or of localhost.
+// copy puts text on the clipboard. Browsers offer navigator.clipboard only over HTTPS and on localhost.
 export async function copy(text: string): Promise<void> {
   if (isSecureContext) return await navigator.clipboard.writeText(text)
   const give = (e: ClipboardEvent) => {
@@ -377,7 +378,7 @@ export function Ask({
         {children}
         {why ? (
           <label class="wide">
-            Reason <small>for the audit; may be empty</small>
+            Reason <small>optional; recorded in the audit</small>
             <input name="reason" maxLength={500} autocomplete="off" />
           </label>
         ) : null}
@@ -395,7 +396,7 @@ export function Ask({
   )
 }
 
-// Table has columns of words, and then columns of numbers.
+// Table is a list with text columns followed by number columns.
 export const Table = (p: { words: string[]; numbers: string[]; children?: ComponentChildren }): JSX.Element => (
   <div class="wide-table">
     <table class="list">
@@ -413,7 +414,7 @@ export const Table = (p: { words: string[]; numbers: string[]; children?: Compon
   </div>
 )
 
-// Fact is a line of a list of the class facts.
+// Fact is one entry of a description list.
 export const Fact = ({ word, children }: { word: string; children?: ComponentChildren }): JSX.Element => (
   <div>
     <dt>{word}</dt>
@@ -421,17 +422,17 @@ export const Fact = ({ word, children }: { word: string; children?: ComponentChi
   </div>
 )
 
-// Once is a secret that is shown this once: it stands here until the page is left, and nowhere else.
+// Once shows a secret that the API returns only once. The console doesn't store it.
 export function Once({ text, label }: { text: string; label: string }): JSX.Element {
   return (
     <span class="field once">
       <code>{text}</code> <Copy text={text} label={label} />
-      <small>Shown this once.</small>
+      <small>Shown only once.</small>
     </span>
   )
 }
 
-// Changes are the fields that differ, as they were and as they are to be.
+// Changes is a table of changed fields with their old and new values.
 export function Changes({ of }: { of: Array<[field: string, before: string, now: string]> }): JSX.Element {
   return (
     <table class="compare">
@@ -461,5 +462,5 @@ export function Changes({ of }: { of: Array<[field: string, before: string, now:
 
 export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
-// sentence makes one of a text of the API that may begin small and have no full stop.
+// sentence capitalizes a text from the API and adds a full stop if it has none.
 export const sentence = (text: string): string => capital(text).replaceAll("'", '’') + (/[.?!]$/.test(text) ? '' : '.')

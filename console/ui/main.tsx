@@ -19,7 +19,7 @@ import { Start } from './start'
 import { System } from './system'
 import { Tokens } from './tokens'
 
-// What a page is given: the path below its own, such as a name, and the rest of the URL.
+// The properties of every page. rest is the path below the page's own, such as a handler's name.
 interface Shown {
   me: Me
   rest: string
@@ -31,10 +31,10 @@ interface Shown {
 interface Page {
   path: string
   word: string
-  key: string // after g
+  key: string // the shortcut, pressed after g
   icon: string
-  role?: string // which sees it; read if left out
-  everything?: boolean // not for tokens that are for some sources or handlers
+  role?: string // the lowest role that sees the page; read by default
+  everything?: boolean // hidden from tokens that are limited to some sources or handlers
   show: (shown: Shown) => JSX.Element
 }
 
@@ -129,7 +129,7 @@ const Nowhere = (): JSX.Element => (
     <header class="top">
       <h1>No such page</h1>
     </header>
-    <p class="empty">There is none at this address, or your role doesn’t show it.</p>
+    <p class="empty">This page doesn’t exist, or your role doesn’t allow it.</p>
   </>
 )
 
@@ -166,7 +166,7 @@ function App({ me }: { me: Me }): JSX.Element {
   const attention =
     urgent === undefined ? (checked ? '?' : '') : urgent.length === 0 ? '' : count(bySubject(urgent).size)
   useEffect(() => {
-    // A tab in the background reports too, though nothing else polls there.
+    // Keep the title and icon of a hidden tab up to date. Nothing else polls in a hidden tab.
     const timer = setInterval(() => document.hidden && findings.reload(), 60e3)
     return () => clearInterval(timer)
   }, [])
@@ -174,7 +174,7 @@ function App({ me }: { me: Me }): JSX.Element {
     document.title = `${attention && `(${attention}) `}${rest || (page?.word ?? 'Start')} – inboxd`
     document.querySelector<HTMLLinkElement>('link[rel=icon]')!.href = link(attention ? '/icon-parked.svg' : '/icon.svg')
   }, [path, attention])
-  // The statistics leave out disabled sources, but each of those has a finding.
+  // The statistics omit disabled sources, but each disabled source has a finding.
   const none = stats.data?.sources.length === 0 && findings.data?.items.every(f => !f.source)
   const undecided = stats.data === undefined ? stats.error === undefined : stats.data.sources.length === 0 && !checked
   const refused = stats.data?.parking.reduce((n, p) => n + (p.place === 'quarantine' ? (p.count?.count ?? 0) : 0), 0)
@@ -186,7 +186,7 @@ function App({ me }: { me: Me }): JSX.Element {
   return (
     <>
       <a class="skip" href="#main">
-        To the content
+        Skip to content
       </a>
       <aside class={menu ? 'open' : ''}>
         <a class="logo" href={link('/')}>
@@ -226,7 +226,7 @@ function App({ me }: { me: Me }): JSX.Element {
       <main id="main" tabIndex={-1}>
         {stats.error?.problem.status === 0 ? (
           <p class="trouble away" role="alert">
-            <b>inboxd doesn’t answer.</b> This page may be out of date, and retries by itself.
+            <b>inboxd doesn’t answer.</b> This page may be out of date. It retries automatically.
           </p>
         ) : null}
         {path === '/start' || (path === '/' && none) ? (
@@ -246,10 +246,10 @@ function Keys({ pages, close }: { pages: Page[]; close: () => void }): JSX.Eleme
   const box = useRef<HTMLDialogElement>(null)
   useEffect(() => box.current?.showModal(), [])
   const keys = [
-    ['/', 'find'],
+    ['/', 'search'],
     ['j k', 'next, previous'],
     ['Enter', 'open'],
-    ['x', 'choose'],
+    ['x', 'select'],
     ['l', 'live'],
     ['r', 'replay the message'],
     ['J K', 'older, newer message'],

@@ -6,7 +6,7 @@ import { type By, type Filter, keys } from './filters'
 type Message = Schemas['Message']
 
 interface Found {
-  key: string // what was asked for
+  key: string // identifies the query
   items: Message[]
   next?: string | undefined
   searched: number
@@ -20,26 +20,26 @@ export interface List {
   found: Found | undefined
   error: Refused | undefined
   busy: boolean
-  more: () => void // until there is something new, or nothing left
+  more: () => void // loads pages until one has a match or none is left
   stop: () => void
 }
 
-// The last list, so that Back shows it as it was, however far somebody had searched.
+// The most recent list. The Back button restores it, including the progress of a search.
 let last: Found | undefined
 
-// beside finds a message's neighbours in the list that it was opened from.
+// beside returns a message's neighbours in the list from which it was opened.
 export const beside = (id: string): { newer: string | undefined; older: string | undefined } | undefined => {
   const items = last?.items ?? []
   const n = items.findIndex(m => m.id === id)
   return n < 0 ? undefined : { newer: items[n - 1]?.id, older: items[n + 1]?.id }
 }
 
-// remember puts into the last list what has become of a message.
+// remember updates a message in the most recent list.
 export function remember(m: Message): void {
   if (last !== undefined) last.items = last.items.map(old => (old.id === m.id ? m : old))
 }
 
-// lookUp finds the messages of a key. Digits may be inboxd's number, or a provider's id, or both.
+// lookUp finds the messages that have a key. A key of digits can be inboxd's number, a provider's id, or both.
 async function lookUp(key: string, cursor: string | undefined, signal: AbortSignal): Promise<Schemas['MessageList']> {
   const { items, next } = await call('get', '/lookup', { query: { key, cursor, limit: 50 }, signal })
   const numbered =
@@ -77,12 +77,12 @@ export function useFound(filter: Filter, by: By | undefined, text: string | unde
         failure: found.failure ?? page.searched?.failure
       }
       last = found
-      history.replaceState('listed', '') // of this place in the browser's history
+      history.replaceState('listed', '') // marks this entry of the browser's history
       set({ found, busy: true })
     } while (from !== undefined && found.items.length === before && found.next !== undefined)
     set({ found, busy: false })
   }
-  // Rows of the list before stay while this one loads, and no longer.
+  // The previous list's rows stay visible only while the new list loads.
   const own = (found: Found | undefined) => (found?.key === key ? found : undefined)
   const begin = (from: Found | undefined) => {
     control.current.abort()
@@ -110,11 +110,11 @@ export function useFound(filter: Filter, by: By | undefined, text: string | unde
   }
 }
 
-export const mostLive = 200 // rows that came by themselves
+export const mostLive = 200 // the most rows that the live stream adds
 
 type Told = ReadonlyMap<string, ReadonlyMap<string, Schemas['Delivery']>> // by message and handler
 
-// asTold is a message with what the stream has told of its deliveries since.
+// asTold returns a message with the delivery updates from the stream applied.
 export function asTold(m: Message, told: Told): Message {
   const since = told.get(m.id)
   if (since === undefined) return m
@@ -127,14 +127,14 @@ export function asTold(m: Message, told: Told): Message {
   return { ...m, deliveries, discarded, status: order.find(s => deliveries.some(d => d.status === s)) ?? 'DONE' }
 }
 
-// useTail follows what is stored, from a time on. It rests while the page is hidden: browsers open six connections to a
-// host, and each stream takes one.
+// useTail streams new messages and delivery updates. It closes the stream while the page is hidden, because a browser
+// opens at most six connections to a host and each stream uses one.
 export function useTail(
   live: boolean,
   filter: Filter,
   { key, found }: List
 ): { fresh: Message[]; told: Told; state: string } {
-  // What was heard stays when Live is switched off: people do that to read it.
+  // Streamed rows stay when Live is switched off, because users switch it off to read them.
   const nothing = { key, fresh: [] as Message[], told: new Map() as Told }
   const [kept, set] = useState(nothing)
   const heard = kept.key === key ? kept : nothing
@@ -163,13 +163,14 @@ export function useTail(
       stream.onopen = () => tell('on')
       stream.onerror = () => {
         tell('off')
-        if (stream?.readyState === EventSource.CLOSED) again = setTimeout(open, 5000) // it was refused
+        if (stream?.readyState === EventSource.CLOSED) again = setTimeout(open, 5000) // the server refused the stream
       }
       let [messages, deliveries]: [Message[], Array<Schemas['Delivery']>] = [[], []]
       const flush = async () => {
         const [m, d] = [messages.reverse(), deliveries]
         ;[messages, deliveries] = [[], []]
-        // A message that is parked now didn't fit such a filter when it was stored, and the stream tells it only then.
+        // The stream reports a message only when it is stored. A message that was parked later didn't match the status
+        // filter then, so query the list again.
         if (status !== undefined && d.length > 0) {
           const query = { ...filter, limit: 50 } as never
           m.push(...((await call('get', '/messages', { query }).catch(() => undefined))?.items ?? []))

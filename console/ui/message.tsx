@@ -1,4 +1,4 @@
-// One message: what happened to it, what it says, and what can be done.
+// The page of one message: its deliveries, timeline and payload.
 import { type ComponentChildren, type JSX, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'view'
 import { call, Refused, root, type Schemas, send } from './api'
 import { DeliveryCard } from './delivery'
@@ -37,7 +37,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
     if (message.data !== undefined) remember(message.data.message)
   }, [message.data])
   const [ask, open] = useState<'replay' | 'curl' | ['discard' | 'done', Delivery]>()
-  // What somebody else has done to a delivery meanwhile.
+  // A conflict means that the delivery changed since the page loaded it.
   const [conflict, meet] = useState<[id: string, error: Refused]>()
   const act = async (verb: 'retry' | 'done' | 'discard', d: Delivery, reason: string) => {
     meet(undefined)
@@ -55,7 +55,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
   const near = useNeighbours(message.data?.message)
   useKeys({
     r: e => {
-      e.preventDefault() // or the letter would stand in the dialog's field
+      e.preventDefault() // otherwise the letter is typed into the dialog's field
       if (me.may('operate') && message.data !== undefined) open('replay')
     },
     K: () => {
@@ -101,7 +101,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
       : ['Duplicate of', <a href={link('/messages/' + m.duplicate_of)}>{m.duplicate_of}</a>],
     first === undefined
       ? undefined
-      : ['Body differs from', <a href={link('/messages/' + first)}>{first}, which had the id first</a>]
+      : ['Body differs from', <a href={link('/messages/' + first)}>{first}, the first message with this id</a>]
   ]
   return (
     <>
@@ -150,7 +150,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
       <div class="halves">
         <section aria-labelledby="deliveries">
           <h2 id="deliveries">Deliveries</h2>
-          {deliveries.length === 0 ? <p class="empty">No handler got it.</p> : null}
+          {deliveries.length === 0 ? <p class="empty">The message was not routed to any handler.</p> : null}
           {deliveries.map(d => (
             <DeliveryCard
               key={d.id}
@@ -169,8 +169,8 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
             <details open={deliveries.length === 0}>
               <summary>
                 {timeline.data.not_routed.length === 1
-                  ? 'One handler didn’t get it'
-                  : `${timeline.data.not_routed.length} handlers didn’t get it`}
+                  ? 'Not routed to 1 handler'
+                  : `Not routed to ${timeline.data.not_routed.length} handlers`}
               </summary>
               <dl class="why">
                 {timeline.data.not_routed.map(n => (
@@ -212,14 +212,14 @@ const Key = ({ name, value }: { name: string; value: string }): JSX.Element => (
   </span>
 )
 
-const most = 1 << 20 // bytes of a body that is shown without being asked for
+const most = 1 << 20 // larger bodies are loaded only on request
 
-// useBody loads a body, apart from what else is told of its message: it may be long.
+// useBody loads a body separately from its message, because the body may be large.
 const useBody = (m: Schemas['Message'] | undefined, on: boolean) =>
   useLoad(async signal => {
     if (m === undefined || !on) return undefined
     const data = (await send('get', `/messages/${m.id}/body`, { signal, bytes: true })) as Uint8Array
-    // A body that is compressed or in UTF-16 has a byte near its start that no text has. The server decodes it.
+    // A compressed or UTF-16 body has a non-text byte near its start. The server decodes such bodies.
     const encoded = data.subarray(0, 16).some(b => b < 9 || b > 126)
     const decoded = encoded
       ? (await call('get', '/messages/{id}', { path: { id: m.id }, signal })).decoded_body
@@ -336,7 +336,7 @@ function Payload({
         ) : (
           <>
             <p>
-              Against{' '}
+              Compared with{' '}
               <a href={link('/messages/' + before.data.id)}>
                 {before.data.message_type} {before.data.id}
               </a>
@@ -359,7 +359,7 @@ const useBefore = (m: Schemas['Message'], on: boolean) =>
     return (await call('get', '/messages', { query, signal })).items[0]
   }, `${m.id} ${on}`)
 
-// Replay asks first to whom it would go.
+// Replay lists the handlers that would receive the message, and lets the user select among them.
 function Replay({ id, close, done }: { id: string; close: () => void; done: () => void }): JSX.Element {
   const [to, pick] = useState<string[]>([])
   const plan = useLoad(async () => {
@@ -385,7 +385,7 @@ function Replay({ id, close, done }: { id: string; close: () => void; done: () =
       ) : (
         <>
           <p>
-            They get it with the same <code>webhook-id</code> as before, and a larger <code>inbox-fence</code>.
+            The handlers receive the message with the same <code>webhook-id</code> as before, and a larger <code>inbox-fence</code>.
           </p>
           <fieldset>
             {plan.data.map(name => (
@@ -426,7 +426,7 @@ function Sheet({
   )
 }
 
-// Curl shows the command before it is copied. The server writes it, and quotes all that strangers have sent.
+// Curl shows a delivery as a curl command. The server builds the command and quotes all untrusted text.
 function Curl({ deliveries, close }: { deliveries: Delivery[]; close: () => void }): JSX.Element {
   const [id, choose] = useState(deliveries[0]!.id)
   const handler = deliveries.find(d => d.id === id)!.handler
@@ -478,11 +478,11 @@ function Curl({ deliveries, close }: { deliveries: Delivery[]; close: () => void
         <>
           {request.data.body_file === undefined ? null : (
             <p>
-              The body is too long to be pasted.{' '}
+              The body is too large to paste.{' '}
               <a class="link" href={`${root}/api/v1/messages/${id.split('.')[0]}/body`} download>
                 Save {request.data.body_file}
               </a>{' '}
-              first, where you run the command.
+              first, in the folder where you run the command.
             </p>
           )}
           <pre class="pasted" tabIndex={0}>
@@ -498,12 +498,12 @@ function Curl({ deliveries, close }: { deliveries: Delivery[]; close: () => void
   )
 }
 
-// useNeighbours are those in the list that the message was opened from, or else by time.
+// useNeighbours returns the adjacent messages in the list from which the message was opened, or else by time.
 function useNeighbours(m: Schemas['Message'] | undefined): { newer?: string | undefined; older?: string | undefined } {
   const near = m && beside(m.id)
   const found = useLoad(async signal => {
     if (m === undefined || near !== undefined) return {}
-    // Those of one commit have one time, and the browser knows milliseconds.
+    // Messages of one commit share a timestamp, and JavaScript dates have only millisecond precision.
     const at = +new Date(m.received_at)
     const next = async (query: object) => {
       const { items } = await call('get', '/messages', { query: { ...query, limit: 100 } as never, signal })

@@ -30,7 +30,7 @@ type Message = Schemas['Message']
 export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const q = (name: string) => query.get(name) ?? undefined
   const set = (change: Filter) => {
-    // A key is looked up among all messages, so it and the filters give way to each other.
+    // A key lookup searches all messages, so setting a key clears the filters, and setting a filter clears the key.
     const next = new URLSearchParams(change['key'] ? '' : query)
     if (filters.some(k => k in change)) next.delete('key')
     for (const [k, v] of Object.entries(change)) v === undefined || v === '' ? next.delete(k) : next.set(k, v)
@@ -44,7 +44,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
   const list = useFound(filter, by, by && q(by))
   const live = q('live') === '1' && by === undefined && filter['to'] === undefined
   const tail = useTail(live, filter, list)
-  const full = tail.fresh.length === mostLive // then some are missing between these and the list
+  const full = tail.fresh.length === mostLive // if so, there is a gap between the streamed rows and the list
   const seen = new Set<string>()
   const items = [...tail.fresh, ...(full ? [] : (list.found?.items ?? []))]
     .filter(m => !seen.has(m.id) && seen.add(m.id))
@@ -98,7 +98,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
           class="live"
           aria-pressed={live}
           disabled={by !== undefined || filter['to'] !== undefined}
-          title={by === undefined ? 'New messages appear by themselves' : 'A search isn’t live'}
+          title={by === undefined ? 'Show new messages as they arrive' : 'Not available during a search'}
           onClick={() => set({ live: live ? undefined : '1' })}
         >
           <i class={tail.state} />
@@ -171,8 +171,8 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
       <Trouble error={list.error} retry={() => list.more()} />
       <Searched list={list} by={by} />
       {picked.size === 0 ? null : (
-        <div class="picked" role="group" aria-label="Chosen messages">
-          <b>{count(picked.size)} chosen</b>
+        <div class="picked" role="group" aria-label="Selected messages">
+          <b>{count(picked.size)} selected</b>
           <button type="button" onClick={() => open('retry')}>
             Retry…
           </button>
@@ -180,7 +180,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
             Replay…
           </button>
           <button type="button" class="plain" onClick={() => pick(new Set())}>
-            Choose none
+            Clear selection
           </button>
         </div>
       )}
@@ -196,7 +196,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                 <th scope="col" class="pick">
                   <input
                     type="checkbox"
-                    aria-label="Choose all of this list"
+                    aria-label="Select all messages in this list"
                     checked={picked.size > 0 && items.every(m => picked.has(m.id))}
                     onChange={e => pick(new Set(e.currentTarget.checked ? items.slice(0, 500).map(m => m.id) : []))}
                   />
@@ -217,7 +217,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                   <td class="pick">
                     <input
                       type="checkbox"
-                      aria-label={`Choose message ${m.id}`}
+                      aria-label={`Select message ${m.id}`}
                       checked={picked.has(m.id)}
                       onChange={() => toggle(m.id)}
                     />
@@ -264,7 +264,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
           <More list={list} by={by} />
         )}
         <span>
-          <kbd>j</kbd> <kbd>k</kbd> choose, <kbd>Enter</kbd> open, <kbd>l</kbd> live, <kbd>?</kbd> all keys
+          <kbd>j</kbd> <kbd>k</kbd> move, <kbd>Enter</kbd> open, <kbd>l</kbd> live, <kbd>?</kbd> all shortcuts
         </span>
       </nav>
       {ask === undefined ? null : (
@@ -290,7 +290,7 @@ const Key = ({ m }: { m: Message }): JSX.Element | null =>
     </a>
   ) : null
 
-// short keeps a row one of many: a provider may send an id of 512 bytes.
+// short truncates text so that a row stays small. A provider may send an id of 512 bytes.
 const short = (text: string) => (text.length > 80 ? text.slice(0, 79) + '…' : text)
 
 const moment = (at: string) => {
@@ -300,7 +300,7 @@ const moment = (at: string) => {
 
 const searchedBy = (by: By | undefined): boolean => by === 'text' || by === 'expression'
 
-// Searched says how far a search has come.
+// Searched shows the progress of a search.
 function Searched({ list: { found, busy }, by }: { list: List; by: By | undefined }): JSX.Element | null {
   if (!searchedBy(by)) return null
   return (
@@ -310,7 +310,7 @@ function Searched({ list: { found, busy }, by }: { list: List; by: By | undefine
       ) : (
         <>
           Searched {count(found.searched)} {found.searched === 1 ? 'message' : 'messages'}
-          {found.until === undefined ? ', all that there are' : <> back to {moment(found.until)}</>}.
+          {found.until === undefined ? ', which is all of them' : <> back to {moment(found.until)}</>}.
           {found.failure === undefined ? null : (
             <>
               {' '}
@@ -352,12 +352,12 @@ function Nothing({
   const goesOn = list.found?.next !== undefined
   return (
     <div class="empty">
-      <h2>{!any ? 'No messages yet' : goesOn ? 'None among the latest' : 'No message matches'}</h2>
+      <h2>{!any ? 'No messages yet' : goesOn ? 'No match in the latest messages' : 'No message matches'}</h2>
       <p>
         {!any
           ? 'They appear here as soon as a provider sends one.'
           : goesOn
-            ? 'There may be some further back.'
+            ? 'Older messages may match.'
             : by === 'key'
               ? 'No message has this number, provider’s id or key.'
               : 'Remove a filter, or choose another time.'}

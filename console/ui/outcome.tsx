@@ -1,4 +1,4 @@
-// What became of the deliveries that a job has retried or replayed. Green means that the handlers accepted all of them.
+// The results of the deliveries that a job has retried or replayed. Green means that handlers accepted all of them.
 import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { count, link, Mark, Time } from './lib'
@@ -13,7 +13,7 @@ export const busy = (job: Job): boolean =>
 export const unfinished = (job: Job): boolean =>
   busy(job) || (job.outcome !== undefined && job.outcome.failed + job.outcome.parked + job.outcome.held > 0)
 
-// counts has the same words as the command line.
+// counts summarizes a job's deliveries, in the same words as the command line.
 export function counts(job: Job): string {
   const o = job.outcome
   const parts: Array<[number, string]> =
@@ -54,7 +54,7 @@ function verdict(job: Job): [tone: string, word: string] | undefined {
   return ['good', 'Delivered']
 }
 
-// Verdict sums a job up in a word, and shows its progress while it runs.
+// Verdict shows a job's overall result, and its progress while it runs.
 export function Verdict({ job }: { job: Job }): JSX.Element {
   const mark = verdict(job)
   return (
@@ -69,7 +69,7 @@ export function Verdict({ job }: { job: Job }): JSX.Element {
   )
 }
 
-// holds say why a delivery has not been attempted.
+// holds explains why a delivery has not been attempted.
 export const holds: Record<string, string> = {
   paused: 'the handler is paused',
   ordering_key: 'an earlier message of the ordering key has failed',

@@ -1,4 +1,4 @@
-// What needs attention, and how much traffic there is. It stays short however many handlers there are.
+// The overview page: findings and traffic. It stays short for any number of handlers.
 import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { Findings } from './findings'
@@ -16,7 +16,7 @@ interface Props {
 
 export function Overview({ me, stats, findings }: Props): JSX.Element {
   const s = stats.data
-  // Notes on the installation are left to the System page.
+  // Notes about the installation appear only on the System page.
   const items = findings.data?.items.filter(f => f.severity !== 'note' || (f.handler ?? f.source)) ?? []
   const loading = findings.data === undefined && findings.error === undefined
   const changed = () => {

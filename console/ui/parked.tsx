@@ -1,4 +1,4 @@
-// Parked deliveries by handler and cause, so that an outage is one click and not two hundred.
+// Parked deliveries, grouped by handler and cause, so that one action handles a whole outage.
 import { type JSX, useState } from 'view'
 import { call, type Refused, type Schemas } from './api'
 import { Latest, Many } from './jobs'
@@ -15,7 +15,7 @@ const total = (list: Array<Schemas['Count']>): Schemas['Count'] => ({
 })
 const sum = (list: Cause[]): Schemas['Count'] => total(list.map(c => c.deliveries))
 
-const mostFailing = 50 // handlers that are listed although nothing is parked there
+const mostFailing = 50 // the most handlers listed for failed deliveries alone
 
 export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const handler = query.get('handler') || undefined
@@ -205,7 +205,7 @@ export function Ping({ name }: { name: string }): JSX.Element {
           'Sending…'
         ) : p.ok ? (
           <span class="good">
-            {p.response_status === undefined ? 'Reached' : `Answers ${p.response_status}`} in {brief(p.duration)}
+            {p.response_status === undefined ? 'Reached' : `Answered ${p.response_status}`} in {brief(p.duration)}
           </span>
         ) : (
           <span class="bad">{p.error}</span>

@@ -1,4 +1,4 @@
-// Bodies: as JSON whose numbers stay as they came, as text, as bytes, and against another message's.
+// Views of a body: JSON with its numbers unchanged, hex, and a comparison with another body.
 import { type JSX, useMemo, useState } from 'view'
 import { bytes, copy } from './lib'
 
@@ -11,7 +11,8 @@ interface Line {
   end?: number
 }
 
-// pretty lays JSON out from its text, since parsing would round large numbers. It returns undefined for what isn't JSON.
+// pretty formats JSON from its tokens, because parsing would round large numbers. It returns undefined for invalid
+// JSON.
 export function pretty(text: string): Line[] | undefined {
   try {
     JSON.parse(text)
@@ -92,7 +93,7 @@ export function Json({ text, onPick }: { text: string; onPick?: (path: string) =
               key={n}
               class="key"
               tabIndex={-1}
-              title={onPick === undefined ? `Copy ${path}, as expressions name it` : `Use ${path}`}
+              title={onPick === undefined ? `Copy the expression path ${path}` : `Use ${path}`}
               onClick={() => {
                 if (onPick !== undefined) {
                   onPick(path)
@@ -179,7 +180,7 @@ export function Compare({ now, before }: { now: string; before: string }): JSX.E
   const [a, b] = [leaves(before), leaves(now)]
   const paths = [...new Set([...b.keys(), ...a.keys()])].filter(p => a.get(p) !== b.get(p))
   return paths.length === 0 ? (
-    <p class="empty">The bodies say the same.</p>
+    <p class="empty">There are no differences.</p>
   ) : (
     <table class="compare">
       <thead>

@@ -5,7 +5,7 @@ import { Ask, count, Trouble } from './lib'
 
 type Message = Schemas['Message']
 
-// Picked runs the chosen messages again, as a job. What has ended in different ways takes a job for each of them.
+// Picked retries or replays the selected messages as a job. A replay needs one job for each final status.
 export function Picked({
   action,
   messages,
@@ -54,8 +54,8 @@ export function Picked({
     >
       <p>
         {action === 'retry'
-          ? 'Their parked and failed deliveries run again now, the oldest first.'
-          : 'Handlers that had them get them again; those that reached none go to the handlers that subscribe now.'}
+          ? 'Their parked and failed deliveries are retried now, oldest first.'
+          : 'Each message is sent to its handlers again. A message without deliveries goes to the current subscribers.'}
       </p>
       <Trouble error={error} />
       {plans === undefined ? (
@@ -63,8 +63,8 @@ export function Picked({
       ) : n === 0 ? (
         <p class="empty">
           {action === 'retry'
-            ? 'None of them has a parked or failed delivery.'
-            : 'None of them has a delivery that has ended.'}
+            ? 'The selected messages have no parked or failed deliveries.'
+            : 'The selected messages have no finished deliveries.'}
         </p>
       ) : (
         <table class="plan">

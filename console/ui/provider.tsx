@@ -1,19 +1,19 @@
-// What to set up at a provider, and what became of a test event.
+// Instructions for setting up a provider, and the result of a test event.
 import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { Copy, capital, link, sentence } from './lib'
 
-// unreachable says why no provider reaches an address; "" if one may.
+// unreachable returns the reason why providers can't reach a URL, or "" if the URL may be public.
 function unreachable(url: string | undefined): string {
   const host = url === undefined ? '' : new URL(url).hostname
   return /^(localhost|127\..*|\[::1\])$/.test(host)
-    ? `${host} is this machine alone`
+    ? `${host} is a loopback address`
     : /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/.test(host)
-      ? `${host} is an address of your own network`
+      ? `${host} is a private address`
       : ''
 }
 
-// Address is what to enter at a provider, and what to do if it can't be reached.
+// Address shows the URL to enter at the provider, with advice if the provider can't reach it.
 export function Address({ url, provider, vendor }: { url: string; provider: string; vendor: string }): JSX.Element {
   const why = unreachable(url)
   const forward = `stripe listen --forward-to ${url}`
@@ -24,12 +24,11 @@ export function Address({ url, provider, vendor }: { url: string; provider: stri
       </span>
       {why === '' ? null : (
         <div class="notice">
-          {capital(vendor)} can’t reach it: {why}. Start inboxd with <code>--public-url</code>, which says where
-          providers reach it, or use a tunnel.
+          {capital(vendor)} can’t reach this URL: {why}. Start inboxd with <code>--public-url</code> set to its public address, or use a tunnel.
           {provider === 'stripe' && !url.endsWith('***') ? (
             <>
               {' '}
-              Stripe’s command line has one, with a secret of its own:
+              The Stripe CLI includes a tunnel, which has its own signing secret:
               <span class="field">
                 <code>{forward}</code> <Copy text={forward} label="Copy the command" />
               </span>
@@ -41,7 +40,7 @@ export function Address({ url, provider, vendor }: { url: string; provider: stri
   )
 }
 
-// Warnings say how a source's messages can be forged or missed, and what to do about it.
+// Warnings explains how a source's messages can be forged or missed, and how to prevent it.
 export function Warnings({ items = [] }: { items: string[] | undefined }): JSX.Element {
   return (
     <>
@@ -54,7 +53,7 @@ export function Warnings({ items = [] }: { items: string[] | undefined }): JSX.E
   )
 }
 
-// Vendor has what to know of a provider.
+// Vendor shows a provider's set-up instructions, timeout, retry policy and pitfalls.
 export function Vendor({ of: p, open = false }: { of: Schemas['Provider']; open?: boolean }): JSX.Element {
   const { vendor, timeout, retries, pitfalls = [] } = p.facts
   return (
@@ -63,10 +62,10 @@ export function Vendor({ of: p, open = false }: { of: Schemas['Provider']; open?
       <p class="about">{sentence(p.about)}</p>
       {timeout === undefined && retries === undefined && pitfalls.length === 0 ? null : (
         <details>
-          <summary>What to know of {vendor}</summary>
+          <summary>Notes on {vendor}</summary>
           <ul class="facts-list">
-            {timeout === undefined ? null : <li>It waits {timeout} for an answer.</li>}
-            {retries === undefined ? null : <li>It sends again: {sentence(retries)}</li>}
+            {timeout === undefined ? null : <li>Response timeout: {timeout}.</li>}
+            {retries === undefined ? null : <li>Retries: {sentence(retries)}</li>}
             {pitfalls.map(f => (
               <li key={f}>{sentence(f)}</li>
             ))}
@@ -77,7 +76,7 @@ export function Vendor({ of: p, open = false }: { of: Schemas['Provider']; open?
   )
 }
 
-// Tested says what became of a test event.
+// Tested shows the result of a test event.
 export function Tested({ of: t }: { of: Schemas['SourceTested'] }): JSX.Element {
   return t.result === 'refused' ? (
     <div class="trouble" role="status">
@@ -89,7 +88,7 @@ export function Tested({ of: t }: { of: Schemas['SourceTested'] }): JSX.Element 
       <a href={link('/messages/' + t.messages[0])}>
         <b>message {t.messages[0]}</b>
       </a>
-      {t.result === 'duplicate' ? ', which had come before' : ''}
+      {t.result === 'duplicate' ? ', a duplicate' : ''}
       {t.remarks?.map(remark => `; ${remark}`)}
     </div>
   )

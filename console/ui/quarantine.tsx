@@ -1,4 +1,4 @@
-// Requests that were refused: why, whether they are genuine after all, and what to do about it.
+// The quarantine page: refused requests, grouped by source and reason.
 import { Fragment, type JSX, useState } from 'view'
 import { call, type Refused, type Schemas } from './api'
 import { Ask, bytes, Copy, count, go, justAfter, link, sentence, Time, Trouble, useGet, useLoad } from './lib'
@@ -8,29 +8,29 @@ import type { Me } from './signin'
 
 const words: Record<string, string> = {
   no_signature: 'Not signed',
-  malformed_signature: 'Signed in another way',
+  malformed_signature: 'Malformed signature',
   signed_part_missing: 'A signed part is missing',
   signature_mismatch: 'Signed with another secret',
   unknown_key: 'Signed with an unknown key',
   key_unavailable: 'The vendor’s key can’t be fetched',
-  timestamp_missing: 'Without a time',
-  timestamp_malformed: 'With a time that can’t be read',
-  timestamp_too_old: 'Sent too long ago',
-  timestamp_too_new: 'Sent in the future',
+  timestamp_missing: 'No timestamp',
+  timestamp_malformed: 'Malformed timestamp',
+  timestamp_too_old: 'Timestamp too old',
+  timestamp_too_new: 'Timestamp in the future',
   malformed_body: 'The body can’t be read',
-  no_message_id: 'Without an id',
-  too_large: 'Too large once unpacked',
+  no_message_id: 'No message id',
+  too_large: 'Too large after decompression',
   requirement_failed: 'For another account',
   handshake_refused: 'A handshake for another account',
-  address: 'From another address',
+  address: 'Address not allowed',
   basic_auth: 'Wrong user or password',
-  needs_confirmation: 'Asks for a confirmation',
-  different_body: 'An id that came with another body',
+  needs_confirmation: 'Needs confirmation',
+  different_body: 'Known id with a different body',
   refused: 'Can’t be stored'
 }
 export const word = (reason: string): string => words[reason] ?? reason
 
-// secretReasons are those that another secret can fix.
+// secretReasons are the refusal reasons that a different secret can fix.
 export const secretReasons = ['signature_mismatch', 'unknown_key']
 
 type Filter = Schemas['QuarantineFilter']
@@ -55,7 +55,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
     <>
       <header class="top">
         <h1>Quarantine</h1>
-        <p>What sources refused, kept for a while</p>
+        <p>Refused requests, kept for a limited time</p>
         <span class="gap" />
         {me.may('operate') && (reasons.data?.items.length ?? 0) > 1 ? (
           <Recheck filter={{ all: true }} done={reload} />
@@ -65,7 +65,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
       {reasons.data?.items.length === 0 ? (
         <div class="empty">
           <h2>Nothing was refused</h2>
-          <p>Requests with a wrong signature, time or content would wait here, with the reason.</p>
+          <p>Requests with an invalid signature, timestamp or body appear here, with the reason.</p>
         </div>
       ) : (
         <>
@@ -81,7 +81,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
                 <b>{name === 'refused_for' ? word(value as string) : name === 'held' ? 'From a queue' : value}</b>
                 <button
                   type="button"
-                  aria-label={`Without the filter ${name}`}
+                  aria-label={`Remove the filter ${name}`}
                   onClick={() => go('/quarantine?' + new URLSearchParams({ ...shown, [name]: '' }), true)}
                 >
                   ✕
@@ -94,7 +94,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
               <p class="empty">Loading…</p>
             ) : null
           ) : list.data.items.length === 0 ? (
-            <p class="empty">No refused request fits these filters.</p>
+            <p class="empty">No refused requests match these filters.</p>
           ) : (
             <Requests items={list.data.items} me={me} changed={reload} />
           )}
@@ -134,7 +134,7 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
           <p>{sentence(r.advice)}</p>
           <small>
             <code>{r.refused_for}</code> · latest <Time at={r.newest} relative />
-            {r.held ? ' · from a queue, so nobody sends them again' : ''}
+            {r.held ? ' · from a queue, which won’t send them again' : ''}
           </small>
         </div>
         <div class="acts">
@@ -171,7 +171,8 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
           why={false}
           close={() => open(undefined)}
           onAct={async () => {
-            // The API deletes one at a time, so that none goes that nobody has seen: what comes meanwhile stays.
+            // Delete the listed requests one by one. Requests that arrive meanwhile stay, because the user hasn't seen
+            // them.
             let n = 0
             for (let cursor: string | undefined, more = true; more; more = cursor !== undefined) {
               const page = await call('get', '/quarantine', {
@@ -195,7 +196,7 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
           }}
         >
           <p>
-            They are gone for good{r.held ? ', and nobody sends them again' : ''}. {sentence(r.advice)}
+            They are deleted permanently{r.held ? ', and the queue won’t send them again' : ''}. {sentence(r.advice)}
           </p>
         </Ask>
       ) : null}
@@ -212,12 +213,13 @@ interface Sum {
   dry: boolean
 }
 
-// Recheck verifies refused requests once more with the secrets and settings of now: first as a dry run, then for good.
+// Recheck verifies refused requests again with the current secrets and settings. It does a dry run first, and accepts
+// the requests when the user confirms.
 export function Recheck({ filter, done }: { filter: Filter; done: () => void }): JSX.Element {
   const [sum, set] = useState<Sum>()
   const [ask, open] = useState(false)
   const [error, fail] = useState<Refused>()
-  // Each call verifies a page; the sum grows while one looks.
+  // Each call verifies one page, and the displayed totals are updated after each.
   const verify = async (dry: boolean, reason = '') => {
     fail(undefined)
     const sum: Sum = { all: 0, genuine: 0, duplicate: 0, why: {}, done: false, dry }
@@ -282,8 +284,7 @@ export function Recheck({ filter, done }: { filter: Filter; done: () => void }):
           onAct={async reason => start(false, reason)}
         >
           <p>
-            They are stored under the time at which they came, go to the handlers that subscribe now, and leave the
-            quarantine.{rest.length === 0 ? '' : ` The others stay: ${rest.join(', ')}.`}
+            They leave the quarantine, are stored with their original time of receipt, and go to the current subscribers.{rest.length === 0 ? '' : ` These requests stay: ${rest.join(', ')}.`}
           </p>
         </Ask>
       ) : null}
@@ -305,7 +306,7 @@ function Requests({
     <table class="list">
       <thead>
         <tr>
-          <th scope="col">Refused, because</th>
+          <th scope="col">Reason</th>
           <th scope="col">Source</th>
           <th scope="col">Received</th>
           <th scope="col">From</th>
@@ -351,7 +352,8 @@ function Requests({
   )
 }
 
-// urls finds the addresses that a request asks to open. They are shown as text: who sent it isn't known to mean well.
+// urls finds the confirmation URLs in a request. They are shown as text, not as links, because the sender isn't
+// trusted.
 function urls(text: string): string[] {
   try {
     return Object.entries(JSON.parse(text) as object).flatMap(([name, v]) =>
@@ -373,16 +375,16 @@ function One({ of: r, me, changed }: { of: Schemas['Quarantined']; me: Me; chang
     <>
       {confirm.map(url => (
         <p class="asked" key={url}>
-          Open this address once to confirm, if you subscribed it yourself:
+          If you created this subscription, open this URL once to confirm it:
           <span class="field">
             <code>{url}</code> <Copy text={url} label="Copy the address" />
           </span>
         </p>
       ))}
-      {r.detail === undefined ? null : <p class="asked">Why: {r.detail}</p>}
+      {r.detail === undefined ? null : <p class="asked">Details: {r.detail}</p>}
       {r.different_from === undefined ? null : (
         <p class="asked">
-          Its id is that of{' '}
+          It has the same id as{' '}
           {r.different_from.map(id => (
             <a key={id} href={link('/messages/' + id)}>
               message {id}{' '}
@@ -405,7 +407,7 @@ function One({ of: r, me, changed }: { of: Schemas['Quarantined']; me: Me; chang
           </tbody>
         </table>
         {data.length === 0 ? (
-          <p class="empty">No body came.</p>
+          <p class="empty">The body is empty.</p>
         ) : text.includes('\uFFFD') ? (
           <Hex data={data} />
         ) : (
@@ -432,7 +434,7 @@ function One({ of: r, me, changed }: { of: Schemas['Quarantined']; me: Me; chang
             changed()
           }}
         >
-          <p>It is gone for good{r.held ? ', and nobody sends it again' : ''}.</p>
+          <p>It is deleted permanently{r.held ? ', and the queue won’t send it again' : ''}.</p>
         </Ask>
       ) : null}
     </>

@@ -1,11 +1,11 @@
-// A source's secrets: add one, replace them with an overlap, let one end.
+// A source's secrets: adding, replacing with an overlap, and retiring.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { Ask, Time, Trouble, useGet, useLoad } from './lib'
 import type { Me } from './signin'
 
 const overlaps = {
-  '0s': 'end at once',
+  '0s': 'expire immediately',
   '1h': 'stay valid for an hour',
   '24h': 'stay valid for a day',
   '168h': 'stay valid for a week'
@@ -24,7 +24,7 @@ export function Overlap({ first = '24h' }: { first?: keyof typeof overlaps }): J
   )
 }
 
-// SecretField takes keys of several lines, too.
+// SecretField is a password field or, if long is set, a text area for keys of several lines.
 export function SecretField({
   name = 'secret',
   long = false,
@@ -47,7 +47,7 @@ interface Asked {
   done: () => void
 }
 
-// Replace gives a source another secret. One that was wrong from the start needs no overlap.
+// Replace replaces a source's secret. If the old secret was wrong, the overlap defaults to none.
 export function Replace({ source, wrong = false, close, done }: Asked & { wrong?: boolean }): JSX.Element {
   const about = useGet('/sources/{name}', { path: { name: source } })
   const long = isLong(useProvider(about.data?.provider), about.data?.variant)
@@ -65,7 +65,7 @@ export function Replace({ source, wrong = false, close, done }: Asked & { wrong?
         done()
       }}
     >
-      <p>The new one is valid on every instance within a second.</p>
+      <p>The new secret is valid on every instance within a second.</p>
       <label class="wide">
         New secret <small>as the provider shows it</small>
         <SecretField long={long} />
@@ -78,7 +78,7 @@ export function Replace({ source, wrong = false, close, done }: Asked & { wrong?
   )
 }
 
-// outbox stands for what has no sheet, since inboxd itself fetches its events.
+// outbox describes outbox sources in the form of a provider. They have no sheet, because inboxd fetches their events.
 const outbox: Schemas['Provider'] = {
   name: 'outbox',
   about:
@@ -108,7 +108,7 @@ export function useProvider(name: string | undefined): Schemas['Provider'] | und
   ).data
 }
 
-// isLong tells keys and certificates, which have lines, from passwords, which nobody should read over a shoulder.
+// isLong reports whether a provider's secret is a key or certificate of several lines. Other secrets are masked.
 export function isLong(provider: Schemas['Provider'] | undefined, variant = ''): boolean {
   const v = provider?.variants.find(v => v.name === (variant || provider.default || ''))
   return v !== undefined && !/^(hmac|digest|token|paytm|jwt-hs256|none)$/.test(v.scheme)
@@ -190,7 +190,7 @@ export function Secrets({ source, me, done }: { source: Schemas['Source']; me: M
             changed()
           }}
         >
-          <p>From then on a request may be signed with it. The others stay.</p>
+          <p>Requests signed with this secret will be accepted too. The existing secrets stay valid.</p>
           <label class="wide">
             Secret
             <SecretField long={long} />
@@ -208,14 +208,14 @@ export function Secrets({ source, me, done }: { source: Schemas['Source']; me: M
             changed()
           }}
         >
-          <p>Requests that are signed with it are refused from now on.</p>
+          <p>Requests signed with this secret will be refused.</p>
         </Ask>
       )}
     </section>
   )
 }
 
-// Connection is how inboxd reaches an outbox or a queue.
+// Connection shows and changes how inboxd connects to an outbox or a queue.
 export function Connection({
   source: s,
   me,
@@ -240,7 +240,7 @@ export function Connection({
       </header>
       <p class="about">
         {outbox ? (
-          'inboxd reads what a service writes into its outbox. The URL of its database is stored encrypted.'
+          'inboxd reads events from the service’s outbox table. The database URL is stored encrypted.'
         ) : (
           <>
             inboxd reads <code>{s.queue}</code>

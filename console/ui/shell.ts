@@ -1,14 +1,15 @@
-// Commands that a page shows are pasted into a shell by somebody who trusts them.
+// Shell quoting for the commands that pages show. Users paste these commands without checking them.
 
-// quote makes words one line for a shell. It returns undefined where one has a control character: a terminal acts
-// on those before the shell sees any quotation marks. The same holds for what turns text round, which hides what it says.
+// quote joins words into one shell command. It returns undefined if a word contains a control character, because a
+// terminal interprets those before the shell sees any quotes. It also refuses bidirectional overrides, which disguise
+// text.
 export function quote(words: string[]): string | undefined {
   if (words.some(w => /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u.test(w))) return undefined
-  // A backslash stands outside the marks, too: inside them fish would let it take the closing one for text.
+  // A backslash also goes outside the quotes. Inside them, fish would let it escape the closing quote.
   return words.map(w => (/^[\w./-][\w@%+=:,./-]*$/.test(w) ? w : `'${w.replace(/['\\]/g, "'\\$&'")}'`)).join(' ')
 }
 
-// flags leaves out what isn't given. A value that looks like a flag itself is tied to its name.
+// flags omits undefined values. A value that starts with "-" is joined to its flag with "=".
 export const flags = (of: Record<string, string | number | undefined>): string[] =>
   Object.entries(of).flatMap(([name, value]) =>
     value === undefined ? [] : String(value).startsWith('-') ? [`--${name}=${value}`] : ['--' + name, String(value)]

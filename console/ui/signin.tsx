@@ -1,4 +1,4 @@
-// Signing in, and who one is.
+// Signing in, and the identity of the current user.
 import { type JSX, useEffect, useRef, useState } from 'view'
 import { Refused, root, type Schemas, send } from './api'
 import { Trouble } from './lib'
@@ -6,9 +6,9 @@ import { Trouble } from './lib'
 export interface Me {
   name: string
   role: string
-  everything: boolean // all sources and handlers
-  is: (role: string) => boolean // that role, or a higher one
-  may: (role: string) => boolean // the same, where this instance takes changes
+  everything: boolean // has access to all sources and handlers
+  is: (role: string) => boolean // has that role or a higher one
+  may: (role: string) => boolean // like is, but false on a read-only instance
 }
 
 const roles = ['read', 'operate', 'admin']
@@ -22,17 +22,17 @@ function toMe(of: unknown): Me {
 
 const enterWith = async (token: string): Promise<Me> => toMe(await send('post', '/session', { token }))
 
-// Why nobody is signed in after a visit to the OpenID provider: inboxd adds one of these words to the address.
+// The reasons why an OpenID sign-in can fail. inboxd adds one of these keys to the URL.
 const refusals = new Map([
-  ['state', 'It took too long, or began in another window. Try again.'],
-  ['provider', 'The provider refused, or its answer isn’t right. inboxd’s log says why.'],
+  ['state', 'The sign-in took too long or began in another window. Try again.'],
+  ['provider', 'The provider refused the sign-in, or its response is invalid. See inboxd’s log for the reason.'],
   ['groups', 'None of your groups has a role here. Ask an admin.'],
-  ['tries', 'Too many tries from your address have failed. Wait a minute.'],
+  ['tries', 'Too many sign-ins from your address have failed. Wait a minute.'],
   ['database', 'The database is unavailable. Try again.']
 ])
 
-// begin finds out who one is; undefined is nobody yet. A link that signs in once ends in #once= and its text: no server
-// sees that, and it leaves the address and the history before it is used.
+// begin returns the signed-in user, or undefined. A one-time sign-in link ends in #once=TOKEN. Browsers don't send
+// that fragment to servers, and begin removes it from the URL and the history before using it.
 export async function begin(): Promise<Me | undefined> {
   const [, what, text = ''] = /^#(once|refused)=(.+)/.exec(location.hash) ?? []
   const place = sessionStorage.getItem('place')
@@ -41,7 +41,7 @@ export async function begin(): Promise<Me | undefined> {
   const quietly = (e: Refused) => {
     if (e.problem.status !== 401) throw e
   }
-  const me = (await send('get', '/session').then(toMe).catch(quietly)) ?? undefined // index.html has asked already
+  const me = (await send('get', '/session').then(toMe).catch(quietly)) ?? undefined // preloaded by index.html
   const trouble = (title: string, detail: string | undefined) =>
     new Refused({
       type: 'urn:inboxd:problem:unauthorized',
@@ -54,7 +54,7 @@ export async function begin(): Promise<Me | undefined> {
   return await enterWith(text).catch((e: Refused) => {
     quietly(e)
     if (me !== undefined) return me
-    throw trouble('The link is used up.', 'It signs in once, within ten minutes.')
+    throw trouble('The link is no longer valid.', 'A sign-in link works once, within ten minutes.')
   })
 }
 
@@ -69,7 +69,7 @@ export const Logo = (): JSX.Element => (
 
 interface Props {
   enter: (who: Me) => void
-  again: boolean // a page is open, and stays below
+  again: boolean // the session ended while a page was open; the page stays below
   provider: string | undefined // an OpenID provider's host
   error: Refused | undefined
 }
@@ -79,7 +79,7 @@ export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
   const [failed, fail] = useState<Refused>()
   useEffect(() => {
     box.current?.showModal()
-    // Whoever signs in with a provider does so in another window, while a page is open here.
+    // While a page is open, an OpenID sign-in happens in another window. Check the session when the user returns.
     const back = () => {
       if (again)
         send('get', '/session').then(
@@ -104,7 +104,7 @@ export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
           <Logo />
         </h1>
       )}
-      {again ? <p>The session has ended, or its token was revoked. What you have typed stays.</p> : null}
+      {again ? <p>The session has ended, or its token was revoked. Your unsaved input is kept.</p> : null}
       <Trouble error={failed ?? error} />
       {provider === undefined ? null : (
         <>
@@ -121,7 +121,7 @@ export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
           <p>or</p>
         </>
       )}
-      {/* Password managers ask whose it is. */}
+      {/* Password managers need a user name. */}
       <input name="username" autocomplete="username" value="inboxd" hidden />
       <label class="wide">
         Token
@@ -144,7 +144,7 @@ export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
     </form>
   )
   return again ? (
-    // Escape would leave a page on which nothing works, and no way to sign in.
+    // Reopen on Escape: otherwise the page would be unusable, with no way to sign in.
     <dialog ref={box} class="door" aria-label="Sign in again" onClose={e => e.currentTarget.showModal()}>
       {form}
     </dialog>

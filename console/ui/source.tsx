@@ -88,7 +88,7 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
         {s.queue_state === undefined ? null : (
           <>
             <Fact word="Lag">{count(s.queue_state.lag)}</Fact>
-            <Fact word="Held in quarantine">
+            <Fact word="In quarantine">
               <a href={link('/quarantine', { source: name, held: 'true' })}>{count(s.queue_state.held)}</a>
             </Fact>
             {s.queue_state.skipped === undefined ? null : (
@@ -127,7 +127,7 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
               )}
               {secretURL === '' && s.access.path_token ? (
                 <p class="hint">
-                  <code>***</code> stands for its path token, which was shown when it was made.
+                  <code>***</code> replaces the path token, which was shown only when it was created.
                 </p>
               ) : null}
               {me.may('admin') ? (
@@ -136,7 +136,7 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
                     {s.access.path_token ? 'Change the path token…' : 'Add a path token…'}
                   </button>
                   <button type="button" class="plain" onClick={() => open('password')}>
-                    {s.access.username === undefined ? 'Ask for a password…' : 'Change the password…'}
+                    {s.access.username === undefined ? 'Require a password…' : 'Change the password…'}
                   </button>
                 </p>
               ) : null}
@@ -171,7 +171,7 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
             source.reload()
           }}
         >
-          <p>The URL then ends in a secret. Requests without it get 404. Enter the new URL at {vendor}.</p>
+          <p>The URL will end in a secret token. Requests without the token get 404. Enter the new URL at {vendor}.</p>
           {s.access.path_token ? (
             <>
               <label class="wide">
@@ -200,9 +200,9 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
             source.reload()
           }}
         >
-          <p>Requests have to show this user and password by basic auth, beside what the sheet verifies.</p>
+          <p>Requests must send this user and password with basic auth, in addition to the provider’s own verification.</p>
           <label class="wide">
-            User <small>empty switches basic auth off</small>
+            User <small>leave empty to disable basic auth</small>
             <input name="username" autocomplete="off" defaultValue={s.access.username ?? ''} />
           </label>
           <label class="wide">
@@ -228,9 +228,9 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
         >
           <p>
             {requests
-              ? 'Its provider is answered 404 from now on, and may give its events up.'
-              : 'Nothing more is read from it.'}{' '}
-            Messages that came stay, and are still delivered.
+              ? 'The provider will get 404 responses, and may drop its events.'
+              : 'inboxd stops reading from it.'}{' '}
+            Stored messages are kept and still delivered.
           </p>
         </Ask>
       ) : null}
@@ -261,13 +261,13 @@ function Test({
       }}
     >
       <p>
-        It is made up, signed as the provider signs, and stored.{' '}
+        inboxd creates a sample event, signs it like the provider, and stores it.{' '}
         {takers.length === 0
           ? 'No handler subscribes to this source.'
-          : `${takers.length > 5 ? count(takers.length) + ' handlers' : takers.join(', ')} may get it like a genuine one.`}
+          : `${takers.length > 5 ? count(takers.length) + ' handlers' : takers.join(', ')} may receive it like a real event.`}
       </p>
       <label class="wide">
-        Message type <small>left empty for a common one</small>
+        Message type <small>leave empty for a typical type</small>
         <input name="type" maxLength={200} autocomplete="off" spellcheck={false} />
       </label>
     </Ask>

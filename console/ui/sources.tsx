@@ -6,7 +6,7 @@ import { Health, worstFirst } from './health'
 import { count, link, Table, Time, Trouble, useGet } from './lib'
 import type { Me } from './signin'
 
-// useSourceStats leaves out the handlers, which may be thousands: none has this name.
+// useSourceStats loads the statistics without handlers, of which there may be thousands. No handler is named "-".
 export const useSourceStats = () => useGet('/stats', { query: { only_handler: '-' } }, 5000)
 
 export const sourceColumns = ['Last accepted', 'Accepted in 15 min', 'Refused in 15 min']
@@ -80,12 +80,12 @@ export function Sources({ me }: { me: Me }): JSX.Element {
   )
 }
 
-// Strays are requests with a wrong path: mostly a mistake in a URL at a provider.
+// Strays lists requests to paths without a source. The usual cause is a mistyped URL at the provider.
 function Strays(): JSX.Element | null {
   const strays = useGet('/unregistered', {}, 15000).data?.items.filter(p => p.likely) ?? []
   return strays.length === 0 ? null : (
     <>
-      <h2>Requests that no source takes</h2>
+      <h2>Requests that match no source</h2>
       <table class="list">
         <thead>
           <tr>

@@ -41,10 +41,10 @@ export function Verify({ of: h }: { of: Schemas['CreatedHandler'] }): JSX.Elemen
       <p>
         <b>{h.handler.name}</b> <Ping name={h.handler.name} />
       </p>
-      <p>inboxd signs what it sends there with this secret. Keep it where your service reads it:</p>
+      <p>inboxd signs deliveries with this secret. Add it to your service’s configuration:</p>
       <Once text={h.secret} label="Copy the secret" />
       <details>
-        <summary>The lines that verify it</summary>
+        <summary>Code that verifies a delivery</summary>
         <p class="languages">
           <select aria-label="Language" value={language} onChange={e => choose(e.currentTarget.value)}>
             {Object.keys(code).map(l => (

@@ -10,7 +10,8 @@ type Source = Schemas['Source']
 
 const insert = "INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', '{}')"
 
-// Watch tells of the first requests, the refused ones too: a wrong secret is the commonest mistake of a first day.
+// Watch shows a source's first requests. It includes refused requests, because a wrong secret is the most common
+// set-up mistake.
 export function Watch({
   name,
   vendor,
@@ -19,7 +20,7 @@ export function Watch({
 }: {
   name: string
   vendor: string
-  own: Source | undefined // one whose events inboxd fetches
+  own: Source | undefined // set if inboxd fetches the events from an outbox or a queue
   again: () => void
 }): JSX.Element {
   const health = useGet('/sources/{name}', { path: { name } }, 3000).data?.health
@@ -77,8 +78,8 @@ export function Watch({
       {own === undefined ? null : (
         <div>
           {own.queue === ''
-            ? 'Let the service write an event, or write one yourself into its database:'
-            : 'Let somebody write a message into it:'}
+            ? 'Write an event from the service, or run this statement in its database:'
+            : 'Publish a message to the queue:'}
           <span class="field">
             <code>{own.queue || insert}</code> <Copy text={own.queue || insert} label="Copy" />
           </span>
@@ -117,7 +118,7 @@ export function Watch({
       </footer>
       {own !== undefined ? null : (
         <p>
-          <small>Or let {vendor} send one: it shows up here, refused or not.</small>
+          <small>Or trigger an event at {vendor}. It appears here even if it is refused.</small>
         </p>
       )}
       {ask ? <Replace source={name} wrong close={() => open(false)} done={reload} /> : null}

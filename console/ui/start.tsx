@@ -1,4 +1,4 @@
-// The first visit: from no source to a provider's event at a handler, on one page that watches for it.
+// The set-up page: four steps from choosing a provider to its first delivered event.
 import { type JSX, useState } from 'view'
 import { call, object, type Refused, type Schemas } from './api'
 import { capital, go, Trouble, useGet, useLoad } from './lib'
@@ -20,10 +20,10 @@ const categories: Record<string, string> = {
   generic: 'any sender'
 }
 
-// fetched are the ways in which inboxd fetches events itself.
+// fetched lists the kinds of source from which inboxd fetches events itself.
 const fetched = ['outbox', 'queue']
 
-// useSubmit runs what a form asks for, and keeps what went wrong.
+// useSubmit returns a form's submit handler, its last error, and whether a submission is in flight.
 function useSubmit(act: (fields: Record<string, string>) => Promise<unknown>): {
   submit: (e: Event) => void
   error: Refused | undefined
@@ -60,18 +60,18 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
         <header class="top">
           <h1>No provider is connected</h1>
         </header>
-        <p class="empty">An admin can connect one on this page. Events then show up here.</p>
+        <p class="empty">An admin can connect one on this page. Its events then appear here.</p>
       </div>
     )
   return (
     <div class="start">
       <header class="top">
         <h1>Connect a provider</h1>
-        <p>Four steps, and its events reach your service: verified, stored and retried.</p>
+        <p>After four steps, inboxd verifies and stores the provider’s events and delivers them to your service.</p>
       </header>
       <Trouble error={source.error} />
       <ol class="path">
-        <Step word="Who sends?" state={provider === undefined ? 'now' : 'past'}>
+        <Step word="Choose the sender" state={provider === undefined ? 'now' : 'past'}>
           {provider === undefined ? (
             <Who choose={choose} own={me.everything} />
           ) : (
@@ -86,13 +86,12 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
           )}
         </Step>
         <Step
-          word={own ? 'Where are its events?' : 'Exchange URL and secret'}
+          word={own ? 'Connect to its events' : 'Exchange URL and secret'}
           state={provider === undefined ? 'later' : made === undefined ? 'now' : 'past'}
         >
           {provider === undefined ? (
             <p class="hint">
-              The provider gets a URL from you, and you its signing secret. Requests without that signature are refused,
-              and kept for you to look at.
+              Enter inboxd’s URL at the provider, and the provider’s signing secret here. Requests without a valid signature are refused and quarantined.
             </p>
           ) : made === undefined ? (
             <Exchange key={provider.name} provider={provider} vendor={vendor} />
@@ -104,9 +103,9 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
             <Address url={made.url} provider={made.provider} vendor={vendor} />
           )}
         </Step>
-        <Step word="Where does it go?" state={made === undefined ? 'later' : handler === undefined ? 'now' : 'past'}>
+        <Step word="Add a handler" state={made === undefined ? 'later' : handler === undefined ? 'now' : 'past'}>
           {made === undefined ? (
-            <p class="hint">To a URL of your service. While it fails, messages are kept and retried.</p>
+            <p class="hint">A handler is a URL of your service. If it fails, messages are kept and retried.</p>
           ) : handler === undefined ? (
             <Where source={made} ready={ready} />
           ) : typeof handler === 'string' ? (
@@ -123,9 +122,9 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
             </>
           )}
         </Step>
-        <Step word="See it arrive" state={made === undefined || handler === undefined ? 'later' : 'now'}>
+        <Step word="Receive the first event" state={made === undefined || handler === undefined ? 'later' : 'now'}>
           {made === undefined || handler === undefined ? (
-            <p class="hint">A test event first, then the provider’s own.</p>
+            <p class="hint">Send a test event first, then a real one from the provider.</p>
           ) : (
             <Watch
               own={own ? made : undefined}
@@ -168,7 +167,7 @@ function Who({ choose, own }: { choose: (name: string) => void; own: boolean }):
       <input
         type="search"
         aria-label="Find a provider"
-        placeholder={all.data === undefined ? 'Find a provider' : `Find one of ${items.length} providers`}
+        placeholder={all.data === undefined ? 'Find a provider' : `Search ${items.length} providers`}
         value={text}
         onInput={e => search(e.currentTarget.value)}
       />
@@ -184,12 +183,12 @@ function Who({ choose, own }: { choose: (name: string) => void; own: boolean }):
       </ul>
       {own && wanted === '' ? (
         <p class="own">
-          Or one of your own services:{' '}
+          Or connect your own service:{' '}
           <button type="button" onClick={() => choose('outbox')}>
-            By its outbox
+            Through its outbox
           </button>{' '}
           <button type="button" onClick={() => choose('queue')}>
-            By a message queue
+            Through a message queue
           </button>
         </p>
       ) : null}
@@ -206,7 +205,7 @@ function Who({ choose, own }: { choose: (name: string) => void; own: boolean }):
   )
 }
 
-// unlisted is what a sender without a sheet of its own has to be described by.
+// unlisted is the template of settings for a sender that has no sheet.
 const unlisted = `{
   "signature": {"in": "header:X-Signature"},
   "message_id": ["{json:id}"],
@@ -260,7 +259,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
           required
           maxLength={63}
           pattern="[a-z0-9][a-z0-9_\-]*"
-          title="Small letters, digits, - and _"
+          title="Lowercase letters, digits, - and _"
           autocomplete="off"
           spellcheck={false}
           onInput={e => rename(e.currentTarget.value)}
@@ -274,7 +273,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
       )}
       {provider.variants.length < 2 ? null : (
         <label class="wide">
-          Variant <small>the way in which it signs</small>
+          Variant <small>the signature scheme</small>
           <select value={variant} onChange={e => choose(e.currentTarget.value)}>
             {provider.variants
               .filter(v => v.replaced_by === undefined)
@@ -290,7 +289,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
       {provider.name === 'queue' ? (
         <>
           <label class="wide">
-            Queue <small>of RabbitMQ, Kafka or NATS, without a password</small>
+            Queue <small>a RabbitMQ, Kafka or NATS URL, without a password</small>
             <input
               name="queue"
               type="url"
@@ -301,18 +300,18 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
             />
           </label>
           <label class="wide">
-            User <small>may be empty</small>
+            User <small>optional</small>
             <input name="username" autocomplete="off" spellcheck={false} />
           </label>
           <label class="wide">
-            Password <small>may be empty</small>
+            Password <small>optional</small>
             <input name="password" type="password" autocomplete="off" />
           </label>
         </>
       ) : null}
       {provider.name === 'hmac' ? (
         <label class="wide">
-          Where things stand <small>in the sender’s requests</small>
+          Request format <small>where the signature, id and type are</small>
           <textarea name="settings" required spellcheck={false}>
             {unlisted}
           </textarea>
@@ -337,8 +336,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
           ))}
       {secrets.length === 0 || own ? null : (
         <label class="check">
-          <input type="checkbox" checked={mock} onChange={() => only(!mock)} /> I have none yet. Make one up, for test
-          events only.
+          <input type="checkbox" checked={mock} onChange={() => only(!mock)} /> I have no secret yet. Generate one, for test events only.
         </label>
       )}
       <Trouble error={error} />
@@ -366,11 +364,11 @@ function Where({
     <form onSubmit={submit}>
       {takers.length === 0 ? null : (
         <p>
-          <b>{names}</b> {takers.length === 1 ? 'gets' : 'get'} the messages of this source already.
+          <b>{names}</b> {takers.length === 1 ? 'gets' : 'get'} this source’s messages already.
         </p>
       )}
       <label class="wide">
-        URL of your service <small>that takes a POST</small>
+        URL of your service <small>must accept POST requests</small>
         <input name="url" type="url" required placeholder="https://books.example/events" autocomplete="off" />
       </label>
       <label class="wide">
@@ -380,7 +378,7 @@ function Where({
           required
           maxLength={63}
           pattern="[a-z0-9][a-z0-9_\-]*"
-          title="Small letters, digits, - and _"
+          title="Lowercase letters, digits, - and _"
           placeholder="books"
           autocomplete="off"
           spellcheck={false}
@@ -395,16 +393,16 @@ function Where({
         onClick={() =>
           ready(
             takers.length === 0
-              ? 'Nowhere yet: messages are kept, and a replay brings them to a handler later.'
+              ? 'No handler yet. Messages are stored, and you can replay them to a handler later.'
               : `To ${names}.`
           )
         }
       >
-        {takers.length === 0 ? 'I have none yet' : 'Go on with these'}
+        {takers.length === 0 ? 'Skip this step' : 'Use the existing handlers'}
       </button>
       {takers.length === 0 ? (
         <p>
-          <small>Without a handler messages are kept, and a replay brings them to one later.</small>
+          <small>Without a handler, messages are stored, and you can replay them to a handler later.</small>
         </p>
       ) : null}
     </form>

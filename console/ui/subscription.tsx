@@ -1,4 +1,4 @@
-// What a handler subscribes to, tried on stored messages while one types.
+// The editor of a handler's subscription. It tests the subscription on stored messages while the user types.
 import { type JSX, useEffect, useRef, useState } from 'view'
 import { call, Refused, type Schemas } from './api'
 import { link, Mark, Time, Trouble, useGet, useLoad } from './lib'
@@ -10,7 +10,7 @@ export interface Subscription {
   expression: string
 }
 
-// A type is a line, since it may hold a comma. Two quotation marks are a message without a type.
+// Each message type has its own line, because a type may contain a comma. "" stands for messages without a type.
 export const lines = (list: string[]): string => list.map(t => (t === '' ? '""' : t)).join('\n')
 export const list = (text: string): string[] =>
   text
@@ -40,7 +40,7 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
             checked={all}
             onChange={() => onChange({ ...value, sources: all ? registered : ['*'] })}
           />{' '}
-          all, also later ones
+          all, including future sources
         </label>
         {all
           ? null
@@ -50,13 +50,13 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
               return (
                 <label key={name}>
                   <input type="checkbox" checked={on} onChange={() => onChange({ ...value, sources: next })} /> {name}
-                  {name === 'inboxd' ? <small> its own notices, such as of a parked delivery</small> : null}
+                  {name === 'inboxd' ? <small> inboxd’s own notices, such as about parked deliveries</small> : null}
                 </label>
               )
             })}
       </fieldset>
       <label class="wide">
-        Message types <small>one a line; * stands for any text, as in invoice.*</small>
+        Message types <small>one per line; * matches any text, as in invoice.*</small>
         <textarea
           class="types"
           value={types}
@@ -68,7 +68,7 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
         />
       </label>
       <label class="wide">
-        Expression <small>in CEL, such as body.amount {'>='} 10000; may be empty</small>
+        Expression <small>in CEL, such as body.amount {'>='} 10000; optional</small>
         <textarea
           ref={field}
           value={value.expression}
@@ -91,12 +91,12 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
 }
 
 const results = {
-  matched: ['good', 'gets it'],
-  unmatched: ['note', 'doesn’t'],
+  matched: ['good', 'matches'],
+  unmatched: ['note', 'no match'],
   failed: ['bad', 'fails']
 } as const
 
-// Tried asks while one types; only the latest answer counts.
+// Tried tests the subscription while the user types. Only the latest response is shown.
 function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => void }): JSX.Element {
   const [found, set] = useState<Schemas['TriedSubscription']>()
   const [error, fail] = useState<Refused>()
@@ -106,7 +106,7 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
   const key = JSON.stringify(of)
   useEffect(() => {
     if (sources.length === 0 || message_types.length === 0) return
-    work(true) // what is shown is of before
+    work(true) // the displayed result is outdated
     const stop = new AbortController()
     const wait = setTimeout(() => {
       call('post', '/handlers/try', {
@@ -130,18 +130,18 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
     }
   }, [key])
   if (sources.length === 0 || message_types.length === 0)
-    return <p class="hint">Choose a source and a message type, and see which messages the handler would get.</p>
+    return <p class="hint">Choose a source and a message type to see which messages the handler would receive.</p>
   const shown = found?.items.find(t => t.message === at) ?? found?.items[0]
   return (
-    <section class="tried" aria-label="Tried on the latest messages">
+    <section class="tried" aria-label="Test on the latest messages">
       <Trouble error={error} />
       {found === undefined ? null : found.items.length === 0 ? (
-        <p class="empty">These sources have no messages yet, so there is nothing to try it on.</p>
+        <p class="empty">These sources have no messages yet, so the subscription can’t be tested.</p>
       ) : (
         <>
           <p role="status">
-            Of the latest {found.items.length} messages: <Mark tone="good" word={`${found.matched} it gets`} />{' '}
-            <Mark tone="note" word={`${found.unmatched} it doesn’t`} />{' '}
+            Of the latest {found.items.length} messages: <Mark tone="good" word={`${found.matched} matched`} />{' '}
+            <Mark tone="note" word={`${found.unmatched} not matched`} />{' '}
             {found.failed === 0 ? null : <Mark tone="bad" word={`${found.failed} on which the expression fails`} />}
           </p>
           <div class="halves">
@@ -176,7 +176,7 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
   )
 }
 
-// Sample is a message's body, whose names go into the expression.
+// Sample shows a message's body. A click on a field inserts its path into the expression.
 function Sample({ id, onPick }: { id: string; onPick: (path: string) => void }): JSX.Element {
   const message = useLoad(signal => call('get', '/messages/{id}', { path: { id }, signal }), id)
   const body = message.data?.decoded_body ?? message.data?.body
@@ -186,7 +186,7 @@ function Sample({ id, onPick }: { id: string; onPick: (path: string) => void }):
         <a class="link" href={link('/messages/' + id)}>
           Message {id}
         </a>{' '}
-        <small>A click on a name puts its path into the expression.</small>
+        <small>Click a field name to insert its path into the expression.</small>
       </p>
       <Trouble error={message.error} retry={message.reload} />
       {body === undefined ? null : <Json text={new TextDecoder().decode(fromBase64(body))} onPick={onPick} />}

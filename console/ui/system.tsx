@@ -1,4 +1,4 @@
-// What inboxd runs on: findings, instances, the database.
+// The system page: findings about the installation, instances, and the database.
 import type { JSX } from 'view'
 import { root, type Schemas } from './api'
 import { Findings } from './findings'
@@ -16,7 +16,7 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
         <h1>System</h1>
         <span class="gap" />
         <a class="button" href={root + '/docs'} target="_blank" rel="noopener">
-          The API’s reference
+          API reference
         </a>
       </header>
       <Trouble error={system.error ?? findings.error} retry={system.reload} />
@@ -44,8 +44,8 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
                 <tr key={i.owner}>
                   <th scope="row">{i.owner}</th>
                   <td>
-                    {i.leading ? 'leads' : 'delivers'}
-                    {i.owner === s.instance ? ', and answers this page' : ''}
+                    {i.leading ? 'leader' : 'delivering'}
+                    {i.owner === s.instance ? ', serves this page' : ''}
                   </td>
                   <td class="number">{count(i.claims)}</td>
                 </tr>
@@ -53,7 +53,7 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
             </tbody>
           </table>
           <p>
-            <small>Instances that neither lead nor deliver anything now leave no trace in the database.</small>
+            <small>Only the leader and instances with deliveries in flight are listed.</small>
           </p>
           <h2>Versions and database</h2>
           <dl class="facts">
@@ -65,16 +65,16 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
                 : `${s.schema.applied}; this instance knows ${s.schema.known}`}
             </Fact>
             <Fact word="Leader">
-              {s.leader.leading ? `${s.leader.owner}, term ${s.leader.term}` : 'Nobody leads now'}
+              {s.leader.leading ? `${s.leader.owner}, term ${s.leader.term}` : 'No leader at the moment'}
             </Fact>
             <Fact word="A crash loses">
               {s.durability.risks.length === 0
                 ? 'nothing that was acknowledged'
-                : 'acknowledged messages, as said above'}
+                : 'acknowledged messages, see the findings above'}
             </Fact>
             <Fact word="Oldest snapshot">
               {s.oldest_snapshot === undefined
-                ? 'none is held'
+                ? 'none'
                 : `${s.oldest_snapshot.kind} ${s.oldest_snapshot.name}${s.oldest_snapshot.open === undefined ? '' : ', for ' + brief(s.oldest_snapshot.open)}, ${count(s.oldest_snapshot.transactions)} transactions ago`}
             </Fact>
           </dl>
@@ -109,8 +109,7 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
           </table>
           <p>
             <small>
-              As of <Time at={s.at} />. The other tables have {bytes(rest.reduce((n, t) => n + t.bytes, 0))} in all. New
-              partitions are made days before the last one ends.
+              As of <Time at={s.at} />. The other tables have {bytes(rest.reduce((n, t) => n + t.bytes, 0))} in total. New partitions are created days before the last one ends.
             </small>
           </p>
         </>

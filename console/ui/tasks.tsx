@@ -4,7 +4,7 @@ import { call } from './api'
 import { Ask, Time, Trouble, useLoad } from './lib'
 import type { Me } from './signin'
 
-// Tasks are events of a service's outbox that couldn't be relayed.
+// Tasks lists the events of a service's outbox that couldn't be relayed.
 export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
   const tasks = useLoad(
     async signal =>
@@ -18,7 +18,7 @@ export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
       <h2>Parked events</h2>
       <Trouble error={tasks.error} retry={tasks.reload} />
       {tasks.data?.items.length === 0 ? (
-        <p class="empty">None is parked.</p>
+        <p class="empty">No events are parked.</p>
       ) : (
         <table class="list">
           <thead>

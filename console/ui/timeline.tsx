@@ -5,10 +5,11 @@ import { link, Time } from './lib'
 
 type Event = Schemas['Event']
 
-// A Row is an event, or a run of equal failures of one delivery: the first of them, and the time of the last.
+// A Row is one event, or consecutive equal failures of one delivery. It has the first failure and the time of the
+// last.
 type Row = Event & { times: number; until: string }
 
-// fold joins equal failures of a delivery that follow each other, whatever happened to other deliveries in between.
+// fold merges consecutive equal failures of each delivery. Events of other deliveries don't interrupt a run.
 export function fold(events: Event[]): Row[] {
   const rows: Row[] = []
   const latest = new Map<string | undefined, Row>()
@@ -59,7 +60,7 @@ const words: Partial<Record<Event['kind'], string>> = {
 
 export function Timeline({ events, start }: { events: Event[]; start: string }): JSX.Element {
   const [first, ...later] = fold(events.filter(e => e.kind !== 'claimed' || e === events.at(-1)))
-  // What happened in one commit is one line.
+  // Events of one commit are shown on one line.
   const same = later.filter(e => e.at === first?.at && (e.kind === 'verified' || e.kind === 'stored'))
   const shown =
     first === undefined

@@ -1,4 +1,4 @@
-// Tokens: who may do what, and until when.
+// The tokens page: each token's role, scope and expiry.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { Ask, count, inUTC, Mark, Once, Time, Trouble, useGet } from './lib'
@@ -57,7 +57,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
             <td class="wrap" data-word="for">
               {scope(t) || 'everything'}
             </td>
-            <td data-word="made">
+            <td data-word="created">
               <Time at={t.created_at} />
             </td>
             <td data-word={t.valid && t.expires_at !== undefined ? 'until' : undefined}>
@@ -87,7 +87,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
     <>
       <header class="top">
         <h1>Tokens</h1>
-        <p>Who may do what, and until when</p>
+        <p>Access to the API and the console</p>
         <span class="gap" />
         {me.may('admin') ? (
           <button type="button" class="primary" onClick={() => open('create')}>
@@ -137,8 +137,8 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
         >
           <p>
             {ask.person === true
-              ? 'All sign-ins of this person end at once. The OpenID provider decides who may come back.'
-              : 'It ends at once, for programs and for people who have signed in with it. Nobody can undo that.'}
+              ? 'All sessions of this person end immediately. The OpenID provider decides whether they can sign in again.'
+              : 'The token stops working immediately, for programs and for signed-in users. This can’t be undone.'}
             {ask.name === me.name ? ' You are signed out, too.' : ''}
           </p>
         </Ask>
@@ -151,8 +151,8 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
   const [chosen, choose] = useState('read')
   return (
     <Ask
-      title="Make a token"
-      act="Make it"
+      title="Create a token"
+      act="Create"
       why={false}
       close={close}
       onAct={async (_, form) => {
@@ -175,7 +175,7 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
         <input name="name" required maxLength={63} autocomplete="off" />
       </label>
       <fieldset class="roles">
-        <legend>It may</legend>
+        <legend>Role</legend>
         {Object.entries(roles).map(([role, about]) => (
           <label key={role} class="check">
             <input type="radio" name="role" value={role} checked={role === chosen} onChange={() => choose(role)} />
@@ -186,7 +186,7 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
         ))}
       </fieldset>
       <label class="wide">
-        Valid until the end of <small>empty: until somebody revokes it</small>
+        Valid until the end of <small>leave empty for no expiry</small>
         <input name="until" type="date" />
       </label>
       <label class="wide">
@@ -194,7 +194,7 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
         <input name="sources" required defaultValue="*" autocomplete="off" spellcheck={false} />
       </label>
       <label class="wide">
-        Handlers <small>the same</small>
+        Handlers <small>names, such as billing-*</small>
         <input name="handlers" required defaultValue="*" autocomplete="off" spellcheck={false} />
       </label>
     </Ask>

@@ -1,12 +1,13 @@
-// The view layer: draws what components return, and after a change only what differs. It offers the part of Preact's interface that
-// the pages use. Elements are made by name and texts are text nodes, so no text can become markup.
+// The view layer renders components and, after a change, updates only the DOM nodes that differ. It implements the
+// part of Preact's interface that the pages use. Strings always become text nodes, so they can't inject markup.
 
 type Key = string | number
 type Props = Record<string, any>
 type Component = (props: any) => ComponentChildren
 export type ComponentChildren = Made | string | number | boolean | null | undefined | ComponentChildren[]
 
-// Made is what JSX makes. It is a class so that nothing that came as JSON can pass for an element.
+// Made is the value of a JSX expression. It is a class, so that data parsed from JSON can't be mistaken for an
+// element.
 class Made {
   constructor(
     readonly type: string | Component,
@@ -18,15 +19,15 @@ export const jsx = (type: string | Component, props: Props, key?: Key): Made => 
 export { jsx as jsxs }
 export const Fragment = ({ children }: { children?: ComponentChildren }): Made | null => children as Made | null
 
-// A Part is an element, a text or a component that stands in the page.
+// A Part is a mounted element, text or component.
 class Part {
-  dom: Element | Text | undefined // a component has none: its nodes are those of its kids
-  kids = new Map<Key, Part>() // by key, or else by place
+  dom: Element | Text | undefined // undefined for a component, whose nodes belong to its children
+  kids = new Map<Key, Part>() // by key, or by position if there is no key
   handlers: Record<string, { call?: (e: Event) => void; since: number }> = {}
-  cells: unknown[] = [] // what its hooks keep, in the order of their calls
-  hooks: number | undefined // how many it calls
+  cells: unknown[] = [] // the state of its hooks, in call order
+  hooks: number | undefined // the number of hooks that it calls
   effects: Effect[] = []
-  stale = true // has to be drawn
+  stale = true // needs rendering
   gone = false
   readonly depth: number
   constructor(
@@ -36,7 +37,7 @@ class Part {
     this.depth = up === undefined ? 0 : up.depth + 1
   }
 
-  // An update may come between two handlers of one event. Those that it brings don't get this event.
+  // An update can run between two handlers of one event. Handlers that the update adds don't receive this event.
   handleEvent(e: Event): void {
     if (!heard.has(e)) heard.set(e, updates)
     const { call, since } = this.handlers[e.type]!
@@ -45,17 +46,17 @@ class Part {
 }
 
 type Host = Part & { dom: Element }
-const host = (part: Part): Host => (part.up!.dom === undefined ? host(part.up!) : (part.up as Host)) // the element around it
+const host = (part: Part): Host => (part.up!.dom === undefined ? host(part.up!) : (part.up as Host)) // the enclosing element
 
 function nodes(part: Part, all: Node[] = []): Node[] {
   for (const kid of part.kids.values()) kid.dom === undefined ? nodes(kid, all) : all.push(kid.dom)
   return all
 }
 
-// Drawing
+// Rendering
 
-const changed = new Set<Part>() // components to draw again
-const heard = new WeakMap<Event, number>() // how many updates there had been when an event came
+const changed = new Set<Part>() // components to render again
+const heard = new WeakMap<Event, number>() // the update count when each event arrived
 let updates = 0
 
 export function render(node: ComponentChildren, into: Element): void {
@@ -65,7 +66,7 @@ export function render(node: ComponentChildren, into: Element): void {
   settle()
 }
 
-// change has a component drawn again, together with all others that change until then.
+// change schedules a component for rendering. All changes until the next microtask are rendered together.
 function change(part: Part): void {
   part.stale = true
   if (changed.size === 0) queueMicrotask(update)
@@ -73,8 +74,8 @@ function change(part: Part): void {
 }
 
 function update(): void {
-  run(later) // these are of what is in the page now
-  const parts = [...changed].sort((a, b) => a.depth - b.depth) // from the top, since that draws or removes others
+  run(later) // run the pending effects of the current DOM first
+  const parts = [...changed].sort((a, b) => a.depth - b.depth) // parents first: they render or remove children
   changed.clear()
   updates++
   for (const part of parts) {
@@ -118,14 +119,15 @@ function drawElement(part: Part, type: string, props: Props, before: Props): voi
   for (const name in props) if (props[name] !== before[name]) setAttribute(part, dom, name, props[name], before[name])
   fill(part, props['children'])
   place(part as Host)
-  // Last, since a select needs its options, and each time, since the reader changes them too.
+  // Set value and checked last, because a select needs its options first. Set them on every render, because the user
+  // changes them too.
   for (const name of typed.test(type) ? (['value', 'checked'] as const) : []) {
     if (props[name] != null && String(props[name]) !== String(dom[name])) dom[name] = props[name] as never
   }
   if (props['ref'] !== undefined) props['ref'].current = dom
 }
 
-const typed = /^(input|select|textarea)$/ // their value and checked are what the reader sees, not attributes
+const typed = /^(input|select|textarea)$/ // their value and checked are properties, not attributes
 
 function setAttribute(part: Part, dom: HTMLElement, name: string, value: any, before: any): void {
   if (name === 'children' || name === 'ref' || ((name === 'value' || name === 'checked') && typed.test(dom.localName)))
@@ -133,11 +135,11 @@ function setAttribute(part: Part, dom: HTMLElement, name: string, value: any, be
   if (name.startsWith('on')) {
     const event = name.slice(2).toLowerCase()
     part.handlers[event] = { call: value, since: before === undefined ? updates : part.handlers[event]!.since }
-    dom.addEventListener(event, part) // once, however often it is called
+    dom.addEventListener(event, part) // adding the same listener again has no effect
   } else if (name === 'style') {
     for (const k in { ...before, ...value }) dom.style[k as 'color'] = value?.[k] ?? ''
   } else {
-    // Most flags are there or not; these have the words "true" and "false".
+    // Most boolean attributes are present or absent. These take the strings "true" and "false".
     if (typeof value === 'boolean' && !/^aria-|^data-|^spellcheck$/.test(name)) value = value ? '' : undefined
     if (name === 'defaultValue') name = 'value'
     if (value == null) dom.removeAttribute(name)
@@ -145,11 +147,12 @@ function setAttribute(part: Part, dom: HTMLElement, name: string, value: any, be
   }
 }
 
-// visible shows the characters that turn text round, so that no text can pass for another one.
+// visible escapes bidirectional overrides, so that one text can't be disguised as another.
 const visible = (text: string): string =>
   text.replace(/[\u202a-\u202e\u2066-\u2069]/g, c => '\\u' + c.charCodeAt(0).toString(16))
 
-// fill draws a part's children. Each goes on from what had its key before, or else its place; null and false keep a place free.
+// fill renders a part's children. A child reuses the previous part with the same key or, without a key, the same
+// position. null and false occupy a position.
 function fill(part: Part, children: ComponentChildren): void {
   const before = part.kids
   const now: Array<[Part, Made]> = []
@@ -181,11 +184,11 @@ function remove(part: Part, visible = true): void {
   if (visible) part.dom?.remove()
 }
 
-// place brings the nodes of an element into their order. One that has the focus or selected text would lose it if it was moved, so the
-// others go round it.
+// place puts an element's nodes in order. A node would lose focus or selected text if it moved, so the other nodes
+// move around it.
 function place(part: Host): void {
   let at = part.dom.firstChild
-  let held: Array<Node | null> | undefined // asked for at most once: the browser may lay out the page to answer
+  let held: Array<Node | null> | undefined // read at most once: reading may force a layout
   for (const node of nodes(part)) {
     if (node !== at && node.parentNode === part.dom) {
       held ??= [document.activeElement, getSelection()!.anchorNode, getSelection()!.focusNode]
@@ -203,10 +206,10 @@ function place(part: Host): void {
 // Hooks
 
 let current: Part | undefined // the component that is being called
-let turn = 0 // how many hooks it has called
+let turn = 0 // the number of hooks that it has called
 
 function cell<T>(make: (part: Part) => T): T {
-  if (current === undefined) throw new Error('Hooks can be called by components only, and not later')
+  if (current === undefined) throw new Error('Hooks can only be called while a component renders')
   if (turn === current.cells.length) current.cells.push(make(current))
   return current.cells[turn++] as T
 }
@@ -251,7 +254,7 @@ interface Effect {
   start: () => unknown
   end?: unknown
 }
-const soon = new Set<Part>() // have effects to run before the browser shows the update
+const soon = new Set<Part>() // parts whose effects run before the browser paints
 const later = new Set<Part>()
 const effect =
   (queue: Set<Part>) =>
@@ -294,7 +297,7 @@ function attempt(f: () => unknown): unknown {
   }
 }
 
-// What pages can write between < and >. An attribute or event that is missing is added here.
+// The JSX types. Add a missing attribute or event here.
 
 interface Events {
   Blur: FocusEvent
