@@ -1,10 +1,4 @@
 // The actions of findings: the API names the request, and a button sends it and shows the result.
-import { type JSX, useState } from 'view'
-import { type Refused, type Schemas, send } from './api'
-import { Command, FollowJob } from './jobs'
-import { Ask, brief, count, Mark, Trouble, useLoad } from './lib'
-import { word } from './quarantine'
-import type { Me } from './signin'
 
 type Action = Schemas['FindingAction']
 
@@ -28,7 +22,7 @@ function pinged(p: Schemas['Ping']): JSX.Element {
 
 function verified(all: Array<Schemas['Verified']>): JSX.Element {
   const refused = all.filter(v => !v.genuine)
-  const reasons = [...Map.groupBy(refused, v => word(v.refused_for ?? '').toLowerCase())]
+  const reasons = [...Map.groupBy(refused, v => reasonLabel(v.refused_for ?? '').toLowerCase())]
   const accepted = all.length - refused.length
   return (
     <>

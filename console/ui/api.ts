@@ -1,6 +1,5 @@
 // Calls of the operators' API, with the types of openapi.yaml.
 import type { components, paths } from './api.d'
-import { confirmSecret } from './confirm'
 
 export type Schemas = components['schemas']
 

@@ -1,10 +1,4 @@
 // The audit: who changed what, and why.
-import { type JSX } from 'view'
-import type { Schemas } from './api'
-import { Choice } from './filters'
-import { Pages } from './jobs'
-import { capital, go, inUTC, link, Time, Trouble, useGet } from './lib'
-import { Compare } from './payload'
 
 type Entry = Schemas['AuditEntry']
 
@@ -142,7 +136,7 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
       </div>
       <Trouble error={list.error} retry={list.reload} />
       {list.data === undefined ? (
-        <p class="empty">{list.error === undefined ? 'Loading…' : ''}</p>
+        <Loading error={list.error} />
       ) : list.data.items.length === 0 ? (
         <p class="empty">
           {list.data.next === undefined
@@ -153,14 +147,7 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
         </p>
       ) : (
         <table class="list audit">
-          <thead>
-            <tr>
-              <th scope="col">Time</th>
-              <th scope="col">Actor</th>
-              <th scope="col">Action</th>
-              <th scope="col">Reason and changes</th>
-            </tr>
-          </thead>
+          <Columns names={['Time', 'Actor', 'Action', 'Reason and changes']} />
           <tbody>
             {list.data.items.map(e => (
               <Row key={e.id} of={e} filter={filter} />

@@ -1,9 +1,4 @@
-// A handler's signing secrets, and the credentials that inboxd sends to it.
-import { type JSX, useState } from 'view'
-import { call, type Schemas } from './api'
-import { Ask, Once, Time, Trouble, useGet } from './lib'
-import { Overlap, SecretField } from './secrets'
-import type { Me } from './signin'
+// The form fields for the credentials that inboxd sends to a handler.
 
 type Credentials = Schemas['Credentials']
 
@@ -49,11 +44,7 @@ export function CredentialFields({ first = 'none' }: { first?: string }): JSX.El
       <label class="wide">
         Authentication <small>in addition to the signature</small>
         <select name="credential-kind" value={kind} onChange={e => choose(e.currentTarget.value)}>
-          {Object.entries(kinds).map(([k, word]) => (
-            <option key={k} value={k}>
-              {word}
-            </option>
-          ))}
+          <Options of={kinds} />
         </select>
       </label>
       {fields[kind]!.map(([name, word, type, required]) => (
@@ -91,135 +82,3 @@ export function credentialsOf(form: FormData): Credentials {
   return {}
 }
 
-export function shown(c: Schemas['ShownCredentials'] | undefined): string {
-  const all = [
-    ...(c?.headers ?? []).map(h => 'the header ' + h),
-    c?.bearer === true ? 'a bearer token' : '',
-    c?.basic === undefined ? '' : `the user ${c.basic.username} with a password`,
-    c?.oauth2 === undefined ? '' : `a token from ${c.oauth2.token_url} for ${c.oauth2.client_id}`,
-    c?.tls?.subject === undefined ? '' : `the certificate ${c.tls.subject}`
-  ].filter(t => t !== '')
-  return all.join(', ')
-}
-
-interface Props {
-  handler: Schemas['Handler']
-  me: Me
-  done: () => void
-}
-
-export function Secrets({ handler: h, me, done }: Props): JSX.Element {
-  const { name } = h
-  const list = useGet('/handlers/{name}/secrets', { path: { name } })
-  const [ask, open] = useState<'rotate' | 'credentials' | Schemas['Secret']>()
-  const [made, show] = useState('')
-  const changed = () => {
-    list.reload()
-    done()
-  }
-  const close = () => open(undefined)
-  return (
-    <section>
-      <header class="over">
-        <h2>Secrets</h2>
-        {me.may('admin') ? (
-          <>
-            <button type="button" onClick={() => open('rotate')}>
-              Replace…
-            </button>
-            <button type="button" onClick={() => open('credentials')}>
-              Credentials…
-            </button>
-          </>
-        ) : null}
-      </header>
-      <p class="about">
-        inboxd signs each delivery{shown(h.credentials) === '' ? '' : `, and authenticates with ${shown(h.credentials)}`}.
-      </p>
-      {made === '' ? null : <Once text={made} label="Copy the secret" />}
-      <Trouble error={list.error} retry={list.reload} />
-      <table class="list">
-        <thead>
-          <tr>
-            <th scope="col">Secret</th>
-            <th scope="col">Added</th>
-            <th scope="col">Expires</th>
-            <th scope="col">
-              <span class="sr">Actions</span>
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {list.data?.items.map(s => (
-            <tr key={s.id}>
-              <th scope="row">
-                <code>{s.id}</code>
-              </th>
-              <td data-word="Added">
-                <Time at={s.added_at} />
-              </td>
-              <td data-word="Expires">{s.not_after === undefined ? 'never' : <Time at={s.not_after} relative />}</td>
-              <td class="acts">
-                {me.may('admin') && list.data!.items.length > 1 ? (
-                  <button type="button" onClick={() => open(s)}>
-                    Retire…
-                  </button>
-                ) : null}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      {ask === undefined ? null : ask === 'rotate' ? (
-        <Ask
-          title={`Replace the signing secret of ${name}?`}
-          act="Create a new secret"
-          close={close}
-          onAct={async (reason, fields) => {
-            const body = { reason, overlap: fields.get('overlap') as string }
-            show((await call('post', '/handlers/{name}/secrets/rotate', { path: { name }, body })).secret ?? '')
-            changed()
-          }}
-        >
-          <p>Until the old secrets expire, deliveries carry both signatures, so the handler can switch at any time.</p>
-          <label class="wide">
-            The current secrets
-            <Overlap />
-          </label>
-        </Ask>
-      ) : ask === 'credentials' ? (
-        <Ask
-          title={`Change the credentials for ${name}?`}
-          act="Change"
-          why={false}
-          close={close}
-          onAct={async (_, fields) => {
-            await call('patch', '/handlers/{name}', { path: { name }, body: { credentials: credentialsOf(fields) } })
-            changed()
-          }}
-        >
-          <p>
-            {shown(h.credentials) === ''
-              ? 'inboxd currently sends only the signature.'
-              : `The new credentials replace ${shown(h.credentials)}.`}
-          </p>
-          <CredentialFields />
-        </Ask>
-      ) : (
-        <Ask
-          title={`Retire the secret ${ask.id}?`}
-          act="Retire"
-          danger
-          why={false}
-          close={close}
-          onAct={async () => {
-            await call('delete', '/handlers/{name}/secrets/{secret}', { path: { name, secret: ask.id } })
-            changed()
-          }}
-        >
-          <p>If the handler knows only this secret, it will refuse all deliveries.</p>
-        </Ask>
-      )}
-    </section>
-  )
-}

@@ -1,9 +1,4 @@
 // One delivery on the message page: its attempts, the handler's response, and the operator's actions.
-import { type JSX, useState } from 'view'
-import { call, type Refused, type Schemas } from './api'
-import { brief, link, Status, Time, Trouble, useLoad } from './lib'
-import { holds } from './outcome'
-import { fold, pause } from './timeline'
 
 type Delivery = Schemas['Delivery']
 type Event = Schemas['Event']

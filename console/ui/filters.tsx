@@ -1,6 +1,4 @@
 // The filters and the search field above lists.
-import { type JSX, useEffect, useRef, useState } from 'view'
-import { count, inUTC } from './lib'
 
 export type Filter = Record<string, string | undefined>
 

@@ -1,11 +1,4 @@
 // The API's findings, as one card for each source or handler, with a button for each action.
-import { type JSX, useState } from 'view'
-import { ActionButton, allowed, Confirm, type Run } from './actions'
-import type { Schemas } from './api'
-import { Severity } from './health'
-import { Command } from './jobs'
-import { count, link, Time } from './lib'
-import type { Me } from './signin'
 
 type Finding = Schemas['Finding']
 

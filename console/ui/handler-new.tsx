@@ -1,12 +1,4 @@
 // Creating a handler.
-import { type JSX, useState } from 'view'
-import { call, type Refused, type Schemas } from './api'
-import { CredentialFields, credentialsOf } from './credentials'
-import { Crumbs } from './handler'
-import { link, Once, Trouble } from './lib'
-import { Missed } from './missed'
-import { Ping } from './parked'
-import { Subscribe, type Subscription } from './subscription'
 
 // NewHandler creates a handler and shows its secret once.
 export function NewHandler({ source }: { source: string }): JSX.Element {
@@ -17,7 +9,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
     const { name } = made.handler
     return (
       <>
-        <Crumbs />
+        <Crumbs list="handlers" />
         <header class="top">
           <h1>{name} was created</h1>
         </header>
@@ -38,7 +30,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
   }
   return (
     <>
-      <Crumbs />
+      <Crumbs list="handlers" />
       <header class="top">
         <h1>Create a handler</h1>
       </header>

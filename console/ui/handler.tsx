@@ -1,17 +1,4 @@
 // The page of one handler: its health, backlog and settings.
-import { type JSX, useState } from 'view'
-import { call, type Schemas } from './api'
-import { Secrets } from './credentials'
-import { Findings } from './findings'
-import { Settings, Subscribed } from './handler-settings'
-import { backlog, type Stats } from './handlers'
-import { Health } from './health'
-import { History as Chart } from './history'
-import { Latest, Many } from './jobs'
-import { Ask, brief, count, Fact, go, link, rate, Time, Trouble, useGet } from './lib'
-import { type Action, Causes, Held, Ping } from './parked'
-import { Compare } from './payload'
-import type { Me } from './signin'
 
 export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element {
   const handler = useGet('/handlers/{name}', { path: { name } }, 5000)
@@ -23,15 +10,8 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
   if (h === undefined)
     return (
       <>
-        <Crumbs />
-        <header class="top">
-          <h1>{name}</h1>
-        </header>
-        {handler.error === undefined ? (
-          <p class="empty">Loading…</p>
-        ) : (
-          <Trouble error={handler.error} retry={handler.reload} />
-        )}
+        <Crumbs list="handlers" />
+        <LoadingPage title={name} of={handler} />
       </>
     )
   const s = stats.data?.handlers.find(s => !s.deleted)
@@ -41,7 +21,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
   }
   return (
     <>
-      <Crumbs />
+      <Crumbs list="handlers" />
       <header class="top">
         <h1>{name}</h1>
         <Health of={handler.current?.health} />
@@ -102,10 +82,10 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
       <div class="halves">
         <div>
           <Failures name={name} />
-          <Secrets handler={h} me={me} done={handler.reload} />
+          <HandlerSecrets handler={h} me={me} done={handler.reload} />
           {me.is('admin') ? <History name={name} /> : null}
         </div>
-        <Settings handler={h} me={me} done={handler.reload} />
+        <HandlerSettings handler={h} me={me} done={handler.reload} />
       </div>
       {Array.isArray(ask) ? (
         <Many action={ask[0]} filter={ask[1]} close={close} done={changed} />
@@ -129,11 +109,9 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
           </p>
         </Ask>
       ) : ask === 'delete' ? (
-        <Ask
+        <RemoveDialog
           title={`Delete the handler ${name}?`}
           act="Delete"
-          danger
-          why={false}
           close={close}
           onAct={async () => {
             await call('delete', '/handlers/{name}', { path: { name } })
@@ -146,17 +124,11 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
               : `Its backlog of ${count(backlog(s))} is discarded.`}{' '}
             The messages are kept, and you can replay them to another handler.
           </p>
-        </Ask>
+        </RemoveDialog>
       ) : null}
     </>
   )
 }
-
-export const Crumbs = (): JSX.Element => (
-  <nav class="crumbs" aria-label="Where">
-    <a href={link('/handlers')}>Handlers</a> /
-  </nav>
-)
 
 const takes = (p: Stats['attempt']): string =>
   p === undefined || p.sample === 0 ? '–' : `p50 ${brief(p.p50)}, p95 ${brief(p.p95)}`

@@ -1,10 +1,4 @@
 // All handlers, with their health and backlog.
-import type { JSX } from 'view'
-import type { Schemas } from './api'
-import { useNarrowed } from './filters'
-import { Health, worstFirst } from './health'
-import { brief, count, link, rate, Table, Trouble, useGet } from './lib'
-import type { Me } from './signin'
 
 type Handler = Schemas['Handler']
 export type Stats = Schemas['HandlerStats']
@@ -60,7 +54,7 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
       </header>
       <Trouble error={list.error ?? stats.error} retry={list.reload} />
       {list.data === undefined ? (
-        <p class="empty">{list.error === undefined ? 'Loading…' : ''}</p>
+        <Loading error={list.error} />
       ) : list.data.items.length === 0 ? (
         <div class="empty">
           <h2>There are no handlers</h2>

@@ -1,7 +1,4 @@
 // The health of sources and handlers. The API judges it; the console only shows it.
-import type { JSX } from 'view'
-import type { Schemas } from './api'
-import { capital, Mark, Time } from './lib'
 
 type State = Schemas['Health']['state']
 

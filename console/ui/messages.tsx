@@ -1,29 +1,4 @@
 // All messages, newest first. Every filter is in the URL, so a list can be sent to a colleague.
-import { type JSX, useEffect, useRef, useState } from 'view'
-import type { Schemas } from './api'
-import { Bound, type By, Chip, Choice, type Filter, filters, keys, Search, searches } from './filters'
-import { History, rangeOf } from './history'
-import {
-  clock,
-  count,
-  day,
-  go,
-  justAfter,
-  link,
-  MessageStatus,
-  Status,
-  statuses,
-  Time,
-  Trouble,
-  useGet,
-  useKeys
-} from './lib'
-import { asTold, type List, mostLive, useFound, useTail } from './message-list'
-import { Picked } from './picked'
-import type { Me } from './signin'
-
-export { Chip } from './filters'
-export { beside, remember } from './message-list'
 
 type Message = Schemas['Message']
 
@@ -185,7 +160,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
         </div>
       )}
       {list.found === undefined ? (
-        <p class="empty">{list.error === undefined ? 'Loading…' : ''}</p>
+        <Loading error={list.error} />
       ) : items.length === 0 ? (
         <Nothing list={list} any={any} by={by} text={by && q(by)} me={me} set={set} />
       ) : (
@@ -293,90 +268,3 @@ const Key = ({ m }: { m: Message }): JSX.Element | null =>
 // short truncates text so that a row stays small. A provider may send an id of 512 bytes.
 const short = (text: string) => (text.length > 80 ? text.slice(0, 79) + '…' : text)
 
-const moment = (at: string) => {
-  const t = new Date(at)
-  return (day.format(t) === day.format(new Date()) ? '' : day.format(t) + ' ') + clock.format(t)
-}
-
-const searchedBy = (by: By | undefined): boolean => by === 'text' || by === 'expression'
-
-// Searched shows the progress of a search.
-function Searched({ list: { found, busy }, by }: { list: List; by: By | undefined }): JSX.Element | null {
-  if (!searchedBy(by)) return null
-  return (
-    <p class="searched" role="status">
-      {found === undefined || (busy && found.searched === 0) ? (
-        'Searching…'
-      ) : (
-        <>
-          Searched {count(found.searched)} {found.searched === 1 ? 'message' : 'messages'}
-          {found.until === undefined ? ', which is all of them' : <> back to {moment(found.until)}</>}.
-          {found.failure === undefined ? null : (
-            <>
-              {' '}
-              The expression failed on {count(found.failed)} of them: <code>{found.failure}</code>
-            </>
-          )}
-        </>
-      )}
-    </p>
-  )
-}
-
-const More = ({ list, by }: { list: List; by: By | undefined }): JSX.Element =>
-  list.busy ? (
-    <button type="button" onClick={list.stop}>
-      Stop
-    </button>
-  ) : (
-    <button type="button" onClick={list.more}>
-      {searchedBy(by) || list.found?.items.length === 0 ? 'Search further back' : 'Show older ones'}
-    </button>
-  )
-
-function Nothing({
-  list,
-  any,
-  by,
-  text,
-  me,
-  set
-}: {
-  list: List
-  any: boolean
-  by: By | undefined
-  text: string | undefined
-  me: Me
-  set: (change: Filter) => void
-}): JSX.Element {
-  const goesOn = list.found?.next !== undefined
-  return (
-    <div class="empty">
-      <h2>{!any ? 'No messages yet' : goesOn ? 'No match in the latest messages' : 'No message matches'}</h2>
-      <p>
-        {!any
-          ? 'They appear here as soon as a provider sends one.'
-          : goesOn
-            ? 'Older messages may match.'
-            : by === 'key'
-              ? 'No message has this number, provider’s id or key.'
-              : 'Remove a filter, or choose another time.'}
-      </p>
-      {goesOn ? (
-        <More list={list} by={by} />
-      ) : by === 'key' ? (
-        <button type="button" onClick={() => set({ key: undefined, text })}>
-          Search for it in bodies and headers
-        </button>
-      ) : any ? (
-        <a class="button" href={link('/messages')}>
-          Clear the filters
-        </a>
-      ) : me.may('admin') ? (
-        <a class="button" href={link('/start')}>
-          Connect a provider
-        </a>
-      ) : null}
-    </div>
-  )
-}

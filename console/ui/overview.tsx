@@ -1,12 +1,4 @@
 // The overview page: findings and traffic. It stays short for any number of handlers.
-import type { JSX } from 'view'
-import type { Schemas } from './api'
-import { Findings } from './findings'
-import { HandlerFigures, handlerColumns } from './handlers'
-import { History } from './history'
-import { capital, count, Fact, type Loaded, link, Mark, rate, Table, Trouble } from './lib'
-import type { Me } from './signin'
-import { SourceFigures, sourceColumns } from './sources'
 
 interface Props {
   me: Me

@@ -1,14 +1,6 @@
 // Parked deliveries, grouped by handler and cause, so that one action handles a whole outage.
-import { type JSX, useState } from 'view'
-import { call, type Refused, type Schemas } from './api'
-import { Latest, Many } from './jobs'
-import { brief, count, go, link, Mark, Time, Trouble, useGet } from './lib'
-import { Chip } from './messages'
-import type { Me } from './signin'
 
 type Cause = Schemas['ParkedCause']
-export type Action = 'retry' | 'done' | 'discard'
-
 const total = (list: Array<Schemas['Count']>): Schemas['Count'] => ({
   count: list.reduce((n, c) => n + c.count, 0),
   at_least: list.some(c => c.at_least === true)
@@ -45,7 +37,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
       <Trouble error={causes.error ?? stats.error} retry={reload} />
       <Latest me={me} at={handler} changed={reload} />
       {causes.data === undefined || stats.data === undefined ? (
-        <p class="empty">{(causes.error ?? stats.error) === undefined ? 'Loading…' : ''}</p>
+        <Loading error={causes.error ?? stats.error} />
       ) : all.length === 0 && failing.length === 0 ? (
         <div class="empty">
           <h2>Nothing is parked{handler === undefined ? '' : ' at ' + handler}</h2>
@@ -196,33 +188,3 @@ export function Held({ name }: { name: string }): JSX.Element | null {
   )
 }
 
-export function Ping({ name }: { name: string }): JSX.Element {
-  const [p, set] = useState<Schemas['Ping'] | 'busy'>()
-  return (
-    <span class="ping">
-      <span role="status">
-        {p === undefined ? null : p === 'busy' ? (
-          'Sending…'
-        ) : p.ok ? (
-          <span class="good">
-            {p.response_status === undefined ? 'Reached' : `Answered ${p.response_status}`} in {brief(p.duration)}
-          </span>
-        ) : (
-          <span class="bad">{p.error}</span>
-        )}
-      </span>
-      <button
-        type="button"
-        disabled={p === 'busy'}
-        onClick={() => {
-          set('busy')
-          call('post', '/handlers/{name}/ping', { path: { name } }).then(set, (e: Refused) =>
-            set({ ok: false, error: e.message, duration: '', class: '', response_body: '' })
-          )
-        }}
-      >
-        Ping
-      </button>
-    </span>
-  )
-}

@@ -1,6 +1,4 @@
 // Views of a body: JSON with its numbers unchanged, hex, and a comparison with another body.
-import { type JSX, useMemo, useState } from 'view'
-import { bytes, copy } from './lib'
 
 export const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), c => c.charCodeAt(0))
 
@@ -182,27 +180,6 @@ export function Compare({ now, before }: { now: string; before: string }): JSX.E
   return paths.length === 0 ? (
     <p class="empty">There are no differences.</p>
   ) : (
-    <table class="compare">
-      <thead>
-        <tr>
-          <th scope="col">Path</th>
-          <th scope="col">Before</th>
-          <th scope="col">Now</th>
-        </tr>
-      </thead>
-      <tbody>
-        {paths.map(p => (
-          <tr key={p}>
-            <th scope="row">{p.replace(/^body\./, '')}</th>
-            <td>
-              <del>{a.get(p)}</del>
-            </td>
-            <td>
-              <ins>{b.get(p)}</ins>
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+    <Changes heading="Path" of={paths.map(p => [p.replace(/^body\./, ''), a.get(p) ?? '', b.get(p) ?? ''])} />
   )
 }

@@ -1,7 +1,4 @@
 // Instructions for setting up a provider, and the result of a test event.
-import type { JSX } from 'view'
-import type { Schemas } from './api'
-import { Copy, capital, link, sentence } from './lib'
 
 // unreachable returns the reason why providers can't reach a URL, or "" if the URL may be public.
 function unreachable(url: string | undefined): string {
@@ -92,4 +89,34 @@ export function Tested({ of: t }: { of: Schemas['SourceTested'] }): JSX.Element 
       {t.remarks?.map(remark => `; ${remark}`)}
     </div>
   )
+}
+
+// outbox describes outbox sources in the form of a provider. They have no sheet, because inboxd fetches their events.
+const outbox: Schemas['Provider'] = {
+  name: 'outbox',
+  about:
+    'The service writes each event as a row of the table outbox_task, in the transaction of the change that it reports. inboxd fetches it from there.',
+  variants: [
+    {
+      name: '',
+      scheme: 'token',
+      secrets: [{ name: 'secret', about: 'postgres://user:password@host/database', required: true }],
+      message_id: '',
+      body_unsigned: false,
+      answer: ''
+    }
+  ],
+  facts: { vendor: 'Outbox of a service', category: 'generic', sure: 'verified' }
+}
+
+export function useProvider(name: string | undefined): Schemas['Provider'] | undefined {
+  return useLoad(
+    async signal =>
+      name === undefined
+        ? undefined
+        : name === 'outbox'
+          ? outbox
+          : await call('get', '/providers/{name}', { path: { name }, signal }),
+    name ?? ''
+  ).data
 }

@@ -1,7 +1,4 @@
 // Signing in, and the identity of the current user.
-import { type JSX, useEffect, useRef, useState } from 'view'
-import { Refused, root, type Schemas, send } from './api'
-import { Trouble } from './lib'
 
 export interface Me {
   name: string

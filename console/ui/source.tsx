@@ -1,17 +1,4 @@
-// One source: its health, its traffic, its URL and secrets.
-import { type JSX, useState } from 'view'
-import { call, type Schemas } from './api'
-import { Findings } from './findings'
-import { Health } from './health'
-import { History } from './history'
-import { Ask, capital, count, Fact, go, link, Once, Time, Trouble, useGet } from './lib'
-import { Address, Tested, Vendor, Warnings } from './provider'
-import { secretReasons } from './quarantine'
-import { Connection, Overlap, Replace, Secrets, useProvider } from './secrets'
-import type { Me } from './signin'
-import { Settings } from './source-settings'
-import { useSourceStats } from './sources'
-import { Tasks } from './tasks'
+// The page of one source: its health, traffic and settings.
 
 type Source = Schemas['Source']
 
@@ -21,23 +8,11 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
   const handlers = useGet('/handlers', {}, 60000)
   const s = source.data
   const provider = useProvider(s?.provider)
-  const [ask, open] = useState<'test' | 'delete' | 'token' | 'password' | 'replace'>()
+  const [ask, open] = useState<'test' | 'delete' | 'replace'>()
   const [tested, tell] = useState<Schemas['SourceTested']>()
-  const [secretURL, show] = useState('')
   const close = () => open(undefined)
   if (s === undefined)
-    return (
-      <>
-        <header class="top">
-          <h1>{name}</h1>
-        </header>
-        {source.error === undefined ? (
-          <p class="empty">Loading…</p>
-        ) : (
-          <Trouble error={source.error} retry={source.reload} />
-        )}
-      </>
-    )
+    return <LoadingPage title={name} of={source} />
   const t = stats.data?.sources.find(t => t.source === name)
   const outbox = stats.data?.outboxes.find(o => o.source === name)
   const takers = handlers.data?.items.filter(h => h.sources.includes('*') || h.sources.includes(name)) ?? []
@@ -45,9 +20,7 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
   const vendor = provider?.facts.vendor ?? s.provider
   return (
     <>
-      <nav class="crumbs" aria-label="Where">
-        <a href={link('/sources')}>Sources</a> /
-      </nav>
+      <Crumbs list="sources" />
       <header class="top">
         <h1>{name}</h1>
         <p>{capital(vendor)}</p>
@@ -117,109 +90,25 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
       <History of={{ source: name }} only={requests ? undefined : 'Attempts'} />
       <div class="halves">
         <div>
-          {s.url === undefined ? null : (
-            <div class="address">
-              <h2>{`URL for ${vendor}`}</h2>
-              {secretURL === '' ? (
-                <Address url={s.url} provider={s.provider} vendor={vendor} />
-              ) : (
-                <Once text={secretURL} label="Copy the URL" />
-              )}
-              {secretURL === '' && s.access.path_token ? (
-                <p class="hint">
-                  <code>***</code> replaces the path token, which was shown only when it was created.
-                </p>
-              ) : null}
-              {me.may('admin') ? (
-                <p class="choices">
-                  <button type="button" class="plain" onClick={() => open('token')}>
-                    {s.access.path_token ? 'Change the path token…' : 'Add a path token…'}
-                  </button>
-                  <button type="button" class="plain" onClick={() => open('password')}>
-                    {s.access.username === undefined ? 'Require a password…' : 'Change the password…'}
-                  </button>
-                </p>
-              ) : null}
-            </div>
-          )}
+          {s.url === undefined ? null : <SourceAddress source={s} url={s.url} vendor={vendor} me={me} done={source.reload} />}
           {s.provider === 'outbox' && outbox?.problem === undefined ? <Tasks source={name} me={me} /> : null}
           {requests ? (
-            <Secrets source={s} me={me} done={source.reload} />
+            <SourceSecrets source={s} me={me} done={source.reload} />
           ) : (
             <Connection source={s} me={me} done={source.reload} />
           )}
           {provider === undefined || !requests ? null : <Vendor of={provider} />}
         </div>
-        <Settings source={s} provider={provider} me={me} done={source.reload} />
+        <SourceSettings source={s} provider={provider} me={me} done={source.reload} />
       </div>
       {ask === 'test' ? (
         <Test source={s} takers={takers.map(h => h.name)} close={close} done={tell} />
       ) : ask === 'replace' ? (
         <Replace source={name} wrong close={close} done={source.reload} />
-      ) : ask === 'token' ? (
-        <Ask
-          title={s.access.path_token ? `Change the path token of ${name}?` : `Add a path token to ${name}?`}
-          act="Change the URL"
-          why={false}
-          close={close}
-          onAct={async (_, fields) => {
-            const random = Array.from(crypto.getRandomValues(new Uint8Array(24)), b => (b % 32).toString(32)).join('')
-            const made = fields.get('none') === null ? random : ''
-            const access = { path_token: made, overlap: fields.get('overlap') as string }
-            const now = await call('patch', '/sources/{name}', { path: { name }, body: { access } })
-            show(made && (now.url ?? '').replace(/\*\*\*$/, made))
-            source.reload()
-          }}
-        >
-          <p>The URL will end in a secret token. Requests without the token get 404. Enter the new URL at {vendor}.</p>
-          {s.access.path_token ? (
-            <>
-              <label class="wide">
-                The current token
-                <Overlap />
-              </label>
-              <label class="check">
-                <input type="checkbox" name="none" /> No token: the URL ends in the source’s name again.
-              </label>
-            </>
-          ) : (
-            <input name="overlap" value="0s" hidden />
-          )}
-        </Ask>
-      ) : ask === 'password' ? (
-        <Ask
-          title={`Basic auth for ${name}`}
-          act="Change"
-          why={false}
-          close={close}
-          onAct={async (_, fields) => {
-            const [username, password] = [fields.get('username') as string, fields.get('password') as string]
-            const access =
-              username === '' ? { username } : { username, password, overlap: fields.get('overlap') as string }
-            await call('patch', '/sources/{name}', { path: { name }, body: { access } })
-            source.reload()
-          }}
-        >
-          <p>Requests must send this user and password with basic auth, in addition to the provider’s own verification.</p>
-          <label class="wide">
-            User <small>leave empty to disable basic auth</small>
-            <input name="username" autocomplete="off" defaultValue={s.access.username ?? ''} />
-          </label>
-          <label class="wide">
-            Password
-            <input name="password" type="password" autocomplete="new-password" />
-          </label>
-          <label class="wide">
-            The current password
-            <Overlap />
-          </label>
-        </Ask>
       ) : ask === 'delete' ? (
-        <Ask
+        <RemoveDialog
           title={`Delete the source ${name}?`}
           act="Delete"
-          danger
-          why={false}
           close={close}
           onAct={async () => {
             await call('delete', '/sources/{name}', { path: { name } })
@@ -232,7 +121,7 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
               : 'inboxd stops reading from it.'}{' '}
             Stored messages are kept and still delivered.
           </p>
-        </Ask>
+        </RemoveDialog>
       ) : null}
     </>
   )

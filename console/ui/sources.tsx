@@ -1,10 +1,4 @@
 // All sources, with their health and traffic.
-import type { JSX } from 'view'
-import type { Schemas } from './api'
-import { useNarrowed } from './filters'
-import { Health, worstFirst } from './health'
-import { count, link, Table, Time, Trouble, useGet } from './lib'
-import type { Me } from './signin'
 
 // useSourceStats loads the statistics without handlers, of which there may be thousands. No handler is named "-".
 export const useSourceStats = () => useGet('/stats', { query: { only_handler: '-' } }, 5000)
@@ -48,9 +42,7 @@ export function Sources({ me }: { me: Me }): JSX.Element {
       </header>
       <Trouble error={list.error ?? stats.error} retry={list.reload} />
       {list.data === undefined ? (
-        list.error === undefined ? (
-          <p class="empty">Loading…</p>
-        ) : null
+        <Loading error={list.error} />
       ) : list.data.items.length === 0 ? (
         <div class="empty">
           <h2>There is no source yet</h2>
@@ -87,16 +79,7 @@ function Strays(): JSX.Element | null {
     <>
       <h2>Requests that match no source</h2>
       <table class="list">
-        <thead>
-          <tr>
-            <th scope="col">Path</th>
-            <th scope="col">Probably meant</th>
-            <th scope="col">Latest</th>
-            <th scope="col" class="number">
-              Requests
-            </th>
-          </tr>
-        </thead>
+        <Columns names={['Path', 'Probably meant', 'Latest']} numbers={['Requests']} />
         <tbody>
           {strays.slice(0, 20).map(p => (
             <tr key={p.path + p.reason}>

@@ -1,8 +1,4 @@
 // A new handler's secret, and the code with which its service verifies a delivery.
-import { type JSX, useState } from 'view'
-import type { Schemas } from './api'
-import { Copy, Once } from './lib'
-import { Ping } from './parked'
 
 // The lines of docs/receiving.md that verify a delivery.
 const code: Record<string, string> = {

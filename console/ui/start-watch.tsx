@@ -1,10 +1,4 @@
 // The last step of connecting a provider: watching its first events arrive.
-import { type JSX, useState } from 'view'
-import { call, type Refused, type Schemas } from './api'
-import { Copy, link, Mark, MessageStatus, sentence, Time, Trouble, useGet } from './lib'
-import { Tested } from './provider'
-import { Recheck, secretReasons } from './quarantine'
-import { Replace } from './secrets'
 
 type Source = Schemas['Source']
 

@@ -1,8 +1,4 @@
 // The editor of a handler's subscription. It tests the subscription on stored messages while the user types.
-import { type JSX, useEffect, useRef, useState } from 'view'
-import { call, Refused, type Schemas } from './api'
-import { link, Mark, Time, Trouble, useGet, useLoad } from './lib'
-import { fromBase64, Json } from './payload'
 
 export interface Subscription {
   sources: string[]
@@ -11,8 +7,8 @@ export interface Subscription {
 }
 
 // Each message type has its own line, because a type may contain a comma. "" stands for messages without a type.
-export const lines = (list: string[]): string => list.map(t => (t === '' ? '""' : t)).join('\n')
-export const list = (text: string): string[] =>
+export const typesToText = (list: string[]): string => list.map(t => (t === '' ? '""' : t)).join('\n')
+export const typesFromText = (text: string): string[] =>
   text
     .split('\n')
     .filter(t => t !== '')
@@ -26,7 +22,7 @@ interface Props {
 export function Subscribe({ value, onChange }: Props): JSX.Element {
   const sources = useGet('/sources')
   const field = useRef<HTMLTextAreaElement>(null)
-  const [types, type] = useState(lines(value.message_types))
+  const [types, type] = useState(typesToText(value.message_types))
   const registered = sources.data?.items.map(s => s.name) ?? []
   const names = [...new Set([...registered, ...value.sources.filter(s => s !== '*'), 'inboxd'])]
   const all = value.sources.includes('*')
@@ -63,7 +59,7 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
           spellcheck={false}
           onInput={e => {
             type(e.currentTarget.value)
-            onChange({ ...value, message_types: list(e.currentTarget.value) })
+            onChange({ ...value, message_types: typesFromText(e.currentTarget.value) })
           }}
         />
       </label>

@@ -1,9 +1,4 @@
 // The system page: findings about the installation, instances, and the database.
-import type { JSX } from 'view'
-import { root, type Schemas } from './api'
-import { Findings } from './findings'
-import { brief, bytes, count, day, Fact, type Loaded, Time, Trouble, useGet } from './lib'
-import type { Me } from './signin'
 
 export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['FindingList']> }): JSX.Element {
   const system = useGet('/system', {}, 5000)
@@ -30,15 +25,7 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
         <>
           <h2>Instances</h2>
           <table class="list">
-            <thead>
-              <tr>
-                <th scope="col">Instance</th>
-                <th scope="col">Role</th>
-                <th scope="col" class="number">
-                  Claims
-                </th>
-              </tr>
-            </thead>
+            <Columns names={['Instance', 'Role']} numbers={['Claims']} />
             <tbody>
               {s.instances.map(i => (
                 <tr key={i.owner}>

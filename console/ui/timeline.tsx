@@ -1,7 +1,4 @@
 // What happened to a message, in order of time.
-import type { JSX } from 'view'
-import type { Schemas } from './api'
-import { link, Time } from './lib'
 
 type Event = Schemas['Event']
 

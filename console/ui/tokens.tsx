@@ -1,8 +1,4 @@
 // The tokens page: each token's role, scope and expiry.
-import { type JSX, useState } from 'view'
-import { call, type Schemas } from './api'
-import { Ask, count, inUTC, Mark, Once, Time, Trouble, useGet } from './lib'
-import type { Me } from './signin'
 
 type Token = Schemas['Token']
 
@@ -11,11 +7,6 @@ export const roles: Record<Schemas['Role'], string> = {
   operate: 'also retry, replay, discard and pause',
   admin: 'also change sources, handlers and tokens'
 }
-
-const globs = (text: FormDataEntryValue | null): string[] =>
-  String(text)
-    .split(/[\s,]+/)
-    .filter(Boolean)
 
 const scope = (t: Token): string =>
   [
@@ -34,18 +25,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
   const ended = list.data?.items.filter(t => !t.valid).reverse() ?? []
   const rows = (items: Token[]) => (
     <table class="list">
-      <thead>
-        <tr>
-          <th scope="col">Name</th>
-          <th scope="col">Role</th>
-          <th scope="col">Scope</th>
-          <th scope="col">Created</th>
-          <th scope="col">Expires</th>
-          <th scope="col">
-            <span class="sr">Actions</span>
-          </th>
-        </tr>
-      </thead>
+      <Columns names={['Name', 'Role', 'Scope', 'Created', 'Expires']} actions />
       <tbody>
         {items.map(t => (
           <tr key={t.name}>
@@ -103,7 +83,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
         </div>
       )}
       {list.data === undefined ? (
-        <p class="empty">{list.error === undefined ? 'Loading…' : ''}</p>
+        <Loading error={list.error} />
       ) : (
         <>
           {rows(valid)}
@@ -124,11 +104,9 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
           }}
         />
       ) : ask === undefined ? null : (
-        <Ask
+        <RemoveDialog
           title={`Revoke ${ask.name}?`}
           act="Revoke"
-          danger
-          why={false}
           close={() => open(undefined)}
           onAct={async () => {
             await call('delete', '/tokens/{name}', { path: { name: ask.name } })
@@ -141,7 +119,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
               : 'The token stops working immediately, for programs and for signed-in users. This can’t be undone.'}
             {ask.name === me.name ? ' You are signed out, too.' : ''}
           </p>
-        </Ask>
+        </RemoveDialog>
       )}
     </>
   )
@@ -162,8 +140,8 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
             body: {
               name: String(form.get('name')).trim(),
               role: form.get('role') as Schemas['Role'],
-              sources: globs(form.get('sources')),
-              handlers: globs(form.get('handlers')),
+              sources: splitList(String(form.get('sources'))),
+              handlers: splitList(String(form.get('handlers'))),
               ...(day === '' ? {} : { expires_at: new Date(`${day}T23:59:59${inUTC ? 'Z' : ''}`).toISOString() })
             }
           })

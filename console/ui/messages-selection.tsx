@@ -1,7 +1,4 @@
 // Retrying or replaying the messages that are selected in the list.
-import { type JSX, useEffect, useState } from 'view'
-import { call, type Refused, type Schemas } from './api'
-import { Ask, count, Trouble } from './lib'
 
 type Message = Schemas['Message']
 

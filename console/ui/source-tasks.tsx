@@ -1,8 +1,4 @@
 // The parked events of a service's outbox.
-import { type JSX, useState } from 'view'
-import { call } from './api'
-import { Ask, Time, Trouble, useLoad } from './lib'
-import type { Me } from './signin'
 
 // Tasks lists the events of a service's outbox that couldn't be relayed.
 export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
@@ -21,15 +17,7 @@ export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
         <p class="empty">No events are parked.</p>
       ) : (
         <table class="list">
-          <thead>
-            <tr>
-              <th scope="col">Event</th>
-              <th scope="col">Written</th>
-              <th scope="col">
-                <span class="sr">Actions</span>
-              </th>
-            </tr>
-          </thead>
+          <Columns names={['Event', 'Written']} actions />
           <tbody>
             {tasks.data?.items.map(k => (
               <tr key={k.id}>

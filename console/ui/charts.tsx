@@ -1,7 +1,4 @@
 // The charts of requests and deliveries over time.
-import { type JSX, useState } from 'view'
-import { call, type Schemas } from './api'
-import { clock, count, day, go, here, Trouble, useLoad } from './lib'
 
 type Kind = Exclude<keyof Schemas['HistoryStep'], 'at'>
 type Pick = (from: string, to: string) => void

@@ -1,8 +1,4 @@
 // The stored messages that match a new handler, and the offer to deliver them.
-import { type JSX, useState } from 'view'
-import { call, type Refused, type Schemas } from './api'
-import { FollowJob } from './jobs'
-import { count, Trouble, useLoad } from './lib'
 
 const periods = { 'Any time': 0, 'The last hour': 1, 'The last 24 hours': 24, 'The last 7 days': 168 }
 

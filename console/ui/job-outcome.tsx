@@ -1,7 +1,4 @@
 // The results of the deliveries that a job has retried or replayed. Green means that handlers accepted all of them.
-import type { JSX } from 'view'
-import type { Schemas } from './api'
-import { count, link, Mark, Time } from './lib'
 
 type Job = Schemas['Job']
 

@@ -1,0 +1,91 @@
+// The secrets section of a handler's page: its signing secrets and its credentials.
+
+export function shown(c: Schemas['ShownCredentials'] | undefined): string {
+  const all = [
+    ...(c?.headers ?? []).map(h => 'the header ' + h),
+    c?.bearer === true ? 'a bearer token' : '',
+    c?.basic === undefined ? '' : `the user ${c.basic.username} with a password`,
+    c?.oauth2 === undefined ? '' : `a token from ${c.oauth2.token_url} for ${c.oauth2.client_id}`,
+    c?.tls?.subject === undefined ? '' : `the certificate ${c.tls.subject}`
+  ].filter(t => t !== '')
+  return all.join(', ')
+}
+
+interface Props {
+  handler: Schemas['Handler']
+  me: Me
+  done: () => void
+}
+
+export function HandlerSecrets({ handler: h, me, done }: Props): JSX.Element {
+  const { name } = h
+  const list = useGet('/handlers/{name}/secrets', { path: { name } })
+  const [ask, open] = useState<'rotate' | 'credentials'>()
+  const [made, show] = useState('')
+  const changed = () => {
+    list.reload()
+    done()
+  }
+  const close = () => open(undefined)
+  return (
+    <section>
+      <header class="over">
+        <h2>Secrets</h2>
+        {me.may('admin') ? (
+          <>
+            <button type="button" onClick={() => open('rotate')}>
+              Replace…
+            </button>
+            <button type="button" onClick={() => open('credentials')}>
+              Credentials…
+            </button>
+          </>
+        ) : null}
+      </header>
+      <p class="about">
+        inboxd signs each delivery{shown(h.credentials) === '' ? '' : `, and authenticates with ${shown(h.credentials)}`}.
+      </p>
+      {made === '' ? null : <Once text={made} label="Copy the secret" />}
+      <SecretList list={list} me={me} warning="If the handler knows only this secret, it will refuse all deliveries."
+retire={secret => call('delete', '/handlers/{name}/secrets/{secret}', { path: { name, secret } }).then(changed)} />
+      {ask === 'rotate' ? (
+        <Ask
+          title={`Replace the signing secret of ${name}?`}
+          act="Create a new secret"
+          close={close}
+          onAct={async (reason, fields) => {
+            const body = { reason, overlap: fields.get('overlap') as string }
+            show((await call('post', '/handlers/{name}/secrets/rotate', { path: { name }, body })).secret ?? '')
+            changed()
+          }}
+        >
+          <p>Until the old secrets expire, deliveries carry both signatures, so the handler can switch at any time.</p>
+          <label class="wide">
+            The current secrets
+            <Overlap />
+          </label>
+        </Ask>
+      ) : ask === 'credentials' ? (
+        <Ask
+          title={`Change the credentials for ${name}?`}
+          act="Change"
+          why={false}
+          close={close}
+          onAct={async (_, fields) => {
+            await call('patch', '/handlers/{name}', { path: { name }, body: { credentials: credentialsOf(fields) } })
+            changed()
+          }}
+        >
+          <p>
+            {shown(h.credentials) === ''
+              ? 'inboxd currently sends only the signature.'
+              : `The new credentials replace ${shown(h.credentials)}.`}
+          </p>
+          <CredentialFields />
+        </Ask>
+      ) : (
+        null
+      )}
+    </section>
+  )
+}

@@ -1,0 +1,133 @@
+// The page of one job: its filter, its result and its deliveries.
+
+type Job = Schemas['Job']
+type Filter = Schemas['JobFilter']
+const found = (f: Filter): string =>
+  link('/messages', {
+    status: f.status,
+    handler: f.handler,
+    source: f.source,
+    message_type: f.message_type,
+    biz_key: f.biz_key,
+    ordering_key: f.ordering_key,
+    from: f.from,
+    to: f.to
+  })
+
+export function OneJob({ id, me }: { id: string; me: Me }): JSX.Element {
+  const job = useJob(id)
+  const j = job.data
+  const facts: Array<[string, ComponentChildren]> =
+    j === undefined
+      ? []
+      : [
+          ['Deliveries', counts(j)],
+          ['Created by', j.by],
+          ['Reason', [j.reason, j.note].filter(t => t !== undefined).join('. ') || 'No reason was given'],
+          ['Started', <Time at={j.created_at} />],
+          ['Finished', j.finished_at === undefined ? undefined : <Time at={j.finished_at} />],
+          ['Rate limit', j.pace === 0 ? undefined : `${count(j.pace)} per second`],
+          ['To', j.to_handler]
+        ]
+  return (
+    <>
+      <Crumbs list="jobs" />
+      <Trouble error={job.error} retry={job.reload} />
+      {j === undefined ? (
+        <Loading error={job.error} />
+      ) : (
+        <>
+          <header class="top">
+            <h1>
+              {verbs[j.action]} {filterText(j.filter)}
+            </h1>
+            <span class="gap" />
+            <Verdict job={j} />
+            <Cancel job={j} me={me} changed={job.reload} />
+          </header>
+          {j.error === undefined ? null : <p class="trouble">{j.error}</p>}
+          <dl class="facts">
+            {facts
+              .filter(f => f[1] !== undefined)
+              .map(([name, value]) => (
+                <Fact key={name} word={name}>{value}</Fact>
+              ))}
+            <Fact word="Filter">
+                <a class="link" href={found(j.filter)}>
+                  Messages that match now
+                </a>
+              </Fact></dl>
+          <Problems job={j} />
+          <Command text={commandOf(j)} />
+          <Part job={j} skipped={false} />
+          {j.skipped === 0 ? null : <Part job={j} skipped />}
+        </>
+      )}
+    </>
+  )
+}
+
+// Part lists the deliveries that a job has moved or skipped, with their current status.
+function Part({ job, skipped }: { job: Job; skipped: boolean }): JSX.Element {
+  const [cursors, turn] = useState<string[]>([])
+  const cursor = cursors.at(-1)
+  const n = skipped ? job.skipped : job.moved
+  const list = useLoad(
+    signal =>
+      call('get', '/deliveries', {
+        query: { job: job.id, skipped, limit: 20, ...(cursor === undefined ? {} : { cursor }) },
+        signal
+      }),
+    `${job.id} ${skipped} ${cursor} ${counts(job)}`
+  )
+  const name = skipped ? 'Skipped' : 'Moved'
+  return (
+    <section aria-label={name}>
+      <h2>
+        {name} <small>{count(n)}</small>
+      </h2>
+      {skipped ? (
+        <p class="hint">Their status had changed before the job reached them, or the database rejected them.</p>
+      ) : null}
+      <Trouble error={list.error} retry={list.reload} />
+      {n === 0 ? <p class="empty">None so far.</p> : <Deliveries items={list.data?.items ?? []} />}
+      <div class="pages">
+        {cursors.length === 0 ? null : (
+          <button type="button" onClick={() => turn(c => c.slice(0, -1))}>
+            Newer
+          </button>
+        )}
+        {list.data?.next === undefined ? null : (
+          <button type="button" onClick={() => turn(c => [...c, list.data!.next!])}>
+            Older
+          </button>
+        )}
+      </div>
+    </section>
+  )
+}
+
+function Deliveries({ items }: { items: Array<Schemas['Delivery']> }): JSX.Element {
+  return (
+    <table class="list">
+      <Columns names={['Message', 'Handler', 'Current status', 'Received']} />
+      <tbody>
+        {items.map(d => (
+          <tr key={d.id}>
+            <td class="main">
+              <a href={link('/messages/' + d.message)}>{d.message_type === '' ? 'no type' : d.message_type}</a>
+              <small>{d.source}</small>
+            </td>
+            <td>{d.handler}</td>
+            <td>
+              <Status of={d.status} />
+            </td>
+            <td>
+              <Time at={d.received_at} />
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  )
+}

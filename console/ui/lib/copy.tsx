@@ -1,0 +1,71 @@
+// Text that the user copies: values, commands and secrets.
+
+// copy puts text on the clipboard. Browsers offer navigator.clipboard only over HTTPS and on localhost.
+export async function copy(text: string): Promise<void> {
+  if (isSecureContext) return await navigator.clipboard.writeText(text)
+  const give = (e: ClipboardEvent) => {
+    e.clipboardData?.setData('text/plain', text)
+    e.preventDefault()
+  }
+  document.addEventListener('copy', give)
+  document.execCommand('copy')
+  document.removeEventListener('copy', give)
+}
+
+export function Copy({
+  text,
+  label = 'Copy',
+  children
+}: {
+  text: string | (() => string)
+  label?: string
+  children?: ComponentChildren
+}): JSX.Element {
+  const [done, set] = useState(false)
+  return (
+    <button
+      type="button"
+      class={children === undefined ? 'copy' : ''}
+      aria-label={children === undefined ? label : undefined}
+      title={label}
+      onClick={() => {
+        void copy(typeof text === 'string' ? text : text()).then(() => {
+          set(true)
+          setTimeout(() => set(false), 1200)
+        })
+      }}
+    >
+      {done
+        ? 'Copied'
+        : (children ?? (
+            <svg viewBox="0 0 16 16" aria-hidden="true">
+              <path d="M5.5 5.5h8v8h-8zM10.4 5.3V2.5h-8v8h2.9" />
+            </svg>
+          ))}
+    </button>
+  )
+}
+
+// Once shows a secret that the API returns only once. The console doesn't store it.
+export function Once({ text, label }: { text: string; label: string }): JSX.Element {
+  return (
+    <span class="field once">
+      <code>{text}</code> <Copy text={text} label={label} />
+      <small>Shown only once.</small>
+    </span>
+  )
+}
+
+export function Command({ text }: { text: string | undefined }): JSX.Element {
+  return (
+    <p class="command">
+      {text === undefined ? (
+        <small>This can’t be written safely as a command.</small>
+      ) : (
+        <>
+          <code>{text}</code> <Copy text={text} label="Copy as a command" />
+        </>
+      )}
+    </p>
+  )
+}

@@ -1,0 +1,75 @@
+// Modal dialogs.
+
+interface DialogProps {
+  title: string
+  close: () => void // called after the dialog has closed
+  closeLabel?: string
+  closeIsPrimary?: boolean // closing is the recommended choice
+  broad?: boolean
+  button?: ComponentChildren // follows the close button in the footer
+  onSubmit?: (e: SubmitEvent & { currentTarget: HTMLFormElement }) => void
+  children?: ComponentChildren
+}
+
+// Dialog is a modal form with a title and a footer. Submitting closes it, unless onSubmit prevents that.
+export function Dialog(p: DialogProps): JSX.Element {
+  const box = useRef<HTMLDialogElement>(null)
+  useLayoutEffect(() => box.current?.showModal(), [])
+  return (
+    <dialog ref={box} onClose={p.close} aria-label={p.title} class={p.broad ? 'broad' : undefined}>
+      <form method="dialog" onSubmit={p.onSubmit}>
+        <h2>{p.title}</h2>
+        {p.children}
+        <footer>
+          <button type="button" class={p.closeIsPrimary ? 'primary' : undefined} onClick={() => box.current?.close()}>
+            {p.closeLabel ?? 'Close'}
+          </button>
+          {p.button}
+        </footer>
+      </form>
+    </dialog>
+  )
+}
+
+interface ActionProps {
+  title: string
+  act: string // the label of the button
+  onAct: (reason: string, fields: FormData) => Promise<unknown>
+  close: () => void
+  danger?: boolean
+  ready?: boolean // false disables the button
+  why?: boolean // false omits the field for the audit reason
+  children?: ComponentChildren
+}
+
+// Ask asks the user to confirm an action. If the action fails, the dialog stays open and shows the error.
+export function Ask({ title, act, onAct, close, danger, ready = true, why = true, children }: ActionProps): JSX.Element {
+  const [error, fail] = useState<Refused>()
+  const [busy, work] = useState(false)
+  return (
+    <Dialog title={title} close={close} closeLabel="Cancel"
+      button={<button class={danger ? 'danger' : 'primary'} disabled={busy || !ready}>{act}</button>}
+      onSubmit={e => {
+        e.preventDefault()
+        work(true)
+        const fields = new FormData(e.currentTarget)
+        onAct((fields.get('reason') as string | null) ?? '', fields).then(close, (e: unknown) => {
+          fail(e as Refused)
+          work(false)
+        })
+      }}
+    >
+      {children}
+      {why ? (
+        <label class="wide">
+          Reason <small>optional; recorded in the audit</small>
+          <input name="reason" maxLength={500} autocomplete="off" />
+        </label>
+      ) : null}
+      <Trouble error={error} />
+    </Dialog>
+  )
+}
+
+// RemoveDialog confirms a deletion or revocation. These API calls take no reason.
+export const RemoveDialog = (p: Omit<ActionProps, 'danger' | 'why'>): JSX.Element => <Ask {...p} danger why={false} />

@@ -1,0 +1,29 @@
+// Formatting of numbers, durations and sentences.
+
+export const count = (c: Schemas['Count'] | number): string =>
+  typeof c === 'number'
+    ? c.toLocaleString('en')
+    : (c.estimated === true ? '≈ ' : '') + c.count.toLocaleString('en') + (c.at_least === true ? '+' : '')
+
+export const rate = (r: Schemas['Rate']): string =>
+  (r.estimated === true ? '≈ ' : '') +
+  r.per_minute.toLocaleString('en', { maximumFractionDigits: r.per_minute < 10 ? 1 : 0 })
+
+export function bytes(n: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(n) / 10))
+  return n < 1024 ? `${n} bytes` : `${(n / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB`
+}
+
+// brief shortens a duration as Go writes it, such as 1m3.217s.
+export const brief = (d = ''): string =>
+  [...d.matchAll(/([\d.]+)(\D+)/g)]
+    .slice(0, 2)
+    .map(
+      ([, n, unit], i) => `${+n! < 10 && i === 0 ? +(+n!).toFixed(1) : Math.floor(+n!)} ${unit === 'm' ? 'min' : unit}`
+    )
+    .join(' ')
+
+export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+// sentence capitalizes a text from the API and adds a full stop if it has none.
+export const sentence = (text: string): string => capital(text).replaceAll("'", '’') + (/[.?!]$/.test(text) ? '' : '.')

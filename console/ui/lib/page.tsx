@@ -1,0 +1,69 @@
+// Parts that most pages have: errors, loading states, breadcrumbs and paging.
+
+export function Trouble({ error, retry }: { error: Refused | undefined; retry?: () => void }): JSX.Element | null {
+  if (error === undefined) return null
+  return (
+    <div class={error.message === silence ? 'trouble silence' : 'trouble'} role="alert">
+      <b>{error.problem.title}</b> {error.problem.detail}
+      {error.problem.errors?.map(f => (
+        <div key={f.field}>
+          <code>{f.field}</code> {f.detail}
+        </div>
+      ))}
+      {retry === undefined ? null : (
+        <button type="button" onClick={retry}>
+          Try again
+        </button>
+      )}
+    </div>
+  )
+}
+
+// Pages links to the first and the next page of a list.
+export function Pages({
+  path,
+  filter = {},
+  cursor,
+  next
+}: {
+  path: string
+  filter?: Record<string, string | undefined>
+  cursor?: string | undefined
+  next?: string | undefined
+}) {
+  if (cursor === undefined && next === undefined) return null
+  return (
+    <nav class="pages" aria-label="Pages of the list">
+      {cursor === undefined ? null : (
+        <a class="button" href={link(path, filter)}>
+          Latest
+        </a>
+      )}
+      {next === undefined ? null : (
+        <a class="button" href={link(path, { ...filter, cursor: next })}>
+          Older
+        </a>
+      )}
+    </nav>
+  )
+}
+
+// Loading is the placeholder for data that hasn't arrived. After an error it is empty.
+export const Loading = ({ error }: { error?: Refused | undefined }): JSX.Element => (
+  <p class="empty">{error === undefined ? 'Loading…' : ''}</p>
+)
+
+// LoadingPage replaces the page of one source, handler or message until it has loaded.
+export const LoadingPage = ({ title, of }: { title: string; of: Loaded<unknown> }): JSX.Element => (
+  <>
+    <header class="top"><h1>{title}</h1></header>
+    {of.error === undefined ? <Loading /> : <Trouble error={of.error} retry={of.reload} />}
+  </>
+)
+
+// Crumbs links to the list that the current page belongs to.
+export const Crumbs = ({ list }: { list: 'handlers' | 'sources' | 'jobs' }): JSX.Element => (
+  <nav class="crumbs" aria-label="Breadcrumbs">
+    <a href={link('/' + list)}>{capital(list)}</a> /
+  </nav>
+)

@@ -1,0 +1,60 @@
+// Navigation between pages without a page load.
+
+const base = root + '/console'
+
+// The session cookie applies only under the path prefix, so add the prefix to a URL that lacks it.
+if (!location.pathname.startsWith(base))
+  history.replaceState(null, '', root + location.pathname + location.search + location.hash)
+
+// go navigates without a page load. Filters use replace, so that the Back button leaves the list.
+export function go(to: string, replace = false): void {
+  history[replace ? 'replaceState' : 'pushState'](null, '', base + to)
+  dispatchEvent(new PopStateEvent('popstate'))
+}
+
+// here returns the path of the current page, in the form that go accepts.
+export const here = (): string => location.pathname.slice(base.length) || '/'
+
+export function usePlace(): { path: string; query: URLSearchParams } {
+  const read = () => ({
+    path: here(),
+    query: new URLSearchParams(location.search)
+  })
+  const [place, set] = useState(read)
+  useEffect(() => {
+    const moved = () => set(read())
+    const click = (e: MouseEvent) => {
+      const a = (e.target as Element).closest('a')
+      if (
+        a === null ||
+        e.defaultPrevented ||
+        e.button !== 0 ||
+        e.metaKey ||
+        e.ctrlKey ||
+        e.shiftKey ||
+        a.target !== '' ||
+        a.hash !== '' ||
+        !a.pathname.startsWith(base) ||
+        a.origin !== location.origin
+      )
+        return
+      e.preventDefault()
+      go(a.pathname.slice(base.length) + a.search)
+      scrollTo(0, 0)
+    }
+    addEventListener('popstate', moved)
+    document.addEventListener('click', click)
+    return () => {
+      removeEventListener('popstate', moved)
+      document.removeEventListener('click', click)
+    }
+  }, [])
+  return place
+}
+
+export const link = (path: string, query: Record<string, string | undefined> = {}): string => {
+  const q = new URLSearchParams(
+    Object.entries(query).filter((e): e is [string, string] => e[1] !== undefined && e[1] !== '')
+  )
+  return base + path + (q.size > 0 ? '?' + q : '')
+}

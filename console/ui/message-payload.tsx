@@ -1,0 +1,148 @@
+// The tabs that show a message's body and headers.
+
+const most = 1 << 20 // larger bodies are loaded only on request
+
+// useBody loads a body separately from its message, because the body may be large.
+const useBody = (m: Schemas['Message'] | undefined, on: boolean) =>
+  useLoad(async signal => {
+    if (m === undefined || !on) return undefined
+    const data = (await send('get', `/messages/${m.id}/body`, { signal, bytes: true })) as Uint8Array
+    // A compressed or UTF-16 body has a non-text byte near its start. The server decodes such bodies.
+    const encoded = data.subarray(0, 16).some(b => b < 9 || b > 126)
+    const decoded = encoded
+      ? (await call('get', '/messages/{id}', { path: { id: m.id }, signal })).decoded_body
+      : undefined
+    return { data, text: new TextDecoder().decode(decoded === undefined ? data : fromBase64(decoded)) }
+  }, `${m?.id} ${on}`)
+
+function Payload({
+  headers,
+  m,
+  view: asked
+}: {
+  headers: Array<Schemas['Header']>
+  m: Schemas['Message']
+  view: string | undefined
+}): JSX.Element {
+  const [long, show] = useState(false)
+  const body = useBody(m, long || m.body_size <= most)
+  const data = body.data?.data
+  const text = body.data?.text ?? ''
+  const isJson = useMemo(() => data === undefined || pretty(text) !== undefined, [text])
+  const view = asked ?? (isJson ? 'json' : 'text')
+  const before = useBefore(m, view === 'compare')
+  const old = useBody(before.data, (before.data?.body_size ?? 0) <= most)
+  const views = [
+    ['json', 'JSON'],
+    ['text', 'Text'],
+    ['hex', 'Hex'],
+    ['headers', `Headers ${headers.length}`],
+    ['compare', 'Compare']
+  ] as const
+  return (
+    <section class="payload" aria-label="Payload">
+      <div class="tabs">
+        <div role="tablist" aria-label="Payload as">
+          {views.map(([v, word], i) => (
+            <button
+              type="button"
+              key={v}
+              role="tab"
+              id={'tab-' + v}
+              aria-controls="payload"
+              aria-selected={view === v}
+              tabIndex={view === v ? 0 : -1}
+              onKeyDown={e => {
+                const by = e.key === 'ArrowRight' ? 1 : e.key === 'ArrowLeft' ? -1 : 0
+                if (by !== 0) {
+                  const to = views[(i + by + views.length) % views.length]![0]
+                  go(`/messages/${m.id}?view=${to}`, true)
+                  document.getElementById('tab-' + to)?.focus()
+                }
+              }}
+              onClick={() => go(`/messages/${m.id}?view=${v}`, true)}
+            >
+              {word}
+            </button>
+          ))}
+        </div>
+        <span class="gap" />
+        <small>{bytes(m.body_size)}</small>
+        {data === undefined ? null : <Copy text={text} label="Copy the body" />}
+        <a class="save" href={`${root}/api/v1/messages/${m.id}/body`} download title="Save the body, byte for byte">
+          Save
+        </a>
+      </div>
+      <div role="tabpanel" id="payload" aria-labelledby={'tab-' + view}>
+        {view === 'headers' ? (
+          <table class="headers">
+            <tbody>
+              {headers.map((h, i) => (
+                <tr key={i}>
+                  <th scope="row">{h.name}</th>
+                  <td>{h.value}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        ) : body.error !== undefined && data === undefined ? (
+          <Trouble error={body.error} retry={body.reload} />
+        ) : data === undefined ? (
+          <p class="empty">
+            {m.body_size <= most || long ? (
+              'Loading…'
+            ) : (
+              <>
+                The body is large.{' '}
+                <button type="button" onClick={() => show(true)}>
+                  Show {bytes(m.body_size)}
+                </button>
+              </>
+            )}
+          </p>
+        ) : data.length === 0 ? (
+          <p class="empty">The body is empty.</p>
+        ) : view === 'json' ? (
+          <Json text={text} />
+        ) : view === 'text' ? (
+          <pre class="body" tabIndex={0}>
+            {text}
+          </pre>
+        ) : view === 'hex' ? (
+          <Hex data={data} />
+        ) : before.busy || old.busy ? (
+          <p class="empty">Looking for the previous message…</p>
+        ) : before.data === undefined || old.data === undefined ? (
+          <>
+            <Trouble error={before.error ?? old.error} retry={before.reload} />
+            <p class="empty">
+              {before.data === undefined
+                ? `There is no previous message with this ${m.ordering_key === undefined ? 'type' : 'ordering key'}.`
+                : 'The previous message is too large to compare.'}
+            </p>
+          </>
+        ) : (
+          <>
+            <p>
+              Compared with{' '}
+              <a href={link('/messages/' + before.data.id)}>
+                {before.data.message_type} {before.data.id}
+              </a>
+              , <Time at={before.data.received_at} />
+            </p>
+            <Compare now={text} before={old.data.text} />
+          </>
+        )}
+      </div>
+    </section>
+  )
+}
+
+// useBefore finds the last message with the same ordering key, or of the same type.
+const useBefore = (m: Schemas['Message'], on: boolean) =>
+  useLoad(async signal => {
+    if (!on) return undefined
+    const of = m.ordering_key === undefined ? { message_type: m.message_type } : { ordering_key: m.ordering_key }
+    const query = { source: m.source, ...of, to: m.received_at, limit: 1 }
+    return (await call('get', '/messages', { query, signal })).items[0]
+  }, `${m.id} ${on}`)

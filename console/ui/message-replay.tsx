@@ -1,0 +1,47 @@
+// The dialog that replays one message.
+
+// Replay lists the handlers that would receive the message, and lets the user select among them.
+function Replay({ id, close, done }: { id: string; close: () => void; done: () => void }): JSX.Element {
+  const [to, pick] = useState<string[]>([])
+  const plan = useLoad(async () => {
+    const { deliveries } = await call('post', '/messages/{id}/replay', { path: { id }, body: { dry_run: true } })
+    pick(deliveries.map(d => d.handler))
+    return deliveries.map(d => d.handler)
+  }, id)
+  return (
+    <Ask
+      title={`Replay message ${id}?`}
+      act={to.length === 1 ? `Replay to ${to[0]}` : `Replay to ${to.length} handlers`}
+      close={close}
+      ready={to.length > 0}
+      onAct={async reason => {
+        await call('post', '/messages/{id}/replay', { path: { id }, body: { handlers: to, reason } })
+        done()
+      }}
+    >
+      {plan.error !== undefined ? (
+        <Trouble error={plan.error} />
+      ) : plan.data === undefined ? (
+        <p class="empty">Looking for its handlers…</p>
+      ) : (
+        <>
+          <p>
+            The handlers receive the message with the same <code>webhook-id</code> as before, and a larger <code>inbox-fence</code>.
+          </p>
+          <fieldset>
+            {plan.data.map(name => (
+              <label key={name}>
+                <input
+                  type="checkbox"
+                  checked={to.includes(name)}
+                  onChange={() => pick(to.includes(name) ? to.filter(h => h !== name) : [...to, name])}
+                />{' '}
+                {name}
+              </label>
+            ))}
+          </fieldset>
+        </>
+      )}
+    </Ask>
+  )
+}

@@ -1,0 +1,89 @@
+// Verifying refused requests again, and accepting them.
+
+interface Sum {
+  all: number
+  genuine: number
+  duplicate: number
+  why: Record<string, number>
+  done: boolean
+  dry: boolean
+}
+
+// Recheck verifies refused requests again with the current secrets and settings. It does a dry run first, and accepts
+// the requests when the user confirms.
+export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter']; done: () => void }): JSX.Element {
+  const [sum, set] = useState<Sum>()
+  const [ask, open] = useState(false)
+  const [error, fail] = useState<Refused>()
+  // Each call verifies one page, and the displayed totals are updated after each.
+  const verify = async (dry: boolean, reason = '') => {
+    fail(undefined)
+    const sum: Sum = { all: 0, genuine: 0, duplicate: 0, why: {}, done: false, dry }
+    set({ ...sum })
+    for (let cursor: string | undefined; !sum.done; ) {
+      const page: Schemas['VerifiedList'] = await call('post', '/quarantine/verify', {
+        body: { filter, dry_run: dry, limit: 100, reason, ...(cursor === undefined ? {} : { cursor }) }
+      })
+      for (const v of page.items) {
+        sum.all++
+        if (v.genuine) sum.genuine++
+        else sum.why[v.refused_for ?? ''] = (sum.why[v.refused_for ?? ''] ?? 0) + 1
+        if (v.duplicate) sum.duplicate++
+      }
+      cursor = page.next
+      sum.done = cursor === undefined
+      set({ ...sum })
+    }
+    if (!dry) done()
+  }
+  const start = (dry: boolean, reason?: string) => {
+    verify(dry, reason).catch((e: Refused) => {
+      fail(e)
+      set(undefined)
+    })
+  }
+  const rest = Object.entries(sum?.why ?? {}).map(([reason, n]) => `${count(n)} ${reasonLabel(reason).toLowerCase()}`)
+  return (
+    <>
+      <span role="status" class="recheck">
+        {sum === undefined ? null : !sum.done ? (
+          <>
+            {sum.dry ? 'Verified' : 'Accepted'} {count(sum.dry ? sum.all : sum.genuine)}…
+          </>
+        ) : sum.dry ? (
+          <span class={sum.genuine > 0 ? 'good' : ''} title={rest.join(', ')}>
+            {sum.genuine > 0
+              ? `${count(sum.genuine)} of ${count(sum.all)} would be accepted`
+              : `${count(sum.all)} still refused`}
+          </span>
+        ) : (
+          <span class="good">
+            {count(sum.genuine)} accepted{sum.duplicate > 0 ? `, ${count(sum.duplicate)} of them duplicates` : ''}
+          </span>
+        )}
+      </span>
+      {sum?.done === true && sum.dry && sum.genuine > 0 ? (
+        <button type="button" class="primary" onClick={() => open(true)}>
+          Accept {count(sum.genuine)}…
+        </button>
+      ) : (
+        <button type="button" disabled={sum?.done === false} onClick={() => start(true)}>
+          Verify again
+        </button>
+      )}
+      <Trouble error={error} />
+      {ask ? (
+        <Ask
+          title={`Accept ${count(sum!.genuine)} requests?`}
+          act={`Accept ${count(sum!.genuine)}`}
+          close={() => open(false)}
+          onAct={async reason => start(false, reason)}
+        >
+          <p>
+            They leave the quarantine, are stored with their original time of receipt, and go to the current subscribers.{rest.length === 0 ? '' : ` These requests stay: ${rest.join(', ')}.`}
+          </p>
+        </Ask>
+      ) : null}
+    </>
+  )
+}

@@ -1,0 +1,106 @@
+// The pages of the console, with their paths, shortcuts and roles.
+
+// The properties of every page. rest is the path below the page's own, such as a handler's name.
+interface Shown {
+  me: Me
+  rest: string
+  query: URLSearchParams
+  stats: Loaded<Schemas['Stats']>
+  findings: Loaded<Schemas['FindingList']>
+}
+
+interface Page {
+  path: string
+  word: string
+  key: string // the shortcut, pressed after g
+  icon: string
+  role?: string // the lowest role that sees the page; read by default
+  everything?: boolean // hidden from tokens that are limited to some sources or handlers
+  show: (shown: Shown) => JSX.Element
+}
+
+const pages: Page[] = [
+  {
+    path: '/',
+    word: 'Overview',
+    key: 'o',
+    icon: 'M2.5 9.5h3v4h-3zM6.5 5.5h3v8h-3zM10.5 2.5h3v11h-3z',
+    show: shown => <Overview {...shown} />
+  },
+  {
+    path: '/messages',
+    word: 'Messages',
+    key: 'm',
+    icon: 'M2.5 3.5h11v9h-11zM2.5 4l5.5 4.5L13.5 4',
+    show: ({ rest, query, me }) =>
+      rest === '' ? <Messages query={query} me={me} /> : <Message key={rest} id={rest} query={query} me={me} />
+  },
+  {
+    path: '/parked',
+    word: 'Parked',
+    key: 'p',
+    icon: 'M5.2 1.5h5.6l3.7 3.7v5.6l-3.7 3.7H5.2l-3.7-3.7V5.2zM8 4.6v4.2M8 11.2v.1',
+    show: ({ query, me }) => <Parked query={query} me={me} />
+  },
+  {
+    path: '/handlers',
+    word: 'Handlers',
+    key: 'h',
+    icon: 'M9 8H2.5M6.5 4.5L10 8l-3.5 3.5M13 2.5v11',
+    show: ({ rest, query, me }) =>
+      rest !== '' ? (
+        <HandlerPage key={rest} name={rest} me={me} />
+      ) : query.has('new') && me.may('admin') ? (
+        <NewHandler source={query.get('source') ?? '*'} />
+      ) : (
+        <Handlers me={me} />
+      )
+  },
+  {
+    path: '/sources',
+    word: 'Sources',
+    key: 's',
+    icon: 'M3 2.5v11M6 8h7.5M10 4.5L13.5 8L10 11.5',
+    show: ({ rest, me }) => (rest === '' ? <Sources me={me} /> : <SourcePage key={rest} name={rest} me={me} />)
+  },
+  {
+    path: '/quarantine',
+    word: 'Quarantine',
+    key: 'q',
+    icon: 'M8 1.8l5.5 2v4c0 3.4-2.3 5.6-5.5 6.6c-3.2-1-5.5-3.2-5.5-6.6v-4z',
+    show: ({ query, me }) => <Quarantine query={query} me={me} />
+  },
+  {
+    path: '/jobs',
+    word: 'Jobs',
+    key: 'j',
+    icon: 'M2.5 4.5h11M2.5 8h7M2.5 11.5h4',
+    show: ({ rest, query, me }) =>
+      rest === '' ? <Jobs query={query} me={me} /> : <OneJob key={rest} id={rest} me={me} />
+  },
+  {
+    path: '/audit',
+    word: 'Audit',
+    key: 'a',
+    role: 'admin',
+    icon: 'M3.5 1.8h9v12.4h-9zM5.8 5h4.4M5.8 8h4.4M5.8 11h2.4',
+    show: ({ query }) => <Audit query={query} />
+  },
+  {
+    path: '/tokens',
+    word: 'Tokens',
+    key: 't',
+    role: 'admin',
+    everything: true,
+    icon: 'M5.5 7.2a2.8 2.8 0 1 0 0 5.6a2.8 2.8 0 1 0 0-5.6M7.5 8l6-6M11 4.5l2 2',
+    show: ({ me }) => <Tokens me={me} />
+  },
+  {
+    path: '/system',
+    word: 'System',
+    key: 'y',
+    everything: true,
+    icon: 'M2.5 3.5h11v3.6h-11zM2.5 9h11v3.6h-11zM5 5.3v.1M5 10.8v.1',
+    show: shown => <System {...shown} />
+  }
+]

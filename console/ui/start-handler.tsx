@@ -1,0 +1,63 @@
+// The third set-up step: creating a handler.
+
+function Where({
+  source,
+  ready
+}: {
+  source: Schemas['Source']
+  ready: (h: Schemas['CreatedHandler'] | string) => void
+}): JSX.Element {
+  const all = useGet('/handlers')
+  const takers = all.data?.items.filter(h => h.sources.includes('*') || h.sources.includes(source.name)) ?? []
+  const names = takers.map(h => h.name).join(', ')
+  const { submit, error, busy } = useSubmit(async d =>
+    ready(await call('post', '/handlers', { body: { name: d['name']!, url: d['url']!, sources: [source.name] } }))
+  )
+  return (
+    <form onSubmit={submit}>
+      {takers.length === 0 ? null : (
+        <p>
+          <b>{names}</b> {takers.length === 1 ? 'gets' : 'get'} this source’s messages already.
+        </p>
+      )}
+      <label class="wide">
+        URL of your service <small>must accept POST requests</small>
+        <input name="url" type="url" required placeholder="https://books.example/events" autocomplete="off" />
+      </label>
+      <label class="wide">
+        Name <small>of the service</small>
+        <input
+          name="name"
+          required
+          maxLength={63}
+          pattern="[a-z0-9][a-z0-9_\-]*"
+          title="Lowercase letters, digits, - and _"
+          placeholder="books"
+          autocomplete="off"
+          spellcheck={false}
+        />
+      </label>
+      <Trouble error={error} />
+      <button class="primary" disabled={busy}>
+        Create the handler
+      </button>{' '}
+      <button
+        type="button"
+        onClick={() =>
+          ready(
+            takers.length === 0
+              ? 'No handler yet. Messages are stored, and you can replay them to a handler later.'
+              : `To ${names}.`
+          )
+        }
+      >
+        {takers.length === 0 ? 'Skip this step' : 'Use the existing handlers'}
+      </button>
+      {takers.length === 0 ? (
+        <p>
+          <small>Without a handler, messages are stored, and you can replay them to a handler later.</small>
+        </p>
+      ) : null}
+    </form>
+  )
+}

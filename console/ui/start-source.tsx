@@ -1,0 +1,146 @@
+// The second set-up step: creating the source.
+
+// fetched lists the kinds of source from which inboxd fetches events itself.
+const fetched = ['outbox', 'queue']
+
+// unlisted is the template of settings for a sender that has no sheet.
+const unlisted = `{
+  "signature": {"in": "header:X-Signature"},
+  "message_id": ["{json:id}"],
+  "message_type": ["{json:type}"]
+}`
+
+function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor: string }): JSX.Element {
+  const prefix = useGet('/providers').data?.url_prefix
+  const taken = useGet('/sources').data?.items.map(s => s.name) ?? []
+  const [typed, rename] = useState<string>()
+  const [variant, choose] = useState(provider.default ?? provider.variants[0]!.name)
+  const [mock, only] = useState(false)
+  let free = provider.name
+  for (let n = 2; taken.includes(free); n++) free = `${provider.name}-${n}`
+  const name = typed ?? free
+  const v = provider.variants.find(v => v.name === variant)!
+  const secrets = v.secrets ?? []
+  const own = fetched.includes(provider.name)
+  const { submit, error, busy } = useSubmit(async d => {
+    const config = Object.fromEntries(
+      (v.config ?? []).map(c => [c.name, d['config.' + c.name]?.trim() ?? '']).filter(([, text]) => text !== '')
+    )
+    const settings = {
+      ...(provider.name === 'hmac' ? object(d['settings']!) : {}),
+      ...(Object.keys(config).length > 0 ? { config } : {})
+    }
+    const given = secrets.flatMap((s, i) => {
+      const text = d['secret.' + s.name]?.trim() ?? ''
+      return text === '' ? [] : [i === 0 ? text : `${s.name}=${text}`]
+    })
+    const made = await call('post', '/sources', {
+      body: {
+        name,
+        provider: provider.name,
+        ...(variant === '' ? {} : { variant }),
+        ...(Object.keys(settings).length > 0 ? { settings } : {}),
+        ...(mock ? { mock } : { secrets: given }),
+        ...(provider.name === 'queue' ? { queue: d['queue']! } : {}),
+        ...(d['username'] ? { credentials: { basic: { username: d['username'], password: d['password'] ?? '' } } } : {})
+      }
+    })
+    go('/start?source=' + made.name, true)
+  })
+  return (
+    <form onSubmit={submit}>
+      <Vendor of={provider} open />
+      <label class="wide">
+        Name <small>{own ? 'of the source' : 'part of the URL'}</small>
+        <input
+          value={name}
+          required
+          maxLength={63}
+          pattern="[a-z0-9][a-z0-9_\-]*"
+          title="Lowercase letters, digits, - and _"
+          autocomplete="off"
+          spellcheck={false}
+          onInput={e => rename(e.currentTarget.value)}
+        />
+      </label>
+      {prefix === undefined || own ? null : (
+        <div class="wide">
+          <b>URL</b> <small>for {vendor}</small>
+          <Address url={prefix + name} provider={provider.name} vendor={vendor} />
+        </div>
+      )}
+      {provider.variants.length < 2 ? null : (
+        <label class="wide">
+          Variant <small>the signature scheme</small>
+          <select value={variant} onChange={e => choose(e.currentTarget.value)}>
+            {provider.variants
+              .filter(v => v.replaced_by === undefined)
+              .map(v => (
+                <option key={v.name} value={v.name}>
+                  {v.name}
+                </option>
+              ))}
+          </select>
+        </label>
+      )}
+      <Warnings items={v.warnings} />
+      {provider.name === 'queue' ? (
+        <>
+          <label class="wide">
+            Queue <small>a RabbitMQ, Kafka or NATS URL, without a password</small>
+            <input
+              name="queue"
+              type="url"
+              required
+              placeholder="amqps://host/vhost?queue=orders"
+              autocomplete="off"
+              spellcheck={false}
+            />
+          </label>
+          <label class="wide">
+            User <small>optional</small>
+            <input name="username" autocomplete="off" spellcheck={false} />
+          </label>
+          <label class="wide">
+            Password <small>optional</small>
+            <input name="password" type="password" autocomplete="off" />
+          </label>
+        </>
+      ) : null}
+      {provider.name === 'hmac' ? (
+        <label class="wide">
+          Request format <small>where the signature, id and type are</small>
+          <textarea name="settings" required spellcheck={false}>
+            {unlisted}
+          </textarea>
+        </label>
+      ) : null}
+      {mock
+        ? null
+        : (v.config ?? []).map(c => (
+            <label class="wide" key={c.name}>
+              {c.name.replaceAll('_', ' ')} <small>{c.about}</small>
+              <input name={'config.' + c.name} required={c.required} autocomplete="off" spellcheck={false} />
+            </label>
+          ))}
+      {mock
+        ? null
+        : secrets.map((s, i) => (
+            <label class="wide" key={s.name}>
+              {provider.name === 'outbox' ? 'URL of its database' : i === 0 ? 'Secret' : s.name.replaceAll('_', ' ')}{' '}
+              <small>{s.about}</small>
+              <SecretField name={'secret.' + s.name} long={isLong(provider, variant)} required={s.required} />
+            </label>
+          ))}
+      {secrets.length === 0 || own ? null : (
+        <label class="check">
+          <input type="checkbox" checked={mock} onChange={() => only(!mock)} /> I have no secret yet. Generate one, for test events only.
+        </label>
+      )}
+      <Trouble error={error} />
+      <button class="primary" disabled={busy}>
+        Create the source
+      </button>
+    </form>
+  )
+}
