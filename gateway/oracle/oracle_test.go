@@ -250,7 +250,7 @@ func TestRefused(t *testing.T) {
 	if why := g.browser(t).signIn(t, "nick"); why != "groups" {
 		t.Errorf("a person in no group with a role: %q", why)
 	}
-	if log := g.log.String(); !strings.Contains(log, "holds") || !strings.Contains(log, "everybody") {
+	if log := g.log.String(); !strings.Contains(log, "contains") || !strings.Contains(log, "everybody") {
 		t.Errorf("the log doesn't say what the claim held: %s", log)
 	}
 
