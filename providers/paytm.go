@@ -9,8 +9,6 @@ import (
 	"crypto/subtle"
 	"encoding/hex"
 	"fmt"
-	"slices"
-	"strings"
 )
 
 // paytmIV is the initialization vector of every checksum (Paytm_Python_Checksum, PaytmChecksum.py).
@@ -107,28 +105,4 @@ func paytmChecksum(c *call, signed writing, salt []byte) ([]byte, bool) {
 	checksum = append(checksum, salt...)
 	padding := paytmLength - len(checksum)
 	return append(checksum, bytes.Repeat([]byte{byte(padding)}, padding)...), true
-}
-
-// formTexts returns the values of the fields not listed in without, sorted by field name and joined with "|". It
-// returns false if a different form could produce the same text: if a field is repeated or contains "|". Like Paytm's
-// libraries, it treats "null" as empty.
-func (c *call) formTexts(without []string) (string, bool) {
-	form := c.formValues()
-	var names []string
-	for name, values := range form {
-		if len(values) != 1 || strings.Contains(values[0], "|") {
-			return "", false
-		}
-		if !slices.Contains(without, name) {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	texts := make([]string, len(names))
-	for i, name := range names {
-		if texts[i] = form[name][0]; strings.EqualFold(texts[i], "null") {
-			texts[i] = ""
-		}
-	}
-	return strings.Join(texts, "|"), len(names) > 0
 }

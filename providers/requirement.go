@@ -200,3 +200,15 @@ func compileAll(b *build, requirements []requirement) []func(*call) bool {
 	}
 	return conditions
 }
+
+// placesOf returns all places that the conditions depend on.
+func placesOf(conditions []requirement) []place {
+	var places []place
+	for _, r := range conditions {
+		places = append(places, placesOf(r.when)...)
+		for _, t := range append([]template{r.value, r.equals}, r.or...) {
+			places = append(places, t.places()...)
+		}
+	}
+	return places
+}

@@ -258,3 +258,19 @@ func write(w io.Writer, p []byte) bool {
 	_, err := w.Write(p)
 	return err == nil
 }
+
+// places returns all places that a template depends on.
+func (t template) places() []place {
+	var places []place
+	for _, part := range t {
+		if part.isPlace() {
+			places = append(places, part.place)
+		}
+		places = append(places, part.optional.places()...)
+		if part.head != nil {
+			places = append(places, part.head.apart.places()...)
+			places = append(places, placesOf(part.head.when)...)
+		}
+	}
+	return places
+}

@@ -8,85 +8,38 @@ import (
 	"hash"
 	"slices"
 	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/inboxd/inboxd/inbox"
 )
 
-// A place is unusable if it has content that is not a single valid text: an array, a repeated name, an unpaired
-// surrogate. That is different from a missing place. Two messages that differ only in such content are different
-// messages, so the raw bytes become part of their ids, and a key doesn't fall back to another place.
-
-// isNothing reports whether the value is missing, null, or an empty string, object or array.
-func (v value) isNothing() bool {
-	switch v.kind {
-	case valueMissing, valueNull:
-		return true
-	case valueObject, valueArray:
-		return len(bytes.TrimSpace(v.raw[1:len(v.raw)-1])) == 0
-	case valueString:
-		return len(v.raw) == 0
-	}
-	return false
+// identity reads a message's id, type, keys and time.
+type identity struct {
+	id       []idChoice
+	kind     reading
+	order    reading
+	bizKey   reading
+	occurred func(*call) time.Time
+	own      func(*call) bool         // whether a different body with a known id is a new message; nil means never
+	compared func(body []byte) []byte // the part of a body to compare; nil compares all of it
+	unhashed *identity                // reads the id of earlier releases if that contains a secret; otherwise nil
 }
 
-// unclear records that the current place has unusable content, and returns no value.
-func (c *call) unclear(why flaw, raw []byte) (string, bool) {
-	c.flaw = why
-	if c.doubt = raw; raw == nil {
-		c.doubt = []byte{}
+func (s identitySpec) compile(b *build) *identity {
+	i := &identity{
+		kind:     firstType(b, s.messageType),
+		order:    firstKey(b, "ordering_key", s.orderingKey),
+		bizKey:   firstKey(b, "biz_key", s.bizKey.from),
+		occurred: s.eventTime.compile(b),
 	}
-	return "", false
-}
-
-// weigh clears the record of an unusable value if one of the other parts is missing. The whole template is then
-// missing, regardless of that value.
-func (c *call) weigh(others []reading) {
-	doubt, why := c.doubt, c.flaw
-	for _, read := range others {
-		if doubt == nil {
-			return
-		}
-		c.doubt = nil
-		if _, ok := read(c); !ok && c.doubt == nil {
-			return
-		}
+	if s.duplicate != nil {
+		i.own, i.compared = s.duplicate.compile(b)
 	}
-	c.doubt, c.flaw = doubt, why
-}
-
-// textOf returns the text of a document's value.
-func (c *call) textOf(v value, doc []byte, valid bool) (string, bool) {
-	if len(v.raw) > 0 && len(v.raw) == len(c.readRaw) && &v.raw[0] == &c.readRaw[0] {
-		return c.readText, true // the same value is often read twice in a row
+	for _, t := range s.messageID {
+		i.id = append(i.id, b.idChoice(t))
 	}
-	text, ok := v.text()
-	switch {
-	case ok && text != "":
-		c.readRaw, c.readText = v.raw, text
-		return text, true
-	case v.kind == valueAmbiguous:
-		return c.unclear(flawTwice, doc) // other parsers may pick either value
-	case !valid && opensJSON(doc):
-		return c.unclear(flawUnreadable, doc)
-	case v.isNothing():
-		return "", false
-	case v.kind == valueString:
-		return c.unclear(flawNoText, v.raw)
-	}
-	return c.unclear(flawCompound, v.raw)
-}
-
-// opensJSON reports whether the document starts like an object or an array.
-func opensJSON(doc []byte) bool {
-	doc = bytes.TrimLeft(withoutMark(doc), " \t\r\n")
-	return len(doc) > 0 && (doc[0] == '{' || doc[0] == '[')
-}
-
-// only is like the function only, but records a repeated name as unusable.
-func (c *call) only(texts []string) (string, bool) {
-	text, ok := only(texts)
-	if !ok && slices.ContainsFunc(texts, func(text string) bool { return text != "" }) {
-		return c.unclear(flawTwice, []byte(strings.Join(texts, "\x00")))
-	}
-	return text, ok
+	return i
 }
 
 // idChoice is one of the templates for a message's id.
@@ -114,34 +67,6 @@ func (b *build) idChoice(t template) idChoice {
 		choice.apart = head.apart.compileKey(b)
 	}
 	return choice
-}
-
-// places returns all places that a template depends on.
-func (t template) places() []place {
-	var places []place
-	for _, part := range t {
-		if part.isPlace() {
-			places = append(places, part.place)
-		}
-		places = append(places, part.optional.places()...)
-		if part.head != nil {
-			places = append(places, part.head.apart.places()...)
-			places = append(places, placesOf(part.head.when)...)
-		}
-	}
-	return places
-}
-
-// placesOf returns all places that the conditions depend on.
-func placesOf(conditions []requirement) []place {
-	var places []place
-	for _, r := range conditions {
-		places = append(places, placesOf(r.when)...)
-		for _, t := range append([]template{r.value, r.equals}, r.or...) {
-			places = append(places, t.places()...)
-		}
-	}
-	return places
 }
 
 // readWhole reads the id, including its apart suffix.
@@ -292,5 +217,77 @@ func compileFields(b *build, fields []keyField) reading {
 			return rawID(all), true
 		}
 		return "fields:" + hex.EncodeToString(h.Sum(nil)), true
+	}
+}
+
+// usable reports whether the text can be stored unchanged. An id or type is never truncated or repaired, because that
+// could make two different values equal.
+func usable(text string) bool {
+	return inbox.WhyUnstorable(text) == "" && strings.TrimSpace(text) != ""
+}
+
+// firstType returns a reader for the first template that has a usable value.
+func firstType(b *build, templates []template) reading {
+	readings := make([]reading, len(templates))
+	for i, t := range templates {
+		readings[i] = t.compile(b)
+	}
+	return func(c *call) (string, bool) {
+		for i, read := range readings {
+			c.doubt = nil
+			text, ok := read(c)
+			switch {
+			case ok && usable(text):
+				return text, true
+			case ok && strings.TrimSpace(text) != "", !ok && c.doubt != nil && c.flaw == flawNoText:
+				c.remark("message_type: %s %s, so it was not used", templates[i], c.whyUnusable(text, ok))
+			}
+		}
+		return "", false
+	}
+}
+
+// firstKey returns a reader for the first template that has a value. A text that can't be stored is replaced by its
+// hash. An unusable value ends the search, because later choices are less specific and may be equal for unrelated
+// messages.
+func firstKey(b *build, name string, templates []template) reading {
+	keys := make([]func(*call) (key string, final bool), len(templates))
+	for i, t := range templates {
+		keys[i] = compileOneKey(b, name, t)
+	}
+	return func(c *call) (string, bool) {
+		for _, read := range keys {
+			if key, final := read(c); final {
+				return key, key != ""
+			}
+		}
+		return "", false
+	}
+}
+
+func compileOneKey(b *build, name string, t template) func(*call) (key string, final bool) {
+	read, raw := t.compileKey(b), b.compileRaw(t.places())
+	return func(c *call) (string, bool) {
+		c.doubt = nil
+		text, ok := read(c)
+		switch {
+		case ok && usable(text):
+			return text, true
+		case ok && strings.TrimSpace(text) == "", !ok && c.doubt == nil:
+			return "", false
+		case !ok && !c.flaw.isOfText():
+			c.remark("%s: %s %s, so the message has no such key", name, t, c.flaw)
+			return "", true
+		}
+		c.remark("%s: %s %s, so it is stored with a hash", name, t, c.whyUnusable(text, ok))
+		switch {
+		case ok:
+			return inbox.StoredKey(text), true
+		case len(t) == 1 && t[0].place.kind == inJSON && !utf8.Valid(c.doubt) && !bytes.Contains(c.doubt, []byte(`\`)):
+			return inbox.StoredKey(string(c.doubt)), true // the same key as for these bytes in a header
+		}
+		h := sha256.New()
+		raw(c, h)
+		return rawID(h), true
 	}
 }
