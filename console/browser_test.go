@@ -19,7 +19,7 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// asInboxd makes the test's own binary be the program.
+// asInboxd is the environment variable that makes the test binary run as inboxd.
 const asInboxd = "INBOXD_TEST_AS_INBOXD"
 
 func TestMain(m *testing.M) {
@@ -32,8 +32,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestPages runs the tests of the folder test, which use the pages in a browser. Each starts inboxd itself, and asks
-// here for a database and addresses.
+// TestPages runs the browser tests in the folder test. Each starts its own inboxd, and requests a database and
+// addresses from this test.
 func TestPages(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short starts no browser")
@@ -80,7 +80,7 @@ func TestPages(t *testing.T) {
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".test.mjs"), func(t *testing.T) {
 			t.Parallel()
-			if _, err := os.ReadFile(file); err != nil { // so that go test doesn't repeat an older result of it
+			if _, err := os.ReadFile(file); err != nil { // so that a change invalidates go test's cached result
 				t.Fatal(err)
 			}
 			cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=spec", file)
@@ -93,7 +93,7 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// missing skips the test where somebody hasn't installed a browser, and fails in CI.
+// missing skips the test if a program isn't installed. In CI it fails the test.
 func missing(t *testing.T, what string) {
 	t.Helper()
 	if os.Getenv("CI") != "" {

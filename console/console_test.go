@@ -26,7 +26,7 @@ func TestFiles(t *testing.T) {
 	t.Parallel()
 	for path, mediaType := range map[string]string{
 		"/console/":             "text/html; charset=utf-8",
-		"/console/messages/123": "text/html; charset=utf-8", // which page it is is the script's to know
+		"/console/messages/123": "text/html; charset=utf-8", // the script selects the page
 		"/console/main.js":      "text/javascript; charset=utf-8",
 		"/console/style.css":    "text/css; charset=utf-8",
 		"/console/icon.svg":     "image/svg+xml",
@@ -53,7 +53,7 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// TestSize holds what a browser loads to 60 KB.
+// TestSize limits what a browser loads to 60 KB.
 func TestSize(t *testing.T) {
 	t.Parallel()
 	sum := 0

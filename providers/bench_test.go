@@ -20,8 +20,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// BenchmarkVerify has a sheet of each family, with a body of 1.5 KB; beside it stands the cryptographic operation that no verifier can do
-// without.
+// BenchmarkVerify verifies a 1.5 KB body with a sheet of each family, and measures the bare cryptographic operation
+// for comparison.
 func BenchmarkVerify(b *testing.B) {
 	hmacOf := func(new func() hash.Hash) func([]byte) func() bool {
 		return func(signed []byte) func() bool {
@@ -91,7 +91,7 @@ func mockOf(t testing.TB, provider, variant string) *mock {
 	return all[at]
 }
 
-// padded is the request's body with as much more in it as makes 1.5 KB.
+// padded returns the request's body, padded to 1.5 KB.
 func padded(r *providers.Request) []byte {
 	more := strings.Repeat("x", max(0, 1500-len(r.Body)))
 	if strings.Contains(r.Header.Get("Content-Type"), "form") {

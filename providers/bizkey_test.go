@@ -7,7 +7,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// A type with square brackets, as Stripe has them, is named letter for letter.
+// Square brackets in a type, as Stripe uses them, match literally.
 func TestBizKeyTypeWithBrackets(t *testing.T) {
 	const account = "v2.core.account[configuration.merchant].updated"
 	for types, want := range map[string]string{

@@ -83,7 +83,7 @@ func TestEncodedBodies(t *testing.T) {
 	}
 }
 
-// Each sheet verifies the bytes that came, or finds its signature in the decoded body.
+// Each sheet verifies the received bytes, or finds its signature in the decoded body.
 func TestEverySheetReadsGzip(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range []string{"stripe", "github", "slack", "adyen", "mailgun", "twilio", "cloudevents-http"} {
@@ -145,7 +145,7 @@ func TestUnpackedSize(t *testing.T) {
 		t.Errorf("beyond the limit Verify = %v", err)
 	}
 
-	// These were taken by earlier releases, and nobody could send them in another way.
+	// Earlier releases accepted these requests, and their senders have no alternative.
 	for name, r := range map[string]*providers.Request{
 		"a file":            {Header: http.Header{"X-Id": {"h"}}, Body: beyond, BodyLimit: limit},
 		"a queue's message": {Header: declared, Body: gzipped(make([]byte, inbox.MaxUnpacked+1))},

@@ -12,7 +12,7 @@ import (
 
 const mark = "\ufeff"
 
-// A document with a byte order mark says what it says without (RFC 8259, section 8.1), and is kept with it.
+// A byte order mark doesn't change a document's values (RFC 8259, section 8.1), and is stored with the document.
 func TestByteOrderMark(t *testing.T) {
 	for _, mk := range mocks(t) {
 		if !slices.Contains([]byte("{[<"), mk.genuine.Body[0]) {
@@ -46,7 +46,7 @@ func TestByteOrderMark(t *testing.T) {
 	}
 }
 
-// The same holds for a document inside another one, and for a form.
+// The same applies to an embedded document and to a form.
 func TestByteOrderMarkInside(t *testing.T) {
 	encoded := base64.StdEncoding.EncodeToString
 	inXML := encoded([]byte(mark + `<?xml version="1.0"?><id>1</id>`))
@@ -63,7 +63,7 @@ func TestByteOrderMarkInside(t *testing.T) {
 	}
 }
 
-// Where only the fields of a form are signed, nobody may put a mark in front: others take it for a part of a name.
+// If only a form's fields are signed, a leading byte order mark is refused: other parsers treat it as part of a name.
 func TestByteOrderMarkBeforeSignedFields(t *testing.T) {
 	for _, mk := range mocks(t) {
 		if !slices.Contains([]string{"alipay", "braintree", "twilio form"}, mk.String()) {

@@ -82,7 +82,7 @@ func TestLoadMistakes(t *testing.T) {
 	}
 }
 
-// Editors of Windows write marks and UTF-16, and pages have spaces that are none to YAML.
+// Windows editors write byte order marks and UTF-16, and web pages contain no-break spaces.
 func TestSheetsAsTheyAreSaved(t *testing.T) {
 	const sheet = "\ufeffname: none\r\nabout: x\r\nsignature:\u00a0{scheme: none}\r\nmessage_id: \"{json:id}\"\r\n"
 	var wide []byte
@@ -96,7 +96,7 @@ func TestSheetsAsTheyAreSaved(t *testing.T) {
 	}
 }
 
-// Whoever reads the list of providers finds these facts of each.
+// Every sheet has the facts that the list of providers shows.
 func TestFacts(t *testing.T) {
 	catalog, err := Embedded()
 	if err != nil {
@@ -110,7 +110,7 @@ func TestFacts(t *testing.T) {
 	}
 }
 
-// Whoever waits for three seconds sends again after them, whatever became of the commit.
+// A provider retries after its timeout, regardless of the commit's result.
 func TestDeadlines(t *testing.T) {
 	catalog, err := Embedded()
 	if err != nil {
@@ -131,7 +131,7 @@ func TestDeadlines(t *testing.T) {
 	}
 }
 
-// A sheet only suggests a business key: a source has one if its settings name the types that come once.
+// A sheet only suggests a business key. A source has one only if its settings list the types.
 func TestSuggestedBizKey(t *testing.T) {
 	c, err := load(fstest.MapFS{"sheets/none.yaml": {Data: []byte(`name: none
 about: x
@@ -165,7 +165,7 @@ biz_key: {types: [paid], from: "{json:order}"}
 	}
 }
 
-// What a sheet says of keys is found in its sample, and the types that it calls once-only are some of the vendor's.
+// A sheet's keys are found in its sample, and its once-only types are types of the vendor.
 func TestKeysOfSamples(t *testing.T) {
 	catalog, err := Embedded()
 	if err != nil {
@@ -219,7 +219,7 @@ func TestKeysOfSamples(t *testing.T) {
 	}
 }
 
-// Of items a sheet can say something else than of a request as a whole; what the source says counts for both.
+// A sheet can have different templates for items and for a whole request. The source's settings apply to both.
 func TestItemKeys(t *testing.T) {
 	c, err := load(fstest.MapFS{"sheets/none.yaml": {Data: []byte(`name: none
 about: x

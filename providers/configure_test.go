@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// A source with a mistake is refused, with every mistake and with nothing of its secrets.
+// An invalid source is refused with an error that lists every mistake and contains no secret.
 func TestConfigureMistakes(t *testing.T) {
 	type secrets = []inbox.Secret
 	const hush = "hush-hush" // in every secret that is refused for its form

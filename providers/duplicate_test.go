@@ -70,7 +70,7 @@ func TestOwnMessage(t *testing.T) {
 	}
 }
 
-// Bodies that differ only in what is left out are the same.
+// Bodies that differ only in the ignored places are equal.
 func TestCompared(t *testing.T) {
 	v, p := own(t, `message_id: "{json:id}"
 duplicate: {without: ["json:pending", "json:result.at", 'json:a"\\b', "json:list[0].n"]}`)
@@ -107,7 +107,7 @@ duplicate: {without: ["json:pending", "json:result.at", 'json:a"\\b', "json:list
 	}
 	for _, body := range []string{
 		`{"id":"2","result":{"x":1},"list":[{}]}`,
-		`{"id":"1","result":{"x":1},"list":[{}],"pending":1,"pending":2}`, // says two things
+		`{"id":"1","result":{"x":1},"list":[{}],"pending":1,"pending":2}`, // ambiguous
 		`{"id":"1","pending":1`, ``, `pending`,
 	} {
 		if got := compared(body); got != body {
@@ -116,7 +116,7 @@ duplicate: {without: ["json:pending", "json:result.at", 'json:a"\\b', "json:list
 	}
 }
 
-// The same of forms.
+// The same for forms.
 func TestComparedForm(t *testing.T) {
 	v, _ := own(t, "message_id: \"{form:id}\"\nduplicate: {without: [\"form:the sum\"]}")
 	header := http.Header{"Content-Type": {"application/x-www-form-urlencoded"}}
@@ -128,7 +128,7 @@ func TestComparedForm(t *testing.T) {
 		"id=1&a=2":                     "id=1&a=2",
 		"id=1&the+sum=x%3D&a=2":        "id=1&a=2",
 		"the%20sum&id=1&a=2":           "id=1&a=2",
-		"id=1&the+sum=1&the+sum=2&a=2": "id=1&the+sum=1&the+sum=2&a=2", // says two things
+		"id=1&the+sum=1&the+sum=2&a=2": "id=1&the+sum=1&the+sum=2&a=2", // ambiguous
 		"id=1&the+%zz=1":               "id=1&the+%zz=1",
 		"":                             "",
 	} {

@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// A time at which nothing can have happened is no event time: it would make every later message of its key a late one.
+// An implausible time is not used as the event time: it would make every later message of its key late.
 func TestEventTimeThatCantBe(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "none", Settings: []byte(`{
 		"event_time": {"from": "{json:at}", "unit": "date"}
@@ -35,7 +35,7 @@ func TestEventTimeThatCantBe(t *testing.T) {
 	}
 }
 
-// The spellings of one time. Where a request's own time is signed, fewer are read: there a text has one reading.
+// Different formats of one time. A signed timestamp accepts fewer formats, because it must be unambiguous.
 func TestEventTimeSpellings(t *testing.T) {
 	at := time.Date(2018, 11, 11, 13, 23, 52, 0, time.UTC)
 	for _, tt := range []struct {
@@ -114,7 +114,7 @@ func TestEventTimeSpellings(t *testing.T) {
 	}
 }
 
-// A field that nobody has filled in says nothing, and the next one counts.
+// A field with an unset time is skipped, and the next field is used.
 func TestEventTimeBehindNone(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "none", Settings: []byte(`{
 		"event_time": {"from": ["{json:paid}", "{json:made}"], "unit": "date"}

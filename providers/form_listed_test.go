@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Of an MD5 with a secret in its midst, whoever has seen it can compute that of a longer text without the secret.
+// An MD5 that includes a secret allows a length extension attack.
 func TestSSLCommerzContinuedDigest(t *testing.T) {
 	const password = "qwerty"
 	v := configure(t, &inbox.Source{Provider: "sslcommerz", Secrets: []inbox.Secret{password}})
@@ -52,7 +52,7 @@ func TestSSLCommerzContinuedDigest(t *testing.T) {
 	}
 }
 
-// Some XML says what matters in attributes. One of an element that occurs twice names neither.
+// Values can be read from XML attributes. An attribute of a repeated element has no value.
 func TestXMLAttributes(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "worldpay", Variant: "wpg"})
 	for body, want := range map[string]string{

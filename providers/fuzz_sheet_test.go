@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// FuzzSheet takes any text for a sheet and for a source's settings. What is accepted refuses forgeries, with a secret and without one,
-// unless its scheme is none.
+// FuzzSheet uses arbitrary text as a sheet and as a source's settings. Every accepted sheet must refuse forgeries,
+// with or without a secret, unless its scheme is none.
 func FuzzSheet(f *testing.F) {
 	files, err := fs.Glob(sheets, "sheets/*.yaml")
 	if err != nil {

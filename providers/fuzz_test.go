@@ -33,7 +33,7 @@ func (mk *mock) String() string {
 	return strings.TrimSpace(mk.source.Provider + " " + mk.variant.Name)
 }
 
-// mocks are of every variant that verifies something.
+// mocks returns a mock for every variant that verifies something.
 func mocks(t testing.TB) []*mock {
 	t.Helper()
 	all, err := allMocks()
@@ -43,7 +43,7 @@ func mocks(t testing.TB) []*mock {
 	return all
 }
 
-// Some keys take time to make.
+// Some keys are slow to generate.
 var allMocks = sync.OnceValues(func() ([]*mock, error) {
 	catalog, err := parsed()
 	if err != nil {
@@ -81,7 +81,8 @@ var allMocks = sync.OnceValues(func() ([]*mock, error) {
 	return all, nil
 })
 
-// FuzzForge sends what no secret of the source signed. Verify refuses it, and a handshake's answer has a bounded length and tells no secret.
+// FuzzForge sends requests that no secret of the source signed. Verify must refuse them. A handshake's answer must
+// have a limited length and contain no secret.
 func FuzzForge(f *testing.F) {
 	all := mocks(f)
 	for i, mk := range all {
@@ -127,8 +128,8 @@ func FuzzForge(f *testing.F) {
 	})
 }
 
-// FuzzSpoil changes a genuine request. With another body it is refused, unless it still says the same or its vendor signs no
-// body; and the verdict is the same each time.
+// FuzzSpoil modifies a valid request. A changed body must be refused, unless its values are the same or the vendor
+// doesn't sign the body. The verdict must be deterministic.
 func FuzzSpoil(f *testing.F) {
 	all := mocks(f)
 	for i := range all {
@@ -180,7 +181,7 @@ func FuzzSpoil(f *testing.F) {
 	})
 }
 
-// withoutMarks is a form without what stands between its names and values.
+// withoutMarks returns a form without its separators.
 func withoutMarks(form []byte) []byte {
 	return bytes.Map(func(r rune) rune {
 		if r == '=' || r == '&' {
@@ -190,7 +191,7 @@ func withoutMarks(form []byte) []byte {
 	}, form)
 }
 
-// steady is without what tells messages apart that have the same id, since it may be made anew each time.
+// steady removes the apart suffixes of ids, which may be random.
 func steady(items []providers.Item) []providers.Item {
 	items = slices.Clone(items)
 	for i := range items {
@@ -201,7 +202,7 @@ func steady(items []providers.Item) []providers.Item {
 	return items
 }
 
-// facts are what messages say that is signed, without their bytes and the ids that are made of them.
+// facts returns the signed values of messages, without their bytes and the ids derived from them.
 func (mk *mock) facts(items []providers.Item) []providers.Item {
 	items = slices.Clone(items)
 	for i := range items {
@@ -245,7 +246,7 @@ func TestFieldOrder(t *testing.T) {
 	}
 }
 
-// What one source's provider signs is nothing to another source.
+// A request that is signed for one source is refused by another source.
 func TestForeignSignatures(t *testing.T) {
 	for _, mk := range mocks(t) {
 		for _, other := range mocks(t) {
@@ -256,7 +257,7 @@ func TestForeignSignatures(t *testing.T) {
 	}
 }
 
-// neverSigned reports whether the messages are such as the vendor never signs. They name no secret.
+// neverSigned reports whether the messages are of a kind that the vendor never signs. No secret verified them.
 func neverSigned(provider string, items []providers.Item) bool {
 	signed := []string{"AUTHORISATION", "CAPTURE", "REFUND", "CHARGEBACK", "CANCELLATION"}
 	return provider == "adyen" && !slices.ContainsFunc(items, func(item providers.Item) bool {

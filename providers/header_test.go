@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// The scheme's name in Authorization may have any case, and more than one space behind it (RFC 9110, sections 11.1 and
-// 11.4). What comes behind that is compared letter for letter.
+// The scheme name in Authorization is case-insensitive and may be followed by several spaces (RFC 9110, sections 11.1
+// and 11.4). The credentials must match exactly.
 func TestSchemeInAnyCase(t *testing.T) {
 	tried := 0
 	for _, mk := range mocks(t) {
@@ -54,7 +54,7 @@ func TestSchemeInAnyCase(t *testing.T) {
 	}
 }
 
-// A 401 names the scheme by which a sender shows its credentials.
+// A 401 names the authentication scheme that the sender must use.
 func TestChallenge(t *testing.T) {
 	for _, tt := range []struct {
 		provider, variant string
@@ -162,7 +162,7 @@ func TestListOfTwoCut(t *testing.T) {
 	}
 }
 
-// A proxy that repeats a header letter for letter says nothing new.
+// Identical lines of a header count as one.
 func TestRepeatedLines(t *testing.T) {
 	for _, mk := range mocks(t) {
 		want, err := mk.v.Verify(mk.genuine)

@@ -70,7 +70,7 @@ func TestScan(t *testing.T) {
 	}
 }
 
-// What is not JSON gives nothing, whatever stood before the mistake.
+// Invalid JSON yields no values, not even those before the error.
 func TestScanInvalid(t *testing.T) {
 	for _, doc := range []string{
 		``, ` `, `{"id":"a"`, `{"id":"a"} x`, `{"id":"a"}{}`, `{"id":"a",}`, `{"id":"a"}]`, `{"id":"a","x":[1,]}`,
@@ -87,8 +87,7 @@ func TestScanInvalid(t *testing.T) {
 	}
 }
 
-// The scan takes for JSON what encoding/json takes for JSON, and reads the same text where a name is
-// unique.
+// The scanner accepts the same documents as encoding/json, and reads the same text for a unique name.
 func FuzzScan(f *testing.F) {
 	for _, doc := range []string{`{"id":"a"}`, `{"id":-1.5e3,"x":[{"id":null}]}`, "{\"id\":\"\\ud83d\\ude00\"}", `[]`, `{"id":"a"`, "{\"id\":\"\xff\"}"} {
 		f.Add([]byte(doc))

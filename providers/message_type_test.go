@@ -7,7 +7,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Some vendors name what has happened and not to what, so the source says what its message types are made of.
+// Some vendors name the action but not the object, so a source can set its own templates for the message type.
 func TestOwnMessageType(t *testing.T) {
 	for _, tt := range []struct{ provider, variant, messageType, want string }{
 		{"supabase", "db-webhook-header", "{json:schema}.{json:table}.{json:type}", "public.orders.INSERT"},

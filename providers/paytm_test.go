@@ -9,8 +9,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// A sender who learned whether the padding of a checksum is right could make one of his own, without the key. So
-// whatever is changed in it, the answer is the same.
+// A padding oracle would let a sender forge a checksum without the key. So every change must get the same answer.
 func TestPaytmPadding(t *testing.T) {
 	source, err := embedded(t).Mock("paytm", "")
 	if err != nil {

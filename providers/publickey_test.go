@@ -25,7 +25,7 @@ import (
 	"github.com/inboxd/inboxd/providers/keys"
 )
 
-// A provider whose keys are fetched: its requests need no secret, and while the keys can't be had it is told to send again.
+// A provider whose keys are fetched needs no secret. While the keys are unavailable, it is asked to retry.
 func TestPublishedKeys(t *testing.T) {
 	folder := t.TempDir()
 	if err := os.WriteFile(filepath.Join(folder, "acme.yaml"), []byte(`
@@ -121,7 +121,7 @@ func remote(t *testing.T, answer http.HandlerFunc) *keys.Remote {
 	return r
 }
 
-// Secrets that can't do what their provider needs are refused with the source.
+// A source with secrets that don't suit its provider is refused.
 func TestPublicKeyMistakes(t *testing.T) {
 	for _, tt := range []struct {
 		name string
@@ -146,7 +146,8 @@ func TestPublicKeyMistakes(t *testing.T) {
 	}
 }
 
-// Alipay signs fields as a=1&b=2 with what the values say, so a value can read like another field. Neither way to divide such a text counts.
+// Alipay signs decoded fields as a=1&b=2, so a value can look like another field. Both ways to split such a text are
+// refused.
 func TestAlipayFieldInsideValue(t *testing.T) {
 	source, err := embedded(t).Mock("alipay", "")
 	if err != nil {
@@ -165,7 +166,7 @@ func TestAlipayFieldInsideValue(t *testing.T) {
 	}
 }
 
-// The confirmation of an SNS subscription is no message: an operator has to give it.
+// The confirmation of an SNS subscription is not a message. An operator must confirm it.
 func TestSNSConfirmation(t *testing.T) {
 	source, err := embedded(t).Mock("aws-sns", "")
 	if err != nil {
@@ -189,8 +190,8 @@ func TestSNSConfirmation(t *testing.T) {
 	}
 }
 
-// A token is good for any body as long as it lasts, so the header that shows it isn't kept. A clock that is a little behind takes one that was made
-// just now.
+// A token is valid for any body until it expires, so its header isn't stored. A new token is accepted even if the
+// clock is slightly behind.
 func TestTokens(t *testing.T) {
 	for provider, header := range map[string]string{"easyship": "X-Easyship-Signature", "google-pubsub": "Authorization"} {
 		source, err := embedded(t).Mock(provider, "")

@@ -7,7 +7,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// What vendors send under one id with another body.
+// The cases in which vendors send different bodies with the same id.
 func TestRepeatedIDs(t *testing.T) {
 	for _, tt := range []struct {
 		name, provider, first, second string

@@ -120,7 +120,7 @@ func TestFoldedFields(t *testing.T) {
 	}
 }
 
-// The merchant's own texts may look like queries, but can't swallow the vendor's fields.
+// The merchant's own texts may look like query strings, but can't absorb the vendor's fields.
 func TestMerchantTexts(t *testing.T) {
 	v, r := signed(t, "sslcommerz", "", "amount=5&status=VALID&tran_id=1&value_a=a%3D1%26year%3D2&value_c=x&"+
 		"value_d=a%3D1%26year%3D2&verify_key=amount,status,tran_id,value_a,value_c,value_d&verify_sign=$signature")

@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Vendors send a fact again with a body that differs in what it says of the attempt, and some facts have the same id as
-// another one. The first is one message, the second are two.
+// A retry whose body differs only in attempt data is the same message. Two different events with the same id are two
+// messages.
 func TestSameID(t *testing.T) {
 	for _, tt := range []struct {
 		provider, name, body string // $ is where the two differ

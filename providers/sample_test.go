@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// TestSampleFitsItsType holds what a sample is about to the type that was asked for.
+// TestSampleFitsItsType checks that a sample's object matches the requested type.
 func TestSampleFitsItsType(t *testing.T) {
 	t.Parallel()
 	catalog, err := providers.Load("")

@@ -50,8 +50,8 @@ func TestSecretsThatAreNone(t *testing.T) {
 	}
 }
 
-// Each way in which people save Stripe's secret verifies its requests, or gets a sentence that names what was
-// saved: an error if it is empty, and otherwise a warning.
+// However a user saves Stripe's secret, it either verifies requests or gets an explanation: an error if it is empty,
+// and otherwise a warning.
 func TestSecretsAsTheyAreSaved(t *testing.T) {
 	const (
 		secret = "whsec_Zm9vYmFyYmF6cXV4MTIzNDU2Nzg5"
@@ -149,7 +149,7 @@ func TestSecretsAsTheyAreSaved(t *testing.T) {
 	}
 }
 
-// What stands around a secret in a file says nothing, whatever the provider's secrets are.
+// For every provider, the text around a secret in a file is ignored.
 func TestSecretsInFiles(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
@@ -183,7 +183,7 @@ func TestSecretsInFiles(t *testing.T) {
 	}
 }
 
-// A double click marks a secret in base64 without the = at its end.
+// A double click selects a base64 secret without its trailing =.
 func TestSecretsWithoutPadding(t *testing.T) {
 	const secret = "whsec_Zm9vYmFyYmF6cXV4MTIzNDU2Nw=="
 	source := &inbox.Source{Provider: "svix", Secrets: []inbox.Secret{secret}}
@@ -197,8 +197,8 @@ func TestSecretsWithoutPadding(t *testing.T) {
 	}
 }
 
-// What looks like a file's line, and is the secret itself, stays right: whoever thinks of a secret may take any text.
-// Placeholders and other keys verify, too: test setups use them, and releases have stored them.
+// A secret that looks like a line of a file still verifies, because users may choose any text. Placeholders and other
+// keys verify too: test setups use them, and earlier releases have stored them.
 func TestSecretsThatPeopleMadeUp(t *testing.T) {
 	source := &inbox.Source{Provider: "stripe", Secrets: []inbox.Secret{"other"}}
 	r, err := configure(t, source).Sign(providers.Draft{Now: now})
@@ -239,7 +239,7 @@ func TestSecretWarnings(t *testing.T) {
 	if read, err := providers.Passwords("<password>"); err != nil || !slices.Contains(read, "<password>") {
 		t.Errorf("Passwords = %q, %v", read, err)
 	}
-	// A text that can be no key stays refused, with the more helpful of two reasons.
+	// A text that can't be a key is still refused, with the more helpful of the two reasons.
 	_, err := embedded(t).Configure(&inbox.Source{Provider: "clerk", Secrets: []inbox.Secret{"sk_test_abc"}})
 	if err == nil || !strings.Contains(err.Error(), "is a secret key of the API") {
 		t.Errorf("Configure = %v", err)

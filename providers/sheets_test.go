@@ -14,8 +14,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Two events that look alike are two messages, where a vendor's own id is missing or names something else. The same event
-// sent again is one, where the vendor does that.
+// Two similar events are two messages if the vendor's id is missing or identifies something else. A retry of one event
+// is one message.
 func TestStrangers(t *testing.T) {
 	for _, tt := range []struct {
 		name, provider, variant string
@@ -102,13 +102,13 @@ func TestStrangers(t *testing.T) {
 	}
 }
 
-// Whatever a request has in place of a value, an id is never made of it: white space and an empty object count as nothing, as null does.
+// An id is never derived from an empty value. White space and an empty object count as missing, like null.
 func TestBlankIsNothing(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
 		p, _ := catalog.Provider(name)
 		for _, variant := range p.Variants {
-			if name == "hmac" { // says nothing by itself
+			if name == "hmac" { // needs settings
 				continue
 			}
 			source, err := catalog.Mock(name, variant.Name)
@@ -193,8 +193,8 @@ func TestVersionBeforeSecret(t *testing.T) {
 	}
 }
 
-// Where nothing stands between two signed parts, the signature also fits the same bytes divided elsewhere: a byte of the body read as the
-// end of a header, or the other way round. Nobody sent such a body.
+// If two signed parts have no separator, the signature also matches the same bytes split differently, such as with a
+// byte moved between header and body. Such a request must be refused.
 func TestDividedElsewhere(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
@@ -263,7 +263,7 @@ func TestTwilioUnreadableForm(t *testing.T) {
 	}
 }
 
-// Of a SHA-256 over a secret and a body, whoever has seen it can compute that of a longer body without the secret.
+// A SHA-256 over a secret and a body allows a length extension attack.
 func TestHubSpotContinuedDigest(t *testing.T) {
 	const secret, body = "yyyyyyyy-yyyy-yyyy-yyyy-yyyyyyyyyyyy", `[{"eventId":1}]`
 	v := configure(t, &inbox.Source{Provider: "hubspot", Variant: "v1", Secrets: []inbox.Secret{secret}})
@@ -291,7 +291,7 @@ func TestHubSpotContinuedDigest(t *testing.T) {
 	}
 }
 
-// The end of a subscription comes under the type of its events.
+// A subscription's revocation has the same subscription type as its events.
 func TestTwitchRevocation(t *testing.T) {
 	source, err := embedded(t).Mock("twitch", "")
 	if err != nil {

@@ -120,7 +120,7 @@ func TestSignPublicKey(t *testing.T) {
 	}
 }
 
-// A body without what the settings name is an error of the one who sends, not a request that is refused.
+// If a body lacks the fields that the settings use, Sign returns an error instead of a request that would be refused.
 func TestSignUnfitBody(t *testing.T) {
 	v := configure(t, signers["stripe"])
 	if _, err := v.Sign(providers.Draft{Now: now, Body: []byte(`{}`)}); err == nil {
@@ -158,14 +158,14 @@ func TestVerifySaysWhichSecret(t *testing.T) {
 	}
 }
 
-// Whoever tries a provider gets requests that are rightly signed, and forgeries that are refused.
+// A mock of each provider accepts its own signed requests and refuses forged ones.
 func TestMock(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.VariantNames() {
 			if name == "hmac" {
-				continue // says nothing without settings
+				continue // needs settings
 			}
 			t.Run(name+" "+variant, func(t *testing.T) {
 				source, err := catalog.Mock(name, variant)

@@ -9,9 +9,9 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// These are failures that other receivers are known for. The number in brackets names the story.
+// These tests cover known failures of other webhook receivers.
 
-// What is signed are the bytes that came. A body that says the same in other bytes has another signature.
+// The signature covers the received bytes. An equivalent body with different bytes has a different signature.
 func TestBytesAsTheyCame(t *testing.T) {
 	bodies := []string{
 		`{"object":"page","entry":[{"id":"1","text":"\ud83d\ude00 caf\u00e9","url":"https:\/\/x.example"}]}`, // as Meta escapes
@@ -34,7 +34,7 @@ func TestBytesAsTheyCame(t *testing.T) {
 	}
 }
 
-// Mailgun's signature stands in the body that it comes with.
+// Mailgun's signature is inside the body.
 func TestSignatureInTheBody(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "mailgun", Variant: "json", Secrets: []inbox.Secret{"secret"}})
 	unix := strconv.FormatInt(now.Unix(), 10)
@@ -48,7 +48,8 @@ func TestSignatureInTheBody(t *testing.T) {
 	}
 }
 
-// While a secret is rotated the vendor sends a signature by each, and the source has both: every pair that fits counts.
+// During a rotation the vendor sends one signature for each secret, and the source has both secrets. Any matching pair
+// is accepted.
 func TestRotationOnBothSides(t *testing.T) {
 	unix := strconv.FormatInt(now.Unix(), 10)
 	const body = `{"notification_id": "n1", "event_id": "e1", "event_type": "transaction.paid"}`
@@ -67,8 +68,8 @@ func TestRotationOnBothSides(t *testing.T) {
 	}
 }
 
-// No provider and no variant takes a source without a secret, or with one of spaces, but those that verify nothing and say
-// so by their name. An unknown one is refused, and never means "no check".
+// Every provider and variant refuses a source with a missing or blank secret, except those that explicitly verify
+// nothing. An unknown provider or variant is refused, and never disables verification.
 func TestNothingIsVerifiedWithNothing(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {

@@ -10,8 +10,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// An element of a type that the vendor never signs doesn't refuse the signed ones beside it, and no other element
-// passes for one.
+// An element of a type that the vendor never signs doesn't cause the signed elements to be refused. No other element
+// can pose as that type.
 func TestNeverSigned(t *testing.T) {
 	folder := t.TempDir()
 	if err := os.WriteFile(filepath.Join(folder, "own.yaml"), []byte(`name: own

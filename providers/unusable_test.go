@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Two requests that differ in what the id names are two messages, although it can't be read.
+// Two requests that differ in the id's place are two messages, even if the value is unusable.
 func TestUnclear(t *testing.T) {
 	form := http.Header{"Content-Type": {"application/x-www-form-urlencoded"}}
 	in := func(before, document string) string {
@@ -178,7 +178,7 @@ func unverified(t *testing.T, keys string) *providers.Verifier {
 	return v
 }
 
-// A key is made of what can be read, or there is none: an unclear one doesn't give way to another that strangers share.
+// An unusable key doesn't fall back to another place, whose value unrelated messages may share.
 func TestUnclearKeys(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "none", Settings: []byte(`{
 		"message_type": "x", "ordering_key": ["{json:a}", "{json:t}"],
@@ -201,7 +201,7 @@ func TestUnclearKeys(t *testing.T) {
 	}
 }
 
-// Two bodies that differ in one member that the id names have two ids, unless it says the same or nothing in both.
+// Two bodies that differ in a member of the id get different ids, unless the member's value is equal or empty in both.
 func FuzzStrangers(f *testing.F) {
 	values := []string{
 		`"x"`, `"y"`, `1`, `1.0`, `"1"`, `true`, `false`, `null`, `""`, `" "`,
@@ -229,7 +229,7 @@ func FuzzStrangers(f *testing.F) {
 		object, _ := document.(map[string]any)
 		return object["t"] != any("another choice")
 	}
-	// says returns what the member says, and whether that is a text.
+	// says returns the member's value, and whether it is a text.
 	says := func(body string) (any, bool) {
 		document, _ := providers.ReadJSON([]byte(body))
 		object, _ := document.(map[string]any)
@@ -273,7 +273,7 @@ func FuzzStrangers(f *testing.F) {
 	})
 }
 
-// A part of the signed bytes that may be missing isn't so because it can't be read: nobody signed what stands there.
+// An unusable value in an optional signed part doesn't count as missing, because its content is unsigned.
 func TestUnclearIsNotSigned(t *testing.T) {
 	for _, tt := range []struct{ provider, variant, signed, forged string }{
 		{

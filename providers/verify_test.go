@@ -33,7 +33,7 @@ func mac(hash func() hash.Hash, key, signed string) []byte {
 
 func hexMAC(key, signed string) string { return hex.EncodeToString(mac(sha256.New, key, signed)) }
 
-// TestHMAC holds the settings of the generic provider against signatures made here, one by one.
+// TestHMAC checks each setting of the generic provider against independently computed signatures.
 func TestHMAC(t *testing.T) {
 	unix := strconv.FormatInt(now.Unix(), 10)
 	key := "\x00\x01key\xff"
@@ -174,7 +174,7 @@ func TestHMAC(t *testing.T) {
 	}
 }
 
-// TestStripeHeader is the signature's header with everything that can be wrong with it.
+// TestStripeHeader tries every kind of malformed signature header.
 func TestStripeHeader(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "stripe", Secrets: []inbox.Secret{"new", "old"}})
 	at := func(offset time.Duration) string { return strconv.FormatInt(now.Add(offset).Unix(), 10) }
@@ -231,8 +231,7 @@ func TestStripeHeader(t *testing.T) {
 	}
 }
 
-// An id with a full stop would let the same signed bytes be read in two ways; a repeated one would leave it
-// to the reader which is meant.
+// An id with a full stop would make the signed bytes ambiguous. With a repeated id, parsers may pick either one.
 func TestStandardWebhooksID(t *testing.T) {
 	v := configure(t, signers["standard-webhooks v1"])
 	for _, tt := range []struct {
@@ -277,7 +276,7 @@ func TestEasyPostPath(t *testing.T) {
 	}
 }
 
-// TestIdentity is what a body has to say who it is.
+// TestIdentity checks how a message's id is read from the body.
 func TestIdentity(t *testing.T) {
 	long := strings.Repeat("x", 513)
 	for _, tt := range []struct {
@@ -343,7 +342,7 @@ func TestIdentity(t *testing.T) {
 	}
 }
 
-// Everything else that a message has, from all the places it can stand in.
+// A message's other fields, read from every kind of place.
 func TestFields(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "stripe", Secrets: []inbox.Secret{"secret"}, Settings: []byte(`{
 		"ordering_key": "{json:data.object.id}",
@@ -397,7 +396,7 @@ func TestRoot(t *testing.T) {
 	}
 }
 
-// What each sheet takes from a body of its provider, the id apart.
+// The fields other than the id that each sheet reads from its provider's body.
 func TestSheetFields(t *testing.T) {
 	at := time.Date(2026, 11, 30, 8, 0, 0, 0, time.UTC)
 	for _, tt := range []struct {
@@ -458,7 +457,8 @@ func TestSheetFields(t *testing.T) {
 	}
 }
 
-// Some vendors tell of each change in the same words. The second is no duplicate of the first, or it would never be looked at.
+// Some vendors send the same body for every change. The second request must not be a duplicate, or it would never be
+// processed.
 func TestSameWords(t *testing.T) {
 	for _, tt := range []struct {
 		provider, name, body string
@@ -528,7 +528,7 @@ func TestEventTime(t *testing.T) {
 	}
 }
 
-// Vendors who write the time of day where they are.
+// Vendors that send local times.
 func TestLocalTimes(t *testing.T) {
 	for provider, hour := range map[string]int{"midtrans": 8, "sslcommerz": 12, "mpesa": 15} { // of the sheets' samples
 		source, err := embedded(t).Mock(provider, "")
@@ -547,7 +547,7 @@ func TestLocalTimes(t *testing.T) {
 	}
 }
 
-// What has several readings is no event time, and more spellings are read of an event than of a signed timestamp.
+// An ambiguous text is not an event time. An event time accepts more formats than a signed timestamp.
 func TestNoTime(t *testing.T) {
 	for _, text := range []string{"2026-11-31T08:00:00Z", "2026-11-30 08:00:00 CET", "11/12/2026", "soon", "1796025600"} {
 		v := configure(t, &inbox.Source{
@@ -649,7 +649,7 @@ func TestAnswer(t *testing.T) {
 	}
 }
 
-// Requests of one source are verified side by side, and none sees another's values.
+// Concurrent requests of one source don't see each other's values.
 func TestVerifyConcurrently(t *testing.T) {
 	v := configure(t, signers["stripe"])
 	var wg sync.WaitGroup
@@ -687,7 +687,7 @@ func embedded(t testing.TB) *providers.Catalog {
 	return catalog
 }
 
-// What Braintree's library (braintree_node 3.40.0) answers, and that nobody can make a notification of it.
+// The answer matches Braintree's library (braintree_node 3.40.0), and can't be used to forge a notification.
 func TestBraintreeChallenge(t *testing.T) {
 	v := configure(t, &inbox.Source{
 		Provider: "braintree", Secrets: []inbox.Secret{"vector_private_key"}, Settings: []byte(`{"config": {"public_key": "vector_public_key"}}`),
@@ -733,7 +733,7 @@ func TestXeroSplit(t *testing.T) {
 	}
 }
 
-// What a vendor changes from attempt to attempt doesn't make a new message, and what two facts share doesn't make them one.
+// A change between attempts doesn't create a new message, and a value that two events share doesn't merge them.
 func TestSheetIDs(t *testing.T) {
 	catalog := embedded(t)
 	for _, tt := range []struct {

@@ -72,12 +72,12 @@ test('first run: a person clicks until the provider’s event has reached a hand
   await page.reload()
   await page.getByText('books', { exact: true }).waitFor()
   assert.equal(await page.getByText(secret).count(), 0)
-  await page.getByRole('button', { name: 'Go on with these' }).click()
+  await page.getByRole('button', { name: 'Use the existing handlers' }).click()
   await page.getByRole('link', { name: 'Open the message' }).click()
   await page.waitForURL(/messages\/\d+/)
 })
 
-test('who has no secret and no service yet can try it', async t => {
+test('the set-up works without a secret and without a service', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/start', size: narrow, theme: 'dark' })
   await page.getByLabel('Find a provider').fill('github')
@@ -90,7 +90,7 @@ test('who has no secret and no service yet can try it', async t => {
   await look(page, 'first-run-narrow-dark')
 })
 
-test('who connects a service of their own is told what keeps inboxd from reading it', async t => {
+test('the set-up shows why inboxd can’t read an outbox or a queue', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/start' })
   await page.getByRole('button', { name: 'Through its outbox' }).click()
@@ -108,7 +108,7 @@ test('who connects a service of their own is told what keeps inboxd from reading
   await page.getByText('The settings aren’t valid JSON').waitFor()
 })
 
-test('a source is looked at, changed and deleted', async t => {
+test('a source is shown, changed and deleted', async t => {
   const inboxd = await start(t)
   await inboxd.call('POST', '/sources', { name: 'shop', provider: 'stripe', secrets: ['whsec_1'] })
   await inboxd.call('POST', '/sources', {
@@ -125,7 +125,7 @@ test('a source is looked at, changed and deleted', async t => {
   await page.getByRole('link', { name: 'shop' }).click()
 
   await page.getByRole('button', { name: 'Send a test event…' }).click()
-  await page.getByText('books may get it like a genuine one').waitFor()
+  await page.getByText('books may receive it like a real event').waitFor()
   await page.getByRole('button', { name: 'Send it' }).click()
   await page.getByText(/The test event is message \d+/).waitFor()
 
@@ -168,7 +168,7 @@ test('a source is looked at, changed and deleted', async t => {
   await page.getByRole('button', { name: 'Change the URL' }).click()
   await page.getByRole('button', { name: 'Add a path token…' }).waitFor()
 
-  // Who may only look is offered nothing else.
+  // The role read gets no other buttons.
   const reader = await open(t, inboxd, { token: await inboxd.token('read'), at: '/sources/shop', allow })
   await reader.getByRole('heading', { name: 'Secrets', exact: true }).waitFor()
   assert.equal(await reader.getByRole('button', { name: /…$/ }).count(), 0)
@@ -179,7 +179,7 @@ test('a source is looked at, changed and deleted', async t => {
   assert.equal(await page.getByRole('link', { name: 'shop' }).count(), 0)
 })
 
-test('what was refused is explained, and taken in once the secret is right', async t => {
+test('refused requests are explained, and accepted once the secret is right', async t => {
   const inboxd = await start(t)
   const admin = await inboxd.token('admin')
   const page = await open(t, inboxd, { token: admin, at: '/quarantine' })

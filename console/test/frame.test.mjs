@@ -1,4 +1,4 @@
-// The frame around the pages: what it asks for, tells and keeps.
+// The frame around the pages: sign-in, notifications and preferences.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { close, look, lookAround, open, start, until } from './inboxd.mjs'
@@ -6,7 +6,7 @@ import { seed } from './seed.mjs'
 
 after(close)
 
-test('whoever is not signed in is asked for a token', async t => {
+test('a user who is not signed in is asked for a token', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, { at: '/messages', allow: /status of 401.*\/session/ })
   await page.getByLabel('Token').waitFor()

@@ -1,4 +1,4 @@
-// Handlers: making one, trying what it would get, changing it, and what a night needs.
+// Handlers: creating one, testing its subscription, changing it, and handling an incident.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { close, handler, look, lookAround, open, start, until } from './inboxd.mjs'
@@ -89,7 +89,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await page.getByRole('heading', { name: 'Messages reach nobody' }).waitFor()
 })
 
-test('the list tells how each handler does', async t => {
+test('the list shows the health of each handler', async t => {
   const inboxd = await start(t)
   const service = await handler(t)
   await shop(inboxd)

@@ -1,5 +1,5 @@
-// What the browser tests work with: an inboxd with its own database, handlers that answer as they are told, and
-// browsers that fail a test if a page said anything.
+// The fixtures of the browser tests: an inboxd with its own database, handlers with scripted responses, and
+// browsers that fail a test if a page logs anything.
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -16,16 +16,16 @@ import { chromium } from 'playwright-core'
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 
-/** The program under test, and who gives out databases and addresses: browser_test.go sets both. */
+/** The program under test, and the server that provides databases and addresses: browser_test.go sets both. */
 const program = process.env.INBOXD_TEST_PROGRAM ?? ''
 const worlds = process.env.INBOXD_TEST_WORLDS ?? ''
-/** A folder that keeps a picture of each page that a test looks at. */
+/** The folder for screenshots of the pages that the tests check. */
 const pictures = process.env.INBOXD_TEST_PICTURES
 
-/** How long a test waits for what may never happen. */
+/** The timeout for anything that a test waits for. */
 const patience = 120_000
 
-/** until waits for what f returns to be true, and returns it. */
+/** until waits until f returns a truthy value, and returns that value. */
 export async function until(f) {
   for (const end = Date.now() + patience; ; ) {
     const value = await f()
@@ -76,7 +76,7 @@ export class Inboxd {
     })
   }
 
-  /** kill ends it at once, as a power failure would. */
+  /** kill ends the instance immediately, as a power failure would. */
   async kill(signal = 'SIGKILL') {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return
     const ended = once(this.#process, 'exit')
@@ -90,7 +90,7 @@ export class Inboxd {
     return stdout.trim()
   }
 
-  /** token makes one, for all sources and handlers unless more fields say otherwise. */
+  /** token creates a token, for all sources and handlers unless more fields say otherwise. */
   async token(role, more = {}) {
     return (await this.call('POST', '/tokens', { name: `${role}-${++this.#tokens}`, role, ...more })).secret
   }
@@ -108,7 +108,7 @@ export class Inboxd {
     return text === '' ? undefined : JSON.parse(text)
   }
 
-  /** send brings a correctly signed message to a source. */
+  /** send posts a correctly signed message to a source. */
   async send(source, ...flags) {
     return await this.run('send', source, '--to', this.public, ...flags)
   }
@@ -149,7 +149,7 @@ export async function handler(/** @type {Test} */ t, answer = (/** @type {Receiv
 }
 
 let launched
-/** The browser reaches this machine alone, and is shared by the tests of a file. */
+/** The browser can reach only this machine, and is shared by the tests of a file. */
 export async function launch() {
   launched ??= chromium.launch({
     executablePath: process.env.CHROMIUM,
@@ -220,13 +220,13 @@ export async function open(t, inboxd, { token, at = '/', size = wide, theme = 'l
   return page
 }
 
-/** look has axe-core look at the page, checks that nothing scrolls sideways, and keeps a picture. */
+/** look checks the page with axe-core, checks that nothing scrolls sideways, and saves a screenshot. */
 export async function look(/** @type {Page} */ page, name) {
   if (pictures !== undefined) {
     mkdirSync(pictures, { recursive: true })
     await page.screenshot({ path: path.join(pictures, name + '.png'), fullPage: true })
   }
-  // By the debugger, which the page's policy doesn't bind.
+  // Run it through the debugger, to which the page's policy doesn't apply.
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe)
   const found = await page.evaluate(async () => {
     const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
@@ -238,7 +238,7 @@ export async function look(/** @type {Page} */ page, name) {
   assert.equal(over, 0, `${name}: the page scrolls sideways`)
 }
 
-/** lookAround looks at the page as it is on each screen, and leaves it wide and light. */
+/** lookAround checks the page on each screen, and leaves it wide and light. */
 export async function lookAround(/** @type {Page} */ page, name, on = screens) {
   for (const screen of [...on].reverse()) {
     await page.setViewportSize(screen.size)

@@ -9,7 +9,7 @@ after(close)
 
 const secret = 'the shop and the tests know it'
 
-/** shop registers a source whose messages say themselves what they are. */
+/** shop registers a source whose requests carry their own id, type and key. */
 const shop = inboxd =>
   inboxd.call('POST', '/sources', {
     name: 'shop',
@@ -54,7 +54,7 @@ const order = n => ({
   data: { order: 'o-' + n, amount: 900 + 100 * n, paid: true, lines: [{ sku: 'A-1', count: 2 }] }
 })
 
-/** settled waits until no delivery is on its way. */
+/** settled waits until no delivery is in flight. */
 const settled = inboxd =>
   until(async () => {
     const { items } = await inboxd.call('GET', '/messages?status=PENDING,PROCESSING,FAILED')
@@ -101,7 +101,7 @@ test('all messages, and one', async t => {
   )
 })
 
-test('find, choose and run again', async t => {
+test('search, select and replay', async t => {
   const inboxd = await start(t)
   await shop(inboxd)
   let well = false
@@ -118,7 +118,7 @@ test('find, choose and run again', async t => {
   const rows = page.locator('tbody tr')
   const field = page.getByRole('search')
 
-  // By what it says, by a key, and by its number.
+  // By its content, by a key, and by its number.
   await page.keyboard.press('/')
   await field.getByLabel('Search by').selectOption('Expression')
   await field.getByRole('searchbox').fill('body.data.amount >= 1100')
@@ -187,7 +187,7 @@ test('find, choose and run again', async t => {
   await rows.first().getByRole('link', { name: 'order.shipped' }).waitFor()
   await rows.first().getByText('Done', { exact: true }).waitFor()
 
-  // Who only reads is offered nothing else.
+  // The role read gets no other buttons.
   const reader = await open(t, inboxd, { token: await inboxd.token('read'), at: '/messages/' + numbers[0] })
   await reader.getByText('closed for the night').waitFor({ state: 'detached' })
   await reader.getByRole('heading', { name: 'Deliveries', exact: true }).waitFor()
@@ -247,7 +247,7 @@ test('a live list keeps to its filters, and keeps its rows when it is stopped', 
   assert.deepEqual((await page.locator('td.main a').allTextContents()).sort(), ['of.this', 'the.last'])
 })
 
-test('texts of strangers stay texts', async t => {
+test('untrusted text is never rendered as markup', async t => {
   const inboxd = await start(t)
   await shop(inboxd)
   const attack = `"><img src=x onerror=alert(1)><script>alert(2)</script><a href="javascript:alert(3)">${'x'.repeat(300)}`

@@ -1,4 +1,4 @@
-// What waits for a person: from an outage to a job, and what a job did.
+// Parked deliveries: from an outage to a job, and what a job did.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { after, test } from 'node:test'
@@ -9,7 +9,7 @@ after(close)
 
 const hostile = `<img src=x onerror=alert(1)>'; echo "$(id)" \`id\` ${'x'.repeat(300)}`
 
-test('an outage is one line, and three clicks run it again', async t => {
+test('an outage is one line, and three clicks retry it', async t => {
   const inboxd = await start(t)
   let mended = false
   const tax = await handler(t, r =>
@@ -96,12 +96,12 @@ test('a command is safe to paste, whatever a type is called', async t => {
     for (const shell of ['sh', 'zsh', 'fish'])
       assert.equal(pasted(command, shell).join(' ').replace('--type=', '--type '), `parked done --type ${type}`, shell)
   }
-  // A terminal would take these for keys that somebody pressed.
+  // A terminal would take these for keys that the user pressed.
   for (const type of ['a\u0003\nid\n', 'a\u001b[200~', 'a\u202eb'])
     assert.equal(await commandFor(type), 'This can’t be written safely as a command.')
 })
 
-test('a job tells what it moved and what it skipped', async t => {
+test('a job shows what it moved and what it skipped', async t => {
   const inboxd = await start(t)
   const books = await handler(t, () => 500)
   await shop(inboxd)
@@ -139,7 +139,7 @@ test('a job tells what it moved and what it skipped', async t => {
   await lookAround(page, 'jobs')
 })
 
-test('whoever may only read is offered nothing to do', async t => {
+test('the role read gets no actions', async t => {
   const inboxd = await start(t)
   const books = await handler(t, () => 500)
   await shop(inboxd)

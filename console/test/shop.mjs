@@ -1,4 +1,4 @@
-// A source whose messages tests make as they like.
+// A source that accepts any test message.
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 

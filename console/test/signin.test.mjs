@@ -54,12 +54,12 @@ test('the link of inboxd dev signs in once', async t => {
   await page.context().clearCookies()
   await page.goto('about:blank')
   await page.goto(link)
-  await page.getByText('The link is used up.').waitFor()
+  await page.getByText('The link is no longer valid.').waitFor()
   await page.getByLabel('Token').waitFor()
   await look(page, 'sign-in-link-used')
 })
 
-test('an OpenID provider is offered, and what it refuses is said', async t => {
+test('an OpenID provider is offered, and its refusal is explained', async t => {
   const away = 'http://127.0.0.1:9' // nobody listens there
   const flags = ['--oidc-issuer', away, '--oidc-client-id', 'inboxd', '--oidc-roles', 'operators=operate']
   const inboxd = await start(t, ...flags)

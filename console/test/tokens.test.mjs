@@ -6,7 +6,7 @@ import { seed } from './seed.mjs'
 
 after(close)
 
-test('a token is made, used and revoked', async t => {
+test('a token is created, used and revoked', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, {
     token: await inboxd.token('admin'),

@@ -1,4 +1,4 @@
-// What people come to the console for, each from its beginning to its end: as every role, on every screen.
+// The main tasks in the console, from start to finish: as every role, on every screen.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { close, handler, look, open, screens, start, until } from './inboxd.mjs'
@@ -106,7 +106,7 @@ test('from an outage to a job for one cause', async t => {
   for (const viewer of viewers) await until(() => received(viewer).length === (viewer.role === 'read' ? 0 : 2))
 })
 
-test('a delivery that somebody else has dealt with, and its replay', async t => {
+test('a delivery that another operator has handled, and its replay', async t => {
   const { inboxd, received, latest } = await outage(t)
   for (const viewer of viewers)
     await t.test(viewer.name, async t => {
@@ -144,7 +144,7 @@ test('a delivery that somebody else has dealt with, and its replay', async t => 
     })
 })
 
-test('the server is away for a minute, and a token is revoked while the page is open', async t => {
+test('the server is unreachable for a minute, and a token is revoked while the page is open', async t => {
   const { inboxd } = await outage(t)
   const pages = []
   for (const viewer of viewers) {

@@ -40,7 +40,7 @@ func serving(t *testing.T, greeting string, hangUp bool) dialer {
 	}
 }
 
-// hungUp lets a write to a closed pipe pass, as the first write to a closed socket does.
+// hungUp accepts a write to a closed pipe, like the first write to a closed socket.
 type hungUp struct{ net.Conn }
 
 func (c hungUp) Write(p []byte) (int, error) {

@@ -23,7 +23,7 @@ import (
 // throwaway is for clusters whose data need not survive the machine.
 var throwaway = map[string]string{"fsync": "off", "shared_buffers": "16MB"}
 
-// testDir returns a folder that the server's user can reach, which a test's own folder is not for root.
+// testDir returns a folder that the server's user can access. For root, t.TempDir is not such a folder.
 func testDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -33,7 +33,7 @@ func testDir(t *testing.T) string {
 	return resolved(filepath.Join(dir, "pg"))
 }
 
-// pristine is the folder of a stopped cluster: to copy it is faster than initdb. TestMain removes it.
+// pristine is the folder of a stopped cluster, because copying it is faster than initdb. TestMain removes it.
 var pristine = sync.OnceValues(func() (string, error) {
 	parent, err := os.MkdirTemp("", "devpg-test-")
 	if err != nil {
@@ -61,7 +61,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// startCopy is start with data that need not be made.
+// startCopy is like start, but copies the data instead of running initdb.
 func startCopy(t *testing.T, o Options) *Cluster {
 	t.Helper()
 	from, err := pristine()
@@ -208,8 +208,7 @@ func TestParent(t *testing.T) {
 	select {} // until it is killed
 }
 
-// startParent starts the process. If the cluster is up, it has copied its data; otherwise it is just about
-// to make them.
+// startParent starts the process. If the cluster is up, it has copied its data. Otherwise it is about to run initdb.
 func startParent(t *testing.T, dir string, up bool) parent {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.run=^TestParent$")
@@ -247,7 +246,7 @@ func startParent(t *testing.T, dir string, up bool) parent {
 	return p
 }
 
-// kill ends the parent, and it alone, with SIGKILL.
+// kill sends SIGKILL to the parent only.
 func (p parent) kill() {
 	_ = p.cmd.Process.Kill()
 	_ = p.cmd.Wait()
@@ -324,7 +323,7 @@ func TestInterruptedInitdb(t *testing.T) {
 	for tries := 1; ; tries++ {
 		dir = testDir(t)
 		p := startParent(t, dir, false)
-		// Kill it as soon as initdb has made something: nobody reports that, so look.
+		// Kill it as soon as initdb has created a file. There is no notification, so poll.
 		for made := []string(nil); len(made) == 0; made, _ = filepath.Glob(filepath.Join(dir, dataName+"*", "PG_VERSION")) {
 			time.Sleep(time.Millisecond)
 		}
@@ -348,7 +347,7 @@ func TestStalePidFile(t *testing.T) {
 	if err := c.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	// Its number belongs to another program by now.
+	// Simulate a pid that another program has reused.
 	other := exec.Command("sleep", "600")
 	if err := other.Start(); err != nil {
 		t.Fatal(err)
@@ -378,7 +377,7 @@ func TestKillAndRestart(t *testing.T) {
 	if err != nil || len(children) == 0 {
 		t.Fatalf("tree = %v, %v, want the server's children", children, err)
 	}
-	// What a killed server has there stays there, unless it is in the server's own folder.
+	// A killed server's shared memory files stay behind, unless they are in its own folder.
 	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", serverPid(dir)))
 	if err == nil && strings.Contains(strings.ReplaceAll(string(maps), dir, ""), "/dev/shm/") {
 		t.Error("the server has files in /dev/shm")
@@ -435,7 +434,7 @@ func TestPauseAndResume(t *testing.T) {
 	}
 	stopped := 0
 	for _, p := range list {
-		if p.pid != pid && p.ppid != pid || p.state == 'Z' { // a session that ended, which its parent can't collect now
+		if p.pid != pid && p.ppid != pid || p.state == 'Z' { // an ended session that its parent can't reap now
 			continue
 		}
 		if p.state != 'T' {

@@ -16,7 +16,7 @@ import (
 	"testing"
 )
 
-// fakePrograms makes a bin folder whose postgres says that it is the version.
+// fakePrograms creates a bin folder whose postgres reports the given version.
 func fakePrograms(t *testing.T, bin, version string) {
 	t.Helper()
 	if err := os.MkdirAll(bin, 0o755); err != nil {
@@ -39,7 +39,7 @@ func lookIn(dir string) func(string) (string, error) {
 	}
 }
 
-// It isn't parallel: a program can't be run while a process that another test starts still has it open, as it was being written.
+// Not parallel: a program can't be executed while a process that another test forked still has it open for writing.
 func TestFindOrder(t *testing.T) {
 	root := t.TempDir()
 	for dir, version := range map[string]string{
@@ -85,7 +85,7 @@ func TestFind(t *testing.T) {
 	}
 }
 
-// nowhere has no PostgreSQL.
+// nowhere returns places without PostgreSQL.
 func nowhere(t *testing.T) places {
 	return places{lookPath: lookIn(t.TempDir())}
 }
@@ -135,8 +135,7 @@ func TestEnsureNothing(t *testing.T) {
 	}
 }
 
-// archive returns what the mirror serves: a jar that holds a txz that holds programs which call the real
-// ones.
+// archive returns what the mirror serves: a jar with a txz that contains wrappers of the real programs.
 func archive(t *testing.T, real Binaries) []byte {
 	t.Helper()
 	var tarball bytes.Buffer
@@ -172,7 +171,7 @@ func archive(t *testing.T, real Binaries) []byte {
 	return jar.Bytes()
 }
 
-// Nor is this one, for the programs that it unpacks.
+// Not parallel either, because it unpacks and runs programs.
 func TestEnsureDownload(t *testing.T) {
 	real, err := Find(t.Context())
 	if err != nil {

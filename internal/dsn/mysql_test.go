@@ -23,7 +23,7 @@ func readMySQL(text string) (*mysql.Config, error) {
 	return d.MySQL("")
 }
 
-// describe returns the driver's own DSN, and what the configuration demands of TLS.
+// describe returns the driver's own DSN and the configuration's TLS requirement.
 func describe(cfg *mysql.Config) string {
 	security := ""
 	switch {

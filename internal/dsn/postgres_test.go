@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/dsn"
 )
 
-// TestMain removes libpq's variables, which supply what a connection string leaves out.
+// TestMain unsets libpq's variables, which supply defaults for a connection string.
 func TestMain(m *testing.M) {
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PG") {
@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// meaning is all that a configuration of pgx decides, in a form that can be compared.
+// meaning is the effective configuration of pgx, in a comparable form.
 func meaning(cfg *pgxpool.Config) []string {
 	c := cfg.ConnConfig
 	list := []string{fmt.Sprintf("%q %q %q %v %v %v %v %v %v", c.User, c.Password, c.Database, c.RuntimeParams,
@@ -60,7 +60,7 @@ func sameAs(t *testing.T, text, want string) {
 	}
 }
 
-// TestLibpqKeepsItsMeaning: what pgx could connect with is read as pgx reads it.
+// TestLibpqKeepsItsMeaning checks that strings that pgx accepts keep their meaning.
 func TestLibpqKeepsItsMeaning(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{

@@ -97,7 +97,7 @@ func TestDeniedAddresses(t *testing.T) {
 	}
 }
 
-// rules parses entries that are right.
+// rules parses valid entries.
 func rules(t *testing.T, entries ...string) egress.Rules {
 	t.Helper()
 	parsed, err := egress.ParseRules(entries)

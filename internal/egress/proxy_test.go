@@ -18,7 +18,7 @@ import (
 	"github.com/inboxd/inboxd/internal/loopback"
 )
 
-// proxy takes CONNECT and remembers what it was asked for.
+// proxy accepts CONNECT and records the requested addresses.
 type proxy struct {
 	*httptest.Server
 	asked  chan string
@@ -145,7 +145,7 @@ func TestProxyDenied(t *testing.T) {
 	}
 }
 
-// TestProxyFails: whatever the proxy does, the error says that it was the proxy, and nothing that it said.
+// TestProxyFails checks that the error names the proxy and never quotes its response.
 func TestProxyFails(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ name, answer, want string }{

@@ -24,7 +24,7 @@ func newTransport(t *testing.T) *http1.Transport {
 	return transport
 }
 
-// serve gives each request that arrived whole to answer, and counts the connections.
+// serve passes each complete request to answer, and counts the connections.
 func serve(t *testing.T, answer func(net.Conn, *http.Request)) (url string, accepted *atomic.Int64) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -73,7 +73,7 @@ func post(ctx context.Context, t *testing.T, transport http.RoundTripper, url, b
 	return response.StatusCode, string(text), err
 }
 
-// Answers of all kinds are what they are to net/http, and a connection is used again where it can be.
+// All kinds of responses are read as net/http reads them, and connections are reused where possible.
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	for name, raw := range map[string]string{
@@ -102,7 +102,7 @@ func TestAnswers(t *testing.T) {
 			oracle := &http.Transport{MaxResponseHeaderBytes: 64 << 10}
 			defer oracle.CloseIdleConnections()
 			transport := newTransport(t)
-			// Once: how soon it has a connection again, or sees that it can't have it, is a matter of luck.
+			// Only once: whether net/http reuses its connection depends on timing.
 			wantStatus, wantText, wantErr := post(t.Context(), t, oracle, url, "{}")
 			for range 2 {
 				status, text, err := post(t.Context(), t, transport, url, "{}")
@@ -121,7 +121,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// A connection that was closed while nobody used it is noticed, so that no request is lost to it.
+// A connection that the server closed while it was idle is detected, so no request is lost.
 func TestClosedWhileIdle(t *testing.T) {
 	t.Parallel()
 	conns := make(chan net.Conn, 1)
@@ -141,7 +141,7 @@ func TestClosedWhileIdle(t *testing.T) {
 	}
 }
 
-// Who answers before the body has arrived, and never reads it, is heard.
+// A response is read even if the server sends it early and never reads the body.
 func TestEarlyAnswer(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -161,14 +161,14 @@ func TestEarlyAnswer(t *testing.T) {
 		}
 	}()
 	transport := newTransport(t)
-	for range 2 { // the second must not go where the first is still being written
+	for range 2 { // the second request must not use the connection that the first still writes to
 		if status, _, err := post(t.Context(), t, transport, "http://"+listener.Addr().String(), strings.Repeat("x", 16<<20)); status != http.StatusRequestEntityTooLarge {
 			t.Errorf("status %d, %v", status, err)
 		}
 	}
 }
 
-// The end of the context ends an exchange wherever it is.
+// The end of the context aborts an exchange at any stage.
 func TestStopped(t *testing.T) {
 	t.Parallel()
 	for name, raw := range map[string]string{"before the answer": "", "within the headers": "HTTP/1.1 200 OK\r\n", "within the body": "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\ntext"} {

@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/internal/loopback"
 )
 
-// An address is given out once, can be listened on, and isn't given out while somebody does.
+// An address is returned once, can be listened on, and isn't returned while it is in use.
 func TestFree(t *testing.T) {
 	t.Parallel()
 	seen := make(map[netip.AddrPort]bool)

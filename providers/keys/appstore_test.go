@@ -26,7 +26,7 @@ var (
 	issuerKey = sync.OnceValue(func() crypto.Signer { return must(ecdsa.GenerateKey(elliptic.P384(), rand.Reader)) })
 )
 
-// marked is how Apple says what a certificate is for.
+// marked returns the extension with which Apple marks a certificate's purpose.
 func marked(id ...int) []pkix.Extension {
 	return []pkix.Extension{{Id: append(asn1.ObjectIdentifier{1, 2, 840, 113635, 100, 6}, id...), Value: []byte{5, 0}}}
 }
@@ -55,7 +55,7 @@ func appleToken(t testing.TB, payload string, chain ...*x509.Certificate) string
 	return token
 }
 
-// TestAppStore signs as Apple does, and as those who would like to be.
+// TestAppStore signs as Apple does, and as an impostor might.
 func TestAppStore(t *testing.T) {
 	t.Parallel()
 	apple := appleChain(appleKey(), marked(2, 1), marked(11, 1))
@@ -107,8 +107,8 @@ func TestAppStore(t *testing.T) {
 	}
 }
 
-// TestAppleRoot has the certificates with which Apple signs from September 2025 on. Nobody else has their key, so it is the signature that
-// is refused, and nothing before it.
+// TestAppleRoot uses Apple's signing certificates from September 2025. The test lacks their key, so only the signature
+// check must fail.
 func TestAppleRoot(t *testing.T) {
 	t.Parallel()
 	text := must(os.ReadFile("testdata/apple-chain.pem"))

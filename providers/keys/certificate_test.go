@@ -15,7 +15,7 @@ const (
 	snsURL    = "https://sns.eu-central-1.amazonaws.com/SimpleNotificationService-0123456789abcdef.pem"
 )
 
-// TestPublisherURLs has ways to lead a fetch elsewhere, all with a certificate that is right.
+// TestPublisherURLs tries to redirect a fetch to another host, always with a valid certificate.
 func TestPublisherURLs(t *testing.T) {
 	t.Parallel()
 	root := authority("Root", rsaKey())

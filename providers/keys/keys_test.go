@@ -141,7 +141,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// TestParseMistakes has texts that look like keys. What is said of them never has a part of them.
+// TestParseMistakes uses texts that look like keys. The errors must not quote them.
 func TestParseMistakes(t *testing.T) {
 	t.Parallel()
 	rsaPrivate := rsaKey().(*rsa.PrivateKey)
@@ -185,7 +185,7 @@ func TestParseMistakes(t *testing.T) {
 	}
 }
 
-// TestVerify tries signatures on what they don't belong to.
+// TestVerify checks signatures against the wrong keys and texts.
 func TestVerify(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {

@@ -81,7 +81,7 @@ func (s *site) becomes(answer http.HandlerFunc) {
 	s.answer = answer
 }
 
-// want reports another number of fetches since the last call.
+// want fails the test unless the number of fetches since the last call matches.
 func (s *site) want(t *testing.T, fetches int32, when string) {
 	t.Helper()
 	if got := s.fetches.Swap(0); got != fetches {
@@ -122,7 +122,7 @@ func find(t *testing.T, finder keys.Finder, id string, want error) {
 	}
 }
 
-// await returns once something that goes on behind a request has happened.
+// await waits for a background event.
 func await(happened func() bool) {
 	for !happened() {
 		runtime.Gosched()
@@ -138,7 +138,7 @@ func together(f func(i int)) {
 	group.Wait()
 }
 
-// Whatever many requests ask for, it is one fetch, and one a minute for a key that isn't there.
+// Concurrent requests cause one fetch, and an unknown key causes one fetch a minute.
 func TestUnknownKeyFlood(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, publish("", "old"))
@@ -159,7 +159,7 @@ func TestUnknownKeyFlood(t *testing.T) {
 	s.want(t, 1, "a key that has come")
 }
 
-// While the other side is down what is known serves for a day, and what isn't known is no reason to refuse.
+// While the publisher is down, cached keys are used for a day. An unknown key is reported as unavailable, not refused.
 func TestOutage(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, fail(http.StatusServiceUnavailable))
@@ -190,7 +190,7 @@ func TestOutage(t *testing.T) {
 	find(t, finder, "a", nil)
 }
 
-// A document that is due serves while the new one is on its way, however long that takes.
+// An expired document is used while the new one is fetched, however long that takes.
 func TestRefreshKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, publish("max-age=600", "a"))
@@ -240,7 +240,7 @@ func TestCacheControl(t *testing.T) {
 	}
 }
 
-// Whatever goes wrong with a fetch is no fault of the request's.
+// A failed fetch is never blamed on the request.
 func TestFetchFaults(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -280,7 +280,7 @@ func TestFetchFaults(t *testing.T) {
 	}
 }
 
-// Nothing is fetched but over HTTPS, through the dialer that guards the way.
+// Keys are fetched only over HTTPS, and only through the configured dialer.
 func TestGuarded(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, publish("", "a"))
@@ -358,7 +358,7 @@ func TestIssuerElsewhere(t *testing.T) {
 	s.want(t, 1, "the certificate")
 }
 
-// Requests that make URLs up cost PayPal little, and other sources nothing.
+// Requests with invented URLs cause few fetches at PayPal and don't affect other sources.
 func TestMadeUpURLs(t *testing.T) {
 	t.Parallel()
 	leaf := issue(&x509.Certificate{}, otherRSA(), nil, nil)

@@ -32,7 +32,7 @@ func TestVerifyToken(t *testing.T) {
 	}
 	times := func(format string, offset time.Duration) string { return fmt.Sprintf(format, now.Add(offset).Unix()) }
 	fine := signed(private, keys.RS256, `{"a":1}`)
-	// The public key as the secret of an HMAC, as whoever hopes that the token's word counts would have it.
+	// Algorithm confusion: the public key is used as an HMAC secret, in the hope that the token's alg is trusted.
 	spki := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: must(x509.MarshalPKIXPublicKey(rsaKey().Public()))})
 	confused := signed(parse(t, string(spki), keys.HS256), keys.HS256, `{"a":1}`)
 	head, rest, _ := strings.Cut(fine, ".")

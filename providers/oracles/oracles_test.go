@@ -40,7 +40,7 @@ type oracle struct {
 	laxer             []lapse
 }
 
-// lapse is something that the library lets pass and the sheet refuses, on purpose.
+// lapse is a request that the library accepts and the sheet deliberately refuses.
 type lapse struct {
 	reason  providers.Reason
 	header  string // "" for any request

@@ -14,8 +14,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// TestVerdicts makes requests, spoils most of them, and asks both the sheet and the vendor's library who sent them. The
-// libraries have clocks of their own, so it is now.
+// TestVerdicts generates requests, corrupts most of them, and compares the verdicts of the sheet and the vendor's
+// library. It uses the current time, because the libraries read the real clock.
 func TestVerdicts(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {
@@ -81,8 +81,8 @@ var (
 	base64 = regexp.MustCompile(`[A-Za-z0-9+/]{20,}=*`)
 )
 
-// spellOut writes the signature's header as libraries expect it. To inboxd it is the same where proxies have put white
-// space and empty elements into a list (RFC 9110 section 5.6.1), and whether a sender pads its base64.
+// spellOut normalizes the signature's header for the libraries. inboxd also accepts white space and empty elements in
+// a list (RFC 9110 section 5.6.1), and base64 with or without padding.
 func spellOut(r *providers.Request) *providers.Request {
 	spelled := *r
 	spelled.Header = r.Header.Clone()
@@ -99,7 +99,7 @@ func spellOut(r *providers.Request) *providers.Request {
 	return &spelled
 }
 
-// doubt returns why Verify doesn't believe that the vendor sent the request, or "". What the request says is another matter.
+// doubt returns the reason why Verify doesn't authenticate the request, or "". It ignores errors about the content.
 func doubt(v *providers.Verifier, r *providers.Request) providers.Reason {
 	_, err := v.Verify(r)
 	if rejected, ok := errors.AsType[*providers.RejectError](err); ok && rejected.Reason != providers.MalformedBody && rejected.Reason != providers.NoMessageID {
@@ -108,7 +108,7 @@ func doubt(v *providers.Verifier, r *providers.Request) providers.Reason {
 	return ""
 }
 
-// draw makes a request of the sheet's sample, whose body it writes in one way or another.
+// draw creates a request from the sheet's sample, with a randomly formatted body.
 func draw(t *testing.T, v *providers.Verifier, at time.Time) *providers.Request {
 	t.Helper()
 	draft := providers.Draft{Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: at}
@@ -131,7 +131,7 @@ func draw(t *testing.T, v *providers.Verifier, at time.Time) *providers.Request 
 	return r
 }
 
-// spoil changes some of what a sender writes, into something that HTTP still carries, and the port that it calls.
+// spoil corrupts parts of a request, including its port, in ways that are still valid HTTP.
 func spoil(r *providers.Request) {
 	names := slices.Sorted(maps.Keys(r.Header))
 	texts := []string{string(r.Body), r.RawQuery}

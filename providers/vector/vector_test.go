@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/providers/vector"
 )
 
-// TestVectors holds the embedded sheets to every request of testdata.
+// TestVectors checks the embedded sheets against every request in testdata.
 func TestVectors(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {
@@ -35,7 +35,7 @@ func TestVectors(t *testing.T) {
 			})
 		}
 	}
-	// These two are what a source makes of them.
+	// These two depend on the source's settings.
 	missing = slices.DeleteFunc(missing, func(name string) bool {
 		return name == "hmac" || name == "none" || name == inbox.ProviderQueue
 	})
