@@ -47,7 +47,7 @@ test('keys, the title, and times in UTC', async t => {
   await page.keyboard.press('Enter')
   await page.locator('main:focus').waitFor()
   await page.keyboard.press('?')
-  await page.getByRole('heading', { name: 'Keys', exact: true }).waitFor()
+  await page.getByRole('heading', { name: 'Keyboard shortcuts', exact: true }).waitFor()
   await look(page, 'keys')
   await page.keyboard.press('Escape')
   await page.locator('dialog').waitFor({ state: 'detached' })

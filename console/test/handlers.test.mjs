@@ -17,7 +17,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
     at: '/handlers',
     allow: /status of 4[02][92]/
   })
-  await page.getByRole('heading', { name: 'Messages reach nobody' }).waitFor()
+  await page.getByRole('heading', { name: 'There are no handlers' }).waitFor()
   await look(page, 'handlers-empty')
 
   await page.getByRole('link', { name: 'Create a handler' }).click()
@@ -69,7 +69,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await page.getByLabel('Token', { exact: true }).fill('the service knows it')
   await look(page, 'handler-credentials')
   await page.getByRole('button', { name: 'Change', exact: true }).click()
-  await page.getByText('and shows it a bearer token').waitFor()
+  await page.getByText('and authenticates with a bearer token').waitFor()
   await page.getByRole('button', { name: 'Replace…' }).click()
   await page.getByRole('button', { name: 'Create a new secret' }).click()
   await page.locator('.once code').waitFor()
@@ -86,7 +86,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await lookAround(page, 'handler')
   await page.getByRole('button', { name: 'Delete…' }).click()
   await page.getByRole('button', { name: 'Delete', exact: true }).click()
-  await page.getByRole('heading', { name: 'Messages reach nobody' }).waitFor()
+  await page.getByRole('heading', { name: 'There are no handlers' }).waitFor()
 })
 
 test('the list shows the health of each handler', async t => {

@@ -97,7 +97,7 @@ test('all messages, and one', async t => {
     page.getByText('"no such article').first().waitFor()
   )
   await each(t, inboxd, token, `/messages/${parked}?view=compare`, 'compare', page =>
-    page.getByText('Against').waitFor()
+    page.getByText('Compared with').waitFor()
   )
 })
 

@@ -22,7 +22,7 @@ test('a token is created, used and revoked', async t => {
   }
   await make('on-call', 'operate')
   await lookAround(page, 'tokens-make')
-  await page.getByRole('button', { name: 'Make it' }).click()
+  await page.getByRole('button', { name: 'Create the token' }).click()
   const text = (await page.getByText(/^inboxd_/).textContent()) ?? ''
   await lookAround(page, 'tokens')
   const who = await fetch(inboxd.url + '/api/v1/session', { headers: { Authorization: 'Bearer ' + text } })
@@ -31,7 +31,7 @@ test('a token is created, used and revoked', async t => {
   assert.ok(expires_at.startsWith('2099-12-31') || expires_at.startsWith('2100-01-01'), expires_at)
 
   await make('on-call', 'admin')
-  await page.getByRole('button', { name: 'Make it' }).click()
+  await page.getByRole('button', { name: 'Create the token' }).click()
   await page.getByText('The name is taken').waitFor()
   assert.ok(await page.getByRole('radio', { name: 'admin' }).isChecked(), 'the choice is lost')
   await page.getByRole('button', { name: 'Cancel' }).click()
@@ -61,7 +61,7 @@ test('the audit shows who changed what', async t => {
   await page.getByRole('heading', { name: 'books', exact: true }).waitFor()
   await page.goBack()
 
-  await page.getByLabel('What').selectOption('Source created')
+  await page.getByLabel('Action').selectOption('Source created')
   await page.getByRole('row', { name: /Source created shop/ }).waitFor()
   await row.waitFor({ state: 'detached' })
   await page.getByLabel('Name or number').fill('billing')

@@ -130,7 +130,7 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
   return (
     <Ask
       title="Create a token"
-      act="Create"
+      act="Create the token"
       why={false}
       close={close}
       onAct={async (_, form) => {
