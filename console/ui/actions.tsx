@@ -1,4 +1,15 @@
 // The actions of findings: the API names the request, and a button sends it and shows the result.
+import { type JSX, useState } from 'view'
+import { type ApiError, type Schemas, send } from './api'
+import { FollowJob } from './job-progress'
+import { Command } from './lib/copy'
+import { ActionDialog } from './lib/dialog'
+import { count, shortDuration } from './lib/format'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { Mark } from './lib/status'
+import { reasonLabel } from './refusal-reasons'
+import type { Me } from './signin'
 
 type Action = Schemas['FindingAction']
 
@@ -14,7 +25,9 @@ function pinged(p: Schemas['Ping']): JSX.Element {
   return (
     <>
       <Mark tone={p.ok ? 'good' : 'bad'} word={p.ok ? 'Ping succeeded' : 'Ping failed'} />{' '}
-      {p.ok ? `${p.response_status ? 'answered ' + p.response_status : 'answered'} in ${brief(p.duration)}` : p.error}
+      {p.ok
+        ? `${p.response_status ? 'answered ' + p.response_status : 'answered'} in ${shortDuration(p.duration)}`
+        : p.error}
       {p.ok || p.response_body === '' ? null : <pre>{p.response_body.slice(0, 300)}</pre>}
     </>
   )
@@ -67,14 +80,14 @@ export interface Run {
 
 export function ActionButton({ run, confirm }: { run: Run; confirm: (run: Run) => void }): JSX.Element {
   const { action: a, show, changed } = run
-  const [busy, work] = useState(false)
+  const [busy, setBusy] = useState(false)
   const click = () => {
     if (!immediate.includes(a.operation)) return confirm(run)
-    work(true)
+    setBusy(true)
     show(<>{a.label}…</>)
     perform(a, '', show, changed)
-      .then(changed, (e: Refused) => show(<Trouble error={e} />))
-      .finally(() => work(false))
+      .then(changed, (e: ApiError) => show(<ErrorBox error={e} />))
+      .finally(() => setBusy(false))
   }
   return (
     <button type="button" class={a.operation === 'CreateJob' ? 'primary' : ''} disabled={busy} onClick={click}>
@@ -92,16 +105,16 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
   const n =
     p && `${count({ count: p.deliveries, at_least: p.at_least })} ${p.deliveries === 1 ? 'delivery' : 'deliveries'}`
   return (
-    <Ask
+    <ActionDialog
       title={`${a.label} at ${subject}?`}
       act={a.label}
       why={job}
       close={close}
       onAct={reason => perform(a, reason, show, changed).then(changed)}
     >
-      <Trouble error={plan.error} />
+      <ErrorBox error={plan.error} />
       {job && plan.error === undefined ? <p>{n ? `This sends ${n} now, oldest first.` : 'Counting…'}</p> : null}
       <Command text={a.command} />
-    </Ask>
+    </ActionDialog>
   )
 }

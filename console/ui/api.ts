@@ -1,22 +1,24 @@
 // Calls of the operators' API, with the types of openapi.yaml.
+
 import type { components, paths } from './api.d'
+import { confirmSecret } from './confirm-secret'
 
 export type Schemas = components['schemas']
 
 // root is the path prefix under which a proxy serves inboxd, such as /inboxd. It is usually empty.
 export const root = new URL('..', document.querySelector('script')!.src).pathname.slice(0, -1)
 
-export class Refused extends Error {
+export class ApiError extends Error {
   constructor(readonly problem: Schemas['Problem']) {
     super(problem.detail ?? problem.title)
   }
 }
 
 const invalid = (title: string, detail: string) =>
-  new Refused({ type: 'urn:inboxd:problem:invalid', title, status: 422, detail })
+  new ApiError({ type: 'urn:inboxd:problem:invalid', title, status: 422, detail })
 
-// object parses JSON that the user typed. On invalid input it throws the same error type as an API call.
-export function object(text: string): Record<string, unknown> {
+// parseObject parses JSON that the user typed. On invalid input it throws the same error type as an API call.
+export function parseObject(text: string): Record<string, unknown> {
   try {
     return JSON.parse(text)
   } catch (e) {
@@ -24,8 +26,8 @@ export function object(text: string): Record<string, unknown> {
   }
 }
 
-// number parses a number that the user typed. Plain JavaScript would send 0 for an empty field and null for a word.
-export function number(field: string, text: string): number {
+// parseNumber parses a number that the user typed. Plain JavaScript would send 0 for an empty field and null for a word.
+export function parseNumber(field: string, text: string): number {
   if (!/^-?\d*\.?\d+$/.test(text)) throw invalid(field, 'must be a number, such as 20 or 0.5.')
   return Number(text)
 }
@@ -39,8 +41,8 @@ type Answer<O> = O extends { responses: infer R }
 type Body<O> = O extends { requestBody?: { content: { 'application/json': infer B } } } ? B : undefined
 type Query<O> = O extends { parameters: { query?: infer Q } } ? Q : undefined
 
-export type Got<P extends keyof paths> = Answer<Operation<P, 'get'>>
-export type Asked<P extends keyof paths> = Options<Operation<P, 'get'>>
+export type GetResult<P extends keyof paths> = Answer<Operation<P, 'get'>>
+export type GetOptions<P extends keyof paths> = Options<Operation<P, 'get'>>
 export type Path = keyof paths
 
 export interface Options<O> {
@@ -62,7 +64,7 @@ export async function call<P extends keyof paths, V extends Verb>(
   )) as Answer<Operation<P, V>>
 }
 
-export const silence = 'inboxd doesn’t answer.'
+export const noResponse = 'inboxd doesn’t answer.'
 
 // send is the untyped form of call. It can also send a bearer token and read the response as bytes.
 export async function send(
@@ -84,8 +86,9 @@ export async function send(
   )
   const unanswered = (e: unknown): never => {
     if (o.signal?.aborted === true) throw e
-    const detail = silence + (verb === 'get' ? '' : ' The request may have succeeded, so check before you try again.')
-    throw new Refused({ type: 'urn:inboxd:problem:unavailable', title: 'No answer', status: 0, detail })
+    const detail =
+      noResponse + (verb === 'get' ? '' : ' The request may have succeeded, so check before you try again.')
+    throw new ApiError({ type: 'urn:inboxd:problem:unavailable', title: 'No answer', status: 0, detail })
   }
   const response = await fetch(root + '/api/v1' + path + (query.size > 0 ? '?' + query : ''), {
     method: verb.toUpperCase(),
@@ -113,5 +116,5 @@ export async function send(
   if (problem.confirmable === true && (await confirmSecret(problem.errors ?? [])))
     return send(verb, path, { ...o, confirmed: true })
   if (response.status === 401) dispatchEvent(new CustomEvent('signed-out', { detail: problem.sign_in }))
-  throw new Refused(problem)
+  throw new ApiError(problem)
 }

@@ -1,9 +1,19 @@
 // The audit: who changed what, and why.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { Choice } from './filters'
+import { capital } from './lib/format'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading, Pagination } from './lib/page'
+import { link, navigate } from './lib/router'
+import { Columns } from './lib/table'
+import { inUTC, Time } from './lib/time'
+import { Compare } from './payload'
 
 type Entry = Schemas['AuditEntry']
 
-// done maps the verb of an audit action to its label.
-const done: Record<string, string> = {
+// verbLabels maps the verb of an audit action to its label.
+const verbLabels: Record<string, string> = {
   accept: 'accepted',
   cancel: 'cancelled',
   change: 'changed',
@@ -37,7 +47,7 @@ const actions: Record<string, string> = {
 
 function word(action: string): string {
   const [kind = '', ...rest] = action.split('.')
-  const what = done[rest.join('.')]
+  const what = verbLabels[rest.join('.')]
   return what === undefined ? action : `${capital(kind)} ${what}`
 }
 
@@ -45,8 +55,8 @@ const options = Object.entries(actions).flatMap(([kind, names]) =>
   names.split(' ').map((name): [string, string] => [`${kind}.${name}`, word(`${kind}.${name}`)])
 )
 
-// place returns the link to an entry's object, or undefined if the object has no page.
-function place(e: Entry): string | undefined {
+// objectLink returns the link to an entry's object, or undefined if the object has no page.
+function objectLink(e: Entry): string | undefined {
   const [kind, ...rest] = e.action.split('.')
   if (e.message !== undefined) return link('/messages/' + e.message)
   if (rest[0] === 'delete') return undefined
@@ -88,7 +98,7 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
   const cursor = q('cursor')
   const list = useGet('/audit', { query: { ...filter, cursor, limit: 50 } }, cursor === undefined ? 10000 : 0)
   const set = (change: Record<string, string | undefined>) =>
-    go(link('/audit', { ...filter, ...change }).slice(link('').length), true)
+    navigate(link('/audit', { ...filter, ...change }).slice(link('').length), true)
   const any = Object.values(filter).some(v => v !== undefined)
   return (
     <>
@@ -129,12 +139,12 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
           />
         </label>
         {any ? (
-          <button type="button" class="plain" onClick={() => go('/audit', true)}>
+          <button type="button" class="plain" onClick={() => navigate('/audit', true)}>
             Clear
           </button>
         ) : null}
       </div>
-      <Trouble error={list.error} retry={list.reload} />
+      <ErrorBox error={list.error} retry={list.reload} />
       {list.data === undefined ? (
         <Loading error={list.error} />
       ) : list.data.items.length === 0 ? (
@@ -155,13 +165,13 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
           </tbody>
         </table>
       )}
-      <Pages path="/audit" filter={filter} cursor={cursor} next={list.data?.next} />
+      <Pagination path="/audit" filter={filter} cursor={cursor} next={list.data?.next} />
     </>
   )
 }
 
 function Row({ of: e, filter }: { of: Entry; filter: Record<string, string | undefined> }): JSX.Element {
-  const to = place(e)
+  const to = objectLink(e)
   const fields = changed(e)
   return (
     <tr>

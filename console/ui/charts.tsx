@@ -1,4 +1,11 @@
 // The charts of requests and deliveries over time.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { count } from './lib/format'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { currentPath, navigate } from './lib/router'
+import { clock, day } from './lib/time'
 
 type Kind = Exclude<keyof Schemas['HistoryStep'], 'at'>
 type Pick = (from: string, to: string) => void
@@ -17,8 +24,8 @@ const ranges: Record<string, [word: string, ms: number]> = {
 // rangeOf returns the range that a page's URL names, in milliseconds.
 export const rangeOf = (query: URLSearchParams): number => ranges[query.get('last') ?? '']?.[1] ?? 3600e3
 
-// span converts a duration from the API, such as 1h30m, to milliseconds.
-const span = (text: string) =>
+// parseDuration converts a duration from the API, such as 1h30m, to milliseconds.
+const parseDuration = (text: string) =>
   [...text.matchAll(/(\d+)([hm])/g)].reduce((t, [, n, unit]) => t + +n! * (unit === 'h' ? 3600e3 : 60e3), 0)
 
 // ceiling returns the maximum of a chart's scale: a round number whose half is also an integer.
@@ -35,8 +42,8 @@ interface Props {
   pick?: Pick // by default it opens the messages of that time
 }
 
-// History draws the range that the URL names, and keeps it current.
-export function History({ of = {}, only, pick }: Props): JSX.Element {
+// TrafficCharts draws the range that the URL names, and keeps it current.
+export function TrafficCharts({ of = {}, only, pick }: Props): JSX.Element {
   const query = new URLSearchParams(location.search)
   const last = rangeOf(query)
   const history = useLoad(
@@ -47,7 +54,7 @@ export function History({ of = {}, only, pick }: Props): JSX.Element {
     JSON.stringify([last, of]),
     last > 3600e3 ? 60e3 : 5000
   )
-  const show: Pick = (from, to) => go('/messages?' + new URLSearchParams({ ...(of as object), from, to }))
+  const show: Pick = (from, to) => navigate('/messages?' + new URLSearchParams({ ...(of as object), from, to }))
   return (
     <section class="history" aria-label="History">
       <div class="ranges" role="group" aria-label="Time range">
@@ -58,14 +65,14 @@ export function History({ of = {}, only, pick }: Props): JSX.Element {
             aria-pressed={ms === last}
             onClick={() => {
               query.set('last', name)
-              go(here() + '?' + query, true)
+              navigate(currentPath() + '?' + query, true)
             }}
           >
             {word}
           </button>
         ))}
       </div>
-      <Trouble error={history.error} />
+      <ErrorBox error={history.error} />
       <div class="charts">
         {history.data &&
           (only ? [only] : Object.keys(charts)).map(name => (
@@ -79,10 +86,10 @@ export function History({ of = {}, only, pick }: Props): JSX.Element {
 // Chart stacks its counts on the axis. The legend shows the values of the bar under the pointer, the finger or the
 // arrow keys, and otherwise the totals. A drag with the mouse picks a time.
 function Chart({ name, of: history, pick }: { name: string; of: Schemas['History']; pick: Pick }): JSX.Element {
-  const [bar, point] = useState<number>()
-  const [dragged, drag] = useState<number>() // where a drag began
+  const [bar, setBar] = useState<number>()
+  const [dragged, setDragged] = useState<number>() // where a drag began
   const kinds = Object.entries(charts[name]!) as Array<[Kind, string]>
-  const step = span(history.step)
+  const step = parseDuration(history.step)
   const from = +new Date(history.from)
   const bars = Math.max(1, Math.ceil((+new Date(history.to) - from) / step))
   const barOf = (s: Schemas['HistoryStep']) => Math.round((+new Date(s.at) - from) / step)
@@ -121,22 +128,22 @@ function Chart({ name, of: history, pick }: { name: string; of: Schemas['History
         aria-valuenow={bar ?? bars - 1}
         aria-valuetext={`${when}: ${kinds.map(([k, word]) => `${word} ${value(k)}`).join('; ')}`}
         onPointerDown={e => {
-          point(under(e))
+          setBar(under(e))
           if (e.pointerType !== 'mouse' || e.button !== 0) return
-          drag(under(e))
+          setDragged(under(e))
           e.currentTarget.setPointerCapture(e.pointerId)
         }}
-        onPointerMove={e => point(under(e))}
+        onPointerMove={e => setBar(under(e))}
         onPointerUp={() => {
           if (dragged !== undefined) open()
-          drag(undefined)
+          setDragged(undefined)
         }}
-        onPointerLeave={e => e.pointerType === 'mouse' && point(undefined)}
-        onBlur={() => point(undefined)}
+        onPointerLeave={e => e.pointerType === 'mouse' && setBar(undefined)}
+        onBlur={() => setBar(undefined)}
         onKeyDown={e => {
           const now = bar ?? bars
           const to = { ArrowLeft: now - 1, ArrowRight: now + 1, Home: 0, End: bars }[e.key]
-          if (to !== undefined) point(within(to))
+          if (to !== undefined) setBar(within(to))
           else if (e.key === 'Enter') open()
           else return
           e.preventDefault()

@@ -1,4 +1,8 @@
 // The form fields for the credentials that inboxd sends to a handler.
+import { type JSX, useState } from 'view'
+import type { Schemas } from './api'
+import { SelectOptions } from './lib/form'
+import { SecretField } from './secrets'
 
 type Credentials = Schemas['Credentials']
 
@@ -38,13 +42,13 @@ const fields: Record<
 }
 
 export function CredentialFields({ first = 'none' }: { first?: string }): JSX.Element {
-  const [kind, choose] = useState(first)
+  const [kind, setKind] = useState(first)
   return (
     <>
       <label class="wide">
         Authentication <small>in addition to the signature</small>
-        <select name="credential-kind" value={kind} onChange={e => choose(e.currentTarget.value)}>
-          <Options of={kinds} />
+        <select name="credential-kind" value={kind} onChange={e => setKind(e.currentTarget.value)}>
+          <SelectOptions of={kinds} />
         </select>
       </label>
       {fields[kind]!.map(([name, word, type, required]) => (
@@ -81,4 +85,3 @@ export function credentialsOf(form: FormData): Credentials {
   }
   return {}
 }
-

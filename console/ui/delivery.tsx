@@ -1,4 +1,14 @@
 // One delivery on the message page: its attempts, the handler's response, and the operator's actions.
+import { type JSX, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { obstacles } from './job-outcome'
+import { shortDuration } from './lib/format'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { link } from './lib/router'
+import { Status } from './lib/status'
+import { Time } from './lib/time'
+import { fold, pause } from './timeline'
 
 type Delivery = Schemas['Delivery']
 type Event = Schemas['Event']
@@ -8,7 +18,8 @@ function Retried({ d, seq }: { d: Delivery; seq: number }): JSX.Element | null {
   if (d.status === 'DONE' && d.claimed_at !== undefined)
     return (
       <b class="good">
-        Delivered{d.response_status === undefined ? '' : `: answered ${d.response_status}`} in {brief(d.duration)}
+        Delivered{d.response_status === undefined ? '' : `: answered ${d.response_status}`} in{' '}
+        {shortDuration(d.duration)}
       </b>
     )
   if (d.status === 'DONE' || d.status === 'DISCARDED') return null
@@ -28,13 +39,13 @@ export function DeliveryCard({
   d: Delivery
   events: Event[]
   may: boolean
-  conflict: Refused | undefined
+  conflict: ApiError | undefined
   retry: () => Promise<boolean>
   ask: (a: 'discard' | 'done') => void
 }): JSX.Element {
-  const [error, fail] = useState<Refused>()
-  const [retried, follow] = useState<Delivery>()
-  const [sending, send] = useState(false)
+  const [error, setError] = useState<ApiError>()
+  const [retried, setRetried] = useState<Delivery>()
+  const [sending, setSending] = useState(false)
   const seq = retried?.replay_no === d.replay_no ? retried.claim_seq : undefined
   const queued = d.status === 'PENDING' || d.status === 'WAITING'
   const detail = useLoad(
@@ -66,11 +77,11 @@ export function DeliveryCard({
             class="primary"
             disabled={sending || seq === d.claim_seq}
             onClick={() => {
-              send(true)
-              fail(undefined)
+              setSending(true)
+              setError(undefined)
               retry()
-                .then(moved => follow(moved ? d : undefined), fail)
-                .finally(() => send(false))
+                .then(moved => setRetried(moved ? d : undefined), setError)
+                .finally(() => setSending(false))
             }}
           >
             Retry now
@@ -93,7 +104,7 @@ export function DeliveryCard({
             {i === 0 ? null : <span class="pause">{pause(steps[i - 1]!.until, e.at)}</span>}
             <span class="step" title={e.detail}>
               {e.response_status ?? e.class ?? e.kind}
-              <small>{e.times > 1 ? `× ${e.times}` : brief(e.duration)}</small>
+              <small>{e.times > 1 ? `× ${e.times}` : shortDuration(e.duration)}</small>
             </span>
           </li>
         ))}
@@ -101,7 +112,7 @@ export function DeliveryCard({
       <div role="status">
         {hold !== undefined ? (
           <b class="warn">
-            Not attempted: {holds[hold.obstacle] ?? hold.obstacle}
+            Not attempted: {obstacles[hold.obstacle] ?? hold.obstacle}
             {hold.error === undefined ? '' : ` (${hold.error})`}
           </b>
         ) : seq === undefined ? null : (
@@ -116,7 +127,7 @@ export function DeliveryCard({
           )}
         </div>
       )}
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       {conflict === undefined ? null : (
         <p class="conflict" role="alert">
           Nothing was done: {conflict.problem.detail ?? 'its status had changed.'} This is its current state.

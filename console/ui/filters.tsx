@@ -1,4 +1,7 @@
 // The filters and the search field above lists.
+import { type JSX, useEffect, useRef, useState } from 'view'
+import { count } from './lib/format'
+import { inUTC } from './lib/time'
 
 export type Filter = Record<string, string | undefined>
 
@@ -11,8 +14,8 @@ export const searches = {
 } as const
 export type By = keyof typeof searches
 
-// Bound edits the start or end of a list's time range, in the time zone that the console displays.
-export function Bound({ name, at, set }: { name: string; at?: string; set: (at?: string) => void }): JSX.Element {
+// TimeBound edits the start or end of a list's time range, in the time zone that the console displays.
+export function TimeBound({ name, at, set }: { name: string; at?: string; set: (at?: string) => void }): JSX.Element {
   const field = useRef<HTMLInputElement>(null)
   useEffect(() => {
     if (field.current === document.activeElement) return // don't overwrite a date while the user types it
@@ -46,7 +49,7 @@ export function Search({
   field: { current: HTMLInputElement | null }
   set: (change: Filter) => void
 }): JSX.Element {
-  const [kind, choose] = useState<By>(by)
+  const [kind, setKind] = useState<By>(by)
   return (
     <form
       role="search"
@@ -61,7 +64,7 @@ export function Search({
         aria-label="Search by"
         value={kind}
         onChange={e => {
-          choose(e.currentTarget.value as By)
+          setKind(e.currentTarget.value as By)
           field.current?.focus()
         }}
       >
@@ -122,10 +125,10 @@ export const Chip = ({ name, value, drop }: { name: string; value: string; drop:
   </span>
 )
 
-// useNarrowed keeps a long list short: it returns its first rows, a field that filters by name, and a button for more.
-export function useNarrowed<T extends { name: string }>(all: T[]) {
-  const [text, type] = useState('')
-  const [most, extend] = useState(50)
+// useNameFilter keeps a long list short: it returns its first rows, a field that filters by name, and a button for more.
+export function useNameFilter<T extends { name: string }>(all: T[]) {
+  const [text, setText] = useState('')
+  const [most, setMost] = useState(50)
   const found = all.filter(one => one.name.includes(text.trim().toLowerCase()))
   return {
     rows: found.slice(0, most),
@@ -135,13 +138,13 @@ export function useNarrowed<T extends { name: string }>(all: T[]) {
           type="search"
           aria-label="Filter by name"
           placeholder="Filter by name"
-          onInput={e => type(e.currentTarget.value)}
+          onInput={e => setText(e.currentTarget.value)}
         />
       ),
     more:
       found.length > most ? (
         <p class="pages">
-          <button type="button" onClick={() => extend(most + 200)}>
+          <button type="button" onClick={() => setMost(most + 200)}>
             Show more ({count(found.length - most)} left)
           </button>
         </p>

@@ -1,4 +1,13 @@
 // The API's findings, as one card for each source or handler, with a button for each action.
+import { type JSX, useState } from 'view'
+import { ActionButton, allowed, Confirm, type Run } from './actions'
+import type { Schemas } from './api'
+import { Severity } from './health'
+import { Command } from './lib/copy'
+import { count } from './lib/format'
+import { link } from './lib/router'
+import { Time } from './lib/time'
+import type { Me } from './signin'
 
 type Finding = Schemas['Finding']
 
@@ -36,9 +45,9 @@ interface Props {
 }
 
 export function Findings({ items, me, changed, own = false, except = [], none = null }: Props): JSX.Element {
-  const [acted, act] = useState<Record<string, Acted>>({})
-  const [most, extend] = useState(10)
-  const [asked, ask] = useState<Run>()
+  const [acted, setActed] = useState<Record<string, Acted>>({})
+  const [most, setMost] = useState(10)
+  const [asked, setAsked] = useState<Run>()
   const groups = bySubject(items)
   const keys = [...groups.keys()].filter(key => !(key in acted))
   for (const [key, { place }] of Object.entries(acted).sort((a, b) => a[1].place - b[1].place))
@@ -55,7 +64,7 @@ export function Findings({ items, me, changed, own = false, except = [], none = 
         a => a === actions.find(b => b.command === a.command) && allowed(a, me) && !except.includes(a.operation)
       )
     const show = (command: string) => (result: JSX.Element) =>
-      act(all => ({ ...all, [key]: { place, results: { ...all[key]?.results, [command]: result } } }))
+      setActed(all => ({ ...all, [key]: { place, results: { ...all[key]?.results, [command]: result } } }))
     return (
       <li key={key} class={findings[0]?.severity} aria-label={name}>
         {name === undefined || own ? null : (
@@ -81,7 +90,7 @@ export function Findings({ items, me, changed, own = false, except = [], none = 
                   <ActionButton
                     key={action.command}
                     run={{ action, subject: name ?? 'inboxd', show: show(action.command), changed }}
-                    confirm={ask}
+                    confirm={setAsked}
                   />
                 ))}
               </div>
@@ -91,7 +100,7 @@ export function Findings({ items, me, changed, own = false, except = [], none = 
         {findings.length === 0 ? (
           <p class="buttons">
             No findings now.
-            <button type="button" onClick={() => act(({ [key]: _, ...others }) => others)}>
+            <button type="button" onClick={() => setActed(({ [key]: _, ...others }) => others)}>
               Dismiss
             </button>
           </p>
@@ -119,12 +128,12 @@ export function Findings({ items, me, changed, own = false, except = [], none = 
       {keys.length === 0 ? none : <ul class="findings">{keys.slice(0, most).map(card)}</ul>}
       {keys.length > most ? (
         <p class="pages">
-          <button type="button" onClick={() => extend(most + 50)}>
+          <button type="button" onClick={() => setMost(most + 50)}>
             Show more ({count(keys.length - most)} left)
           </button>
         </p>
       ) : null}
-      {asked === undefined ? null : <Confirm run={asked} close={() => ask(undefined)} />}
+      {asked === undefined ? null : <Confirm run={asked} close={() => setAsked(undefined)} />}
     </>
   )
 }

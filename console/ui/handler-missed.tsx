@@ -1,12 +1,18 @@
 // The stored messages that match a new handler, and the offer to deliver them.
+import { type JSX, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { FollowJob } from './job-progress'
+import { count } from './lib/format'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
 
 const periods = { 'Any time': 0, 'The last hour': 1, 'The last 24 hours': 24, 'The last 7 days': 168 }
 
 export function Missed({ handler }: { handler: string }): JSX.Element | null {
-  const [period, choose] = useState<{ hours: number; from?: string }>({ hours: 0 })
-  const [job, follow] = useState<string>()
-  const [sending, send] = useState(false)
-  const [error, fail] = useState<Refused>()
+  const [period, setPeriod] = useState<{ hours: number; from?: string }>({ hours: 0 })
+  const [job, setJob] = useState<string>()
+  const [sending, setSending] = useState(false)
+  const [error, setError] = useState<ApiError>()
   const body: Schemas['NewJob'] = {
     action: 'replay',
     to_handler: handler,
@@ -17,7 +23,7 @@ export function Missed({ handler }: { handler: string }): JSX.Element | null {
     JSON.stringify(body)
   )
   if (job !== undefined) return <FollowJob id={job} />
-  if (plan.data === undefined) return <Trouble error={plan.error} retry={plan.reload} />
+  if (plan.data === undefined) return <ErrorBox error={plan.error} retry={plan.reload} />
   const { deliveries, at_least = false } = plan.data
   const none = deliveries === 0 && !at_least
   if (none && period.hours === 0 && !plan.busy) return null
@@ -32,7 +38,7 @@ export function Missed({ handler }: { handler: string }): JSX.Element | null {
         value={period.hours}
         onChange={e => {
           const hours = +e.currentTarget.value
-          choose(hours === 0 ? { hours } : { hours, from: new Date(Date.now() - hours * 3600e3).toISOString() })
+          setPeriod(hours === 0 ? { hours } : { hours, from: new Date(Date.now() - hours * 3600e3).toISOString() })
         }}
       >
         {Object.entries(periods).map(([word, hours]) => (
@@ -45,15 +51,15 @@ export function Missed({ handler }: { handler: string }): JSX.Element | null {
         type="button"
         disabled={none || sending || plan.busy}
         onClick={() => {
-          send(true)
+          setSending(true)
           call('post', '/jobs', { body })
-            .then(created => follow((created as Schemas['Job']).id), fail)
-            .finally(() => send(false))
+            .then(created => setJob((created as Schemas['Job']).id), setError)
+            .finally(() => setSending(false))
         }}
       >
         Deliver them
       </button>
-      <Trouble error={error ?? plan.error} />
+      <ErrorBox error={error ?? plan.error} />
     </section>
   )
 }

@@ -1,10 +1,19 @@
 // Creating a handler.
+import { type JSX, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { CredentialFields, credentialsOf } from './credentials'
+import { Missed } from './handler-missed'
+import { OneTimeSecret } from './lib/copy'
+import { Crumbs, ErrorBox } from './lib/page'
+import { link } from './lib/router'
+import { Ping } from './ping'
+import { Subscribe, type Subscription } from './subscription'
 
 // NewHandler creates a handler and shows its secret once.
 export function NewHandler({ source }: { source: string }): JSX.Element {
-  const [draft, edit] = useState<Subscription>({ sources: [source], message_types: ['*'], expression: '' })
-  const [made, tell] = useState<Schemas['CreatedHandler']>()
-  const [error, fail] = useState<Refused>()
+  const [draft, setDraft] = useState<Subscription>({ sources: [source], message_types: ['*'], expression: '' })
+  const [made, setMade] = useState<Schemas['CreatedHandler']>()
+  const [error, setError] = useState<ApiError>()
   if (made !== undefined) {
     const { name } = made.handler
     return (
@@ -15,7 +24,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
         </header>
         <div class="start">
           <p>Your service uses this secret to verify that a message comes from inboxd:</p>
-          <Once text={made.secret} label="Copy the secret" />
+          <OneTimeSecret text={made.secret} label="Copy the secret" />
           <p class="hint">The handler receives the messages that arrive from now on.</p>
           <Missed handler={name} />
           <div class="filters">
@@ -46,7 +55,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
             ...draft,
             ...(Object.keys(credentials).length === 0 ? {} : { credentials })
           }
-          call('post', '/handlers', { body }).then(tell, fail)
+          call('post', '/handlers', { body }).then(setMade, setError)
         }}
       >
         <div class="fields">
@@ -63,8 +72,8 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
           <summary>Credentials that your service requires</summary>
           <CredentialFields />
         </details>
-        <Subscribe value={draft} onChange={edit} />
-        <Trouble error={error} />
+        <Subscribe value={draft} onChange={setDraft} />
+        <ErrorBox error={error} />
         <footer class="acts">
           <a class="button" href={link('/handlers')}>
             Cancel

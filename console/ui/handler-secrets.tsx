@@ -1,6 +1,14 @@
 // The secrets section of a handler's page: its signing secrets and its credentials.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { CredentialFields, credentialsOf } from './credentials'
+import { OneTimeSecret } from './lib/copy'
+import { ActionDialog } from './lib/dialog'
+import { useGet } from './lib/load'
+import { Overlap, SecretList } from './secrets'
+import type { Me } from './signin'
 
-export function shown(c: Schemas['ShownCredentials'] | undefined): string {
+export function describeCredentials(c: Schemas['ShownCredentials'] | undefined): string {
   const all = [
     ...(c?.headers ?? []).map(h => 'the header ' + h),
     c?.bearer === true ? 'a bearer token' : '',
@@ -20,42 +28,50 @@ interface Props {
 export function HandlerSecrets({ handler: h, me, done }: Props): JSX.Element {
   const { name } = h
   const list = useGet('/handlers/{name}/secrets', { path: { name } })
-  const [ask, open] = useState<'rotate' | 'credentials'>()
-  const [made, show] = useState('')
+  const [ask, setAsk] = useState<'rotate' | 'credentials'>()
+  const [made, setMade] = useState('')
   const changed = () => {
     list.reload()
     done()
   }
-  const close = () => open(undefined)
+  const close = () => setAsk(undefined)
   return (
     <section>
       <header class="over">
         <h2>Secrets</h2>
         {me.may('admin') ? (
           <>
-            <button type="button" onClick={() => open('rotate')}>
+            <button type="button" onClick={() => setAsk('rotate')}>
               Replace…
             </button>
-            <button type="button" onClick={() => open('credentials')}>
+            <button type="button" onClick={() => setAsk('credentials')}>
               Credentials…
             </button>
           </>
         ) : null}
       </header>
       <p class="about">
-        inboxd signs each delivery{shown(h.credentials) === '' ? '' : `, and authenticates with ${shown(h.credentials)}`}.
+        inboxd signs each delivery
+        {describeCredentials(h.credentials) === ''
+          ? ''
+          : `, and authenticates with ${describeCredentials(h.credentials)}`}
+        .
       </p>
-      {made === '' ? null : <Once text={made} label="Copy the secret" />}
-      <SecretList list={list} me={me} warning="If the handler knows only this secret, it will refuse all deliveries."
-retire={secret => call('delete', '/handlers/{name}/secrets/{secret}', { path: { name, secret } }).then(changed)} />
+      {made === '' ? null : <OneTimeSecret text={made} label="Copy the secret" />}
+      <SecretList
+        list={list}
+        me={me}
+        warning="If the handler knows only this secret, it will refuse all deliveries."
+        retire={secret => call('delete', '/handlers/{name}/secrets/{secret}', { path: { name, secret } }).then(changed)}
+      />
       {ask === 'rotate' ? (
-        <Ask
+        <ActionDialog
           title={`Replace the signing secret of ${name}?`}
           act="Create a new secret"
           close={close}
           onAct={async (reason, fields) => {
             const body = { reason, overlap: fields.get('overlap') as string }
-            show((await call('post', '/handlers/{name}/secrets/rotate', { path: { name }, body })).secret ?? '')
+            setMade((await call('post', '/handlers/{name}/secrets/rotate', { path: { name }, body })).secret ?? '')
             changed()
           }}
         >
@@ -64,9 +80,9 @@ retire={secret => call('delete', '/handlers/{name}/secrets/{secret}', { path: { 
             The current secrets
             <Overlap />
           </label>
-        </Ask>
+        </ActionDialog>
       ) : ask === 'credentials' ? (
-        <Ask
+        <ActionDialog
           title={`Change the credentials for ${name}?`}
           act="Change"
           why={false}
@@ -77,15 +93,13 @@ retire={secret => call('delete', '/handlers/{name}/secrets/{secret}', { path: { 
           }}
         >
           <p>
-            {shown(h.credentials) === ''
+            {describeCredentials(h.credentials) === ''
               ? 'inboxd currently sends only the signature.'
-              : `The new credentials replace ${shown(h.credentials)}.`}
+              : `The new credentials replace ${describeCredentials(h.credentials)}.`}
           </p>
           <CredentialFields />
-        </Ask>
-      ) : (
-        null
-      )}
+        </ActionDialog>
+      ) : null}
     </section>
   )
 }

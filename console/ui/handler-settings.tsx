@@ -1,55 +1,122 @@
 // The settings section of a handler's page.
+import type { JSX } from 'view'
+import { call, parseNumber, type Schemas } from './api'
+import { CredentialFields, credentialsOf } from './credentials'
+import { splitList } from './lib/form'
+import { type Change, type Setting, SettingsSection } from './lib/settings'
+import type { Me } from './signin'
 
 type Handler = Schemas['Handler']
 type HandlerSetting = Setting & { field: keyof Schemas['HandlerChange'] & keyof Handler }
 
 const common: HandlerSetting[] = [
-{ field: 'url', label: 'URL', hint: 'where messages are delivered', input: 'wide' },
-{ field: 'concurrency', label: 'Concurrency', hint: 'requests in flight from each instance', unit: 'requests' },
-{ field: 'rate_limit', label: 'Rate limit', hint: 'attempts per second across all instances; 0 means no limit', off: 'none', unit: 'per second' },
-{ field: 'timeout', label: 'Timeout', hint: 'for a response, such as 30s' },
-{ field: 'max_retry_count', label: 'Retries', hint: 'before a delivery is parked', off: 'none', unit: 'retries' },
-{ field: 'ordering', label: 'Ordering', hint: 'whether messages of an ordering key are sent one at a time', choices: { none: 'none', key: 'by ordering key' } }
+  { field: 'url', label: 'URL', hint: 'where messages are delivered', input: 'wide' },
+  { field: 'concurrency', label: 'Concurrency', hint: 'requests in flight from each instance', unit: 'requests' },
+  {
+    field: 'rate_limit',
+    label: 'Rate limit',
+    hint: 'attempts per second across all instances; 0 means no limit',
+    off: 'none',
+    unit: 'per second'
+  },
+  { field: 'timeout', label: 'Timeout', hint: 'for a response, such as 30s' },
+  { field: 'max_retry_count', label: 'Retries', hint: 'before a delivery is parked', off: 'none', unit: 'retries' },
+  {
+    field: 'ordering',
+    label: 'Ordering',
+    hint: 'whether messages of an ordering key are sent one at a time',
+    choices: { none: 'none', key: 'by ordering key' }
+  }
 ]
 
 const advanced = (h: Handler): HandlerSetting[] => [
-{ field: 'backoff_base', label: 'Initial backoff', hint: 'after the first failure, such as 5s' },
-{ field: 'backoff_factor', label: 'Backoff factor', hint: 'multiplies the backoff after each failure' },
-{ field: 'backoff_cap', label: 'Maximum backoff', hint: 'such as 1h' },
-{ field: 'backoff_jitter', label: 'Jitter', hint: 'up to this fraction of a backoff is added, from 0 to 1', off: 'none' },
-{ field: 'max_age', label: 'Maximum age', hint: 'from receipt until a failing delivery is parked; 0s means no limit', off: 'no limit' },
-{ field: 'permanent_statuses', label: 'Permanent statuses', hint: 'park a delivery without a retry, such as 400 422', off: 'none' },
-{ field: 'default_content_type', label: 'Default content type', hint: 'for a body that arrived without one; HTTP only', off: 'JSON is detected' },
-{ field: 'when_parked', label: 'When a delivery is parked', hint: 'whether later messages of its ordering key wait', choices: { block: 'later messages wait', skip: 'later messages continue' }, irrelevant: h.ordering !== 'key' },
-{ field: 'late', label: 'Late messages', hint: 'messages that arrive after a newer one with the same ordering key', choices: { ignore: 'deliver', mark: 'mark and deliver', hold: 'park' } },
-{ field: 'breaker_failures', label: 'Breaker threshold', hint: 'failures that open the breaker; 0 disables it', off: 'off', unit: 'failures' },
-{ field: 'breaker_attempts', label: 'Breaker window', hint: 'attempts in which failures are counted; 0 counts failures in a row', off: 'in a row', unit: 'attempts', irrelevant: h.breaker_failures === 0 },
-{ field: 'breaker_pause', label: 'Breaker trial interval', hint: 'such as 30s', irrelevant: h.breaker_failures === 0 }
+  { field: 'backoff_base', label: 'Initial backoff', hint: 'after the first failure, such as 5s' },
+  { field: 'backoff_factor', label: 'Backoff factor', hint: 'multiplies the backoff after each failure' },
+  { field: 'backoff_cap', label: 'Maximum backoff', hint: 'such as 1h' },
+  {
+    field: 'backoff_jitter',
+    label: 'Jitter',
+    hint: 'up to this fraction of a backoff is added, from 0 to 1',
+    off: 'none'
+  },
+  {
+    field: 'max_age',
+    label: 'Maximum age',
+    hint: 'from receipt until a failing delivery is parked; 0s means no limit',
+    off: 'no limit'
+  },
+  {
+    field: 'permanent_statuses',
+    label: 'Permanent statuses',
+    hint: 'park a delivery without a retry, such as 400 422',
+    off: 'none'
+  },
+  {
+    field: 'default_content_type',
+    label: 'Default content type',
+    hint: 'for a body that arrived without one; HTTP only',
+    off: 'JSON is detected'
+  },
+  {
+    field: 'when_parked',
+    label: 'When a delivery is parked',
+    hint: 'whether later messages of its ordering key wait',
+    choices: { block: 'later messages wait', skip: 'later messages continue' },
+    irrelevant: h.ordering !== 'key'
+  },
+  {
+    field: 'late',
+    label: 'Late messages',
+    hint: 'messages that arrive after a newer one with the same ordering key',
+    choices: { ignore: 'deliver', mark: 'mark and deliver', hold: 'park' }
+  },
+  {
+    field: 'breaker_failures',
+    label: 'Breaker threshold',
+    hint: 'failures that open the breaker; 0 disables it',
+    off: 'off',
+    unit: 'failures'
+  },
+  {
+    field: 'breaker_attempts',
+    label: 'Breaker window',
+    hint: 'attempts in which failures are counted; 0 counts failures in a row',
+    off: 'in a row',
+    unit: 'attempts',
+    irrelevant: h.breaker_failures === 0
+  },
+  { field: 'breaker_pause', label: 'Breaker trial interval', hint: 'such as 30s', irrelevant: h.breaker_failures === 0 }
 ]
 
 export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me: Me; done: () => void }): JSX.Element {
   const settings = [...common, ...advanced(h).map(s => ({ ...s, advanced: true }))]
-  const needsCredentials = (changes: Change[]) => h.credentials !== undefined && changes.some(([s]) => s.field === 'url')
+  const needsCredentials = (changes: Change[]) =>
+    h.credentials !== undefined && changes.some(([s]) => s.field === 'url')
   const save = async (changes: Change[], form: FormData) => {
     const body: Record<string, unknown> = needsCredentials(changes) ? { credentials: credentialsOf(form) } : {}
     for (const [{ field, label }, text] of changes) {
       const current = h[field as keyof Handler]
-      if (Array.isArray(current)) body[field] = splitList(text).map(n => number(label, n))
-      else body[field] = typeof current === 'number' ? number(label, text) : text
+      if (Array.isArray(current)) body[field] = splitList(text).map(n => parseNumber(label, n))
+      else body[field] = typeof current === 'number' ? parseNumber(label, text) : text
     }
     await call('patch', '/handlers/{name}', { path: { name: h.name }, body: body as Schemas['HandlerChange'] })
     done()
   }
   return (
-    <SettingsSection settings={settings}
+    <SettingsSection
+      settings={settings}
       values={Object.fromEntries(settings.map(s => [s.field, [h[s.field]].flat().join(' ')]))}
-      editable={me.may('admin')} save={save} advancedLabel="Advanced: backoff, breaker and more"
-      moreFields={changes => needsCredentials(changes) ? (
-        <>
-          <p class="notice">Enter the credentials again. inboxd doesn’t send stored credentials to a new URL.</p>
-          <CredentialFields />
-        </>
-      ) : null}
+      editable={me.may('admin')}
+      save={save}
+      advancedLabel="Advanced: backoff, breaker and more"
+      moreFields={changes =>
+        needsCredentials(changes) ? (
+          <>
+            <p class="notice">Enter the credentials again. inboxd doesn’t send stored credentials to a new URL.</p>
+            <CredentialFields />
+          </>
+        ) : null
+      }
     />
   )
 }

@@ -1,11 +1,33 @@
 // The page of one handler: its health, backlog and settings.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { TrafficCharts } from './charts'
+import { Findings } from './findings'
+import { HandlerSecrets } from './handler-secrets'
+import { HandlerSettings } from './handler-settings'
+import { Subscribed } from './handler-subscription'
+import { backlog, type Stats } from './handlers'
+import { Health } from './health'
+import { type Action, JobDialog } from './job-dialog'
+import { RecentJobs } from './job-progress'
+import { ActionDialog, RemoveDialog } from './lib/dialog'
+import { count, rate, shortDuration } from './lib/format'
+import { useGet } from './lib/load'
+import { Crumbs, ErrorBox, LoadingPage } from './lib/page'
+import { link, navigate } from './lib/router'
+import { Fact } from './lib/table'
+import { Time } from './lib/time'
+import { BlockedKeys, Causes } from './parked'
+import { Compare } from './payload'
+import { Ping } from './ping'
+import type { Me } from './signin'
 
 export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element {
   const handler = useGet('/handlers/{name}', { path: { name } }, 5000)
   const stats = useGet('/stats', { query: { only_handler: name, top: 5 } }, 5000)
   const causes = useGet('/parked', { query: { handler: name } }, 5000)
-  const [ask, open] = useState<'pause' | 'delete' | [Action, Schemas['JobFilter']]>()
-  const close = () => open(undefined)
+  const [ask, setAsk] = useState<'pause' | 'delete' | [Action, Schemas['JobFilter']]>()
+  const close = () => setAsk(undefined)
   const h = handler.data
   if (h === undefined)
     return (
@@ -30,22 +52,22 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
           <>
             <Ping name={name} />
             {s?.backlog.failed.count || parked.length > 0 ? (
-              <button type="button" onClick={() => open(['retry', { handler: name, failed: true }])}>
+              <button type="button" onClick={() => setAsk(['retry', { handler: name, failed: true }])}>
                 Retry all…
               </button>
             ) : null}
-            <button type="button" onClick={() => open('pause')}>
+            <button type="button" onClick={() => setAsk('pause')}>
               {h.paused ? 'Resume…' : 'Pause…'}
             </button>
           </>
         ) : null}
         {me.may('admin') ? (
-          <button type="button" onClick={() => open('delete')}>
+          <button type="button" onClick={() => setAsk('delete')}>
             Delete…
           </button>
         ) : null}
       </header>
-      <Trouble error={handler.error} />
+      <ErrorBox error={handler.error} />
       <Findings
         items={h.health?.findings ?? []}
         me={me}
@@ -53,7 +75,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
         own
         except={['PingHandler', 'ResumeHandler', 'CreateJob']}
       />
-      <Latest me={me} at={name} changed={changed} />
+      <RecentJobs me={me} at={name} changed={changed} />
       <dl class="facts">
         <Fact word="Backlog">
           <a href={link('/messages', { handler: name, status: 'PENDING,PROCESSING,FAILED,WAITING,MANUAL_REQUIRED' })}>
@@ -62,35 +84,35 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
         </Fact>
         <Fact word="Delivered/min">{s === undefined ? '–' : rate(s.done)}</Fact>
         <Fact word="Failed attempts/min">{s === undefined ? '–' : rate(s.failed)}</Fact>
-        <Fact word="Response time">{takes(s?.attempt)}</Fact>
-        <Fact word="Latency">{takes(s?.end_to_end)}</Fact>
+        <Fact word="Response time">{percentiles(s?.attempt)}</Fact>
+        <Fact word="Latency">{percentiles(s?.end_to_end)}</Fact>
         <Fact word="Messages">
           <a href={link('/messages', { handler: name })}>Show</a>
         </Fact>
       </dl>
-      <Chart of={{ handler: name }} only="Attempts" />
+      <TrafficCharts of={{ handler: name }} only="Attempts" />
       {parked.length === 0 ? null : (
         <section class="group" aria-label="Parked">
           <header>
             <h2>Parked</h2>
           </header>
-          <Causes list={parked} me={me} open={open} />
+          <Causes list={parked} me={me} open={setAsk} />
         </section>
       )}
-      {h.ordering === 'key' ? <Held name={name} /> : null}
+      {h.ordering === 'key' ? <BlockedKeys name={name} /> : null}
       <Subscribed handler={h} me={me} done={handler.reload} />
       <div class="halves">
         <div>
           <Failures name={name} />
           <HandlerSecrets handler={h} me={me} done={handler.reload} />
-          {me.is('admin') ? <History name={name} /> : null}
+          {me.is('admin') ? <AuditEntries name={name} /> : null}
         </div>
         <HandlerSettings handler={h} me={me} done={handler.reload} />
       </div>
       {Array.isArray(ask) ? (
-        <Many action={ask[0]} filter={ask[1]} close={close} done={changed} />
+        <JobDialog action={ask[0]} filter={ask[1]} close={close} done={changed} />
       ) : ask === 'pause' ? (
-        <Ask
+        <ActionDialog
           title={`${h.paused ? 'Resume' : 'Pause'} ${name}?`}
           act={h.paused ? 'Resume' : 'Pause'}
           close={close}
@@ -107,7 +129,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
               ? 'Waiting messages are delivered as fast as the handler accepts them.'
               : 'Deliveries stop within a second. Messages are kept until you resume the handler.'}
           </p>
-        </Ask>
+        </ActionDialog>
       ) : ask === 'delete' ? (
         <RemoveDialog
           title={`Delete the handler ${name}?`}
@@ -115,7 +137,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
           close={close}
           onAct={async () => {
             await call('delete', '/handlers/{name}', { path: { name } })
-            go('/handlers')
+            navigate('/handlers')
           }}
         >
           <p>
@@ -130,8 +152,8 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
   )
 }
 
-const takes = (p: Stats['attempt']): string =>
-  p === undefined || p.sample === 0 ? '–' : `p50 ${brief(p.p50)}, p95 ${brief(p.p95)}`
+const percentiles = (p: Stats['attempt']): string =>
+  p === undefined || p.sample === 0 ? '–' : `p50 ${shortDuration(p.p50)}, p95 ${shortDuration(p.p95)}`
 
 // Failures groups the latest failed attempts. Answers that differ only in numbers and ids count as equal.
 function Failures({ name }: { name: string }): JSX.Element {
@@ -143,7 +165,7 @@ function Failures({ name }: { name: string }): JSX.Element {
   return (
     <section>
       <h2>Latest failures</h2>
-      <Trouble error={list.error} retry={list.reload} />
+      <ErrorBox error={list.error} retry={list.reload} />
       {list.data === undefined ? null : groups.size === 0 ? (
         <p class="empty">
           {list.data.next === undefined ? 'No attempt has failed.' : 'None among the latest attempts.'}
@@ -186,14 +208,14 @@ function Failures({ name }: { name: string }): JSX.Element {
   )
 }
 
-// History lists the audit entries of the handler.
-function History({ name }: { name: string }): JSX.Element {
+// AuditEntries lists the audit entries of the handler.
+function AuditEntries({ name }: { name: string }): JSX.Element {
   const list = useGet('/audit', { query: { object: name, limit: 10 } })
   const text = (of: unknown) => JSON.stringify(of ?? {})
   return (
     <section>
       <h2>Changes</h2>
-      <Trouble error={list.error} retry={list.reload} />
+      <ErrorBox error={list.error} retry={list.reload} />
       <ul class="changes">
         {list.data?.items.map(e => (
           <li key={e.id}>

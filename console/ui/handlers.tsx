@@ -1,4 +1,14 @@
 // All handlers, with their health and backlog.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { useNameFilter } from './filters'
+import { Health, worstFirst } from './health'
+import { count, rate, shortDuration } from './lib/format'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading } from './lib/page'
+import { link } from './lib/router'
+import { Table } from './lib/table'
+import type { Me } from './signin'
 
 type Handler = Schemas['Handler']
 export type Stats = Schemas['HandlerStats']
@@ -29,7 +39,7 @@ export function HandlerFigures({ of: s }: { of: Stats | undefined }): JSX.Elemen
       <td class="number">{rate(s.done)}</td>
       <td class="number">{rate(s.failed)}</td>
       <td class="number" title="From received to delivered">
-        {brief(s.end_to_end?.p95) || '–'}
+        {shortDuration(s.end_to_end?.p95) || '–'}
       </td>
     </>
   )
@@ -39,7 +49,7 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
   const list = useGet('/handlers', {}, 5000)
   const stats = useGet('/stats', {}, 5000)
   const byName = new Map(stats.data?.handlers.filter(s => !s.deleted).map(s => [s.handler, s]))
-  const { rows, field, more } = useNarrowed(worstFirst(list.data?.items ?? []))
+  const { rows, field, more } = useNameFilter(worstFirst(list.data?.items ?? []))
   return (
     <>
       <header class="top">
@@ -52,13 +62,15 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
           </a>
         ) : null}
       </header>
-      <Trouble error={list.error ?? stats.error} retry={list.reload} />
+      <ErrorBox error={list.error ?? stats.error} retry={list.reload} />
       {list.data === undefined ? (
         <Loading error={list.error} />
       ) : list.data.items.length === 0 ? (
         <div class="empty">
           <h2>There are no handlers</h2>
-          <p>Messages are stored but not delivered. A new handler receives new messages, and you can replay earlier ones.</p>
+          <p>
+            Messages are stored but not delivered. A new handler receives new messages, and you can replay earlier ones.
+          </p>
         </div>
       ) : (
         <Table words={['Handler', 'Health']} numbers={handlerColumns}>

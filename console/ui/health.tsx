@@ -1,4 +1,9 @@
 // The health of sources and handlers. The API judges it; the console only shows it.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { capital } from './lib/format'
+import { Mark } from './lib/status'
+import { Time } from './lib/time'
 
 type State = Schemas['Health']['state']
 

@@ -1,14 +1,21 @@
 // The dialog that retries, discards or marks many deliveries.
+import { type JSX, useEffect, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { commandOf } from './job-text'
+import { Command } from './lib/copy'
+import { ActionDialog } from './lib/dialog'
+import { count } from './lib/format'
+import { ErrorBox } from './lib/page'
 
 type Filter = Schemas['JobFilter']
-const about = {
+const explanations = {
   retry: 'They are sent again, oldest first, with a full set of retries. New messages have priority.',
   done: 'Use this if you have handled them in another way. Nothing is sent.',
   discard: 'The handler won’t get them. You can still replay them later.'
 }
 
-// Many previews a job with a dry run, and creates the job when the user confirms.
-export function Many({
+// JobDialog previews a job with a dry run, and creates the job when the user confirms.
+export function JobDialog({
   action,
   filter,
   close,
@@ -19,18 +26,21 @@ export function Many({
   close: () => void
   done: () => void
 }): JSX.Element {
-  const [plan, set] = useState<Schemas['JobPlan']>()
-  const [error, fail] = useState<Refused>()
-  const [pace, slow] = useState(0)
+  const [plan, setPlan] = useState<Schemas['JobPlan']>()
+  const [error, setError] = useState<ApiError>()
+  const [pace, setPace] = useState(0)
   useEffect(() => {
-    call('post', '/jobs', { body: { action, filter, dry_run: true } }).then(p => set(p as Schemas['JobPlan']), fail)
+    call('post', '/jobs', { body: { action, filter, dry_run: true } }).then(
+      p => setPlan(p as Schemas['JobPlan']),
+      setError
+    )
   }, [])
   const all = (n: number) => count({ count: n, at_least: plan?.at_least ?? false })
   const n = plan === undefined ? '' : all(plan.deliveries)
   const act = { retry: `Retry ${n}`, done: `Mark ${n} as delivered`, discard: `Discard ${n}` }[action]
   const more = (plan?.groups.length ?? 0) - 6
   return (
-    <Ask
+    <ActionDialog
       title={`${act} at ${filter.handler}?`}
       act={act}
       danger={action === 'discard'}
@@ -42,9 +52,9 @@ export function Many({
         done()
       }}
     >
-      <p>{about[action]}</p>
+      <p>{explanations[action]}</p>
       {filter.failed === true ? <p>This includes both failed and parked deliveries.</p> : null}
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       {plan === undefined ? (
         <p class="empty">{error === undefined ? 'Counting…' : ''}</p>
       ) : plan.deliveries === 0 ? (
@@ -70,23 +80,23 @@ export function Many({
       {action !== 'retry' ? null : (
         <label class="wide">
           Rate limit
-          <select value={pace} onChange={e => slow(+e.currentTarget.value)}>
+          <select value={pace} onChange={e => setPace(+e.currentTarget.value)}>
             {[0, 5, 50, 500].map(p => (
               <option key={p} value={p}>
                 {p === 0
                   ? 'As fast as the handler accepts them'
-                  : `${p} per second` + lasts((plan?.deliveries ?? 0) / p)}
+                  : `${p} per second` + estimatedTime((plan?.deliveries ?? 0) / p)}
               </option>
             ))}
           </select>
         </label>
       )}
       <Command text={commandOf({ action, filter, pace })} />
-    </Ask>
+    </ActionDialog>
   )
 }
 
-function lasts(seconds: number): string {
+function estimatedTime(seconds: number): string {
   if (seconds === 0) return ''
   const [n, unit] = seconds < 100 ? [seconds, 's'] : seconds < 6000 ? [seconds / 60, 'min'] : [seconds / 3600, 'h']
   return `, about ${Math.ceil(n)} ${unit}`

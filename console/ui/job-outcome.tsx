@@ -1,4 +1,10 @@
 // The results of the deliveries that a job has retried or replayed. Green means that handlers accepted all of them.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { count } from './lib/format'
+import { link } from './lib/router'
+import { Mark } from './lib/status'
+import { Time } from './lib/time'
 
 type Job = Schemas['Job']
 
@@ -66,8 +72,8 @@ export function Verdict({ job }: { job: Job }): JSX.Element {
   )
 }
 
-// holds explains why a delivery has not been attempted.
-export const holds: Record<string, string> = {
+// obstacles explains why a delivery has not been attempted.
+export const obstacles: Record<string, string> = {
   paused: 'the handler is paused',
   ordering_key: 'an earlier message of the ordering key has failed',
   breaker: 'the handler’s breaker is open'
@@ -89,7 +95,7 @@ export function Problems({ job }: { job: Job }): JSX.Element | null {
           </b>
           {': '}
           <a class="link" href={link('/messages/' + p.example.split('.')[0])} title="Open the newest of them">
-            {[holds[p.obstacle], p.error].filter(text => text !== undefined).join(': ') || p.obstacle}
+            {[obstacles[p.obstacle], p.error].filter(text => text !== undefined).join(': ') || p.obstacle}
           </a>
           {p.response_body === undefined ? null : <pre tabIndex={0}>{p.response_body}</pre>}
         </li>

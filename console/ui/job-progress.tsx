@@ -1,42 +1,51 @@
 // Following jobs while they run, and cancelling them.
+import { type ComponentChildren, type JSX, useEffect, useRef, useState } from 'view'
+import { call, type Schemas } from './api'
+import { busy, counts, Problems, unfinished, Verdict } from './job-outcome'
+import { filterText, verbs } from './job-text'
+import { ActionDialog } from './lib/dialog'
+import { type Loaded, useGet } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { link } from './lib/router'
+import type { Me } from './signin'
 
 type Job = Schemas['Job']
-function Cancel({ job, me, changed }: { job: Job; me: Me; changed: () => void }): JSX.Element | null {
-  const [asked, ask] = useState(false)
+export function CancelJob({ job, me, changed }: { job: Job; me: Me; changed: () => void }): JSX.Element | null {
+  const [asked, setAsked] = useState(false)
   if (job.status !== 'running' || !me.may('operate')) return null
   return (
     <>
-      <button type="button" onClick={() => ask(true)}>
+      <button type="button" onClick={() => setAsked(true)}>
         Cancel…
       </button>
       {asked ? (
-        <Ask
+        <ActionDialog
           title={`Cancel job ${job.id}?`}
           act="Cancel the job"
-          close={() => ask(false)}
+          close={() => setAsked(false)}
           onAct={async reason => {
             await call('post', '/jobs/{id}/cancel', { path: { id: job.id }, body: { reason } })
             changed()
           }}
         >
           <p>Cancelling doesn’t undo what the job has done so far: {counts(job)}.</p>
-        </Ask>
+        </ActionDialog>
       ) : null}
     </>
   )
 }
 
 // useJob polls a job: every second while it is in progress, and less often while its deliveries wait.
-function useJob(id: string): Loaded<Job> {
-  const [every, poll] = useState(1000)
+export function useJob(id: string): Loaded<Job> {
+  const [every, setEvery] = useState(1000)
   const job = useGet('/jobs/{id}', { path: { id } }, every)
   const j = job.data
   const next = j === undefined || busy(j) ? 1000 : unfinished(j) ? 3000 : 0
-  useEffect(() => poll(next), [next])
+  useEffect(() => setEvery(next), [next])
   return job
 }
 
-function Card({ job, children }: { job: Job; children?: ComponentChildren }): JSX.Element {
+function JobCard({ job, children }: { job: Job; children?: ComponentChildren }): JSX.Element {
   return (
     <div class="job">
       <a href={link('/jobs/' + job.id)}>
@@ -62,16 +71,16 @@ export function FollowJob({ id, changed }: { id: string; changed?: () => void })
   }, [state])
   return (
     <div role="status">
-      <Trouble error={job.error} retry={job.reload} />
-      {job.data === undefined ? null : <Card job={job.data} />}
+      <ErrorBox error={job.error} retry={job.reload} />
+      {job.data === undefined ? null : <JobCard job={job.data} />}
     </div>
   )
 }
 
-// Latest shows the jobs that are running or ended within the last minute, and the latest job with unfinished
+// RecentJobs shows the jobs that are running or ended within the last minute, and the latest job with unfinished
 // deliveries. A job stays visible once it has been shown, so that the user sees its result.
-export function Latest({ me, at, changed }: { me: Me; at?: string; changed: () => void }): JSX.Element {
-  const [quick, poll] = useState(false)
+export function RecentJobs({ me, at, changed }: { me: Me; at?: string; changed: () => void }): JSX.Element {
+  const [quick, setQuick] = useState(false)
   const jobs = useGet('/jobs', { query: { limit: 5 } }, quick ? 1000 : 5000)
   const seen = useRef(new Set<string>()).current
   const here = (jobs.data?.items ?? []).filter(
@@ -92,16 +101,16 @@ export function Latest({ me, at, changed }: { me: Me; at?: string; changed: () =
   }, [])
   const state = shown.map(j => `${j.id} ${j.status} ${counts(j)}`).join()
   useEffect(() => {
-    poll(shown.some(busy))
+    setQuick(shown.some(busy))
     if (state !== '') changed()
   }, [state])
   return (
     <div role="status">
-      <Trouble error={jobs.error} retry={jobs.reload} />
+      <ErrorBox error={jobs.error} retry={jobs.reload} />
       {shown.map(j => (
-        <Card key={j.id} job={j}>
-          <Cancel job={j} me={me} changed={jobs.reload} />
-        </Card>
+        <JobCard key={j.id} job={j}>
+          <CancelJob job={j} me={me} changed={jobs.reload} />
+        </JobCard>
       ))}
     </div>
   )

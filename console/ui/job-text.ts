@@ -1,8 +1,11 @@
 // Describing a job in words and as a command.
+import type { Schemas } from './api'
+import { count } from './lib/format'
+import { flags, quote } from './lib/shell'
 
 type Job = Schemas['Job']
 type Filter = Schemas['JobFilter']
-const verbs = { retry: 'Retry', done: 'Mark as delivered', discard: 'Discard', replay: 'Replay' }
+export const verbs = { retry: 'Retry', done: 'Mark as delivered', discard: 'Discard', replay: 'Replay' }
 
 // commandOf returns the equivalent command line, or undefined if it isn't safe to paste.
 export function commandOf(
@@ -53,7 +56,7 @@ const classes: Record<string, string> = {
 }
 
 // filterText describes a job's filter in words.
-function filterText(f: Filter): string {
+export function filterText(f: Filter): string {
   const status = f.last_response_status ?? f.response_status
   const parts: Array<[string, string | number | undefined]> = [
     ['', f.status === undefined || f.status === 'MANUAL_REQUIRED' ? undefined : f.status],

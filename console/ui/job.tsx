@@ -1,8 +1,22 @@
 // The page of one job: its filter, its result and its deliveries.
+import { type ComponentChildren, type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { counts, Problems, Verdict } from './job-outcome'
+import { CancelJob, useJob } from './job-progress'
+import { commandOf, filterText, verbs } from './job-text'
+import { Command } from './lib/copy'
+import { count } from './lib/format'
+import { useLoad } from './lib/load'
+import { Crumbs, ErrorBox, Loading } from './lib/page'
+import { link } from './lib/router'
+import { Status } from './lib/status'
+import { Columns, Fact } from './lib/table'
+import { Time } from './lib/time'
+import type { Me } from './signin'
 
 type Job = Schemas['Job']
 type Filter = Schemas['JobFilter']
-const found = (f: Filter): string =>
+const matchingMessages = (f: Filter): string =>
   link('/messages', {
     status: f.status,
     handler: f.handler,
@@ -14,7 +28,7 @@ const found = (f: Filter): string =>
     to: f.to
   })
 
-export function OneJob({ id, me }: { id: string; me: Me }): JSX.Element {
+export function JobPage({ id, me }: { id: string; me: Me }): JSX.Element {
   const job = useJob(id)
   const j = job.data
   const facts: Array<[string, ComponentChildren]> =
@@ -32,7 +46,7 @@ export function OneJob({ id, me }: { id: string; me: Me }): JSX.Element {
   return (
     <>
       <Crumbs list="jobs" />
-      <Trouble error={job.error} retry={job.reload} />
+      <ErrorBox error={job.error} retry={job.reload} />
       {j === undefined ? (
         <Loading error={job.error} />
       ) : (
@@ -43,33 +57,36 @@ export function OneJob({ id, me }: { id: string; me: Me }): JSX.Element {
             </h1>
             <span class="gap" />
             <Verdict job={j} />
-            <Cancel job={j} me={me} changed={job.reload} />
+            <CancelJob job={j} me={me} changed={job.reload} />
           </header>
           {j.error === undefined ? null : <p class="trouble">{j.error}</p>}
           <dl class="facts">
             {facts
               .filter(f => f[1] !== undefined)
               .map(([name, value]) => (
-                <Fact key={name} word={name}>{value}</Fact>
+                <Fact key={name} word={name}>
+                  {value}
+                </Fact>
               ))}
             <Fact word="Filter">
-                <a class="link" href={found(j.filter)}>
-                  Messages that match now
-                </a>
-              </Fact></dl>
+              <a class="link" href={matchingMessages(j.filter)}>
+                Messages that match now
+              </a>
+            </Fact>
+          </dl>
           <Problems job={j} />
           <Command text={commandOf(j)} />
-          <Part job={j} skipped={false} />
-          {j.skipped === 0 ? null : <Part job={j} skipped />}
+          <JobDeliveries job={j} skipped={false} />
+          {j.skipped === 0 ? null : <JobDeliveries job={j} skipped />}
         </>
       )}
     </>
   )
 }
 
-// Part lists the deliveries that a job has moved or skipped, with their current status.
-function Part({ job, skipped }: { job: Job; skipped: boolean }): JSX.Element {
-  const [cursors, turn] = useState<string[]>([])
+// JobDeliveries lists the deliveries that a job has moved or skipped, with their current status.
+function JobDeliveries({ job, skipped }: { job: Job; skipped: boolean }): JSX.Element {
+  const [cursors, setCursors] = useState<string[]>([])
   const cursor = cursors.at(-1)
   const n = skipped ? job.skipped : job.moved
   const list = useLoad(
@@ -89,16 +106,16 @@ function Part({ job, skipped }: { job: Job; skipped: boolean }): JSX.Element {
       {skipped ? (
         <p class="hint">Their status had changed before the job reached them, or the database rejected them.</p>
       ) : null}
-      <Trouble error={list.error} retry={list.reload} />
+      <ErrorBox error={list.error} retry={list.reload} />
       {n === 0 ? <p class="empty">None so far.</p> : <Deliveries items={list.data?.items ?? []} />}
       <div class="pages">
         {cursors.length === 0 ? null : (
-          <button type="button" onClick={() => turn(c => c.slice(0, -1))}>
+          <button type="button" onClick={() => setCursors(c => c.slice(0, -1))}>
             Newer
           </button>
         )}
         {list.data?.next === undefined ? null : (
-          <button type="button" onClick={() => turn(c => [...c, list.data!.next!])}>
+          <button type="button" onClick={() => setCursors(c => [...c, list.data!.next!])}>
             Older
           </button>
         )}

@@ -1,22 +1,32 @@
 // The list of jobs. A job applies one action to many deliveries.
+import { type JSX, useEffect, useState } from 'view'
+import { busy, counts, Verdict } from './job-outcome'
+import { CancelJob } from './job-progress'
+import { filterText, verbs } from './job-text'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading, Pagination } from './lib/page'
+import { link } from './lib/router'
+import { Columns } from './lib/table'
+import { Time } from './lib/time'
+import type { Me } from './signin'
 
 export function Jobs({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const cursor = query.get('cursor') ?? undefined
-  const [quick, poll] = useState(false)
+  const [quick, setQuick] = useState(false)
   const list = useGet(
     '/jobs',
     { query: { limit: 50, ...(cursor === undefined ? {} : { cursor }) } },
     quick ? 1500 : 10000
   )
   const running = list.data?.items.some(busy) ?? false
-  useEffect(() => poll(running), [running])
+  useEffect(() => setQuick(running), [running])
   return (
     <>
       <header class="top">
         <h1>Jobs</h1>
         <p>One action on many deliveries</p>
       </header>
-      <Trouble error={list.error} retry={list.reload} />
+      <ErrorBox error={list.error} retry={list.reload} />
       {list.data === undefined ? (
         <Loading error={list.error} />
       ) : list.data.items.length === 0 ? (
@@ -50,15 +60,14 @@ export function Jobs({ query, me }: { query: URLSearchParams; me: Me }): JSX.Ele
                 </td>
                 <td class="wrap">{counts(j)}</td>
                 <td class="acts">
-                  <Cancel job={j} me={me} changed={list.reload} />
+                  <CancelJob job={j} me={me} changed={list.reload} />
                 </td>
               </tr>
             ))}
           </tbody>
         </table>
       )}
-      <Pages path="/jobs" cursor={cursor} next={list.data?.next} />
+      <Pagination path="/jobs" cursor={cursor} next={list.data?.next} />
     </>
   )
 }
-

@@ -1,6 +1,19 @@
 // The entry point: sign-in, and the frame with the menu.
+import { type JSX, render, useEffect, useRef, useState } from 'view'
+import { type ApiError, send } from './api'
+import { bySubject } from './findings'
+import { count } from './lib/format'
+import { useKeys } from './lib/keys'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading } from './lib/page'
+import { link, navigate, useLocation } from './lib/router'
+import { Theme, Times } from './preferences'
+import { pages } from './routes'
+import { ShortcutsDialog } from './shortcuts'
+import { begin, Logo, type Me, SignIn } from './signin'
+import { Start } from './start'
 
-const Nowhere = (): JSX.Element => (
+const NotFound = (): JSX.Element => (
   <>
     <header class="top">
       <h1>No such page</h1>
@@ -10,23 +23,23 @@ const Nowhere = (): JSX.Element => (
 )
 
 function App({ me }: { me: Me }): JSX.Element {
-  const { path, query } = usePlace()
+  const { path, query } = useLocation()
   const stats = useGet('/stats', { query: { top: 8 } }, path === '/' ? 5000 : 10000)
   const findings = useGet('/findings', {}, path === '/' ? 5000 : 15000)
-  const [help, explain] = useState(false)
-  const [menu, unfold] = useState(false)
+  const [help, setHelp] = useState(false)
+  const [menu, setMenu] = useState(false)
   const g = useRef(0)
   const seen = pages.filter(p => me.is(p.role ?? 'read') && (me.everything || p.everything !== true))
   useKeys({
     g: () => {
       g.current = Date.now()
     },
-    '?': () => explain(true),
+    '?': () => setHelp(true),
     ...Object.fromEntries(
       seen.map(p => [
         p.key,
         () => {
-          if (Date.now() - g.current < 1500) go(p.path)
+          if (Date.now() - g.current < 1500) navigate(p.path)
           g.current = 0
         }
       ])
@@ -34,7 +47,7 @@ function App({ me }: { me: Me }): JSX.Element {
   })
   const page = seen.find(p => p.path === path || (p.path !== '/' && path.startsWith(p.path + '/')))
   const rest = page === undefined ? '' : decodeURIComponent(path.slice(page.path.length + 1))
-  useEffect(() => unfold(false), [path])
+  useEffect(() => setMenu(false), [path])
   const parked = stats.data?.backlog.manual_required
   const waits = parked === undefined || parked.count === 0 ? '' : count(parked)
   const urgent = findings.current?.items.filter(f => f.severity !== 'note')
@@ -68,7 +81,7 @@ function App({ me }: { me: Me }): JSX.Element {
         <a class="logo" href={link('/')}>
           <Logo />
         </a>
-        <button type="button" class="menu" aria-expanded={menu} onClick={() => unfold(!menu)}>
+        <button type="button" class="menu" aria-expanded={menu} onClick={() => setMenu(!menu)}>
           Menu
         </button>
         <nav aria-label="Pages">
@@ -110,38 +123,38 @@ function App({ me }: { me: Me }): JSX.Element {
         ) : path === '/' && undecided ? (
           <Loading />
         ) : (
-          (page?.show({ me, rest, query, stats, findings }) ?? <Nowhere />)
+          (page?.show({ me, rest, query, stats, findings }) ?? <NotFound />)
         )}
       </main>
-      {help ? <Keys pages={seen} close={() => explain(false)} /> : null}
+      {help ? <ShortcutsDialog pages={seen} close={() => setHelp(false)} /> : null}
     </>
   )
 }
 
 function Root(): JSX.Element {
-  const [me, set] = useState<Me>()
-  const [door, open] = useState(false)
-  const [provider, offer] = useState<string>()
-  const [error, fail] = useState<Refused>()
+  const [me, setMe] = useState<Me>()
+  const [door, setDoor] = useState(false)
+  const [provider, setProvider] = useState<string>()
+  const [error, setError] = useState<ApiError>()
   const enter = (who: Me) => {
-    set(who)
-    open(false)
+    setMe(who)
+    setDoor(false)
     dispatchEvent(new Event('signed-in'))
   }
   useEffect(() => {
     const out = (e: Event) => {
-      offer((e as CustomEvent<string | null>).detail ?? undefined)
-      open(true)
+      setProvider((e as CustomEvent<string | null>).detail ?? undefined)
+      setDoor(true)
     }
     addEventListener('signed-out', out)
-    begin().then(who => who !== undefined && enter(who), fail)
+    begin().then(who => who !== undefined && enter(who), setError)
     return () => removeEventListener('signed-out', out)
   }, [])
   return (
     <>
       {me === undefined ? null : <App me={me} />}
       {door ? <SignIn enter={enter} again={me !== undefined} provider={provider} error={error} /> : null}
-      {me === undefined && !door ? <Trouble error={error} retry={() => location.reload()} /> : null}
+      {me === undefined && !door ? <ErrorBox error={error} retry={() => location.reload()} /> : null}
     </>
   )
 }

@@ -1,11 +1,23 @@
 // The dialog that shows a delivery as a curl command.
+import { type JSX, useState } from 'view'
+import { call, root, type Schemas } from './api'
+import { Copy } from './lib/copy'
+import { Dialog } from './lib/dialog'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
 
-// Curl shows a delivery as a curl command. The server builds the command and quotes all untrusted text.
-function Curl({ deliveries, close }: { deliveries: Array<Schemas['Delivery']>; close: () => void }): JSX.Element {
-  const [id, choose] = useState(deliveries[0]!.id)
+// CurlDialog shows a delivery as a curl command. The server builds the command and quotes all untrusted text.
+export function CurlDialog({
+  deliveries,
+  close
+}: {
+  deliveries: Array<Schemas['Delivery']>
+  close: () => void
+}): JSX.Element {
+  const [id, setId] = useState(deliveries[0]!.id)
   const handler = deliveries.find(d => d.id === id)!.handler
   const kept = 'curl ' + handler
-  const [to, send] = useState(localStorage.getItem(kept) ?? '')
+  const [to, setTo] = useState(localStorage.getItem(kept) ?? '')
   const request = useLoad(
     async signal =>
       await call('get', '/deliveries/{id}/request', { path: { id }, query: to === '' ? {} : { to }, signal }),
@@ -13,7 +25,12 @@ function Curl({ deliveries, close }: { deliveries: Array<Schemas['Delivery']>; c
     60e3
   )
   return (
-    <Dialog title="Copy as curl" close={close} broad button={request.data && <Copy text={request.data.curl}>Copy the command</Copy>}>
+    <Dialog
+      title="Copy as curl"
+      close={close}
+      broad
+      button={request.data && <Copy text={request.data.curl}>Copy the command</Copy>}
+    >
       <p>The request that {handler} receives, with a new signature that is valid for five minutes.</p>
       {deliveries.length === 1 ? null : (
         <label class="wide">
@@ -21,8 +38,8 @@ function Curl({ deliveries, close }: { deliveries: Array<Schemas['Delivery']>; c
           <select
             value={id}
             onChange={e => {
-              choose(e.currentTarget.value)
-              send(localStorage.getItem('curl ' + deliveries.find(d => d.id === e.currentTarget.value)!.handler) ?? '')
+              setId(e.currentTarget.value)
+              setTo(localStorage.getItem('curl ' + deliveries.find(d => d.id === e.currentTarget.value)!.handler) ?? '')
             }}
           >
             {deliveries.map(d => (
@@ -43,11 +60,11 @@ function Curl({ deliveries, close }: { deliveries: Array<Schemas['Delivery']>; c
           onChange={e => {
             const url = e.currentTarget.value.trim()
             url === '' ? localStorage.removeItem(kept) : localStorage.setItem(kept, url)
-            send(url)
+            setTo(url)
           }}
         />
       </label>
-      <Trouble error={request.error} />
+      <ErrorBox error={request.error} />
       {request.data === undefined ? null : (
         <>
           {request.data.body_file === undefined ? null : (
@@ -64,6 +81,6 @@ function Curl({ deliveries, close }: { deliveries: Array<Schemas['Delivery']>; c
           </pre>
         </>
       )}
-      </Dialog>
+    </Dialog>
   )
 }

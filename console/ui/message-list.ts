@@ -1,4 +1,7 @@
 // Loading a list of messages, page by page or by a search.
+import { useEffect, useRef, useState } from 'view'
+import { ApiError, call, type Schemas } from './api'
+import type { By, Filter } from './filters'
 
 type Message = Schemas['Message']
 
@@ -15,7 +18,7 @@ interface Found {
 export interface List {
   key: string
   found: Found | undefined
-  error: Refused | undefined
+  error: ApiError | undefined
   busy: boolean
   more: () => void // loads pages until one has a match or none is left
   stop: () => void
@@ -24,8 +27,8 @@ export interface List {
 // The most recent list. The Back button restores it, including the progress of a search.
 let last: Found | undefined
 
-// beside returns a message's neighbours in the list from which it was opened.
-export const beside = (id: string): { newer: string | undefined; older: string | undefined } | undefined => {
+// neighbours returns a message's neighbours in the list from which it was opened.
+export const neighbours = (id: string): { newer: string | undefined; older: string | undefined } | undefined => {
   const items = last?.items ?? []
   const n = items.findIndex(m => m.id === id)
   return n < 0 ? undefined : { newer: items[n - 1]?.id, older: items[n + 1]?.id }
@@ -42,15 +45,15 @@ async function lookUp(key: string, cursor: string | undefined, signal: AbortSign
   const numbered =
     cursor === undefined && /^[1-9]\d{0,17}$/.test(key)
       ? await call('get', '/messages/{id}/head', { path: { id: key }, signal }).catch((e: unknown) => {
-          if (!(e instanceof Refused) || e.problem.status !== 404) throw e
+          if (!(e instanceof ApiError) || e.problem.status !== 404) throw e
         })
       : undefined
   return { items: [numbered ?? [], items].flat().map(i => i.message), next }
 }
 
-export function useFound(filter: Filter, by: By | undefined, text: string | undefined): List {
+export function useMessageList(filter: Filter, by: By | undefined, text: string | undefined): List {
   const key = JSON.stringify([filter, by, text])
-  const [state, set] = useState<{ found?: Found; error?: Refused; busy: boolean }>({ busy: true })
+  const [state, setState] = useState<{ found?: Found; error?: ApiError; busy: boolean }>({ busy: true })
   const control = useRef(new AbortController())
   const load = async (from: Found | undefined, signal: AbortSignal) => {
     let found = from ?? { key, items: [], searched: 0, failed: 0 }
@@ -75,22 +78,22 @@ export function useFound(filter: Filter, by: By | undefined, text: string | unde
       }
       last = found
       history.replaceState('listed', '') // marks this entry of the browser's history
-      set({ found, busy: true })
+      setState({ found, busy: true })
     } while (from !== undefined && found.items.length === before && found.next !== undefined)
-    set({ found, busy: false })
+    setState({ found, busy: false })
   }
   // The previous list's rows stay visible only while the new list loads.
   const own = (found: Found | undefined) => (found?.key === key ? found : undefined)
   const begin = (from: Found | undefined) => {
     control.current.abort()
     const { signal } = (control.current = new AbortController())
-    set(s => ({ found: s.found, busy: true }))
+    setState(s => ({ found: s.found, busy: true }))
     load(from, signal).catch((error: unknown) => {
-      if (!signal.aborted) set(s => ({ found: own(s.found), busy: false, error: error as Refused }))
+      if (!signal.aborted) setState(s => ({ found: own(s.found), busy: false, error: error as ApiError }))
     })
   }
   useEffect(() => {
-    if (last?.key === key && history.state === 'listed') set({ found: last, busy: false })
+    if (last?.key === key && history.state === 'listed') setState({ found: last, busy: false })
     else begin(undefined)
     return () => control.current.abort()
   }, [key])
@@ -102,8 +105,7 @@ export function useFound(filter: Filter, by: By | undefined, text: string | unde
     more: () => begin(own(state.found)),
     stop: () => {
       control.current.abort()
-      set(s => ({ ...s, busy: false }))
+      setState(s => ({ ...s, busy: false }))
     }
   }
 }
-

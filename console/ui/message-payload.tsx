@@ -1,6 +1,15 @@
 // The tabs that show a message's body and headers.
+import { type JSX, useMemo, useState } from 'view'
+import { call, root, type Schemas, send } from './api'
+import { Copy } from './lib/copy'
+import { bytes } from './lib/format'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { link, navigate } from './lib/router'
+import { Time } from './lib/time'
+import { Compare, fromBase64, Hex, Json, pretty } from './payload'
 
-const most = 1 << 20 // larger bodies are loaded only on request
+const maxAutoLoad = 1 << 20 // larger bodies are loaded only on request
 
 // useBody loads a body separately from its message, because the body may be large.
 const useBody = (m: Schemas['Message'] | undefined, on: boolean) =>
@@ -15,7 +24,7 @@ const useBody = (m: Schemas['Message'] | undefined, on: boolean) =>
     return { data, text: new TextDecoder().decode(decoded === undefined ? data : fromBase64(decoded)) }
   }, `${m?.id} ${on}`)
 
-function Payload({
+export function Payload({
   headers,
   m,
   view: asked
@@ -24,14 +33,14 @@ function Payload({
   m: Schemas['Message']
   view: string | undefined
 }): JSX.Element {
-  const [long, show] = useState(false)
-  const body = useBody(m, long || m.body_size <= most)
+  const [long, setLong] = useState(false)
+  const body = useBody(m, long || m.body_size <= maxAutoLoad)
   const data = body.data?.data
   const text = body.data?.text ?? ''
   const isJson = useMemo(() => data === undefined || pretty(text) !== undefined, [text])
   const view = asked ?? (isJson ? 'json' : 'text')
-  const before = useBefore(m, view === 'compare')
-  const old = useBody(before.data, (before.data?.body_size ?? 0) <= most)
+  const before = usePreviousMessage(m, view === 'compare')
+  const old = useBody(before.data, (before.data?.body_size ?? 0) <= maxAutoLoad)
   const views = [
     ['json', 'JSON'],
     ['text', 'Text'],
@@ -56,11 +65,11 @@ function Payload({
                 const by = e.key === 'ArrowRight' ? 1 : e.key === 'ArrowLeft' ? -1 : 0
                 if (by !== 0) {
                   const to = views[(i + by + views.length) % views.length]![0]
-                  go(`/messages/${m.id}?view=${to}`, true)
+                  navigate(`/messages/${m.id}?view=${to}`, true)
                   document.getElementById('tab-' + to)?.focus()
                 }
               }}
-              onClick={() => go(`/messages/${m.id}?view=${v}`, true)}
+              onClick={() => navigate(`/messages/${m.id}?view=${v}`, true)}
             >
               {word}
             </button>
@@ -86,15 +95,15 @@ function Payload({
             </tbody>
           </table>
         ) : body.error !== undefined && data === undefined ? (
-          <Trouble error={body.error} retry={body.reload} />
+          <ErrorBox error={body.error} retry={body.reload} />
         ) : data === undefined ? (
           <p class="empty">
-            {m.body_size <= most || long ? (
+            {m.body_size <= maxAutoLoad || long ? (
               'Loading…'
             ) : (
               <>
                 The body is large.{' '}
-                <button type="button" onClick={() => show(true)}>
+                <button type="button" onClick={() => setLong(true)}>
                   Show {bytes(m.body_size)}
                 </button>
               </>
@@ -114,7 +123,7 @@ function Payload({
           <p class="empty">Looking for the previous message…</p>
         ) : before.data === undefined || old.data === undefined ? (
           <>
-            <Trouble error={before.error ?? old.error} retry={before.reload} />
+            <ErrorBox error={before.error ?? old.error} retry={before.reload} />
             <p class="empty">
               {before.data === undefined
                 ? `There is no previous message with this ${m.ordering_key === undefined ? 'type' : 'ordering key'}.`
@@ -138,8 +147,8 @@ function Payload({
   )
 }
 
-// useBefore finds the last message with the same ordering key, or of the same type.
-const useBefore = (m: Schemas['Message'], on: boolean) =>
+// usePreviousMessage finds the last message with the same ordering key, or of the same type.
+const usePreviousMessage = (m: Schemas['Message'], on: boolean) =>
   useLoad(async signal => {
     if (!on) return undefined
     const of = m.ordering_key === undefined ? { message_type: m.message_type } : { ordering_key: m.ordering_key }

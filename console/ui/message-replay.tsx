@@ -1,15 +1,20 @@
 // The dialog that replays one message.
+import { type JSX, useState } from 'view'
+import { call } from './api'
+import { ActionDialog } from './lib/dialog'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
 
-// Replay lists the handlers that would receive the message, and lets the user select among them.
-function Replay({ id, close, done }: { id: string; close: () => void; done: () => void }): JSX.Element {
-  const [to, pick] = useState<string[]>([])
+// ReplayDialog lists the handlers that would receive the message, and lets the user select among them.
+export function ReplayDialog({ id, close, done }: { id: string; close: () => void; done: () => void }): JSX.Element {
+  const [to, setTo] = useState<string[]>([])
   const plan = useLoad(async () => {
     const { deliveries } = await call('post', '/messages/{id}/replay', { path: { id }, body: { dry_run: true } })
-    pick(deliveries.map(d => d.handler))
+    setTo(deliveries.map(d => d.handler))
     return deliveries.map(d => d.handler)
   }, id)
   return (
-    <Ask
+    <ActionDialog
       title={`Replay message ${id}?`}
       act={to.length === 1 ? `Replay to ${to[0]}` : `Replay to ${to.length} handlers`}
       close={close}
@@ -20,13 +25,14 @@ function Replay({ id, close, done }: { id: string; close: () => void; done: () =
       }}
     >
       {plan.error !== undefined ? (
-        <Trouble error={plan.error} />
+        <ErrorBox error={plan.error} />
       ) : plan.data === undefined ? (
         <p class="empty">Looking for its handlers…</p>
       ) : (
         <>
           <p>
-            The handlers receive the message with the same <code>webhook-id</code> as before, and a larger <code>inbox-fence</code>.
+            The handlers receive the message with the same <code>webhook-id</code> as before, and a larger{' '}
+            <code>inbox-fence</code>.
           </p>
           <fieldset>
             {plan.data.map(name => (
@@ -34,7 +40,7 @@ function Replay({ id, close, done }: { id: string; close: () => void; done: () =
                 <input
                   type="checkbox"
                   checked={to.includes(name)}
-                  onChange={() => pick(to.includes(name) ? to.filter(h => h !== name) : [...to, name])}
+                  onChange={() => setTo(to.includes(name) ? to.filter(h => h !== name) : [...to, name])}
                 />{' '}
                 {name}
               </label>
@@ -42,6 +48,6 @@ function Replay({ id, close, done }: { id: string; close: () => void; done: () =
           </fieldset>
         </>
       )}
-    </Ask>
+    </ActionDialog>
   )
 }

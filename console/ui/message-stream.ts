@@ -1,12 +1,16 @@
 // Streaming new messages and delivery updates into the list.
+import { useEffect, useRef, useState } from 'view'
+import { call, root, type Schemas } from './api'
+import { type Filter, keys } from './filters'
+import type { List } from './message-list'
 
 type Message = Schemas['Message']
-export const mostLive = 200 // the most rows that the live stream adds
+export const maxLiveRows = 200 // the most rows that the live stream adds
 
-type Told = ReadonlyMap<string, ReadonlyMap<string, Schemas['Delivery']>> // by message and handler
+type Updates = ReadonlyMap<string, ReadonlyMap<string, Schemas['Delivery']>> // by message and handler
 
-// asTold returns a message with the delivery updates from the stream applied.
-export function asTold(m: Message, told: Told): Message {
+// withUpdates returns a message with the delivery updates from the stream applied.
+export function withUpdates(m: Message, told: Updates): Message {
   const since = told.get(m.id)
   if (since === undefined) return m
   const byHandler = new Map(m.deliveries?.map(d => [d.handler, d]))
@@ -24,19 +28,19 @@ export function useTail(
   live: boolean,
   filter: Filter,
   { key, found }: List
-): { fresh: Message[]; told: Told; state: string } {
+): { fresh: Message[]; told: Updates; state: string } {
   // Streamed rows stay when Live is switched off, because users switch it off to read them.
-  const nothing = { key, fresh: [] as Message[], told: new Map() as Told }
-  const [kept, set] = useState(nothing)
+  const nothing = { key, fresh: [] as Message[], told: new Map() as Updates }
+  const [kept, setKept] = useState(nothing)
   const heard = kept.key === key ? kept : nothing
-  useEffect(() => set(nothing), [key])
-  const [state, tell] = useState('')
+  useEffect(() => setKept(nothing), [key])
+  const [state, setState] = useState('')
   const shown = useRef<{ listed: Message[]; since?: string }>({ listed: [] })
   shown.current = { listed: found?.items ?? [], since: (heard.fresh[0] ?? found?.items[0])?.received_at }
   const on = live && found?.key === key
   useEffect(() => {
     if (!on) {
-      tell('')
+      setState('')
       return
     }
     let stream: EventSource | undefined
@@ -51,9 +55,9 @@ export function useTail(
       const asked = { source, handler, status, message_type, since: shown.current.since }
       const query = new URLSearchParams(Object.entries(asked).filter((e): e is [string, string] => e[1] !== undefined))
       stream = new EventSource(root + '/api/v1/tail?' + query)
-      stream.onopen = () => tell('on')
+      stream.onopen = () => setState('on')
       stream.onerror = () => {
-        tell('off')
+        setState('off')
         if (stream?.readyState === EventSource.CLOSED) again = setTimeout(open, 5000) // the server refused the stream
       }
       let [messages, deliveries]: [Message[], Array<Schemas['Delivery']>] = [[], []]
@@ -68,11 +72,11 @@ export function useTail(
         }
         if (over) return
         timer = messages.length + deliveries.length > 0 ? setTimeout(flush, 250) : 0
-        set(before => {
+        setKept(before => {
           const known = new Set([...before.fresh, ...shown.current.listed].map(x => x.id))
           const fresh = [...m.filter(x => fits(x) && !known.has(x.id) && known.add(x.id)), ...before.fresh].slice(
             0,
-            mostLive
+            maxLiveRows
           )
           const told = new Map([...before.told].filter(([id]) => known.has(id)))
           for (const one of d) told.set(one.message, new Map([...(told.get(one.message) ?? []), [one.handler, one]]))

@@ -1,4 +1,22 @@
 // The page of one message: its deliveries, timeline and payload.
+import { type JSX, useEffect, useRef, useState } from 'view'
+import { ApiError, call, type Schemas } from './api'
+import { DeliveryCard } from './delivery'
+import { Copy } from './lib/copy'
+import { ActionDialog } from './lib/dialog'
+import { useKeys } from './lib/keys'
+import { useGet, useLoad } from './lib/load'
+import { ErrorBox, LoadingPage } from './lib/page'
+import { link, navigate } from './lib/router'
+import { MessageStatus } from './lib/status'
+import { Fact } from './lib/table'
+import { Time } from './lib/time'
+import { CurlDialog } from './message-curl'
+import { neighbours, remember } from './message-list'
+import { Payload } from './message-payload'
+import { ReplayDialog } from './message-replay'
+import type { Me } from './signin'
+import { Timeline } from './timeline'
 
 type Delivery = Schemas['Delivery']
 
@@ -28,16 +46,16 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
   useEffect(() => {
     if (message.data !== undefined) remember(message.data.message)
   }, [message.data])
-  const [ask, open] = useState<'replay' | 'curl' | ['discard' | 'done', Delivery]>()
+  const [ask, setAsk] = useState<'replay' | 'curl' | ['discard' | 'done', Delivery]>()
   // A conflict means that the delivery changed since the page loaded it.
-  const [conflict, meet] = useState<[id: string, error: Refused]>()
+  const [conflict, setConflict] = useState<[id: string, error: ApiError]>()
   const act = async (verb: 'retry' | 'done' | 'discard', d: Delivery, reason: string) => {
-    meet(undefined)
+    setConflict(undefined)
     try {
       await call('post', `/deliveries/{id}/${verb}`, { path: { id: d.id }, body: { claim_seq: d.claim_seq, reason } })
     } catch (e) {
-      if (!(e instanceof Refused) || e.problem.status !== 409) throw e
-      meet([d.id, e])
+      if (!(e instanceof ApiError) || e.problem.status !== 409) throw e
+      setConflict([d.id, e])
       return false
     } finally {
       reload()
@@ -48,18 +66,17 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
   useKeys({
     r: e => {
       e.preventDefault() // otherwise the letter is typed into the dialog's field
-      if (me.may('operate') && message.data !== undefined) open('replay')
+      if (me.may('operate') && message.data !== undefined) setAsk('replay')
     },
     K: () => {
-      if (near.newer !== undefined) go('/messages/' + near.newer, true)
+      if (near.newer !== undefined) navigate('/messages/' + near.newer, true)
     },
     J: () => {
-      if (near.older !== undefined) go('/messages/' + near.older, true)
+      if (near.older !== undefined) navigate('/messages/' + near.older, true)
     },
     Escape: () => history.back()
   })
-  if (message.data === undefined)
-    return <LoadingPage title={'Message ' + id} of={message} />
+  if (message.data === undefined) return <LoadingPage title={'Message ' + id} of={message} />
   const { message: m, headers, deliveries, id_derived: derived, different_from: first } = message.data
   const facts: Array<[string, JSX.Element] | undefined> = [
     ['Source', <a href={link('/messages', { source: m.source })}>{m.source}</a>],
@@ -110,22 +127,24 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
         <MessageStatus of={m} />
         <span class="gap" />
         {me.is('operate') && deliveries.length > 0 ? (
-          <button type="button" onClick={() => open('curl')}>
+          <button type="button" onClick={() => setAsk('curl')}>
             Copy as curl…
           </button>
         ) : null}
         {me.may('operate') ? (
-          <button type="button" class={unfinished === true ? '' : 'primary'} onClick={() => open('replay')}>
+          <button type="button" class={unfinished === true ? '' : 'primary'} onClick={() => setAsk('replay')}>
             Replay…
           </button>
         ) : null}
       </header>
-      <Trouble error={message.error} retry={message.reload} />
+      <ErrorBox error={message.error} retry={message.reload} />
       <dl class="facts">
         {facts
           .filter(f => f !== undefined)
           .map(([name, value]) => (
-            <Fact key={name} word={name}>{value}</Fact>
+            <Fact key={name} word={name}>
+              {value}
+            </Fact>
           ))}
       </dl>
       <div class="halves">
@@ -140,10 +159,10 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
               may={me.may('operate')}
               conflict={conflict?.[0] === d.id ? conflict[1] : undefined}
               retry={() => act('retry', d, '')}
-              ask={a => open([a, d])}
+              ask={a => setAsk([a, d])}
             />
           ))}
-          <Trouble error={timeline.error} retry={timeline.reload} />
+          <ErrorBox error={timeline.error} retry={timeline.reload} />
           <h2>Timeline</h2>
           {timeline.data === undefined ? null : <Timeline events={timeline.data.events} start={m.received_at} />}
           {timeline.data === undefined || timeline.data.not_routed.length === 0 ? null : (
@@ -166,14 +185,14 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
         </section>
         <Payload headers={headers} m={m} view={query.get('view') ?? undefined} />
       </div>
-      {ask === 'replay' ? <Replay id={id} close={() => open(undefined)} done={reload} /> : null}
-      {ask === 'curl' ? <Curl deliveries={deliveries} close={() => open(undefined)} /> : null}
+      {ask === 'replay' ? <ReplayDialog id={id} close={() => setAsk(undefined)} done={reload} /> : null}
+      {ask === 'curl' ? <CurlDialog deliveries={deliveries} close={() => setAsk(undefined)} /> : null}
       {Array.isArray(ask) ? (
-        <Ask
+        <ActionDialog
           title={ask[0] === 'done' ? `Mark as delivered at ${ask[1].handler}?` : `Discard for ${ask[1].handler}?`}
           act={ask[0] === 'done' ? 'Mark as delivered' : 'Discard'}
           danger={ask[0] === 'discard'}
-          close={() => open(undefined)}
+          close={() => setAsk(undefined)}
           onAct={reason => act(ask[0], ask[1], reason)}
         >
           <p>
@@ -181,7 +200,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
               ? 'Use this if you have handled it in another way. Nothing is sent.'
               : 'The handler won’t get it. You can still replay it later.'}
           </p>
-        </Ask>
+        </ActionDialog>
       ) : null}
     </>
   )
@@ -195,7 +214,7 @@ const Key = ({ name, value }: { name: string; value: string }): JSX.Element => (
 
 // useNeighbours returns the adjacent messages in the list from which the message was opened, or else by time.
 function useNeighbours(m: Schemas['Message'] | undefined): { newer?: string | undefined; older?: string | undefined } {
-  const near = m && beside(m.id)
+  const near = m && neighbours(m.id)
   const found = useLoad(async signal => {
     if (m === undefined || near !== undefined) return {}
     // Messages of one commit share a timestamp, and JavaScript dates have only millisecond precision.

@@ -1,4 +1,11 @@
 // The progress of a message search, and the empty states of the list.
+import type { JSX } from 'view'
+import type { By, Filter } from './filters'
+import { count } from './lib/format'
+import { link } from './lib/router'
+import { clock, day } from './lib/time'
+import type { List } from './message-list'
+import type { Me } from './signin'
 
 const moment = (at: string) => {
   const t = new Date(at)
@@ -7,8 +14,8 @@ const moment = (at: string) => {
 
 const searchedBy = (by: By | undefined): boolean => by === 'text' || by === 'expression'
 
-// Searched shows the progress of a search.
-function Searched({ list: { found, busy }, by }: { list: List; by: By | undefined }): JSX.Element | null {
+// SearchProgress shows the progress of a search.
+export function SearchProgress({ list: { found, busy }, by }: { list: List; by: By | undefined }): JSX.Element | null {
   if (!searchedBy(by)) return null
   return (
     <p class="searched" role="status">
@@ -30,7 +37,7 @@ function Searched({ list: { found, busy }, by }: { list: List; by: By | undefine
   )
 }
 
-const More = ({ list, by }: { list: List; by: By | undefined }): JSX.Element =>
+export const More = ({ list, by }: { list: List; by: By | undefined }): JSX.Element =>
   list.busy ? (
     <button type="button" onClick={list.stop}>
       Stop
@@ -41,7 +48,7 @@ const More = ({ list, by }: { list: List; by: By | undefined }): JSX.Element =>
     </button>
   )
 
-function Nothing({
+export function EmptyList({
   list,
   any,
   by,

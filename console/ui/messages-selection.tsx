@@ -1,9 +1,14 @@
 // Retrying or replaying the messages that are selected in the list.
+import { type JSX, useEffect, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { ActionDialog } from './lib/dialog'
+import { count } from './lib/format'
+import { ErrorBox } from './lib/page'
 
 type Message = Schemas['Message']
 
-// Picked retries or replays the selected messages as a job. A replay needs one job for each final status.
-export function Picked({
+// SelectionDialog retries or replays the selected messages as a job. A replay needs one job for each final status.
+export function SelectionDialog({
   action,
   messages,
   close,
@@ -14,8 +19,8 @@ export function Picked({
   close: () => void
   done: (job: string) => void
 }): JSX.Element {
-  const [plans, set] = useState<Array<[body: Schemas['NewJob'], plan: Schemas['JobPlan']]>>()
-  const [error, fail] = useState<Refused>()
+  const [plans, setPlans] = useState<Array<[body: Schemas['NewJob'], plan: Schemas['JobPlan']]>>()
+  const [error, setError] = useState<ApiError>()
   useEffect(() => {
     const ids = messages.map(m => m.id)
     const ended = (['DONE', 'DISCARDED', 'UNROUTED', 'DUPLICATE'] as const).filter(s =>
@@ -32,12 +37,12 @@ export function Picked({
           (await call('post', '/jobs', { body: { ...body, dry_run: true } })) as Schemas['JobPlan']
         ]
       )
-    ).then(all => set(all.filter(([, plan]) => plan.deliveries > 0)), fail)
+    ).then(all => setPlans(all.filter(([, plan]) => plan.deliveries > 0)), setError)
   }, [])
   const n = plans?.reduce((n, [, plan]) => n + plan.deliveries, 0) ?? 0
   const word = action === 'retry' ? 'Retry' : 'Replay'
   return (
-    <Ask
+    <ActionDialog
       title={`${word} ${messages.length === 1 ? 'one message' : count(messages.length) + ' messages'}?`}
       act={n === 0 ? word : `${word} ${count(n)}`}
       close={close}
@@ -54,7 +59,7 @@ export function Picked({
           ? 'Their parked and failed deliveries are retried now, oldest first.'
           : 'Each message is sent to its handlers again. A message without deliveries goes to the current subscribers.'}
       </p>
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       {plans === undefined ? (
         <p class="empty">{error === undefined ? 'Counting…' : ''}</p>
       ) : n === 0 ? (
@@ -79,6 +84,6 @@ export function Picked({
           </tbody>
         </table>
       )}
-    </Ask>
+    </ActionDialog>
   )
 }

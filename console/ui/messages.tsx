@@ -1,4 +1,20 @@
 // All messages, newest first. Every filter is in the URL, so a list can be sent to a colleague.
+import { type JSX, useEffect, useRef, useState } from 'view'
+import type { Schemas } from './api'
+import { rangeOf, TrafficCharts } from './charts'
+import { type By, Chip, Choice, type Filter, filters, keys, Search, searches, TimeBound } from './filters'
+import { count } from './lib/format'
+import { useKeys } from './lib/keys'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading } from './lib/page'
+import { link, navigate } from './lib/router'
+import { MessageStatus, Status, statuses } from './lib/status'
+import { justAfter, Time } from './lib/time'
+import { useMessageList } from './message-list'
+import { maxLiveRows, useTail, withUpdates } from './message-stream'
+import { EmptyList, More, SearchProgress } from './messages-search'
+import { SelectionDialog } from './messages-selection'
+import type { Me } from './signin'
 
 type Message = Schemas['Message']
 
@@ -9,32 +25,32 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
     const next = new URLSearchParams(change['key'] ? '' : query)
     if (filters.some(k => k in change)) next.delete('key')
     for (const [k, v] of Object.entries(change)) v === undefined || v === '' ? next.delete(k) : next.set(k, v)
-    go('/messages' + (next.size > 0 ? '?' + next : ''), true)
+    navigate('/messages' + (next.size > 0 ? '?' + next : ''), true)
   }
   const sources = useGet('/sources')
   const handlers = useGet('/handlers')
 
   const by = (Object.keys(searches) as By[]).find(k => q(k) !== undefined)
   const filter: Filter = Object.fromEntries(filters.map(k => [k, q(k)]))
-  const list = useFound(filter, by, by && q(by))
+  const list = useMessageList(filter, by, by && q(by))
   const live = q('live') === '1' && by === undefined && filter['to'] === undefined
   const tail = useTail(live, filter, list)
-  const full = tail.fresh.length === mostLive // if so, there is a gap between the streamed rows and the list
+  const full = tail.fresh.length === maxLiveRows // if so, there is a gap between the streamed rows and the list
   const seen = new Set<string>()
   const items = [...tail.fresh, ...(full ? [] : (list.found?.items ?? []))]
     .filter(m => !seen.has(m.id) && seen.add(m.id))
-    .map(m => asTold(m, tail.told))
+    .map(m => withUpdates(m, tail.told))
 
-  const [at, select] = useState(-1)
-  const [picked, pick] = useState<ReadonlySet<string>>(new Set())
-  const [ask, open] = useState<'retry' | 'replay'>()
+  const [at, setAt] = useState(-1)
+  const [picked, setPicked] = useState<ReadonlySet<string>>(new Set())
+  const [ask, setAsk] = useState<'retry' | 'replay'>()
   useEffect(() => {
-    select(-1)
-    pick(new Set())
+    setAt(-1)
+    setPicked(new Set())
   }, [list.key])
   const search = useRef<HTMLInputElement>(null)
   const move = (by: number) =>
-    select(n => {
+    setAt(n => {
       const to = Math.max(0, Math.min(items.length - 1, n + by))
       document.querySelectorAll('tbody tr')[to]?.scrollIntoView({ block: 'nearest' })
       return to
@@ -42,14 +58,14 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
   const toggle = (id: string) => {
     const next = new Set(picked)
     if (!next.delete(id)) next.add(id)
-    pick(next)
+    setPicked(next)
   }
   useKeys({
     j: () => move(1),
     k: () => move(-1),
     Enter: e => {
       const m = items[at]
-      if (m !== undefined && (e.target as Element).closest('a, button') === null) go('/messages/' + m.id)
+      if (m !== undefined && (e.target as Element).closest('a, button') === null) navigate('/messages/' + m.id)
     },
     x: () => {
       const m = items[at]
@@ -128,33 +144,33 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
           </button>
         ) : (
           <>
-            <Bound name="From" at={q('from')} set={from => set({ from })} />
-            <Bound name="To" at={q('to')} set={to => set({ to })} />
+            <TimeBound name="From" at={q('from')} set={from => set({ from })} />
+            <TimeBound name="To" at={q('to')} set={to => set({ to })} />
           </>
         )}
         {any ? (
-          <button type="button" class="plain" onClick={() => go('/messages', true)}>
+          <button type="button" class="plain" onClick={() => navigate('/messages', true)}>
             Clear
           </button>
         ) : null}
       </div>
-      <History
+      <TrafficCharts
         of={{ source: q('source'), handler: q('handler') }}
         only={q('handler') === undefined ? undefined : 'Attempts'}
         pick={(from, to) => set({ from, to, live: undefined })}
       />
-      <Trouble error={list.error} retry={() => list.more()} />
-      <Searched list={list} by={by} />
+      <ErrorBox error={list.error} retry={() => list.more()} />
+      <SearchProgress list={list} by={by} />
       {picked.size === 0 ? null : (
         <div class="picked" role="group" aria-label="Selected messages">
           <b>{count(picked.size)} selected</b>
-          <button type="button" onClick={() => open('retry')}>
+          <button type="button" onClick={() => setAsk('retry')}>
             Retry…
           </button>
-          <button type="button" onClick={() => open('replay')}>
+          <button type="button" onClick={() => setAsk('replay')}>
             Replay…
           </button>
-          <button type="button" class="plain" onClick={() => pick(new Set())}>
+          <button type="button" class="plain" onClick={() => setPicked(new Set())}>
             Clear selection
           </button>
         </div>
@@ -162,7 +178,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
       {list.found === undefined ? (
         <Loading error={list.error} />
       ) : items.length === 0 ? (
-        <Nothing list={list} any={any} by={by} text={by && q(by)} me={me} set={set} />
+        <EmptyList list={list} any={any} by={by} text={by && q(by)} me={me} set={set} />
       ) : (
         <table class="list messages" aria-busy={list.busy}>
           <thead>
@@ -173,7 +189,9 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                     type="checkbox"
                     aria-label="Select all messages in this list"
                     checked={picked.size > 0 && items.every(m => picked.has(m.id))}
-                    onChange={e => pick(new Set(e.currentTarget.checked ? items.slice(0, 500).map(m => m.id) : []))}
+                    onChange={e =>
+                      setPicked(new Set(e.currentTarget.checked ? items.slice(0, 500).map(m => m.id) : []))
+                    }
                   />
                 </th>
               ) : null}
@@ -243,11 +261,11 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
         </span>
       </nav>
       {ask === undefined ? null : (
-        <Picked
+        <SelectionDialog
           action={ask}
           messages={items.filter(m => picked.has(m.id))}
-          close={() => open(undefined)}
-          done={job => go('/jobs/' + job)}
+          close={() => setAsk(undefined)}
+          done={job => navigate('/jobs/' + job)}
         />
       )}
     </>
@@ -267,4 +285,3 @@ const Key = ({ m }: { m: Message }): JSX.Element | null =>
 
 // short truncates text so that a row stays small. A provider may send an id of 512 bytes.
 const short = (text: string) => (text.length > 80 ? text.slice(0, 79) + '…' : text)
-

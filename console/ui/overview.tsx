@@ -1,4 +1,17 @@
 // The overview page: findings and traffic. It stays short for any number of handlers.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { TrafficCharts } from './charts'
+import { Findings } from './findings'
+import { HandlerFigures, handlerColumns } from './handlers'
+import { capital, count, rate } from './lib/format'
+import type { Loaded } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { link } from './lib/router'
+import { Mark } from './lib/status'
+import { Fact, Table } from './lib/table'
+import type { Me } from './signin'
+import { SourceFigures, sourceColumns } from './sources'
 
 interface Props {
   me: Me
@@ -29,7 +42,7 @@ export function Overview({ me, stats, findings }: Props): JSX.Element {
             <b>Health is unknown.</b> The findings couldn’t be refreshed, so this list may be out of date.
           </p>
         )}
-        <Trouble error={findings.error ?? stats.error} retry={changed} />
+        <ErrorBox error={findings.error ?? stats.error} retry={changed} />
         <Findings
           items={items}
           me={me}
@@ -54,7 +67,7 @@ export function Overview({ me, stats, findings }: Props): JSX.Element {
               <a href={link('/parked')}>{count(s.backlog.manual_required)}</a>
             </Fact>
           </dl>
-          <History />
+          <TrafficCharts />
           <Heading word="handlers" shown={s.handlers.length} more={s.more_handlers} />
           {s.handlers.length === 0 ? (
             <p class="empty">

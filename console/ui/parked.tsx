@@ -1,4 +1,17 @@
 // Parked deliveries, grouped by handler and cause, so that one action handles a whole outage.
+import { type JSX, useState } from 'view'
+import type { Schemas } from './api'
+import { Chip } from './filters'
+import { type Action, JobDialog } from './job-dialog'
+import { RecentJobs } from './job-progress'
+import { count } from './lib/format'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading } from './lib/page'
+import { link, navigate } from './lib/router'
+import { Mark } from './lib/status'
+import { Time } from './lib/time'
+import { Ping } from './ping'
+import type { Me } from './signin'
 
 type Cause = Schemas['ParkedCause']
 const total = (list: Array<Schemas['Count']>): Schemas['Count'] => ({
@@ -7,7 +20,7 @@ const total = (list: Array<Schemas['Count']>): Schemas['Count'] => ({
 })
 const sum = (list: Cause[]): Schemas['Count'] => total(list.map(c => c.deliveries))
 
-const mostFailing = 50 // the most handlers listed for failed deliveries alone
+const maxFailing = 50 // the most handlers listed for failed deliveries alone
 
 export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const handler = query.get('handler') || undefined
@@ -21,7 +34,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
     causes.reload()
     stats.reload()
   }
-  const [ask, open] = useState<[Action, Schemas['JobFilter']]>()
+  const [ask, setAsk] = useState<[Action, Schemas['JobFilter']]>()
   const all = causes.data?.items ?? []
   return (
     <>
@@ -32,10 +45,10 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
             {count(sum(all))} {sum(all).count === 1 ? 'delivery needs' : 'deliveries need'} attention
           </p>
         )}
-        {handler === undefined ? null : <Chip name="Handler" value={handler} drop={() => go('/parked')} />}
+        {handler === undefined ? null : <Chip name="Handler" value={handler} drop={() => navigate('/parked')} />}
       </header>
-      <Trouble error={causes.error ?? stats.error} retry={reload} />
-      <Latest me={me} at={handler} changed={reload} />
+      <ErrorBox error={causes.error ?? stats.error} retry={reload} />
+      <RecentJobs me={me} at={handler} changed={reload} />
       {causes.data === undefined || stats.data === undefined ? (
         <Loading error={causes.error ?? stats.error} />
       ) : all.length === 0 && failing.length === 0 ? (
@@ -44,7 +57,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
           <p>A delivery is parked when it has no retries left, or when its failure is permanent.</p>
         </div>
       ) : null}
-      {[...new Set([...all, ...failing.slice(0, mostFailing)].map(c => c.handler))].map(name => {
+      {[...new Set([...all, ...failing.slice(0, maxFailing)].map(c => c.handler))].map(name => {
         const list = all.filter(c => c.handler === name)
         const failed = failing.find(h => h.handler === name)?.backlog.failed
         const h = handlers.data?.items.find(h => h.name === name)
@@ -65,7 +78,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
                     <button
                       type="button"
                       class="primary"
-                      onClick={() => open(['retry', { handler: name, failed: true }])}
+                      onClick={() => setAsk(['retry', { handler: name, failed: true }])}
                     >
                       Retry all {count(total([...list.map(c => c.deliveries), failed ?? { count: 0 }]))}…
                     </button>
@@ -73,7 +86,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
                 </>
               ) : null}
             </header>
-            {list.length === 0 ? null : <Causes list={list} me={me} open={open} />}
+            {list.length === 0 ? null : <Causes list={list} me={me} open={setAsk} />}
             {failed === undefined ? null : (
               <p class="held">
                 <a class="link" href={link('/messages', { handler: name, status: 'FAILED' })}>
@@ -81,16 +94,18 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
                 </a>
               </p>
             )}
-            {h?.ordering === 'key' ? <Held name={name} /> : null}
+            {h?.ordering === 'key' ? <BlockedKeys name={name} /> : null}
           </section>
         )
       })}
-      {failing.length <= mostFailing ? null : (
+      {failing.length <= maxFailing ? null : (
         <a class="link" href={link('/messages', { status: 'FAILED' })}>
           More handlers have failed deliveries
         </a>
       )}
-      {ask === undefined ? null : <Many action={ask[0]} filter={ask[1]} close={() => open(undefined)} done={reload} />}
+      {ask === undefined ? null : (
+        <JobDialog action={ask[0]} filter={ask[1]} close={() => setAsk(undefined)} done={reload} />
+      )}
     </>
   )
 }
@@ -161,8 +176,8 @@ export function Causes({ list, me, open }: Acts): JSX.Element {
   )
 }
 
-// Held lists the ordering keys whose later messages wait.
-export function Held({ name }: { name: string }): JSX.Element | null {
+// BlockedKeys lists the ordering keys whose later messages wait.
+export function BlockedKeys({ name }: { name: string }): JSX.Element | null {
   const keys = useGet('/handlers/{name}/blocked', { path: { name }, query: { limit: 5 } }, 10000)
   if (keys.data === undefined || keys.data.items.length === 0) return null
   return (
@@ -187,4 +202,3 @@ export function Held({ name }: { name: string }): JSX.Element | null {
     </div>
   )
 }
-

@@ -1,4 +1,8 @@
 // Views of a body: JSON with its numbers unchanged, hex, and a comparison with another body.
+import { type JSX, useMemo, useState } from 'view'
+import { copy } from './lib/copy'
+import { bytes } from './lib/format'
+import { Changes } from './lib/table'
 
 export const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), c => c.charCodeAt(0))
 
@@ -55,17 +59,17 @@ export function pretty(text: string): Line[] | undefined {
   return lines
 }
 
-const most = 1000
+const maxLines = 1000
 
 // Json shows a body. A click on a name copies its path, or gives it to onPick.
 export function Json({ text, onPick }: { text: string; onPick?: (path: string) => void }): JSX.Element {
   const lines = useMemo(() => pretty(text), [text])
-  const [closed, fold] = useState(new Set<number>())
-  const [all, showAll] = useState(false)
-  const [copied, tell] = useState('')
+  const [closed, setClosed] = useState(new Set<number>())
+  const [all, setAll] = useState(false)
+  const [copied, setCopied] = useState('')
   if (lines === undefined) return <pre class="body">{text}</pre>
   const shown: JSX.Element[] = []
-  for (let i = 0; i < lines.length && (all || shown.length < most); i++) {
+  for (let i = 0; i < lines.length && (all || shown.length < maxLines); i++) {
     const { depth, path, parts, end } = lines[i]!
     const at = i
     const hidden = closed.has(i)
@@ -80,7 +84,7 @@ export function Json({ text, onPick }: { text: string; onPick?: (path: string) =
             onClick={() => {
               const c = new Set(closed)
               if (!c.delete(at)) c.add(at)
-              fold(c)
+              setClosed(c)
             }}
           />
         )}
@@ -98,7 +102,7 @@ export function Json({ text, onPick }: { text: string; onPick?: (path: string) =
                   return
                 }
                 void copy(path)
-                tell(path)
+                setCopied(path)
               }}
             >
               {t}
@@ -122,8 +126,8 @@ export function Json({ text, onPick }: { text: string; onPick?: (path: string) =
   return (
     <div class="body json" tabIndex={0} role="region" aria-label="Body as JSON">
       {shown}
-      {!all && lines.length > most ? (
-        <button type="button" onClick={() => showAll(true)}>
+      {!all && lines.length > maxLines ? (
+        <button type="button" onClick={() => setAll(true)}>
           Show all {lines.length} lines
         </button>
       ) : null}

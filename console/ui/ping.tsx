@@ -1,7 +1,10 @@
 // The button that pings a handler.
+import { type JSX, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { shortDuration } from './lib/format'
 
 export function Ping({ name }: { name: string }): JSX.Element {
-  const [p, set] = useState<Schemas['Ping'] | 'busy'>()
+  const [p, setP] = useState<Schemas['Ping'] | 'busy'>()
   return (
     <span class="ping">
       <span role="status">
@@ -9,7 +12,8 @@ export function Ping({ name }: { name: string }): JSX.Element {
           'Sending…'
         ) : p.ok ? (
           <span class="good">
-            {p.response_status === undefined ? 'Reached' : `Answered ${p.response_status}`} in {brief(p.duration)}
+            {p.response_status === undefined ? 'Reached' : `Answered ${p.response_status}`} in{' '}
+            {shortDuration(p.duration)}
           </span>
         ) : (
           <span class="bad">{p.error}</span>
@@ -19,9 +23,9 @@ export function Ping({ name }: { name: string }): JSX.Element {
         type="button"
         disabled={p === 'busy'}
         onClick={() => {
-          set('busy')
-          call('post', '/handlers/{name}/ping', { path: { name } }).then(set, (e: Refused) =>
-            set({ ok: false, error: e.message, duration: '', class: '', response_body: '' })
+          setP('busy')
+          call('post', '/handlers/{name}/ping', { path: { name } }).then(setP, (e: ApiError) =>
+            setP({ ok: false, error: e.message, duration: '', class: '', response_body: '' })
           )
         }}
       >

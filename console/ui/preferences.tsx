@@ -1,13 +1,15 @@
 // The user's display preferences, which the browser stores.
+import { type JSX, useEffect, useState } from 'view'
+import { inUTC } from './lib/time'
 
-function Theme(): JSX.Element {
-  const [theme, set] = useState(localStorage.getItem('theme') ?? 'auto')
+export function Theme(): JSX.Element {
+  const [theme, setTheme] = useState(localStorage.getItem('theme') ?? 'auto')
   useEffect(() => {
     localStorage.setItem('theme', theme)
     document.documentElement.dataset['theme'] = theme
   }, [theme])
   return (
-    <select aria-label="Colours" value={theme} onChange={e => set(e.currentTarget.value)}>
+    <select aria-label="Colours" value={theme} onChange={e => setTheme(e.currentTarget.value)}>
       <option value="auto">System colours</option>
       <option value="light">Light</option>
       <option value="dark">Dark</option>
@@ -15,7 +17,7 @@ function Theme(): JSX.Element {
   )
 }
 
-function Times(): JSX.Element {
+export function Times(): JSX.Element {
   return (
     <select
       aria-label="Times"

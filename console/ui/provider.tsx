@@ -1,4 +1,10 @@
 // Instructions for setting up a provider, and the result of a test event.
+import type { JSX } from 'view'
+import { call, type Schemas } from './api'
+import { Copy } from './lib/copy'
+import { capital, sentence } from './lib/format'
+import { useLoad } from './lib/load'
+import { link } from './lib/router'
 
 // unreachable returns the reason why providers can't reach a URL, or "" if the URL may be public.
 function unreachable(url: string | undefined): string {
@@ -21,7 +27,8 @@ export function Address({ url, provider, vendor }: { url: string; provider: stri
       </span>
       {why === '' ? null : (
         <div class="notice">
-          {capital(vendor)} can’t reach this URL: {why}. Start inboxd with <code>--public-url</code> set to its public address, or use a tunnel.
+          {capital(vendor)} can’t reach this URL: {why}. Start inboxd with <code>--public-url</code> set to its public
+          address, or use a tunnel.
           {provider === 'stripe' && !url.endsWith('***') ? (
             <>
               {' '}

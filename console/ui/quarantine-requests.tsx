@@ -1,6 +1,20 @@
 // The list of refused requests, and the details of one request.
+import { Fragment, type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { Copy } from './lib/copy'
+import { RemoveDialog } from './lib/dialog'
+import { bytes } from './lib/format'
+import { useLoad } from './lib/load'
+import { ErrorBox, Loading } from './lib/page'
+import { link } from './lib/router'
+import { Columns } from './lib/table'
+import { Time } from './lib/time'
+import { fromBase64, Hex, Json } from './payload'
+import { Recheck } from './quarantine-verify'
+import { reasonLabel } from './refusal-reasons'
+import type { Me } from './signin'
 
-function Requests({
+export function Requests({
   items,
   me,
   changed
@@ -9,7 +23,7 @@ function Requests({
   me: Me
   changed: () => void
 }): JSX.Element {
-  const [open, look] = useState('')
+  const [open, setOpen] = useState('')
   return (
     <table class="list">
       <Columns names={['Reason', 'Source', 'Received', 'From']} numbers={['Size']} />
@@ -22,7 +36,7 @@ function Requests({
                   type="button"
                   class="fold-row"
                   aria-expanded={open === r.id}
-                  onClick={() => look(open === r.id ? '' : r.id)}
+                  onClick={() => setOpen(open === r.id ? '' : r.id)}
                 >
                   {reasonLabel(r.refused_for)}
                 </button>
@@ -39,7 +53,7 @@ function Requests({
             {open === r.id ? (
               <tr class="inside">
                 <td colSpan={5}>
-                  <One of={r} me={me} changed={changed} />
+                  <RequestDetails of={r} me={me} changed={changed} />
                 </td>
               </tr>
             ) : null}
@@ -62,10 +76,18 @@ function urls(text: string): string[] {
   }
 }
 
-function One({ of: r, me, changed }: { of: Schemas['Quarantined']; me: Me; changed: () => void }): JSX.Element {
+function RequestDetails({
+  of: r,
+  me,
+  changed
+}: {
+  of: Schemas['Quarantined']
+  me: Me
+  changed: () => void
+}): JSX.Element {
   const detail = useLoad(async signal => await call('get', '/quarantine/{id}', { path: { id: r.id }, signal }), r.id)
-  const [ask, open] = useState(false)
-  if (detail.data === undefined) return detail.error ? <Trouble error={detail.error} /> : <Loading />
+  const [ask, setAsk] = useState(false)
+  if (detail.data === undefined) return detail.error ? <ErrorBox error={detail.error} /> : <Loading />
   const data = fromBase64(detail.data.decoded_body ?? detail.data.body)
   const text = new TextDecoder().decode(data)
   const confirm = r.refused_for === 'needs_confirmation' ? urls(text) : []
@@ -115,7 +137,7 @@ function One({ of: r, me, changed }: { of: Schemas['Quarantined']; me: Me; chang
       {me.may('operate') ? (
         <footer class="acts">
           {r.refused_for === 'needs_confirmation' ? null : <Recheck filter={{ ids: [r.id] }} done={changed} />}
-          <button type="button" onClick={() => open(true)}>
+          <button type="button" onClick={() => setAsk(true)}>
             Delete…
           </button>
         </footer>
@@ -124,7 +146,7 @@ function One({ of: r, me, changed }: { of: Schemas['Quarantined']; me: Me; chang
         <RemoveDialog
           title="Delete this refused request?"
           act="Delete"
-          close={() => open(false)}
+          close={() => setAsk(false)}
           onAct={async () => {
             await call('delete', '/quarantine/{id}', { path: { id: r.id } })
             changed()

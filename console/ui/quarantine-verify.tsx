@@ -1,6 +1,12 @@
 // Verifying refused requests again, and accepting them.
+import { type JSX, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { ActionDialog } from './lib/dialog'
+import { count } from './lib/format'
+import { ErrorBox } from './lib/page'
+import { reasonLabel } from './refusal-reasons'
 
-interface Sum {
+interface Totals {
   all: number
   genuine: number
   duplicate: number
@@ -12,14 +18,14 @@ interface Sum {
 // Recheck verifies refused requests again with the current secrets and settings. It does a dry run first, and accepts
 // the requests when the user confirms.
 export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter']; done: () => void }): JSX.Element {
-  const [sum, set] = useState<Sum>()
-  const [ask, open] = useState(false)
-  const [error, fail] = useState<Refused>()
+  const [sum, setSum] = useState<Totals>()
+  const [ask, setAsk] = useState(false)
+  const [error, setError] = useState<ApiError>()
   // Each call verifies one page, and the displayed totals are updated after each.
   const verify = async (dry: boolean, reason = '') => {
-    fail(undefined)
-    const sum: Sum = { all: 0, genuine: 0, duplicate: 0, why: {}, done: false, dry }
-    set({ ...sum })
+    setError(undefined)
+    const sum: Totals = { all: 0, genuine: 0, duplicate: 0, why: {}, done: false, dry }
+    setSum({ ...sum })
     for (let cursor: string | undefined; !sum.done; ) {
       const page: Schemas['VerifiedList'] = await call('post', '/quarantine/verify', {
         body: { filter, dry_run: dry, limit: 100, reason, ...(cursor === undefined ? {} : { cursor }) }
@@ -32,14 +38,14 @@ export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter'];
       }
       cursor = page.next
       sum.done = cursor === undefined
-      set({ ...sum })
+      setSum({ ...sum })
     }
     if (!dry) done()
   }
   const start = (dry: boolean, reason?: string) => {
-    verify(dry, reason).catch((e: Refused) => {
-      fail(e)
-      set(undefined)
+    verify(dry, reason).catch((e: ApiError) => {
+      setError(e)
+      setSum(undefined)
     })
   }
   const rest = Object.entries(sum?.why ?? {}).map(([reason, n]) => `${count(n)} ${reasonLabel(reason).toLowerCase()}`)
@@ -63,7 +69,7 @@ export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter'];
         )}
       </span>
       {sum?.done === true && sum.dry && sum.genuine > 0 ? (
-        <button type="button" class="primary" onClick={() => open(true)}>
+        <button type="button" class="primary" onClick={() => setAsk(true)}>
           Accept {count(sum.genuine)}…
         </button>
       ) : (
@@ -71,18 +77,19 @@ export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter'];
           Verify again
         </button>
       )}
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       {ask ? (
-        <Ask
+        <ActionDialog
           title={`Accept ${count(sum!.genuine)} requests?`}
           act={`Accept ${count(sum!.genuine)}`}
-          close={() => open(false)}
+          close={() => setAsk(false)}
           onAct={async reason => start(false, reason)}
         >
           <p>
-            They leave the quarantine, are stored with their original time of receipt, and go to the current subscribers.{rest.length === 0 ? '' : ` These requests stay: ${rest.join(', ')}.`}
+            They leave the quarantine, are stored with their original time of receipt, and go to the current
+            subscribers.{rest.length === 0 ? '' : ` These requests stay: ${rest.join(', ')}.`}
           </p>
-        </Ask>
+        </ActionDialog>
       ) : null}
     </>
   )

@@ -1,4 +1,17 @@
 // The quarantine page: refused requests, grouped by source and reason.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { RemoveDialog } from './lib/dialog'
+import { count, sentence } from './lib/format'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading, Pagination } from './lib/page'
+import { link, navigate } from './lib/router'
+import { justAfter, Time } from './lib/time'
+import { Requests } from './quarantine-requests'
+import { Recheck } from './quarantine-verify'
+import { reasonLabel, secretReasons } from './refusal-reasons'
+import type { Me } from './signin'
+import { ReplaceSecret } from './source-secrets'
 
 type Filter = Schemas['QuarantineFilter']
 
@@ -28,7 +41,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
           <Recheck filter={{ all: true }} done={reload} />
         ) : null}
       </header>
-      <Trouble error={reasons.error ?? list.error} retry={reload} />
+      <ErrorBox error={reasons.error ?? list.error} retry={reload} />
       {reasons.data?.items.length === 0 ? (
         <div class="empty">
           <h2>Nothing was refused</h2>
@@ -45,11 +58,13 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
             <h2>{chosen ? 'Requests' : 'Latest requests'}</h2>
             {Object.entries(shown).map(([name, value]) => (
               <span class="choice on" key={name}>
-                <b>{name === 'refused_for' ? reasonLabel(value as string) : name === 'held' ? 'From a queue' : value}</b>
+                <b>
+                  {name === 'refused_for' ? reasonLabel(value as string) : name === 'held' ? 'From a queue' : value}
+                </b>
                 <button
                   type="button"
                   aria-label={`Remove the filter ${name}`}
-                  onClick={() => go('/quarantine?' + new URLSearchParams({ ...shown, [name]: '' }), true)}
+                  onClick={() => navigate('/quarantine?' + new URLSearchParams({ ...shown, [name]: '' }), true)}
                 >
                   ✕
                 </button>
@@ -63,7 +78,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
           ) : (
             <Requests items={list.data.items} me={me} changed={reload} />
           )}
-          <Pages path="/quarantine" filter={shown} cursor={cursor} next={list.data?.next} />
+          <Pagination path="/quarantine" filter={shown} cursor={cursor} next={list.data?.next} />
         </>
       )}
     </>
@@ -71,8 +86,8 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
 }
 
 function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; done: () => void }): JSX.Element {
-  const [ask, open] = useState<'replace' | 'delete'>()
-  const [gone, went] = useState<number>()
+  const [ask, setAsk] = useState<'replace' | 'delete'>()
+  const [gone, setGone] = useState<number>()
   const filter: Filter = { source: r.source, refused_for: r.refused_for, ...(r.held ? { held: true } : {}) }
   const only = { source: r.source, refused_for: r.refused_for, held: r.held ? 'true' : undefined }
   const confirm = r.refused_for === 'needs_confirmation'
@@ -93,7 +108,7 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
         </div>
         <div class="acts">
           {me.may('admin') && secretReasons.includes(r.refused_for) ? (
-            <button type="button" onClick={() => open('replace')}>
+            <button type="button" onClick={() => setAsk('replace')}>
               Replace the secret…
             </button>
           ) : null}
@@ -105,7 +120,7 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
             <Recheck filter={filter} done={done} />
           ) : null}
           {me.may('operate') ? (
-            <button type="button" class="plain" onClick={() => open('delete')}>
+            <button type="button" class="plain" onClick={() => setAsk('delete')}>
               Delete…
             </button>
           ) : null}
@@ -116,12 +131,12 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
           {count(gone)} deleted…
         </p>
       )}
-      {ask === 'replace' ? <Replace source={r.source} wrong close={() => open(undefined)} done={done} /> : null}
+      {ask === 'replace' ? <ReplaceSecret source={r.source} wrong close={() => setAsk(undefined)} done={done} /> : null}
       {ask === 'delete' ? (
         <RemoveDialog
           title={`Delete ${count(r.count)} refused requests?`}
           act={`Delete ${count(r.count)}`}
-          close={() => open(undefined)}
+          close={() => setAsk(undefined)}
           onAct={async () => {
             // Delete the listed requests one by one. Requests that arrive meanwhile stay, because the user hasn't seen
             // them.
@@ -140,10 +155,10 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
               for (const { id, held } of page.items) {
                 if (held !== r.held) continue
                 await call('delete', '/quarantine/{id}', { path: { id } })
-                went(++n)
+                setGone(++n)
               }
             }
-            went(undefined)
+            setGone(undefined)
             done()
           }}
         >
@@ -155,4 +170,3 @@ function Reason({ of: r, me, done }: { of: Schemas['RefusalReason']; me: Me; don
     </section>
   )
 }
-

@@ -1,7 +1,26 @@
 // The pages of the console, with their paths, shortcuts and roles.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { Audit } from './audit'
+import { HandlerPage } from './handler'
+import { NewHandler } from './handler-new'
+import { Handlers } from './handlers'
+import { JobPage } from './job'
+import { Jobs } from './jobs'
+import type { Loaded } from './lib/load'
+import { Message } from './message'
+import { Messages } from './messages'
+import { Overview } from './overview'
+import { Parked } from './parked'
+import { Quarantine } from './quarantine'
+import type { Me } from './signin'
+import { SourcePage } from './source'
+import { Sources } from './sources'
+import { System } from './system'
+import { Tokens } from './tokens'
 
 // The properties of every page. rest is the path below the page's own, such as a handler's name.
-interface Shown {
+interface PageProps {
   me: Me
   rest: string
   query: URLSearchParams
@@ -9,17 +28,17 @@ interface Shown {
   findings: Loaded<Schemas['FindingList']>
 }
 
-interface Page {
+export interface Page {
   path: string
   word: string
   key: string // the shortcut, pressed after g
   icon: string
   role?: string // the lowest role that sees the page; read by default
   everything?: boolean // hidden from tokens that are limited to some sources or handlers
-  show: (shown: Shown) => JSX.Element
+  show: (shown: PageProps) => JSX.Element
 }
 
-const pages: Page[] = [
+export const pages: Page[] = [
   {
     path: '/',
     word: 'Overview',
@@ -76,7 +95,7 @@ const pages: Page[] = [
     key: 'j',
     icon: 'M2.5 4.5h11M2.5 8h7M2.5 11.5h4',
     show: ({ rest, query, me }) =>
-      rest === '' ? <Jobs query={query} me={me} /> : <OneJob key={rest} id={rest} me={me} />
+      rest === '' ? <Jobs query={query} me={me} /> : <JobPage key={rest} id={rest} me={me} />
   },
   {
     path: '/audit',

@@ -1,4 +1,13 @@
 // The list of secrets and the form fields that sources and handlers share.
+import { type JSX, useState } from 'view'
+import type { Schemas } from './api'
+import { RemoveDialog } from './lib/dialog'
+import { SelectOptions } from './lib/form'
+import type { Loaded } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { Columns } from './lib/table'
+import { Time } from './lib/time'
+import type { Me } from './signin'
 
 const overlaps = {
   '0s': 'expire immediately',
@@ -8,10 +17,10 @@ const overlaps = {
 }
 
 export function Overlap({ first = '24h' }: { first?: keyof typeof overlaps }): JSX.Element {
-  const [chosen, choose] = useState<string>(first)
+  const [chosen, setChosen] = useState<string>(first)
   return (
-    <select name="overlap" value={chosen} onChange={e => choose(e.currentTarget.value)}>
-      <Options of={overlaps} />
+    <select name="overlap" value={chosen} onChange={e => setChosen(e.currentTarget.value)}>
+      <SelectOptions of={overlaps} />
     </select>
   )
 }
@@ -53,8 +62,11 @@ export function SecretList({ list, me, retire, warning, details }: ListProps): J
   const [retiring, setRetiring] = useState<string>()
   return (
     <>
-      <Trouble error={list.error} retry={list.reload} />
-      {list.data?.items.length === 0 ? <p class="empty">There are no secrets.</p> : (<table class="list">
+      <ErrorBox error={list.error} retry={list.reload} />
+      {list.data?.items.length === 0 ? (
+        <p class="empty">There are no secrets.</p>
+      ) : (
+        <table class="list">
           <Columns names={['Secret', 'Added', 'Expires']} actions />
           <tbody>
             {list.data?.items.map(s => (
@@ -77,9 +89,15 @@ export function SecretList({ list, me, retire, warning, details }: ListProps): J
               </tr>
             ))}
           </tbody>
-        </table>)}
+        </table>
+      )}
       {retiring === undefined ? null : (
-        <RemoveDialog title={`Retire the secret ${retiring}?`} act="Retire" close={() => setRetiring(undefined)} onAct={() => retire(retiring)}>
+        <RemoveDialog
+          title={`Retire the secret ${retiring}?`}
+          act="Retire"
+          close={() => setRetiring(undefined)}
+          onAct={() => retire(retiring)}
+        >
           <p>{warning}</p>
         </RemoveDialog>
       )}

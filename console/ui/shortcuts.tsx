@@ -1,6 +1,9 @@
 // The dialog that lists the keyboard shortcuts.
+import type { JSX } from 'view'
+import { Dialog } from './lib/dialog'
+import type { Page } from './routes'
 
-function Keys({ pages, close }: { pages: Page[]; close: () => void }): JSX.Element {
+export function ShortcutsDialog({ pages, close }: { pages: Page[]; close: () => void }): JSX.Element {
   const keys = [
     ['/', 'search'],
     ['j k', 'next, previous'],
@@ -25,6 +28,6 @@ function Keys({ pages, close }: { pages: Page[]; close: () => void }): JSX.Eleme
           </div>
         ))}
       </dl>
-      </Dialog>
+    </Dialog>
   )
 }

@@ -1,4 +1,7 @@
 // Signing in, and the identity of the current user.
+import { type JSX, useEffect, useRef, useState } from 'view'
+import { ApiError, root, type Schemas, send } from './api'
+import { ErrorBox } from './lib/page'
 
 export interface Me {
   name: string
@@ -35,12 +38,12 @@ export async function begin(): Promise<Me | undefined> {
   const place = sessionStorage.getItem('place')
   sessionStorage.removeItem('place')
   if (what !== undefined || place !== null) history.replaceState(null, '', place ?? location.pathname + location.search)
-  const quietly = (e: Refused) => {
+  const quietly = (e: ApiError) => {
     if (e.problem.status !== 401) throw e
   }
   const me = (await send('get', '/session').then(toMe).catch(quietly)) ?? undefined // preloaded by index.html
   const trouble = (title: string, detail: string | undefined) =>
-    new Refused({
+    new ApiError({
       type: 'urn:inboxd:problem:unauthorized',
       status: 401,
       title,
@@ -48,7 +51,7 @@ export async function begin(): Promise<Me | undefined> {
     })
   if (what === 'refused' && me === undefined) throw trouble('You aren’t signed in.', refusals.get(text))
   if (what !== 'once') return me
-  return await enterWith(text).catch((e: Refused) => {
+  return await enterWith(text).catch((e: ApiError) => {
     quietly(e)
     if (me !== undefined) return me
     throw trouble('The link is no longer valid.', 'A sign-in link works once, within ten minutes.')
@@ -68,12 +71,12 @@ interface Props {
   enter: (who: Me) => void
   again: boolean // the session ended while a page was open; the page stays below
   provider: string | undefined // an OpenID provider's host
-  error: Refused | undefined
+  error: ApiError | undefined
 }
 
 export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
   const box = useRef<HTMLDialogElement>(null)
-  const [failed, fail] = useState<Refused>()
+  const [failed, setFailed] = useState<ApiError>()
   useEffect(() => {
     box.current?.showModal()
     // While a page is open, an OpenID sign-in happens in another window. Check the session when the user returns.
@@ -91,7 +94,7 @@ export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
     <form
       onSubmit={e => {
         e.preventDefault()
-        enterWith(new FormData(e.currentTarget).get('token') as string).then(enter, fail)
+        enterWith(new FormData(e.currentTarget).get('token') as string).then(enter, setFailed)
       }}
     >
       {again ? (
@@ -102,7 +105,7 @@ export function SignIn({ enter, again, provider, error }: Props): JSX.Element {
         </h1>
       )}
       {again ? <p>The session has ended, or its token was revoked. Your unsaved input is kept.</p> : null}
-      <Trouble error={failed ?? error} />
+      <ErrorBox error={failed ?? error} />
       {provider === undefined ? null : (
         <>
           <a

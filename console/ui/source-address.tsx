@@ -1,4 +1,11 @@
 // A source's URL, and the dialogs that protect it with a path token or basic auth.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { OneTimeSecret } from './lib/copy'
+import { ActionDialog } from './lib/dialog'
+import { Address } from './provider'
+import { Overlap } from './secrets'
+import type { Me } from './signin'
 
 interface Props {
   source: Schemas['Source']
@@ -10,35 +17,36 @@ interface Props {
 
 export function SourceAddress({ source: s, url, vendor, me, done }: Props): JSX.Element {
   const { name } = s
-  const [ask, open] = useState<'token' | 'password'>()
-  const [secretURL, show] = useState('')
-  const close = () => open(undefined)
+  const [ask, setAsk] = useState<'token' | 'password'>()
+  const [secretURL, setSecretURL] = useState('')
+  const close = () => setAsk(undefined)
   return (
     <>
       <div class="address">
-              <h2>{`URL for ${vendor}`}</h2>
-              {secretURL === '' ? (
-                <Address url={url} provider={s.provider} vendor={vendor} />
-              ) : (
-                <Once text={secretURL} label="Copy the URL" />
-              )}
-              {secretURL === '' && s.access.path_token ? (
-                <p class="hint">
-                  <code>***</code> replaces the path token, which was shown only when it was created.
-                </p>
-              ) : null}
-              {me.may('admin') ? (
-                <p class="choices">
-                  <button type="button" class="plain" onClick={() => open('token')}>
-                    {s.access.path_token ? 'Change the path token…' : 'Add a path token…'}
-                  </button>
-                  <button type="button" class="plain" onClick={() => open('password')}>
-                    {s.access.username === undefined ? 'Require a password…' : 'Change the password…'}
-                  </button>
-                </p>
-              ) : null}
-            </div>
-      {ask === 'token' ? (<Ask
+        <h2>{`URL for ${vendor}`}</h2>
+        {secretURL === '' ? (
+          <Address url={url} provider={s.provider} vendor={vendor} />
+        ) : (
+          <OneTimeSecret text={secretURL} label="Copy the URL" />
+        )}
+        {secretURL === '' && s.access.path_token ? (
+          <p class="hint">
+            <code>***</code> replaces the path token, which was shown only when it was created.
+          </p>
+        ) : null}
+        {me.may('admin') ? (
+          <p class="choices">
+            <button type="button" class="plain" onClick={() => setAsk('token')}>
+              {s.access.path_token ? 'Change the path token…' : 'Add a path token…'}
+            </button>
+            <button type="button" class="plain" onClick={() => setAsk('password')}>
+              {s.access.username === undefined ? 'Require a password…' : 'Change the password…'}
+            </button>
+          </p>
+        ) : null}
+      </div>
+      {ask === 'token' ? (
+        <ActionDialog
           title={s.access.path_token ? `Change the path token of ${name}?` : `Add a path token to ${name}?`}
           act="Change the URL"
           why={false}
@@ -48,7 +56,7 @@ export function SourceAddress({ source: s, url, vendor, me, done }: Props): JSX.
             const made = fields.get('none') === null ? random : ''
             const access = { path_token: made, overlap: fields.get('overlap') as string }
             const now = await call('patch', '/sources/{name}', { path: { name }, body: { access } })
-            show(made && (now.url ?? '').replace(/\*\*\*$/, made))
+            setSecretURL(made && (now.url ?? '').replace(/\*\*\*$/, made))
             done()
           }}
         >
@@ -66,7 +74,9 @@ export function SourceAddress({ source: s, url, vendor, me, done }: Props): JSX.
           ) : (
             <input name="overlap" value="0s" hidden />
           )}
-        </Ask>) : ask === 'password' ? (<Ask
+        </ActionDialog>
+      ) : ask === 'password' ? (
+        <ActionDialog
           title={`Basic auth for ${name}`}
           act="Change"
           why={false}
@@ -79,7 +89,9 @@ export function SourceAddress({ source: s, url, vendor, me, done }: Props): JSX.
             done()
           }}
         >
-          <p>Requests must send this user and password with basic auth, in addition to the provider’s own verification.</p>
+          <p>
+            Requests must send this user and password with basic auth, in addition to the provider’s own verification.
+          </p>
           <label class="wide">
             User <small>leave empty to disable basic auth</small>
             <input name="username" autocomplete="off" defaultValue={s.access.username ?? ''} />
@@ -92,7 +104,8 @@ export function SourceAddress({ source: s, url, vendor, me, done }: Props): JSX.
             The current password
             <Overlap />
           </label>
-        </Ask>) : null}
+        </ActionDialog>
+      ) : null}
     </>
   )
 }

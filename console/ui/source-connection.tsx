@@ -1,4 +1,9 @@
 // The connection section of an outbox or queue source.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { ActionDialog } from './lib/dialog'
+import { SecretField } from './secrets'
+import type { Me } from './signin'
 
 // Connection shows and changes how inboxd connects to an outbox or a queue.
 export function Connection({
@@ -10,7 +15,7 @@ export function Connection({
   me: Me
   done: () => void
 }): JSX.Element {
-  const [ask, open] = useState(false)
+  const [ask, setAsk] = useState(false)
   const outbox = s.queue === ''
   const user = s.credentials?.basic?.username
   return (
@@ -18,7 +23,7 @@ export function Connection({
       <header class="over">
         <h2>Connection</h2>
         {me.may('admin') ? (
-          <button type="button" onClick={() => open(true)}>
+          <button type="button" onClick={() => setAsk(true)}>
             {outbox ? 'Change the database…' : 'Change the password…'}
           </button>
         ) : null}
@@ -34,11 +39,11 @@ export function Connection({
         )}
       </p>
       {ask ? (
-        <Ask
+        <ActionDialog
           title={outbox ? `Change the database of ${s.name}?` : `Change the password of ${s.name}?`}
           act="Change"
           why={false}
-          close={() => open(false)}
+          close={() => setAsk(false)}
           onAct={async (_, fields) => {
             const secret = fields.get('secret') as string
             const basic = { username: fields.get('username') as string, password: secret }
@@ -57,7 +62,7 @@ export function Connection({
             {outbox ? 'URL' : 'Password'} <small>{outbox ? 'postgres://user:password@host/database' : ''}</small>
             <SecretField />
           </label>
-        </Ask>
+        </ActionDialog>
       ) : null}
     </section>
   )

@@ -1,17 +1,24 @@
 // A source's secrets: adding, replacing with an overlap, and retiring.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { ActionDialog } from './lib/dialog'
+import { useGet } from './lib/load'
+import { useProvider } from './provider'
+import { Overlap, SecretField, SecretList } from './secrets'
+import type { Me } from './signin'
 
-interface Asked {
+interface ReplaceProps {
   source: string
   close: () => void
   done: () => void
 }
 
-// Replace replaces a source's secret. If the old secret was wrong, the overlap defaults to none.
-export function Replace({ source, wrong = false, close, done }: Asked & { wrong?: boolean }): JSX.Element {
+// ReplaceSecret replaces a source's secret. If the old secret was wrong, the overlap defaults to none.
+export function ReplaceSecret({ source, wrong = false, close, done }: ReplaceProps & { wrong?: boolean }): JSX.Element {
   const about = useGet('/sources/{name}', { path: { name: source } })
   const long = isLong(useProvider(about.data?.provider), about.data?.variant)
   return (
-    <Ask
+    <ActionDialog
       title={`Replace the secret of ${source}?`}
       act="Replace"
       close={close}
@@ -33,7 +40,7 @@ export function Replace({ source, wrong = false, close, done }: Asked & { wrong?
         The current secrets
         <Overlap first={wrong ? '0s' : '24h'} />
       </label>
-    </Ask>
+    </ActionDialog>
   )
 }
 
@@ -43,37 +50,50 @@ export function isLong(provider: Schemas['Provider'] | undefined, variant = ''):
   return v !== undefined && !/^(hmac|digest|token|paytm|jwt-hs256|none)$/.test(v.scheme)
 }
 
-export function SourceSecrets({ source, me, done }: { source: Schemas['Source']; me: Me; done: () => void }): JSX.Element {
+export function SourceSecrets({
+  source,
+  me,
+  done
+}: {
+  source: Schemas['Source']
+  me: Me
+  done: () => void
+}): JSX.Element {
   const { name } = source
   const list = useGet('/sources/{name}/secrets', { path: { name } })
   const long = isLong(useProvider(source.provider), source.variant)
-  const [ask, open] = useState<'replace' | 'add'>()
+  const [ask, setAsk] = useState<'replace' | 'add'>()
   const changed = () => {
     list.reload()
     done()
   }
-  const close = () => open(undefined)
+  const close = () => setAsk(undefined)
   return (
     <section>
       <header class="over">
         <h2>Secrets</h2>
         {me.may('admin') ? (
           <>
-            <button type="button" onClick={() => open('replace')}>
+            <button type="button" onClick={() => setAsk('replace')}>
               Replace…
             </button>
-            <button type="button" onClick={() => open('add')}>
+            <button type="button" onClick={() => setAsk('add')}>
               Add…
             </button>
           </>
         ) : null}
       </header>
-      <SecretList list={list} me={me} details warning="Requests signed with this secret will be refused."
-retire={secret => call('delete', '/sources/{name}/secrets/{secret}', { path: { name, secret } }).then(changed)} />
+      <SecretList
+        list={list}
+        me={me}
+        details
+        warning="Requests signed with this secret will be refused."
+        retire={secret => call('delete', '/sources/{name}/secrets/{secret}', { path: { name, secret } }).then(changed)}
+      />
       {ask === 'replace' ? (
-        <Replace source={name} close={close} done={changed} />
+        <ReplaceSecret source={name} close={close} done={changed} />
       ) : ask === 'add' ? (
-        <Ask
+        <ActionDialog
           title={`Add a secret to ${name}?`}
           act="Add"
           close={close}
@@ -88,10 +108,8 @@ retire={secret => call('delete', '/sources/{name}/secrets/{secret}', { path: { n
             Secret
             <SecretField long={long} />
           </label>
-        </Ask>
-      ) : (
-        null
-      )}
+        </ActionDialog>
+      ) : null}
     </section>
   )
 }

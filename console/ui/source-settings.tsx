@@ -1,4 +1,11 @@
 // The settings section of a source's page.
+import type { JSX } from 'view'
+import { call, parseNumber, parseObject, type Schemas } from './api'
+import { splitList } from './lib/form'
+import { type Change, type Setting, SettingsSection } from './lib/settings'
+import { Fact } from './lib/table'
+import type { Me } from './signin'
+import { typesFromText, typesToText } from './subscription'
 
 type Source = Schemas['Source']
 
@@ -7,20 +14,94 @@ function settingsOf(s: Source, provider: Schemas['Provider'] | undefined): Setti
   const requests = s.provider !== 'outbox' && s.queue === ''
   const variants = provider?.variants.map(v => [v.name, v.name]) ?? []
   const all: Array<Setting | false> = [
-{ field: 'enabled', label: 'Enabled', hint: 'a disabled source answers 404', choices: { true: 'yes', false: 'no' } },
-variants.length > 1 && { field: 'variant', label: 'Variant', hint: 'the provider’s signature scheme', choices: Object.fromEntries(variants) },
-{ field: 'silent_after', label: 'Silent after', hint: 'reports a provider that stopped sending, such as 24h', off: 'never' },
-{ field: 'ignore_unrouted', label: 'Ignore unrouted', hint: 'message types that need no handler, one per line; * matches any text', off: 'none', input: 'lines' },
-requests && { field: 'rate_limit', label: 'Rate limit', hint: 'requests per second at each instance; 0 means no limit', off: 'none', unit: 'per second' },
-requests && { field: 'rate_burst', label: 'Burst', hint: 'requests allowed in a burst; 0 means one second’s worth', off: 'one second’s worth', unit: 'requests', irrelevant: s.rate_limit === 0 },
-requests && { field: 'answer_deadline', label: 'Response deadline', hint: 'a little below the provider’s timeout, such as 8s; 0s uses the sheet’s value', off: 'the sheet’s value' },
-{ field: 'body_limit', label: 'Maximum body size', hint: 'bytes; 0 uses the server’s limit', off: 'the server’s limit', unit: 'bytes' },
-requests && { field: 'public_url', label: 'Public URL', hint: 'only if the provider calls a different URL than the server’s', off: 'the server’s' },
-{ field: 'message_days', label: 'Message retention', hint: 'days; 0 means forever', off: 'forever', unit: 'days' },
-{ field: 'outcome_days', label: 'Outcome retention', hint: 'days; at least as long as messages', off: 'forever', unit: 'days' },
-{ field: 'key_days', label: 'Deduplication window', hint: 'days; at least as long as outcomes', off: 'forever', unit: 'days' },
-requests && { field: 'networks', label: 'Allowed networks', hint: 'networks or addresses, one per line; empty allows all', off: 'anywhere', input: 'lines' },
-{ field: 'settings', label: 'Sheet settings', hint: 'as JSON', input: 'json', irrelevant: JSON.stringify(s.settings) === '{}' }
+    {
+      field: 'enabled',
+      label: 'Enabled',
+      hint: 'a disabled source answers 404',
+      choices: { true: 'yes', false: 'no' }
+    },
+    variants.length > 1 && {
+      field: 'variant',
+      label: 'Variant',
+      hint: 'the provider’s signature scheme',
+      choices: Object.fromEntries(variants)
+    },
+    {
+      field: 'silent_after',
+      label: 'Silent after',
+      hint: 'reports a provider that stopped sending, such as 24h',
+      off: 'never'
+    },
+    {
+      field: 'ignore_unrouted',
+      label: 'Ignore unrouted',
+      hint: 'message types that need no handler, one per line; * matches any text',
+      off: 'none',
+      input: 'lines'
+    },
+    requests && {
+      field: 'rate_limit',
+      label: 'Rate limit',
+      hint: 'requests per second at each instance; 0 means no limit',
+      off: 'none',
+      unit: 'per second'
+    },
+    requests && {
+      field: 'rate_burst',
+      label: 'Burst',
+      hint: 'requests allowed in a burst; 0 means one second’s worth',
+      off: 'one second’s worth',
+      unit: 'requests',
+      irrelevant: s.rate_limit === 0
+    },
+    requests && {
+      field: 'answer_deadline',
+      label: 'Response deadline',
+      hint: 'a little below the provider’s timeout, such as 8s; 0s uses the sheet’s value',
+      off: 'the sheet’s value'
+    },
+    {
+      field: 'body_limit',
+      label: 'Maximum body size',
+      hint: 'bytes; 0 uses the server’s limit',
+      off: 'the server’s limit',
+      unit: 'bytes'
+    },
+    requests && {
+      field: 'public_url',
+      label: 'Public URL',
+      hint: 'only if the provider calls a different URL than the server’s',
+      off: 'the server’s'
+    },
+    { field: 'message_days', label: 'Message retention', hint: 'days; 0 means forever', off: 'forever', unit: 'days' },
+    {
+      field: 'outcome_days',
+      label: 'Outcome retention',
+      hint: 'days; at least as long as messages',
+      off: 'forever',
+      unit: 'days'
+    },
+    {
+      field: 'key_days',
+      label: 'Deduplication window',
+      hint: 'days; at least as long as outcomes',
+      off: 'forever',
+      unit: 'days'
+    },
+    requests && {
+      field: 'networks',
+      label: 'Allowed networks',
+      hint: 'networks or addresses, one per line; empty allows all',
+      off: 'anywhere',
+      input: 'lines'
+    },
+    {
+      field: 'settings',
+      label: 'Sheet settings',
+      hint: 'as JSON',
+      input: 'json',
+      irrelevant: JSON.stringify(s.settings) === '{}'
+    }
   ]
   return all.filter(setting => setting !== false)
 }
@@ -46,18 +127,24 @@ export function SourceSettings({ source: s, provider, me, done }: Props): JSX.El
     for (const [{ field, label }, text] of changes) {
       if (field === 'networks') body['access'] = { networks: splitList(text) }
       else if (field === 'ignore_unrouted') body[field] = typesFromText(text)
-      else if (field === 'settings') body[field] = object(text || '{}')
+      else if (field === 'settings') body[field] = parseObject(text || '{}')
       else if (field === 'enabled') body[field] = text === 'true'
-      else body[field] = typeof s[field as keyof Source] === 'number' ? number(label, text) : text
+      else body[field] = typeof s[field as keyof Source] === 'number' ? parseNumber(label, text) : text
     }
     await call('patch', '/sources/{name}', { path: { name: s.name }, body: body as Schemas['SourceChange'] })
     done()
   }
   const moreFacts = (
     <>
-      {s.queue === '' ? null : <Fact word="Queue"><code>{s.queue}</code></Fact>}
+      {s.queue === '' ? null : (
+        <Fact word="Queue">
+          <code>{s.queue}</code>
+        </Fact>
+      )}
       {s.access.username === undefined ? null : <Fact word="Basic auth user">{s.access.username}</Fact>}
     </>
   )
-  return <SettingsSection settings={settings} values={values} editable={me.may('admin')} save={save} moreFacts={moreFacts} />
+  return (
+    <SettingsSection settings={settings} values={values} editable={me.may('admin')} save={save} moreFacts={moreFacts} />
+  )
 }

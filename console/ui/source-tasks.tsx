@@ -1,4 +1,12 @@
 // The parked events of a service's outbox.
+import { type JSX, useState } from 'view'
+import { call } from './api'
+import { ActionDialog } from './lib/dialog'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { Columns } from './lib/table'
+import { Time } from './lib/time'
+import type { Me } from './signin'
 
 // Tasks lists the events of a service's outbox that couldn't be relayed.
 export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
@@ -8,11 +16,11 @@ export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
     source,
     10000
   )
-  const [ask, open] = useState<['retry' | 'discard', string]>()
+  const [ask, setAsk] = useState<['retry' | 'discard', string]>()
   return (
     <section>
       <h2>Parked events</h2>
-      <Trouble error={tasks.error} retry={tasks.reload} />
+      <ErrorBox error={tasks.error} retry={tasks.reload} />
       {tasks.data?.items.length === 0 ? (
         <p class="empty">No events are parked.</p>
       ) : (
@@ -32,10 +40,10 @@ export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
                 <td class="acts">
                   {me.may('operate') ? (
                     <>
-                      <button type="button" onClick={() => open(['retry', k.id])}>
+                      <button type="button" onClick={() => setAsk(['retry', k.id])}>
                         Retry…
                       </button>
-                      <button type="button" onClick={() => open(['discard', k.id])}>
+                      <button type="button" onClick={() => setAsk(['discard', k.id])}>
                         Discard…
                       </button>
                     </>
@@ -47,11 +55,11 @@ export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
         </table>
       )}
       {ask === undefined ? null : (
-        <Ask
+        <ActionDialog
           title={ask[0] === 'retry' ? 'Relay this event again?' : 'Discard this event?'}
           act={ask[0] === 'retry' ? 'Retry' : 'Discard'}
           danger={ask[0] === 'discard'}
-          close={() => open(undefined)}
+          close={() => setAsk(undefined)}
           onAct={async reason => {
             await call('post', `/sources/{name}/tasks/{id}/${ask[0]}`, {
               path: { name: source, id: ask[1] },
@@ -61,7 +69,7 @@ export function Tasks({ source, me }: { source: string; me: Me }): JSX.Element {
           }}
         >
           <p>{ask[0] === 'retry' ? 'Its retry count is reset.' : 'It is deleted from the outbox, and never sent.'}</p>
-        </Ask>
+        </ActionDialog>
       )}
     </section>
   )

@@ -1,4 +1,25 @@
 // The page of one source: its health, traffic and settings.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { TrafficCharts } from './charts'
+import { Findings } from './findings'
+import { Health } from './health'
+import { ActionDialog, RemoveDialog } from './lib/dialog'
+import { capital, count } from './lib/format'
+import { useGet } from './lib/load'
+import { Crumbs, ErrorBox, LoadingPage } from './lib/page'
+import { link, navigate } from './lib/router'
+import { Fact } from './lib/table'
+import { Time } from './lib/time'
+import { Tested, useProvider, Vendor, Warnings } from './provider'
+import { secretReasons } from './refusal-reasons'
+import type { Me } from './signin'
+import { SourceAddress } from './source-address'
+import { Connection } from './source-connection'
+import { ReplaceSecret, SourceSecrets } from './source-secrets'
+import { SourceSettings } from './source-settings'
+import { Tasks } from './source-tasks'
+import { useSourceStats } from './sources'
 
 type Source = Schemas['Source']
 
@@ -8,11 +29,10 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
   const handlers = useGet('/handlers', {}, 60000)
   const s = source.data
   const provider = useProvider(s?.provider)
-  const [ask, open] = useState<'test' | 'delete' | 'replace'>()
-  const [tested, tell] = useState<Schemas['SourceTested']>()
-  const close = () => open(undefined)
-  if (s === undefined)
-    return <LoadingPage title={name} of={source} />
+  const [ask, setAsk] = useState<'test' | 'delete' | 'replace'>()
+  const [tested, setTested] = useState<Schemas['SourceTested']>()
+  const close = () => setAsk(undefined)
+  if (s === undefined) return <LoadingPage title={name} of={source} />
   const t = stats.data?.sources.find(t => t.source === name)
   const outbox = stats.data?.outboxes.find(o => o.source === name)
   const takers = handlers.data?.items.filter(h => h.sources.includes('*') || h.sources.includes(name)) ?? []
@@ -27,22 +47,22 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
         <Health of={source.current?.health} />
         <span class="gap" />
         {me.may('admin') && secretReasons.includes(s.refusing?.refused_for ?? '') ? (
-          <button type="button" onClick={() => open('replace')}>
+          <button type="button" onClick={() => setAsk('replace')}>
             Replace the secret…
           </button>
         ) : null}
         {me.may('operate') && requests ? (
-          <button type="button" onClick={() => open('test')}>
+          <button type="button" onClick={() => setAsk('test')}>
             Send a test event…
           </button>
         ) : null}
         {me.may('admin') ? (
-          <button type="button" onClick={() => open('delete')}>
+          <button type="button" onClick={() => setAsk('delete')}>
             Delete…
           </button>
         ) : null}
       </header>
-      <Trouble error={source.error} />
+      <ErrorBox error={source.error} />
       {tested === undefined ? null : <Tested of={tested} />}
       <Findings items={s.health?.findings ?? []} me={me} changed={source.reload} own />
       <Warnings items={s.warnings} />
@@ -87,10 +107,12 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
           <a href={link('/messages', { source: name })}>Show</a>
         </Fact>
       </dl>
-      <History of={{ source: name }} only={requests ? undefined : 'Attempts'} />
+      <TrafficCharts of={{ source: name }} only={requests ? undefined : 'Attempts'} />
       <div class="halves">
         <div>
-          {s.url === undefined ? null : <SourceAddress source={s} url={s.url} vendor={vendor} me={me} done={source.reload} />}
+          {s.url === undefined ? null : (
+            <SourceAddress source={s} url={s.url} vendor={vendor} me={me} done={source.reload} />
+          )}
           {s.provider === 'outbox' && outbox?.problem === undefined ? <Tasks source={name} me={me} /> : null}
           {requests ? (
             <SourceSecrets source={s} me={me} done={source.reload} />
@@ -102,9 +124,9 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
         <SourceSettings source={s} provider={provider} me={me} done={source.reload} />
       </div>
       {ask === 'test' ? (
-        <Test source={s} takers={takers.map(h => h.name)} close={close} done={tell} />
+        <Test source={s} takers={takers.map(h => h.name)} close={close} done={setTested} />
       ) : ask === 'replace' ? (
-        <Replace source={name} wrong close={close} done={source.reload} />
+        <ReplaceSecret source={name} wrong close={close} done={source.reload} />
       ) : ask === 'delete' ? (
         <RemoveDialog
           title={`Delete the source ${name}?`}
@@ -112,7 +134,7 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
           close={close}
           onAct={async () => {
             await call('delete', '/sources/{name}', { path: { name } })
-            go('/sources')
+            navigate('/sources')
           }}
         >
           <p>
@@ -139,7 +161,7 @@ function Test({
   done: (t: Schemas['SourceTested']) => void
 }): JSX.Element {
   return (
-    <Ask
+    <ActionDialog
       title={`Send ${source.name} a test event?`}
       act="Send it"
       close={close}
@@ -159,6 +181,6 @@ function Test({
         Message type <small>leave empty for a typical type</small>
         <input name="type" maxLength={200} autocomplete="off" spellcheck={false} />
       </label>
-    </Ask>
+    </ActionDialog>
   )
 }

@@ -1,4 +1,15 @@
 // All sources, with their health and traffic.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { useNameFilter } from './filters'
+import { Health, worstFirst } from './health'
+import { count } from './lib/format'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading } from './lib/page'
+import { link } from './lib/router'
+import { Columns, Table } from './lib/table'
+import { Time } from './lib/time'
+import type { Me } from './signin'
 
 // useSourceStats loads the statistics without handlers, of which there may be thousands. No handler is named "-".
 export const useSourceStats = () => useGet('/stats', { query: { only_handler: '-' } }, 5000)
@@ -26,7 +37,7 @@ export function Sources({ me }: { me: Me }): JSX.Element {
   const list = useGet('/sources', {}, 5000)
   const stats = useSourceStats()
   const byName = new Map(stats.data?.sources.map(t => [t.source, t]))
-  const { rows, field, more } = useNarrowed(worstFirst(list.data?.items ?? []))
+  const { rows, field, more } = useNameFilter(worstFirst(list.data?.items ?? []))
   return (
     <>
       <header class="top">
@@ -40,7 +51,7 @@ export function Sources({ me }: { me: Me }): JSX.Element {
           </a>
         ) : null}
       </header>
-      <Trouble error={list.error ?? stats.error} retry={list.reload} />
+      <ErrorBox error={list.error ?? stats.error} retry={list.reload} />
       {list.data === undefined ? (
         <Loading error={list.error} />
       ) : list.data.items.length === 0 ? (
@@ -67,13 +78,13 @@ export function Sources({ me }: { me: Me }): JSX.Element {
         </Table>
       )}
       {more}
-      {me.everything ? <Strays /> : null}
+      {me.everything ? <UnregisteredPaths /> : null}
     </>
   )
 }
 
-// Strays lists requests to paths without a source. The usual cause is a mistyped URL at the provider.
-function Strays(): JSX.Element | null {
+// UnregisteredPaths lists requests to paths without a source. The usual cause is a mistyped URL at the provider.
+function UnregisteredPaths(): JSX.Element | null {
   const strays = useGet('/unregistered', {}, 15000).data?.items.filter(p => p.likely) ?? []
   return strays.length === 0 ? null : (
     <>
@@ -89,7 +100,7 @@ function Strays(): JSX.Element | null {
               </td>
               <td>
                 {p.meant === undefined ? '–' : <a href={link('/sources/' + p.meant)}>{p.meant}</a>}
-                {p.reason === 'unknown_source' ? null : <small> {strayReasons[p.reason] ?? p.reason}</small>}
+                {p.reason === 'unknown_source' ? null : <small> {unregisteredReasons[p.reason] ?? p.reason}</small>}
               </td>
               <td>
                 <Time at={p.last_at} relative />
@@ -102,4 +113,7 @@ function Strays(): JSX.Element | null {
     </>
   )
 }
-const strayReasons: Record<string, string> = { source_disabled: 'is disabled', path_token: 'with a wrong path token' }
+const unregisteredReasons: Record<string, string> = {
+  source_disabled: 'is disabled',
+  path_token: 'with a wrong path token'
+}

@@ -1,6 +1,11 @@
 // The third set-up step: creating a handler.
+import type { JSX } from 'view'
+import { call, type Schemas } from './api'
+import { useSubmit } from './lib/form'
+import { useGet } from './lib/load'
+import { ErrorBox } from './lib/page'
 
-function Where({
+export function HandlerStep({
   source,
   ready
 }: {
@@ -37,7 +42,7 @@ function Where({
           spellcheck={false}
         />
       </label>
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       <button class="primary" disabled={busy}>
         Create the handler
       </button>{' '}

@@ -1,6 +1,9 @@
 // The first set-up step: choosing a provider.
+import { type JSX, useState } from 'view'
+import { useGet } from './lib/load'
+import { ErrorBox } from './lib/page'
 
-const often = ['stripe', 'shopify', 'github', 'paypal', 'adyen', 'easypost', 'woocommerce', 'hmac']
+const popular = ['stripe', 'shopify', 'github', 'paypal', 'adyen', 'easypost', 'woocommerce', 'hmac']
 
 const categories: Record<string, string> = {
   payment: 'payments',
@@ -10,24 +13,24 @@ const categories: Record<string, string> = {
   generic: 'any sender'
 }
 
-function Who({ choose, own }: { choose: (name: string) => void; own: boolean }): JSX.Element {
+export function ProviderStep({ choose, own }: { choose: (name: string) => void; own: boolean }): JSX.Element {
   const all = useGet('/providers')
-  const [text, search] = useState('')
+  const [text, setText] = useState('')
   const items = (all.data?.items ?? []).filter(p => p.name !== 'queue')
   const wanted = text.trim().toLowerCase()
   const shown =
     wanted === ''
-      ? often.flatMap(n => items.find(p => p.name === n) ?? [])
+      ? popular.flatMap(n => items.find(p => p.name === n) ?? [])
       : items.filter(p => `${p.name} ${p.vendor} ${p.category}`.toLowerCase().includes(wanted))
   return (
     <>
-      <Trouble error={all.error} retry={all.reload} />
+      <ErrorBox error={all.error} retry={all.reload} />
       <input
         type="search"
         aria-label="Find a provider"
         placeholder={all.data === undefined ? 'Find a provider' : `Search ${items.length} providers`}
         value={text}
-        onInput={e => search(e.currentTarget.value)}
+        onInput={e => setText(e.currentTarget.value)}
       />
       <ul class="vendors">
         {shown.map(p => (

@@ -1,33 +1,42 @@
 // The second set-up step: creating the source.
+import { type JSX, useState } from 'view'
+import { call, parseObject, type Schemas } from './api'
+import { useSubmit } from './lib/form'
+import { useGet } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { navigate } from './lib/router'
+import { Address, Vendor, Warnings } from './provider'
+import { SecretField } from './secrets'
+import { isLong } from './source-secrets'
 
-// fetched lists the kinds of source from which inboxd fetches events itself.
-const fetched = ['outbox', 'queue']
+// fetchedKinds lists the kinds of source from which inboxd fetches events itself.
+export const fetchedKinds = ['outbox', 'queue']
 
-// unlisted is the template of settings for a sender that has no sheet.
-const unlisted = `{
+// hmacTemplate is the template of settings for a sender that has no sheet.
+const hmacTemplate = `{
   "signature": {"in": "header:X-Signature"},
   "message_id": ["{json:id}"],
   "message_type": ["{json:type}"]
 }`
 
-function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor: string }): JSX.Element {
+export function SourceStep({ provider, vendor }: { provider: Schemas['Provider']; vendor: string }): JSX.Element {
   const prefix = useGet('/providers').data?.url_prefix
   const taken = useGet('/sources').data?.items.map(s => s.name) ?? []
-  const [typed, rename] = useState<string>()
-  const [variant, choose] = useState(provider.default ?? provider.variants[0]!.name)
-  const [mock, only] = useState(false)
+  const [typed, setTyped] = useState<string>()
+  const [variant, setVariant] = useState(provider.default ?? provider.variants[0]!.name)
+  const [mock, setMock] = useState(false)
   let free = provider.name
   for (let n = 2; taken.includes(free); n++) free = `${provider.name}-${n}`
   const name = typed ?? free
   const v = provider.variants.find(v => v.name === variant)!
   const secrets = v.secrets ?? []
-  const own = fetched.includes(provider.name)
+  const own = fetchedKinds.includes(provider.name)
   const { submit, error, busy } = useSubmit(async d => {
     const config = Object.fromEntries(
       (v.config ?? []).map(c => [c.name, d['config.' + c.name]?.trim() ?? '']).filter(([, text]) => text !== '')
     )
     const settings = {
-      ...(provider.name === 'hmac' ? object(d['settings']!) : {}),
+      ...(provider.name === 'hmac' ? parseObject(d['settings']!) : {}),
       ...(Object.keys(config).length > 0 ? { config } : {})
     }
     const given = secrets.flatMap((s, i) => {
@@ -45,7 +54,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
         ...(d['username'] ? { credentials: { basic: { username: d['username'], password: d['password'] ?? '' } } } : {})
       }
     })
-    go('/start?source=' + made.name, true)
+    navigate('/start?source=' + made.name, true)
   })
   return (
     <form onSubmit={submit}>
@@ -60,7 +69,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
           title="Lowercase letters, digits, - and _"
           autocomplete="off"
           spellcheck={false}
-          onInput={e => rename(e.currentTarget.value)}
+          onInput={e => setTyped(e.currentTarget.value)}
         />
       </label>
       {prefix === undefined || own ? null : (
@@ -72,7 +81,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
       {provider.variants.length < 2 ? null : (
         <label class="wide">
           Variant <small>the signature scheme</small>
-          <select value={variant} onChange={e => choose(e.currentTarget.value)}>
+          <select value={variant} onChange={e => setVariant(e.currentTarget.value)}>
             {provider.variants
               .filter(v => v.replaced_by === undefined)
               .map(v => (
@@ -111,7 +120,7 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
         <label class="wide">
           Request format <small>where the signature, id and type are</small>
           <textarea name="settings" required spellcheck={false}>
-            {unlisted}
+            {hmacTemplate}
           </textarea>
         </label>
       ) : null}
@@ -134,10 +143,11 @@ function Exchange({ provider, vendor }: { provider: Schemas['Provider']; vendor:
           ))}
       {secrets.length === 0 || own ? null : (
         <label class="check">
-          <input type="checkbox" checked={mock} onChange={() => only(!mock)} /> I have no secret yet. Generate one, for test events only.
+          <input type="checkbox" checked={mock} onChange={() => setMock(!mock)} /> I have no secret yet. Generate one,
+          for test events only.
         </label>
       )}
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       <button class="primary" disabled={busy}>
         Create the source
       </button>

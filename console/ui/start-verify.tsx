@@ -1,4 +1,8 @@
 // A new handler's secret, and the code with which its service verifies a delivery.
+import { type JSX, useState } from 'view'
+import type { Schemas } from './api'
+import { Copy, OneTimeSecret } from './lib/copy'
+import { Ping } from './ping'
 
 // The lines of docs/receiving.md that verify a delivery.
 const code: Record<string, string> = {
@@ -31,18 +35,18 @@ def genuine(secret, headers, body):  # the body as bytes
 }
 
 export function Verify({ of: h }: { of: Schemas['CreatedHandler'] }): JSX.Element {
-  const [language, choose] = useState('Go')
+  const [language, setLanguage] = useState('Go')
   return (
     <>
       <p>
         <b>{h.handler.name}</b> <Ping name={h.handler.name} />
       </p>
       <p>inboxd signs deliveries with this secret. Add it to your service’s configuration:</p>
-      <Once text={h.secret} label="Copy the secret" />
+      <OneTimeSecret text={h.secret} label="Copy the secret" />
       <details>
         <summary>Code that verifies a delivery</summary>
         <p class="languages">
-          <select aria-label="Language" value={language} onChange={e => choose(e.currentTarget.value)}>
+          <select aria-label="Language" value={language} onChange={e => setLanguage(e.currentTarget.value)}>
             {Object.keys(code).map(l => (
               <option key={l} value={l}>
                 {l}

@@ -1,12 +1,25 @@
 // The last step of connecting a provider: watching its first events arrive.
+import { type JSX, useState } from 'view'
+import { type ApiError, call, type Schemas } from './api'
+import { Copy } from './lib/copy'
+import { sentence } from './lib/format'
+import { useGet } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { link } from './lib/router'
+import { Mark, MessageStatus } from './lib/status'
+import { Time } from './lib/time'
+import { Tested } from './provider'
+import { Recheck } from './quarantine-verify'
+import { secretReasons } from './refusal-reasons'
+import { ReplaceSecret } from './source-secrets'
 
 type Source = Schemas['Source']
 
 const insert = "INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', '{}')"
 
-// Watch shows a source's first requests. It includes refused requests, because a wrong secret is the most common
+// WatchStep shows a source's first requests. It includes refused requests, because a wrong secret is the most common
 // set-up mistake.
-export function Watch({
+export function WatchStep({
   name,
   vendor,
   own,
@@ -21,10 +34,10 @@ export function Watch({
   const problem = own && health?.findings.find(f => f.severity === 'error')?.problem
   const came = useGet('/messages', { query: { source: name, limit: 5 } }, 1500)
   const refused = useGet('/quarantine/reasons', { query: { source: name } }, 1500)
-  const [tested, tell] = useState<Schemas['SourceTested']>()
-  const [error, fail] = useState<Refused>()
-  const [busy, work] = useState(false)
-  const [ask, open] = useState(false)
+  const [tested, setTested] = useState<Schemas['SourceTested']>()
+  const [error, setError] = useState<ApiError>()
+  const [busy, setBusy] = useState(false)
+  const [ask, setAsk] = useState(false)
   const messages = came.data?.items ?? []
   const reasons = refused.data?.items ?? []
   const reload = () => {
@@ -55,7 +68,7 @@ export function Watch({
           </p>
           <div class="acts">
             {secretReasons.includes(r.refused_for) ? (
-              <button type="button" onClick={() => open(true)}>
+              <button type="button" onClick={() => setAsk(true)}>
                 Replace the secret…
               </button>
             ) : null}
@@ -67,7 +80,7 @@ export function Watch({
         </div>
       ))}
       {tested?.result === 'refused' ? <Tested of={tested} /> : null}
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       {problem === undefined ? null : <p class="trouble">{problem}</p>}
       {own === undefined ? null : (
         <div>
@@ -86,12 +99,12 @@ export function Watch({
             class={latest === undefined ? 'primary' : ''}
             disabled={busy}
             onClick={() => {
-              work(true)
-              fail(undefined)
+              setBusy(true)
+              setError(undefined)
               call('post', '/sources/{name}/test', { path: { name }, body: {} })
-                .then(tell, fail)
+                .then(setTested, setError)
                 .finally(() => {
-                  work(false)
+                  setBusy(false)
                   reload()
                 })
             }}
@@ -115,7 +128,7 @@ export function Watch({
           <small>Or trigger an event at {vendor}. It appears here even if it is refused.</small>
         </p>
       )}
-      {ask ? <Replace source={name} wrong close={() => open(false)} done={reload} /> : null}
+      {ask ? <ReplaceSecret source={name} wrong close={() => setAsk(false)} done={reload} /> : null}
     </div>
   )
 }

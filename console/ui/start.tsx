@@ -1,9 +1,23 @@
 // The set-up page: four steps from choosing a provider to its first delivered event.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { Missed } from './handler-missed'
+import { capital } from './lib/format'
+import { useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { navigate } from './lib/router'
+import { Address, useProvider } from './provider'
+import type { Me } from './signin'
+import { HandlerStep } from './start-handler'
+import { ProviderStep } from './start-provider'
+import { fetchedKinds, SourceStep } from './start-source'
+import { Verify } from './start-verify'
+import { WatchStep } from './start-watch'
 
 export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const name = query.get('source') ?? ''
-  const [chosen, choose] = useState<string>()
-  const [handler, ready] = useState<Schemas['CreatedHandler'] | string>()
+  const [chosen, setChosen] = useState<string>()
+  const [handler, setHandler] = useState<Schemas['CreatedHandler'] | string>()
   const source = useLoad(
     async signal => (name === '' ? undefined : await call('get', '/sources/{name}', { path: { name }, signal })),
     name
@@ -11,7 +25,7 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
   const provider = useProvider(source.data?.provider ?? chosen)
   const made = source.data
   const vendor = provider === undefined ? '' : provider.name === 'hmac' ? 'the sender' : provider.facts.vendor
-  const own = provider !== undefined && fetched.includes(provider.name)
+  const own = provider !== undefined && fetchedKinds.includes(provider.name)
   if (!me.may('admin'))
     return (
       <div class="start">
@@ -27,16 +41,16 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
         <h1>Connect a provider</h1>
         <p>After four steps, inboxd verifies and stores the provider’s events and delivers them to your service.</p>
       </header>
-      <Trouble error={source.error} />
+      <ErrorBox error={source.error} />
       <ol class="path">
         <Step word="Choose the sender" state={provider === undefined ? 'now' : 'past'}>
           {provider === undefined ? (
-            <Who choose={choose} own={me.everything} />
+            <ProviderStep choose={setChosen} own={me.everything} />
           ) : (
             <p>
               <b>{capital(provider.facts.vendor)}</b>{' '}
               {made === undefined ? (
-                <button type="button" class="plain" onClick={() => choose(undefined)}>
+                <button type="button" class="plain" onClick={() => setChosen(undefined)}>
                   Change
                 </button>
               ) : null}
@@ -49,10 +63,11 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
         >
           {provider === undefined ? (
             <p class="hint">
-              Enter inboxd’s URL at the provider, and the provider’s signing secret here. Requests without a valid signature are refused and quarantined.
+              Enter inboxd’s URL at the provider, and the provider’s signing secret here. Requests without a valid
+              signature are refused and quarantined.
             </p>
           ) : made === undefined ? (
-            <Exchange key={provider.name} provider={provider} vendor={vendor} />
+            <SourceStep key={provider.name} provider={provider} vendor={vendor} />
           ) : made.url === undefined ? (
             <p>
               <b>{made.name}</b>
@@ -65,11 +80,11 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
           {made === undefined ? (
             <p class="hint">A handler is a URL of your service. If it fails, messages are kept and retried.</p>
           ) : handler === undefined ? (
-            <Where source={made} ready={ready} />
+            <HandlerStep source={made} ready={setHandler} />
           ) : typeof handler === 'string' ? (
             <p>
               {handler}{' '}
-              <button type="button" class="plain" onClick={() => ready(undefined)}>
+              <button type="button" class="plain" onClick={() => setHandler(undefined)}>
                 Change
               </button>
             </p>
@@ -84,14 +99,14 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
           {made === undefined || handler === undefined ? (
             <p class="hint">Send a test event first, then a real one from the provider.</p>
           ) : (
-            <Watch
+            <WatchStep
               own={own ? made : undefined}
               name={made.name}
               vendor={vendor}
               again={() => {
-                choose(undefined)
-                ready(undefined)
-                go('/start')
+                setChosen(undefined)
+                setHandler(undefined)
+                navigate('/start')
               }}
             />
           )}
@@ -109,4 +124,3 @@ function Step({ word, state, children }: { word: string; state: string; children
     </li>
   )
 }
-

@@ -1,4 +1,12 @@
 // The editor of a handler's subscription. It tests the subscription on stored messages while the user types.
+import { type JSX, useEffect, useRef, useState } from 'view'
+import { ApiError, call, type Schemas } from './api'
+import { useGet, useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { link } from './lib/router'
+import { Mark } from './lib/status'
+import { Time } from './lib/time'
+import { fromBase64, Json } from './payload'
 
 export interface Subscription {
   sources: string[]
@@ -22,7 +30,7 @@ interface Props {
 export function Subscribe({ value, onChange }: Props): JSX.Element {
   const sources = useGet('/sources')
   const field = useRef<HTMLTextAreaElement>(null)
-  const [types, type] = useState(typesToText(value.message_types))
+  const [types, setTypes] = useState(typesToText(value.message_types))
   const registered = sources.data?.items.map(s => s.name) ?? []
   const names = [...new Set([...registered, ...value.sources.filter(s => s !== '*'), 'inboxd'])]
   const all = value.sources.includes('*')
@@ -58,7 +66,7 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
           value={types}
           spellcheck={false}
           onInput={e => {
-            type(e.currentTarget.value)
+            setTypes(e.currentTarget.value)
             onChange({ ...value, message_types: typesFromText(e.currentTarget.value) })
           }}
         />
@@ -73,7 +81,7 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
           onInput={e => onChange({ ...value, expression: e.currentTarget.value })}
         />
       </label>
-      <Tried
+      <SubscriptionTest
         of={value}
         onPick={path => {
           const { selectionStart: from, selectionEnd: to } = field.current!
@@ -92,17 +100,17 @@ const results = {
   failed: ['bad', 'fails']
 } as const
 
-// Tried tests the subscription while the user types. Only the latest response is shown.
-function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => void }): JSX.Element {
-  const [found, set] = useState<Schemas['TriedSubscription']>()
-  const [error, fail] = useState<Refused>()
-  const [busy, work] = useState(false)
-  const [at, look] = useState<string>()
+// SubscriptionTest tests the subscription while the user types. Only the latest response is shown.
+function SubscriptionTest({ of, onPick }: { of: Subscription; onPick: (path: string) => void }): JSX.Element {
+  const [found, setFound] = useState<Schemas['TriedSubscription']>()
+  const [error, setError] = useState<ApiError>()
+  const [busy, setBusy] = useState(false)
+  const [at, setAt] = useState<string>()
   const { sources, message_types, expression } = of
   const key = JSON.stringify(of)
   useEffect(() => {
     if (sources.length === 0 || message_types.length === 0) return
-    work(true) // the displayed result is outdated
+    setBusy(true) // the displayed result is outdated
     const stop = new AbortController()
     const wait = setTimeout(() => {
       call('post', '/handlers/try', {
@@ -110,13 +118,13 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
         signal: stop.signal
       }).then(
         t => {
-          set(t)
-          fail(undefined)
-          work(false)
+          setFound(t)
+          setError(undefined)
+          setBusy(false)
         },
         (e: unknown) => {
-          if (e instanceof Refused) fail(e)
-          if (!stop.signal.aborted) work(false)
+          if (e instanceof ApiError) setError(e)
+          if (!stop.signal.aborted) setBusy(false)
         }
       )
     }, 300)
@@ -130,7 +138,7 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
   const shown = found?.items.find(t => t.message === at) ?? found?.items[0]
   return (
     <section class="tried" aria-label="Test on the latest messages">
-      <Trouble error={error} />
+      <ErrorBox error={error} />
       {found === undefined ? null : found.items.length === 0 ? (
         <p class="empty">These sources have no messages yet, so the subscription can’t be tested.</p>
       ) : (
@@ -150,7 +158,7 @@ function Tried({ of, onPick }: { of: Subscription; onPick: (path: string) => voi
                         <Mark tone={results[t.result][0]} word={results[t.result][1]} />
                       </td>
                       <td class="main">
-                        <button type="button" class="plain" aria-pressed={t === shown} onClick={() => look(t.message)}>
+                        <button type="button" class="plain" aria-pressed={t === shown} onClick={() => setAt(t.message)}>
                           {t.message_type === '' ? 'no type' : t.message_type}
                         </button>
                         <small>{t.source}</small>
@@ -184,7 +192,7 @@ function Sample({ id, onPick }: { id: string; onPick: (path: string) => void }):
         </a>{' '}
         <small>Click a field name to insert its path into the expression.</small>
       </p>
-      <Trouble error={message.error} retry={message.reload} />
+      <ErrorBox error={message.error} retry={message.reload} />
       {body === undefined ? null : <Json text={new TextDecoder().decode(fromBase64(body))} onPick={onPick} />}
     </div>
   )

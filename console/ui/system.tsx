@@ -1,4 +1,13 @@
 // The system page: findings about the installation, instances, and the database.
+import type { JSX } from 'view'
+import { root, type Schemas } from './api'
+import { Findings } from './findings'
+import { bytes, count, shortDuration } from './lib/format'
+import { type Loaded, useGet } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { Columns, Fact } from './lib/table'
+import { day, Time } from './lib/time'
+import type { Me } from './signin'
 
 export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['FindingList']> }): JSX.Element {
   const system = useGet('/system', {}, 5000)
@@ -14,7 +23,7 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
           API reference
         </a>
       </header>
-      <Trouble error={system.error ?? findings.error} retry={system.reload} />
+      <ErrorBox error={system.error ?? findings.error} retry={system.reload} />
       <Findings
         items={findings.data?.items.filter(f => !f.handler && !f.source) ?? []}
         me={me}
@@ -62,7 +71,7 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
             <Fact word="Oldest snapshot">
               {s.oldest_snapshot === undefined
                 ? 'none'
-                : `${s.oldest_snapshot.kind} ${s.oldest_snapshot.name}${s.oldest_snapshot.open === undefined ? '' : ', for ' + brief(s.oldest_snapshot.open)}, ${count(s.oldest_snapshot.transactions)} transactions ago`}
+                : `${s.oldest_snapshot.kind} ${s.oldest_snapshot.name}${s.oldest_snapshot.open === undefined ? '' : ', for ' + shortDuration(s.oldest_snapshot.open)}, ${count(s.oldest_snapshot.transactions)} transactions ago`}
             </Fact>
           </dl>
           <h2>Tables</h2>
@@ -96,7 +105,8 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
           </table>
           <p>
             <small>
-              As of <Time at={s.at} />. The other tables have {bytes(rest.reduce((n, t) => n + t.bytes, 0))} in total. New partitions are created days before the last one ends.
+              As of <Time at={s.at} />. The other tables have {bytes(rest.reduce((n, t) => n + t.bytes, 0))} in total.
+              New partitions are created days before the last one ends.
             </small>
           </p>
         </>

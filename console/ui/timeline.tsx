@@ -1,4 +1,8 @@
 // What happened to a message, in order of time.
+import type { JSX } from 'view'
+import type { Schemas } from './api'
+import { link } from './lib/router'
+import { Time } from './lib/time'
 
 type Event = Schemas['Event']
 

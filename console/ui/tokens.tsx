@@ -1,4 +1,16 @@
 // The tokens page: each token's role, scope and expiry.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from './api'
+import { OneTimeSecret } from './lib/copy'
+import { ActionDialog, RemoveDialog } from './lib/dialog'
+import { splitList } from './lib/form'
+import { count } from './lib/format'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading } from './lib/page'
+import { Mark } from './lib/status'
+import { Columns } from './lib/table'
+import { inUTC, Time } from './lib/time'
+import type { Me } from './signin'
 
 type Token = Schemas['Token']
 
@@ -19,8 +31,8 @@ const scope = (t: Token): string =>
 
 export function Tokens({ me }: { me: Me }): JSX.Element {
   const list = useGet('/tokens', {}, 10000)
-  const [ask, open] = useState<'create' | Token>()
-  const [made, make] = useState<Schemas['CreatedToken']>()
+  const [ask, setAsk] = useState<'create' | Token>()
+  const [made, setMade] = useState<Schemas['CreatedToken']>()
   const valid = list.data?.items.filter(t => t.valid) ?? []
   const ended = list.data?.items.filter(t => !t.valid).reverse() ?? []
   const rows = (items: Token[]) => (
@@ -53,7 +65,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
             </td>
             <td class="acts">
               {t.valid && me.may('admin') ? (
-                <button type="button" onClick={() => open(t)}>
+                <button type="button" onClick={() => setAsk(t)}>
                   Revoke…
                 </button>
               ) : null}
@@ -70,16 +82,16 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
         <p>Access to the API and the console</p>
         <span class="gap" />
         {me.may('admin') ? (
-          <button type="button" class="primary" onClick={() => open('create')}>
+          <button type="button" class="primary" onClick={() => setAsk('create')}>
             Create a token…
           </button>
         ) : null}
       </header>
-      <Trouble error={list.error} retry={list.reload} />
+      <ErrorBox error={list.error} retry={list.reload} />
       {made === undefined ? null : (
         <div class="made" role="status">
           <p>The token of {made.token.name}:</p>
-          <Once text={made.secret} label="Copy the token" />
+          <OneTimeSecret text={made.secret} label="Copy the token" />
         </div>
       )}
       {list.data === undefined ? (
@@ -97,9 +109,9 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
       )}
       {ask === 'create' ? (
         <Create
-          close={() => open(undefined)}
+          close={() => setAsk(undefined)}
           done={token => {
-            make(token)
+            setMade(token)
             list.reload()
           }}
         />
@@ -107,7 +119,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
         <RemoveDialog
           title={`Revoke ${ask.name}?`}
           act="Revoke"
-          close={() => open(undefined)}
+          close={() => setAsk(undefined)}
           onAct={async () => {
             await call('delete', '/tokens/{name}', { path: { name: ask.name } })
             list.reload()
@@ -126,9 +138,9 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
 }
 
 function Create({ close, done }: { close: () => void; done: (made: Schemas['CreatedToken']) => void }): JSX.Element {
-  const [chosen, choose] = useState('read')
+  const [chosen, setChosen] = useState('read')
   return (
-    <Ask
+    <ActionDialog
       title="Create a token"
       act="Create the token"
       why={false}
@@ -156,7 +168,7 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
         <legend>Role</legend>
         {Object.entries(roles).map(([role, about]) => (
           <label key={role} class="check">
-            <input type="radio" name="role" value={role} checked={role === chosen} onChange={() => choose(role)} />
+            <input type="radio" name="role" value={role} checked={role === chosen} onChange={() => setChosen(role)} />
             <span>
               <b>{role}</b> {about}
             </span>
@@ -175,6 +187,6 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
         Handlers <small>names, such as billing-*</small>
         <input name="handlers" required defaultValue="*" autocomplete="off" spellcheck={false} />
       </label>
-    </Ask>
+    </ActionDialog>
   )
 }

@@ -4,20 +4,20 @@
 type Key = string | number
 type Props = Record<string, any>
 type Component = (props: any) => ComponentChildren
-export type ComponentChildren = Made | string | number | boolean | null | undefined | ComponentChildren[]
+export type ComponentChildren = VNode | string | number | boolean | null | undefined | ComponentChildren[]
 
-// Made is the value of a JSX expression. It is a class, so that data parsed from JSON can't be mistaken for an
+// VNode is the value of a JSX expression. It is a class, so that data parsed from JSON can't be mistaken for an
 // element.
-class Made {
+class VNode {
   constructor(
     readonly type: string | Component,
     readonly props: Props,
     readonly key: Key | undefined
   ) {}
 }
-export const jsx = (type: string | Component, props: Props, key?: Key): Made => new Made(type, props, key)
+export const jsx = (type: string | Component, props: Props, key?: Key): VNode => new VNode(type, props, key)
 export { jsx as jsxs }
-export const Fragment = ({ children }: { children?: ComponentChildren }): Made | null => children as Made | null
+export const Fragment = ({ children }: { children?: ComponentChildren }): VNode | null => children as VNode | null
 
 // A Part is a mounted element, text or component.
 class Part {
@@ -31,7 +31,7 @@ class Part {
   gone = false
   readonly depth: number
   constructor(
-    public node: Made,
+    public node: VNode,
     readonly up?: Part
   ) {
     this.depth = up === undefined ? 0 : up.depth + 1
@@ -86,7 +86,7 @@ function update(): void {
   settle()
 }
 
-function draw(part: Part, node: Made): void {
+function draw(part: Part, node: VNode): void {
   if (node === part.node && !part.stale) return
   const before = node === part.node ? {} : part.node.props
   const { type, props } = (part.node = node)
@@ -155,13 +155,13 @@ const visible = (text: string): string =>
 // position. null and false occupy a position.
 function fill(part: Part, children: ComponentChildren): void {
   const before = part.kids
-  const now: Array<[Part, Made]> = []
+  const now: Array<[Part, VNode]> = []
   part.kids = new Map()
   for (const [i, child] of (Array.isArray(children) ? children : [children]).entries()) {
     if (child == null || typeof child === 'boolean') continue
     const node = Array.isArray(child)
       ? jsx(Fragment, { children: child })
-      : child instanceof Made
+      : child instanceof VNode
         ? child
         : jsx('#text', { text: visible(String(child)) })
     const key = node.key === undefined || part.kids.has(String(node.key)) ? i : String(node.key)
@@ -346,7 +346,7 @@ type Attributes<E> = {
 type Elements = HTMLElementTagNameMap & Omit<SVGElementTagNameMap, keyof HTMLElementTagNameMap>
 
 export declare namespace JSX {
-  type Element = Made
+  type Element = VNode
   interface ElementChildrenAttribute {
     children: unknown
   }

@@ -1,4 +1,5 @@
 // Text that the user copies: values, commands and secrets.
+import { type ComponentChildren, type JSX, useState } from 'view'
 
 // copy puts text on the clipboard. Browsers offer navigator.clipboard only over HTTPS and on localhost.
 export async function copy(text: string): Promise<void> {
@@ -21,7 +22,7 @@ export function Copy({
   label?: string
   children?: ComponentChildren
 }): JSX.Element {
-  const [done, set] = useState(false)
+  const [done, setDone] = useState(false)
   return (
     <button
       type="button"
@@ -30,8 +31,8 @@ export function Copy({
       title={label}
       onClick={() => {
         void copy(typeof text === 'string' ? text : text()).then(() => {
-          set(true)
-          setTimeout(() => set(false), 1200)
+          setDone(true)
+          setTimeout(() => setDone(false), 1200)
         })
       }}
     >
@@ -46,8 +47,8 @@ export function Copy({
   )
 }
 
-// Once shows a secret that the API returns only once. The console doesn't store it.
-export function Once({ text, label }: { text: string; label: string }): JSX.Element {
+// OneTimeSecret shows a secret that the API returns only once. The console doesn't store it.
+export function OneTimeSecret({ text, label }: { text: string; label: string }): JSX.Element {
   return (
     <span class="field once">
       <code>{text}</code> <Copy text={text} label={label} />

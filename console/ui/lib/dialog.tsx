@@ -1,4 +1,7 @@
 // Modal dialogs.
+import { type ComponentChildren, type JSX, useLayoutEffect, useRef, useState } from 'view'
+import type { ApiError } from '../api'
+import { ErrorBox } from './page'
 
 interface DialogProps {
   title: string
@@ -42,20 +45,36 @@ interface ActionProps {
   children?: ComponentChildren
 }
 
-// Ask asks the user to confirm an action. If the action fails, the dialog stays open and shows the error.
-export function Ask({ title, act, onAct, close, danger, ready = true, why = true, children }: ActionProps): JSX.Element {
-  const [error, fail] = useState<Refused>()
-  const [busy, work] = useState(false)
+// ActionDialog asks the user to confirm an action. If the action fails, the dialog stays open and shows the error.
+export function ActionDialog({
+  title,
+  act,
+  onAct,
+  close,
+  danger,
+  ready = true,
+  why = true,
+  children
+}: ActionProps): JSX.Element {
+  const [error, setError] = useState<ApiError>()
+  const [busy, setBusy] = useState(false)
   return (
-    <Dialog title={title} close={close} closeLabel="Cancel"
-      button={<button class={danger ? 'danger' : 'primary'} disabled={busy || !ready}>{act}</button>}
+    <Dialog
+      title={title}
+      close={close}
+      closeLabel="Cancel"
+      button={
+        <button class={danger ? 'danger' : 'primary'} disabled={busy || !ready}>
+          {act}
+        </button>
+      }
       onSubmit={e => {
         e.preventDefault()
-        work(true)
+        setBusy(true)
         const fields = new FormData(e.currentTarget)
         onAct((fields.get('reason') as string | null) ?? '', fields).then(close, (e: unknown) => {
-          fail(e as Refused)
-          work(false)
+          setError(e as ApiError)
+          setBusy(false)
         })
       }}
     >
@@ -66,10 +85,12 @@ export function Ask({ title, act, onAct, close, danger, ready = true, why = true
           <input name="reason" maxLength={500} autocomplete="off" />
         </label>
       ) : null}
-      <Trouble error={error} />
+      <ErrorBox error={error} />
     </Dialog>
   )
 }
 
 // RemoveDialog confirms a deletion or revocation. These API calls take no reason.
-export const RemoveDialog = (p: Omit<ActionProps, 'danger' | 'why'>): JSX.Element => <Ask {...p} danger why={false} />
+export const RemoveDialog = (p: Omit<ActionProps, 'danger' | 'why'>): JSX.Element => (
+  <ActionDialog {...p} danger why={false} />
+)

@@ -1,27 +1,35 @@
 // Parts of forms.
+import { type JSX, useState } from 'view'
+import type { ApiError } from '../api'
 
 // useSubmit returns a form's submit handler, its last error, and whether a submission is in flight.
-function useSubmit(act: (fields: Record<string, string>) => Promise<unknown>): {
+export function useSubmit(act: (fields: Record<string, string>) => Promise<unknown>): {
   submit: (e: Event) => void
-  error: Refused | undefined
+  error: ApiError | undefined
   busy: boolean
 } {
-  const [error, fail] = useState<Refused>()
-  const [busy, work] = useState(false)
+  const [error, setError] = useState<ApiError>()
+  const [busy, setBusy] = useState(false)
   const submit = (e: Event) => {
     e.preventDefault()
-    fail(undefined)
-    work(true)
+    setError(undefined)
+    setBusy(true)
     act(Object.fromEntries(new FormData(e.currentTarget as HTMLFormElement)) as Record<string, string>)
-      .catch(fail)
-      .finally(() => work(false))
+      .catch(setError)
+      .finally(() => setBusy(false))
   }
   return { submit, error, busy }
 }
 
-// Options are the entries of a select, given as labels by value.
-export const Options = ({ of }: { of: Record<string, string> }): JSX.Element => (
-  <>{Object.entries(of).map(([value, label]) => <option key={value} value={value}>{label}</option>)}</>
+// SelectOptions are the entries of a select, given as labels by value.
+export const SelectOptions = ({ of }: { of: Record<string, string> }): JSX.Element => (
+  <>
+    {Object.entries(of).map(([value, label]) => (
+      <option key={value} value={value}>
+        {label}
+      </option>
+    ))}
+  </>
 )
 
 // splitList splits text at commas and white space.

@@ -1,4 +1,5 @@
 // Formatting of numbers, durations and sentences.
+import type { Schemas } from '../api'
 
 export const count = (c: Schemas['Count'] | number): string =>
   typeof c === 'number'
@@ -14,8 +15,8 @@ export function bytes(n: number): string {
   return n < 1024 ? `${n} bytes` : `${(n / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB`
 }
 
-// brief shortens a duration as Go writes it, such as 1m3.217s.
-export const brief = (d = ''): string =>
+// shortDuration shortens a duration as Go writes it, such as 1m3.217s.
+export const shortDuration = (d = ''): string =>
   [...d.matchAll(/([\d.]+)(\D+)/g)]
     .slice(0, 2)
     .map(

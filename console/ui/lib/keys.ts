@@ -1,4 +1,5 @@
 // Keyboard shortcuts.
+import { useEffect, useRef } from 'view'
 
 // useKeys handles keys that are pressed outside of fields.
 export function useKeys(keys: Record<string, (e: KeyboardEvent) => void>): void {

@@ -1,9 +1,11 @@
 // Loading and polling data from the API.
+import { useCallback, useEffect, useState } from 'view'
+import { type ApiError, call, type GetOptions, type GetResult, type Path } from '../api'
 
 export interface Loaded<T> {
   data?: T
   current: T | undefined // data, unless the latest poll failed or is overdue; health uses only this
-  error?: Refused
+  error?: ApiError
   busy: boolean
   reload: () => void
 }
@@ -13,11 +15,11 @@ const overdue = 20e3 // milliseconds
 // useLoad loads data and, if every is set, polls at that interval. It keeps the old data during a reload, so nothing
 // flickers. It doesn't poll in a hidden tab, and it retries while inboxd is unreachable.
 export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, key: string, every = 0): Loaded<T> {
-  const [state, set] = useState<{ data?: T; at?: number; error?: Refused; busy: boolean }>({ busy: true })
-  const [turn, again] = useState(0)
+  const [state, setState] = useState<{ data?: T; at?: number; error?: ApiError; busy: boolean }>({ busy: true })
+  const [turn, setTurn] = useState(0)
   useEffect(() => {
     const stop = new AbortController()
-    const reload = () => again(n => n + 1)
+    const reload = () => setTurn(n => n + 1)
     const shown = () => every > 0 && !document.hidden && reload()
     let timer = 0
     const rest = (ms: number) => {
@@ -25,21 +27,25 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, key: strin
       if (ms > 0) timer = setTimeout(() => (document.hidden ? rest(ms) : reload()), ms)
     }
     // The data is outdated if this poll starts late (the tab was hidden) or gets no response.
-    set(s => ({ ...s, busy: true, at: document.hidden || Date.now() - s.at! < every + overdue ? s.at : undefined }))
+    setState(s => ({
+      ...s,
+      busy: true,
+      at: document.hidden || Date.now() - s.at! < every + overdue ? s.at : undefined
+    }))
     if (every > 0)
       timer = setTimeout(() => {
-        set(s => ({ ...s, at: undefined }))
+        setState(s => ({ ...s, at: undefined }))
         rest(2 * overdue)
       }, overdue)
     load(stop.signal).then(
       data => {
         if (stop.signal.aborted) return
-        set({ data, at: Date.now(), busy: false })
+        setState({ data, at: Date.now(), busy: false })
         rest(every)
       },
-      (error: Refused) => {
+      (error: ApiError) => {
         if (stop.signal.aborted) return
-        set(s => ({ ...s, at: undefined, busy: false, error }))
+        setState(s => ({ ...s, at: undefined, busy: false, error }))
         rest(error.problem.type === 'urn:inboxd:problem:unavailable' ? 3000 : every)
       }
     )
@@ -53,8 +59,8 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, key: strin
     }
   }, [key, turn, every])
   const current = state.at === undefined ? undefined : state.data
-  return { ...state, current, reload: useCallback(() => again(n => n + 1), []) }
+  return { ...state, current, reload: useCallback(() => setTurn(n => n + 1), []) }
 }
 
-export const useGet = <P extends Path>(path: P, o: Asked<P> = {}, every = 0): Loaded<Got<P>> =>
+export const useGet = <P extends Path>(path: P, o: GetOptions<P> = {}, every = 0): Loaded<GetResult<P>> =>
   useLoad(async signal => await call('get', path, { ...o, signal }), path + JSON.stringify(o), every)

@@ -1,9 +1,14 @@
 // Parts that most pages have: errors, loading states, breadcrumbs and paging.
+import type { JSX } from 'view'
+import { type ApiError, noResponse } from '../api'
+import { capital } from './format'
+import type { Loaded } from './load'
+import { link } from './router'
 
-export function Trouble({ error, retry }: { error: Refused | undefined; retry?: () => void }): JSX.Element | null {
+export function ErrorBox({ error, retry }: { error: ApiError | undefined; retry?: () => void }): JSX.Element | null {
   if (error === undefined) return null
   return (
-    <div class={error.message === silence ? 'trouble silence' : 'trouble'} role="alert">
+    <div class={error.message === noResponse ? 'trouble silence' : 'trouble'} role="alert">
       <b>{error.problem.title}</b> {error.problem.detail}
       {error.problem.errors?.map(f => (
         <div key={f.field}>
@@ -19,8 +24,8 @@ export function Trouble({ error, retry }: { error: Refused | undefined; retry?: 
   )
 }
 
-// Pages links to the first and the next page of a list.
-export function Pages({
+// Pagination links to the first and the next page of a list.
+export function Pagination({
   path,
   filter = {},
   cursor,
@@ -49,15 +54,17 @@ export function Pages({
 }
 
 // Loading is the placeholder for data that hasn't arrived. After an error it is empty.
-export const Loading = ({ error }: { error?: Refused | undefined }): JSX.Element => (
+export const Loading = ({ error }: { error?: ApiError | undefined }): JSX.Element => (
   <p class="empty">{error === undefined ? 'Loading…' : ''}</p>
 )
 
 // LoadingPage replaces the page of one source, handler or message until it has loaded.
 export const LoadingPage = ({ title, of }: { title: string; of: Loaded<unknown> }): JSX.Element => (
   <>
-    <header class="top"><h1>{title}</h1></header>
-    {of.error === undefined ? <Loading /> : <Trouble error={of.error} retry={of.reload} />}
+    <header class="top">
+      <h1>{title}</h1>
+    </header>
+    {of.error === undefined ? <Loading /> : <ErrorBox error={of.error} retry={of.reload} />}
   </>
 )
 

@@ -1,4 +1,6 @@
 // Navigation between pages without a page load.
+import { useEffect, useState } from 'view'
+import { root } from '../api'
 
 const base = root + '/console'
 
@@ -6,23 +8,23 @@ const base = root + '/console'
 if (!location.pathname.startsWith(base))
   history.replaceState(null, '', root + location.pathname + location.search + location.hash)
 
-// go navigates without a page load. Filters use replace, so that the Back button leaves the list.
-export function go(to: string, replace = false): void {
+// navigate navigates without a page load. Filters use replace, so that the Back button leaves the list.
+export function navigate(to: string, replace = false): void {
   history[replace ? 'replaceState' : 'pushState'](null, '', base + to)
   dispatchEvent(new PopStateEvent('popstate'))
 }
 
-// here returns the path of the current page, in the form that go accepts.
-export const here = (): string => location.pathname.slice(base.length) || '/'
+// currentPath returns the path of the current page, in the form that go accepts.
+export const currentPath = (): string => location.pathname.slice(base.length) || '/'
 
-export function usePlace(): { path: string; query: URLSearchParams } {
+export function useLocation(): { path: string; query: URLSearchParams } {
   const read = () => ({
-    path: here(),
+    path: currentPath(),
     query: new URLSearchParams(location.search)
   })
-  const [place, set] = useState(read)
+  const [place, setPlace] = useState(read)
   useEffect(() => {
-    const moved = () => set(read())
+    const moved = () => setPlace(read())
     const click = (e: MouseEvent) => {
       const a = (e.target as Element).closest('a')
       if (
@@ -39,7 +41,7 @@ export function usePlace(): { path: string; query: URLSearchParams } {
       )
         return
       e.preventDefault()
-      go(a.pathname.slice(base.length) + a.search)
+      navigate(a.pathname.slice(base.length) + a.search)
       scrollTo(0, 0)
     }
     addEventListener('popstate', moved)

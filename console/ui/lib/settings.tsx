@@ -1,4 +1,9 @@
 // The settings section of sources and handlers: a list of values that turns into a form.
+import { type ComponentChildren, type JSX, useState } from 'view'
+import type { ApiError } from '../api'
+import { SelectOptions } from './form'
+import { ErrorBox } from './page'
+import { Changes, Fact } from './table'
 
 export interface Setting {
   field: string
@@ -34,24 +39,31 @@ export function SettingsSection(p: Props): JSX.Element {
   const { settings, values } = p
   // Save only the fields that the user typed: a colleague may change other fields meanwhile.
   const [typed, setTyped] = useState<Record<string, string>>()
-  const [error, setError] = useState<Refused>()
+  const [error, setError] = useState<ApiError>()
   const changes = settings
     .map((s): Change => [s, typed?.[s.field]?.trim() ?? values[s.field]!])
     .filter(([s, value]) => value !== values[s.field])
   const facts = (some: Setting[]) => (
     <dl class="settings">
-      {some.filter(s => !s.irrelevant).map(s => (
-        <Fact key={s.field} word={s.label}>
-          {s.input === 'json' ? <pre>{values[s.field]}</pre> : display(s, values[s.field]!)}
-        </Fact>
-      ))}
+      {some
+        .filter(s => !s.irrelevant)
+        .map(s => (
+          <Fact key={s.field} word={s.label}>
+            {s.input === 'json' ? <pre>{values[s.field]}</pre> : display(s, values[s.field]!)}
+          </Fact>
+        ))}
       {some[0]?.advanced ? null : p.moreFacts}
     </dl>
   )
   const fields = (some: Setting[]) => (
     <div class="fields">
       {some.map(s => (
-        <SettingField key={s.field} of={s} value={typed![s.field] ?? values[s.field]!} set={value => setTyped({ ...typed, [s.field]: value })} />
+        <SettingField
+          key={s.field}
+          of={s}
+          value={typed![s.field] ?? values[s.field]!}
+          set={value => setTyped({ ...typed, [s.field]: value })}
+        />
       ))}
     </div>
   )
@@ -71,10 +83,17 @@ export function SettingsSection(p: Props): JSX.Element {
     <section>
       <header class="over">
         <h2>Settings</h2>
-        {p.editable && typed === undefined ? <button type="button" onClick={() => setTyped({})}>Change…</button> : null}
+        {p.editable && typed === undefined ? (
+          <button type="button" onClick={() => setTyped({})}>
+            Change…
+          </button>
+        ) : null}
       </header>
-      {typed === undefined ? layout(facts) : (
-        <form class="edit"
+      {typed === undefined ? (
+        layout(facts)
+      ) : (
+        <form
+          class="edit"
           onSubmit={e => {
             e.preventDefault()
             setError(undefined)
@@ -83,10 +102,12 @@ export function SettingsSection(p: Props): JSX.Element {
         >
           {layout(fields)}
           {p.moreFields?.(changes)}
-          {changes.length === 0 ? <p class="hint">No changes yet.</p> : (
+          {changes.length === 0 ? (
+            <p class="hint">No changes yet.</p>
+          ) : (
             <Changes of={changes.map(([s, value]) => [s.label, display(s, values[s.field]!), display(s, value)])} />
           )}
-          <Trouble error={error} />
+          <ErrorBox error={error} />
           <SaveFooter changes={changes.length} cancel={() => setTyped(undefined)} />
         </form>
       )}
@@ -94,14 +115,22 @@ export function SettingsSection(p: Props): JSX.Element {
   )
 }
 
-function SettingField({ of: s, value, set }: { of: Setting; value: string; set: (value: string) => void }): JSX.Element {
+function SettingField({
+  of: s,
+  value,
+  set
+}: {
+  of: Setting
+  value: string
+  set: (value: string) => void
+}): JSX.Element {
   const changed = (e: { currentTarget: { value: string } }) => set(e.currentTarget.value)
   return (
     <label class={s.input === undefined ? 'wide' : 'wide whole'}>
       {s.label} <small>{s.hint}</small>
       {s.choices !== undefined ? (
         <select value={value} onChange={changed}>
-          <Options of={s.choices} />
+          <SelectOptions of={s.choices} />
         </select>
       ) : s.input === 'lines' || s.input === 'json' ? (
         <textarea value={value} onInput={changed} spellcheck={false} />
@@ -115,9 +144,13 @@ function SettingField({ of: s, value, set }: { of: Setting; value: string; set: 
 // SaveFooter ends a form that changes settings. If readOnly is set, the user can only close the form.
 export const SaveFooter = (p: { changes: number; cancel: () => void; readOnly?: boolean }): JSX.Element => (
   <footer class="acts">
-    <button type="button" onClick={p.cancel}>{p.readOnly ? 'Close' : 'Cancel'}</button>
+    <button type="button" onClick={p.cancel}>
+      {p.readOnly ? 'Close' : 'Cancel'}
+    </button>
     {p.readOnly ? null : (
-      <button class="primary" disabled={p.changes === 0}>Save {p.changes === 1 ? '1 change' : `${p.changes} changes`}</button>
+      <button class="primary" disabled={p.changes === 0}>
+        Save {p.changes === 1 ? '1 change' : `${p.changes} changes`}
+      </button>
     )}
   </footer>
 )

@@ -1,4 +1,6 @@
 // Labels with a colour and an icon, for statuses and other states.
+import type { JSX } from 'view'
+import type { Schemas } from '../api'
 
 // statuses has the label, colour, explanation and icon of each status. No status is shown by colour alone.
 export const statuses: Record<string, [word: string, tone: string, about: string, shape: string]> = {
@@ -24,7 +26,12 @@ export const statuses: Record<string, [word: string, tone: string, about: string
   WAITING: ['Waiting', 'wait', 'Waits for an earlier message of its ordering key', 'M3 4.5h10M3 8h10M3 11.5h6'],
   DONE: ['Done', 'good', 'Delivered', 'M2.8 8.6l3.4 3.4l7-7.4'],
   DISCARDED: ['Discarded', 'quiet', 'An operator discarded it, or its handler was deleted', 'M4 4l8 8M12 4l-8 8'],
-  DUPLICATE: ['Duplicate', 'quiet', 'An earlier message has the same business key', 'M2.5 5.5h8v8h-8zM5.5 5.3V2.5h8v8h-2.8'],
+  DUPLICATE: [
+    'Duplicate',
+    'quiet',
+    'An earlier message has the same business key',
+    'M2.5 5.5h8v8h-8zM5.5 5.3V2.5h8v8h-2.8'
+  ],
   UNROUTED: ['Unrouted', 'note', 'No handler subscribed to it', 'M2.5 8h7M7 5.2L9.8 8L7 10.8M13.2 3.5v9']
 }
 

@@ -1,4 +1,5 @@
 // Tables and description lists.
+import type { ComponentChildren, JSX } from 'view'
 
 // Table is a list with text columns followed by number columns.
 export const Table = (p: { words: string[]; numbers: string[]; children?: ComponentChildren }): JSX.Element => (
@@ -19,8 +20,16 @@ export const Fact = ({ word, children }: { word: string; children?: ComponentChi
 )
 
 // Changes is a table of changed fields with their old and new values.
-export function Changes({ of, heading = 'Field' }: { of: Array<[field: string, before: string, now: string]>; heading?: string }): JSX.Element {
-return (<table class="compare"><Columns names={[heading, 'Before', 'Now']} />
+export function Changes({
+  of,
+  heading = 'Field'
+}: {
+  of: Array<[field: string, before: string, now: string]>
+  heading?: string
+}): JSX.Element {
+  return (
+    <table class="compare">
+      <Columns names={[heading, 'Before', 'Now']} />
       <tbody>
         {of.map(([field, before, now]) => (
           <tr key={field}>
@@ -43,9 +52,15 @@ export const Columns = (p: { names: string[]; numbers?: string[]; actions?: bool
   <thead>
     <tr>
       {[...p.names, ...(p.numbers ?? [])].map((name, i) => (
-        <th key={name} scope="col" class={i < p.names.length ? undefined : 'number'}>{name}</th>
+        <th key={name} scope="col" class={i < p.names.length ? undefined : 'number'}>
+          {name}
+        </th>
       ))}
-      {p.actions ? <th scope="col"><span class="sr">Actions</span></th> : null}
+      {p.actions ? (
+        <th scope="col">
+          <span class="sr">Actions</span>
+        </th>
+      ) : null}
     </tr>
   </thead>
 )

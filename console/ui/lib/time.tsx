@@ -1,4 +1,5 @@
 // Formatting of times.
+import type { JSX } from 'view'
 
 // Times are shown in the browser's time zone or in UTC. Changing this preference reloads the page.
 export const inUTC = localStorage.getItem('times') === 'UTC'
