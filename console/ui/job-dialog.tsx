@@ -2,8 +2,8 @@
 import { type JSX, useEffect, useState } from 'view'
 import { type ApiError, call, type Schemas } from './api'
 import { commandOf } from './job-text'
+import { ActionDialog } from './lib/action-dialog'
 import { Command } from './lib/copy'
-import { ActionDialog } from './lib/dialog'
 import { count } from './lib/format'
 import { ErrorBox } from './lib/page'
 

@@ -3,7 +3,7 @@ import { type ComponentChildren, type JSX, useEffect, useRef, useState } from 'v
 import { call, type Schemas } from './api'
 import { busy, counts, Problems, unfinished, Verdict } from './job-outcome'
 import { filterText, verbs } from './job-text'
-import { ActionDialog } from './lib/dialog'
+import { ActionDialog } from './lib/action-dialog'
 import { type Loaded, useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link } from './lib/router'

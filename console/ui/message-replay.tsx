@@ -1,7 +1,7 @@
 // The dialog that replays one message.
 import { type JSX, useState } from 'view'
 import { call } from './api'
-import { ActionDialog } from './lib/dialog'
+import { ActionDialog } from './lib/action-dialog'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 

@@ -1,7 +1,7 @@
 // Retrying or replaying the messages that are selected in the list.
 import { type JSX, useEffect, useState } from 'view'
 import { type ApiError, call, type Schemas } from './api'
-import { ActionDialog } from './lib/dialog'
+import { ActionDialog } from './lib/action-dialog'
 import { count } from './lib/format'
 import { ErrorBox } from './lib/page'
 

@@ -1,8 +1,8 @@
 // The list of refused requests, and the details of one request.
 import { Fragment, type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
+import { RemoveDialog } from './lib/action-dialog'
 import { Copy } from './lib/copy'
-import { RemoveDialog } from './lib/dialog'
 import { bytes } from './lib/format'
 import { useLoad } from './lib/load'
 import { ErrorBox, Loading } from './lib/page'

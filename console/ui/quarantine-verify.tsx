@@ -1,7 +1,7 @@
 // Verifying refused requests again, and accepting them.
 import { type JSX, useState } from 'view'
 import { type ApiError, call, type Schemas } from './api'
-import { ActionDialog } from './lib/dialog'
+import { ActionDialog } from './lib/action-dialog'
 import { count } from './lib/format'
 import { ErrorBox } from './lib/page'
 import { reasonLabel } from './refusal-reasons'

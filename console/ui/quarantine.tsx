@@ -1,7 +1,7 @@
 // The quarantine page: refused requests, grouped by source and reason.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
-import { RemoveDialog } from './lib/dialog'
+import { RemoveDialog } from './lib/action-dialog'
 import { count, sentence } from './lib/format'
 import { useGet } from './lib/load'
 import { ErrorBox, Loading, Pagination } from './lib/page'

@@ -1,7 +1,7 @@
 // The list of secrets and the form fields that sources and handlers share.
 import { type JSX, useState } from 'view'
 import type { Schemas } from './api'
-import { RemoveDialog } from './lib/dialog'
+import { RemoveDialog } from './lib/action-dialog'
 import { SelectOptions } from './lib/form'
 import type { Loaded } from './lib/load'
 import { ErrorBox } from './lib/page'

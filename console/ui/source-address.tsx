@@ -1,8 +1,8 @@
 // A source's URL, and the dialogs that protect it with a path token or basic auth.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
+import { ActionDialog } from './lib/action-dialog'
 import { OneTimeSecret } from './lib/copy'
-import { ActionDialog } from './lib/dialog'
 import { Address } from './provider'
 import { Overlap } from './secrets'
 import type { Me } from './signin'

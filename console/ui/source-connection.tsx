@@ -1,7 +1,7 @@
 // The connection section of an outbox or queue source.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
-import { ActionDialog } from './lib/dialog'
+import { ActionDialog } from './lib/action-dialog'
 import { SecretField } from './secrets'
 import type { Me } from './signin'
 

@@ -1,7 +1,7 @@
 // A source's secrets: adding, replacing with an overlap, and retiring.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
-import { ActionDialog } from './lib/dialog'
+import { ActionDialog } from './lib/action-dialog'
 import { useGet } from './lib/load'
 import { useProvider } from './provider'
 import { Overlap, SecretField, SecretList } from './secrets'

@@ -1,7 +1,7 @@
 // The parked events of a service's outbox.
 import { type JSX, useState } from 'view'
 import { call } from './api'
-import { ActionDialog } from './lib/dialog'
+import { ActionDialog } from './lib/action-dialog'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { Columns } from './lib/table'

@@ -1,8 +1,8 @@
 // The tokens page: each token's role, scope and expiry.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
+import { ActionDialog, RemoveDialog } from './lib/action-dialog'
 import { OneTimeSecret } from './lib/copy'
-import { ActionDialog, RemoveDialog } from './lib/dialog'
 import { splitList } from './lib/form'
 import { count } from './lib/format'
 import { useGet } from './lib/load'
