@@ -49,10 +49,10 @@ func CountDifferences(source int64, differences []Difference) []DifferentBodies 
 func (m *Message) SameAs(body []byte) bool {
 	body, _ = DecodeBody(body, MaxUnpacked)
 	own, _ := m.DecodedBody()
-	return bytes.Equal(m.whatCounts(body), m.whatCounts(own))
+	return bytes.Equal(m.comparedPart(body), m.comparedPart(own))
 }
 
-func (m *Message) whatCounts(body []byte) []byte {
+func (m *Message) comparedPart(body []byte) []byte {
 	if m.Compared == nil {
 		return body
 	}
@@ -66,15 +66,15 @@ func (m *Message) Differs(from int64) Difference {
 
 // OwnID returns the id to use for this message if a message with a different body already has its MessageID. The id
 // depends only on MessageID and the body, so a redelivery gets the same one.
-func (m *Message) OwnID() string { return m.apart(m.MessageID) }
+func (m *Message) OwnID() string { return m.withBodySuffix(m.MessageID) }
 
 // withBodySuffix appends a hash of the message's body to text.
-func (m *Message) apart(text string) string {
+func (m *Message) withBodySuffix(text string) string {
 	body, _ := m.DecodedBody()
-	return withEnd(text, m.whatCounts(body))
+	return withHashSuffix(text, m.comparedPart(body))
 }
 
-func withEnd(text string, body []byte) string {
+func withHashSuffix(text string, body []byte) string {
 	sum := sha256.Sum256(body)
 	end := "~" + hex.EncodeToString(sum[:16])
 	if len(text)+len(end) <= MaxKey {
@@ -92,12 +92,12 @@ func (m *Message) Apart(from int64) Message {
 	own := *m
 	own.MessageID, own.FormerID = m.OwnID(), ""
 	if m.FormerIDIsSecret {
-		own.FormerID = m.apart(m.FormerID)
+		own.FormerID = m.withBodySuffix(m.FormerID)
 	} else if IsEncoded(m.Body) {
-		own.FormerID = withEnd(m.MessageID, m.whatCounts(m.Body))
+		own.FormerID = withHashSuffix(m.MessageID, m.comparedPart(m.Body))
 	}
 	if m.BizKey != "" {
-		own.BizKey = m.apart(m.BizKey)
+		own.BizKey = m.withBodySuffix(m.BizKey)
 	}
 	own.Headers = m.Headers.withDifferentFrom(from)
 	return own

@@ -11,54 +11,54 @@ type headerKind uint8
 
 const (
 	// connectionHeader is set by the connection or by inboxd itself, or is stored in another field of the message.
-	ofConnection headerKind = 1 << iota
+	connectionHeader headerKind = 1 << iota
 	// credentialHeader authenticates the sender to inboxd or to a proxy in front of it, or carries identity data added by
 	// a gateway or identity proxy. Providers' signature headers are not in this group, because handlers may verify them.
-	credential
+	credentialHeader
 )
 
 // droppedHeaders are never stored or forwarded. Most credential headers are instead recognized by credentialSuffixes
 // and credentialPrefixes.
 var droppedHeaders = map[string]headerKind{
 	// Hop-by-hop, RFC 9110 section 7.6.1.
-	"Connection": ofConnection, "Keep-Alive": ofConnection, "Proxy-Connection": ofConnection, "Te": ofConnection,
-	"Trailer": ofConnection, "Transfer-Encoding": ofConnection, "Upgrade": ofConnection,
-	"Proxy-Authenticate": ofConnection | credential, "Proxy-Authorization": ofConnection | credential,
+	"Connection": connectionHeader, "Keep-Alive": connectionHeader, "Proxy-Connection": connectionHeader, "Te": connectionHeader,
+	"Trailer": connectionHeader, "Transfer-Encoding": connectionHeader, "Upgrade": connectionHeader,
+	"Proxy-Authenticate": connectionHeader | credentialHeader, "Proxy-Authorization": connectionHeader | credentialHeader,
 
 	// These are set for each outgoing request. The handler's response goes to inboxd, so the encodings that the provider
 	// accepts are irrelevant, and gzip would make a stored error response unreadable.
-	"Expect": ofConnection, "Content-Length": ofConnection, "Content-Type": ofConnection, "Accept-Encoding": ofConnection,
+	"Expect": connectionHeader, "Content-Length": connectionHeader, "Content-Type": connectionHeader, "Accept-Encoding": connectionHeader,
 
 	// Of these, only Cookie appears in modern requests.
-	"Cookie": credential, "Cookie2": ofConnection | credential,
-	"Set-Cookie": ofConnection | credential, "Set-Cookie2": ofConnection | credential,
+	"Cookie": credentialHeader, "Cookie2": connectionHeader | credentialHeader,
+	"Set-Cookie": connectionHeader | credentialHeader, "Set-Cookie2": connectionHeader | credentialHeader,
 
-	"X-Auth-Token": credential,
+	"X-Auth-Token": credentialHeader,
 	// Azure API Management and Functions. For App Service, see credentialPrefixes.
-	"Ocp-Apim-Subscription-Key": credential, "X-Functions-Key": credential, "X-Zumo-Auth": credential,
+	"Ocp-Apim-Subscription-Key": credentialHeader, "X-Functions-Key": credentialHeader, "X-Zumo-Auth": credentialHeader,
 	// AWS Verified Access, requests signed with an IAM role's credentials, and CloudFront as used in AWS's examples.
-	"X-Amzn-Ava-User-Context": credential, "X-Amz-Security-Token": credential, "X-Origin-Verify": credential,
+	"X-Amzn-Ava-User-Context": credentialHeader, "X-Amz-Security-Token": credentialHeader, "X-Origin-Verify": credentialHeader,
 	// Envoy and Istio use this header to pass on the client certificate that they verified.
-	"X-Forwarded-Client-Cert": credential,
+	"X-Forwarded-Client-Cert": credentialHeader,
 	// Pomerium, RapidAPI, Netlify's signed proxy redirects.
-	"X-Pomerium-Jwt-Assertion-For": credential, "X-Rapidapi-Key": credential, "X-Rapidapi-Proxy-Secret": credential,
-	"X-Nf-Sign": credential,
+	"X-Pomerium-Jwt-Assertion-For": credentialHeader, "X-Rapidapi-Key": credentialHeader, "X-Rapidapi-Proxy-Secret": credentialHeader,
+	"X-Nf-Sign": credentialHeader,
 	// Vercel's deployment protection.
-	"X-Vercel-Oidc-Token": credential, "X-Vercel-Protection-Bypass": credential,
-	"X-Vercel-Trusted-Oidc-Idp-Token": credential,
+	"X-Vercel-Oidc-Token": credentialHeader, "X-Vercel-Protection-Bypass": credentialHeader,
+	"X-Vercel-Trusted-Oidc-Idp-Token": credentialHeader,
 }
 
 // credentialSuffixes are the name endings of credential headers from many products: the gateways Apigee, APISIX,
 // Google, Gravitee, IBM, Kong, MuleSoft and WSO2, as well as Dapr, authentik, Cloud Run, oauth2-proxy, Pomerium and
 // Teleport.
-var credentialEnds = [...]string{
+var credentialSuffixes = [...]string{
 	"Authorization", "Api-Key", "Apikey", "Api-Token", "Access-Token", "Id-Token", "Refresh-Token", "Client-Secret",
 	"Assertion", "-Jwt", "Userinfo",
 }
 
 // credentialPrefixes are the name prefixes of credential headers from AWS Application Load Balancer, Azure App
 // Service, Google Identity-Aware Proxy, Cloudflare Access, Akamai and Apache's mod_auth_openidc.
-var credentialStarts = [...]string{
+var credentialPrefixes = [...]string{
 	"X-Amzn-Oidc-", "X-Ms-Token-", "X-Ms-Client-Principal", "X-Goog-Authenticated-User-", "Cf-Access-",
 	"X-Akamai-G2o-Auth-", "Oidc-",
 }
@@ -68,10 +68,10 @@ func IsDroppedHeader(name string) bool { return kindOf(name) != 0 }
 
 // IsConnectionHeader reports whether a header is dropped because the connection or inboxd sets it. Such a header can't
 // be used in a handler's credentials either.
-func IsConnectionHeader(name string) bool { return droppedHeaders[name]&ofConnection != 0 }
+func IsConnectionHeader(name string) bool { return droppedHeaders[name]&connectionHeader != 0 }
 
 // IsCredentialHeader reports whether a header is dropped because it authenticates or identifies the sender.
-func IsCredentialHeader(name string) bool { return kindOf(name)&credential != 0 }
+func IsCredentialHeader(name string) bool { return kindOf(name)&credentialHeader != 0 }
 
 func kindOf(name string) headerKind {
 	if kind := droppedHeaders[name]; kind != 0 {
@@ -79,18 +79,18 @@ func kindOf(name string) headerKind {
 	}
 	if strings.Contains(name, "_") {
 		name = textproto.CanonicalMIMEHeaderKey(strings.ReplaceAll(name, "_", "-"))
-		if kind := droppedHeaders[name] & credential; kind != 0 {
+		if kind := droppedHeaders[name] & credentialHeader; kind != 0 {
 			return kind
 		}
 	}
-	for _, end := range credentialEnds {
+	for _, end := range credentialSuffixes {
 		if strings.HasSuffix(name, end) {
-			return credential
+			return credentialHeader
 		}
 	}
-	for _, start := range credentialStarts {
+	for _, start := range credentialPrefixes {
 		if strings.HasPrefix(name, start) {
-			return credential
+			return credentialHeader
 		}
 	}
 	return 0

@@ -81,7 +81,7 @@ func (h Headers) Append(name, value string) Headers {
 // All yields the headers in their stored order, without the notes.
 func (h Headers) All() iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
-		for line := range strings.Lines(string(h[h.notes():])) {
+		for line := range strings.Lines(string(h[h.notesEnd():])) {
 			name, value, ok := strings.Cut(strings.TrimRight(line, lineEnd), ":")
 			if ok && name != "" && !yield(name, strings.TrimPrefix(value, " ")) {
 				return
@@ -118,7 +118,7 @@ func (h Headers) Shown(signature string) Headers {
 // shownNotes returns a copy of the notes without noteOriginal, which is always last and contains unmasked header
 // values.
 func (h Headers) shownNotes() Headers {
-	notes := h[:h.notes()]
+	notes := h[:h.notesEnd()]
 	last := bytes.LastIndex(bytes.TrimSuffix(notes, []byte(lineEnd)), []byte("\n")) + 1
 	if bytes.HasPrefix(notes[last:], []byte(noteOriginal+": ")) {
 		notes = notes[:last]
@@ -178,7 +178,7 @@ func (h Headers) cutFailures() (failures, rest Headers) {
 
 // note returns the value of the named note, or "" if there is no such note.
 func (h Headers) note(name string) string {
-	for line := range bytes.SplitSeq(h[:h.notes()], []byte(lineEnd)) {
+	for line := range bytes.SplitSeq(h[:h.notesEnd()], []byte(lineEnd)) {
 		if text, ok := bytes.CutPrefix(line, []byte(name+": ")); ok {
 			return string(text)
 		}
@@ -187,7 +187,7 @@ func (h Headers) note(name string) string {
 }
 
 // notesEnd returns the offset at which the notes end and the headers begin.
-func (h Headers) notes() int {
+func (h Headers) notesEnd() int {
 	rest := h
 	for bytes.HasPrefix(rest, []byte(":")) {
 		_, rest, _ = bytes.Cut(rest, []byte(lineEnd))

@@ -40,8 +40,8 @@ func TestHeaders(t *testing.T) {
 	}
 }
 
-// TestOddHeaders: whatever the bytes are, a note is none of the headers, and reading ends.
-func TestOddHeaders(t *testing.T) {
+// TestMalformedHeaders: whatever the bytes are, a note is none of the headers, and reading ends.
+func TestMalformedHeaders(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                  "",
 		"X-Id: 1\r\n:secret: s1\r\nX-B:2":   `["X-Id" "1"]["X-B" "2"]`,

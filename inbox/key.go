@@ -12,7 +12,7 @@ import (
 const MaxKey = 512
 
 // keyPrefixLen is the number of leading bytes of a hashed key that stay readable.
-const keyBeginning = 128
+const keyPrefixLen = 128
 
 // StoredKey returns the form in which an ordering key or a business key is stored and looked up. A key that the
 // database accepts is returned unchanged, so StoredKey is idempotent. Any other key is replaced by its prefix, then
@@ -28,7 +28,7 @@ func StoredKey(key string) string {
 		if r == utf8.RuneError || unicode.IsControl(r) {
 			r = '?'
 		}
-		if stored.Len()+utf8.RuneLen(r) > keyBeginning {
+		if stored.Len()+utf8.RuneLen(r) > keyPrefixLen {
 			break
 		}
 		stored.WriteRune(r)

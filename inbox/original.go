@@ -56,7 +56,7 @@ func (h Headers) WithOriginal(o *QueueOriginal) Headers {
 			fields = appendField(appendField(appendField(fields, []byte(header.Name)), header.Value), header.Native)
 		}
 	}
-	end := h.notes()
+	end := h.notesEnd()
 	with := make(Headers, 0, len(h)+base64.RawStdEncoding.EncodedLen(len(fields))+32)
 	with = append(with, h[:end]...)
 	if o.Tombstone {

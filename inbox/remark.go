@@ -31,7 +31,7 @@ func (h Headers) WithRemarks(remarks ...string) Headers {
 // Remarks returns the remarks that WithRemarks added.
 func (h Headers) Remarks() []string {
 	var remarks []string
-	for line := range bytes.SplitSeq(h[:h.notes()], []byte(lineEnd)) {
+	for line := range bytes.SplitSeq(h[:h.notesEnd()], []byte(lineEnd)) {
 		if text, ok := bytes.CutPrefix(line, []byte(noteRemark+": ")); ok {
 			remarks = append(remarks, string(text))
 		}

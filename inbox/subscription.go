@@ -56,11 +56,11 @@ func (h *Handler) Declines(m *MessageState, answer Answer) string {
 
 // Asks reports whether any handler that subscribes to this source and message type has an expression. If so, routing
 // must inspect the message's content.
-func (s *Snapshot) Asks(source, messageType string) (asks bool) {
-	if s.directory == nil || s.directory.asks {
-		s.subscribers(source, messageType, func(h *Handler) { asks = asks || h.Expression != "" })
+func (s *Snapshot) Asks(source, messageType string) (hasExpression bool) {
+	if s.directory == nil || s.directory.hasExpression {
+		s.subscribers(source, messageType, func(h *Handler) { hasExpression = hasExpression || h.Expression != "" })
 	}
-	return asks
+	return hasExpression
 }
 
 // KeepsOrder reports whether the handler must receive the message after the earlier messages with its ordering key.
@@ -72,12 +72,12 @@ func (h *Handler) KeepsOrder(m *Message) bool {
 // handlers are included: they get the message when they are resumed.
 func (s *Snapshot) Route(source *Source, m *Message) {
 	m.Routes, m.Headers = nil, m.Headers.withFailures(nil)
-	asks := false
+	hasExpression := false
 	s.subscribers(source.Name, m.MessageType, func(h *Handler) {
 		m.Routes = append(m.Routes, Route{HandlerID: h.ID, MaxRetryCount: h.MaxRetryCount, InOrder: h.KeepsOrder(m)})
-		asks = asks || h.Expression != ""
+		hasExpression = hasExpression || h.Expression != ""
 	})
-	if !asks {
+	if !hasExpression {
 		return
 	}
 	subscribed := make([]*Handler, len(m.Routes))

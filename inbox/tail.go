@@ -13,10 +13,10 @@ type TailEvent struct {
 // excludes. It uses only the filter's statuses, source, handler, message type and Within.
 func (f *Filter) Tells(e TailEvent) (TailEvent, bool) {
 	if d := e.Delivery; d != nil {
-		return e, f.tellsFrom(d.SourceID, d.MessageType) && f.Within.Handler(d.DeliveryID.Handler) &&
+		return e, f.matchesSourceAndType(d.SourceID, d.MessageType) && f.Within.Handler(d.DeliveryID.Handler) &&
 			(f.HandlerID == 0 || d.DeliveryID.Handler == f.HandlerID) && f.HasStatus(d.Status)
 	}
-	if !f.tellsFrom(e.Message.SourceID, e.Message.MessageType) {
+	if !f.matchesSourceAndType(e.Message.SourceID, e.Message.MessageType) {
 		return e, false
 	}
 	m := *e.Message // copy, because other subscribers share the event
@@ -38,7 +38,7 @@ func (f *Filter) TellsOf(page TailPage) TailPage {
 	return page
 }
 
-func (f *Filter) tellsFrom(source int64, messageType string) bool {
+func (f *Filter) matchesSourceAndType(source int64, messageType string) bool {
 	return (f.SourceID == 0 || source == f.SourceID) && f.Within.Source(source) &&
 		(f.MessageType == "" || Match(f.MessageType, messageType))
 }

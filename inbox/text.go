@@ -69,7 +69,7 @@ func (t *Text) In(m *Message, signature string) bool {
 		return false
 	}
 	shown := m.Headers.Shown(signature)
-	return t.in(shown[shown.notes():])
+	return t.in(shown[shown.notesEnd():])
 }
 
 // in scans text up to three times: unchanged, with escapes decoded, and as form data, in which + means a space.

@@ -9,9 +9,9 @@ import (
 // a handler's message types is indexed under each source that the handler names. A plain type is indexed by its whole
 // text, and a glob by the prefix before its first special character.
 type topics struct {
-	handlers map[topic][]subscription
-	lengths  map[string][]int // the lengths of the glob prefixes, by source
-	asks     bool             // at least one handler has an expression
+	handlers      map[topic][]subscription
+	lengths       map[string][]int // the lengths of the glob prefixes, by source
+	hasExpression bool             // at least one handler has an expression
 }
 
 type topic struct {
@@ -32,16 +32,16 @@ const (
 
 	// maxIndexedSources is the maximum number of sources under which a handler is indexed. A handler that names more is
 	// indexed under anySource.
-	mostTopics = 8
+	maxIndexedSources = 8
 )
 
 func newTopics(handlers []*Handler) *topics {
 	t := &topics{handlers: make(map[topic][]subscription, len(handlers)), lengths: make(map[string][]int)}
 	for _, h := range handlers {
-		t.asks = t.asks || h.Expression != ""
+		t.hasExpression = t.hasExpression || h.Expression != ""
 		sources := h.Sources
 		isGlob := func(name string) bool { return strings.ContainsAny(name, special) }
-		if len(sources) > mostTopics || slices.ContainsFunc(sources, isGlob) {
+		if len(sources) > maxIndexedSources || slices.ContainsFunc(sources, isGlob) {
 			sources = []string{anySource}
 		}
 		for i, source := range sources {
@@ -67,10 +67,10 @@ func (t *topics) add(to topic, s subscription) { t.handlers[to] = append(t.handl
 
 func (t *topics) subscribers(source, messageType string, do func(*Handler)) {
 	for _, under := range [...]string{source, anySource} {
-		t.wanted(topic{under, messageType, false}, source, messageType, do)
+		t.forEachMatch(topic{under, messageType, false}, source, messageType, do)
 		for _, n := range t.lengths[under] {
 			if n <= len(messageType) {
-				t.wanted(topic{under, messageType[:n], true}, source, messageType, do)
+				t.forEachMatch(topic{under, messageType[:n], true}, source, messageType, do)
 			}
 		}
 	}
@@ -78,7 +78,7 @@ func (t *topics) subscribers(source, messageType string, do func(*Handler)) {
 
 // forEachMatch calls do for each handler in a topic that subscribes to the source and type. If several of a handler's
 // globs match the type, only the first one counts, so that the handler is reported once.
-func (t *topics) wanted(under topic, source, messageType string, do func(*Handler)) {
+func (t *topics) forEachMatch(under topic, source, messageType string, do func(*Handler)) {
 	for _, s := range t.handlers[under] {
 		first := slices.IndexFunc(s.handler.MessageTypes, func(glob string) bool { return Match(glob, messageType) })
 		if first == s.which && (under.source == source || s.handler.SubscribesTo(source)) {

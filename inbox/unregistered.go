@@ -43,7 +43,7 @@ func SourcePath(name string) string { return "/in/" + name }
 func MeantSource(path string, sources []*Source) *Source {
 	var (
 		meant *Source
-		least = notAlike
+		least = notSimilar
 	)
 	for part := range strings.SplitSeq(path, "/") {
 		if part == "" || part == HiddenPart || strings.EqualFold(part, "in") {
@@ -62,7 +62,7 @@ func MeantSource(path string, sources []*Source) *Source {
 			if name == source.Name {
 				return source
 			}
-			if d := unlikeness(part, plainName(source.Name)); d < least {
+			if d := nameDistance(part, plainName(source.Name)); d < least {
 				meant, least = source, d
 			}
 			if part == plainName(source.Provider) {
@@ -82,11 +82,11 @@ func plainName(name string) string {
 }
 
 // notSimilar is greater than the nameDistance of any two similar names.
-const notAlike = 4
+const notSimilar = 4
 
 // nameDistance returns the number of wrong, missing, extra or transposed letters between two similar names, and
 // notSimilar for other names. If one name is a prefix of the other, they count as similar, but less so than a typo.
-func unlikeness(a, b string) int {
+func nameDistance(a, b string) int {
 	if a == b {
 		return 0
 	}
@@ -98,9 +98,9 @@ func unlikeness(a, b string) int {
 		}
 	}
 	if shorter >= 4 && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)) {
-		return notAlike - 1
+		return notSimilar - 1
 	}
-	return notAlike
+	return notSimilar
 }
 
 // distance returns the optimal string alignment distance between two short texts.

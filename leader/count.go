@@ -29,7 +29,7 @@ func (l *Leader) count(ctx context.Context) error {
 	}
 	l.countSources(sources)
 	for i := range sources {
-		if err := errors.Join(l.tellSilent(ctx, &sources[i]), l.tellRefusing(ctx, &sources[i])); err != nil {
+		if err := errors.Join(l.notifySilent(ctx, &sources[i]), l.notifyRefusing(ctx, &sources[i])); err != nil {
 			return err
 		}
 	}
@@ -72,16 +72,16 @@ func (l *Leader) countSources(sources []inbox.SourceStats) {
 
 // notifySilent sends one notice for each period of silence. The notice's id contains the time of the last accepted
 // request, so the next leader's notice is a duplicate.
-func (l *Leader) tellSilent(ctx context.Context, s *inbox.SourceStats) error {
+func (l *Leader) notifySilent(ctx context.Context, s *inbox.SourceStats) error {
 	if !s.Silent() {
-		delete(l.told, s.Source)
+		delete(l.reportedSilent, s.Source)
 		return nil
 	}
 	since := "it was registered"
 	if !s.LastAccepted.IsZero() {
 		since = s.LastAccepted.UTC().Format(time.RFC3339)
 	}
-	if l.told[s.Source] == since {
+	if l.reportedSilent[s.Source] == since {
 		return nil
 	}
 	err := l.cfg.Store.Tell(ctx, inbox.Notice{
@@ -91,14 +91,14 @@ func (l *Leader) tellSilent(ctx context.Context, s *inbox.SourceStats) error {
 			s.Source, since, s.SilentAfter),
 	})
 	if err == nil {
-		l.told[s.Source] = since
+		l.reportedSilent[s.Source] = since
 	}
 	return err
 }
 
 // notifyRefusing sends a notice if a new or changed source refuses its first requests, for example because its secret
 // was pasted incorrectly. Later refusals could be forgeries, so only inboxd_source_refusing reports them.
-func (l *Leader) tellRefusing(ctx context.Context, s *inbox.SourceStats) error {
+func (l *Leader) notifyRefusing(ctx context.Context, s *inbox.SourceStats) error {
 	if s.Refusal == nil || !s.New() || l.refused[s.SourceID].Equal(s.Changed) {
 		return nil
 	}

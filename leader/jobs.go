@@ -102,7 +102,7 @@ func (j *Jobs) turn(ctx context.Context) time.Duration {
 	jobs, err := j.cfg.Store.RunningJobs(read)
 	cancel()
 	if err != nil {
-		j.complain(ctx, err, "can't read the running jobs")
+		j.logFailure(ctx, err, "can't read the running jobs")
 		return jobPoll
 	}
 	j.running.Set(float64(len(jobs)))
@@ -124,7 +124,7 @@ func (j *Jobs) turn(ctx context.Context) time.Duration {
 		switch {
 		case err != nil:
 			failed = true
-			j.complain(ctx, err, "can't process a page of a job")
+			j.logFailure(ctx, err, "can't process a page of a job")
 		case acted:
 			busy = true
 		default:
@@ -140,7 +140,7 @@ func (j *Jobs) turn(ctx context.Context) time.Duration {
 	return rest
 }
 
-func (j *Jobs) complain(ctx context.Context, err error, what string) {
+func (j *Jobs) logFailure(ctx context.Context, err error, what string) {
 	if ctx.Err() == nil {
 		j.cfg.Logger.Warn().Err(err).Msg(what)
 	}

@@ -48,17 +48,17 @@ type Teller interface {
 
 // The leader's intervals and limits.
 const (
-	leaderLease  = 15 * time.Second
-	leaderTurn   = time.Second
-	countEvery   = 5 * time.Second
-	countAtLeast = 30 * time.Second // the longest interval, however slow counting is
-	tidyEvery    = 5 * time.Second  // while there is nothing to clean up
-	daysAhead    = 14
-	dayPace      = 5 * time.Second // between creating partitions, while days are missing
-	leaderPage   = 500
-	lanePage     = 2000
-	backlogCap   = 100_000
-	turnTimeout  = 10 * time.Second
+	leaderLease    = 15 * time.Second
+	leaderTurn     = time.Second
+	countEvery     = 5 * time.Second
+	countAtLeast   = 30 * time.Second // the longest interval, however slow counting is
+	tidyEvery      = 5 * time.Second  // while there is nothing to clean up
+	daysAhead      = 14
+	partitionEvery = 5 * time.Second // between creating partitions, while days are missing
+	leaderPage     = 500
+	lanePage       = 2000
+	backlogCap     = 100_000
+	turnTimeout    = 10 * time.Second
 )
 
 // Config configures a Leader. All fields except Logger are required.
@@ -82,20 +82,20 @@ type Leader struct {
 	metrics   *metrics
 	leads     atomic.Bool // whether this instance is the leader; read by other goroutines
 
-	ahead   int       // the number of future days that have partitions
-	nextDay time.Time // when to check the partitions again
-	countAt time.Time
-	tidyAt  time.Time
-	lane    inbox.Lane          // the cursor of the lane sweep
-	told    map[string]string   // silent sources that were reported, and when their silence began
-	refused map[int64]time.Time // refusing sources that were reported, and when each was last changed
+	ahead          int       // the number of future days that have partitions
+	nextDay        time.Time // when to check the partitions again
+	countAt        time.Time
+	tidyAt         time.Time
+	lane           inbox.Lane          // the cursor of the lane sweep
+	reportedSilent map[string]string   // silent sources that were reported, and when their silence began
+	refused        map[int64]time.Time // refusing sources that were reported, and when each was last changed
 }
 
 // New creates a Leader and registers its metrics.
 func New(cfg Config) *Leader {
 	m := newMetrics(cfg.Registerer)
 	return &Leader{
-		cfg: cfg, metrics: m, told: make(map[string]string), refused: make(map[int64]time.Time),
+		cfg: cfg, metrics: m, reportedSilent: make(map[string]string), refused: make(map[int64]time.Time),
 		lease: Lease{Store: cfg.Store, Owner: cfg.Owner, Length: leaderLease, Logger: cfg.Logger},
 		reclaimer: Reclaimer{
 			Store: cfg.Store, Snapshots: cfg.Snapshots, Owner: cfg.Owner, Delay: reclaimDelay, Reclaimed: m.reclaimed,

@@ -93,7 +93,7 @@ func (m *Monitor) record(
 ) error {
 	// If no handler subscribes to notices, nothing counts as announced. A handler that is created later is then notified
 	// of the problems that still exist.
-	heard := slices.ContainsFunc(snapshot.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(inbox.OwnSource) })
+	hasSubscriber := slices.ContainsFunc(snapshot.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(inbox.OwnSource) })
 	var (
 		changed []inbox.HealthRecord
 		errs    []error
@@ -104,7 +104,7 @@ func (m *Monitor) record(
 		delete(vitals.Records, a.Subject)
 		after := before
 		after.Subject, after.State, after.Since, after.Wait = a.Subject, a.State, a.Since, a.Wait
-		if notices := dueNotices(&after, a, vitals.At); heard && len(notices) > 0 {
+		if notices := dueNotices(&after, a, vitals.At); hasSubscriber && len(notices) > 0 {
 			errs = append(errs, m.announce(ctx, &after, a, notices))
 		}
 		if after != before {

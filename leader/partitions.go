@@ -24,7 +24,7 @@ func (l *Leader) makePartitions(ctx context.Context) error {
 		l.cfg.Logger.Info().Int("partitions", made).Int("days_ahead", l.ahead).Msg("created partitions")
 	}
 	if l.ahead < daysAhead {
-		l.nextDay = time.Now().Add(dayPace)
+		l.nextDay = time.Now().Add(partitionEvery)
 	} else {
 		l.nextDay = time.Now().Add(time.Hour)
 	}

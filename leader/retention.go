@@ -59,7 +59,7 @@ type RetentionConfig struct {
 // took. Its progress is in the database, so another leader can continue the work.
 type Retention struct {
 	cfg     RetentionConfig
-	looked  time.Time // when expired days were last listed; zero while this instance isn't the leader
+	listed  time.Time // when expired days were last listed; zero while this instance isn't the leader
 	swept   time.Time
 	deleted *prometheus.CounterVec
 	removed *prometheus.CounterVec
@@ -115,22 +115,22 @@ func rest(ctx context.Context, d time.Duration) bool {
 
 func (r *Retention) turn(ctx context.Context) {
 	if !r.cfg.Leading() {
-		r.looked, r.swept = time.Time{}, time.Time{}
+		r.listed, r.swept = time.Time{}, time.Time{}
 		clear(r.exported)
 		r.held.Reset()
 		return
 	}
-	if time.Since(r.looked) >= retentionEvery {
-		r.looked = time.Now()
-		r.complain(ctx, r.days(ctx), "can't remove expired partitions")
+	if time.Since(r.listed) >= retentionEvery {
+		r.listed = time.Now()
+		r.logFailure(ctx, r.days(ctx), "can't remove expired partitions")
 	}
 	if time.Since(r.swept) >= sweepEvery {
 		r.swept = time.Now()
-		r.complain(ctx, r.tables(ctx), "can't delete expired rows")
+		r.logFailure(ctx, r.tables(ctx), "can't delete expired rows")
 	}
 }
 
-func (r *Retention) complain(ctx context.Context, err error, what string) {
+func (r *Retention) logFailure(ctx context.Context, err error, what string) {
 	if err != nil && ctx.Err() == nil {
 		r.cfg.Logger.Warn().Err(err).Msg(what)
 	}

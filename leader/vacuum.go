@@ -25,8 +25,8 @@ const (
 	vacuumTimeout = 10 * time.Minute
 	// heldAfter is the snapshot age at which VACUUM is postponed until the snapshot is released. It would read the whole
 	// table and remove little.
-	heldAfter = 15 * time.Second
-	tellAfter = 10 * time.Minute // the snapshot age that causes a notice; backups of small databases finish sooner
+	heldAfter   = 15 * time.Second
+	notifyAfter = 10 * time.Minute // the snapshot age that causes a notice; backups of small databases finish sooner
 )
 
 // VacuumConfig configures a Vacuum. All fields except Logger are required.
@@ -41,15 +41,15 @@ type VacuumConfig struct {
 // Vacuum keeps the tables with constant inserts and deletes small while this instance is the leader. PostgreSQL's
 // autovacuum isn't enough: it runs only once a minute, and also runs when it can't remove anything.
 type Vacuum struct {
-	cfg     VacuumConfig
-	begun   []begun
-	told    int64 // the first transaction id of the snapshot that was last reported
-	vacuums *prometheus.CounterVec
-	held    prometheus.Gauge
+	cfg         VacuumConfig
+	samples     []xidSample
+	reportedXID int64 // the first transaction id of the snapshot that was last reported
+	vacuums     *prometheus.CounterVec
+	held        prometheus.Gauge
 }
 
 // xidSample records the next transaction id at a point in time.
-type begun struct {
+type xidSample struct {
 	at   time.Time
 	next int64
 }
@@ -74,7 +74,7 @@ func NewVacuum(cfg VacuumConfig) *Vacuum {
 func (v *Vacuum) Run(ctx context.Context) error {
 	for rest(ctx, vacuumEvery) {
 		if !v.cfg.Leading() {
-			v.begun = nil
+			v.samples = nil
 			v.held.Set(0)
 			continue
 		}
@@ -94,7 +94,7 @@ func (v *Vacuum) turn(ctx context.Context) error {
 	}
 	held := v.heldFor(horizon, time.Now())
 	v.held.Set(held.Seconds())
-	if err := v.tell(ctx, horizon, held); err != nil {
+	if err := v.notifyHeld(ctx, horizon, held); err != nil {
 		return err
 	}
 	for _, table := range horizon.Dirty {
@@ -111,12 +111,12 @@ func (v *Vacuum) turn(ctx context.Context) error {
 }
 
 // notifyHeld sends one notice for each snapshot that is held too long.
-func (v *Vacuum) tell(ctx context.Context, horizon *inbox.Horizon, held time.Duration) error {
-	if held < tellAfter {
+func (v *Vacuum) notifyHeld(ctx context.Context, horizon *inbox.Horizon, held time.Duration) error {
+	if held < notifyAfter {
 		return nil
 	}
 	since := horizon.Next - horizon.Oldest.Age
-	if v.told == since {
+	if v.reportedXID == since {
 		return nil
 	}
 	err := v.cfg.Teller.Tell(ctx, inbox.Notice{
@@ -125,7 +125,7 @@ func (v *Vacuum) tell(ctx context.Context, horizon *inbox.Horizon, held time.Dur
 			held.Round(time.Minute), horizon.Oldest.Kind, horizon.Oldest.Name),
 	})
 	if err == nil {
-		v.told = since
+		v.reportedXID = since
 	}
 	return err
 }
@@ -133,17 +133,17 @@ func (v *Vacuum) tell(ctx context.Context, horizon *inbox.Horizon, held time.Dur
 // heldFor returns a lower bound for how long the oldest snapshot has been held. PostgreSQL doesn't record that time
 // for a replication slot. But a snapshot is at least as old as the first sample whose transaction id is newer than it.
 func (v *Vacuum) heldFor(horizon *inbox.Horizon, now time.Time) time.Duration {
-	v.begun = append(v.begun, begun{now, horizon.Next})
+	v.samples = append(v.samples, xidSample{now, horizon.Next})
 	if horizon.Oldest == nil {
-		v.begun = v.begun[len(v.begun)-1:]
+		v.samples = v.samples[len(v.samples)-1:]
 		return 0
 	}
 	oldest := horizon.Next - horizon.Oldest.Age
-	for len(v.begun) > 1 && v.begun[0].next <= oldest {
-		v.begun = v.begun[1:]
+	for len(v.samples) > 1 && v.samples[0].next <= oldest {
+		v.samples = v.samples[1:]
 	}
-	if v.begun[0].next <= oldest {
+	if v.samples[0].next <= oldest {
 		return 0
 	}
-	return max(now.Sub(v.begun[0].at), 0)
+	return max(now.Sub(v.samples[0].at), 0)
 }

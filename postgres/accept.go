@@ -101,7 +101,7 @@ type acceptance struct {
 }
 
 // wantsDifferent reports whether the operator has asked to store messages whose ids exist with different bodies.
-func (a *acceptance) asked() bool { return a.was.RefusedFor == inbox.DifferentBody }
+func (a *acceptance) wantsDifferent() bool { return a.was.RefusedFor == inbox.DifferentBody }
 
 func (a *acceptance) store(ctx context.Context, tx pgx.Tx) ([]inbox.Stored, error) {
 	kept := false
@@ -119,14 +119,14 @@ func (a *acceptance) store(ctx context.Context, tx pgx.Tx) ([]inbox.Stored, erro
 		stored  []inbox.Stored
 		differs []inbox.Difference
 	)
-	err = inLanes(ctx, tx, lanesOfMessages(a.messages), anyAge, func() (err error) {
+	err = inLanes(ctx, tx, lanesOfMessages(a.messages), anyID, func() (err error) {
 		if stored, err = a.insert(ctx, tx, a.messages, a.numbers); err == nil {
 			differs, err = a.storeApart(ctx, tx, stored)
 		}
 		return err
 	})
 	if err == nil {
-		err = a.leave(ctx, tx, differs)
+		err = a.leaveQuarantine(ctx, tx, differs)
 	}
 	if err != nil {
 		return nil, err
@@ -142,14 +142,14 @@ func (a *acceptance) store(ctx context.Context, tx pgx.Tx) ([]inbox.Stored, erro
 }
 
 // acceptBatch is the number of messages per statement. The statement's time grows faster than linearly.
-const acceptedAtOnce = 256
+const acceptBatch = 256
 
 // insert stores messages with the request's original time of receipt.
 func (a *acceptance) insert(
 	ctx context.Context, tx pgx.Tx, messages []inbox.Message, numbers []int64,
 ) ([]inbox.Stored, error) {
 	all := make([]inbox.Stored, 0, len(messages))
-	for part := range slices.Chunk(messages, acceptedAtOnce) {
+	for part := range slices.Chunk(messages, acceptBatch) {
 		stored, err := a.insertPart(ctx, tx, part, numbers[min(len(all), len(numbers)):])
 		if err != nil {
 			return nil, err
@@ -194,10 +194,10 @@ func (a *acceptance) storeApart(
 			continue
 		}
 		m := &a.messages[i]
-		if d := counted[m.MessageID]; !a.asked() { // otherwise it was counted on arrival
+		if d := counted[m.MessageID]; !a.wantsDifferent() { // otherwise it was counted on arrival
 			counted[m.MessageID] = inbox.DifferentBodies{Count: d.Count + 1}
 		}
-		if !a.asked() && !m.OwnMessage {
+		if !a.wantsDifferent() && !m.OwnMessage {
 			rest = append(rest, m.Differs(stored[i].ID))
 			continue
 		}
@@ -233,7 +233,7 @@ func (a *acceptance) storeApart(
 }
 
 // leaveQuarantine removes the request from the quarantine, unless it is the only copy of a different body.
-func (a *acceptance) leave(ctx context.Context, tx pgx.Tx, differs []inbox.Difference) error {
+func (a *acceptance) leaveQuarantine(ctx context.Context, tx pgx.Tx, differs []inbox.Difference) error {
 	if len(differs) > 0 {
 		known, err := storedApart(ctx, tx, a.messages[0].SourceID, differs)
 		if err != nil {

@@ -104,7 +104,7 @@ ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
 SELECT`
 
 	// restoreBizKeys restores the business keys of delivered messages, unless another message now has the key.
-	restoreFacts = archivedRows + `
+	restoreBizKeys = archivedRows + `
 INSERT INTO inbox_biz_key (scope, message_type, biz_key, id, received_at)
 SELECT coalesce(biz_scope, source_id::text), message_type, biz_key, id, received_at FROM archived AS a
 WHERE biz_key IS NOT NULL AND outcomes @> '[{"result": "DONE"}]' AND NOT EXISTS (SELECT FROM inbox_biz_key AS b WHERE b.id = a.id)
@@ -156,7 +156,7 @@ func (db *DB) Restore(ctx context.Context, messages []*inbox.ArchivedMessage, ke
 				return err
 			}
 			delete(args, "keep")
-			for _, statement := range []string{restoreKeys, restoreFacts} {
+			for _, statement := range []string{restoreKeys, restoreBizKeys} {
 				if _, err := tx.Exec(ctx, statement, planned, args); err != nil {
 					return err
 				}

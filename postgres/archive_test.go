@@ -117,8 +117,8 @@ func TestRestoreBringsBackAllColumns(t *testing.T) {
 	}
 }
 
-// TestRestoreOfOddTimes: event times that Go and JSON don't have are archived, and restored as they were.
-func TestRestoreOfOddTimes(t *testing.T) {
+// TestRestoreOfExtremeTimes: event times that Go and JSON don't have are archived, and restored as they were.
+func TestRestoreOfExtremeTimes(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	odd := []string{"infinity", "-infinity", "9999-12-31 23:59:59-05", "4713-01-01 BC"}

@@ -64,11 +64,11 @@ WHERE m.id = ANY (@ids) AND m.received_at = now()
 RETURNING id, dup_of`
 
 // errKeyReleased means that the owner of a business key was discarded concurrently. The transaction must be retried.
-var errKeyGivenUp = errors.New("the business key was released")
+var errKeyReleased = errors.New("the business key was released")
 
 // needsTransaction reports whether storing the batch takes several statements, because messages have business keys or
 // join lanes.
-func inSteps(batch []inbox.Message) bool {
+func needsTransaction(batch []inbox.Message) bool {
 	return slices.ContainsFunc(batch, func(m inbox.Message) bool {
 		return m.BizKey != "" || slices.ContainsFunc(m.Routes, func(r inbox.Route) bool { return r.InOrder })
 	})
@@ -76,7 +76,7 @@ func inSteps(batch []inbox.Message) bool {
 
 // insertIn stores a batch within a transaction. If the batch joins lanes, call it through inLanes.
 func insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.Message) ([]inbox.Stored, error) {
-	if !inSteps(batch) {
+	if !needsTransaction(batch) {
 		return insert(ctx, tx.Conn(), p, batch)
 	}
 	var (
@@ -101,7 +101,7 @@ func insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.Message) 
 		return nil
 	})
 	if err == nil && int(tag.RowsAffected()) != len(ids) {
-		err = errKeyGivenUp
+		err = errKeyReleased
 	}
 	return stored, err
 }
@@ -113,7 +113,7 @@ const (
 SELECT FROM inbox_biz_key WHERE id = ANY (@ids) ORDER BY scope, message_type, biz_key FOR UPDATE`
 
 	// releaseKeys deletes the business keys of messages that have no unfinished and no successful delivery.
-	giveUpKeys = `
+	releaseKeys = `
 DELETE FROM inbox_biz_key AS k
 WHERE id = ANY (@ids)
   AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = k.id)
@@ -122,10 +122,10 @@ WHERE id = ANY (@ids)
 )
 
 // releaseBizKeys releases the business keys of the messages whose last delivery this transaction has discarded.
-func giveUpBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error {
+func releaseBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error {
 	tag, err := tx.Exec(ctx, lockKeysOf, planned, pgx.StrictNamedArgs{"ids": messages})
 	if err == nil && tag.RowsAffected() > 0 {
-		_, err = tx.Exec(ctx, giveUpKeys, planned, pgx.StrictNamedArgs{"ids": messages, "slack": ledgerSlack})
+		_, err = tx.Exec(ctx, releaseKeys, planned, pgx.StrictNamedArgs{"ids": messages, "slack": ledgerSlack})
 	}
 	return err
 }

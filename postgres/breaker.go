@@ -151,7 +151,7 @@ func (db *DB) reportBreakers(ctx context.Context, tx pgx.Tx, owner string, open 
 				fmt.Sprintf("%s is receiving its messages again.", b.handler)))
 		}
 	}
-	db.tell(ctx, tx, notices...)
+	db.notify(ctx, tx, notices...)
 	return closed, nil
 }
 

@@ -12,9 +12,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestBreakersAreToldOnce: operators hear of a handler's breaker when the first instance opens it and when the first closes it,
+// TestBreakersAreAnnouncedOnce: operators hear of a handler's breaker when the first instance opens it and when the first closes it,
 // which closes it for all; one that is gone keeps none open.
-func TestBreakersAreToldOnce(t *testing.T) {
+func TestBreakersAreAnnouncedOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.subscribe(t, "breaker.*")

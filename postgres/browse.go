@@ -38,7 +38,7 @@ func (db *DB) ListMessages(
 	ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int,
 ) (inbox.Page[*inbox.MessageState], error) {
 	var page inbox.Page[*inbox.MessageState]
-	first, before := restAfter(f, after)
+	first, before := rangeAfter(f, after)
 	next, err := db.walk(ctx, f, first, before, limit+1, func(m *inbox.MessageState) bool {
 		if f.Wants(m) {
 			page.Items = append(page.Items, m)
@@ -57,7 +57,7 @@ func (db *DB) ListMessages(
 }
 
 // rangeAfter returns the range of message ids, first <= id < before, that remains after the cursor.
-func restAfter(f inbox.Filter, after inbox.DeliveryID) (first, before int64) {
+func rangeAfter(f inbox.Filter, after inbox.DeliveryID) (first, before int64) {
 	switch {
 	case after.Message == 0:
 		return 0, math.MaxInt64
@@ -98,20 +98,20 @@ func (db *DB) ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.De
 }
 
 // scanPath is the index or table through which a scan finds its messages.
-type way int
+type scanPath int
 
 const (
-	byNumber  way = iota // the messages themselves, by id
-	byJob                // the deliveries that a job has changed or skipped
-	byFailure            // failed attempts
-	byStatus             // unfinished deliveries, or the outcomes of messages that reached no handler
-	byType               // only the type column of many messages
-	bySource             // the newest messages of each source that the caller may see
+	byNumber  scanPath = iota // the messages themselves, by id
+	byJob                     // the deliveries that a job has changed or skipped
+	byFailure                 // failed attempts
+	byStatus                  // unfinished deliveries, or the outcomes of messages that reached no handler
+	byType                    // only the type column of many messages
+	bySource                  // the newest messages of each source that the caller may see
 )
 
 // chooseScanPath picks the most selective path. Failed attempts, unfinished deliveries, and UNROUTED or DUPLICATE
 // messages are rare, so scanning them is fast. A filter by key is faster still.
-func wayTo(f inbox.Filter, keyed bool) way {
+func chooseScanPath(f inbox.Filter, keyed bool) scanPath {
 	switch {
 	case keyed:
 		return byNumber
@@ -119,7 +119,7 @@ func wayTo(f inbox.Filter, keyed bool) way {
 		return byJob
 	case failedOnly(f):
 		return byFailure
-	case leadsByStatus(f):
+	case hasStatusIndex(f):
 		return byStatus
 	case f.MessageType != "":
 		return byType
@@ -130,7 +130,7 @@ func wayTo(f inbox.Filter, keyed bool) way {
 }
 
 // hasStatusIndex reports whether a single index contains all messages with the filter's statuses.
-func leadsByStatus(f inbox.Filter) bool {
+func hasStatusIndex(f inbox.Filter) bool {
 	unfinished := func(s inbox.Status) bool { return s != "" && !s.Finished() }
 	if len(f.Also) == 0 && (f.Status == inbox.Unrouted || f.Status == inbox.Duplicate) {
 		return true
@@ -177,7 +177,7 @@ func (db *DB) steps(
 		return err
 	}
 	keyed := w.ids != nil || f.BizKey != "" || f.OrderingKey != ""
-	via := wayTo(f, keyed)
+	via := chooseScanPath(f, keyed)
 	if f.MessageType == "" && f.Status == "" && f.HandlerID == 0 && f.ErrorClass == "" && f.ResponseStatus == 0 &&
 		f.Job == 0 && (f.Within == nil || f.Within.Handlers == nil && !keyed) {
 		w.step = want
@@ -404,7 +404,7 @@ ORDER BY id DESC LIMIT @step`
 
 	// walkUndelivered finds the messages that reached no handler on arrival. UNROUTED and DUPLICATE each have an index. A
 	// filter by handler matches none of these messages.
-	walkCameToNone = `
+	walkUndelivered = `
 SELECT id, received_at, @sources::bigint[] IS NULL OR source_id = ANY (@sources), 1 FROM outcome
 WHERE result = @status AND id < @before AND id >= @first AND @handler::bigint = 0
 ORDER BY id DESC LIMIT @step`
@@ -467,7 +467,7 @@ func statusStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 	case w.status == inbox.Unrouted || w.status == inbox.Duplicate:
 		delete(args, "handlers")
 		args["status"] = string(w.status)
-		return walkCameToNone, args
+		return walkUndelivered, args
 	}
 	w.step = liveStep
 	args["statuses"], args["step"] = append([]inbox.Status{w.status}, w.also...), w.step
@@ -484,7 +484,7 @@ func sourceStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 // step reads the next messages on a scan path. rest is the id to continue from, or 0 if nothing is left. looked is the
 // step's cost, counted against maxWalked.
 func (db *DB) step(
-	ctx context.Context, via way, w walkArgs, f inbox.Filter,
+	ctx context.Context, via scanPath, w walkArgs, f inbox.Filter,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
 	var (
 		statement string

@@ -49,14 +49,14 @@ func (db *DB) stepFailed(
 		since = orInfinity(f.From.Add(-ledgerSlack), pgtype.NegativeInfinity)
 	}
 	w.step = liveStep
-	return db.stepLater(ctx, w, walkFailed, failedMatch(f, withReach(w.within, pgx.StrictNamedArgs{
+	return db.stepByLaterEvent(ctx, w, walkFailed, failedMatch(f, withReach(w.within, pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "handler": w.handler, "since": since, "step": w.step,
 	})))
 }
 
 // stepByLaterEvent is like step, for a statement that returns the time of a later event instead of the time of
 // receipt.
-func (db *DB) stepLater(
+func (db *DB) stepByLaterEvent(
 	ctx context.Context, w walkArgs, statement string, args pgx.StrictNamedArgs,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
 	candidates, rest, looked, err := db.candidates(ctx, w, statement, args, true)

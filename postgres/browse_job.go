@@ -40,7 +40,7 @@ func (db *DB) stepChosen(
 		"before": w.before, "first": w.first, "handler": w.handler, "job": f.Job, "skipped": f.Skipped, "step": w.step,
 	})
 	delete(args, "sources")
-	return db.stepLater(ctx, w, walkChosen, args)
+	return db.stepByLaterEvent(ctx, w, walkChosen, args)
 }
 
 // keepChosen removes the deliveries that the filter's job has not changed or, with f.Skipped, has not skipped.

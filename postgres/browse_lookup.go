@@ -23,13 +23,13 @@ FROM ((SELECT id FROM inbox_message WHERE biz_key = @key AND id < @before ORDER 
 ORDER BY id DESC LIMIT @step`
 
 // lookUpQueries is the maximum number of queries per page when a Reach excludes some of the results.
-const lookUpLooks = 10
+const lookUpQueries = 10
 
 // LookUp returns a page of the messages whose business key, ordering key or message id equals key, newest first, with
 // their deliveries. It searches all sources that within allows.
 func (db *DB) LookUp(ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int) (page inbox.Page[*inbox.MessageState], err error) {
 	page.Next = after
-	for range lookUpLooks {
+	for range lookUpQueries {
 		messages, next, err := db.lookUp(ctx, key, page.Next.Message, limit-len(page.Items))
 		if err != nil {
 			return page, fmt.Errorf("look up a key: %w", mapError(err))

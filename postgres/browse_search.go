@@ -49,7 +49,7 @@ func (db *DB) SearchMessages(
 	after inbox.DeliveryID, limit int,
 ) (page inbox.Page[*inbox.MessageState], searched inbox.Searched, err error) {
 	s := search{db: db, filter: f, find: find, limit: limit, started: time.Now()}
-	first, before := restAfter(f, after)
+	first, before := rangeAfter(f, after)
 	err = db.steps(
 		ctx,
 		f,
@@ -99,25 +99,25 @@ func (s *search) step(ctx context.Context, messages []*inbox.MessageState, rest 
 			size += messages[n].BodySize
 			n++
 		}
-		if more, err := s.lookInto(ctx, messages[:n]); err != nil || !more {
+		if more, err := s.searchBatch(ctx, messages[:n]); err != nil || !more {
 			return false, err
 		}
 		s.bytes += size
 		messages = messages[n:]
-		if !s.goesOn() && len(messages) > 0 {
+		if !s.withinLimits() && len(messages) > 0 {
 			return false, nil
 		}
 	}
 	s.next = rest
-	return s.goesOn(), nil
+	return s.withinLimits(), nil
 }
 
-func (s *search) goesOn() bool {
+func (s *search) withinLimits() bool {
 	return s.Messages < searchMessages && s.bytes < searchBytes && time.Since(s.started) < searchTime
 }
 
 // searchBatch searches a batch of messages. It returns false if the page is full or out of time.
-func (s *search) lookInto(ctx context.Context, piece []*inbox.MessageState) (more bool, err error) {
+func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (more bool, err error) {
 	if err := s.db.addPayloads(ctx, piece); err != nil {
 		return false, err
 	}

@@ -25,7 +25,7 @@ var longestLease = (&inbox.Handler{Timeout: 10 * time.Minute}).Lease()
 const (
 	// resetFutureClaims gives claims with a future time a fresh lease. It doesn't release them, because their processors
 	// may still be working.
-	mendClaims = `
+	resetFutureClaims = `
 WITH ahead AS (
     SELECT id, handler_id FROM delivery
     WHERE status = 'PROCESSING' AND lease_until > now()
@@ -38,7 +38,7 @@ FROM ahead AS a JOIN handler AS h ON h.id = a.handler_id
 WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])`
 
 	// anyFutureResult reports whether any result was recorded with a future time.
-	readAhead = `
+	anyFutureResult = `
 SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + clockSlack + `)
     OR EXISTS (SELECT FROM attempt WHERE finished_at > now() + ` + clockSlack + `)`
 
@@ -46,8 +46,8 @@ SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + clockSlack + 
 	// doesn't separate them from FAILED deliveries, and a handler that is down has many of those in the future. So it
 	// reads only a few rows per handler. resetAllFuturePending reads more, and runs only if the clock was ahead. The
 	// limits are constants, because PostgreSQL would otherwise plan for all rows.
-	mendPending    = pendingAhead + `100` + makeDue
-	mendAllPending = pendingAhead + `10000` + makeDue
+	resetFuturePending    = pendingAhead + `100` + makeDue
+	resetAllFuturePending = pendingAhead + `10000` + makeDue
 
 	pendingAhead = `
 WITH ahead AS (
@@ -66,55 +66,55 @@ FROM ahead AS a WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a
 
 	// resetFutureFailed restarts the backoff of deliveries whose failure was recorded with a future time. It finds them
 	// in the table attempt, which is never updated, so it skips the failures up to @reset_until.
-	mendFailed = `
+	resetFutureFailed = `
 WITH ahead AS MATERIALIZED (
     SELECT id, handler_id, max(finished_at) AS at FROM attempt
-    WHERE finished_at > now() + ` + clockSlack + ` AND finished_at > @mended GROUP BY id, handler_id
-), mended AS (
+    WHERE finished_at > now() + ` + clockSlack + ` AND finished_at > @reset_until GROUP BY id, handler_id
+), rescheduled AS (
     UPDATE delivery AS d SET next_retry_time = now() + (d.next_retry_time - a.at)
     FROM ahead AS a
     WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])
       AND d.status = 'FAILED' AND d.next_retry_time >= a.at
 )
-SELECT coalesce(max(at), @mended) FROM ahead`
+SELECT coalesce(max(at), @reset_until) FROM ahead`
 
-	mendBreakers = `
+	resetFutureBreakers = `
 UPDATE breaker SET seen_at = now(), opened_at = least(opened_at, now()) WHERE seen_at > now() + ` + clockSlack
 
-	mendTraffic = `
+	resetFutureTraffic = `
 UPDATE source_traffic SET minute = date_trunc('minute', now()), accepted_at = least(accepted_at, now())
 WHERE minute > now() + ` + clockSlack + ` OR accepted_at > now() + ` + clockSlack
 )
 
 // resetPage is the maximum number of claims that one call to resetFutureTimes resets.
-const mendPage = 10_000
+const resetPage = 10_000
 
 // resetFutureTimes resets stored times that are impossibly far in the future. Usually there are none.
-func (db *DB) mendTimes(ctx context.Context) error {
+func (db *DB) resetFutureTimes(ctx context.Context) error {
 	db.expiry.mu.Lock()
 	defer db.expiry.mu.Unlock()
-	mended, ahead := db.expiry.mended, false
+	resetUntil, ahead := db.expiry.resetUntil, false
 	err := keepPlans(ctx, db.pool, func(batch *pgx.Batch) {
-		batch.Queue(mendClaims, pgx.StrictNamedArgs{
-			"longest": longestLease, "margin": (&inbox.Handler{}).Lease(), "page": mendPage,
+		batch.Queue(resetFutureClaims, pgx.StrictNamedArgs{
+			"longest": longestLease, "margin": (&inbox.Handler{}).Lease(), "page": resetPage,
 		})
-		batch.Queue(readAhead).QueryRow(func(row pgx.Row) error { return row.Scan(&ahead) })
-		batch.Queue(mendPending).Exec(func(tag pgconn.CommandTag) error {
+		batch.Queue(anyFutureResult).QueryRow(func(row pgx.Row) error { return row.Scan(&ahead) })
+		batch.Queue(resetFuturePending).Exec(func(tag pgconn.CommandTag) error {
 			ahead = ahead || tag.RowsAffected() > 0
 			return nil
 		})
-		batch.Queue(mendFailed, pgx.StrictNamedArgs{"mended": mended}).QueryRow(func(row pgx.Row) error {
-			return row.Scan(&mended)
+		batch.Queue(resetFutureFailed, pgx.StrictNamedArgs{"reset_until": resetUntil}).QueryRow(func(row pgx.Row) error {
+			return row.Scan(&resetUntil)
 		})
-		batch.Queue(mendBreakers)
-		batch.Queue(mendTraffic)
+		batch.Queue(resetFutureBreakers)
+		batch.Queue(resetFutureTraffic)
 	})
 	if err == nil && ahead {
-		err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) { batch.Queue(mendAllPending) })
+		err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) { batch.Queue(resetAllFuturePending) })
 	}
 	if err != nil {
 		return fmt.Errorf("reset times that are in the future: %w", mapError(err))
 	}
-	db.expiry.mended = mended
+	db.expiry.resetUntil = resetUntil
 	return nil
 }

@@ -84,8 +84,8 @@ func (db *DB) Condition(ctx context.Context) (*inbox.Condition, error) {
 }
 
 func (db *DB) condition(ctx context.Context) (*inbox.Condition, error) {
-	db.looking.Lock() // frequent callers must not use up the connections that instances need
-	defer db.looking.Unlock()
+	db.conditionMu.Lock() // frequent callers must not use up the connections that instances need
+	defer db.conditionMu.Unlock()
 	cfg := db.pool.raw.Config().ConnConfig
 	db.server.route(cfg)
 	conn, err := pgx.ConnectConfig(ctx, cfg)

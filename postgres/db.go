@@ -18,21 +18,21 @@ import (
 
 // DB is a connection pool for inboxd's database. It is safe for concurrent use.
 type DB struct {
-	pool             settledPool
+	pool             configuredPool
 	server           *server
 	settings         sessionSettings
 	missedPartitions atomic.Int64
 	lostNotices      atomic.Int64
-	expiry           expiry
+	expiry           expiryScan
 	failedClaims     failedClaims
 	tallies          jobTallies
-	looking          sync.Mutex // serializes Condition
+	conditionMu      sync.Mutex // serializes Condition
 	// The database's clock minus Go's in nanoseconds, as of the last snapshot check.
-	ahead       atomic.Int64
+	clockOffset atomic.Int64
 	snapshots   atomic.Pointer[Snapshots] // nil until Snapshots is called
 	sessions    atomic.Int32              // a sessionKind
 	announced   atomic.Pointer[string]    // the application_name of new sessions; nil keeps the default
-	toRead      bool                      // a read-only database is acceptable
+	readOnlyOK  bool                      // a read-only database is acceptable
 	secrets     Secrets
 	expressions inbox.Expressions
 }
@@ -76,7 +76,7 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	cfg.BeforeConnect = db.chooseMode
 	// Not AfterRelease, which returns a connection to the pool too late for its user's next statement.
 	cfg.PrepareConn = db.fitsSessions
-	cfg.ConnConfig.OnNotice = unconfirmed
+	cfg.ConnConfig.OnNotice = closeIfUnconfirmed
 	for _, option := range options {
 		option(db)
 	}
@@ -86,7 +86,7 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	if err != nil {
 		return nil, fmt.Errorf("open the database pool: %w", err)
 	}
-	db.pool = settledPool{settled{db, pool}, pool}
+	db.pool = configuredPool{configuredConn{db, pool}, pool}
 	db.server.add(pool)
 	return db, nil
 }
@@ -112,13 +112,13 @@ const tryCommit = `SELECT guard_sequences(), (SELECT count(*) FROM (` + awaitSta
 func (db *DB) Ready(ctx context.Context) error {
 	var readOnly bool
 	err := db.pool.QueryRow(ctx, `SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'`).Scan(&readOnly)
-	if err == nil && !readOnly && !db.toRead {
+	if err == nil && !readOnly && !db.readOnlyOK {
 		_, err = db.pool.Exec(ctx, tryCommit, planned)
 	}
 	if err != nil {
 		return fmt.Errorf("query the database: %w", mapError(err))
 	}
-	if readOnly && !db.toRead {
+	if readOnly && !db.readOnlyOK {
 		db.reconnect()
 		return fmt.Errorf("query the database: %w: it is read-only", inbox.ErrUnavailable)
 	}
@@ -207,7 +207,7 @@ func keepPlans(ctx context.Context, conn execer, queue func(*pgx.Batch)) error {
 	batch := &pgx.Batch{}
 	batch.Queue(`SELECT set_config('enable_seqscan', 'off', true), ` + flushThis)
 	queue(batch)
-	if _, goesOn := conn.(pgx.Tx); goesOn { // outside a transaction, SET LOCAL logs a warning
+	if _, inTx := conn.(pgx.Tx); inTx { // outside a transaction, SET LOCAL logs a warning
 		batch.Queue(`SET LOCAL enable_seqscan TO DEFAULT`)
 	}
 	return conn.SendBatch(ctx, batch).Close()

@@ -35,7 +35,7 @@ CROSS JOIN LATERAL (SELECT body FROM inbox_message WHERE id = d.id AND received_
 )
 
 // originalKey describes the stored message that has a duplicate's id.
-type firstOne struct {
+type originalKey struct {
 	no, id   int64 // no is the duplicate's index in its batch
 	received time.Time
 	hash     []byte
@@ -46,12 +46,12 @@ type firstOne struct {
 // comparison fails, the messages are still duplicates, but their ID is 0.
 func compareDuplicates(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored []inbox.Stored) {
 	if compare(ctx, conn, batch, stored) != nil {
-		forget(stored)
+		clearDuplicateIDs(stored)
 	}
 }
 
 // clearDuplicateIDs clears the ids that the insert drew for duplicates, because no message was stored under them.
-func forget(stored []inbox.Stored) {
+func clearDuplicateIDs(stored []inbox.Stored) {
 	for i := range stored {
 		if stored[i].Duplicate {
 			stored[i].ID, stored[i].DifferentBody = 0, false
@@ -74,31 +74,31 @@ func compare(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored 
 	if len(nos) == 0 {
 		return nil
 	}
-	forget(stored)
+	clearDuplicateIDs(stored)
 	rows, _ := conn.Query(ctx, readKeys, planned, pgx.StrictNamedArgs{
 		"nos": nos, "source_ids": sourceIDs, "message_ids": messageIDs,
 	})
-	firsts, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (f firstOne, err error) {
+	firsts, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (f originalKey, err error) {
 		return f, row.Scan(&f.no, &f.id, &f.received, &f.hash)
 	})
 	if err != nil {
 		return err
 	}
-	var closer []firstOne // their hashes differ, but the decoded or compared parts may be equal
+	var toCompare []originalKey // their hashes differ, but the decoded or compared parts may be equal
 	for _, f := range firsts {
 		m := &batch[f.no]
 		stored[f.no].ID, stored[f.no].DifferentBody = f.id, !bytes.Equal(f.hash, m.BodyHash[:])
 		if stored[f.no].DifferentBody {
-			closer = append(closer, f)
+			toCompare = append(toCompare, f)
 		}
 	}
-	if len(closer) == 0 {
+	if len(toCompare) == 0 {
 		return nil
 	}
 	rows, _ = conn.Query(ctx, readFirstBodies, planned, pgx.StrictNamedArgs{
-		"nos":      column(closer, func(f *firstOne) int64 { return f.no }),
-		"ids":      column(closer, func(f *firstOne) int64 { return f.id }),
-		"received": column(closer, func(f *firstOne) time.Time { return f.received }),
+		"nos":      column(toCompare, func(f *originalKey) int64 { return f.no }),
+		"ids":      column(toCompare, func(f *originalKey) int64 { return f.id }),
+		"received": column(toCompare, func(f *originalKey) time.Time { return f.received }),
 	})
 	var (
 		no   int64

@@ -9,7 +9,7 @@ var MigrateFrom = migrate
 const ClaimReady = claimReady
 
 // MendPending is what the leader runs twice a minute, so that a test can have it explained.
-const MendPending = mendPending
+const MendPending = resetFuturePending
 
 // ConnectTimeout bounds an attempt to connect.
 func (db *DB) ConnectTimeout() time.Duration { return db.pool.raw.Config().ConnConfig.ConnectTimeout }

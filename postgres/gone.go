@@ -13,7 +13,7 @@ import (
 
 const (
 	// acceptedRecently scans the newest outcomes of all handlers, because outcomes have no index by handler.
-	tookLately = `
+	acceptedRecently = `
 SELECT EXISTS (
     SELECT FROM (
         SELECT handler_id, result FROM outcome WHERE finished_at > now() - @within::interval
@@ -27,7 +27,7 @@ RETURNING updated_at`
 )
 
 // systemActor is the actor in the audit log for changes that inboxd makes on its own.
-var itself = inbox.Actor{Name: "inboxd"}
+var systemActor = inbox.Actor{Name: "inboxd"}
 
 // PauseGone pauses a handler that has asked for no more messages, and sends a notice. It doesn't pause the handler if
 // it has changed since h was read, or has accepted a message from any instance during the last within. It reports
@@ -35,9 +35,9 @@ var itself = inbox.Actor{Name: "inboxd"}
 func (db *DB) PauseGone(
 	ctx context.Context, h *inbox.Handler, within time.Duration, reason string,
 ) (gone bool, err error) {
-	var took bool
-	err = db.pool.QueryRow(ctx, tookLately, planned, pgx.StrictNamedArgs{"id": h.ID, "within": within}).Scan(&took)
-	if err != nil || took {
+	var accepted bool
+	err = db.pool.QueryRow(ctx, acceptedRecently, planned, pgx.StrictNamedArgs{"id": h.ID, "within": within}).Scan(&accepted)
+	if err != nil || accepted {
 		return false, mapError(err)
 	}
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
@@ -48,7 +48,7 @@ func (db *DB) PauseGone(
 		}
 		paused := *h
 		paused.Paused = true
-		by := itself
+		by := systemActor
 		by.Reason = reason
 		err := audit(ctx, tx, by, change{
 			action: inbox.HandlerChange, object: h.Name, handler: h.ID,
@@ -57,7 +57,7 @@ func (db *DB) PauseGone(
 		if err != nil {
 			return err
 		}
-		db.tell(ctx, tx, inbox.Notice{
+		db.notify(ctx, tx, inbox.Notice{
 			ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeHandlerPaused, h.ID, at.UTC().Format(time.RFC3339Nano)),
 			Type: inbox.NoticeHandlerPaused, Handler: h.Name,
 			Text: fmt.Sprintf("%s is paused because %s. Its messages wait until you run inboxd handlers resume %s. If the "+

@@ -100,9 +100,9 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 	var stored []inbox.Stored
 	err := db.persist(ctx, func(conn *pgx.Conn) error {
 		var err error
-		if inSteps(batch) {
+		if needsTransaction(batch) {
 			err = pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
-				return inLanes(ctx, tx, lanesOfMessages(batch), inTurn, func() (err error) {
+				return inLanes(ctx, tx, lanesOfMessages(batch), newestID, func() (err error) {
 					stored, err = insertIn(ctx, tx, params, batch)
 					return err
 				})
@@ -173,7 +173,7 @@ func insertParams(version int64, batch []inbox.Message) *params {
 	p.end()
 	p.buf = append(p.buf, hold.Owner...)
 	p.end()
-	if inSteps(batch) {
+	if needsTransaction(batch) {
 		each(p, pgtype.TextOID, batch, func(m *inbox.Message) { p.textOrNull(m.BizScope) })
 		eachRoute(pgtype.BoolOID, func(_ int, r *inbox.Route) { p.bool(r.InOrder) })
 	}

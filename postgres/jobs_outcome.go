@@ -29,7 +29,7 @@ const (
 const (
 	// obstacleOf selects what blocks the next attempt of delivery d: one row with the obstacle and its error, or no row.
 	// A breaker with a requested trial is about to let a delivery through, so it doesn't count.
-	holdOf = `
+	obstacleOf = `
 (SELECT 'paused' AS obstacle, coalesce(h.pause_reason, '') AS error
  FROM handler AS h WHERE h.id = d.handler_id AND h.paused AND h.deleted_at IS NULL)
 UNION ALL
@@ -43,8 +43,8 @@ UNION ALL
  HAVING bool_and(b.trial_requested_at IS NULL))
 LIMIT 1`
 
-	readHold = `
-SELECT hold.obstacle, hold.error FROM delivery AS d CROSS JOIN LATERAL (` + holdOf + `) AS hold
+	readObstacle = `
+SELECT hold.obstacle, hold.error FROM delivery AS d CROSS JOIN LATERAL (` + obstacleOf + `) AS hold
 WHERE (d.id, d.handler_id) = (@id, @handler) AND d.status IN ('PENDING', 'WAITING', 'FAILED')`
 
 	// The statistics don't include a new job's rows, so the planner would read and sort all of them to find the end of a
@@ -85,7 +85,7 @@ WITH moved AS (
         ORDER BY claim_seq DESC LIMIT 1
     ) AS a ON true
     LEFT JOIN LATERAL (
-        SELECT * FROM (` + holdOf + `) AS hold
+        SELECT * FROM (` + obstacleOf + `) AS hold
         WHERE d.status IN ('PENDING', 'WAITING', 'FAILED') AND a.claim_seq IS NULL
     ) AS hold ON true
     WHERE j.job_id = @job AND j.id > @after AND j.id <= @through
@@ -328,7 +328,7 @@ func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 // DeliveryHold returns what blocks a delivery's next attempt.
 func (db *DB) DeliveryHold(ctx context.Context, id inbox.DeliveryID) (hold inbox.DeliveryHold, err error) {
 	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler}
-	err = db.pool.QueryRow(ctx, readHold, planned, args).Scan(&hold.Obstacle, &hold.Error)
+	err = db.pool.QueryRow(ctx, readObstacle, planned, args).Scan(&hold.Obstacle, &hold.Error)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return hold, fmt.Errorf("read what blocks delivery %s: %w", id, mapError(err))
 	}

@@ -249,7 +249,7 @@ func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) 
 				if err != nil {
 					return err
 				}
-				err = inLanes(ctx, tx, lanes, anyAge, func() (err error) {
+				err = inLanes(ctx, tx, lanes, anyID, func() (err error) {
 					moved, err = moveChosen(ctx, tx, j, page.Messages)
 					return err
 				})
@@ -356,7 +356,7 @@ func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.J
 		return 0, err
 	}
 	// Release the keys of discarded messages, and of messages that a replay has skipped.
-	return moved, giveUpBizKeys(ctx, tx, all.ids)
+	return moved, releaseBizKeys(ctx, tx, all.ids)
 }
 
 const failJob = `

@@ -31,7 +31,7 @@ ORDER BY handler_id, source_id, ordering_key
 ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET next = 0 WHERE @again::boolean`
 
 	// laneBlocked is true if the waiting deliveries of lane l must wait for its head.
-	laneHeld = `EXISTS (
+	laneBlocked = `EXISTS (
     SELECT FROM delivery AS d
     WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.ordering_key = l.ordering_key
       AND (d.status IN ('PENDING', 'FAILED', 'PROCESSING')
@@ -57,7 +57,7 @@ WITH free AS MATERIALIZED (
     LEFT JOIN LATERAL (
         SELECT id FROM delivery WHERE ` + waitingInLane + ` LIMIT 1
     ) AS w ON true
-    WHERE NOT ` + laneHeld + `
+    WHERE NOT ` + laneBlocked + `
 ), promoted AS (
     UPDATE delivery AS d SET status = 'PENDING', next_retry_time = now()
     FROM free AS f WHERE d.id = ANY (ARRAY [f.id]) AND d.handler_id = f.handler_id
@@ -71,20 +71,20 @@ WHERE l.handler_id = ANY (ARRAY [f.handler_id]) AND (l.source_id, l.ordering_key
 )
 
 // laneArrival says which ids the deliveries that join a lane can have.
-type newcomers bool
+type laneArrival bool
 
 const (
-	inTurn newcomers = false // none join, or their ids were drawn under the lane's lock
-	anyAge newcomers = true  // a replayed message joins, or one whose id was reserved earlier
+	newestID laneArrival = false // none join, or their ids were drawn under the lane's lock
+	anyID    laneArrival = true  // a replayed message joins, or one whose id was reserved earlier
 )
 
 // inLanes locks the lanes, calls run, and then advances the lanes. run may create, finish or park their deliveries.
 // The transaction must not have locked any of inboxd's rows before. If lanes is empty, inLanes only calls run.
-func inLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, come newcomers, run func() error) error {
+func inLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, arrival laneArrival, run func() error) error {
 	if len(lanes) == 0 {
 		return run()
 	}
-	if _, err := tx.Exec(ctx, lockLanes, lockArgs(lanes, come)); err != nil {
+	if _, err := tx.Exec(ctx, lockLanes, lockArgs(lanes, arrival)); err != nil {
 		return err
 	}
 	if err := run(); err != nil {
@@ -93,9 +93,9 @@ func inLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, come newcomers,
 	return keepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(stepLanes, laneArgs(lanes)) })
 }
 
-func lockArgs(lanes []inbox.Lane, come newcomers) pgx.StrictNamedArgs {
+func lockArgs(lanes []inbox.Lane, arrival laneArrival) pgx.StrictNamedArgs {
 	args := laneArgs(lanes)
-	args["again"] = bool(come)
+	args["again"] = bool(arrival)
 	return args
 }
 
@@ -152,7 +152,7 @@ const (
 
 	readFreeLanes = `
 SELECT handler_id, source_id, ordering_key, held, more
-FROM (SELECT l.*, ` + laneHeld + ` AS held FROM (` + walkLanes + `) AS l) AS l
+FROM (SELECT l.*, ` + laneBlocked + ` AS held FROM (` + walkLanes + `) AS l) AS l
 WHERE more OR NOT held
 ORDER BY handler_id, source_id, ordering_key`
 
@@ -188,7 +188,7 @@ func (db *DB) SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved
 	})
 	if err == nil && len(free) > 0 {
 		err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
-			return inLanes(ctx, tx, free, anyAge, func() error { return nil })
+			return inLanes(ctx, tx, free, anyID, func() error { return nil })
 		})
 	}
 	if err != nil {

@@ -19,7 +19,7 @@ import (
 
 // isPlausible is appended to an event time. It rejects times more than a day in the future, because such an event
 // would make all others with its key late.
-const hasHappened = ` < now() + interval '1 day'`
+const isPlausible = ` < now() + interval '1 day'`
 
 // recordDoneInOrder is like recordDone, for handlers that detect late arrivals.
 const recordDoneInOrder = `
@@ -38,16 +38,16 @@ WITH result AS (
            retry_count + 1, max_retry_count, response_status, duration, 'DONE', ordering_key,
            (SELECT l.id FROM last_delivered AS l
             WHERE (l.handler_id, l.source_id, l.ordering_key) = (f.handler_id, f.source_id, f.key)
-              AND l.event_time > f.event_time AND l.event_time` + hasHappened + `)
+              AND l.event_time > f.event_time AND l.event_time` + isPlausible + `)
     FROM finished AS f
 ), latest AS (
     INSERT INTO last_delivered AS l (handler_id, source_id, ordering_key, event_time, id, day)
     SELECT DISTINCT ON (handler_id, source_id, key)
            handler_id, source_id, key, event_time, id, (now() AT TIME ZONE 'UTC')::date
-    FROM finished WHERE event_time` + hasHappened + ` ORDER BY handler_id, source_id, key, event_time DESC, id DESC
+    FROM finished WHERE event_time` + isPlausible + ` ORDER BY handler_id, source_id, key, event_time DESC, id DESC
     ON CONFLICT (handler_id, source_id, ordering_key)
     DO UPDATE SET event_time = excluded.event_time, id = excluded.id, day = excluded.day
-    WHERE excluded.event_time > l.event_time OR NOT l.event_time` + hasHappened + `
+    WHERE excluded.event_time > l.event_time OR NOT l.event_time` + isPlausible + `
 )
 SELECT id, handler_id, 'DONE' FROM finished`
 
@@ -70,7 +70,7 @@ CROSS JOIN LATERAL (
     SELECT id, event_time FROM last_delivered
     WHERE handler_id = e.handler_id AND source_id = e.source_id AND ordering_key = e.key LIMIT 1
 ) AS l
-WHERE l.event_time > e.event_time AND l.event_time` + hasHappened
+WHERE l.event_time > e.event_time AND l.event_time` + isPlausible
 
 // Overtaken returns the claimed deliveries that are late, because their handler has already accepted a message with
 // the same ordering key and a later event time.

@@ -87,14 +87,14 @@ const (
 // expiryScan remembers when Reclaim last scanned. The index keeps an entry for each finished claim until VACUUM
 // removes it, which is impossible while an old snapshot is held. So most scans skip the leases that expired before the
 // previous scan.
-type expiry struct {
-	mu        sync.Mutex
-	last, all time.Time // the last scan and the last full scan, by Go's clock; zero before the first
-	mended    time.Time // resetFutureTimes has handled the failures up to this database time
+type expiryScan struct {
+	mu         sync.Mutex
+	last, all  time.Time // the last scan and the last full scan, by Go's clock; zero before the first
+	resetUntil time.Time // resetFutureTimes has handled the failures up to this database time
 }
 
 // within returns how far back the next scan must look for expired leases.
-func (e *expiry) within(now time.Time) time.Duration {
+func (e *expiryScan) within(now time.Time) time.Duration {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if now.Sub(e.all) >= expiryEach {
@@ -104,7 +104,7 @@ func (e *expiry) within(now time.Time) time.Duration {
 }
 
 // scanned records that a scan that started at the given time has released all expired claims.
-func (e *expiry) looked(at time.Time, within time.Duration) {
+func (e *expiryScan) scanned(at time.Time, within time.Duration) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.last = at
@@ -121,7 +121,7 @@ func (db *DB) Reclaim(ctx context.Context, owner string, page int, delay func(ha
 	within := db.expiry.within(time.Now())
 	reclaimed, err := db.reclaimExpired(ctx, owner, within, page, delay)
 	if err == nil && within == everExpired && len(reclaimed) < page {
-		err = db.mendTimes(ctx)
+		err = db.resetFutureTimes(ctx)
 	}
 	return reclaimed, err
 }
@@ -138,7 +138,7 @@ func (db *DB) reclaimExpired(
 		return nil, fmt.Errorf("find expired leases: %w", mapError(err))
 	}
 	if !found {
-		db.expiry.looked(started, within)
+		db.expiry.scanned(started, within)
 		return nil, nil
 	}
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
@@ -147,7 +147,7 @@ func (db *DB) reclaimExpired(
 		if err != nil {
 			return err
 		}
-		return inLanes(ctx, tx, lanes, inTurn, func() (err error) {
+		return inLanes(ctx, tx, lanes, newestID, func() (err error) {
 			reclaimed, err = db.reclaim(ctx, tx, owner, within, page, delay)
 			return err
 		})
@@ -156,7 +156,7 @@ func (db *DB) reclaimExpired(
 		return nil, fmt.Errorf("reclaim: %w", mapError(err))
 	}
 	if len(reclaimed) < page {
-		db.expiry.looked(started, within)
+		db.expiry.scanned(started, within)
 	}
 	return reclaimed, nil
 }
@@ -191,7 +191,7 @@ func (db *DB) reclaim(ctx context.Context, tx pgx.Tx, owner string, within time.
 	for _, status := range moved {
 		reclaimed = append(reclaimed, inbox.Recorded{Status: status})
 	}
-	return reclaimed, db.tellParked(ctx, tx, moved)
+	return reclaimed, db.notifyParked(ctx, tx, moved)
 }
 
 // discardOrphans discards the deliveries of deleted handlers, with one branch for each partial index. It leaves
@@ -240,7 +240,7 @@ func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
 		if messages, err = pgx.CollectRows(rows, pgx.RowTo[int64]); err != nil || len(messages) == 0 {
 			return err
 		}
-		return giveUpBizKeys(ctx, tx, messages)
+		return releaseBizKeys(ctx, tx, messages)
 	})
 	if err != nil {
 		return 0, fmt.Errorf("discard deliveries of deleted handlers: %w", mapError(err))

@@ -78,9 +78,9 @@ SELECT n, 1, 1, now(), now(), 5, 'PROCESSING', gen_random_uuid(), now(), now() -
 	}
 }
 
-// TestOddTimesKeepNobodyWaiting: a delivery whose times can't be subtracted keeps the leader neither from taking back
+// TestExtremeTimesBlockNothing: a delivery whose times can't be subtracted keeps the leader neither from taking back
 // claims nor from counting.
-func TestOddTimesKeepNobodyWaiting(t *testing.T) {
+func TestExtremeTimesBlockNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.insert(t, f.message("claimed"), f.message("odd"))

@@ -196,14 +196,14 @@ func openMigrations(url string, files fs.FS) (*sql.DB, *goose.Provider, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the migration lock: %w", err)
 	}
-	cfg.OnNotice = unconfirmed
+	cfg.OnNotice = closeIfUnconfirmed
 	cfg.DefaultQueryExecMode = planned
 	db := stdlib.OpenDB(*cfg, stdlib.OptionAfterConnect(func(ctx context.Context, conn *pgx.Conn) error {
 		// No migration runs through a pooler, and the pooler's other clients would inherit the settings.
 		if shared, err := sharesSessions(ctx, conn); err != nil || shared {
 			return err
 		}
-		if err := settleSession(ctx, conn, ownSettings); err != nil {
+		if err := configureSession(ctx, conn, ownSettings); err != nil {
 			return err
 		}
 		_, err := conn.Exec(ctx, limitWait)

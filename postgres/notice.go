@@ -42,7 +42,7 @@ func subscribeToOwn(ctx context.Context, tx pgx.Tx, sources []string) error {
 }
 
 // hasSubscriber reports whether any handler subscribes to notices of type t. It is false if this DB has no snapshot.
-func (db *DB) heard(t inbox.NoticeType) bool {
+func (db *DB) hasSubscriber(t inbox.NoticeType) bool {
 	snapshots := db.snapshots.Load()
 	return snapshots != nil && slices.ContainsFunc(snapshots.Current().Handlers, func(h *inbox.Handler) bool {
 		return h.Subscribes(inbox.OwnSource, string(t))
@@ -55,7 +55,7 @@ func (db *DB) LostNotices() int64 { return db.lostNotices.Load() }
 // Tell stores a notice as a message of inboxd's own source, if any handler subscribes to it. It uses its own
 // transaction. Code that already has a transaction calls notify instead.
 func (db *DB) Tell(ctx context.Context, notice inbox.Notice) error {
-	if !db.heard(notice.Type) {
+	if !db.hasSubscriber(notice.Type) {
 		return nil
 	}
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error { return db.store(ctx, tx, []inbox.Notice{notice}) })
@@ -67,8 +67,8 @@ func (db *DB) Tell(ctx context.Context, notice inbox.Notice) error {
 }
 
 // notify stores notices in the transaction that caused them. If that fails, the transaction continues without them.
-func (db *DB) tell(ctx context.Context, tx pgx.Tx, notices ...inbox.Notice) {
-	notices = slices.DeleteFunc(notices, func(n inbox.Notice) bool { return !db.heard(n.Type) })
+func (db *DB) notify(ctx context.Context, tx pgx.Tx, notices ...inbox.Notice) {
+	notices = slices.DeleteFunc(notices, func(n inbox.Notice) bool { return !db.hasSubscriber(n.Type) })
 	if len(notices) == 0 {
 		return
 	}
@@ -125,14 +125,14 @@ type parked struct {
 }
 
 // notifyParked stores one notice per handler about the deliveries that this transaction has parked.
-func (db *DB) tellParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.DeliveryID]inbox.Status) error {
+func (db *DB) notifyParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.DeliveryID]inbox.Status) error {
 	var ids, handlers []int64
 	for id, status := range statuses {
 		if status == inbox.ManualRequired {
 			ids, handlers = append(ids, id.Message), append(handlers, id.Handler)
 		}
 	}
-	if len(ids) == 0 || !db.heard(inbox.NoticeParked) {
+	if len(ids) == 0 || !db.hasSubscriber(inbox.NoticeParked) {
 		return nil
 	}
 	rows, _ := tx.Query(ctx, readParked, planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "name": inbox.OwnSource})
@@ -161,6 +161,6 @@ func (db *DB) tellParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.Deli
 		}
 		notices, list = append(notices, notice), list[n:]
 	}
-	db.tell(ctx, tx, notices...)
+	db.notify(ctx, tx, notices...)
 	return nil
 }

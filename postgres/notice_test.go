@@ -46,9 +46,9 @@ func (f *fixture) notices(t *testing.T) []inbox.Notice {
 	return list
 }
 
-// TestParkedIsTold: two handlers fail at once, and each is told of; what fails at the pager itself isn't, or it would go round
+// TestParkedIsAnnounced: two handlers fail at once, and each is told of; what fails at the pager itself isn't, or it would go round
 // for ever.
-func TestParkedIsTold(t *testing.T) {
+func TestParkedIsAnnounced(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	shop := f.addHandler(t, "shop") // this one and books subscribe to "*"

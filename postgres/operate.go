@@ -90,13 +90,13 @@ func (db *DB) act(ctx context.Context, what string, id inbox.DeliveryID, claimSe
 			if err != nil {
 				return err
 			}
-			return inLanes(ctx, tx, lanes, anyAge, func() error {
+			return inLanes(ctx, tx, lanes, anyID, func() error {
 				tag, err := tx.Exec(ctx, statement, planned, args)
 				changed = tag.RowsAffected()
 				if err != nil || changed == 0 {
 					return err
 				}
-				return giveUpBizKeys(ctx, tx, []int64{id.Message})
+				return releaseBizKeys(ctx, tx, []int64{id.Message})
 			})
 		})
 	})
@@ -118,7 +118,7 @@ func whyNot(what string, d inbox.DeliveryState, claimSeq int64) error {
 	case what == "retry" && d.Status != inbox.ManualRequired && d.Status != inbox.Failed:
 		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery is neither parked nor FAILED: it is %s.", d.Status)}
 	case what != "retry" && d.Status != inbox.ManualRequired:
-		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery isn't parked: it is %s.", standing(d))}
+		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery isn't parked: it is %s.", describeUnfinished(d))}
 	case d.ClaimSeq != claimSeq:
 		return &inbox.ConflictError{
 			Detail: fmt.Sprintf("The delivery has changed: its claim_seq is %d, not %d.", d.ClaimSeq, claimSeq),
@@ -204,7 +204,7 @@ func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handler
 				lanes = append(lanes, inbox.Lane{HandlerID: h.ID, SourceID: m.SourceID, OrderingKey: m.OrderingKey})
 			}
 		}
-		err = inLanes(ctx, tx, lanes, anyAge, func() error { return makeReplay(ctx, tx, by, &m.Message, handlers, lanes) })
+		err = inLanes(ctx, tx, lanes, anyID, func() error { return makeReplay(ctx, tx, by, &m.Message, handlers, lanes) })
 		if err != nil {
 			return err
 		}
@@ -258,7 +258,7 @@ func replayTargets(m *inbox.MessageState, registered []*inbox.Handler, named []i
 	if len(named) > 0 {
 		for _, id := range named {
 			if d, ok := deliveries[id]; ok && !d.Status.Finished() {
-				detail := fmt.Sprintf("The delivery to %s isn't finished: it is %s.", d.Handler, standing(d))
+				detail := fmt.Sprintf("The delivery to %s isn't finished: it is %s.", d.Handler, describeUnfinished(d))
 				return nil, &inbox.ConflictError{Detail: detail}
 			}
 			if !slices.Contains(targets, id) {
@@ -290,7 +290,7 @@ func replayTargets(m *inbox.MessageState, registered []*inbox.Handler, named []i
 	detail := []string{"The message has no finished delivery to a handler that still exists."}
 	for _, h := range registered {
 		if d, ok := deliveries[h.ID]; ok {
-			detail = append(detail, fmt.Sprintf("The delivery to %s is %s.", d.Handler, standing(d)))
+			detail = append(detail, fmt.Sprintf("The delivery to %s is %s.", d.Handler, describeUnfinished(d)))
 		}
 	}
 	return nil, &inbox.ConflictError{Detail: strings.Join(detail, " ")}
@@ -298,7 +298,7 @@ func replayTargets(m *inbox.MessageState, registered []*inbox.Handler, named []i
 
 // describeUnfinished describes an unfinished delivery: its status, when it is due, and the command that retries it
 // now.
-func standing(d inbox.DeliveryState) string {
+func describeUnfinished(d inbox.DeliveryState) string {
 	text := string(d.Status)
 	if d.Status == inbox.Failed {
 		text += ", next due " + d.NextRetryTime.UTC().Format(time.RFC3339)

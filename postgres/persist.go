@@ -28,7 +28,7 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 		if err == nil || errors.Is(err, inbox.ErrStaleSnapshot) {
 			return err
 		}
-		if errors.Is(err, errKeyGivenUp) {
+		if errors.Is(err, errKeyReleased) {
 			continue // this ends, because each retry needs another concurrent discard
 		}
 		switch diagnose(err) {
@@ -86,7 +86,7 @@ func (db *DB) makeMissedDay(ctx context.Context, conn *pgx.Conn) error {
 			return err
 		}
 		day := now.UTC().Format(time.DateOnly)
-		db.tell(ctx, tx, inbox.Notice{
+		db.notify(ctx, tx, inbox.Notice{
 			ID: fmt.Sprintf("%s/%s", inbox.NoticePartitionMissing, day), Type: inbox.NoticePartitionMissing,
 			Text: "The partitions for " + day + " were missing, so a message had to wait for them. " +
 				"Check that an instance with the processor role is running.",

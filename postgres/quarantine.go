@@ -73,7 +73,7 @@ func (db *DB) quarantine(ctx context.Context, conn execer, batch []inbox.Quarant
 		"sealed":      sealed,
 
 		"different_from": column(batch, func(q *inbox.Quarantined) *string { return differentFrom(q.Differences) }),
-		"differences":    column(batch, func(q *inbox.Quarantined) []byte { return onceOnly(q) }),
+		"differences":    column(batch, func(q *inbox.Quarantined) []byte { return dedupHash(q) }),
 		"held":           column(batch, func(q *inbox.Quarantined) bool { return q.Held }),
 	})
 	return tag.RowsAffected(), err
@@ -123,7 +123,7 @@ func differentFrom(differences []inbox.Difference) *string {
 }
 
 // dedupHash returns the hash that identifies a repetition of the request. It returns nil if each repetition is stored.
-func onceOnly(q *inbox.Quarantined) []byte {
+func dedupHash(q *inbox.Quarantined) []byte {
 	if q.Position != "" {
 		hash := sha256.Sum256([]byte("position/" + q.Position))
 		return hash[:]

@@ -17,7 +17,7 @@ import (
 var lastTime = time.Date(9999, time.December, 31, 23, 59, 59, 999_999_000, time.UTC)
 
 // clampTime returns t, or the nearest representable time. A time that is too early becomes the zero time.
-func readable(t pgtype.Timestamptz) time.Time {
+func clampTime(t pgtype.Timestamptz) time.Time {
 	switch {
 	case t.InfinityModifier == pgtype.Infinity || t.InfinityModifier == pgtype.Finite && t.Time.After(lastTime):
 		return lastTime
@@ -28,7 +28,7 @@ func readable(t pgtype.Timestamptz) time.Time {
 }
 
 // registerClampingCodecs makes a connection use the codecs of this file.
-func readAnything(_ context.Context, conn *pgx.Conn) error {
+func registerClampingCodecs(_ context.Context, conn *pgx.Conn) error {
 	conn.TypeMap().RegisterType(&pgtype.Type{Name: "timestamptz", OID: pgtype.TimestamptzOID, Codec: &timeCodec{}})
 	conn.TypeMap().RegisterType(&pgtype.Type{Name: "float8", OID: pgtype.Float8OID, Codec: numberCodec{}})
 	return nil
@@ -57,7 +57,7 @@ func (s scanTime) Scan(src []byte, target any) error {
 	if !t.Valid {
 		return errNull
 	}
-	*target.(*time.Time) = readable(t)
+	*target.(*time.Time) = clampTime(t)
 	return nil
 }
 

@@ -113,7 +113,7 @@ SELECT id, handler_id, max(status) FROM known GROUP BY id, handler_id`
 func (db *DB) Record(ctx context.Context, owner string, results []inbox.Result) ([]inbox.Recorded, error) {
 	recorded := make([]inbox.Recorded, len(results))
 	err := db.persist(ctx, func(conn *pgx.Conn) error {
-		at, err := db.recordAndTell(ctx, conn, owner, results)
+		at, err := db.recordAndNotify(ctx, conn, owner, results)
 		if err != nil {
 			return err
 		}
@@ -155,15 +155,15 @@ func (db *DB) Record(ctx context.Context, owner string, results []inbox.Result) 
 
 // recordAndNotify records results. It uses an explicit transaction only if a delivery may be parked and a handler
 // subscribes to that notice.
-func (db *DB) recordAndTell(ctx context.Context, conn *pgx.Conn, owner string, results []inbox.Result) (at map[inbox.DeliveryID]inbox.Status, err error) {
-	if !slices.ContainsFunc(results, mayPark) || !db.heard(inbox.NoticeParked) {
+func (db *DB) recordAndNotify(ctx context.Context, conn *pgx.Conn, owner string, results []inbox.Result) (at map[inbox.DeliveryID]inbox.Status, err error) {
+	if !slices.ContainsFunc(results, mayPark) || !db.hasSubscriber(inbox.NoticeParked) {
 		return record(ctx, db.on(conn), owner, results)
 	}
 	err = pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) (err error) {
 		if at, err = record(ctx, tx, owner, results); err != nil {
 			return err
 		}
-		return db.tellParked(ctx, tx, at)
+		return db.notifyParked(ctx, tx, at)
 	})
 	return at, err
 }
@@ -191,7 +191,7 @@ func record(ctx context.Context, conn execer, owner string, results []inbox.Resu
 	lanes := lanesOfResults(results)
 	err := keepPlans(ctx, conn, func(batch *pgx.Batch) {
 		if len(lanes) > 0 {
-			batch.Queue(lockLanes, lockArgs(lanes, inTurn))
+			batch.Queue(lockLanes, lockArgs(lanes, newestID))
 			defer func() { batch.Queue(stepLanes, laneArgs(lanes)) }()
 		}
 		for _, part := range []struct {

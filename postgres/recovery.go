@@ -33,7 +33,7 @@ func (db *DB) ReportJumps(ctx context.Context) (notices []inbox.Notice, err erro
 		err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) (err error) {
 			rows, _ := tx.Query(ctx, takeJumps, planned)
 			if notices, err = pgx.CollectRows(rows, scanJump); err == nil {
-				db.tell(ctx, tx, slices.Clone(notices)...) // notify modifies the slice
+				db.notify(ctx, tx, slices.Clone(notices)...) // notify modifies the slice
 			}
 			return err
 		})

@@ -118,7 +118,7 @@ func (db *DB) removeDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64,
 			return 0, err
 		}
 	}
-	return 0, db.ownDay(ctx, partition, func(tx pgx.Tx) error {
+	return 0, db.withDayLocked(ctx, partition, func(tx pgx.Tx) error {
 		var rows int64
 		if err := tx.QueryRow(ctx, `SELECT count(*) FROM (SELECT FROM `+partition+` LIMIT 1) AS r`).Scan(&rows); err != nil {
 			return err
@@ -147,7 +147,7 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 	if err := db.pool.QueryRow(ctx, fmt.Sprintf(countRows, partition, inbox.MaxUnfinished+1)).Scan(&rows, &kept); err != nil || rows == kept {
 		return kept, err
 	}
-	err = db.ownDay(ctx, partition, func(tx pgx.Tx) error {
+	err = db.withDayLocked(ctx, partition, func(tx pgx.Tx) error {
 		if err := stillExpired(ctx, tx, day); err != nil {
 			return err
 		}
@@ -174,7 +174,7 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 
 // withDayLocked runs a transaction that has an exclusive lock on a partition. It fails quickly if it can't get the
 // lock.
-func (db *DB) ownDay(ctx context.Context, partition string, run func(pgx.Tx) error) error {
+func (db *DB) withDayLocked(ctx context.Context, partition string, run func(pgx.Tx) error) error {
 	return pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, limitDayLock, pgx.StrictNamedArgs{
 			"wait": fmt.Sprint(dayLockWait.Milliseconds()), "hold": fmt.Sprint(dayLockHold.Milliseconds()),
@@ -231,7 +231,7 @@ const unfinishedAgain = 24 * time.Hour
 // ErrBusy if another session is using the partition.
 func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error {
 	partition := quoteName(day.Partition)
-	err := db.ownDay(ctx, partition, func(tx pgx.Tx) error {
+	err := db.withDayLocked(ctx, partition, func(tx pgx.Tx) error {
 		if err := stillExpired(ctx, tx, day); err != nil {
 			return err
 		}

@@ -12,12 +12,12 @@ import (
 )
 
 // rowCache is the cache of sources or handlers that Snapshots keeps, keyed by id.
-type rows[T any] struct {
+type rowCache[T any] struct {
 	rowKind[T]
-	known   map[int64]*T   // as stored, with references unresolved
-	listed  map[int64]*T   // as in the latest list, with references resolved
-	changed map[int64]bool // changed since that list
-	moving  map[int64]bool // rows that can change without a database update
+	known    map[int64]*T   // as stored, with references unresolved
+	listed   map[int64]*T   // as in the latest list, with references resolved
+	changed  map[int64]bool // changed since that list
+	volatile map[int64]bool // rows that can change without a database update
 }
 
 // rowKind contains the parts of a rowCache that differ between sources and handlers.
@@ -26,16 +26,16 @@ type rowKind[T any] struct {
 	table   string
 	scan    func(pgx.CollectableRow) (*T, error)
 	key     func(*T) (id int64, name string)
-	look    func(stored *T, now time.Time) *T // resolves references and drops expired secrets
+	resolve func(stored *T, now time.Time) *T // resolves references and drops expired secrets
 	changes func(stored *T) bool              // whether the row has a reference or an expiry
 	same    func(a, b *T) bool                // compares two resolved versions of a row
 }
 
-func (db *DB) sourceRows() rows[inbox.Source] {
-	return newRows(rowKind[inbox.Source]{
+func (db *DB) sourceRows() rowCache[inbox.Source] {
+	return newRowCache(rowKind[inbox.Source]{
 		read: `SELECT ` + sourceColumns + ` FROM source`, table: `source`, scan: db.scanSource,
 		key: func(s *inbox.Source) (int64, string) { return s.ID, s.Name },
-		look: func(stored *inbox.Source, now time.Time) *inbox.Source {
+		resolve: func(stored *inbox.Source, now time.Time) *inbox.Source {
 			s := *stored
 			s.Secrets, s.SecretInfo = inForce(s.Secrets, s.SecretInfo, now)
 			s.AccessKeys = accessInForce(s.AccessKeys, now)
@@ -53,11 +53,11 @@ func (db *DB) sourceRows() rows[inbox.Source] {
 	})
 }
 
-func (db *DB) handlerRows() rows[inbox.Handler] {
-	return newRows(rowKind[inbox.Handler]{
+func (db *DB) handlerRows() rowCache[inbox.Handler] {
+	return newRowCache(rowKind[inbox.Handler]{
 		read: `SELECT ` + handlerColumns, table: `handler`, scan: db.scanHandler,
 		key: func(h *inbox.Handler) (int64, string) { return h.ID, h.Name },
-		look: func(stored *inbox.Handler, now time.Time) *inbox.Handler {
+		resolve: func(stored *inbox.Handler, now time.Time) *inbox.Handler {
 			h := *stored
 			h.Secrets, h.SecretInfo = inForce(h.Secrets, h.SecretInfo, now)
 			return db.ResolveHandler(&h)
@@ -83,10 +83,10 @@ func secretsChange(secrets []inbox.Secret, info []inbox.SecretInfo) bool {
 		slices.ContainsFunc(info, func(i inbox.SecretInfo) bool { return !i.NotAfter.IsZero() })
 }
 
-func newRows[T any](kind rowKind[T]) rows[T] {
-	return rows[T]{
+func newRowCache[T any](kind rowKind[T]) rowCache[T] {
+	return rowCache[T]{
 		rowKind: kind, known: make(map[int64]*T), listed: make(map[int64]*T),
-		changed: make(map[int64]bool), moving: make(map[int64]bool),
+		changed: make(map[int64]bool), volatile: make(map[int64]bool),
 	}
 }
 
@@ -94,7 +94,7 @@ func newRows[T any](kind rowKind[T]) rows[T] {
 const allRows = -1
 
 // queue adds the statements that read the rows changed since a version to the batch.
-func (r *rows[T]) queue(batch *pgx.Batch, since int64) {
+func (r *rowCache[T]) queue(batch *pgx.Batch, since int64) {
 	if since == allRows {
 		for id := range r.known {
 			r.forget(id)
@@ -112,72 +112,72 @@ func (r *rows[T]) queue(batch *pgx.Batch, since int64) {
 			id, _ := r.key(stored)
 			r.forget(id)
 			if r.known[id] = stored; r.changes(stored) {
-				r.moving[id] = true
+				r.volatile[id] = true
 			}
 		}
 		return err
 	})
 }
 
-func (r *rows[T]) forget(id int64) {
+func (r *rowCache[T]) forget(id int64) {
 	delete(r.known, id)
-	delete(r.moving, id)
+	delete(r.volatile, id)
 	r.changed[id] = true
 }
 
 // maxListEdits is the number of changed rows above which a list is sorted again instead of edited in place.
-const mostMoved = 64
+const maxListEdits = 64
 
 // list returns the rows as of now, sorted by name, and whether they differ from before.
-func (r *rows[T]) list(before []*T, now time.Time) (list []*T, differs bool) {
-	var gone, come []*T
-	look := func(id int64, changed bool) {
+func (r *rowCache[T]) list(before []*T, now time.Time) (list []*T, differs bool) {
+	var removed, added []*T
+	update := func(id int64, changed bool) {
 		was := r.listed[id]
 		stored := r.known[id]
 		if stored == nil {
 			if delete(r.listed, id); was != nil {
-				gone = append(gone, was)
+				removed = append(removed, was)
 			}
 			return
 		}
-		is := r.look(stored, now)
+		is := r.resolve(stored, now)
 		if was != nil && !changed && r.same(was, is) {
 			return
 		}
 		if r.listed[id] = is; was != nil {
-			gone = append(gone, was)
+			removed = append(removed, was)
 		}
-		come = append(come, is)
+		added = append(added, is)
 	}
 	for id := range r.changed {
-		look(id, true)
+		update(id, true)
 	}
-	for id := range r.moving {
+	for id := range r.volatile {
 		if !r.changed[id] {
-			look(id, false)
+			update(id, false)
 		}
 	}
 	clear(r.changed)
-	if len(gone)+len(come) == 0 {
+	if len(removed)+len(added) == 0 {
 		return before, false
 	}
-	if len(gone)+len(come) > mostMoved {
+	if len(removed)+len(added) > maxListEdits {
 		return slices.SortedFunc(maps.Values(r.listed), r.byName), true
 	}
 	list = slices.Clone(before)
-	for _, row := range gone {
+	for _, row := range removed {
 		if i, ok := slices.BinarySearchFunc(list, row, r.byName); ok {
 			list = slices.Delete(list, i, i+1)
 		}
 	}
-	for _, row := range come {
+	for _, row := range added {
 		i, _ := slices.BinarySearchFunc(list, row, r.byName)
 		list = slices.Insert(list, i, row)
 	}
 	return list, true
 }
 
-func (r *rows[T]) byName(a, b *T) int {
+func (r *rowCache[T]) byName(a, b *T) int {
 	_, first := r.key(a)
 	_, second := r.key(b)
 	return strings.Compare(first, second)

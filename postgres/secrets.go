@@ -31,7 +31,7 @@ type Option func(*DB)
 func WithSecrets(s Secrets) Option { return func(db *DB) { db.secrets = s } }
 
 // ToRead makes Ready accept a read-only database, such as a hot standby.
-func ToRead() Option { return func(db *DB) { db.toRead = true } }
+func ToRead() Option { return func(db *DB) { db.readOnlyOK = true } }
 
 // These prefixes, followed by the row's name, are the associated data for encrypting a secret. A ciphertext that is
 // copied to another row or table can't be decrypted. The name is used instead of the id because it is known before the

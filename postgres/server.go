@@ -28,7 +28,7 @@ const (
 type server struct {
 	breaks    atomic.Int64             // the number of connections that have broken
 	preferred atomic.Pointer[endpoint] // the host to try first; nil uses the URL's order
-	sweeping  atomic.Bool
+	pinging   atomic.Bool
 
 	mu    sync.Mutex // guards the fields below
 	pools []*pgxpool.Pool
@@ -126,7 +126,7 @@ const readPrimary = `SELECT pg_postmaster_start_time() WHERE current_setting('tr
 
 // trackPrimary is called for each new connection that has its own session. If the connection has reached a different
 // primary than older connections, those are closed, even during a statement, because their server may never respond.
-func (s *server) meet(ctx context.Context, conn *pgx.Conn) error {
+func (s *server) trackPrimary(ctx context.Context, conn *pgx.Conn) error {
 	rows, _ := conn.Query(ctx, readPrimary, pgx.QueryExecModeExec)
 	started, err := pgx.CollectRows(rows, pgx.RowTo[time.Time])
 	if err != nil || len(started) == 0 {
@@ -170,17 +170,17 @@ func (s *server) closing(conn *pgx.Conn) {
 	case <-conn.PgConn().CleanupDone():
 	case <-time.After(closeGrace):
 		l.cut()
-		go s.sweep() // in the background, because closing a pool waits for acquired connections
+		go s.pingIdleConns() // in the background, because closing a pool waits for acquired connections
 	}
 }
 
 // pingIdleConns pings all idle connections concurrently after the server has stopped responding on one. The pools drop
 // those that fail. Otherwise each would cost some caller a timeout.
-func (s *server) sweep() {
-	if !s.sweeping.CompareAndSwap(false, true) {
+func (s *server) pingIdleConns() {
+	if !s.pinging.CompareAndSwap(false, true) {
 		return
 	}
-	defer s.sweeping.Store(false)
+	defer s.pinging.Store(false)
 	ctx, cancel := context.WithTimeout(context.Background(), pingTimeout)
 	defer cancel()
 	s.mu.Lock()

@@ -61,7 +61,7 @@ var ownSettings = newSettings(commitSettings + statementSettings)
 func ForFunctions() Option { return func(db *DB) { db.settings = newSettings(commitSettings) } }
 
 // configureSession applies the settings once to each connection that has its own session.
-func settleSession(ctx context.Context, conn *pgx.Conn, settings sessionSettings) error {
+func configureSession(ctx context.Context, conn *pgx.Conn, settings sessionSettings) error {
 	_, err := conn.Exec(ctx, readCommitted+";"+settings.session)
 	return err
 }
@@ -71,20 +71,20 @@ func (db *DB) connected(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*conn.Config().ConnectTimeout) // learnSessions may open a second connection
 	defer cancel()
 	markUnnamed(conn)
-	if err := errors.Join(readAnything(ctx, conn), db.learnSessions(ctx, conn)); err != nil || db.pooled() {
+	if err := errors.Join(registerClampingCodecs(ctx, conn), db.learnSessions(ctx, conn)); err != nil || db.pooled() {
 		return err
 	}
-	if err := settleSession(ctx, conn, db.settings); err != nil {
+	if err := configureSession(ctx, conn, db.settings); err != nil {
 		return err
 	}
-	return db.server.meet(ctx, conn)
+	return db.server.trackPrimary(ctx, conn)
 }
 
 // closeIfUnconfirmed turns a commit that no standby has confirmed into an error. If the wait for synchronous standbys
 // is cancelled, PostgreSQL reports success with a warning, although a failover may lose the commit. The warning
 // arrives before the statement completes, so closing the connection makes the caller see an unknown commit result. The
 // warning is recognized by its source file, because its text may be translated.
-func unconfirmed(conn *pgconn.PgConn, notice *pgconn.Notice) {
+func closeIfUnconfirmed(conn *pgconn.PgConn, notice *pgconn.Notice) {
 	if notice.File == "syncrep.c" {
 		_ = conn.Close(context.Background())
 	}

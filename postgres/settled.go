@@ -11,7 +11,7 @@ import (
 
 // configuredConn runs statements with inboxd's session settings. A dedicated session already has them. Behind a pooler
 // in transaction mode, they are sent before each transaction, in the same round trip.
-type settled struct {
+type configuredConn struct {
 	db *DB
 	on interface {
 		execer
@@ -20,20 +20,22 @@ type settled struct {
 }
 
 // on wraps conn so that its statements have inboxd's settings. conn must not be in a transaction.
-func (db *DB) on(conn *pgx.Conn) settled { return settled{db, conn} }
+func (db *DB) on(conn *pgx.Conn) configuredConn { return configuredConn{db, conn} }
 
 // configuredPool is a pool whose statements have inboxd's settings. Statements on raw have them only without a pooler.
-type settledPool struct {
-	settled
+type configuredPool struct {
+	configuredConn
 	raw *pgxpool.Pool
 }
 
 // own reports whether each connection has its own session. It is false until the first connection has checked.
-func (s settled) own() bool { return sessionKind(s.db.sessions.Load()) == sessionsOwn }
+func (s configuredConn) own() bool { return sessionKind(s.db.sessions.Load()) == sessionsOwn }
 
-func (s settled) Begin(ctx context.Context) (pgx.Tx, error) { return s.BeginTx(ctx, pgx.TxOptions{}) }
+func (s configuredConn) Begin(ctx context.Context) (pgx.Tx, error) {
+	return s.BeginTx(ctx, pgx.TxOptions{})
+}
 
-func (s settled) BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, error) {
+func (s configuredConn) BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, error) {
 	if !s.own() {
 		level := cmp.Or(options.IsoLevel, pgx.ReadCommitted)
 		options.BeginQuery = "BEGIN ISOLATION LEVEL " + string(level) + " " + string(options.AccessMode) + ";" +
@@ -42,7 +44,7 @@ func (s settled) BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, er
 	return s.on.BeginTx(ctx, options)
 }
 
-func (s settled) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResults {
+func (s configuredConn) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResults {
 	if s.own() {
 		return s.on.SendBatch(ctx, batch)
 	}
@@ -58,7 +60,7 @@ func (s settled) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResul
 }
 
 // send sends one statement as a batch. It drops a QueryExecMode argument, which batches don't support.
-func (s settled) send(ctx context.Context, sql string, args []any) pgx.BatchResults {
+func (s configuredConn) send(ctx context.Context, sql string, args []any) pgx.BatchResults {
 	if len(args) > 0 {
 		if _, isMode := args[0].(pgx.QueryExecMode); isMode {
 			args = args[1:]
@@ -69,7 +71,7 @@ func (s settled) send(ctx context.Context, sql string, args []any) pgx.BatchResu
 	return s.SendBatch(ctx, batch)
 }
 
-func (s settled) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
+func (s configuredConn) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
 	if s.own() {
 		return s.on.Exec(ctx, sql, args...)
 	}
@@ -78,7 +80,7 @@ func (s settled) Exec(ctx context.Context, sql string, args ...any) (pgconn.Comm
 	return tag, cmp.Or(err, results.Close())
 }
 
-func (s settled) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
+func (s configuredConn) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
 	if s.own() {
 		return s.on.Query(ctx, sql, args...)
 	}
@@ -91,7 +93,7 @@ func (s settled) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, 
 	return all, err
 }
 
-func (s settled) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
+func (s configuredConn) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
 	if s.own() {
 		return s.on.QueryRow(ctx, sql, args...)
 	}

@@ -21,10 +21,10 @@ type Snapshots struct {
 	db      *DB
 	current atomic.Pointer[inbox.Snapshot]
 
-	loading  sync.Mutex // serializes loads; guards the fields below
-	sources  rows[inbox.Source]
-	handlers rows[inbox.Handler]
-	doubted  bool // the database was unreachable, so it may now be a server with another history
+	loading        sync.Mutex // serializes loads; guards the fields below
+	sources        rowCache[inbox.Source]
+	handlers       rowCache[inbox.Handler]
+	wasUnreachable bool // the database was unreachable, so it may now be a server with another history
 }
 
 // Snapshots creates a cache with an empty snapshot of version 0. Refresh loads it, and Run keeps it current.
@@ -43,7 +43,7 @@ func (s *Snapshots) Current() *inbox.Snapshot { return s.current.Load() }
 
 // Now estimates the database's current time from the last poll. The clocks of instances may differ from it, even by an
 // hour if one is set wrongly.
-func (s *Snapshots) Now() time.Time { return time.Now().Add(time.Duration(s.db.ahead.Load())) }
+func (s *Snapshots) Now() time.Time { return time.Now().Add(time.Duration(s.db.clockOffset.Load())) }
 
 // Refresh reads the changed sources and handlers, resolves references to secrets, and drops expired secrets. A changed
 // file or an expired secret produces a new snapshot with the same version. Unchanged sources and handlers keep their
@@ -53,10 +53,10 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 	defer s.loading.Unlock()
 	before := s.Current()
 	version, now, err := s.db.readVersion(ctx)
-	if err == nil && (version != before.Version || s.doubted) {
+	if err == nil && (version != before.Version || s.wasUnreachable) {
 		version, now, err = s.load(ctx, before.Version)
 	}
-	if s.doubted = err != nil; s.doubted {
+	if s.wasUnreachable = err != nil; s.wasUnreachable {
 		return fmt.Errorf("load sources and handlers: %w", mapError(err))
 	}
 	next := &inbox.Snapshot{Version: version, Expressions: s.db.expressions}
@@ -124,7 +124,7 @@ func (db *DB) readVersion(ctx context.Context) (version int64, now time.Time, er
 	if err := db.pool.QueryRow(ctx, readVersion).Scan(&version, &now); err != nil {
 		return 0, now, err
 	}
-	db.ahead.Store(int64(now.Sub(asked) - time.Since(asked)/2))
+	db.clockOffset.Store(int64(now.Sub(asked) - time.Since(asked)/2))
 	return version, now, nil
 }
 
@@ -137,7 +137,7 @@ func (s *Snapshots) load(ctx context.Context, known int64) (version int64, now t
 		if err := tx.QueryRow(ctx, readRemoved).Scan(&version, &removed, &now); err != nil {
 			return err
 		}
-		if known == 0 || s.doubted || version < known || removed > known {
+		if known == 0 || s.wasUnreachable || version < known || removed > known {
 			known = allRows
 		}
 		batch := &pgx.Batch{}

@@ -126,7 +126,7 @@ func (db *DB) Tail(ctx context.Context, f inbox.Filter, position string) (page i
 			return page, fmt.Errorf("poll for new events: %w", err)
 		}
 	}
-	return db.tellSpan(ctx, f, p)
+	return db.readSpan(ctx, f, p)
 }
 
 // TailUntil is like Tail, but stops at until, the later position of another tail. Once the page has no More, its Next
@@ -145,13 +145,13 @@ func (db *DB) TailUntil(ctx context.Context, f inbox.Filter, position, until str
 			return page, fmt.Errorf("poll for new events: %w", mapError(err))
 		}
 	}
-	return db.tellSpan(ctx, f, p)
+	return db.readSpan(ctx, f, p)
 }
 
 // spanUntil returns the span between two views. It is unknown which of the first view's open transactions had ended by
 // the second, so the span starts at the earliest of their marks.
 func (db *DB) spanUntil(ctx context.Context, seen, until tailView) (*tailSpan, error) {
-	now, err := db.look(ctx)
+	now, err := db.readMoment(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +163,7 @@ func (db *DB) spanUntil(ctx context.Context, seen, until tailView) (*tailSpan, e
 }
 
 // readSpan returns the next events of a position's span.
-func (db *DB) tellSpan(ctx context.Context, f inbox.Filter, p tailPosition) (page inbox.TailPage, err error) {
+func (db *DB) readSpan(ctx context.Context, f inbox.Filter, p tailPosition) (page inbox.TailPage, err error) {
 	for span := p.Span; span.Table < len(tailTables); {
 		part, err := tailTables[span.Table](ctx, db, f, p.Seen, span)
 		if err != nil {
@@ -187,7 +187,7 @@ func (db *DB) tellSpan(ctx context.Context, f inbox.Filter, p tailPosition) (pag
 
 // readTailMoment takes a snapshot, and then lists the open transactions and reads the last message id. The id may be
 // slightly older than the time, by far less than tailSlack.
-const tailLook = `
+const readTailMoment = `
 SELECT pg_current_snapshot()::text, s.id, clock_timestamp(), o.pids, o.began, o.wrote
 FROM (SELECT CASE WHEN is_called THEN last_value ELSE last_value - 1 END AS id FROM inbox_message_id) AS s
 CROSS JOIN (SELECT coalesce(array_agg(pid), '{}') AS pids, coalesce(array_agg(xact_start), '{}') AS began,
@@ -213,7 +213,7 @@ func (m *tailMoment) find(t openTransaction) *openTransaction {
 
 // mayHaveEnded reports whether a transaction may have ended between two moments. PostgreSQL briefly keeps listing a
 // transaction that other sessions already see as ended, but no longer as one that has written.
-func over(t openTransaction, before, after *tailMoment) bool {
+func mayHaveEnded(t openTransaction, before, after *tailMoment) bool {
 	was, is := before.find(t), after.find(t)
 	return is == nil || was == nil || was.wrote && !is.wrote
 }
@@ -222,14 +222,14 @@ func (t openTransaction) same(o openTransaction) bool {
 	return o.PID == t.PID && o.Began.Equal(t.Began)
 }
 
-func (db *DB) look(ctx context.Context) (*tailMoment, error) {
+func (db *DB) readMoment(ctx context.Context) (*tailMoment, error) {
 	var (
 		m     tailMoment
 		pids  []int32
 		began []time.Time
 		wrote []bool
 	)
-	err := db.pool.QueryRow(ctx, tailLook).Scan(&m.snapshot, &m.mark.ID, &m.mark.At, &pids, &began, &wrote)
+	err := db.pool.QueryRow(ctx, readTailMoment).Scan(&m.snapshot, &m.mark.ID, &m.mark.At, &pids, &began, &wrote)
 	for i, pid := range pids {
 		m.open = append(m.open, openTransaction{PID: pid, Began: began[i], wrote: wrote[i]})
 	}
@@ -238,16 +238,16 @@ func (db *DB) look(ctx context.Context) (*tailMoment, error) {
 
 // twoMoments reads two moments, and the caller uses the second one's snapshot. A transaction that ends between them
 // may or may not be in that snapshot.
-func (db *DB) lookTwice(ctx context.Context) (before, after *tailMoment, err error) {
-	if before, err = db.look(ctx); err == nil {
-		after, err = db.look(ctx)
+func (db *DB) twoMoments(ctx context.Context) (before, after *tailMoment, err error) {
+	if before, err = db.readMoment(ctx); err == nil {
+		after, err = db.readMoment(ctx)
 	}
 	return before, after, err
 }
 
 // firstView returns a view of the present. No earlier marks were recorded, so its marks are conservative estimates.
 func (db *DB) firstView(ctx context.Context) (tailView, error) {
-	before, after, err := db.lookTwice(ctx)
+	before, after, err := db.twoMoments(ctx)
 	if err != nil {
 		return tailView{}, err
 	}
@@ -275,7 +275,7 @@ func (db *DB) numberBefore(ctx context.Context, t time.Time) (int64, error) {
 
 // nextSpan returns the span from a view to the present.
 func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
-	before, after, err := db.lookTwice(ctx)
+	before, after, err := db.twoMoments(ctx)
 	if err != nil {
 		return nil, mapError(err)
 	}
@@ -283,8 +283,8 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	if before.mark.At.Sub(seen.Young.At) >= tailSlack {
 		until.Mark, until.Young = seen.Young, before.mark
 	}
-	if latest(after.snapshot) < latest(seen.Snapshot) {
-		return nil, errForeign
+	if snapshotXmax(after.snapshot) < snapshotXmax(seen.Snapshot) {
+		return nil, errForeignPosition
 	}
 	from := seen.Mark
 	if now := before.mark.At; now.Before(seen.Young.At) {
@@ -293,7 +293,7 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 		until.Mark.At, until.Young.At = from.At, now
 	}
 	for _, t := range seen.Open {
-		if over(t, before, after) {
+		if mayHaveEnded(t, before, after) {
 			from = tailMark{At: earlier(from.At, t.Mark.At), ID: min(from.ID, t.Mark.ID)}
 		}
 	}
@@ -311,10 +311,10 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 
 // errForeignPosition means that a position refers to transactions that the database hasn't reached. The database was
 // restored to an earlier state, or is a different one.
-var errForeign = fmt.Errorf("the position doesn't belong to this database: %w", inbox.ErrRefused)
+var errForeignPosition = fmt.Errorf("the position doesn't belong to this database: %w", inbox.ErrRefused)
 
 // snapshotXmax returns the transaction id below which all of a snapshot's transactions lie.
-func latest(snapshot string) uint64 {
+func snapshotXmax(snapshot string) uint64 {
 	_, rest, _ := strings.Cut(snapshot, ":")
 	text, _, _ := strings.Cut(rest, ":")
 	n, _ := strconv.ParseUint(text, 10, 64)

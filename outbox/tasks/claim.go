@@ -33,7 +33,7 @@ WITH running AS MATERIALIZED (
     FROM (SELECT least(@seen::bigint, min(id)) AS id FROM running WHERE track = @ordered) AS behind
     CROSS JOIN LATERAL (
         SELECT coalesce(bool_or(odd) OR count(*) = @page, false) AS odd, max(id) AS last
-        FROM (SELECT id, ` + odd + ` AS odd FROM outbox_task
+        FROM (SELECT id, ` + needsRepair + ` AS odd FROM outbox_task
               WHERE @examine AND id > behind.id ORDER BY id LIMIT @page) AS t
     ) AS t
 ), track AS MATERIALIZED (
@@ -64,14 +64,14 @@ WITH running AS MATERIALIZED (
     RETURNING t.id, r.track, t.created_at, t.next_retry_time, t.retry_count, t.max_retry_count
 )
 SELECT now(), ARRAY (SELECT x::text FROM pg_snapshot_xip(pg_current_snapshot()) AS x), f.behind, f.odd, f.last,
-       c.id, c.track, ` + readable + `c.created_at)), ` + readable + `c.next_retry_time)),
+       c.id, c.track, ` + clampTime + `c.created_at)), ` + clampTime + `c.next_retry_time)),
        c.retry_count, c.max_retry_count
 FROM fresh AS f LEFT JOIN claimed AS c ON true
 ORDER BY c.next_retry_time, c.id`
 
 // clampTime limits a timestamp to the range that time.Time and JSON support. Follow it with the column name and two
 // closing parentheses.
-const readable = `greatest('0001-01-02Z', least('9999-12-30Z', `
+const clampTime = `greatest('0001-01-02Z', least('9999-12-30Z', `
 
 // claimSettings runs before a claim, in the same transaction.
 //
@@ -86,15 +86,15 @@ SELECT set_config('enable_bitmapscan', 'off', true),
 FROM current_setting('synchronous_commit') AS commits`
 
 // pollState is what the store remembers from the last poll of a track.
-type look struct {
-	at      pgtype.Timestamptz // the database's time; −∞ before the first poll
-	seen    int64              // the highest id of the ordered tasks that was checked
-	running map[string]since   // the transactions that were running
-	again   bool               // rows were returned to their old positions, so ignore the lower bound
+type pollState struct {
+	at      pgtype.Timestamptz    // the database's time; −∞ before the first poll
+	seen    int64                 // the highest id of the ordered tasks that was checked
+	running map[string]writeBound // the transactions that were running
+	again   bool                  // rows were returned to their old positions, so ignore the lower bound
 }
 
 // writeBound is the earliest time and id that a running transaction can have written.
-type since struct {
+type writeBound struct {
 	at pgtype.Timestamptz
 	id int64
 }
@@ -103,12 +103,12 @@ type since struct {
 const beginSlack = time.Second
 
 // done records the transactions that were running during a poll, and the highest task id that the poll checked.
-func (l *look) done(at time.Time, running []string, seen int64) {
-	now := make(map[string]since, len(running))
+func (l *pollState) done(at time.Time, running []string, seen int64) {
+	now := make(map[string]writeBound, len(running))
 	for _, xid := range running {
 		from, known := l.running[xid]
 		if !known {
-			from = since{l.at, l.seen}
+			from = writeBound{l.at, l.seen}
 		}
 		now[xid] = from
 	}
@@ -132,11 +132,11 @@ func (s *pgStore) Claim(
 ) ([]inbox.Claim, time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	claims, now, odd, err := s.claim(ctx, owner, token, wants, nil)
-	if err != nil || odd == nil {
+	claims, now, repairFrom, err := s.claim(ctx, owner, token, wants, nil)
+	if err != nil || repairFrom == nil {
 		return claims, now, err
 	}
-	upto, err := s.examine(ctx, *odd)
+	upto, err := s.repair(ctx, *repairFrom)
 	if err != nil {
 		upto = math.MaxInt64 // the service may forbid the repair; then claim the rows as they are
 	}
@@ -153,7 +153,7 @@ func (s *pgStore) Claim(
 // repair must start.
 func (s *pgStore) claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want, upto *int64,
-) (claims []inbox.Claim, now time.Time, odd *int64, err error) {
+) (claims []inbox.Claim, now time.Time, repairFrom *int64, err error) {
 	var (
 		tracks, runningTracks, runningIDs []int64
 		free                              []int32
@@ -163,7 +163,7 @@ func (s *pgStore) claim(
 		ordered                           bool
 	)
 	for _, w := range wants {
-		l := s.look(w.HandlerID)
+		l := s.pollState(w.HandlerID)
 		bound := timestamp(w.Bound)
 		if l.again {
 			bound = timestamp(time.Time{})
@@ -193,7 +193,7 @@ func (s *pgStore) claim(
 		}
 		return nil
 	}
-	known := s.look(inbox.OrderedTasks)
+	known := s.pollState(inbox.OrderedTasks)
 	seen := known.seen
 	batch := newBatch()
 	batch.Queue(claimSettings)
@@ -201,7 +201,7 @@ func (s *pgStore) claim(
 		"tracks": tracks, "free": free, "bounds": bounds, "leases": leases,
 		"token": uuid(token), "owner": owner, "ordered": inbox.OrderedTasks,
 		"running_tracks": runningTracks, "running": running, "running_since": runningSince, "running_ids": runningIDs,
-		"examine": ordered && upto == nil, "seen": seen, "looked": known.at, "page": examinePage, "upto": upto,
+		"examine": ordered && upto == nil, "seen": seen, "looked": known.at, "page": repairPageSize, "upto": upto,
 	}).Query(func(rows pgx.Rows) error {
 		_, err := pgx.ForEachRow(rows, []any{
 			&now, &running, &behind, &found, &last, &id, &track, &created, &due, &retryCount, &maxRetryCount,
@@ -218,37 +218,37 @@ func (s *pgStore) claim(
 	}
 	for _, w := range wants {
 		if found && w.HandlerID == inbox.OrderedTasks {
-			odd = &behind
+			repairFrom = &behind
 			continue // nothing was claimed from this track
 		}
-		l := s.look(w.HandlerID)
+		l := s.pollState(w.HandlerID)
 		l.again = false
 		l.done(now, running, seen)
 	}
-	return claims, now, odd, nil
+	return claims, now, repairFrom, nil
 }
 
 // pollState returns the state of a track. The caller must hold s.mu.
-func (s *pgStore) look(track int64) *look {
-	l := s.looks[track]
+func (s *pgStore) pollState(track int64) *pollState {
+	l := s.polls[track]
 	if l == nil {
-		l = &look{at: timestamp(time.Time{}), seen: firstID}
-		s.looks[track] = l
+		l = &pollState{at: timestamp(time.Time{}), seen: firstID}
+		s.polls[track] = l
 	}
 	return l
 }
 
 // rescanOrdered makes the next poll of ordered tasks ignore its lower bound.
-func (s *pgStore) lookAgain() {
+func (s *pgStore) rescanOrdered() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.look(inbox.OrderedTasks).again = true
+	s.pollState(inbox.OrderedTasks).again = true
 }
 
 // forget discards the poll state of the ordered tasks, so that the next poll starts from the beginning.
 func (s *pgStore) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.looks, inbox.OrderedTasks)
-	s.look(inbox.OrderedTasks).again = true // ignore the lower bound
+	delete(s.polls, inbox.OrderedTasks)
+	s.pollState(inbox.OrderedTasks).again = true // ignore the lower bound
 }

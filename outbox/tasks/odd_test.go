@@ -84,9 +84,9 @@ var oddColumns = []struct{ columns, want string }{
 	{`biz_key=repeat('x', 600)`, "claimed"},
 }
 
-// TestOddColumns: whatever an INSERT sets, the task harms itself alone: the others are claimed and recorded at
+// TestInvalidColumns: whatever an INSERT sets, the task harms itself alone: the others are claimed and recorded at
 // once, and nothing fails.
-func TestOddColumns(t *testing.T) { everywhere(t, testOddColumns) }
+func TestInvalidColumns(t *testing.T) { everywhere(t, testOddColumns) }
 
 func testOddColumns(t *testing.T, s *service) {
 	for _, key := range []string{"", "order-1"} {
@@ -298,9 +298,9 @@ func testClockWasAhead(t *testing.T, s *service) {
 	}
 }
 
-// TestNothingCanBePutRight: where the service refuses changes of its columns, odd tasks go out as they are, and
+// TestRepairIsForbidden: where the service refuses changes of its columns, odd tasks go out as they are, and
 // hold up nothing.
-func TestNothingCanBePutRight(t *testing.T) {
+func TestRepairIsForbidden(t *testing.T) {
 	t.Parallel()
 	s := newService(t)
 	if _, err := s.Exec(t.Context(), `
@@ -360,9 +360,9 @@ EXECUTE FUNCTION shop.isolated()`); err != nil {
 	}
 }
 
-// TestToldEventOutlivesACrash: the commits of the service don't wait for the disk. What the relay has claimed, and may
+// TestRelayedEventOutlivesACrash: the commits of the service don't wait for the disk. What the relay has claimed, and may
 // have told, is there after a crash nevertheless.
-func TestToldEventOutlivesACrash(t *testing.T) {
+func TestRelayedEventOutlivesACrash(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, map[string]string{
 		"synchronous_commit": "off", "wal_writer_delay": "10s", "wal_writer_flush_after": "1GB",

@@ -69,7 +69,7 @@ func (s *pgStore) Record(ctx context.Context, _ string, results []inbox.Result) 
 	var lost []int64
 	for _, r := range results {
 		if r.Verdict != inbox.VerdictDone && r.Handler == inbox.OrderedTasks {
-			s.lookAgain()
+			s.rescanOrdered()
 		}
 		if _, ok := at[r.Message]; !ok {
 			lost = append(lost, r.Message)
@@ -174,8 +174,8 @@ func (s *pgStore) Reclaim(
 		at      map[int64]inbox.Status
 		now     time.Time
 	)
-	if time.Since(s.looked) >= expiredEvery {
-		s.expired, s.looked = time.Time{}, time.Now()
+	if time.Since(s.fullScanAt) >= expiredEvery {
+		s.expired, s.fullScanAt = time.Time{}, time.Now()
 	}
 	err := pgx.BeginTxFunc(ctx, s.pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
 		if err := tx.QueryRow(ctx, `SELECT now()`).Scan(&now); err != nil {
@@ -213,7 +213,7 @@ func (s *pgStore) Reclaim(
 		s.expired = now.Add(-expiredSlack)
 		return nil, nil
 	}
-	s.lookAgain()
+	s.rescanOrdered()
 	reclaimed := make([]inbox.Recorded, 0, len(at))
 	for _, status := range at {
 		reclaimed = append(reclaimed, inbox.Recorded{Status: status})

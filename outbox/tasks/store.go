@@ -27,11 +27,11 @@ type pgStore struct {
 	names     *strings.Replacer // qualifies the table names with the schema
 
 	mu    sync.Mutex
-	looks map[int64]*look // by track; guarded by mu
+	polls map[int64]*pollState // by track; guarded by mu
 
-	term    int64
-	expired time.Time // all claims that expired before this time were released; zero forces a full scan
-	looked  time.Time // the time of the last full scan, by Go's clock
+	term       int64
+	expired    time.Time // all claims that expired before this time were released; zero forces a full scan
+	fullScanAt time.Time // the time of the last full scan, by Go's clock
 }
 
 func openPostgreSQL(
@@ -57,7 +57,7 @@ func openPostgreSQL(
 	}
 	s := &pgStore{
 		pool: pool, sourceID: source.ID, bodyLimit: source.BodyLimit,
-		names: strings.NewReplacer(), looks: make(map[int64]*look),
+		names: strings.NewReplacer(), polls: make(map[int64]*pollState),
 	}
 	if settings.Schema != "" {
 		schema := pgx.Identifier{settings.Schema}.Sanitize() + "."
@@ -183,7 +183,7 @@ func (s *pgStore) Sweep(ctx context.Context, keep time.Duration, page int) (int,
 
 // countTasks counts through the partial indexes, and stops at @cap.
 const countTasks = `
-SELECT now(), ready.n, ` + readable + `ready.due)), parked.n, ` + readable + `parked.oldest))
+SELECT now(), ready.n, ` + clampTime + `ready.due)), parked.n, ` + clampTime + `parked.oldest))
 FROM (SELECT count(*) AS n, min(due) AS due FROM (
           SELECT t.due FROM unnest(ARRAY [false, true]) AS track (ordered)
           CROSS JOIN LATERAL (
@@ -237,7 +237,7 @@ const (
 	readParked = `
 SELECT id, message_id::text, left(message_type, 513),
        coalesce(left(biz_key, 513), ''), coalesce(left(ordering_key, 513), ''),
-       ` + readable + `created_at)), retry_count, coalesce(left(last_error, 1000), ''), octet_length(body)
+       ` + clampTime + `created_at)), retry_count, coalesce(left(last_error, 1000), ''), octet_length(body)
 FROM outbox_task WHERE status = 'MANUAL_REQUIRED' AND coalesce(lease_until, finished_at) IS NULL AND id > @after
 ORDER BY coalesce(lease_until, finished_at), id LIMIT @limit`
 

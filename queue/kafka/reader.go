@@ -120,11 +120,11 @@ func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) 
 		case len(r.gaps) > 0:
 			err, r.gaps = &queue.GapError{Gaps: r.gaps}, nil
 		case r.unverified, len(r.held) == 0 && !r.found:
-			err = r.look(ctx)
+			err = r.checkTopic(ctx)
 		case len(r.held) == 0:
 			err = r.fetch(ctx)
 		default:
-			if messages := r.hand(n); len(messages) > 0 {
+			if messages := r.nextBatch(n); len(messages) > 0 {
 				return messages, nil
 			}
 			err = r.settle(ctx) // the records were all transaction markers
@@ -134,7 +134,7 @@ func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) 
 }
 
 // nextBatch returns the messages among the first held records.
-func (r *reader) hand(n int) []inbox.QueueMessage {
+func (r *reader) nextBatch(n int) []inbox.QueueMessage {
 	messages := make([]inbox.QueueMessage, 0, min(n, len(r.held)))
 	for size := 0; r.handed < min(n, len(r.held)) && size < queue.BatchBytes; r.handed++ {
 		if m := r.held[r.handed]; !m.Attrs.IsControl() {
@@ -147,7 +147,7 @@ func (r *reader) hand(n int) []inbox.QueueMessage {
 
 // checkTopic looks up the topic, and subscribes to it if it is new. The client itself would wait silently for a
 // missing topic or an unreachable broker.
-func (r *reader) look(ctx context.Context) error {
+func (r *reader) checkTopic(ctx context.Context) error {
 	if len(r.held) == 0 {
 		r.AllowRebalance()
 	}
@@ -213,7 +213,7 @@ func (r *reader) fetch(ctx context.Context) error {
 	cancel()
 	quiet, cancel := context.WithTimeout(ctx, quietTime)
 	defer cancel()
-	failed := r.hold(ctx, r.PollRecords(quiet, r.batch))
+	failed := r.buffer(ctx, r.PollRecords(quiet, r.batch))
 	if len(r.held) > 0 || len(r.gaps) > 0 {
 		if failed != nil {
 			r.log.Warn().Err(failed).Msg("some partitions of the topic can't be read")
@@ -228,7 +228,7 @@ func (r *reader) fetch(ctx context.Context) error {
 }
 
 // buffer adds the fetched records to held, which must be empty, and returns the fetch error, if any.
-func (r *reader) hold(ctx context.Context, fetches kgo.Fetches) (failed error) {
+func (r *reader) buffer(ctx context.Context, fetches kgo.Fetches) (failed error) {
 	r.UpdateFetchMaxBytes(r.ahead.fetchBytes(r.leaders), partitionFetchBytes)
 	var outOfRange []int32
 	seek := map[int32]kgo.EpochOffset{}
@@ -253,7 +253,7 @@ func (r *reader) hold(ctx context.Context, fetches kgo.Fetches) (failed error) {
 	}
 	for _, f := range fetches {
 		for _, topic := range f.Topics {
-			r.holdTopic(topic, seek)
+			r.bufferTopic(topic, seek)
 		}
 	}
 	r.seek(seek)
@@ -264,7 +264,7 @@ func (r *reader) hold(ctx context.Context, fetches kgo.Fetches) (failed error) {
 }
 
 // bufferTopic adds the records of one response to held, except those of partitions that are being rewound.
-func (r *reader) holdTopic(topic kgo.FetchTopic, rewound map[int32]kgo.EpochOffset) {
+func (r *reader) bufferTopic(topic kgo.FetchTopic, rewound map[int32]kgo.EpochOffset) {
 	id := topicID(topic.TopicID)
 	if id.known() && r.offsets.id.known() && id != r.offsets.id {
 		r.stale, r.found = true, false // recreated between checkTopic and the client's own metadata request

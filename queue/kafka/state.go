@@ -52,7 +52,7 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 	r.unread = unread
 	if len(r.held) == 0 && r.offsets != nil {
 		//nolint:staticcheck // without a context it returns what was read ahead, which the next call of Next returns
-		if err := r.hold(ctx, r.PollRecords(nil, r.batch)); err != nil {
+		if err := r.buffer(ctx, r.PollRecords(nil, r.batch)); err != nil {
 			r.log.Warn().Err(err).Msg("some partitions of the topic can't be read")
 		}
 	}

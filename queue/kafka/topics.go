@@ -87,21 +87,23 @@ func lacksWrite(topic kmsg.MetadataResponseTopic) bool {
 }
 
 // topicCache is what a writer remembers about its topics.
-type known struct {
+type topicCache struct {
 	mu    sync.Mutex
 	found map[string]bool  // cleared when a connection ends
 	sizes map[string]int32 // the client caches a topic's limit, so a change needs a new client
 }
 
-func newKnown() *known { return &known{found: map[string]bool{}, sizes: map[string]int32{}} }
+func newTopicCache() *topicCache {
+	return &topicCache{found: map[string]bool{}, sizes: map[string]int32{}}
+}
 
-func (k *known) has(topic string) bool {
+func (k *topicCache) has(topic string) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.found[topic]
 }
 
-func (k *known) add(topic string, size int32) {
+func (k *topicCache) add(topic string, size int32) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.found[topic] = true
@@ -110,19 +112,19 @@ func (k *known) add(topic string, size int32) {
 	}
 }
 
-func (k *known) forget() {
+func (k *topicCache) forget() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	clear(k.found)
 }
 
-func (k *known) resize(topic string, size int32) {
+func (k *topicCache) resize(topic string, size int32) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.sizes[topic] = size
 }
 
-func (k *known) limit(topic string) int32 {
+func (k *topicCache) limit(topic string) int32 {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if size, ok := k.sizes[topic]; ok {
@@ -132,11 +134,11 @@ func (k *known) limit(topic string) int32 {
 }
 
 // OnBrokerConnect is called by the client after each connection attempt.
-func (k *known) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
+func (k *topicCache) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
 	if err != nil {
 		k.forget()
 	}
 }
 
 // OnBrokerDisconnect is called by the client.
-func (k *known) OnBrokerDisconnect(kgo.BrokerMetadata, net.Conn) { k.forget() }
+func (k *topicCache) OnBrokerDisconnect(kgo.BrokerMetadata, net.Conn) { k.forget() }

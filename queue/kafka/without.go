@@ -11,10 +11,10 @@ import (
 // Driver replaces the real driver. It rejects every configuration.
 type Driver struct{}
 
-var errLeftOut = &inbox.InvalidError{Field: "url", Detail: "names Kafka, which this inboxd was built without"}
+var errNotBuilt = &inbox.InvalidError{Field: "url", Detail: "names Kafka, which this inboxd was built without"}
 
 // Reader returns an error.
-func (Driver) Reader(queue.Config) (queue.Reader, error) { return nil, errLeftOut }
+func (Driver) Reader(queue.Config) (queue.Reader, error) { return nil, errNotBuilt }
 
 // Writer returns an error.
-func (Driver) Writer(queue.Config) (queue.Writer, error) { return nil, errLeftOut }
+func (Driver) Writer(queue.Config) (queue.Writer, error) { return nil, errNotBuilt }

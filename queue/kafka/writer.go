@@ -33,7 +33,7 @@ var codecs = map[string]kgo.CompressionCodec{
 type writer struct {
 	*client // used under turns; replaced under exclusive use and mu
 	format  recordFormat
-	known   *known
+	known   *topicCache
 	turns   *semaphore.Weighted // each call acquires 1; a call that needs exclusive use acquires everyone
 	sent    atomic.Int64        // messages that the client is still sending, even after Write has returned
 	denied  atomic.Bool         // a write was denied, and the permission hasn't been seen since
@@ -56,7 +56,7 @@ func (Driver) Writer(cfg queue.Config) (queue.Writer, error) {
 	if !ok {
 		return nil, invalid("must have compression=none, gzip, snappy, lz4 or zstd")
 	}
-	w := &writer{format: format, known: newKnown(), turns: semaphore.NewWeighted(everyone)}
+	w := &writer{format: format, known: newTopicCache(), turns: semaphore.NewWeighted(everyone)}
 	w.client, err = configure(cfg,
 		kgo.WithHooks(w.known),
 		// Each attempt waits for its response, so the default linger of 10 ms would limit each slot to 100 per second.
@@ -100,7 +100,7 @@ func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 		}
 	}
 	err := w.withTurns(ctx, 1, func() error {
-		if err := w.look(ctx, record.Topic); err != nil {
+		if err := w.checkTopic(ctx, record.Topic); err != nil {
 			return err
 		}
 		return w.send(ctx, record)
@@ -135,7 +135,7 @@ func whyRefused(err error) string {
 
 // checkTopic checks a topic before the first message to it, and again after a connection has ended or a write has
 // failed. So a broker that accepts nothing is detected before anything is sent.
-func (w *writer) look(ctx context.Context, topic string) error {
+func (w *writer) checkTopic(ctx context.Context, topic string) error {
 	if w.known.has(topic) {
 		return nil
 	}

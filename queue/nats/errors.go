@@ -23,16 +23,16 @@ const (
 
 // codeOf returns the code of a JetStream error, or 0 for any other error.
 func codeOf(err error) jetstream.ErrorCode {
-	if said, ok := errors.AsType[*jetstream.APIError](err); ok {
-		return said.ErrorCode
+	if serverErr, ok := errors.AsType[*jetstream.APIError](err); ok {
+		return serverErr.ErrorCode
 	}
 	return 0
 }
 
 // isUnavailable reports whether the server is reachable and JetStream is not.
 func isUnavailable(err error) bool {
-	said, ok := errors.AsType[*jetstream.APIError](err)
-	return errors.Is(err, client.ErrNoResponders) || ok && said.Code == http.StatusServiceUnavailable
+	serverErr, ok := errors.AsType[*jetstream.APIError](err)
+	return errors.Is(err, client.ErrNoResponders) || ok && serverErr.Code == http.StatusServiceUnavailable
 }
 
 // explain adds the likely cause to server and client errors that don't state one.

@@ -222,7 +222,7 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 	defer done()
 	s := r.current()
 	if s == nil { // don't subscribe here, because that would take over the messages
-		if err := r.reach(ctx); err != nil {
+		if err := r.ensureConnected(ctx); err != nil {
 			return state, err
 		}
 		c, err := r.conn.js.PushConsumer(ctx, r.stream, r.consumer)
@@ -264,7 +264,7 @@ func (r *reader) failure(err error) error {
 }
 
 // ensureConnected connects unless there is an open connection.
-func (r *reader) reach(ctx context.Context) (err error) {
+func (r *reader) ensureConnected(ctx context.Context) (err error) {
 	if r.conn != nil && !r.conn.IsClosed() {
 		return nil
 	}
@@ -295,7 +295,7 @@ func (r *reader) open(ctx context.Context) (_ *session, err error) {
 	if s := r.current(); s != nil {
 		return s, nil
 	}
-	if err := r.reach(ctx); err != nil {
+	if err := r.ensureConnected(ctx); err != nil {
 		return nil, err
 	}
 	if r.session, err = r.subscribe(ctx); err != nil {

@@ -72,7 +72,7 @@ func token(text string) string {
 }
 
 func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
-	c, err := w.reach(ctx)
+	c, err := w.ensureConnected(ctx)
 	if err != nil {
 		return err
 	}
@@ -113,7 +113,7 @@ func isStreamFull(err error) bool {
 }
 
 // ensureConnected returns the connection, after connecting if necessary. Any error wraps queue.ErrNotSent.
-func (w *writer) reach(ctx context.Context) (*connection, error) {
+func (w *writer) ensureConnected(ctx context.Context) (*connection, error) {
 	if c := w.conn.Load(); c != nil && !c.IsClosed() {
 		return c, nil
 	}
@@ -154,7 +154,7 @@ func (w *writer) reach(ctx context.Context) (*connection, error) {
 
 // Check checks that a stream has the subject. If the subject contains the message's type, it checks the prefix.
 func (w *writer) Check(ctx context.Context) error {
-	c, err := w.reach(ctx)
+	c, err := w.ensureConnected(ctx)
 	if err != nil {
 		return err
 	}

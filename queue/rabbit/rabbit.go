@@ -236,26 +236,26 @@ func (c *connection) close() {
 
 // hasCode reports whether the server has closed a channel or connection with this reply code.
 func hasCode(err error, code int) bool {
-	said, ok := errors.AsType[*amqp.Error](err)
-	return ok && said.Code == code
+	serverErr, ok := errors.AsType[*amqp.Error](err)
+	return ok && serverErr.Code == code
 }
 
 // explain adds the cause and how to fix it to a server's error.
 func (l *link) explain(err error) error {
-	said, ok := errors.AsType[*amqp.Error](err)
+	serverErr, ok := errors.AsType[*amqp.Error](err)
 	switch {
 	case !ok:
 		return err
-	case said.Code == amqp.NotFound:
+	case serverErr.Code == amqp.NotFound:
 		return fmt.Errorf("the server says %s. Declare it, because inboxd doesn't declare queues or exchanges",
-			inbox.ErrorText(said.Reason))
-	case said == amqp.ErrSASL:
+			inbox.ErrorText(serverErr.Reason))
+	case serverErr == amqp.ErrSASL:
 		return errors.New("the server supports none of the offered authentication mechanisms; use another kind of " +
 			"credentials")
-	case said == amqp.ErrCredentials, strings.Contains(said.Reason, "Login was refused"):
+	case serverErr == amqp.ErrCredentials, strings.Contains(serverErr.Reason, "Login was refused"):
 		return fmt.Errorf("the server refuses the credentials of user %q", l.user)
 	}
-	return errors.New("the server says " + inbox.ErrorText(said.Reason))
+	return errors.New("the server says " + inbox.ErrorText(serverErr.Reason))
 }
 
 // socket is a connection that detects a dead server only by read timeouts.

@@ -191,7 +191,7 @@ func (r *reader) inspect(ctx context.Context) (declared amqp.Queue, err error) {
 		}
 		return channel.Close()
 	})
-	if said, ok := errors.AsType[*amqp.Error](err); ok && strings.Contains(said.Reason, "configure access") {
+	if serverErr, ok := errors.AsType[*amqp.Error](err); ok && strings.Contains(serverErr.Reason, "configure access") {
 		r.refusedOn = r.conn
 		r.Logger.Warn().Err(r.explain(err)).Str("queue", r.queue).
 			Msg("the reported lag is too low and other consumers go unnoticed until the user may configure the queue")

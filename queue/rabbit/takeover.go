@@ -89,11 +89,11 @@ func (r *reader) subscribe(ctx context.Context) (err error) {
 		}
 	}
 	err = r.consumer.within(ctx, func() error { return r.consumer.subscribe(r.queue, r.exclusive) })
-	switch said, ok := errors.AsType[*amqp.Error](err); {
-	case ok && strings.Contains(said.Reason, "rabbit_stream_queue"):
+	switch serverErr, ok := errors.AsType[*amqp.Error](err); {
+	case ok && strings.Contains(serverErr.Reason, "rabbit_stream_queue"):
 		return fmt.Errorf("queue %q is a stream, which inboxd can't read without skipping messages: bind a quorum "+
 			"queue to the same exchange and read that", r.queue)
-	case ok && strings.Contains(said.Reason, "in exclusive use"):
+	case ok && strings.Contains(serverErr.Reason, "in exclusive use"):
 		return waitError{fmt.Errorf("queue %q refuses an exclusive consumer: it has another consumer, or it has a "+
 			"single active consumer and its URL needs exclusive=false", r.queue)}
 	}

@@ -214,7 +214,7 @@ func (w *writer) run(ctx context.Context, s *session, pause time.Duration) error
 		select {
 		case r, ok := <-returns:
 			if ok {
-				s.cameBack(&r)
+				s.markReturned(&r)
 			} else {
 				returns = nil
 			}
@@ -294,13 +294,13 @@ func (w *writer) learnRelease(server amqp.Table) {
 }
 
 // ended returns the error for the server's reason for closing the channel or connection.
-func (w *writer) ended(said *amqp.Error) error {
-	if said == nil {
+func (w *writer) ended(serverErr *amqp.Error) error {
+	if serverErr == nil {
 		return errWriterClosed
 	}
 	// For example: "message size 3000000 is larger than configured max size 2000000". Remember the limit, so that the
 	// message's next attempt is rejected before it affects others.
-	if _, size, ok := strings.Cut(said.Reason, "max size "); ok && said.Code == amqp.PreconditionFailed {
+	if _, size, ok := strings.Cut(serverErr.Reason, "max size "); ok && serverErr.Code == amqp.PreconditionFailed {
 		if n, err := strconv.Atoi(size); err == nil && n > 0 {
 			w.mu.Lock()
 			w.limit = n
@@ -308,16 +308,16 @@ func (w *writer) ended(said *amqp.Error) error {
 		}
 	}
 	// A topic permission affects only one routing key. Its error contains "access to topic".
-	if said.Code == amqp.AccessRefused && !strings.Contains(said.Reason, "access to topic") {
+	if serverErr.Code == amqp.AccessRefused && !strings.Contains(serverErr.Reason, "access to topic") {
 		w.mu.Lock()
 		w.denied = time.Now()
 		w.mu.Unlock()
-		return fmt.Errorf("%w: %w", queue.ErrNotSent, w.explain(said))
+		return fmt.Errorf("%w: %w", queue.ErrNotSent, w.explain(serverErr))
 	}
-	if said.Code == amqp.NotFound {
-		return fmt.Errorf("%w: %w", queue.ErrUnroutable, w.explain(said))
+	if serverErr.Code == amqp.NotFound {
+		return fmt.Errorf("%w: %w", queue.ErrUnroutable, w.explain(serverErr))
 	}
-	return w.explain(said)
+	return w.explain(serverErr)
 }
 
 // Check checks that the exchange exists, or the queue if the URL names one. AMQP can't inspect bindings.
@@ -385,7 +385,7 @@ func (s *session) end(err error) {
 }
 
 // markReturned records that a message was unroutable. The server still sends a positive confirm for it afterwards.
-func (s *session) cameBack(r *amqp.Return) {
+func (s *session) markReturned(r *amqp.Return) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	identity := identify(s.returned[0])
