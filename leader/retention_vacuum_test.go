@@ -17,8 +17,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// keepFake is a database whose transactions are numbered by the second.
-type keepFake struct {
+// fakeMaintenanceStore is a database whose transactions are numbered by the second.
+type fakeMaintenanceStore struct {
 	mu       sync.Mutex // held while a test changes something, and by each method
 	start    time.Time
 	holder   time.Time // when the oldest snapshot was taken; zero for none
@@ -35,19 +35,19 @@ type keepFake struct {
 	leads   bool
 }
 
-func (f *keepFake) change(how func()) {
+func (f *fakeMaintenanceStore) change(how func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	how()
 }
 
-func (f *keepFake) leading() bool {
+func (f *fakeMaintenanceStore) leading() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.leads
 }
 
-func (f *keepFake) Export(context.Context, *inbox.ExpiredDay) (int, []int64, error) {
+func (f *fakeMaintenanceStore) Export(context.Context, *inbox.ExpiredDay) (int, []int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.full != nil {
@@ -57,7 +57,7 @@ func (f *keepFake) Export(context.Context, *inbox.ExpiredDay) (int, []int64, err
 	return 10, []int64{7}, nil
 }
 
-func (f *keepFake) Horizon(context.Context) (*inbox.Horizon, error) {
+func (f *fakeMaintenanceStore) Horizon(context.Context) (*inbox.Horizon, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	h := &inbox.Horizon{Next: 1000 + int64(time.Since(f.start).Seconds()), Dirty: []string{"delivery"}}
@@ -67,27 +67,27 @@ func (f *keepFake) Horizon(context.Context) (*inbox.Horizon, error) {
 	return h, nil
 }
 
-func (f *keepFake) Vacuum(context.Context, string) error {
+func (f *fakeMaintenanceStore) Vacuum(context.Context, string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.vacuumed++
 	return nil
 }
 
-func (f *keepFake) Tell(_ context.Context, n inbox.Notice) error {
+func (f *fakeMaintenanceStore) Tell(_ context.Context, n inbox.Notice) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.notices = append(f.notices, n)
 	return nil
 }
 
-func (f *keepFake) ExpiredDays(context.Context) ([]inbox.ExpiredDay, error) {
+func (f *fakeMaintenanceStore) ExpiredDays(context.Context) ([]inbox.ExpiredDay, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.days, nil
 }
 
-func (f *keepFake) RemoveDay(_ context.Context, day *inbox.ExpiredDay) (int64, error) {
+func (f *fakeMaintenanceStore) RemoveDay(_ context.Context, day *inbox.ExpiredDay) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if day.Partition == f.busy {
@@ -98,12 +98,12 @@ func (f *keepFake) RemoveDay(_ context.Context, day *inbox.ExpiredDay) (int64, e
 	return 0, nil
 }
 
-func (f *keepFake) SweepDay(_ context.Context, _ *inbox.ExpiredDay, sweep *inbox.Sweep) error {
+func (f *fakeMaintenanceStore) SweepDay(_ context.Context, _ *inbox.ExpiredDay, sweep *inbox.Sweep) error {
 	sweep.Done = true
 	return nil
 }
 
-func (f *keepFake) Sweep(_ context.Context, table inbox.SweptTable, _ int, sweep *inbox.Sweep) error {
+func (f *fakeMaintenanceStore) Sweep(_ context.Context, table inbox.SweptTable, _ int, sweep *inbox.Sweep) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.sweeps = append(f.sweeps, table)
@@ -117,7 +117,7 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		f := &keepFake{start: time.Now(), leads: true}
+		f := &fakeMaintenanceStore{start: time.Now(), leads: true}
 		v := NewVacuum(VacuumConfig{Store: f, Teller: f, Leading: f.leading, Registerer: prometheus.NewRegistry()})
 		go func() { _ = v.Run(ctx) }()
 		at := func(minute float64, vacuumed int, held time.Duration) {
@@ -156,7 +156,7 @@ func TestRetentionHoldsLedgers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		f := &keepFake{busy: "m3"}
+		f := &fakeMaintenanceStore{busy: "m3"}
 		for _, name := range []string{"m3", "m4", "o1", "o2", "o4"} {
 			f.days = append(f.days, expiredDay(name))
 		}
@@ -193,7 +193,7 @@ func TestRetentionArchivesFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		f := &keepFake{leads: true, full: errors.New("the disk is full"), busy: "m1", days: []inbox.ExpiredDay{expiredDay("m1"), expiredDay("o1")}}
+		f := &fakeMaintenanceStore{leads: true, full: errors.New("the disk is full"), busy: "m1", days: []inbox.ExpiredDay{expiredDay("m1"), expiredDay("o1")}}
 		r := NewRetention(RetentionConfig{Store: f, Archiver: f, Leading: f.leading, Registerer: prometheus.NewRegistry()})
 		go func() { _ = r.Run(ctx) }()
 		for _, hour := range []struct {

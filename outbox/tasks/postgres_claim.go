@@ -21,7 +21,7 @@ import (
 // overtakes it.
 //
 // Ordered tasks are claimed only by the leader, only if its lease outlasts the claims, and only if no new row needs
-// repair (see repair.go).
+// repair (see postgres_repair.go).
 const claimReady = `
 WITH running AS MATERIALIZED (
     SELECT *
