@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -12,43 +11,6 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 )
-
-// takeLead renews the owner's lease or takes over an expired one. Each change of owner starts a new term. It also
-// takes over a lease that ends later than a new one would, which happens after the clock was set back.
-const takeLead = `
-UPDATE leader
-SET owner = @owner, expires_at = now() + @lease::interval,
-    term = CASE WHEN owner = @owner AND expires_at >= now() THEN term ELSE term + 1 END
-WHERE owner = @owner OR expires_at < now() OR expires_at > now() + @lease::interval + ` + clockSlack + `
-RETURNING term`
-
-// Lead acquires or renews the leader lease for owner. It returns the term, or 0 if another instance is the leader.
-func (db *DB) Lead(ctx context.Context, owner string, lease time.Duration) (term int64, err error) {
-	err = db.pool.QueryRow(ctx, takeLead, pgx.StrictNamedArgs{"owner": owner, "lease": lease}).Scan(&term)
-	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return 0, fmt.Errorf("acquire the leader lease: %w", mapError(err))
-	}
-	return term, nil
-}
-
-// Yield releases owner's lease, so that another instance needn't wait for it to expire.
-func (db *DB) Yield(ctx context.Context, owner string) error {
-	_, err := db.pool.Exec(ctx, `UPDATE leader SET expires_at = '-infinity' WHERE owner = @owner`,
-		pgx.StrictNamedArgs{"owner": owner})
-	if err != nil {
-		return fmt.Errorf("release the leader lease: %w", mapError(err))
-	}
-	return nil
-}
-
-// MakePartitions creates the missing partitions for today and the next ahead days, and returns how many it created.
-func (db *DB) MakePartitions(ctx context.Context, ahead int) (made int, err error) {
-	err = db.pool.QueryRow(ctx, makePartition, pgx.StrictNamedArgs{"ahead": ahead}).Scan(&made)
-	if err != nil {
-		return 0, fmt.Errorf("create partitions: %w", mapError(err))
-	}
-	return made, nil
-}
 
 const (
 	// expiredWithin matches the claims whose lease expired during the last @within.
@@ -192,84 +154,4 @@ func (db *DB) reclaim(ctx context.Context, tx pgx.Tx, owner string, within time.
 		reclaimed = append(reclaimed, inbox.Recorded{Status: status})
 	}
 	return reclaimed, db.notifyParked(ctx, tx, moved)
-}
-
-// discardOrphans discards the deliveries of deleted handlers, with one branch for each partial index. It leaves
-// PROCESSING deliveries to their processor, so that the result is recorded; a later page finds them if necessary.
-//
-// The DELETE uses index lookups (see keepPlans). A hash or merge join would read the whole table, including all dead
-// rows that an old snapshot keeps, only to find nothing.
-const discardOrphans = `
-WITH orphan AS (
-    SELECT d.id, d.handler_id
-    FROM handler AS h
-    CROSS JOIN LATERAL (
-        SELECT * FROM (SELECT id, handler_id FROM delivery
-                       WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
-                       LIMIT @page FOR UPDATE SKIP LOCKED) AS ready
-        UNION ALL
-        SELECT * FROM (SELECT id, handler_id FROM delivery
-                       WHERE handler_id = h.id AND status = 'WAITING'
-                       LIMIT @page FOR UPDATE SKIP LOCKED) AS waiting
-        UNION ALL
-        SELECT * FROM (SELECT id, handler_id FROM delivery
-                       WHERE handler_id = h.id AND status = 'MANUAL_REQUIRED'
-                       LIMIT @page FOR UPDATE SKIP LOCKED) AS parked
-    ) AS d
-    WHERE h.deleted_at IS NOT NULL
-), finished AS (
-    DELETE FROM delivery AS d USING orphan AS o WHERE d.id = ANY (ARRAY [o.id]) AND d.handler_id = ANY (ARRAY [o.handler_id])
-    RETURNING d.*
-)
-INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
-                     max_retry_count, result, ordering_key, last_error)
-SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retry_count, max_retry_count,
-       'DISCARDED', ordering_key, 'the handler was deleted'
-FROM finished
-RETURNING id`
-
-// DiscardOrphans discards a page of deliveries of deleted handlers, and returns how many. It deletes their lanes
-// first, so that no lane needs to be advanced.
-func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
-	if _, err := db.pool.Exec(ctx, endOrphanLanes, planned, pgx.StrictNamedArgs{"page": page}); err != nil {
-		return 0, fmt.Errorf("delete the lanes of deleted handlers: %w", mapError(err))
-	}
-	var messages []int64
-	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) (err error) {
-		rows, _ := tx.Query(ctx, discardOrphans, planned, pgx.StrictNamedArgs{"page": page})
-		if messages, err = pgx.CollectRows(rows, pgx.RowTo[int64]); err != nil || len(messages) == 0 {
-			return err
-		}
-		return releaseBizKeys(ctx, tx, messages)
-	})
-	if err != nil {
-		return 0, fmt.Errorf("discard deliveries of deleted handlers: %w", mapError(err))
-	}
-	return len(messages), nil
-}
-
-// readBacklogs counts by handler through the partial indexes, and stops at @cap.
-const readBacklogs = `
-SELECT h.id, ready.n, ready.age, parked.n
-FROM handler AS h
-CROSS JOIN LATERAL (
-    SELECT count(*) AS n, now() - greatest('epoch', least(min(next_retry_time), now())) AS age
-    FROM (SELECT next_retry_time FROM delivery
-          WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
-          ORDER BY next_retry_time LIMIT @cap) AS d
-) AS ready
-CROSS JOIN LATERAL (
-    SELECT count(*) AS n
-    FROM (SELECT FROM delivery WHERE handler_id = h.id AND status = 'MANUAL_REQUIRED' LIMIT @cap) AS d
-) AS parked
-WHERE h.deleted_at IS NULL`
-
-// Backlogs counts each handler's waiting deliveries, up to limit.
-func (db *DB) Backlogs(ctx context.Context, limit int) ([]inbox.Backlog, error) {
-	rows, _ := db.pool.Query(ctx, readBacklogs, planned, pgx.StrictNamedArgs{"cap": limit})
-	backlogs, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Backlog])
-	if err != nil {
-		return nil, fmt.Errorf("count backlogs: %w", mapError(err))
-	}
-	return backlogs, nil
 }

@@ -69,32 +69,6 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 	}
 }
 
-// makePartition creates the daily partitions from today to @ahead days later. The SQL function takes an advisory lock,
-// so two writers that miss the same day create it only once.
-const makePartition = `
-SELECT count(*) FILTER (WHERE make_partition(t, (now() AT TIME ZONE 'UTC')::date + d))
-FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t, generate_series(0, @ahead::integer) AS d`
-
-// makeMissedDay creates today's partitions, and sends a notice that they were missing.
-func (db *DB) makeMissedDay(ctx context.Context, conn *pgx.Conn) error {
-	return pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, makePartition, pgx.StrictNamedArgs{"ahead": 0}); err != nil {
-			return err
-		}
-		now, err := databaseTime(ctx, tx)
-		if err != nil {
-			return err
-		}
-		day := now.UTC().Format(time.DateOnly)
-		db.notify(ctx, tx, inbox.Notice{
-			ID: fmt.Sprintf("%s/%s", inbox.NoticePartitionMissing, day), Type: inbox.NoticePartitionMissing,
-			Text: "The partitions for " + day + " were missing, so a message had to wait for them. " +
-				"Check that an instance with the processor role is running.",
-		})
-		return nil
-	})
-}
-
 // execer is the interface that a connection, a pool and a transaction have in common.
 type execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)

@@ -1,0 +1,217 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// ledgerSlack is how much earlier than received_at a finished_at may be. After a failover, the clock may differ.
+const ledgerSlack = time.Hour
+
+const (
+	readHeaders = `SELECT headers FROM inbox_message WHERE id = @id AND received_at = @received_at`
+
+	readPayload = `SELECT headers, body FROM inbox_message WHERE id = @id AND received_at = @received_at`
+)
+
+// Message returns a message with its headers, body and deliveries, or ErrNotFound.
+func (db *DB) Message(ctx context.Context, id int64) (*inbox.MessageState, error) {
+	m, err := messageState(ctx, db.pool, id)
+	if err == nil {
+		err = addPayload(ctx, db.pool, m)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read message %d: %w", id, mapError(err))
+	}
+	return m, nil
+}
+
+// MessageHead returns a message with its headers and deliveries, without its body, or ErrNotFound.
+func (db *DB) MessageHead(ctx context.Context, id int64) (*inbox.MessageState, error) {
+	m, err := messageState(ctx, db.pool, id)
+	if err == nil {
+		args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt}
+		err = db.pool.QueryRow(ctx, readHeaders, planned, args).Scan((*[]byte)(&m.Headers))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read message %d: %w", id, mapError(err))
+	}
+	return m, nil
+}
+
+func addPayload(ctx context.Context, conn execer, m *inbox.MessageState) error {
+	args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt}
+	return conn.QueryRow(ctx, readPayload, planned, args).Scan((*[]byte)(&m.Headers), &m.Body)
+}
+
+// messageState reads one message and its deliveries.
+func messageState(ctx context.Context, conn execer, id int64) (*inbox.MessageState, error) {
+	messages, _, _, err := stepMessages(ctx, conn, walkArgs{before: id + 1, first: id, step: 1})
+	if err != nil {
+		return nil, err
+	}
+	if len(messages) == 0 {
+		return nil, pgx.ErrNoRows
+	}
+	return messages[0], addDeliveries(ctx, conn, messages)
+}
+
+func (db *DB) delivery(ctx context.Context, id inbox.DeliveryID) (inbox.DeliveryState, error) {
+	m, err := messageState(ctx, db.pool, id.Message)
+	if err != nil {
+		return inbox.DeliveryState{}, err
+	}
+	for _, d := range m.Deliveries {
+		if d.DeliveryID == id {
+			return d, nil
+		}
+	}
+	return inbox.DeliveryState{}, pgx.ErrNoRows
+}
+
+const (
+	readAttempts = `
+SELECT finished_at, claim_seq, replay_no, retry_count, stale, response_status, duration, class, error, owner,
+       response_body
+FROM attempt
+WHERE id = @id AND handler_id = @handler AND finished_at >= @since
+ORDER BY finished_at DESC, claim_seq DESC LIMIT 1000`
+
+	readOutcomes = `
+SELECT finished_at, result, replay_no, claim_seq, attempts, max_retry_count, response_status, duration,
+       coalesce(last_error, ''), coalesce(late_after, 0)
+FROM outcome
+WHERE id = @id AND handler_id = @handler AND finished_at >= @since
+ORDER BY replay_no`
+)
+
+// Delivery returns a delivery with its attempts and outcomes, or ErrNotFound.
+func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.DeliveryDetail, error) {
+	d, err := db.delivery(ctx, id)
+	if err != nil {
+		return nil, fmt.Errorf("read delivery %s: %w", id, mapError(err))
+	}
+	detail := &inbox.DeliveryDetail{DeliveryState: d}
+	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler, "since": d.ReceivedAt.Add(-ledgerSlack)}
+	rows, _ := db.pool.Query(ctx, readAttempts, planned, args)
+	detail.Attempts, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (a inbox.Attempt, err error) {
+		var (
+			duration *time.Duration
+			class    string
+		)
+		err = row.Scan(&a.FinishedAt, &a.ClaimSeq, &a.ReplayNo, &a.RetryCount, &a.Stale, &a.ResponseStatus, &duration,
+			&class, &a.Error, &a.Owner, &a.ResponseBody)
+		a.Duration, a.Class = orZero(duration), inbox.Class(class)
+		return a, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read attempts of %s: %w", id, mapError(err))
+	}
+	slices.Reverse(detail.Attempts)
+	rows, _ = db.pool.Query(ctx, readOutcomes, planned, args)
+	detail.Outcomes, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (o inbox.Outcome, err error) {
+		var (
+			duration *time.Duration
+			result   string
+		)
+		err = row.Scan(&o.FinishedAt, &result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus,
+			&duration, &o.LastError, &o.LateAfter)
+		o.Duration, o.Result = orZero(duration), inbox.Status(result)
+		return o, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read outcomes of %s: %w", id, mapError(err))
+	}
+	return detail, nil
+}
+
+// readDeliveries reads the messages' unfinished deliveries and their latest outcomes.
+const readDeliveries = `
+SELECT d.*, coalesce((SELECT name FROM handler AS h WHERE h.id = d.handler_id), '')
+FROM (
+    SELECT id, coalesce(handler_id, 0) AS handler_id, status, retry_count, max_retry_count,
+           CASE WHEN status IN ('PENDING', 'FAILED') THEN next_retry_time END, claim_seq, claimed_at, lease_until,
+           coalesce(owner, ''), replay_no, coalesce(ordering_key, ''), coalesce(last_error, ''),
+           NULL::timestamptz AS finished_at, 0, NULL::interval, 0::bigint,
+           CASE WHEN status IN ('FAILED', 'MANUAL_REQUIRED') THEN ` + lastClass + ` ELSE '' END,
+           CASE WHEN status IN ('FAILED', 'MANUAL_REQUIRED') THEN ` + lastStatus + ` ELSE 0 END
+    FROM delivery WHERE id = ANY (@ids)
+    UNION ALL
+    (SELECT DISTINCT ON (id, handler_id)
+            id, coalesce(handler_id, 0), result, greatest(attempts - 1, 0), max_retry_count,
+            NULL, claim_seq, claimed_at, NULL,
+            '', replay_no, coalesce(ordering_key, ''), coalesce(last_error, ''),
+            finished_at, response_status, duration, coalesce(dup_of, 0), '', 0
+     FROM outcome WHERE id = ANY (@ids) AND finished_at >= @since
+     ORDER BY id, handler_id, replay_no DESC)
+) AS d
+ORDER BY d.id DESC, d.handler_id DESC, d.finished_at DESC NULLS FIRST`
+
+// addDeliveries sets each message's status and its deliveries, in descending order of handler id.
+func addDeliveries(ctx context.Context, conn execer, messages []*inbox.MessageState) error {
+	if len(messages) == 0 {
+		return nil
+	}
+	ids := make([]int64, len(messages))
+	byID := make(map[int64]*inbox.MessageState, len(messages))
+	since := messages[0].ReceivedAt
+	for i, m := range messages {
+		ids[i], byID[m.ID] = m.ID, m
+		if m.ReceivedAt.Before(since) {
+			since = m.ReceivedAt
+		}
+	}
+	rows, _ := conn.Query(ctx, readDeliveries, planned, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-ledgerSlack)})
+	deliveries, err := pgx.CollectRows(rows, scanDelivery)
+	if err != nil {
+		return err
+	}
+	for _, d := range deliveries {
+		m := byID[d.Message]
+		if n := len(m.Deliveries); n > 0 && m.Deliveries[n-1].DeliveryID == d.DeliveryID {
+			continue // the outcome of an earlier run: the delivery is being replayed
+		}
+		d.Source, d.SourceID, d.MessageID, d.MessageType, d.BizKey = m.Source, m.SourceID, m.MessageID, m.MessageType, m.BizKey
+		d.ReceivedAt = m.ReceivedAt
+		m.Deliveries = append(m.Deliveries, d)
+	}
+	for _, m := range messages {
+		m.Status = inbox.Done // the default if its outcomes have already expired
+		if last := len(m.Deliveries) - 1; last >= 0 && m.Deliveries[last].DeliveryID.Handler == 0 {
+			// The message reached no handler on arrival. Any later delivery overrides this status.
+			m.CameToNone = true
+			m.Status, m.DupOf = m.Deliveries[last].Status, m.Deliveries[last].DupOf
+			m.Deliveries = m.Deliveries[:last]
+		}
+		if len(m.Deliveries) > 0 {
+			statuses := make([]inbox.Status, len(m.Deliveries))
+			for i, d := range m.Deliveries {
+				statuses[i] = d.Status
+			}
+			m.Status, m.Discarded = inbox.MessageStatus(statuses...)
+		}
+	}
+	return nil
+}
+
+func scanDelivery(row pgx.CollectableRow) (inbox.DeliveryState, error) {
+	var (
+		d                                          inbox.DeliveryState
+		status                                     string
+		nextRetry, claimedAt, leaseUntil, finished *time.Time
+		duration                                   *time.Duration
+	)
+	err := row.Scan(&d.Message, &d.DeliveryID.Handler, &status, &d.RetryCount, &d.MaxRetryCount, &nextRetry, &d.ClaimSeq,
+		&claimedAt, &leaseUntil, &d.Owner, &d.ReplayNo, &d.OrderingKey, &d.LastError, &finished, &d.ResponseStatus,
+		&duration, &d.DupOf, &d.LastClass, &d.LastResponseStatus, &d.Handler)
+	d.Status = inbox.Status(status)
+	d.NextRetryTime, d.ClaimedAt, d.LeaseUntil, d.FinishedAt = orZero(nextRetry), orZero(claimedAt), orZero(leaseUntil), orZero(finished)
+	d.Duration = orZero(duration)
+	return d, err
+}

@@ -1,0 +1,388 @@
+package postgres
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// Lists scan messages from the highest id down, and jobs from the lowest id up. A scan proceeds in steps. Each step
+// reads the next candidates from an index, and drops those that don't match the other filters. The work for one page
+// is limited too, so a filter that rarely matches yields short pages instead of a full scan.
+const (
+	messageStep = 500   // messages per step
+	liveStep    = 5_000 // rows per step in the table delivery, whose rows are narrow
+	maxWalked   = 5_000 // messages scanned per page; ten rows of delivery count as one
+
+	// A page starts no new step after this time, so a busy database returns shorter pages rather than slower ones.
+	walkTime = 100 * time.Millisecond
+)
+
+// clockSkew is the maximum disagreement between the order of ids and the order of times. A message's time is the start
+// of its transaction, which may wait for a lock before it gets an id.
+const clockSkew = time.Minute
+
+// scanPath is the index or table through which a scan finds its messages.
+type scanPath int
+
+const (
+	byNumber  scanPath = iota // the messages themselves, by id
+	byJob                     // the deliveries that a job has changed or skipped
+	byFailure                 // failed attempts
+	byStatus                  // unfinished deliveries, or the outcomes of messages that reached no handler
+	byType                    // only the type column of many messages
+	bySource                  // the newest messages of each source that the caller may see
+)
+
+// chooseScanPath picks the most selective path. Failed attempts, unfinished deliveries, and UNROUTED or DUPLICATE
+// messages are rare, so scanning them is fast. A filter by key is faster still.
+func chooseScanPath(f inbox.Filter, keyed bool) scanPath {
+	switch {
+	case keyed:
+		return byNumber
+	case f.Job != 0:
+		return byJob
+	case failedOnly(f):
+		return byFailure
+	case hasStatusIndex(f):
+		return byStatus
+	case f.MessageType != "":
+		return byType
+	case f.Within != nil && f.Within.Sources != nil && f.SourceID == 0:
+		return bySource
+	}
+	return byNumber
+}
+
+// hasStatusIndex reports whether a single index contains all messages with the filter's statuses.
+func hasStatusIndex(f inbox.Filter) bool {
+	unfinished := func(s inbox.Status) bool { return s != "" && !s.Finished() }
+	if len(f.Also) == 0 && (f.Status == inbox.Unrouted || f.Status == inbox.Duplicate) {
+		return true
+	}
+	return unfinished(f.Status) && !slices.ContainsFunc(f.Also, func(s inbox.Status) bool { return !unfinished(s) })
+}
+
+// walk calls take for each candidate message with first <= id < before, including its deliveries, until take returns
+// true. It returns the id at which it stopped, or 0 if nothing is left. walk applies the filter's message type, source
+// and times. take must apply the status and the handler.
+func (db *DB) walk(
+	ctx context.Context, f inbox.Filter, first, before int64, want int, take func(*inbox.MessageState) bool,
+) (next int64, err error) {
+	walked := 0
+	started := time.Now()
+	err = db.steps(ctx, f, first, before, want, func(
+		messages []*inbox.MessageState, rest int64, looked int,
+	) (bool, error) {
+		if err := db.complete(ctx, f, messages); err != nil {
+			return false, err
+		}
+		for _, m := range messages {
+			if take(m) {
+				next = m.ID
+				return false, nil
+			}
+		}
+		next = rest
+		walked += looked
+		return walked < maxWalked && time.Since(started) < walkTime, nil
+	})
+	return next, err
+}
+
+// steps calls each with successive batches of candidates, until each returns false or nothing is left. The filter's
+// message type, source and times are already applied. rest is the id at which the step stopped, or 0 if nothing is
+// left. looked is the step's cost, counted against maxWalked. want is the step size to use if every candidate matches.
+func (db *DB) steps(
+	ctx context.Context, f inbox.Filter, first, before int64, want int,
+	each func(messages []*inbox.MessageState, rest int64, looked int) (more bool, err error),
+) error {
+	w, some, err := db.newWalk(ctx, f, first, before)
+	if err != nil || !some {
+		return err
+	}
+	keyed := w.ids != nil || f.BizKey != "" || f.OrderingKey != ""
+	via := chooseScanPath(f, keyed)
+	if f.MessageType == "" && f.Status == "" && f.HandlerID == 0 && f.ErrorClass == "" && f.ResponseStatus == 0 &&
+		f.Job == 0 && (f.Within == nil || f.Within.Handlers == nil && !keyed) {
+		w.step = want
+	}
+	for {
+		messages, rest, looked, err := db.step(ctx, via, w, f)
+		if err != nil {
+			return err
+		}
+		messages = slices.DeleteFunc(messages, func(m *inbox.MessageState) bool {
+			return f.MessageType != "" && !inbox.Match(f.MessageType, m.MessageType) || !f.Within.Source(m.SourceID)
+		})
+		if more, err := each(messages, rest, looked); err != nil || !more || rest == 0 {
+			return err
+		}
+		if w.up {
+			w.first = rest + 1
+		} else {
+			w.before = rest
+		}
+		if via == byType {
+			w.step = min(typeStepsBy*w.step, typeStep)
+		}
+	}
+}
+
+// complete adds the deliveries that the caller may see to the messages. It omits deliveries that don't match the
+// filter's job or its conditions on failed attempts.
+func (db *DB) complete(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
+	if err := addDeliveries(ctx, db.pool, messages); err != nil {
+		return err
+	}
+	for _, m := range messages {
+		m.Limit(f.Within)
+	}
+	if f.Job != 0 {
+		if err := db.keepChosen(ctx, f, messages); err != nil {
+			return err
+		}
+	}
+	if failedOnly(f) {
+		return db.keepFailed(ctx, f, messages)
+	}
+	return nil
+}
+
+// newWalk narrows the range of ids to scan for the filter. If some is false, no message can match.
+func (db *DB) newWalk(ctx context.Context, f inbox.Filter, first, before int64) (w walkArgs, some bool, err error) {
+	w = walkArgs{
+		first: first, before: before, up: f.OldestFirst,
+		source: f.SourceID, handler: f.HandlerID, status: f.Status, also: f.Also, messageType: f.MessageType,
+		bizKey: f.BizKey, orderingKey: f.OrderingKey, from: f.From, to: f.To, step: messageStep, within: f.Within,
+		lastClass: f.LastClass, lastStatus: f.LastResponseStatus,
+	}
+	if f.MessageID != "" {
+		if w.ids, err = db.idsOf(ctx, f.SourceID, f.MessageID); err != nil || len(w.ids) == 0 {
+			return w, false, err
+		}
+	}
+	if f.Messages != nil {
+		if w.ids == nil {
+			w.ids = f.Messages
+		} else {
+			w.ids = slices.DeleteFunc(w.ids, func(id int64) bool { return !slices.Contains(f.Messages, id) })
+		}
+		if len(w.ids) == 0 {
+			return w, false, nil
+		}
+		w.first, w.before = max(w.first, slices.Min(w.ids)), min(w.before, slices.Max(w.ids)+1)
+	}
+	if !f.From.IsZero() {
+		first, err := db.firstAt(ctx, f.From.Add(-clockSkew))
+		if err != nil {
+			return w, false, err
+		}
+		w.first = max(w.first, first)
+	}
+	if !f.To.IsZero() {
+		last, err := db.firstAt(ctx, f.To.Add(clockSkew))
+		if err != nil {
+			return w, false, err
+		}
+		w.before = min(w.before, last)
+	}
+	return w, true, nil
+}
+
+type walkArgs struct {
+	before, first   int64 // the range of ids: first <= id < before
+	up              bool  // scan in ascending order
+	source, handler int64
+	status          inbox.Status
+	also            []inbox.Status
+	messageType     string // a glob; used only by the path byType
+	bizKey          string
+	orderingKey     string
+	ids             []int64   // nil matches any id
+	from, to        time.Time // the time of receipt: from is inclusive, to is exclusive, zero is unbounded
+	step            int       // the maximum number of candidates per step
+	within          *inbox.Reach
+
+	lastClass  inbox.Class // see inbox.Filter.LastClass
+	lastStatus int
+}
+
+// ordered reverses the order of a newest-first statement if the scan is ascending.
+func (w *walkArgs) ordered(statement string) string {
+	if w.up {
+		return strings.ReplaceAll(statement, "id DESC", "id")
+	}
+	return statement
+}
+
+// firstAt finds the approximate message id for a time, by binary search. The time has no index, but ids increase with
+// time.
+const firstAt = `
+WITH RECURSIVE step AS (
+    SELECT min(id) AS low, max(id) + 1 AS high FROM inbox_message
+    UNION ALL
+    SELECT CASE WHEN m.received_at < @time THEN m.id + 1 ELSE s.low END,
+           CASE WHEN m.received_at < @time THEN s.high ELSE s.low + (s.high - s.low) / 2 END
+    FROM step AS s
+    CROSS JOIN LATERAL (SELECT id, received_at FROM inbox_message
+                        WHERE id >= s.low + (s.high - s.low) / 2 ORDER BY id LIMIT 1) AS m
+    WHERE s.low < s.high
+)
+SELECT coalesce(max(low), 0) FROM step`
+
+func (db *DB) firstAt(ctx context.Context, t time.Time) (id int64, err error) {
+	err = db.pool.QueryRow(ctx, firstAt, planned, pgx.StrictNamedArgs{"time": t}).Scan(&id)
+	return id, err
+}
+
+// idsOf finds the messages with a provider's id through the unique key, in one source or in all.
+const idsOf = `
+SELECT k.id FROM source AS s JOIN inbox_key AS k ON k.source_id = s.id AND k.message_id = @message_id
+WHERE @source::bigint = 0 OR s.id = @source`
+
+func (db *DB) idsOf(ctx context.Context, source int64, messageID string) ([]int64, error) {
+	rows, _ := db.pool.Query(ctx, idsOf, planned, pgx.StrictNamedArgs{"source": source, "message_id": messageID})
+	return pgx.CollectRows(rows, pgx.RowTo[int64])
+}
+
+// messageColumns doesn't search long headers for the User-Agent of a test event. Long headers may be stored out of
+// line, and a test event's headers are short.
+const messageColumns = `
+SELECT id, received_at, source_id, message_id, message_type, event_time, coalesce(biz_key, ''),
+       coalesce(ordering_key, ''), content_type, octet_length(body),
+       coalesce((SELECT name FROM source AS s WHERE s.id = m.source_id), ''),
+       CASE WHEN octet_length(headers) > 2000 THEN false
+            ELSE position(E'\nUser-Agent: ` + inbox.TestUserAgent + `\r'::bytea IN E'\n'::bytea || headers) > 0 END`
+
+// walkMessages reads the next messages by id. The time range prunes partitions.
+const walkMessages = messageColumns + `
+FROM inbox_message AS m
+WHERE id < @before AND id >= @first
+  AND (@source::bigint = 0 OR source_id = @source)
+  AND (@biz_key::text = '' OR biz_key = @biz_key)
+  AND (@ordering_key::text = '' OR ordering_key = @ordering_key)
+  AND (@ids::bigint[] IS NULL OR id = ANY (@ids))
+  AND received_at >= @from AND received_at < @to
+ORDER BY id DESC LIMIT @step`
+
+func stepMessages(
+	ctx context.Context, conn execer, w walkArgs,
+) (messages []*inbox.MessageState, rest int64, looked int, err error) {
+	rows, _ := conn.Query(ctx, w.ordered(walkMessages), planned, pgx.StrictNamedArgs{
+		"before": w.before, "first": w.first, "source": w.source, "biz_key": w.bizKey, "ordering_key": w.orderingKey,
+		"ids": w.ids, "from": orInfinity(w.from, pgtype.NegativeInfinity), "to": orInfinity(w.to, pgtype.Infinity),
+		"step": w.step,
+	})
+	messages, err = pgx.CollectRows(rows, scanMessageState)
+	if err == nil && len(messages) == w.step {
+		rest = messages[len(messages)-1].ID
+	}
+	return messages, rest, len(messages), err
+}
+
+func scanMessageState(row pgx.CollectableRow) (*inbox.MessageState, error) {
+	var (
+		m         inbox.MessageState
+		eventTime *time.Time
+	)
+	err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.MessageID, &m.MessageType, &eventTime, &m.BizKey,
+		&m.OrderingKey, &m.ContentType, &m.BodySize, &m.Source, &m.Test)
+	m.EventTime = orZero(eventTime)
+	return &m, err
+}
+
+// candidate is a message that a step has found.
+type candidate struct {
+	id     int64
+	at     time.Time
+	wanted bool
+	rows   int // the number of rows scanned for it
+}
+
+func scanCandidate(row pgx.CollectableRow) (c candidate, err error) {
+	err = row.Scan(&c.id, &c.at, &c.wanted, &c.rows)
+	return c, err
+}
+
+// step reads the next messages on a scan path. rest is the id to continue from, or 0 if nothing is left. looked is the
+// step's cost, counted against maxWalked.
+func (db *DB) step(
+	ctx context.Context, via scanPath, w walkArgs, f inbox.Filter,
+) (messages []*inbox.MessageState, rest int64, looked int, err error) {
+	var (
+		statement string
+		args      pgx.StrictNamedArgs
+	)
+	switch via {
+	case byNumber:
+		return stepMessages(ctx, db.pool, w)
+	case byJob:
+		return db.stepChosen(ctx, w, f)
+	case byFailure:
+		return db.stepFailed(ctx, w, f)
+	case byStatus:
+		statement, args = statusStatement(&w)
+	case byType:
+		statement, args = typeStatement(&w)
+	case bySource:
+		statement, args = sourceStatement(&w)
+	}
+	candidates, rest, looked, err := db.candidates(ctx, w, statement, args, statement == walkUnfinished)
+	if err != nil || len(candidates) == 0 {
+		return nil, rest, looked, err
+	}
+	// The candidates' time range prunes the partitions of other days.
+	first, last := candidates[0].at, candidates[0].at
+	for _, c := range candidates {
+		w.ids = append(w.ids, c.id)
+		if c.at.Before(first) {
+			first = c.at
+		}
+		if c.at.After(last) {
+			last = c.at
+		}
+	}
+	if w.from.Before(first) {
+		w.from = first
+	}
+	if last = last.Add(time.Microsecond); w.to.IsZero() || w.to.After(last) {
+		w.to = last
+	}
+	w.step = len(w.ids)
+	messages, _, _, err = stepMessages(ctx, db.pool, w)
+	return messages, rest, looked, err
+}
+
+// candidates runs one step of a statement and returns its matching candidates. rest and looked are as for step.
+// counted means that one candidate can represent several rows.
+func (db *DB) candidates(
+	ctx context.Context, w walkArgs, statement string, args pgx.StrictNamedArgs, counted bool,
+) (candidates []candidate, rest int64, looked int, err error) {
+	rows, _ := db.pool.Query(ctx, w.ordered(statement), planned, args)
+	if candidates, err = pgx.CollectRows(rows, scanCandidate); err != nil {
+		return nil, 0, 0, err
+	}
+	for _, c := range candidates {
+		looked += c.rows
+	}
+	if looked == w.step {
+		if counted && len(candidates) > 1 {
+			// The step may have read only some of its last message's rows.
+			candidates = candidates[:len(candidates)-1]
+		}
+		rest = candidates[len(candidates)-1].id
+	}
+	candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return !c.wanted })
+	if len(candidates) > messageStep {
+		candidates = candidates[:messageStep]
+		rest = candidates[messageStep-1].id
+	}
+	return candidates, rest, max(looked/10, len(candidates)), nil
+}

@@ -1,0 +1,62 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// discardOrphans discards the deliveries of deleted handlers, with one branch for each partial index. It leaves
+// PROCESSING deliveries to their processor, so that the result is recorded; a later page finds them if necessary.
+//
+// The DELETE uses index lookups (see keepPlans). A hash or merge join would read the whole table, including all dead
+// rows that an old snapshot keeps, only to find nothing.
+const discardOrphans = `
+WITH orphan AS (
+    SELECT d.id, d.handler_id
+    FROM handler AS h
+    CROSS JOIN LATERAL (
+        SELECT * FROM (SELECT id, handler_id FROM delivery
+                       WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
+                       LIMIT @page FOR UPDATE SKIP LOCKED) AS ready
+        UNION ALL
+        SELECT * FROM (SELECT id, handler_id FROM delivery
+                       WHERE handler_id = h.id AND status = 'WAITING'
+                       LIMIT @page FOR UPDATE SKIP LOCKED) AS waiting
+        UNION ALL
+        SELECT * FROM (SELECT id, handler_id FROM delivery
+                       WHERE handler_id = h.id AND status = 'MANUAL_REQUIRED'
+                       LIMIT @page FOR UPDATE SKIP LOCKED) AS parked
+    ) AS d
+    WHERE h.deleted_at IS NOT NULL
+), finished AS (
+    DELETE FROM delivery AS d USING orphan AS o WHERE d.id = ANY (ARRAY [o.id]) AND d.handler_id = ANY (ARRAY [o.handler_id])
+    RETURNING d.*
+)
+INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
+                     max_retry_count, result, ordering_key, last_error)
+SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retry_count, max_retry_count,
+       'DISCARDED', ordering_key, 'the handler was deleted'
+FROM finished
+RETURNING id`
+
+// DiscardOrphans discards a page of deliveries of deleted handlers, and returns how many. It deletes their lanes
+// first, so that no lane needs to be advanced.
+func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
+	if _, err := db.pool.Exec(ctx, endOrphanLanes, planned, pgx.StrictNamedArgs{"page": page}); err != nil {
+		return 0, fmt.Errorf("delete the lanes of deleted handlers: %w", mapError(err))
+	}
+	var messages []int64
+	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) (err error) {
+		rows, _ := tx.Query(ctx, discardOrphans, planned, pgx.StrictNamedArgs{"page": page})
+		if messages, err = pgx.CollectRows(rows, pgx.RowTo[int64]); err != nil || len(messages) == 0 {
+			return err
+		}
+		return releaseBizKeys(ctx, tx, messages)
+	})
+	if err != nil {
+		return 0, fmt.Errorf("discard deliveries of deleted handlers: %w", mapError(err))
+	}
+	return len(messages), nil
+}
