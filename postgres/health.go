@@ -58,25 +58,14 @@ func (db *DB) readHealthRecords(ctx context.Context, within *inbox.Reach, v *inb
 // readBusyHandlers finds the handlers that have unfinished deliveries. It reads one entry per handler from each
 // partial index, so thousands of idle handlers cost nothing.
 var readBusyHandlers = `
-WITH RECURSIVE ready AS (` + nextHandler("ready", "status IN ('PENDING', 'FAILED')") + `
-), waiting AS (` + nextHandler("waiting", "status = 'WAITING'") + `
-), parked AS (` + nextHandler("parked", "status = 'MANUAL_REQUIRED'") + `
-)
-SELECT id
+WITH RECURSIVE ` + firstPerHandler("ready", "handler_id", "status IN ('PENDING', 'FAILED')") + `,
+` + firstPerHandler("waiting", "handler_id", "status = 'WAITING'") + `,
+` + firstPerHandler("parked", "handler_id", "status = 'MANUAL_REQUIRED'") + `
+SELECT handler_id
 FROM (TABLE ready UNION TABLE waiting UNION TABLE parked
       UNION SELECT handler_id FROM delivery WHERE status = 'PROCESSING') AS busy
-WHERE id IS NOT NULL AND (@handlers::bigint[] IS NULL OR id = ANY (@handlers))
-ORDER BY id`
-
-// nextHandler returns the body of a recursive query with the given name. The query lists the distinct handlers of the
-// deliveries that match condition.
-func nextHandler(name, condition string) string {
-	return fmt.Sprintf(`
-    SELECT min(handler_id) AS id FROM delivery WHERE %[2]s
-    UNION ALL
-    SELECT (SELECT min(handler_id) FROM delivery WHERE %[2]s AND handler_id > %[1]s.id)
-    FROM %[1]s WHERE id IS NOT NULL`, name, condition)
-}
+WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)
+ORDER BY handler_id`
 
 const readActivity = `
 SELECT handler_id, attempted_at, done_at, failed_at, recent FROM handler_activity
