@@ -27,15 +27,10 @@ var queues = map[string]queue.Driver{
 	"nats+tls":  nats.Driver{},
 }
 
-// ownedReader is a reader that records its source at the broker, so that no other source takes its messages.
-type ownedReader interface {
-	SetOwner(name string)
-}
-
 // setOwner passes the source's identity to a reader that records it. The identity stays the same if the source is
 // deleted and recreated, and differs between installations.
 func setOwner(reader queue.Reader, s *inbox.Source, db *postgres.DB) error {
-	owned, ok := reader.(ownedReader)
+	owned, ok := reader.(queue.Owned)
 	if !ok {
 		return nil
 	}

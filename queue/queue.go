@@ -75,6 +75,13 @@ type Balanced interface {
 	Balanced()
 }
 
+// Owned is a Reader that records its source at the broker, so that no other source takes its messages.
+type Owned interface {
+	Reader
+	// SetOwner sets the source's identity. It must be called before Next.
+	SetOwner(name string)
+}
+
 // GapError reports messages that a queue removed before they were read. A gap may be reported again, by any instance.
 type GapError struct {
 	Gaps []inbox.QueueGap

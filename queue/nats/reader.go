@@ -49,6 +49,8 @@ type reader struct {
 	closed bool
 }
 
+var _ queue.Owned = (*reader)(nil)
+
 // Reader returns a reader of the stream that the URL names.
 func (Driver) Reader(cfg queue.Config) (queue.Reader, error) {
 	if err := cfg.URL.Only("stream", "consumer", "subject", "domain"); err != nil {

@@ -73,6 +73,11 @@ func (s *socket) send() {
 	}
 }
 
+// lingerer is a connection that can drop its unsent bytes when it is closed.
+type lingerer interface{ SetLinger(seconds int) error }
+
+var _ lingerer = (*net.TCPConn)(nil)
+
 // end closes the connection. The caller must hold mu.
 func (s *socket) end(err error) {
 	if s.err != nil {
@@ -81,7 +86,7 @@ func (s *socket) end(err error) {
 	s.err = err
 	s.more.Signal()
 	// Drop the bytes that the kernel hasn't sent yet, which could arrive after the next connection's data.
-	if tcp, ok := s.Conn.(interface{ SetLinger(int) error }); ok {
+	if tcp, ok := s.Conn.(lingerer); ok {
 		_ = tcp.SetLinger(0)
 	}
 	_ = s.Conn.Close()

@@ -282,10 +282,15 @@ func (s *socket) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// lingerer is a connection that can drop its unsent bytes when it is closed.
+type lingerer interface{ SetLinger(seconds int) error }
+
+var _ lingerer = (*net.TCPConn)(nil)
+
 // Close drops the bytes that the kernel hasn't sent yet, which could arrive after the next connection's data.
 func (s *socket) Close() error {
 	s.closed()
-	if tcp, ok := s.Conn.(interface{ SetLinger(int) error }); ok {
+	if tcp, ok := s.Conn.(lingerer); ok {
 		_ = tcp.SetLinger(0)
 	}
 	return s.Conn.Close()

@@ -44,6 +44,8 @@ type reader struct {
 // round-robin, or to the single active consumer.
 type sharedReader struct{ *reader }
 
+var _ queue.Balanced = sharedReader{}
+
 func (sharedReader) Balanced() {}
 
 // Reader returns a reader of the queue that the URL names.
