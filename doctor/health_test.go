@@ -220,6 +220,24 @@ func TestUnroutedTypes(t *testing.T) {
 	}
 }
 
+func TestUnroutedUnmeasured(t *testing.T) {
+	t.Parallel()
+	judge := Judge{
+		Sources:  []*inbox.Source{{ID: 1, Name: "shop", Enabled: true}, {ID: 2, Name: "disabled"}},
+		Handlers: []*inbox.Handler{{ID: 1, Name: "books", Sources: []string{"*"}}},
+		Vitals:   &inbox.Vitals{Stats: inbox.Stats{At: now}, UnroutedError: "the disk is full"},
+	}
+	all := judge.Assess(nil)
+	for i, want := range []string{"unknown unrouted_unmeasured", "paused", "idle"} {
+		if got := summary(all[i]); got != want {
+			t.Fatalf("the health of %s is %q, want %q", all[i].Name, got, want)
+		}
+	}
+	if problem := all[0].Findings[0].Problem; !strings.Contains(problem, "the disk is full") {
+		t.Errorf("the problem is %q, want the reason", problem)
+	}
+}
+
 func TestSourceThatRefusesSlowly(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {

@@ -102,6 +102,7 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 		v.requests(s, m, cmp.Or(j.RefusedRatio, defaultRefusedRatio))
 	}
 	v.suspiciousSecrets(s, j.Secrets)
+	v.unroutedUnmeasured(s, j.Vitals.UnroutedError)
 	if !slices.ContainsFunc(j.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(s.Name) }) {
 		v.report(inbox.HealthIdle, severityNote, "source_without_handler", about+"has no handler that subscribes to it",
 			"Its messages are stored but not delivered.").addCommand(createHandler(s.Name))

@@ -81,3 +81,13 @@ func (f finding) orIgnore(s *inbox.Source, types []inbox.UnroutedType) {
 		f.addAlternative(ignoreUnrouted(s.Name, globs))
 	}
 }
+
+// unroutedUnmeasured reports that the leader can't count unrouted messages. reason is "" if it can.
+func (v *verdict) unroutedUnmeasured(s *inbox.Source, reason string) {
+	if reason != "" {
+		v.find(inbox.HealthUnknown, warning, "unrouted_unmeasured",
+			"The leader can't count the unrouted messages of the source "+s.Name+": "+reason,
+			"Messages that reach no handler may go unnoticed. The leader tries again every few seconds.",
+		).typed("inboxd messages list --status UNROUTED --source " + s.Name)
+	}
+}

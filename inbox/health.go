@@ -61,6 +61,10 @@ type Vitals struct {
 	Unrouted []UnroutedType     // grouped by source, most frequent type first
 	Records  map[Subject]HealthRecord
 	Led      bool // there is an active leader, so Records is up to date
+
+	// UnroutedError is why the leader's latest update of Unrouted failed, so that it may be outdated. It is "" if the
+	// update succeeded.
+	UnroutedError string
 }
 
 // Activity summarizes a handler's most recent attempts.

@@ -74,17 +74,27 @@ func (m *Monitor) Run(ctx context.Context) error {
 func (m *Monitor) turn(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, assessTimeout)
 	defer cancel()
-	var errCollect error
-	m.unrouted, errCollect = m.cfg.Store.CollectUnrouted(ctx, m.unrouted)
+	errCollect := m.collectUnrouted(ctx)
 	snapshot := m.cfg.Snapshots.Current()
 	vitals, err := m.cfg.Store.Vitals(ctx, nil)
 	if err != nil {
 		m.metrics.show(unknown(snapshot))
 		return err
 	}
+	if errCollect != nil && vitals.UnroutedError == "" { // the store couldn't save the failure either
+		vitals.UnroutedError = errCollect.Error()
+	}
 	assessments := m.cfg.Assess(snapshot, vitals)
 	m.metrics.show(assessments)
 	return errors.Join(errCollect, m.record(ctx, snapshot, vitals, assessments))
+}
+
+// collectUnrouted gets only half of the turn's time, so that health is still assessed if it times out.
+func (m *Monitor) collectUnrouted(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, assessTimeout/2)
+	defer cancel()
+	m.unrouted, err = m.cfg.Store.CollectUnrouted(ctx, m.unrouted)
+	return err
 }
 
 // record sends the notices that are due, and then stores the health records that have changed.

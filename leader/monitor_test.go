@@ -25,6 +25,8 @@ type monitored struct {
 	records  map[inbox.Subject]inbox.HealthRecord
 	notices  []inbox.Notice // without duplicates, as the inbox stores them
 	registry *prometheus.Registry
+
+	unroutedError string // as the latest assessment saw it
 }
 
 var (
@@ -47,11 +49,18 @@ func (m *monitored) Current() (s *inbox.Snapshot) {
 	return s
 }
 
-func (m *monitored) CollectUnrouted(_ context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error) {
-	return from, nil
+func (m *monitored) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error) {
+	if m.do("CollectUnrouted hangs", func() {}) != nil {
+		<-ctx.Done()
+		return from, ctx.Err()
+	}
+	return from, m.do("CollectUnrouted", func() {})
 }
 
-func (m *monitored) Vitals(context.Context, *inbox.Reach) (*inbox.Vitals, error) {
+func (m *monitored) Vitals(ctx context.Context, _ *inbox.Reach) (*inbox.Vitals, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	v := &inbox.Vitals{Stats: inbox.Stats{At: time.Now()}}
 	return v, m.do("Vitals", func() { v.Records = maps.Clone(m.records) })
 }
@@ -77,9 +86,10 @@ func (m *monitored) run(t *testing.T) {
 	m.records, m.registry = map[inbox.Subject]inbox.HealthRecord{}, prometheus.NewRegistry()
 	monitor := NewMonitor(MonitorConfig{
 		Store: m, Snapshots: m, Leading: func() bool { return true }, Registerer: m.registry,
-		Assess: func(*inbox.Snapshot, *inbox.Vitals) []inbox.Assessment {
+		Assess: func(_ *inbox.Snapshot, v *inbox.Vitals) []inbox.Assessment {
 			a := inbox.Assessment{Subject: inbox.Subject{HandlerID: books.ID}, Name: books.Name}
 			_ = m.do("", func() { a.State, a.Findings = m.state, make([]inbox.Finding, 2) })
+			_ = m.do("", func() { m.unroutedError = v.UnroutedError })
 			return []inbox.Assessment{a}
 		},
 	})
@@ -156,6 +166,27 @@ func TestMonitorShowsUnknownWithoutMeasurements(t *testing.T) {
 			if shown := fmt.Sprint(families); err != nil || !strings.Contains(shown, `"`+step[1]+`"`) {
 				t.Errorf("the metrics are %s, %v; want the state %s", shown, err, step[1])
 			}
+		}
+	})
+}
+
+func TestMonitorAssessesAFailedCollection(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		m := &monitored{state: inbox.HealthHealthy, snapshot: &inbox.Snapshot{Handlers: []*inbox.Handler{books}}}
+		m.run(t)
+		for _, step := range []struct{ fails, want string }{
+			{"CollectUnrouted", inbox.ErrUnavailable.Error()},
+			{"CollectUnrouted hangs", context.DeadlineExceeded.Error()},
+			{"", ""},
+		} {
+			_ = m.do("", func() { m.fails = step.fails })
+			time.Sleep(2 * outdatedAfter) // of the bubble's clock
+			_ = m.do("", func() {
+				if m.unroutedError != step.want {
+					t.Errorf("%q: UnroutedError = %q, want %q", step.fails, m.unroutedError, step.want)
+				}
+			})
 		}
 	})
 }

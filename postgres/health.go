@@ -26,7 +26,9 @@ func (db *DB) Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, e
 }
 
 const (
-	readLed = `SELECT now(), coalesce((SELECT expires_at > now() FROM leader), false)`
+	readLed = `
+SELECT now(), coalesce((SELECT expires_at > now() FROM leader), false),
+       coalesce((SELECT unrouted_error FROM leader), '')`
 
 	readHealthRecords = `
 SELECT source_id, handler_id, state, since, wait_since, wait_count, wait_oldest, announced, changed_at
@@ -52,7 +54,7 @@ func (db *DB) readHealthRecords(ctx context.Context, within *inbox.Reach, v *inb
 	if err != nil {
 		return err
 	}
-	return db.pool.QueryRow(ctx, readLed).Scan(&v.At, &v.Led)
+	return db.pool.QueryRow(ctx, readLed).Scan(&v.At, &v.Led, &v.UnroutedError)
 }
 
 // readBusyHandlers finds the handlers that have unfinished deliveries. It reads one entry per handler from each

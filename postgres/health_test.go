@@ -1,6 +1,7 @@
 package postgres_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -16,6 +17,34 @@ func (f *fixture) vitals(t *testing.T, within *inbox.Reach) *inbox.Vitals {
 		t.Fatal(err)
 	}
 	return v
+}
+
+// TestUnroutedFailureIsReported: Vitals has the reason for a failed collection until the next one succeeds.
+func TestUnroutedFailureIsReported(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	collect := func(ctx context.Context, wantFailure bool, want string) {
+		t.Helper()
+		_, err := f.CollectUnrouted(ctx, inbox.UnroutedCursor{})
+		got := f.vitals(t, nil).UnroutedError
+		if (err != nil) != wantFailure || (got == "") != (want == "") || !strings.Contains(got, want) {
+			t.Errorf("CollectUnrouted = %v, and UnroutedError = %q, want %q", err, got, want)
+		}
+	}
+	m := f.message("unrouted")
+	m.Routes = nil
+	f.insert(t, m)
+	f.exec(t, `ALTER TABLE unrouted ADD CONSTRAINT broken CHECK (false)`)
+	collect(t.Context(), true, "23514")
+	f.exec(t, `ALTER TABLE unrouted DROP CONSTRAINT broken`)
+	collect(t.Context(), false, "")
+
+	shutdown, cancel := context.WithCancel(t.Context())
+	cancel()
+	collect(shutdown, true, "")
+	expired, cancel := context.WithDeadline(t.Context(), time.Time{})
+	defer cancel()
+	collect(expired, true, "time")
 }
 
 // TestUnrouted: a frequent type doesn't hide a rare one, and delivered or removed messages aren't counted.

@@ -1,7 +1,9 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -74,9 +76,30 @@ GROUP BY source_id, message_type
 ORDER BY source_id, count(*) DESC, message_type`
 )
 
-// CollectUnrouted updates the sample of unrouted messages that Vitals counts, and returns the cursor for the next
-// call.
+const saveUnroutedError = `UPDATE leader SET unrouted_error = @error WHERE unrouted_error <> @error`
+
+// CollectUnrouted updates the sample of unrouted messages that Vitals counts, and returns the cursor for the next call.
+// It stores the reason for a failure, so that Vitals reports it on every instance until a later call succeeds.
 func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error) {
+	next, err := db.collectUnrouted(ctx, from)
+	reason := ""
+	if err != nil {
+		next, reason = from, advice.Explain(err).Error()
+	}
+	if !errors.Is(ctx.Err(), context.Canceled) { // a shutdown is not a failure
+		// The failure may be that ctx has timed out.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), connectTimeout)
+		defer cancel()
+		_, errSave := db.pool.Exec(ctx, saveUnroutedError, pgx.StrictNamedArgs{"error": inbox.ErrorText(reason)})
+		err = cmp.Or(err, errSave)
+	}
+	if err != nil {
+		return next, fmt.Errorf("collect unrouted messages: %w", mapError(err))
+	}
+	return next, nil
+}
+
+func (db *DB) collectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error) {
 	next := from
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var (
@@ -102,10 +125,7 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 		_, err = tx.Exec(ctx, trimUnrouted, planned, pgx.StrictNamedArgs{"kept": unroutedKept})
 		return err
 	})
-	if err != nil {
-		return from, fmt.Errorf("collect unrouted messages: %w", mapError(err))
-	}
-	return next, nil
+	return next, err
 }
 
 func (db *DB) readUnrouted(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) (err error) {
