@@ -6,7 +6,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestMatch: a type is found by its own name, whatever characters it has, and patterns stay patterns.
+// TestMatch: a type matches its own name, whatever characters it contains, and globs still work as globs.
 func TestMatch(t *testing.T) {
 	const merchant = "v2.core.account[configuration.merchant].updated"
 	for _, test := range []struct {
@@ -14,7 +14,7 @@ func TestMatch(t *testing.T) {
 		want       bool
 	}{
 		{merchant, merchant, true},
-		{merchant, "v2.core.accountm.updated", true}, // a class of characters, too
+		{merchant, "v2.core.accountm.updated", true}, // brackets are also a character class
 		{merchant, "v2.core.account.updated", false},
 		{"v2.core.account[configuration.merchant].*", merchant, true},
 		{"v2.core.account[*", merchant, true},

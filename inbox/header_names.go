@@ -21,13 +21,15 @@ const (
 // and credentialPrefixes.
 var droppedHeaders = map[string]headerKind{
 	// Hop-by-hop, RFC 9110 section 7.6.1.
-	"Connection": connectionHeader, "Keep-Alive": connectionHeader, "Proxy-Connection": connectionHeader, "Te": connectionHeader,
+	"Connection": connectionHeader, "Keep-Alive": connectionHeader, "Proxy-Connection": connectionHeader,
+	"Te":      connectionHeader,
 	"Trailer": connectionHeader, "Transfer-Encoding": connectionHeader, "Upgrade": connectionHeader,
 	"Proxy-Authenticate": connectionHeader | credentialHeader, "Proxy-Authorization": connectionHeader | credentialHeader,
 
 	// These are set for each outgoing request. The handler's response goes to inboxd, so the encodings that the provider
 	// accepts are irrelevant, and gzip would make a stored error response unreadable.
-	"Expect": connectionHeader, "Content-Length": connectionHeader, "Content-Type": connectionHeader, "Accept-Encoding": connectionHeader,
+	"Expect": connectionHeader, "Content-Length": connectionHeader, "Content-Type": connectionHeader,
+	"Accept-Encoding": connectionHeader,
 
 	// Of these, only Cookie appears in modern requests.
 	"Cookie": credentialHeader, "Cookie2": connectionHeader | credentialHeader,
@@ -37,12 +39,14 @@ var droppedHeaders = map[string]headerKind{
 	// Azure API Management and Functions. For App Service, see credentialPrefixes.
 	"Ocp-Apim-Subscription-Key": credentialHeader, "X-Functions-Key": credentialHeader, "X-Zumo-Auth": credentialHeader,
 	// AWS Verified Access, requests signed with an IAM role's credentials, and CloudFront as used in AWS's examples.
-	"X-Amzn-Ava-User-Context": credentialHeader, "X-Amz-Security-Token": credentialHeader, "X-Origin-Verify": credentialHeader,
+	"X-Amzn-Ava-User-Context": credentialHeader, "X-Amz-Security-Token": credentialHeader,
+	"X-Origin-Verify": credentialHeader,
 	// Envoy and Istio use this header to pass on the client certificate that they verified.
 	"X-Forwarded-Client-Cert": credentialHeader,
 	// Pomerium, RapidAPI, Netlify's signed proxy redirects.
-	"X-Pomerium-Jwt-Assertion-For": credentialHeader, "X-Rapidapi-Key": credentialHeader, "X-Rapidapi-Proxy-Secret": credentialHeader,
-	"X-Nf-Sign": credentialHeader,
+	"X-Pomerium-Jwt-Assertion-For": credentialHeader, "X-Rapidapi-Key": credentialHeader,
+	"X-Rapidapi-Proxy-Secret": credentialHeader,
+	"X-Nf-Sign":               credentialHeader,
 	// Vercel's deployment protection.
 	"X-Vercel-Oidc-Token": credentialHeader, "X-Vercel-Protection-Bypass": credentialHeader,
 	"X-Vercel-Trusted-Oidc-Idp-Token": credentialHeader,

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestCredentialHeaders: names as their vendors write them.
+// TestCredentialHeaders uses the header names as their vendors spell them.
 func TestCredentialHeaders(t *testing.T) {
 	for _, name := range []string{
 		"authorization", "Cookie", "apikey", "x-api-key",

@@ -7,8 +7,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestHeaders: the database has messages whose headers were written by earlier releases, so their bytes stay as they
-// are.
+// TestHeaders: the stored format must not change, because databases contain headers written by earlier releases.
 func TestHeaders(t *testing.T) {
 	received := map[string][]string{"X-Two": {"a", ""}, "X-Odd": {"\xff: b"}, "Cookie": {"c"}}
 	notes := inbox.Notes{ContentType: "text/\xff", Derived: true, SecretID: "s1"}
@@ -40,7 +39,7 @@ func TestHeaders(t *testing.T) {
 	}
 }
 
-// TestMalformedHeaders: whatever the bytes are, a note is none of the headers, and reading ends.
+// TestMalformedHeaders: for any bytes, a note is never returned as a header, and parsing terminates.
 func TestMalformedHeaders(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                  "",

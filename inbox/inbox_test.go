@@ -175,7 +175,7 @@ func TestReplaceAccessKey(t *testing.T) {
 	}
 }
 
-// answers are what expressions say, by their text.
+// answers maps the text of an expression to its result.
 type answers map[string]inbox.Answer
 
 func (a answers) Evaluate(_ *inbox.Message, _ *inbox.Source, expressions []string) []inbox.Answer {
@@ -186,7 +186,7 @@ func (a answers) Evaluate(_ *inbox.Message, _ *inbox.Source, expressions []strin
 	return said
 }
 
-// TestRouteNotesFailures: what is noted of expressions is of the latest routing, and leaves alone what else is known.
+// TestRouteNotesFailures: routing replaces the notes about failed expressions, and keeps all other notes.
 func TestRouteNotesFailures(t *testing.T) {
 	all := []string{"*"}
 	s := inbox.Snapshot{Handlers: []*inbox.Handler{

@@ -10,8 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestSnapshotFollows: through many changes a snapshot that follows another finds what one finds that goes through
-// everything.
+// TestSnapshotFollows: after many changes, an indexed snapshot gives the same results as a linear scan.
 func TestSnapshotFollows(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 7))
 	pick := func(from ...string) string { return from[random.IntN(len(from))] }
@@ -85,7 +84,7 @@ func TestSnapshotFollows(t *testing.T) {
 	}
 }
 
-// manyHandlers are of services with a type each, and a few that want everything.
+// manyHandlers returns handlers that each subscribe to one type, and a few that subscribe to everything.
 func manyHandlers(n int) []*inbox.Handler {
 	handlers := make([]*inbox.Handler, n)
 	for i := range handlers {
@@ -100,7 +99,7 @@ func manyHandlers(n int) []*inbox.Handler {
 	return handlers
 }
 
-// BenchmarkRoute routes a message that three handlers want.
+// BenchmarkRoute routes a message that three handlers subscribe to.
 func BenchmarkRoute(b *testing.B) {
 	for _, n := range []int{10, 500, 5000} {
 		b.Run(fmt.Sprint("handlers=", n), func(b *testing.B) {
@@ -116,7 +115,7 @@ func BenchmarkRoute(b *testing.B) {
 	}
 }
 
-// BenchmarkFollow takes in the change of one handler.
+// BenchmarkFollow updates the index after a change to one handler.
 func BenchmarkFollow(b *testing.B) {
 	for _, n := range []int{10, 500, 5000} {
 		b.Run(fmt.Sprint("handlers=", n), func(b *testing.B) {

@@ -30,7 +30,7 @@ func TestStoredKey(t *testing.T) {
 		seen[got] = key
 	}
 
-	// The hash is that of sha256sum.
+	// The expected hash comes from sha256sum.
 	const want = "a?b~sha256:59b271ae1bbcb1d31d41929817f4b16fb439eb4f31520b5ad1d5ce98920a7138"
 	if got := inbox.StoredKey("a\x00b"); got != want {
 		t.Errorf("StoredKey = %q, want %q", got, want)

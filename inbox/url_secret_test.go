@@ -5,7 +5,7 @@ import "testing"
 func TestMaskURL(t *testing.T) {
 	password := &Credentials{Basic: &BasicCredential{Password: "a"}}
 	for _, tt := range []struct {
-		url, want   string // "" wants it unchanged
+		url, want   string // a want of "" means unchanged
 		credentials *Credentials
 	}{
 		{"https://a.example/hook?code=abc&tenant=acme", "https://a.example/hook?code=***&tenant=acme", nil},

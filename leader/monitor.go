@@ -103,7 +103,9 @@ func (m *Monitor) record(
 ) error {
 	// If no handler subscribes to notices, nothing counts as announced. A handler that is created later is then notified
 	// of the problems that still exist.
-	hasSubscriber := slices.ContainsFunc(snapshot.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(inbox.OwnSource) })
+	hasSubscriber := slices.ContainsFunc(snapshot.Handlers, func(h *inbox.Handler) bool {
+		return h.SubscribesTo(inbox.OwnSource)
+	})
 	var (
 		changed []inbox.HealthRecord
 		errs    []error

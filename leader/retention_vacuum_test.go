@@ -193,7 +193,10 @@ func TestRetentionArchivesFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		f := &fakeMaintenanceStore{leads: true, full: errors.New("the disk is full"), busy: "m1", days: []inbox.ExpiredDay{expiredDay("m1"), expiredDay("o1")}}
+		f := &fakeMaintenanceStore{
+			leads: true, full: errors.New("the disk is full"), busy: "m1",
+			days: []inbox.ExpiredDay{expiredDay("m1"), expiredDay("o1")},
+		}
 		r := NewRetention(RetentionConfig{Store: f, Archiver: f, Leading: f.leading, Registerer: prometheus.NewRegistry()})
 		go func() { _ = r.Run(ctx) }()
 		for _, hour := range []struct {

@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestBreakersAreAnnouncedOnce: operators hear of a handler's breaker when the first instance opens it and when the first closes it,
-// which closes it for all; one that is gone keeps none open.
+// TestBreakersAreAnnouncedOnce: operators get a notice when the first instance opens a handler's breaker, and when the
+// first closes it, which closes it for all. An instance that has stopped keeps no breaker open.
 func TestBreakersAreAnnouncedOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -177,7 +177,8 @@ func addDeliveries(ctx context.Context, conn execer, messages []*inbox.MessageSt
 		if n := len(m.Deliveries); n > 0 && m.Deliveries[n-1].DeliveryID == d.DeliveryID {
 			continue // the outcome of an earlier run: the delivery is being replayed
 		}
-		d.Source, d.SourceID, d.MessageID, d.MessageType, d.BizKey = m.Source, m.SourceID, m.MessageID, m.MessageType, m.BizKey
+		d.Source, d.SourceID = m.Source, m.SourceID
+		d.MessageID, d.MessageType, d.BizKey = m.MessageID, m.MessageType, m.BizKey
 		d.ReceivedAt = m.ReceivedAt
 		m.Deliveries = append(m.Deliveries, d)
 	}
@@ -211,7 +212,8 @@ func scanDelivery(row pgx.CollectableRow) (inbox.DeliveryState, error) {
 		&claimedAt, &leaseUntil, &d.Owner, &d.ReplayNo, &d.OrderingKey, &d.LastError, &finished, &d.ResponseStatus,
 		&duration, &d.DupOf, &d.LastClass, &d.LastResponseStatus, &d.Handler)
 	d.Status = inbox.Status(status)
-	d.NextRetryTime, d.ClaimedAt, d.LeaseUntil, d.FinishedAt = orZero(nextRetry), orZero(claimedAt), orZero(leaseUntil), orZero(finished)
+	d.NextRetryTime, d.ClaimedAt = orZero(nextRetry), orZero(claimedAt)
+	d.LeaseUntil, d.FinishedAt = orZero(leaseUntil), orZero(finished)
 	d.Duration = orZero(duration)
 	return d, err
 }

@@ -30,7 +30,8 @@ ORDER BY d.id DESC LIMIT @step`
 WITH claimed AS MATERIALIZED (SELECT id, handler_id, source_id, received_at FROM delivery WHERE status = 'PROCESSING')
 SELECT DISTINCT id, received_at, true, 1 FROM claimed
 WHERE id < @before AND id >= @first AND (@handler::bigint = 0 OR handler_id = @handler)
-  AND (@handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)) AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
+  AND (@handlers::bigint[] IS NULL OR handler_id = ANY (@handlers))
+  AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
 ORDER BY id DESC LIMIT @step`
 
 	// walkUndelivered finds the messages that reached no handler on arrival. UNROUTED and DUPLICATE each have an index. A

@@ -36,7 +36,8 @@ func (db *DB) PauseGone(
 	ctx context.Context, h *inbox.Handler, within time.Duration, reason string,
 ) (gone bool, err error) {
 	var accepted bool
-	err = db.pool.QueryRow(ctx, acceptedRecently, planned, pgx.StrictNamedArgs{"id": h.ID, "within": within}).Scan(&accepted)
+	args := pgx.StrictNamedArgs{"id": h.ID, "within": within}
+	err = db.pool.QueryRow(ctx, acceptedRecently, planned, args).Scan(&accepted)
 	if err != nil || accepted {
 		return false, mapError(err)
 	}

@@ -46,8 +46,8 @@ func (f *fixture) notices(t *testing.T) []inbox.Notice {
 	return list
 }
 
-// TestParkedIsAnnounced: two handlers fail at once, and each is told of; what fails at the pager itself isn't, or it would go round
-// for ever.
+// TestParkedIsAnnounced: two handlers fail together, and each gets a notice. A parked notice gets none, because that
+// would loop forever.
 func TestParkedIsAnnounced(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -31,7 +31,8 @@ WITH orphan AS (
     ) AS d
     WHERE h.deleted_at IS NOT NULL
 ), finished AS (
-    DELETE FROM delivery AS d USING orphan AS o WHERE d.id = ANY (ARRAY [o.id]) AND d.handler_id = ANY (ARRAY [o.handler_id])
+    DELETE FROM delivery AS d USING orphan AS o
+    WHERE d.id = ANY (ARRAY [o.id]) AND d.handler_id = ANY (ARRAY [o.handler_id])
     RETURNING d.*
 )
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,

@@ -79,7 +79,9 @@ func (e *expiryScan) scanned(at time.Time, within time.Duration) {
 // up a retry, and the delivery is parked if none is left. delay returns a handler's backoff.
 //
 // Each full scan also resets stored times that are in the future.
-func (db *DB) Reclaim(ctx context.Context, owner string, page int, delay func(handler int64, retryCount int) time.Duration) ([]inbox.Recorded, error) {
+func (db *DB) Reclaim(
+	ctx context.Context, owner string, page int, delay func(handler int64, retryCount int) time.Duration,
+) ([]inbox.Recorded, error) {
 	within := db.expiry.within(time.Now())
 	reclaimed, err := db.reclaimExpired(ctx, owner, within, page, delay)
 	if err == nil && within == everExpired && len(reclaimed) < page {
@@ -123,7 +125,10 @@ func (db *DB) reclaimExpired(
 	return reclaimed, nil
 }
 
-func (db *DB) reclaim(ctx context.Context, tx pgx.Tx, owner string, within time.Duration, page int, delay func(handler int64, retryCount int) time.Duration) ([]inbox.Recorded, error) {
+func (db *DB) reclaim(
+	ctx context.Context, tx pgx.Tx, owner string, within time.Duration, page int,
+	delay func(handler int64, retryCount int) time.Duration,
+) ([]inbox.Recorded, error) {
 	rows, _ := tx.Query(ctx, readExpired, planned, pgx.StrictNamedArgs{"within": within, "page": page})
 	expired, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (inbox.Result, error) {
 		r := inbox.Result{

@@ -155,7 +155,9 @@ func (db *DB) Record(ctx context.Context, owner string, results []inbox.Result) 
 
 // recordAndNotify records results. It uses an explicit transaction only if a delivery may be parked and a handler
 // subscribes to that notice.
-func (db *DB) recordAndNotify(ctx context.Context, conn *pgx.Conn, owner string, results []inbox.Result) (at map[inbox.DeliveryID]inbox.Status, err error) {
+func (db *DB) recordAndNotify(
+	ctx context.Context, conn *pgx.Conn, owner string, results []inbox.Result,
+) (at map[inbox.DeliveryID]inbox.Status, err error) {
 	if !slices.ContainsFunc(results, mayPark) || !db.hasSubscriber(inbox.NoticeParked) {
 		return record(ctx, db.on(conn), owner, results)
 	}

@@ -46,11 +46,11 @@ RETURNING id, name, expires_at`
 
 // SignInPerson stores a person's permissions and a session.
 func (db *DB) SignInPerson(ctx context.Context, t *inbox.OperatorToken, s inbox.Session) error {
-	var nobody [sha256.Size]byte // random, so that no token text matches it
-	rand.Read(nobody[:])         // never fails
+	var randomHash [sha256.Size]byte // random, so that no token text matches it
+	rand.Read(randomHash[:])         // never fails
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		err := tx.QueryRow(ctx, signInPerson, pgx.StrictNamedArgs{
-			"name": t.Name, "hash": nobody[:], "role": string(t.Role), "sources": t.Scope.Sources,
+			"name": t.Name, "hash": randomHash[:], "role": string(t.Role), "sources": t.Scope.Sources,
 			"handlers": t.Scope.Handlers, "life": s.Life, "subject": t.Subject, "groups": t.Groups,
 		}).Scan(&t.ID, &t.Name, &t.ExpiresAt)
 		if err != nil {

@@ -56,7 +56,7 @@ type Reader interface {
 	// Settle acknowledges the messages from the last call to Next, after they are stored. After an error they may be
 	// redelivered. ctx must have a deadline, because the broker's response may be lost.
 	Settle(ctx context.Context) error
-	// Hold tells the queue that the messages are still being processed, if it needs that to not redeliver them elsewhere.
+	// Hold signals that the messages are still being processed, for brokers that would otherwise redeliver them.
 	// Messages are never rejected, because brokers count redeliveries and drop a message after too many.
 	Hold(ctx context.Context) error
 	// State counts the unsettled messages. It sets only Lag and Oldest, and CountError if Lag may be too low.

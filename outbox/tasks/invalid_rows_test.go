@@ -360,8 +360,8 @@ EXECUTE FUNCTION shop.isolated()`); err != nil {
 	}
 }
 
-// TestRelayedEventOutlivesACrash: the commits of the service don't wait for the disk. What the relay has claimed, and may
-// have told, is there after a crash nevertheless.
+// TestRelayedEventOutlivesACrash: the service commits asynchronously. A task that the relay has claimed, and may have
+// published, still exists after a crash.
 func TestRelayedEventOutlivesACrash(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, map[string]string{
