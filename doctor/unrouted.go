@@ -85,10 +85,10 @@ func (f finding) orIgnore(s *inbox.Source, types []inbox.UnroutedType) {
 // unroutedUnmeasured reports that the leader can't count unrouted messages. reason is "" if it can.
 func (v *verdict) unroutedUnmeasured(s *inbox.Source, reason string) {
 	if reason != "" {
-		v.find(inbox.HealthUnknown, warning, "unrouted_unmeasured",
+		v.report(inbox.HealthUnknown, severityWarning, "unrouted_unmeasured",
 			"The leader can't count the unrouted messages of the source "+s.Name+
 				", because a database query failed: "+reason,
 			"Messages that reach no handler may go unnoticed. The leader tries again every few seconds.",
-		).typed("inboxd messages list --status UNROUTED --source " + s.Name)
+		).addCommand("inboxd messages list --status UNROUTED --source " + s.Name)
 	}
 }
