@@ -15,7 +15,6 @@ import (
 
 	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/contract"
 )
 
 // TestOptionalFieldsStayOptional checks that no schema field uses the keyword default. Generators such as
