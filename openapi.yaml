@@ -7,9 +7,10 @@ info:
     Manages the sources, handlers, messages and deliveries of an inboxd installation.
 
     A source receives webhooks from a provider, such as Stripe. A sheet is the YAML file that describes how a provider
-    signs and identifies its webhooks. inboxd stores each event as a message. A handler is a URL, queue or function
-    that subscribes to messages. A delivery is one message on its way to one handler, and an attempt is one try to send
-    it. A delivery that inboxd has stopped retrying is parked (status MANUAL_REQUIRED) until an operator acts on it.
+    signs and identifies its webhooks. inboxd stores each event as a message. A handler is a URL, queue, function or
+    group of workers that subscribes to messages. A delivery is one message on its way to one handler, and an attempt is
+    one try to send it. A delivery that inboxd has stopped retrying is parked (status MANUAL_REQUIRED) until an operator
+    acts on it.
 
     Every operation requires a bearer token (`inboxd tokens create`). The token's role must be at least the operation's
     `x-role`. From lowest to highest, the roles are read, operate and admin. A token can be limited to some sources and
@@ -41,6 +42,10 @@ security:
 tags:
   - {name: sources, description: "Sources receive webhooks at POST /in/{source}."}
   - {name: handlers, description: Handlers receive the messages that they subscribe to.}
+  - name: workers
+    description: |
+      Workers fetch the deliveries of pull handlers. These operations also accept a token that is limited to pulling
+      for the handler.
   - {name: messages, description: Messages are the stored events.}
   - {name: deliveries, description: A delivery is one message on its way to one handler.}
   - {name: jobs, description: A job applies one action to all deliveries that match a filter.}
@@ -512,6 +517,70 @@ paths:
         response status is 200 even if the ping fails; `ok` contains the result.
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Ping"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /handlers/{name}/pull:
+    parameters:
+      - {$ref: "#/components/parameters/Name"}
+    post:
+      operationId: PullDeliveries
+      x-role: operate
+      x-scoped: true
+      tags: [workers]
+      summary: Wait for deliveries of a pull handler and claim them
+      description: |
+        Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+        A response has at most 8 MiB of bodies, unless it has a single delivery.
+
+        Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+        failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+        a pull handler, or if its signing secrets can't be used.
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: "#/components/schemas/PullRequest"}}}
+      responses:
+        "200":
+          description: The claimed deliveries.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PulledDeliveries"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /handlers/{name}/results:
+    parameters:
+      - {$ref: "#/components/parameters/Name"}
+    post:
+      operationId: ReportResults
+      x-role: operate
+      x-scoped: true
+      tags: [workers]
+      summary: Report the results of pulled deliveries
+      description: |
+        The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+        repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PullResults"}}}
+      responses:
+        "200":
+          description: All results were recorded, except those listed in `lost`.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LostClaims"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /handlers/{name}/extend:
+    parameters:
+      - {$ref: "#/components/parameters/Name"}
+    post:
+      operationId: ExtendLeases
+      x-role: operate
+      x-scoped: true
+      tags: [workers]
+      summary: Extend the leases of pulled deliveries
+      description: |
+        Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PullClaims"}}}
+      responses:
+        "200":
+          description: All leases were extended, except those listed in `lost`.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LostClaims"}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /messages:
@@ -1602,6 +1671,11 @@ components:
           type: boolean
           description: |
             True if this entry represents a user who signed in with the OpenID provider. Absent for an ordinary token.
+        pull:
+          type: string
+          description: |
+            If present, the token can pull the deliveries of this handler and do nothing else. `role` is `read` then,
+            but doesn't apply.
     TokenList:
       type: object
       required: [items]
@@ -1610,7 +1684,7 @@ components:
     NewToken:
       type: object
       examples: [{name: ann, role: operate, expires_at: "2030-01-31T00:00:00Z", sources: ["shop*"]}]
-      required: [name, role]
+      required: [name]
       additionalProperties: false
       properties:
         name:
@@ -1621,7 +1695,16 @@ components:
         role:
           allOf:
             - {$ref: "#/components/schemas/Role"}
-          x-oapi-codegen-extra-tags: {validate: "required,oneof=read operate admin"}
+          description: Required, unless `pull` is given.
+          x-go-type-skip-optional-pointer: true
+          x-oapi-codegen-extra-tags: {validate: "omitempty,oneof=read operate admin"}
+        pull:
+          type: string
+          pattern: "^[a-z0-9][a-z0-9_-]{0,62}$"
+          description: |
+            The name of a pull handler. The token can pull that handler's deliveries and do nothing else. Omit `role`,
+            `sources` and `handlers` then.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,name"}
         expires_at:
           type: string
           format: date-time
@@ -2573,7 +2656,12 @@ components:
       required: [name, url, sources, message_types, secret_count, concurrency, rate_limit, timeout, max_retry_count, backoff_base, backoff_cap, backoff_factor, backoff_jitter, max_age, permanent_statuses, late, ordering, when_parked, breaker_failures, breaker_attempts, breaker_pause, paused, created_at, updated_at]
       properties:
         name: {type: string}
-        url: {type: string}
+        url: {type: string, description: Empty for a pull handler.}
+        pull: {type: boolean, description: Present if workers fetch the handler's deliveries.}
+        polled_at:
+          type: string
+          format: date-time
+          description: When a worker of a pull handler last called, to within a few seconds. Absent if none has.
         sources: {type: array, items: {type: string}}
         message_types: {type: array, items: {type: string}}
         expression: {type: string, description: "An additional filter on messages, in CEL."}
@@ -2617,6 +2705,140 @@ components:
             Why inboxd paused the handler automatically, such as a 410 response. Absent if an operator paused it.
         created_at: {type: string, format: date-time}
         updated_at: {type: string, format: date-time}
+    PullRequest:
+      type: object
+      examples: [{max: 100, wait: 20s}]
+      additionalProperties: false
+      properties:
+        max:
+          type: integer
+          minimum: 1
+          maximum: 500
+          description: The maximum number of deliveries. The default is 10.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=500"}
+        wait:
+          type: string
+          description: How long to wait for a delivery, from 0s to 1m. Less than 1s counts as 1s. The default is 20s.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 1m"}
+    PulledDeliveries:
+      type: object
+      required: [items, lease_seconds]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/PulledDelivery"}}
+        lease_seconds:
+          type: integer
+          description: How long the worker has to report a result or extend the lease. This is the handler's `timeout`.
+        paused: {type: boolean, description: Present if the handler is paused. Polls return no deliveries then.}
+    PulledDelivery:
+      type: object
+      required: [id, claim_token, source, message_type, received_at, attempt, fence, headers, body_base64]
+      description: A claimed delivery, with the headers and the body that a pushed request would have.
+      properties:
+        id: {type: string, description: The id of the delivery.}
+        claim_token: {type: string, description: Identifies the claim. Send it with the result.}
+        source: {type: string, description: Empty if the source was deleted.}
+        message_type: {type: string}
+        received_at: {type: string, format: date-time}
+        attempt: {type: integer, description: 1 for the first attempt.}
+        fence: {type: integer, format: int64, description: Increases with each claim of the delivery.}
+        headers: {type: array, items: {$ref: "#/components/schemas/PulledHeader"}}
+        body_base64: {type: string, format: byte, x-go-name: Body, description: "The exact body, in base64."}
+    PulledHeader:
+      type: object
+      required: [name, value]
+      properties:
+        name: {type: string}
+        value: {type: string, description: Bytes that are not valid UTF-8 are replaced.}
+        value_base64:
+          type: string
+          format: byte
+          description: The exact value, in base64. Present only if it is not valid UTF-8.
+          x-go-type-skip-optional-pointer: true
+    PullResults:
+      type: object
+      examples: [{items: [{id: "1207.3", claim_token: 0b8e6f0e-6c1d-4b55-9d0a-3c1f5a7e2b94, result: done}]}]
+      required: [items]
+      additionalProperties: false
+      properties:
+        items:
+          type: array
+          minItems: 1
+          maxItems: 500
+          items: {$ref: "#/components/schemas/PullResult"}
+          x-oapi-codegen-extra-tags: {validate: "required,min=1,max=500,dive"}
+    PullResult:
+      type: object
+      required: [id, claim_token, result]
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          description: The `id` of the pulled delivery.
+          x-oapi-codegen-extra-tags: {validate: "required"}
+        claim_token:
+          type: string
+          description: The `claim_token` of the pulled delivery.
+          x-oapi-codegen-extra-tags: {validate: "required"}
+        result:
+          type: string
+          enum: [done, retry, permanent, release]
+          x-enum-varnames: [PullDone, PullRetry, PullPermanent, PullRelease]
+          description: |
+            `done` finishes the delivery. `retry` schedules another attempt, or parks the delivery if no retry is left.
+            `permanent` parks it immediately. `release` returns a delivery that the worker hasn't started on: it is due
+            again immediately and uses no retry.
+          x-oapi-codegen-extra-tags: {validate: "required,oneof=done retry permanent release"}
+        retry_after:
+          type: string
+          description: With `retry`, the delay before the next attempt, from 0s to 168h. The default is the backoff.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 168h"}
+        retry_at:
+          type: string
+          format: date-time
+          description: An alternative to `retry_after`. A time more than 7 days ahead counts as 7 days.
+          x-go-type: Time
+        reason:
+          type: string
+          description: Why the attempt failed. Operators see its first KB, so it must not contain secrets.
+        response_status:
+          type: integer
+          minimum: 100
+          maximum: 999
+          description: The HTTP status, if the worker passed the delivery on as a request. It is shown with the attempt.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=100,max=999"}
+    PullClaims:
+      type: object
+      examples: [{items: [{id: "1207.3", claim_token: 0b8e6f0e-6c1d-4b55-9d0a-3c1f5a7e2b94}]}]
+      required: [items]
+      additionalProperties: false
+      properties:
+        items:
+          type: array
+          minItems: 1
+          maxItems: 500
+          items: {$ref: "#/components/schemas/PullClaim"}
+          x-oapi-codegen-extra-tags: {validate: "required,min=1,max=500,dive"}
+    PullClaim:
+      type: object
+      required: [id, claim_token]
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          description: The `id` of the pulled delivery.
+          x-oapi-codegen-extra-tags: {validate: "required"}
+        claim_token:
+          type: string
+          description: The `claim_token` of the pulled delivery.
+          x-oapi-codegen-extra-tags: {validate: "required"}
+    LostClaims:
+      type: object
+      required: [lost]
+      properties:
+        lost:
+          type: array
+          items: {type: string}
+          description: The ids of the deliveries whose claim is no longer valid, usually because its lease expired.
     OpenBreaker:
       type: object
       required: [opened_at, reason]
@@ -2669,7 +2891,7 @@ components:
     NewHandler:
       type: object
       examples: [{name: books, url: "https://books.example/events", sources: [shop], message_types: ["payment_intent.*"]}]
-      required: [name, url, sources]
+      required: [name, sources]
       additionalProperties: false
       properties:
         name:
@@ -2689,7 +2911,13 @@ components:
 
             A message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`. Put its password in
             `credentials`.
-          x-oapi-codegen-extra-tags: {validate: "required,max=2048,handler_url"}
+          x-go-type-skip-optional-pointer: true
+          x-oapi-codegen-extra-tags: {validate: "omitempty,max=2048,handler_url"}
+        pull:
+          type: boolean
+          description: |
+            If true, workers fetch the deliveries with `POST /handlers/{name}/pull`. Omit `url` and `credentials` then.
+            `timeout` is the length of a worker's lease. `concurrency` and `permanent_statuses` have no effect.
         credentials: {$ref: "#/components/schemas/Credentials"}
         sources:
           type: array
@@ -2852,6 +3080,9 @@ components:
           type: string
           maxLength: 2048
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,handler_url"}
+        pull:
+          type: boolean
+          description: True makes it a pull handler and removes its URL. Setting `url` makes inboxd send again.
         credentials:
           allOf:
             - {$ref: "#/components/schemas/Credentials"}

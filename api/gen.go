@@ -710,6 +710,30 @@ func (e ProblemType) Valid() bool {
 	}
 }
 
+// Defines values for PullResultResult.
+const (
+	PullDone      PullResultResult = "done"
+	PullPermanent PullResultResult = "permanent"
+	PullRelease   PullResultResult = "release"
+	PullRetry     PullResultResult = "retry"
+)
+
+// Valid indicates whether the value is a known member of the PullResultResult enum.
+func (e PullResultResult) Valid() bool {
+	switch e {
+	case PullDone:
+		return true
+	case PullPermanent:
+		return true
+	case PullRelease:
+		return true
+	case PullRetry:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for Role.
 const (
 	RoleAdmin   Role = "admin"
@@ -1519,6 +1543,12 @@ type HandlerView struct {
 	Paused            bool    `json:"paused"`
 	PermanentStatuses []int   `json:"permanent_statuses"`
 
+	// PolledAt When a worker of a pull handler last called, to within a few seconds. Absent if none has.
+	PolledAt *time.Time `json:"polled_at,omitempty"`
+
+	// Pull Present if workers fetch the handler's deliveries.
+	Pull *bool `json:"pull,omitempty"`
+
 	// RateLimit The maximum number of attempts per second. 0 means no limit.
 	RateLimit float64 `json:"rate_limit"`
 
@@ -1527,12 +1557,14 @@ type HandlerView struct {
 
 	// SecretError Why the instance that served this request can't use the handler's secrets or credentials. Until this is
 	// fixed, nothing is sent to the handler.
-	SecretError *string           `json:"secret_error,omitempty"`
-	Sources     []string          `json:"sources"`
-	Timeout     string            `json:"timeout"`
-	UpdatedAt   time.Time         `json:"updated_at"`
-	URL         string            `json:"url"`
-	WhenParked  HandlerWhenParked `json:"when_parked"`
+	SecretError *string   `json:"secret_error,omitempty"`
+	Sources     []string  `json:"sources"`
+	Timeout     string    `json:"timeout"`
+	UpdatedAt   time.Time `json:"updated_at"`
+
+	// URL Empty for a pull handler.
+	URL        string            `json:"url"`
+	WhenParked HandlerWhenParked `json:"when_parked"`
 }
 
 // HandlerLate defines model for Handler.Late.
@@ -1564,19 +1596,22 @@ type HandlerChange struct {
 	DefaultContentType *string `json:"default_content_type,omitempty" validate:"omitnil,max=255,content_type"`
 
 	// Expression An additional filter on messages, in CEL. An empty string removes the filter.
-	Expression        *string                  `json:"expression,omitempty" validate:"omitnil,max=1000"`
-	Late              *HandlerChangeLate       `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
-	MaxAge            *string                  `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
-	MaxRetryCount     *int                     `json:"max_retry_count,omitempty" validate:"omitnil,min=0,max=100"`
-	MessageTypes      []string                 `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
-	Ordering          *HandlerChangeOrdering   `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
-	Paused            *bool                    `json:"paused,omitempty"`
-	PermanentStatuses []int                    `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
-	RateLimit         *float64                 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
-	Sources           []string                 `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
-	Timeout           *string                  `json:"timeout,omitempty" validate:"omitnil,duration=1s 10m"`
-	URL               *string                  `json:"url,omitempty" validate:"omitnil,max=2048,handler_url"`
-	WhenParked        *HandlerChangeWhenParked `json:"when_parked,omitempty" validate:"omitnil,oneof=block skip"`
+	Expression        *string                `json:"expression,omitempty" validate:"omitnil,max=1000"`
+	Late              *HandlerChangeLate     `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
+	MaxAge            *string                `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
+	MaxRetryCount     *int                   `json:"max_retry_count,omitempty" validate:"omitnil,min=0,max=100"`
+	MessageTypes      []string               `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
+	Ordering          *HandlerChangeOrdering `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
+	Paused            *bool                  `json:"paused,omitempty"`
+	PermanentStatuses []int                  `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
+
+	// Pull True makes it a pull handler and removes its URL. Setting `url` makes inboxd send again.
+	Pull       *bool                    `json:"pull,omitempty"`
+	RateLimit  *float64                 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
+	Sources    []string                 `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
+	Timeout    *string                  `json:"timeout,omitempty" validate:"omitnil,duration=1s 10m"`
+	URL        *string                  `json:"url,omitempty" validate:"omitnil,max=2048,handler_url"`
+	WhenParked *HandlerChangeWhenParked `json:"when_parked,omitempty" validate:"omitnil,oneof=block skip"`
 }
 
 // HandlerChangeLate defines model for HandlerChange.Late.
@@ -1988,6 +2023,12 @@ type JobProblem struct {
 // JobStatus defines model for JobStatus.
 type JobStatus string
 
+// LostClaims defines model for LostClaims.
+type LostClaims struct {
+	// Lost The ids of the deliveries whose claim is no longer valid, usually because its lease expired.
+	Lost []string `json:"lost"`
+}
+
 // Message defines model for Message.
 type Message struct {
 	BizKey *string `json:"biz_key,omitempty"`
@@ -2152,6 +2193,10 @@ type NewHandler struct {
 	// PermanentStatuses HTTP statuses that park the delivery without a retry. By default none.
 	PermanentStatuses []int `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
 
+	// Pull If true, workers fetch the deliveries with `POST /handlers/{name}/pull`. Omit `url` and `credentials` then.
+	// `timeout` is the length of a worker's lease. `concurrency` and `permanent_statuses` have no effect.
+	Pull *bool `json:"pull,omitempty"`
+
 	// RateLimit The maximum number of attempts per second across all instances, such as 0.5 or 200. 0 means no limit.
 	// By default 0.
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
@@ -2173,7 +2218,7 @@ type NewHandler struct {
 	//
 	// A message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`. Put its password in
 	// `credentials`.
-	URL string `json:"url" validate:"required,max=2048,handler_url"`
+	URL string `json:"url,omitempty" validate:"omitempty,max=2048,handler_url"`
 
 	// WhenParked With `ordering: key`, what happens to a key's later messages when a delivery is parked. With `block`, they
 	// wait until the parked delivery is retried, marked as delivered or discarded. With `skip`, they are
@@ -2340,7 +2385,13 @@ type NewToken struct {
 
 	// Name The name of the user or program that will use the token. A name can't be reused.
 	Name string `json:"name" validate:"required,token_name"`
-	Role Role   `json:"role" validate:"required,oneof=read operate admin"`
+
+	// Pull The name of a pull handler. The token can pull that handler's deliveries and do nothing else. Omit `role`,
+	// `sources` and `handlers` then.
+	Pull *string `json:"pull,omitempty" validate:"omitnil,name"`
+
+	// Role Required, unless `pull` is given.
+	Role Role `json:"role,omitempty" validate:"omitempty,oneof=read operate admin"`
 
 	// Sources Glob patterns (Go's path.Match syntax) for the names of the sources that the token can access.
 	// By default `["*"]`.
@@ -2760,6 +2811,111 @@ type ProviderVariant struct {
 
 	// Warnings Ways in which messages can be forged or missed, and how to prevent that.
 	Warnings []string `json:"warnings,omitempty"`
+}
+
+// PullClaim defines model for PullClaim.
+type PullClaim struct {
+	// ClaimToken The `claim_token` of the pulled delivery.
+	ClaimToken string `json:"claim_token" validate:"required"`
+
+	// ID The `id` of the pulled delivery.
+	ID string `json:"id" validate:"required"`
+}
+
+// PullClaims Examples: {"items":[{"claim_token":"0b8e6f0e-6c1d-4b55-9d0a-3c1f5a7e2b94","id":"1207.3"}]}
+type PullClaims struct {
+	Items []PullClaim `json:"items" validate:"required,min=1,max=500,dive"`
+}
+
+// PullRequest Examples: {"max":100,"wait":"20s"}
+type PullRequest struct {
+	// Max The maximum number of deliveries. The default is 10.
+	Max *int `json:"max,omitempty" validate:"omitnil,min=1,max=500"`
+
+	// Wait How long to wait for a delivery, from 0s to 1m. Less than 1s counts as 1s. The default is 20s.
+	Wait *string `json:"wait,omitempty" validate:"omitnil,duration=0s 1m"`
+}
+
+// PullResult defines model for PullResult.
+type PullResult struct {
+	// ClaimToken The `claim_token` of the pulled delivery.
+	ClaimToken string `json:"claim_token" validate:"required"`
+
+	// ID The `id` of the pulled delivery.
+	ID string `json:"id" validate:"required"`
+
+	// Reason Why the attempt failed. Operators see its first KB, so it must not contain secrets.
+	Reason *string `json:"reason,omitempty"`
+
+	// ResponseStatus The HTTP status, if the worker passed the delivery on as a request. It is shown with the attempt.
+	ResponseStatus *int `json:"response_status,omitempty" validate:"omitnil,min=100,max=999"`
+
+	// Result `done` finishes the delivery. `retry` schedules another attempt, or parks the delivery if no retry is left.
+	// `permanent` parks it immediately. `release` returns a delivery that the worker hasn't started on: it is due
+	// again immediately and uses no retry.
+	Result PullResultResult `json:"result" validate:"required,oneof=done retry permanent release"`
+
+	// RetryAfter With `retry`, the delay before the next attempt, from 0s to 168h. The default is the backoff.
+	RetryAfter *string `json:"retry_after,omitempty" validate:"omitnil,duration=0s 168h"`
+
+	// RetryAt An alternative to `retry_after`. A time more than 7 days ahead counts as 7 days.
+	RetryAt *Time `json:"retry_at,omitempty"`
+}
+
+// PullResultResult `done` finishes the delivery. `retry` schedules another attempt, or parks the delivery if no retry is left.
+// `permanent` parks it immediately. `release` returns a delivery that the worker hasn't started on: it is due
+// again immediately and uses no retry.
+type PullResultResult string
+
+// PullResults Examples: {"items":[{"claim_token":"0b8e6f0e-6c1d-4b55-9d0a-3c1f5a7e2b94","id":"1207.3","result":"done"}]}
+type PullResults struct {
+	Items []PullResult `json:"items" validate:"required,min=1,max=500,dive"`
+}
+
+// PulledDeliveries defines model for PulledDeliveries.
+type PulledDeliveries struct {
+	Items []PulledDelivery `json:"items"`
+
+	// LeaseSeconds How long the worker has to report a result or extend the lease. This is the handler's `timeout`.
+	LeaseSeconds int `json:"lease_seconds"`
+
+	// Paused Present if the handler is paused. Polls return no deliveries then.
+	Paused *bool `json:"paused,omitempty"`
+}
+
+// PulledDelivery A claimed delivery, with the headers and the body that a pushed request would have.
+type PulledDelivery struct {
+	// Attempt 1 for the first attempt.
+	Attempt int `json:"attempt"`
+
+	// Body The exact body, in base64.
+	Body []byte `json:"body_base64"`
+
+	// ClaimToken Identifies the claim. Send it with the result.
+	ClaimToken string `json:"claim_token"`
+
+	// Fence Increases with each claim of the delivery.
+	Fence   int64          `json:"fence"`
+	Headers []PulledHeader `json:"headers"`
+
+	// ID The id of the delivery.
+	ID          string    `json:"id"`
+	MessageType string    `json:"message_type"`
+	ReceivedAt  time.Time `json:"received_at"`
+
+	// Source Empty if the source was deleted.
+	Source string `json:"source"`
+}
+
+// PulledHeader defines model for PulledHeader.
+type PulledHeader struct {
+	Name string `json:"name"`
+
+	// Value Bytes that are not valid UTF-8 are replaced.
+	Value string `json:"value"`
+
+	// ValueBase64 The exact value, in base64. Present only if it is not valid UTF-8.
+	ValueBase64 []byte `json:"value_base64,omitempty"`
 }
 
 // QuarantineFilter Selects quarantined requests. All given conditions must match.
@@ -3456,7 +3612,11 @@ type TokenView struct {
 	Name     string   `json:"name"`
 
 	// Person True if this entry represents a user who signed in with the OpenID provider. Absent for an ordinary token.
-	Person    *bool      `json:"person,omitempty"`
+	Person *bool `json:"person,omitempty"`
+
+	// Pull If present, the token can pull the deliveries of this handler and do nothing else. `role` is `read` then,
+	// but doesn't apply.
+	Pull      *string    `json:"pull,omitempty"`
 	RevokedAt *time.Time `json:"revoked_at,omitempty"`
 
 	// Role The token's permissions. Each role includes the permissions of the roles listed before it.
@@ -4009,8 +4169,17 @@ type TrySubscriptionJSONRequestBody = Subscription
 // ChangeHandlerJSONRequestBody defines body for ChangeHandler for application/json ContentType.
 type ChangeHandlerJSONRequestBody = HandlerChange
 
+// ExtendLeasesJSONRequestBody defines body for ExtendLeases for application/json ContentType.
+type ExtendLeasesJSONRequestBody = PullClaims
+
 // PauseHandlerJSONRequestBody defines body for PauseHandler for application/json ContentType.
 type PauseHandlerJSONRequestBody = Reason
+
+// PullDeliveriesJSONRequestBody defines body for PullDeliveries for application/json ContentType.
+type PullDeliveriesJSONRequestBody = PullRequest
+
+// ReportResultsJSONRequestBody defines body for ReportResults for application/json ContentType.
+type ReportResultsJSONRequestBody = PullResults
 
 // ResumeHandlerJSONRequestBody defines body for ResumeHandler for application/json ContentType.
 type ResumeHandlerJSONRequestBody = Reason
@@ -4104,12 +4273,21 @@ type ServerInterface interface {
 	// ListBlockedKeys List the ordering keys that are blocked by a failed delivery
 	// (GET /handlers/{name}/blocked)
 	ListBlockedKeys(w http.ResponseWriter, r *http.Request, name Name, params ListBlockedKeysParams)
+	// ExtendLeases Extend the leases of pulled deliveries
+	// (POST /handlers/{name}/extend)
+	ExtendLeases(w http.ResponseWriter, r *http.Request, name Name)
 	// PauseHandler Pause a handler
 	// (POST /handlers/{name}/pause)
 	PauseHandler(w http.ResponseWriter, r *http.Request, name Name)
 	// PingHandler Send a test delivery to a handler
 	// (POST /handlers/{name}/ping)
 	PingHandler(w http.ResponseWriter, r *http.Request, name Name)
+	// PullDeliveries Wait for deliveries of a pull handler and claim them
+	// (POST /handlers/{name}/pull)
+	PullDeliveries(w http.ResponseWriter, r *http.Request, name Name)
+	// ReportResults Report the results of pulled deliveries
+	// (POST /handlers/{name}/results)
+	ReportResults(w http.ResponseWriter, r *http.Request, name Name)
 	// ResumeHandler Resume a handler
 	// (POST /handlers/{name}/resume)
 	ResumeHandler(w http.ResponseWriter, r *http.Request, name Name)
@@ -4356,6 +4534,12 @@ func (_ Unimplemented) ListBlockedKeys(w http.ResponseWriter, r *http.Request, n
 	w.WriteHeader(http.StatusNotImplemented)
 }
 
+// ExtendLeases Extend the leases of pulled deliveries
+// (POST /handlers/{name}/extend)
+func (_ Unimplemented) ExtendLeases(w http.ResponseWriter, r *http.Request, name Name) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
 // PauseHandler Pause a handler
 // (POST /handlers/{name}/pause)
 func (_ Unimplemented) PauseHandler(w http.ResponseWriter, r *http.Request, name Name) {
@@ -4365,6 +4549,18 @@ func (_ Unimplemented) PauseHandler(w http.ResponseWriter, r *http.Request, name
 // PingHandler Send a test delivery to a handler
 // (POST /handlers/{name}/ping)
 func (_ Unimplemented) PingHandler(w http.ResponseWriter, r *http.Request, name Name) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// PullDeliveries Wait for deliveries of a pull handler and claim them
+// (POST /handlers/{name}/pull)
+func (_ Unimplemented) PullDeliveries(w http.ResponseWriter, r *http.Request, name Name) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// ReportResults Report the results of pulled deliveries
+// (POST /handlers/{name}/results)
+func (_ Unimplemented) ReportResults(w http.ResponseWriter, r *http.Request, name Name) {
 	w.WriteHeader(http.StatusNotImplemented)
 }
 
@@ -5515,6 +5711,32 @@ func (siw *ServerInterfaceWrapper) ListBlockedKeys(w http.ResponseWriter, r *htt
 	handler.ServeHTTP(w, r)
 }
 
+// ExtendLeases operation middleware
+func (siw *ServerInterfaceWrapper) ExtendLeases(w http.ResponseWriter, r *http.Request) {
+
+	var err error
+	_ = err
+
+	// ------------- Path parameter "name" -------------
+	var name Name
+
+	err = runtime.BindStyledParameterWithOptions("simple", "name", chi.URLParam(r, "name"), &name, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationPath, Explode: false, Required: true, Type: "string", Format: "", ValueIsUnescaped: r.URL.RawPath == ""})
+	if err != nil {
+		siw.ErrorHandlerFunc(w, r, &InvalidParamFormatError{ParamName: "name", Err: err})
+		return
+	}
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.ExtendLeases(w, r, name)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
 // PauseHandler operation middleware
 func (siw *ServerInterfaceWrapper) PauseHandler(w http.ResponseWriter, r *http.Request) {
 
@@ -5558,6 +5780,58 @@ func (siw *ServerInterfaceWrapper) PingHandler(w http.ResponseWriter, r *http.Re
 
 	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		siw.Handler.PingHandler(w, r, name)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// PullDeliveries operation middleware
+func (siw *ServerInterfaceWrapper) PullDeliveries(w http.ResponseWriter, r *http.Request) {
+
+	var err error
+	_ = err
+
+	// ------------- Path parameter "name" -------------
+	var name Name
+
+	err = runtime.BindStyledParameterWithOptions("simple", "name", chi.URLParam(r, "name"), &name, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationPath, Explode: false, Required: true, Type: "string", Format: "", ValueIsUnescaped: r.URL.RawPath == ""})
+	if err != nil {
+		siw.ErrorHandlerFunc(w, r, &InvalidParamFormatError{ParamName: "name", Err: err})
+		return
+	}
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.PullDeliveries(w, r, name)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// ReportResults operation middleware
+func (siw *ServerInterfaceWrapper) ReportResults(w http.ResponseWriter, r *http.Request) {
+
+	var err error
+	_ = err
+
+	// ------------- Path parameter "name" -------------
+	var name Name
+
+	err = runtime.BindStyledParameterWithOptions("simple", "name", chi.URLParam(r, "name"), &name, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationPath, Explode: false, Required: true, Type: "string", Format: "", ValueIsUnescaped: r.URL.RawPath == ""})
+	if err != nil {
+		siw.ErrorHandlerFunc(w, r, &InvalidParamFormatError{ParamName: "name", Err: err})
+		return
+	}
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.ReportResults(w, r, name)
 	}))
 
 	for _, middleware := range siw.HandlerMiddlewares {
@@ -7561,6 +7835,15 @@ func HandlerWithOptions(si ServerInterface, options ChiServerOptions) http.Handl
 		r.Post(options.BaseURL+"/handlers/{name}/ping", wrapper.PingHandler)
 	})
 	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/handlers/{name}/pull", wrapper.PullDeliveries)
+	})
+	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/handlers/{name}/results", wrapper.ReportResults)
+	})
+	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/handlers/{name}/extend", wrapper.ExtendLeases)
+	})
+	r.Group(func(r chi.Router) {
 		r.Get(options.BaseURL+"/messages", wrapper.ListMessages)
 	})
 	r.Group(func(r chi.Router) {
@@ -8419,6 +8702,53 @@ func (response ListBlockedKeysdefaultApplicationProblemPlusJSONResponse) VisitLi
 	return err
 }
 
+type ExtendLeasesRequestObject struct {
+	Name Name `json:"name"`
+	Body *ExtendLeasesJSONRequestBody
+}
+
+type ExtendLeasesResponseObject interface {
+	VisitExtendLeasesResponse(w http.ResponseWriter) error
+}
+
+type ExtendLeases200JSONResponse LostClaims
+
+func (response ExtendLeases200JSONResponse) VisitExtendLeasesResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ExtendLeasesdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response ExtendLeasesdefaultApplicationProblemPlusJSONResponse) VisitExtendLeasesResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
 type PauseHandlerRequestObject struct {
 	Name Name `json:"name"`
 	Body *PauseHandlerJSONRequestBody
@@ -8495,6 +8825,100 @@ type PingHandlerdefaultApplicationProblemPlusJSONResponse struct {
 }
 
 func (response PingHandlerdefaultApplicationProblemPlusJSONResponse) VisitPingHandlerResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type PullDeliveriesRequestObject struct {
+	Name Name `json:"name"`
+	Body *PullDeliveriesJSONRequestBody
+}
+
+type PullDeliveriesResponseObject interface {
+	VisitPullDeliveriesResponse(w http.ResponseWriter) error
+}
+
+type PullDeliveries200JSONResponse PulledDeliveries
+
+func (response PullDeliveries200JSONResponse) VisitPullDeliveriesResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type PullDeliveriesdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response PullDeliveriesdefaultApplicationProblemPlusJSONResponse) VisitPullDeliveriesResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ReportResultsRequestObject struct {
+	Name Name `json:"name"`
+	Body *ReportResultsJSONRequestBody
+}
+
+type ReportResultsResponseObject interface {
+	VisitReportResultsResponse(w http.ResponseWriter) error
+}
+
+type ReportResults200JSONResponse LostClaims
+
+func (response ReportResults200JSONResponse) VisitReportResultsResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ReportResultsdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response ReportResultsdefaultApplicationProblemPlusJSONResponse) VisitReportResultsResponse(w http.ResponseWriter) error {
 
 	var buf bytes.Buffer
 	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
@@ -10802,12 +11226,21 @@ type StrictServerInterface interface {
 	// ListBlockedKeys List the ordering keys that are blocked by a failed delivery
 	// (GET /handlers/{name}/blocked)
 	ListBlockedKeys(ctx context.Context, request ListBlockedKeysRequestObject) (ListBlockedKeysResponseObject, error)
+	// ExtendLeases Extend the leases of pulled deliveries
+	// (POST /handlers/{name}/extend)
+	ExtendLeases(ctx context.Context, request ExtendLeasesRequestObject) (ExtendLeasesResponseObject, error)
 	// PauseHandler Pause a handler
 	// (POST /handlers/{name}/pause)
 	PauseHandler(ctx context.Context, request PauseHandlerRequestObject) (PauseHandlerResponseObject, error)
 	// PingHandler Send a test delivery to a handler
 	// (POST /handlers/{name}/ping)
 	PingHandler(ctx context.Context, request PingHandlerRequestObject) (PingHandlerResponseObject, error)
+	// PullDeliveries Wait for deliveries of a pull handler and claim them
+	// (POST /handlers/{name}/pull)
+	PullDeliveries(ctx context.Context, request PullDeliveriesRequestObject) (PullDeliveriesResponseObject, error)
+	// ReportResults Report the results of pulled deliveries
+	// (POST /handlers/{name}/results)
+	ReportResults(ctx context.Context, request ReportResultsRequestObject) (ReportResultsResponseObject, error)
 	// ResumeHandler Resume a handler
 	// (POST /handlers/{name}/resume)
 	ResumeHandler(ctx context.Context, request ResumeHandlerRequestObject) (ResumeHandlerResponseObject, error)
@@ -11445,6 +11878,39 @@ func (sh *strictHandler) ListBlockedKeys(w http.ResponseWriter, r *http.Request,
 	}
 }
 
+// ExtendLeases operation middleware
+func (sh *strictHandler) ExtendLeases(w http.ResponseWriter, r *http.Request, name Name) {
+	var request ExtendLeasesRequestObject
+
+	request.Name = name
+
+	var body ExtendLeasesJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.ExtendLeases(ctx, request.(ExtendLeasesRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "ExtendLeases")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(ExtendLeasesResponseObject); ok {
+		if err := validResponse.VisitExtendLeasesResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
 // PauseHandler operation middleware
 func (sh *strictHandler) PauseHandler(w http.ResponseWriter, r *http.Request, name Name) {
 	var request PauseHandlerRequestObject
@@ -11500,6 +11966,75 @@ func (sh *strictHandler) PingHandler(w http.ResponseWriter, r *http.Request, nam
 		sh.options.ResponseErrorHandlerFunc(w, r, err)
 	} else if validResponse, ok := response.(PingHandlerResponseObject); ok {
 		if err := validResponse.VisitPingHandlerResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// PullDeliveries operation middleware
+func (sh *strictHandler) PullDeliveries(w http.ResponseWriter, r *http.Request, name Name) {
+	var request PullDeliveriesRequestObject
+
+	request.Name = name
+
+	var body PullDeliveriesJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		if !errors.Is(err, io.EOF) {
+			sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+			return
+		}
+	} else {
+		request.Body = &body
+	}
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.PullDeliveries(ctx, request.(PullDeliveriesRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "PullDeliveries")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(PullDeliveriesResponseObject); ok {
+		if err := validResponse.VisitPullDeliveriesResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// ReportResults operation middleware
+func (sh *strictHandler) ReportResults(w http.ResponseWriter, r *http.Request, name Name) {
+	var request ReportResultsRequestObject
+
+	request.Name = name
+
+	var body ReportResultsJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.ReportResults(ctx, request.(ReportResultsRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "ReportResults")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(ReportResultsResponseObject); ok {
+		if err := validResponse.VisitReportResultsResponse(w); err != nil {
 			sh.options.ResponseErrorHandlerFunc(w, r, err)
 		}
 	} else if response != nil {

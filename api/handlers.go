@@ -41,6 +41,9 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	h := newHandler(in.Name)
 	applySettings(inbox.HandlerSettings(h), in)
 	h.Secrets, h.Credentials = []inbox.Secret{inbox.Secret(secret)}, toCredentials(in.Credentials)
+	if err := checkPull(h); err != nil {
+		return nil, err
+	}
 	if err := checkNewName(scope(ctx).Handler, in.Name, scope(ctx).Handlers); err != nil {
 		return nil, err
 	}
@@ -124,6 +127,15 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		target := h.URL // the URL in the request may be masked
 		applySettings(inbox.HandlerSettings(h), in)
 		h.URL = target
+		switch {
+		case in.URL != nil && in.Pull == nil:
+			h.Pull = false
+		case in.URL == nil && h.Pull:
+			h.URL = ""
+		}
+		if err := checkPull(h); err != nil {
+			return err
+		}
 		if in.Credentials != nil && !h.Credentials.Empty() || in.URL != nil && inbox.IsQueueURL(h.URL) {
 			if err := s.checkHandler(h); err != nil {
 				return err
@@ -253,7 +265,7 @@ func checkBackoff(h *inbox.Handler) error {
 func (s *server) showHandler(h *inbox.Handler) HandlerView {
 	shown := HandlerView{
 		Name: h.Name, SecretCount: len(h.Secrets), SecretError: orNil(h.SecretFault), Credentials: s.showCredentials(h),
-		PauseReason: some(h.PauseReason), Breaker: showBreaker(h.OpenBreaker),
+		PauseReason: some(h.PauseReason), Breaker: showBreaker(h.OpenBreaker), PolledAt: someTime(h.PolledAt),
 		CreatedAt: h.CreatedAt.UTC(), UpdatedAt: h.UpdatedAt.UTC(),
 	}
 	showSettings(inbox.HandlerSettings(h), &shown)

@@ -16,6 +16,8 @@ type permission struct {
 	scoped bool
 	// readOnly is true if the operation isn't a GET but is still allowed on a read-only instance.
 	readOnly bool
+	// pull means that workers call the operation. A token with the role pull may call it, and calls are not logged.
+	pull bool
 }
 
 // permissions lists the permission of each operation. It must match x-role and x-scoped in openapi.yaml. An operation
@@ -50,6 +52,10 @@ var permissions = map[string]permission{
 	"PauseHandler":  {role: inbox.RoleOperate, scoped: true},
 	"ResumeHandler": {role: inbox.RoleOperate, scoped: true},
 	"PingHandler":   {role: inbox.RoleOperate, scoped: true},
+
+	"PullDeliveries": {role: inbox.RoleOperate, scoped: true, pull: true},
+	"ReportResults":  {role: inbox.RoleOperate, scoped: true, pull: true},
+	"ExtendLeases":   {role: inbox.RoleOperate, scoped: true, pull: true},
 
 	"ListBlockedKeys": {role: inbox.RoleRead, scoped: true},
 
@@ -116,6 +122,11 @@ func (s *server) authorize(next StrictHandlerFunc, operation string) StrictHandl
 		switch {
 		case !ok || !known:
 			return nil, forbidden(operation + " has no role assigned, so it is always refused.")
+		case token.Role == inbox.RolePull:
+			if err := authorizePull(token, needed, request); err != nil {
+				return nil, err
+			}
+			return next(ctx, w, r, request) // a read-only instance has no Puller
 		case !token.Role.Includes(needed.role):
 			return nil, forbidden(fmt.Sprintf("%s needs a token with the role %s, but this token has the role %s.", operation,
 				needed.role, token.Role))

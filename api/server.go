@@ -68,6 +68,8 @@ type Config struct {
 	Instance string
 	// Draining is closed when the instance stops, which ends all streams. It can be nil.
 	Draining <-chan struct{}
+	// Pull serves the workers of pull handlers. If it is nil, their requests are refused.
+	Pull *PullConfig
 }
 
 // Checker validates sources and handlers. Its errors are shown to operators, so they must not contain secrets.
@@ -169,7 +171,7 @@ func New(c Config) http.Handler {
 func (s *server) logChange(next StrictHandlerFunc, operation string) StrictHandlerFunc {
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		response, err := next(ctx, w, r, request)
-		if err == nil && r.Method != http.MethodGet {
+		if err == nil && r.Method != http.MethodGet && !permissions[operation].pull {
 			s.cfg.Logger.Info().Str("operation", operation).Str("path", r.URL.Path).Str("token", actor(ctx).Name).
 				Msg("an operator acted")
 		}

@@ -88,6 +88,13 @@ func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObje
 	if in.Handlers != nil {
 		t.Scope.Handlers = in.Handlers
 	}
+	if in.Pull != nil {
+		if err := s.limitToPull(ctx, t, in); err != nil {
+			return nil, err
+		}
+	} else if in.Role == "" {
+		return nil, invalid("role", "is required, unless pull is given")
+	}
 	if in.ExpiresAt != nil && !in.ExpiresAt.After(time.Now()) {
 		return nil, invalid("expires_at", "must be in the future")
 	}
@@ -110,6 +117,9 @@ func showToken(t *inbox.OperatorToken) TokenView {
 	view := TokenView{
 		Name: t.Name, Role: Role(t.Role), Sources: t.Scope.Sources, Handlers: t.Scope.Handlers,
 		CreatedAt: t.CreatedAt.UTC(), ExpiresAt: someTime(t.ExpiresAt), RevokedAt: someTime(t.RevokedAt), Valid: t.Valid(time.Now()),
+	}
+	if t.Role == inbox.RolePull {
+		view.Role, view.Pull = RoleRead, new(t.PullHandler()) // released clients know only three roles
 	}
 	if t.Subject != "" {
 		view.Person = new(true)

@@ -161,7 +161,8 @@ func allowHugePages(buffers int) (restore func(log io.Writer), err error) {
 // sourceSecret signs the benchmarks' requests. It protects nothing.
 const sourceSecret = "whsec_bench"
 
-// register creates the benchmarks' source, and a handler that subscribes to all of its messages.
+// register creates the benchmarks' source, and a handler that subscribes to all of its messages. Without a URL,
+// that is a pull handler.
 func register(ctx context.Context, conn *pgx.Conn, handlerURL string, concurrency int, paused bool) error {
 	_, err := conn.Exec(ctx, `
 INSERT INTO source (name, provider, secrets) VALUES ('bench', 'stripe', ARRAY [$1])
@@ -171,11 +172,11 @@ ON CONFLICT (name) WHERE deleted_at IS NULL DO NOTHING`, sourceSecret)
 	}
 	_, err = conn.Exec(ctx, `
 INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, timeout, max_retry_count,
-                     backoff_base, backoff_cap, paused)
-VALUES ('bench', $1, '{bench,bench-queue}', '{*}', '{whsec_YmVuY2htYXJrYmVuY2htYXJr}', $2, '10 s', 5,
-        '1 s', '1 min', $3)
+                     backoff_base, backoff_cap, paused, pull)
+VALUES ('bench', coalesce(nullif($1, ''), 'func:(pull)'), '{bench,bench-queue}', '{*}',
+        '{whsec_YmVuY2htYXJrYmVuY2htYXJr}', $2, '10 s', 5, '1 s', '1 min', $3, $1 = '')
 ON CONFLICT (name) WHERE deleted_at IS NULL
-DO UPDATE SET url = excluded.url, concurrency = excluded.concurrency, paused = excluded.paused`,
+DO UPDATE SET url = excluded.url, concurrency = excluded.concurrency, paused = excluded.paused, pull = excluded.pull`,
 		handlerURL, concurrency, paused)
 	if err != nil {
 		return fmt.Errorf("register the handler: %w", err)

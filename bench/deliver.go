@@ -20,6 +20,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/receiver"
 )
 
 type deliverCommand struct {
@@ -209,6 +210,10 @@ func startServer(handle http.HandlerFunc) (server *http.Server, address string, 
 type sinkCommand struct {
 	Messages int64 `required:""`
 	Times    bool
+
+	// With these, the sink is a worker of the pull handler and doesn't listen.
+	PullFrom  string
+	PullToken string
 }
 
 type sinkReport struct {
@@ -228,14 +233,12 @@ func (cmd *sinkCommand) Run(ctx context.Context, p *Program) error {
 	if cmd.Times {
 		arrived = make([]int64, cmd.Messages)
 	}
-	server, address, err := startServer(func(_ http.ResponseWriter, r *http.Request) {
+	count := func(id string) {
 		if cmd.Times {
-			id := r.Header.Get("Inbox-Message-Id")
 			if no, err := strconv.Atoi(id[strings.LastIndexByte(id, '_')+1:]); err == nil && no < len(arrived) {
 				atomic.CompareAndSwapInt64(&arrived[no], 0, time.Now().UnixMicro())
 			}
 		}
-		_, _ = io.Copy(io.Discard, r.Body)
 		n := got.Add(1)
 		if n == 1 {
 			now := time.Now()
@@ -244,19 +247,40 @@ func (cmd *sinkCommand) Run(ctx context.Context, p *Program) error {
 		if n == cmd.Messages {
 			close(all)
 		}
-	})
-	if err != nil {
-		return err
 	}
-	defer server.Close()
-	fmt.Fprintln(p.Out, address)
+	failed := make(chan error, 1)
+	if cmd.PullFrom != "" {
+		// Two batches of the largest size, so that one is pulled while the other is reported.
+		worker := receiver.Worker{URL: cmd.PullFrom, Token: cmd.PullToken, Handler: "bench", Concurrency: 1000}
+		go func() {
+			failed <- worker.Run(ctx, func(_ context.Context, d *receiver.Delivery) error {
+				count(d.MessageID)
+				return nil
+			})
+		}()
+	} else {
+		server, address, err := startServer(func(_ http.ResponseWriter, r *http.Request) {
+			_, _ = io.Copy(io.Discard, r.Body)
+			count(r.Header.Get("Inbox-Message-Id"))
+		})
+		if err != nil {
+			return err
+		}
+		defer server.Close()
+		fmt.Fprintln(p.Out, address)
+	}
 	select {
+	case err := <-failed:
+		return err
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-all:
 	}
 	if err := json.NewEncoder(p.Out).Encode(sinkReport{First: *first.Load(), Arrived: arrived}); err != nil {
 		return err
+	}
+	if cmd.PullFrom != "" {
+		return <-failed // after the last results are reported
 	}
 	<-ctx.Done()
 	return nil

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,9 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/postgres"
 )
 
 type e2eCommand struct {
@@ -17,9 +21,10 @@ type e2eCommand struct {
 	Messages    int `default:"40000" help:"Number of messages sent in each run."`
 	Size        int `default:"1500" help:"Size of each message body in bytes."`
 	Concurrency int `default:"64" help:"Maximum number of concurrent requests to the handler."`
-	Rounds      int `default:"5" help:"Number of rounds. Each runs at full speed and then at half that rate. The median of the rounds is reported."`
+	Rounds      int `default:"5" help:"Number of rounds. Each runs at full speed, then with a pull handler, and then at half the rate. The median of the rounds is reported."`
 
-	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last full-speed run to this file."`
+	CPUProfile  string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last full-speed run to this file."`
+	PullProfile string `placeholder:"FILE" help:"Like --cpu-profile, for the last run with a pull handler."`
 }
 
 // Validate rejects flag values that can't be measured.
@@ -40,11 +45,15 @@ func (cmd *e2eCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) ([]figure, error) {
 	return rounds(cmd.Rounds, log, func() ([]figure, error) {
-		full, err := cmd.runOnce(ctx, conn, databaseURL, 0, cmd.CPUProfile)
+		full, err := cmd.runOnce(ctx, conn, databaseURL, e2eKind{profile: cmd.CPUProfile})
 		if err != nil {
 			return nil, err
 		}
-		half, err := cmd.runOnce(ctx, conn, databaseURL, int(full.rate/2), "")
+		pulled, err := cmd.runOnce(ctx, conn, databaseURL, e2eKind{pull: true, profile: cmd.PullProfile})
+		if err != nil {
+			return nil, fmt.Errorf("with a pull handler: %w", err)
+		}
+		half, err := cmd.runOnce(ctx, conn, databaseURL, e2eKind{rate: int(full.rate / 2)})
 		if err != nil {
 			return nil, fmt.Errorf("at half the rate: %w", err)
 		}
@@ -55,6 +64,9 @@ func (cmd *e2eCommand) measure(
 			measured("e2e: gateway memory", full.memory, "MB").atMost(150),
 			measured("e2e at half the rate, answer to handler, p50", half.waits.p50, "ms").atMost(5),
 			measured("e2e at half the rate, answer to handler, p99", half.waits.p99, "ms").atMost(50),
+			measured("e2e, pull handler", pulled.rate, "messages/s"),
+			measured("e2e, pull handler: gateway and PostgreSQL CPU", pulled.gatewayCPU+pulled.postgresCPU, "s/1000"),
+			measured("e2e, pull handler against push", pulled.rate/full.rate, "").atLeast(1.2),
 		}, nil
 	})
 }
@@ -67,28 +79,34 @@ type e2eRun struct {
 	waits quantiles // from the provider's 200 until the message is at the handler
 }
 
-// runOnce measures from the first request until the last delivery is recorded, so any backlog counts. A rate of 0
-// means full speed.
+// e2eKind is what the runs of a round differ in.
+type e2eKind struct {
+	rate    int    // messages per second; 0 is full speed
+	pull    bool   // the handler is a pull handler with one worker
+	profile string // the file for the gateway's CPU profile; "" for none
+}
+
+// runOnce measures from the first request until the last delivery is recorded, so any backlog counts.
 func (cmd *e2eCommand) runOnce(
-	ctx context.Context, conn *pgx.Conn, databaseURL string, rate int, profile string,
+	ctx context.Context, conn *pgx.Conn, databaseURL string, kind e2eKind,
 ) (run e2eRun, err error) {
 	if err := emptyTables(ctx, conn); err != nil {
 		return run, err
 	}
-	total := cmd.Messages + warmUp(cmd.Messages)
-	sink, err := startChild(ctx, "bench", "sink", fmt.Sprintf("--messages=%d", total), "--times")
-	if err != nil {
-		return run, err
+	sinkArgs := []string{"bench", "sink", fmt.Sprintf("--messages=%d", cmd.Messages+warmUp(cmd.Messages)), "--times"}
+	var sink *child
+	roles := "--roles=ingest,processor"
+	if kind.pull {
+		roles += ",admin"
+		err = register(ctx, conn, "", cmd.Concurrency, false)
+	} else {
+		sink, err = startPushSink(ctx, conn, sinkArgs, cmd.Concurrency)
 	}
-	handler, err := sink.line()
 	if err != nil {
-		return run, err
-	}
-	if err := register(ctx, conn, "http://"+handler+"/", cmd.Concurrency, false); err != nil {
 		return run, err
 	}
 	gateway, err := startChild(
-		ctx, "bench", "gateway", "--database-url="+databaseURL, "--roles=ingest,processor", "--cpu-profile="+profile,
+		ctx, "bench", "gateway", "--database-url="+databaseURL, roles, "--cpu-profile="+kind.profile,
 	)
 	if err != nil {
 		return run, err
@@ -106,8 +124,13 @@ func (cmd *e2eCommand) runOnce(
 	if err := awaitReady(ctx, address); err != nil {
 		return run, err
 	}
+	if kind.pull {
+		if sink, err = startPullSink(ctx, databaseURL, gateway, sinkArgs); err != nil {
+			return run, err
+		}
+	}
 	load, err := startWarmLoad(ctx, "--to=http://"+address, "--database-url="+databaseURL,
-		fmt.Sprintf("--rate=%d", rate), fmt.Sprintf("--connections=%d", cmd.Connections),
+		fmt.Sprintf("--rate=%d", kind.rate), fmt.Sprintf("--connections=%d", cmd.Connections),
 		fmt.Sprintf("--messages=%d", cmd.Messages), fmt.Sprintf("--size=%d", cmd.Size), "--times")
 	if err != nil {
 		return run, err
@@ -135,4 +158,38 @@ func (cmd *e2eCommand) runOnce(
 	}
 	run.waits = quantilesOf(waits)
 	return run, nil
+}
+
+// startPushSink starts a sink and registers it as the handler.
+func startPushSink(ctx context.Context, conn *pgx.Conn, args []string, concurrency int) (*child, error) {
+	sink, err := startChild(ctx, args...)
+	if err != nil {
+		return nil, err
+	}
+	address, err := sink.line()
+	if err != nil {
+		return nil, err
+	}
+	return sink, register(ctx, conn, "http://"+address+"/", concurrency, false)
+}
+
+// startPullSink starts a sink that pulls from a gateway with the role admin.
+func startPullSink(ctx context.Context, databaseURL string, gateway *child, args []string) (*child, error) {
+	admin, err := gateway.line()
+	if err != nil {
+		return nil, err
+	}
+	db, err := postgres.Open(ctx, databaseURL, 1)
+	if err != nil {
+		return nil, err
+	}
+	defer db.Close()
+	token, err := db.CreateToken(ctx, actor, &inbox.OperatorToken{
+		Name: "bench-" + rand.Text(), Role: inbox.RolePull, Scope: inbox.PullScope("bench"),
+		ExpiresAt: time.Now().Add(time.Hour),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return startChild(ctx, append(args, "--pull-from="+admin, "--pull-token="+token)...)
 }

@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"os"
 	"runtime/pprof"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -202,6 +203,9 @@ func (cmd *gatewayCommand) Run(ctx context.Context, p *Program) error {
 		return err
 	}
 	fmt.Fprintln(p.Out, strings.TrimPrefix(cmp.Or(g.PublicURL(), g.AdminURL()), "http://"))
+	if g.PublicURL() != "" && slices.Contains(cmd.Roles, "admin") {
+		fmt.Fprintln(p.Out, g.AdminURL())
+	}
 	if cmd.CPUProfile != "" {
 		file, err := os.Create(cmd.CPUProfile)
 		if err != nil {

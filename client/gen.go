@@ -710,6 +710,30 @@ func (e ProblemType) Valid() bool {
 	}
 }
 
+// Defines values for PullResultResult.
+const (
+	PullDone      PullResultResult = "done"
+	PullPermanent PullResultResult = "permanent"
+	PullRelease   PullResultResult = "release"
+	PullRetry     PullResultResult = "retry"
+)
+
+// Valid indicates whether the value is a known member of the PullResultResult enum.
+func (e PullResultResult) Valid() bool {
+	switch e {
+	case PullDone:
+		return true
+	case PullPermanent:
+		return true
+	case PullRelease:
+		return true
+	case PullRetry:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for Role.
 const (
 	RoleAdmin   Role = "admin"
@@ -1519,6 +1543,12 @@ type HandlerView struct {
 	Paused            bool    `json:"paused"`
 	PermanentStatuses []int   `json:"permanent_statuses"`
 
+	// PolledAt When a worker of a pull handler last called, to within a few seconds. Absent if none has.
+	PolledAt *time.Time `json:"polled_at,omitempty"`
+
+	// Pull Present if workers fetch the handler's deliveries.
+	Pull *bool `json:"pull,omitempty"`
+
 	// RateLimit The maximum number of attempts per second. 0 means no limit.
 	RateLimit float64 `json:"rate_limit"`
 
@@ -1527,12 +1557,14 @@ type HandlerView struct {
 
 	// SecretError Why the instance that served this request can't use the handler's secrets or credentials. Until this is
 	// fixed, nothing is sent to the handler.
-	SecretError *string           `json:"secret_error,omitempty"`
-	Sources     []string          `json:"sources"`
-	Timeout     string            `json:"timeout"`
-	UpdatedAt   time.Time         `json:"updated_at"`
-	URL         string            `json:"url"`
-	WhenParked  HandlerWhenParked `json:"when_parked"`
+	SecretError *string   `json:"secret_error,omitempty"`
+	Sources     []string  `json:"sources"`
+	Timeout     string    `json:"timeout"`
+	UpdatedAt   time.Time `json:"updated_at"`
+
+	// URL Empty for a pull handler.
+	URL        string            `json:"url"`
+	WhenParked HandlerWhenParked `json:"when_parked"`
 }
 
 // HandlerLate defines model for Handler.Late.
@@ -1564,19 +1596,22 @@ type HandlerChange struct {
 	DefaultContentType *string `json:"default_content_type,omitempty" validate:"omitnil,max=255,content_type"`
 
 	// Expression An additional filter on messages, in CEL. An empty string removes the filter.
-	Expression        *string                  `json:"expression,omitempty" validate:"omitnil,max=1000"`
-	Late              *HandlerChangeLate       `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
-	MaxAge            *string                  `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
-	MaxRetryCount     *int                     `json:"max_retry_count,omitempty" validate:"omitnil,min=0,max=100"`
-	MessageTypes      []string                 `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
-	Ordering          *HandlerChangeOrdering   `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
-	Paused            *bool                    `json:"paused,omitempty"`
-	PermanentStatuses []int                    `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
-	RateLimit         *float64                 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
-	Sources           []string                 `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
-	Timeout           *string                  `json:"timeout,omitempty" validate:"omitnil,duration=1s 10m"`
-	URL               *string                  `json:"url,omitempty" validate:"omitnil,max=2048,handler_url"`
-	WhenParked        *HandlerChangeWhenParked `json:"when_parked,omitempty" validate:"omitnil,oneof=block skip"`
+	Expression        *string                `json:"expression,omitempty" validate:"omitnil,max=1000"`
+	Late              *HandlerChangeLate     `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
+	MaxAge            *string                `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
+	MaxRetryCount     *int                   `json:"max_retry_count,omitempty" validate:"omitnil,min=0,max=100"`
+	MessageTypes      []string               `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
+	Ordering          *HandlerChangeOrdering `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
+	Paused            *bool                  `json:"paused,omitempty"`
+	PermanentStatuses []int                  `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
+
+	// Pull True makes it a pull handler and removes its URL. Setting `url` makes inboxd send again.
+	Pull       *bool                    `json:"pull,omitempty"`
+	RateLimit  *float64                 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
+	Sources    []string                 `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
+	Timeout    *string                  `json:"timeout,omitempty" validate:"omitnil,duration=1s 10m"`
+	URL        *string                  `json:"url,omitempty" validate:"omitnil,max=2048,handler_url"`
+	WhenParked *HandlerChangeWhenParked `json:"when_parked,omitempty" validate:"omitnil,oneof=block skip"`
 }
 
 // HandlerChangeLate defines model for HandlerChange.Late.
@@ -1988,6 +2023,12 @@ type JobProblem struct {
 // JobStatus defines model for JobStatus.
 type JobStatus string
 
+// LostClaims defines model for LostClaims.
+type LostClaims struct {
+	// Lost The ids of the deliveries whose claim is no longer valid, usually because its lease expired.
+	Lost []string `json:"lost"`
+}
+
 // Message defines model for Message.
 type Message struct {
 	BizKey *string `json:"biz_key,omitempty"`
@@ -2152,6 +2193,10 @@ type NewHandler struct {
 	// PermanentStatuses HTTP statuses that park the delivery without a retry. By default none.
 	PermanentStatuses []int `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
 
+	// Pull If true, workers fetch the deliveries with `POST /handlers/{name}/pull`. Omit `url` and `credentials` then.
+	// `timeout` is the length of a worker's lease. `concurrency` and `permanent_statuses` have no effect.
+	Pull *bool `json:"pull,omitempty"`
+
 	// RateLimit The maximum number of attempts per second across all instances, such as 0.5 or 200. 0 means no limit.
 	// By default 0.
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
@@ -2173,7 +2218,7 @@ type NewHandler struct {
 	//
 	// A message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`. Put its password in
 	// `credentials`.
-	URL string `json:"url" validate:"required,max=2048,handler_url"`
+	URL string `json:"url,omitempty" validate:"omitempty,max=2048,handler_url"`
 
 	// WhenParked With `ordering: key`, what happens to a key's later messages when a delivery is parked. With `block`, they
 	// wait until the parked delivery is retried, marked as delivered or discarded. With `skip`, they are
@@ -2340,7 +2385,13 @@ type NewToken struct {
 
 	// Name The name of the user or program that will use the token. A name can't be reused.
 	Name string `json:"name" validate:"required,token_name"`
-	Role Role   `json:"role" validate:"required,oneof=read operate admin"`
+
+	// Pull The name of a pull handler. The token can pull that handler's deliveries and do nothing else. Omit `role`,
+	// `sources` and `handlers` then.
+	Pull *string `json:"pull,omitempty" validate:"omitnil,name"`
+
+	// Role Required, unless `pull` is given.
+	Role Role `json:"role,omitempty" validate:"omitempty,oneof=read operate admin"`
 
 	// Sources Glob patterns (Go's path.Match syntax) for the names of the sources that the token can access.
 	// By default `["*"]`.
@@ -2760,6 +2811,111 @@ type ProviderVariant struct {
 
 	// Warnings Ways in which messages can be forged or missed, and how to prevent that.
 	Warnings []string `json:"warnings,omitempty"`
+}
+
+// PullClaim defines model for PullClaim.
+type PullClaim struct {
+	// ClaimToken The `claim_token` of the pulled delivery.
+	ClaimToken string `json:"claim_token" validate:"required"`
+
+	// ID The `id` of the pulled delivery.
+	ID string `json:"id" validate:"required"`
+}
+
+// PullClaims Examples: {"items":[{"claim_token":"0b8e6f0e-6c1d-4b55-9d0a-3c1f5a7e2b94","id":"1207.3"}]}
+type PullClaims struct {
+	Items []PullClaim `json:"items" validate:"required,min=1,max=500,dive"`
+}
+
+// PullRequest Examples: {"max":100,"wait":"20s"}
+type PullRequest struct {
+	// Max The maximum number of deliveries. The default is 10.
+	Max *int `json:"max,omitempty" validate:"omitnil,min=1,max=500"`
+
+	// Wait How long to wait for a delivery, from 0s to 1m. Less than 1s counts as 1s. The default is 20s.
+	Wait *string `json:"wait,omitempty" validate:"omitnil,duration=0s 1m"`
+}
+
+// PullResult defines model for PullResult.
+type PullResult struct {
+	// ClaimToken The `claim_token` of the pulled delivery.
+	ClaimToken string `json:"claim_token" validate:"required"`
+
+	// ID The `id` of the pulled delivery.
+	ID string `json:"id" validate:"required"`
+
+	// Reason Why the attempt failed. Operators see its first KB, so it must not contain secrets.
+	Reason *string `json:"reason,omitempty"`
+
+	// ResponseStatus The HTTP status, if the worker passed the delivery on as a request. It is shown with the attempt.
+	ResponseStatus *int `json:"response_status,omitempty" validate:"omitnil,min=100,max=999"`
+
+	// Result `done` finishes the delivery. `retry` schedules another attempt, or parks the delivery if no retry is left.
+	// `permanent` parks it immediately. `release` returns a delivery that the worker hasn't started on: it is due
+	// again immediately and uses no retry.
+	Result PullResultResult `json:"result" validate:"required,oneof=done retry permanent release"`
+
+	// RetryAfter With `retry`, the delay before the next attempt, from 0s to 168h. The default is the backoff.
+	RetryAfter *string `json:"retry_after,omitempty" validate:"omitnil,duration=0s 168h"`
+
+	// RetryAt An alternative to `retry_after`. A time more than 7 days ahead counts as 7 days.
+	RetryAt *Time `json:"retry_at,omitempty"`
+}
+
+// PullResultResult `done` finishes the delivery. `retry` schedules another attempt, or parks the delivery if no retry is left.
+// `permanent` parks it immediately. `release` returns a delivery that the worker hasn't started on: it is due
+// again immediately and uses no retry.
+type PullResultResult string
+
+// PullResults Examples: {"items":[{"claim_token":"0b8e6f0e-6c1d-4b55-9d0a-3c1f5a7e2b94","id":"1207.3","result":"done"}]}
+type PullResults struct {
+	Items []PullResult `json:"items" validate:"required,min=1,max=500,dive"`
+}
+
+// PulledDeliveries defines model for PulledDeliveries.
+type PulledDeliveries struct {
+	Items []PulledDelivery `json:"items"`
+
+	// LeaseSeconds How long the worker has to report a result or extend the lease. This is the handler's `timeout`.
+	LeaseSeconds int `json:"lease_seconds"`
+
+	// Paused Present if the handler is paused. Polls return no deliveries then.
+	Paused *bool `json:"paused,omitempty"`
+}
+
+// PulledDelivery A claimed delivery, with the headers and the body that a pushed request would have.
+type PulledDelivery struct {
+	// Attempt 1 for the first attempt.
+	Attempt int `json:"attempt"`
+
+	// Body The exact body, in base64.
+	Body []byte `json:"body_base64"`
+
+	// ClaimToken Identifies the claim. Send it with the result.
+	ClaimToken string `json:"claim_token"`
+
+	// Fence Increases with each claim of the delivery.
+	Fence   int64          `json:"fence"`
+	Headers []PulledHeader `json:"headers"`
+
+	// ID The id of the delivery.
+	ID          string    `json:"id"`
+	MessageType string    `json:"message_type"`
+	ReceivedAt  time.Time `json:"received_at"`
+
+	// Source Empty if the source was deleted.
+	Source string `json:"source"`
+}
+
+// PulledHeader defines model for PulledHeader.
+type PulledHeader struct {
+	Name string `json:"name"`
+
+	// Value Bytes that are not valid UTF-8 are replaced.
+	Value string `json:"value"`
+
+	// ValueBase64 The exact value, in base64. Present only if it is not valid UTF-8.
+	ValueBase64 []byte `json:"value_base64,omitempty"`
 }
 
 // QuarantineFilter Selects quarantined requests. All given conditions must match.
@@ -3456,7 +3612,11 @@ type TokenView struct {
 	Name     string   `json:"name"`
 
 	// Person True if this entry represents a user who signed in with the OpenID provider. Absent for an ordinary token.
-	Person    *bool      `json:"person,omitempty"`
+	Person *bool `json:"person,omitempty"`
+
+	// Pull If present, the token can pull the deliveries of this handler and do nothing else. `role` is `read` then,
+	// but doesn't apply.
+	Pull      *string    `json:"pull,omitempty"`
 	RevokedAt *time.Time `json:"revoked_at,omitempty"`
 
 	// Role The token's permissions. Each role includes the permissions of the roles listed before it.
@@ -4009,8 +4169,17 @@ type TrySubscriptionJSONRequestBody = Subscription
 // ChangeHandlerJSONRequestBody defines body for ChangeHandler for application/json ContentType.
 type ChangeHandlerJSONRequestBody = HandlerChange
 
+// ExtendLeasesJSONRequestBody defines body for ExtendLeases for application/json ContentType.
+type ExtendLeasesJSONRequestBody = PullClaims
+
 // PauseHandlerJSONRequestBody defines body for PauseHandler for application/json ContentType.
 type PauseHandlerJSONRequestBody = Reason
+
+// PullDeliveriesJSONRequestBody defines body for PullDeliveries for application/json ContentType.
+type PullDeliveriesJSONRequestBody = PullRequest
+
+// ReportResultsJSONRequestBody defines body for ReportResults for application/json ContentType.
+type ReportResultsJSONRequestBody = PullResults
 
 // ResumeHandlerJSONRequestBody defines body for ResumeHandler for application/json ContentType.
 type ResumeHandlerJSONRequestBody = Reason
@@ -4323,6 +4492,24 @@ type ClientInterface interface {
 	// Corresponds with GET /handlers/{name}/blocked (the `ListBlockedKeys` operationId).
 	ListBlockedKeys(ctx context.Context, name Name, params *ListBlockedKeysParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ExtendLeasesWithBody Extend the leases of pulled deliveries
+	//
+	// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+	ExtendLeasesWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ExtendLeases Extend the leases of pulled deliveries
+	//
+	// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+	ExtendLeases(ctx context.Context, name Name, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// PauseHandlerWithBody Pause a handler
 	//
 	// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
@@ -4353,6 +4540,54 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /handlers/{name}/ping (the `PingHandler` operationId).
 	PingHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// PullDeliveriesWithBody Wait for deliveries of a pull handler and claim them
+	//
+	// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+	// A response has at most 8 MiB of bodies, unless it has a single delivery.
+	//
+	// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+	// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+	// a pull handler, or if its signing secrets can't be used.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+	PullDeliveriesWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// PullDeliveries Wait for deliveries of a pull handler and claim them
+	//
+	// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+	// A response has at most 8 MiB of bodies, unless it has a single delivery.
+	//
+	// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+	// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+	// a pull handler, or if its signing secrets can't be used.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+	PullDeliveries(ctx context.Context, name Name, body PullDeliveriesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ReportResultsWithBody Report the results of pulled deliveries
+	//
+	// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+	// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+	ReportResultsWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ReportResults Report the results of pulled deliveries
+	//
+	// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+	// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+	ReportResults(ctx context.Context, name Name, body ReportResultsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ResumeHandlerWithBody Resume a handler
 	//
@@ -5369,6 +5604,44 @@ func (c *Client) ListBlockedKeys(ctx context.Context, name Name, params *ListBlo
 	return c.Client.Do(req)
 }
 
+// ExtendLeasesWithBody Extend the leases of pulled deliveries
+//
+// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+func (c *Client) ExtendLeasesWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExtendLeasesRequestWithBody(c.Server, name, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ExtendLeases Extend the leases of pulled deliveries
+//
+// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+func (c *Client) ExtendLeases(ctx context.Context, name Name, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExtendLeasesRequest(c.Server, name, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // PauseHandlerWithBody Pause a handler
 //
 // Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
@@ -5420,6 +5693,94 @@ func (c *Client) PauseHandler(ctx context.Context, name Name, body PauseHandlerJ
 // Corresponds with POST /handlers/{name}/ping (the `PingHandler` operationId).
 func (c *Client) PingHandler(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewPingHandlerRequest(c.Server, name)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// PullDeliveriesWithBody Wait for deliveries of a pull handler and claim them
+//
+// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+// A response has at most 8 MiB of bodies, unless it has a single delivery.
+//
+// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+// a pull handler, or if its signing secrets can't be used.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+func (c *Client) PullDeliveriesWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPullDeliveriesRequestWithBody(c.Server, name, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// PullDeliveries Wait for deliveries of a pull handler and claim them
+//
+// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+// A response has at most 8 MiB of bodies, unless it has a single delivery.
+//
+// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+// a pull handler, or if its signing secrets can't be used.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+func (c *Client) PullDeliveries(ctx context.Context, name Name, body PullDeliveriesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPullDeliveriesRequest(c.Server, name, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ReportResultsWithBody Report the results of pulled deliveries
+//
+// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+func (c *Client) ReportResultsWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewReportResultsRequestWithBody(c.Server, name, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ReportResults Report the results of pulled deliveries
+//
+// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+func (c *Client) ReportResults(ctx context.Context, name Name, body ReportResultsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewReportResultsRequest(c.Server, name, body)
 	if err != nil {
 		return nil, err
 	}
@@ -7753,6 +8114,53 @@ func NewListBlockedKeysRequest(server string, name Name, params *ListBlockedKeys
 	return req, nil
 }
 
+// NewExtendLeasesRequest calls the generic ExtendLeases builder with application/json body
+func NewExtendLeasesRequest(server string, name Name, body ExtendLeasesJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewExtendLeasesRequestWithBody(server, name, "application/json", bodyReader)
+}
+
+// NewExtendLeasesRequestWithBody constructs an http.Request for the ExtendLeases method, with any body, and a specified content type
+func NewExtendLeasesRequestWithBody(server string, name Name, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/handlers/%s/extend", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewPauseHandlerRequest calls the generic PauseHandler builder with application/json body
 func NewPauseHandlerRequest(server string, name Name, body PauseHandlerJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -7830,6 +8238,100 @@ func NewPingHandlerRequest(server string, name Name) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewPullDeliveriesRequest calls the generic PullDeliveries builder with application/json body
+func NewPullDeliveriesRequest(server string, name Name, body PullDeliveriesJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewPullDeliveriesRequestWithBody(server, name, "application/json", bodyReader)
+}
+
+// NewPullDeliveriesRequestWithBody constructs an http.Request for the PullDeliveries method, with any body, and a specified content type
+func NewPullDeliveriesRequestWithBody(server string, name Name, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/handlers/%s/pull", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewReportResultsRequest calls the generic ReportResults builder with application/json body
+func NewReportResultsRequest(server string, name Name, body ReportResultsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewReportResultsRequestWithBody(server, name, "application/json", bodyReader)
+}
+
+// NewReportResultsRequestWithBody constructs an http.Request for the ReportResults method, with any body, and a specified content type
+func NewReportResultsRequestWithBody(server string, name Name, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/handlers/%s/results", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -10593,6 +11095,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /handlers/{name}/blocked (the `ListBlockedKeys` operationId).
 	ListBlockedKeysWithResponse(ctx context.Context, name Name, params *ListBlockedKeysParams, reqEditors ...RequestEditorFn) (*ListBlockedKeysResponse, error)
 
+	// ExtendLeasesWithBodyWithResponse Extend the leases of pulled deliveries
+	//
+	// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+	ExtendLeasesWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ExtendLeasesResponse, error)
+
+	// ExtendLeasesWithResponse Extend the leases of pulled deliveries
+	//
+	// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+	ExtendLeasesWithResponse(ctx context.Context, name Name, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*ExtendLeasesResponse, error)
+
 	// PauseHandlerWithBodyWithResponse Pause a handler
 	//
 	// Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
@@ -10625,6 +11145,54 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /handlers/{name}/ping (the `PingHandler` operationId).
 	PingHandlerWithResponse(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*PingHandlerResponse, error)
+
+	// PullDeliveriesWithBodyWithResponse Wait for deliveries of a pull handler and claim them
+	//
+	// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+	// A response has at most 8 MiB of bodies, unless it has a single delivery.
+	//
+	// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+	// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+	// a pull handler, or if its signing secrets can't be used.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+	PullDeliveriesWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PullDeliveriesResponse, error)
+
+	// PullDeliveriesWithResponse Wait for deliveries of a pull handler and claim them
+	//
+	// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+	// A response has at most 8 MiB of bodies, unless it has a single delivery.
+	//
+	// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+	// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+	// a pull handler, or if its signing secrets can't be used.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+	PullDeliveriesWithResponse(ctx context.Context, name Name, body PullDeliveriesJSONRequestBody, reqEditors ...RequestEditorFn) (*PullDeliveriesResponse, error)
+
+	// ReportResultsWithBodyWithResponse Report the results of pulled deliveries
+	//
+	// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+	// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+	ReportResultsWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ReportResultsResponse, error)
+
+	// ReportResultsWithResponse Report the results of pulled deliveries
+	//
+	// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+	// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+	ReportResultsWithResponse(ctx context.Context, name Name, body ReportResultsJSONRequestBody, reqEditors ...RequestEditorFn) (*ReportResultsResponse, error)
 
 	// ResumeHandlerWithBodyWithResponse Resume a handler
 	//
@@ -12183,6 +12751,62 @@ func (r ListBlockedKeysResponse) ContentType() string {
 	return ""
 }
 
+// ExtendLeasesResponseDefaultHeaders the declared response headers of an HTTP default response for ExtendLeases
+type ExtendLeasesResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type ExtendLeasesResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *LostClaims
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *ExtendLeasesResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ExtendLeasesResponse) GetJSON200() *LostClaims {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r ExtendLeasesResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ExtendLeasesResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ExtendLeasesResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ExtendLeasesResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ExtendLeasesResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // PauseHandlerResponseDefaultHeaders the declared response headers of an HTTP default response for PauseHandler
 type PauseHandlerResponseDefaultHeaders struct {
 	RetryAfter      *int
@@ -12289,6 +12913,118 @@ func (r PingHandlerResponse) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r PingHandlerResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// PullDeliveriesResponseDefaultHeaders the declared response headers of an HTTP default response for PullDeliveries
+type PullDeliveriesResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type PullDeliveriesResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *PulledDeliveries
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *PullDeliveriesResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r PullDeliveriesResponse) GetJSON200() *PulledDeliveries {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r PullDeliveriesResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r PullDeliveriesResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r PullDeliveriesResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r PullDeliveriesResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r PullDeliveriesResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ReportResultsResponseDefaultHeaders the declared response headers of an HTTP default response for ReportResults
+type ReportResultsResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type ReportResultsResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *LostClaims
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *ReportResultsResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ReportResultsResponse) GetJSON200() *LostClaims {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r ReportResultsResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ReportResultsResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ReportResultsResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ReportResultsResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ReportResultsResponse) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -15288,6 +16024,36 @@ func (c *ClientWithResponses) ListBlockedKeysWithResponse(ctx context.Context, n
 	return ParseListBlockedKeysResponse(rsp)
 }
 
+// ExtendLeasesWithBodyWithResponse Extend the leases of pulled deliveries
+//
+// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+func (c *ClientWithResponses) ExtendLeasesWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ExtendLeasesResponse, error) {
+	rsp, err := c.ExtendLeasesWithBody(ctx, name, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExtendLeasesResponse(rsp)
+}
+
+// ExtendLeasesWithResponse Extend the leases of pulled deliveries
+//
+// Each lease starts again now, and lasts for the handler's `timeout`. A lease can be extended any number of times.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /handlers/{name}/extend (the `ExtendLeases` operationId).
+func (c *ClientWithResponses) ExtendLeasesWithResponse(ctx context.Context, name Name, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*ExtendLeasesResponse, error) {
+	rsp, err := c.ExtendLeases(ctx, name, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExtendLeasesResponse(rsp)
+}
+
 // PauseHandlerWithBodyWithResponse Pause a handler
 //
 // Within a second, every instance stops sending to the handler. Attempts in flight are completed. Messages for
@@ -15337,6 +16103,78 @@ func (c *ClientWithResponses) PingHandlerWithResponse(ctx context.Context, name 
 		return nil, err
 	}
 	return ParsePingHandlerResponse(rsp)
+}
+
+// PullDeliveriesWithBodyWithResponse Wait for deliveries of a pull handler and claim them
+//
+// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+// A response has at most 8 MiB of bodies, unless it has a single delivery.
+//
+// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+// a pull handler, or if its signing secrets can't be used.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+func (c *ClientWithResponses) PullDeliveriesWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PullDeliveriesResponse, error) {
+	rsp, err := c.PullDeliveriesWithBody(ctx, name, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePullDeliveriesResponse(rsp)
+}
+
+// PullDeliveriesWithResponse Wait for deliveries of a pull handler and claim them
+//
+// Returns as soon as at least one delivery is due. Returns an empty list after `wait`, or when the instance stops.
+// A response has at most 8 MiB of bodies, unless it has a single delivery.
+//
+// Within `lease_seconds`, report a result for each delivery or extend its lease. An expired lease counts as a
+// failed attempt, and the delivery is retried after the handler's backoff. The status is 409 if the handler is not
+// a pull handler, or if its signing secrets can't be used.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /handlers/{name}/pull (the `PullDeliveries` operationId).
+func (c *ClientWithResponses) PullDeliveriesWithResponse(ctx context.Context, name Name, body PullDeliveriesJSONRequestBody, reqEditors ...RequestEditorFn) (*PullDeliveriesResponse, error) {
+	rsp, err := c.PullDeliveries(ctx, name, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePullDeliveriesResponse(rsp)
+}
+
+// ReportResultsWithBodyWithResponse Report the results of pulled deliveries
+//
+// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+func (c *ClientWithResponses) ReportResultsWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ReportResultsResponse, error) {
+	rsp, err := c.ReportResultsWithBody(ctx, name, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseReportResultsResponse(rsp)
+}
+
+// ReportResultsWithResponse Report the results of pulled deliveries
+//
+// The response is sent after the results are committed. Any instance accepts the request, and it is safe to
+// repeat. A result whose claim was lost changes nothing: the delivery is or was retried under a new claim.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /handlers/{name}/results (the `ReportResults` operationId).
+func (c *ClientWithResponses) ReportResultsWithResponse(ctx context.Context, name Name, body ReportResultsJSONRequestBody, reqEditors ...RequestEditorFn) (*ReportResultsResponse, error) {
+	rsp, err := c.ReportResults(ctx, name, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseReportResultsResponse(rsp)
 }
 
 // ResumeHandlerWithBodyWithResponse Resume a handler
@@ -17222,6 +18060,59 @@ func ParseListBlockedKeysResponse(rsp *http.Response) (*ListBlockedKeysResponse,
 	return response, nil
 }
 
+// ParseExtendLeasesResponse parses an HTTP response from a ExtendLeasesWithResponse call
+func ParseExtendLeasesResponse(rsp *http.Response) (*ExtendLeasesResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ExtendLeasesResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest LostClaims
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers ExtendLeasesResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
 // ParsePauseHandlerResponse parses an HTTP response from a PauseHandlerWithResponse call
 func ParsePauseHandlerResponse(rsp *http.Response) (*PauseHandlerResponse, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -17308,6 +18199,112 @@ func ParsePingHandlerResponse(rsp *http.Response) (*PingHandlerResponse, error) 
 	switch {
 	case true:
 		var headers PingHandlerResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParsePullDeliveriesResponse parses an HTTP response from a PullDeliveriesWithResponse call
+func ParsePullDeliveriesResponse(rsp *http.Response) (*PullDeliveriesResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &PullDeliveriesResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest PulledDeliveries
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers PullDeliveriesResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseReportResultsResponse parses an HTTP response from a ReportResultsWithResponse call
+func ParseReportResultsResponse(rsp *http.Response) (*ReportResultsResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ReportResultsResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest LostClaims
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers ReportResultsResponseDefaultHeaders
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

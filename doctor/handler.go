@@ -124,19 +124,20 @@ func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 		lastError = " The latest failure was: " + sentence(m.failed.Error)
 	}
 	switch {
+	case v.notPolled(h, m):
+		v.handlerNotPolled(h, m, stalledFor)
 	case m.OpenBreaker != nil:
 		v.report(inbox.HealthFailing, severityError, "breaker_open", fmt.Sprintf(
 			"%sis failing, and its breaker has been open since %s: %s",
 			about, formatTime(m.OpenBreaker.OpenedAt), m.OpenBreaker.Reason),
 			"inboxd sends only occasional trial attempts. "+m.waiting()+" After you fix the handler, retry its deliveries.",
-		).addActions(ping(h.Name), retryAll(h.Name))
+		).addPing(h).addActions(retryAll(h.Name))
 	case v.attemptsFail(m):
 		v.handlerFailing(h, m)
-	case stalledFor > stallTimeout(h, m):
+	case stalledFor > stallTimeout(h, m) && !v.extendsLeases(h, m):
 		v.report(inbox.HealthFailing, severityError, "handler_stalled",
 			fmt.Sprintf("%sis stalled: deliveries are due, and no attempt has ended for %s", about, rounded(stalledFor)),
-			m.waiting()+lastError+" Check that the handler is reachable, and that an instance with the role processor is "+
-				"running and supports the handler's URL. That instance's log may show the cause.").addActions(ping(h.Name))
+			m.waiting()+lastError+" "+stalledAdvice(h)).addPing(h)
 	case !m.OldestDue.IsZero() && !v.recent(m.OldestDue, behindAfter):
 		v.handlerBehind(h, m, stalledFor, m.waiting()+lastError)
 	case failed.N > 0:
@@ -155,7 +156,11 @@ func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals, stalledFor time.Duration, effect string) {
 	f := v.report(inbox.HealthDegraded, severityWarning, "handler_behind", fmt.Sprintf(
 		"The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))), effect)
-	if stalledFor > stalledAfter && m.Backlog[inbox.Processing].N > 0 {
+	if h.Pull && h.RateLimit == 0 {
+		f.Effect += " Start more workers, or let each worker pull more deliveries."
+		return
+	}
+	if !h.Pull && stalledFor > stalledAfter && m.Backlog[inbox.Processing].N > 0 {
 		f.Effect += fmt.Sprintf(" The handler hasn't responded to any request for %s; its timeout is %s.",
 			rounded(stalledFor), h.Timeout)
 		f.addActions(ping(h.Name))
@@ -181,7 +186,7 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		f.Effect += " inboxd has no credentials for the handler's queue."
 		f.addCommand("inboxd handlers change " + h.Name + " --credentials-file -")
 	}
-	f.addActions(ping(h.Name), retryAll(h.Name))
+	f.addPing(h).addActions(retryAll(h.Name))
 }
 
 // attemptsFail reports whether deliveries have failed and the handler hasn't recovered since. The result doesn't

@@ -28,6 +28,8 @@ func TestHandlerHealth(t *testing.T) {
 	t.Parallel()
 	type backlog = map[inbox.Status]inbox.Count
 	failed, pending := backlog{inbox.Failed: {N: 31}}, backlog{inbox.Pending: {N: 1}}
+	pull := inbox.Handler{Pull: true}
+	polled := func(seconds int) inbox.Activity { return inbox.Activity{PolledAt: ago(seconds)} }
 	results := func(recent string, done, failed int) inbox.Activity {
 		return inbox.Activity{At: ago(min(done, failed)), DoneAt: ago(done), FailedAt: ago(failed), Recent: recent}
 	}
@@ -95,6 +97,22 @@ func TestHandlerHealth(t *testing.T) {
 		{
 			name: "beyond its lease", want: "failing handler_stalled", backlog: backlog{inbox.Processing: {N: 1}},
 			stalledFor: 200,
+		},
+		{name: "pull, nothing due", want: "idle", handler: pull},
+		{name: "pull, never polled", want: "degraded handler_not_polled", handler: pull, backlog: pending, due: 2},
+		{
+			name: "pull, the worker is gone", want: "failing handler_not_polled",
+			handler: pull, backlog: pending, due: 61, activity: polled(99),
+		},
+		{name: "pull, just due", want: "healthy", handler: pull, backlog: pending, due: 2, activity: polled(5)},
+		{
+			name: "pull, leases are extended", want: "healthy",
+			handler: pull, backlog: backlog{inbox.Processing: {N: 1}}, stalledFor: 200, activity: polled(5),
+		},
+		{
+			name: "pull, the worker never answers", want: "failing handler_stalled",
+			handler: pull, backlog: backlog{inbox.Processing: {N: 1}, inbox.Failed: {N: 1}}, stalledFor: 200,
+			activity: inbox.Activity{At: ago(999), DoneAt: ago(999), Recent: "+", PolledAt: ago(5)},
 		},
 		{name: "paused", want: "paused", handler: inbox.Handler{Paused: true}, backlog: failed, due: 999},
 	} {

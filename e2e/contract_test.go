@@ -424,6 +424,34 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 	w.must(t, 200, "ListJobs", "/jobs?cursor="+*jobs.Next, "")
 	w.must(t, 400, "ListJobs", "/jobs?status=running&cursor="+*jobs.Next, "")
 
+	// A pull handler.
+	w.must(t, 201, "CreateHandler", "/handlers", `{"name": "worker", "pull": true, "sources": ["mock"]}`)
+	w.must(t, 422, "CreateHandler", "/handlers", `{"name": "neither", "sources": ["mock"]}`)
+	w.must(t, 422, "ChangeHandler", "/handlers/worker", `{"pull": true, "url": "`+taker.URL+`"}`)
+	w.must(t, 422, "ChangeHandler", "/handlers/worker", `{"pull": false}`)
+	w.must(t, 422, "ChangeHandler", "/handlers/worker", `{"credentials": {"bearer": "b"}}`)
+	w.must(t, 201, "CreateToken", "/tokens", `{"name": "worker", "pull": "worker"}`)
+	w.must(t, 422, "CreateToken", "/tokens", `{"name": "pushed", "pull": "books"}`)
+	w.must(t, 422, "CreateToken", "/tokens", `{"name": "both", "pull": "worker", "role": "read"}`)
+	w.must(t, 422, "CreateToken", "/tokens", `{"name": "neither"}`)
+	w.must(t, 200, "TestSource", "/sources/mock/test", "")
+	var pulled []client.PulledDelivery
+	eventually(t, "a delivery is pulled", func() bool {
+		pulled = read[client.PulledDeliveries](t, w.must(t, 200, "PullDeliveries", "/handlers/worker/pull", "")).Items
+		return len(pulled) > 0
+	})
+	claim := fmt.Sprintf(`{"id": %q, "claim_token": %q`, pulled[0].ID, pulled[0].ClaimToken)
+	items := func(fields string) string { return `{"items": [` + claim + fields + `}]}` }
+	w.must(t, 409, "PullDeliveries", "/handlers/books/pull", "")
+	w.must(t, 404, "PullDeliveries", "/handlers/"+nobody+"/pull", "")
+	w.must(t, 200, "ExtendLeases", "/handlers/worker/extend", items(""))
+	w.must(t, 422, "ExtendLeases", "/handlers/worker/extend", items("}, "+claim))
+	w.must(t, 404, "ExtendLeases", "/handlers/"+nobody+"/extend", items(""))
+	w.must(t, 422, "ReportResults", "/handlers/worker/results", items(`, "result": "done", "retry_after": "1s"`))
+	w.must(t, 404, "ReportResults", "/handlers/"+nobody+"/results", items(`, "result": "done"`))
+	w.must(t, 200, "ReportResults", "/handlers/worker/results",
+		items(`, "result": "retry", "retry_at": "2100-01-01T00:00:00Z", "reason": "a test", "response_status": 503`))
+
 	w.must(t, 201, "CreateToken", "/tokens", `{"name": "ann", "role": "read", "expires_at": "2100-01-01T00:00:00Z", "sources": ["s*"], "handlers": ["*"]}`)
 	w.must(t, 409, "CreateToken", "/tokens", `{"name": "ann", "role": "admin"}`)
 	w.must(t, 200, "ListTokens", "/tokens", "")

@@ -47,6 +47,9 @@ func TestMain(m *testing.M) {
 	if system := os.Getenv(asBroker); system != "" {
 		serveBroker(system, os.Args[1], os.Args[2])
 	}
+	if os.Getenv(asWorker) != "" {
+		serveWorker(os.Args[1:])
+	}
 	if os.Getenv(asInboxd) != "" {
 		_ = os.Unsetenv(asInboxd)
 		if proxy, err := url.Parse(os.Getenv(throughProxy)); err == nil && proxy.Host != "" {

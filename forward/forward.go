@@ -86,6 +86,9 @@ func New(cfg Config) *Forwarder {
 // target returns the target for the handler's URL scheme. An unknown scheme goes to the HTTP target, which reports the
 // URL as invalid.
 func (f *Forwarder) target(h *inbox.Handler) target {
+	if h.Pull {
+		return pullTarget{}
+	}
 	scheme, _, _ := strings.Cut(h.URL, ":")
 	if t, ok := f.targets[scheme]; ok {
 		return t

@@ -138,15 +138,23 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 	return nil
 }
 
+// openProcessor creates the processor. An instance with the role admin needs one too, because it serves the workers of
+// pull handlers. Without the role processor it claims nothing else.
 func (g *Gateway) openProcessor(context.Context) error {
+	serves := g.forwarder.Serves
 	if !g.hasRole("processor") {
-		return nil
+		if !g.hasRole("admin") || g.cfg.Settings.ReadOnly {
+			return nil
+		}
+		serves = func(*inbox.Handler) bool { return false }
 	}
 	g.processor = processor.New(processor.Config{
 		Store: g.db, Late: g.db, Breakers: g.db, Haste: g.db, Paces: g.db, Gone: g.db, Results: g.db, Due: g.db,
-		Snapshots: g.snapshots, Carrier: g.forwarder, Serves: g.forwarder.Serves, Owner: g.owner, Logger: g.cfg.Log,
+		Snapshots: g.snapshots, Carrier: g.forwarder, Serves: serves, Owner: g.owner, Logger: g.cfg.Log,
+		Pulls: g.db, Signer: g.forwarder,
 		Metrics: processor.NewMetrics(g.registry, "inboxd", "handler"), Drain: g.cfg.Settings.Drain,
 	})
+	g.registry.MustRegister(g.processor.PollMetrics())
 	g.components = append(g.components, g.processor.Run, func(ctx context.Context) error {
 		return g.hints.Listen(ctx, g.processor.Wake)
 	})
@@ -208,7 +216,7 @@ func (g *Gateway) openIngest(context.Context) error {
 		store = g.db
 	}
 	var express ingest.Express
-	if g.processor != nil && g.cfg.Store == nil {
+	if g.hasRole("processor") && g.cfg.Store == nil {
 		express = g.processor.Express
 	}
 	g.ingest = ingest.New(ingest.Config{

@@ -101,6 +101,12 @@ func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Ha
 		Store: g.adminDB, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.wakeProcessors,
 		Failures: g.failures, PublicURL: g.cfg.Settings.PublicURL, BodyLimit: g.cfg.Settings.BodyLimit,
 	}
+	var pull *api.PullConfig
+	if g.processor != nil {
+		pull = &api.PullConfig{
+			Puller: g.processor, Snapshot: g.snapshots.Current, CheckReach: g.adminDB.CheckDeliveriesInReach,
+		}
+	}
 	return api.New(api.Config{
 		Store: g.adminDB, Checker: checker{g.catalog, g.adminDB, g.dialer, g.forwarder}, Changed: g.applyChange,
 		Ready: g.wakeProcessors, Ping: g.ping, Request: g.request,
@@ -113,7 +119,7 @@ func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Ha
 		Catalog: g.catalog, Test: g.ingestTestEvent, ReadOnly: g.cfg.Settings.ReadOnly,
 		URL: g.cfg.Settings.AdminURL, People: g.signIn,
 		Secure:   g.admin.certificate != nil || strings.HasPrefix(g.cfg.Settings.AdminURL, "https:"),
-		Instance: g.owner, Guesses: guesses, Draining: draining,
+		Instance: g.owner, Guesses: guesses, Draining: draining, Pull: pull,
 	})
 }
 

@@ -72,6 +72,7 @@ type Activity struct {
 	At       time.Time // the time of the latest attempt
 	DoneAt   time.Time // the time of the latest success
 	FailedAt time.Time // the time of the latest AttemptFailed
+	PolledAt time.Time // when a worker of a pull handler last called
 	Recent   string    // one character per recent attempt, newest last
 }
 

@@ -119,6 +119,11 @@ type Handler struct {
 
 	Credentials *Credentials // nil for none
 
+	// Pull means that workers fetch the deliveries through the API. URL is empty then, Concurrency and
+	// PermanentStatuses have no effect, and Timeout is how long a worker has to report a result or extend the lease.
+	Pull     bool
+	PolledAt time.Time // when a worker last called; zero if none has. In a snapshot it is out of date.
+
 	Concurrency       int           // the maximum number of requests in flight per instance, 1 to 1000
 	Timeout           time.Duration // per attempt, 1 s to 10 min
 	MaxRetryCount     int           // retries after the first attempt, 0 to 100
@@ -177,7 +182,12 @@ const leaseMargin = 15 * time.Second
 
 // Lease returns how long a claim on one of the handler's deliveries is valid: the timeout plus the time to record the
 // result.
-func (h *Handler) Lease() time.Duration { return h.Timeout + leaseMargin }
+func (h *Handler) Lease() time.Duration {
+	if h.Pull {
+		return h.Timeout + pullMargin
+	}
+	return h.Timeout + leaseMargin
+}
 
 // Subscribes reports whether the handler subscribes to this source and message type. It doesn't evaluate the handler's
 // expression.

@@ -38,6 +38,7 @@ func SourceSettings(s *Source) []Setting {
 func HandlerSettings(h *Handler) []Setting {
 	return []Setting{
 		{"url", &h.URL},
+		{"pull", &h.Pull},
 		{"sources", &h.Sources},
 		{"message_types", &h.MessageTypes},
 		{"expression", &h.Expression},

@@ -29,13 +29,13 @@ var errForeignDeliveries = &inbox.ConflictError{
 
 // checkDeliveriesInReach returns an error if the handler has unfinished deliveries from sources that the actor can't
 // see.
-func checkDeliveriesInReach(ctx context.Context, tx pgx.Tx, by inbox.Actor, handler int64) error {
+func checkDeliveriesInReach(ctx context.Context, conn execer, by inbox.Actor, handler int64) error {
 	if by.Within == nil || by.Within.Sources == nil {
 		return nil
 	}
 	var has bool
 	args := pgx.StrictNamedArgs{"handler": handler, "sources": by.Within.Sources}
-	if err := tx.QueryRow(ctx, hasForeignDeliveries, planned, args).Scan(&has); err != nil {
+	if err := conn.QueryRow(ctx, hasForeignDeliveries, planned, args).Scan(&has); err != nil {
 		return fmt.Errorf("check for deliveries from other sources: %w", mapError(err))
 	}
 	if has {

@@ -25,6 +25,7 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 // handlerColumns is the select list and FROM clause for scanHandler.
 var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, credentials, sealed_url,
        CASE WHEN paused THEN pause_reason ELSE '' END, open.since, open.reason,
+       (SELECT polled_at FROM handler_poll WHERE handler_id = handler.id),
        ` + handlerSettings.names + `
 FROM handler CROSS JOIN LATERAL (
     SELECT min(opened_at) AS since, min(reason) AS reason FROM breaker
@@ -149,6 +150,9 @@ func (db *DB) changeHandler(
 			return err
 		}
 		handler.URL, handler.SecretURL = db.openURL(handlerURLs, name, url, handler.Credentials)
+		if handler.Pull {
+			url, handler.URL, handler.SecretURL = storedURL{text: pullURL}, "", ""
+		}
 		handler.SecretFault = db.handlerFault(handler)
 		args := handlerArgs(handler, secrets)
 		args["id"], args["credentials"], args["url"], args["sealed_url"] = handler.ID, credentials, url.text, url.sealed

@@ -80,5 +80,8 @@ func storedHandler(h *inbox.Handler) []inbox.Setting {
 	stored.Ordering = cmp.Or(h.Ordering, inbox.OrderingNone)
 	stored.WhenParked = cmp.Or(h.WhenParked, inbox.WhenParkedBlock)
 	stored.PermanentStatuses = append([]int{}, h.PermanentStatuses...)
+	if h.Pull {
+		stored.URL = pullURL
+	}
 	return inbox.HandlerSettings(&stored)
 }

@@ -188,10 +188,11 @@ func (db *DB) scanHandler(row pgx.CollectableRow) (*inbox.Handler, error) {
 		sealedURL   *string
 		openedAt    *time.Time
 		openFor     *string
+		polledAt    *time.Time
 	)
 	to := []any{
 		&h.ID, &h.Name, &h.CreatedAt, &h.UpdatedAt, &stored.now, &stored.texts, &stored.info, &credentials,
-		&sealedURL, &h.PauseReason, &openedAt, &openFor,
+		&sealedURL, &h.PauseReason, &openedAt, &openFor, &polledAt,
 	}
 	err := row.Scan(append(to, fields(inbox.HandlerSettings(&h))...)...)
 	if openedAt != nil {
@@ -200,6 +201,9 @@ func (db *DB) scanHandler(row pgx.CollectableRow) (*inbox.Handler, error) {
 	h.Secrets, h.SecretInfo = db.openSecrets(handlerSecret, h.Name, stored, h.UpdatedAt)
 	h.Credentials = db.openCredentials(handlerCredentials+h.Name, credentials)
 	h.URL, h.SecretURL = db.openURL(handlerURLs, h.Name, storedURL{h.URL, sealedURL}, h.Credentials)
+	if h.Pull {
+		h.URL, h.PolledAt = "", orZero(polledAt)
+	}
 	h.SecretFault = db.handlerFault(&h)
 	return &h, err
 }

@@ -69,10 +69,17 @@ func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int
 		return
 	}
 	for _, c := range b.claims {
-		b.states[c.Handler].slotQueue.enqueue(queuedDelivery{b, c, messages[c.Message]})
+		if !b.snapshot.Handler(c.Handler).Pull {
+			b.states[c.Handler].slotQueue.enqueue(queuedDelivery{b, c, messages[c.Message]})
+		}
 	}
 	for id, state := range b.states {
-		slots := b.snapshot.Handler(id).Concurrency
+		h := b.snapshot.Handler(id)
+		if h.Pull {
+			p.handOut(workCtx, b, h, messages)
+			continue
+		}
+		slots := h.Concurrency
 		for t, ok := state.slotQueue.acquireSlot(slots); ok; t, ok = state.slotQueue.acquireSlot(slots) {
 			p.attempts.Go(func() { p.serve(workCtx, state, t) })
 		}
@@ -106,49 +113,69 @@ func (p *Processor) findLate(ctx context.Context, b *batch, messages map[int64]*
 // attempt makes one attempt of a delivery through the Carrier. If the message must not be sent now, the result
 // releases or parks the delivery instead.
 func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m *inbox.Message) inbox.Result {
+	if result, ok := p.admit(workCtx, b, &c, m); !ok {
+		return result
+	}
+	handler := b.snapshot.Handler(c.Handler)
+	result := p.cfg.Carrier.Forward(workCtx, handler, b.sourceName(c), c, m)
+	if result.Verdict == inbox.VerdictDone {
+		result.InOrder = handler.InOrder(m)
+	}
+	if result.Verdict != inbox.VerdictRelease {
+		p.countAttempt(b, handler, &result)
+	}
+	return result
+}
+
+// admit reports whether a claimed delivery may go to its handler now, and marks the claim if it is late. Otherwise it
+// returns the result that releases or parks the delivery.
+func (p *Processor) admit(workCtx context.Context, b *batch, c *inbox.Claim, m *inbox.Message) (inbox.Result, bool) {
 	handler := b.snapshot.Handler(c.Handler)
 	if m == nil {
 		return inbox.Result{
-			Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest,
+			Claim: *c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest,
 			Error: "the message no longer exists in the database",
-		}
+		}, false
 	}
 	// The lease must last until the attempt ends. Otherwise another processor could claim the delivery while the handler
 	// is still processing it.
 	if workCtx.Err() != nil || handler.Lease()-time.Since(b.claimedAt) < handler.Timeout || p.mustWait(b, c.Handler) {
-		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
+		return inbox.Result{Claim: *c, Verdict: inbox.VerdictRelease}, false
 	}
 	if c.RetryCount == 0 && c.ReplayNo == 0 {
 		p.cfg.Metrics.wait.Observe((b.now.Sub(c.ReceivedAt) + time.Since(b.claimedAt)).Seconds())
 	}
 	if late, ok := b.late[c.DeliveryID]; ok {
-		if parksLate(handler, late, c) {
+		if parksLate(handler, late, *c) {
 			p.cfg.Metrics.late.WithLabelValues(handler.Name, "held").Inc()
 			return inbox.Result{
-				Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassLate,
+				Claim: *c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassLate,
 				Error: fmt.Sprintf("not sent: message %d is a newer event and was already delivered", late.By),
-			}
+			}, false
 		}
 		p.cfg.Metrics.late.WithLabelValues(handler.Name, "marked").Inc()
 		c.LateAfter = late.By
 	}
-	source := ""
+	return inbox.Result{}, true
+}
+
+// sourceName returns the name of the claim's source, or "" if the source was deleted.
+func (b *batch) sourceName(c inbox.Claim) string {
 	if s := b.snapshot.SourceByID(c.SourceID); s != nil {
-		source = s.Name
+		return s.Name
 	}
-	result := p.cfg.Carrier.Forward(workCtx, handler, source, c, m)
-	if result.Verdict == inbox.VerdictRelease {
-		return result
-	}
-	class := string(result.Class)
-	if result.Verdict == inbox.VerdictDone {
+	return ""
+}
+
+// countAttempt adds a finished attempt to the metrics.
+func (p *Processor) countAttempt(b *batch, handler *inbox.Handler, r *inbox.Result) {
+	class := string(r.Class)
+	if r.Verdict == inbox.VerdictDone {
 		class = "ok"
-		result.InOrder = handler.InOrder(m)
-		p.cfg.Metrics.endToEnd.Observe((b.now.Sub(c.ReceivedAt) + time.Since(b.claimedAt)).Seconds())
+		p.cfg.Metrics.endToEnd.Observe((b.now.Sub(r.ReceivedAt) + time.Since(b.claimedAt)).Seconds())
 	}
 	p.cfg.Metrics.attempts.WithLabelValues(handler.Name, class).Inc()
-	p.cfg.Metrics.attemptSeconds.Observe(result.Duration.Seconds())
-	return result
+	p.cfg.Metrics.attemptSeconds.Observe(r.Duration.Seconds())
 }
 
 // parksLate reports whether a late delivery must be parked instead of sent. It is always sent if an operator asked for
@@ -169,9 +196,8 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 }
 
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
-func (b *batch) limitAge(r *inbox.Result) {
-	maxAge := b.snapshot.Handler(r.Handler).MaxAge
-	if maxAge > 0 && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > maxAge {
+func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
+	if h.MaxAge > 0 && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > h.MaxAge {
 		r.Verdict, r.Error = inbox.VerdictPermanent, inbox.ErrorText("too old for another attempt; "+r.Error)
 	}
 }
@@ -184,7 +210,7 @@ func (p *Processor) finish(b *batch, r inbox.Result) {
 	}
 	p.detectGone(b.snapshot.Handler(r.Handler), &state.goneDetector, &r)
 	if r.Verdict == inbox.VerdictRetry {
-		b.limitAge(&r)
+		b.limitAge(b.snapshot.Handler(r.Handler), &r)
 	}
 	p.recorder.put(r)
 	switch delay, ok := state.slotQueue.finished(); {

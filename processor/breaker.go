@@ -47,6 +47,7 @@ type breaker struct {
 	trialAt  time.Time // earliest time of the next trial
 	tryUntil time.Time // this instance may start a trial until then; zero if it has no permission
 	trying   bool
+	trial    inbox.ClaimRef // the trial of a pull handler, once a worker has it
 
 	requested     time.Time // time of the latest trial request from an operator that was accepted
 	requestFailed bool      // the requested trial has failed
@@ -95,7 +96,7 @@ func (b *breaker) claimed() int {
 	if b.open && !time.Now().Before(b.tryUntil) {
 		return b.epoch - 1 // the breaker opened during the claim, so these deliveries are not trials
 	}
-	b.trying = b.open
+	b.trying, b.trial = b.open, inbox.ClaimRef{}
 	return b.epoch
 }
 

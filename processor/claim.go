@@ -80,6 +80,7 @@ func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 	if err != nil {
 		p.round.skips = 0 // don't skip the next claim: it releases any rows that this one committed
 		p.cfg.Logger.Warn().Err(err).Msg("can't claim deliveries; retrying")
+		p.polls.fail(wants, err)
 		return false, false
 	}
 	p.cfg.Metrics.claimTurn.SetToCurrentTime()
@@ -108,12 +109,17 @@ func (p *Processor) wants(
 	more = p.round.left > 0
 	for i, h := range snapshot.Handlers {
 		state := p.state(h.ID)
-		if h.Paused || !p.cfg.Serves(h) || state.goneDetector.isGone(h) || !in(i) && state.idle() {
+		if h.Paused || !p.serves(h) || state.goneDetector.isGone(h) || !in(i) && state.idle() {
 			continue
 		}
-		free := state.slotQueue.capacity(state.slots(h), now)
+		var free int
+		if h.Pull {
+			free = p.pullRoom(h, state)
+		} else {
+			free = state.slotQueue.capacity(state.slots(h), now)
+		}
 		if free <= 0 {
-			if state.slotQueue.full() {
+			if !h.Pull && state.slotQueue.full() {
 				more = true
 			}
 			continue

@@ -56,6 +56,7 @@ type Config struct {
 	Logger    zerolog.Logger
 
 	// Serves reports whether this instance can currently claim deliveries for a handler. Nil means every handler.
+	// It is not asked about pull handlers, whose deliveries are claimed while a poll waits for them.
 	Serves func(*inbox.Handler) bool
 
 	Late      LateStore     // required if any handler detects late arrivals
@@ -65,6 +66,8 @@ type Config struct {
 	Gone      GoneStore     // if nil, a 410 from a handler is treated like any other failure
 	Results   ResultStore   // if nil, results are counted only in the metrics
 	Due       DueStore      // if nil, an idle instance polls by running claims for every handler
+	Pulls     PullStore     // required by Pull, Report and Extend
+	Signer    Signer        // required by Pull
 	Recorders int           // concurrent statements that record results; default 2
 	Drain     time.Duration // how long attempts in flight may continue after Run's ctx ends; default 20 s
 	PollMax   time.Duration // the longest poll interval while nothing is ready; default 1 s, at least 250 ms
@@ -75,6 +78,10 @@ type Processor struct {
 	cfg      Config
 	wake     chan struct{} // capacity 1; tells the claim loop to poll immediately
 	recorder *recorder
+
+	polls       polls
+	workerCalls chan struct{} // a semaphore for the calls of Report and Extend that use the database
+	stopped     chan struct{} // closed by Run when it stops claiming
 
 	mu          sync.Mutex              // guards workCtx, expressOpen and handlers; see state for an exception
 	handlers    map[int64]*handlerState // by handler id; only the claim loop adds entries
@@ -121,6 +128,7 @@ func New(cfg Config) *Processor {
 	p := &Processor{
 		cfg: cfg, wake: make(chan struct{}, 1), recorder: newRecorder(cfg),
 		handlers: make(map[int64]*handlerState), grants: make(chan []inbox.Pace, 1),
+		workerCalls: make(chan struct{}, cfg.Recorders), stopped: make(chan struct{}),
 	}
 	p.recorder.lanesAdvanced = p.Wake
 	return p
@@ -158,8 +166,15 @@ func (p *Processor) Run(ctx context.Context) error {
 		reporting.Go(func() { p.reportBreakers(ctx) })
 	}
 
+	if p.cfg.Pulls != nil {
+		var watching sync.WaitGroup
+		defer watching.Wait()
+		watching.Go(func() { p.watchWorkers(ctx) })
+	}
+
 	p.openExpress(workCtx, true)
 	p.claimLoop(ctx, workCtx)
+	close(p.stopped)
 	p.openExpress(workCtx, false)
 
 	timer := time.AfterFunc(p.cfg.Drain, cancelWork)

@@ -30,9 +30,17 @@ func handlerTable(w io.Writer, handlers []client.HandlerView) {
 	fmt.Fprintln(w, "NAME\tURL\tSOURCES\tTYPES\tCONCURRENCY\tTIMEOUT\tRETRIES\tPAUSED\tHEALTH\tPROBLEM")
 	for _, h := range handlers {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%d\t%t\t%s\n",
-			h.Name, untrusted(h.URL), strings.Join(h.Sources, ","), untrusted(strings.Join(h.MessageTypes, ",")),
+			h.Name, handlerTarget(h), strings.Join(h.Sources, ","), untrusted(strings.Join(h.MessageTypes, ",")),
 			h.Concurrency, h.Timeout, h.MaxRetryCount, h.Paused, healthColumns(h.Health))
 	}
+}
+
+// handlerTarget returns the text of a handler's URL column.
+func handlerTarget(h client.HandlerView) untrusted {
+	if h.Pull != nil && *h.Pull {
+		return "(pull)"
+	}
+	return untrusted(h.URL)
 }
 
 type handlersList struct{ remoteFlags }
@@ -99,6 +107,7 @@ type handlerFlags struct {
 	BreakerPause      *string  `placeholder:"D" help:"How long an open circuit breaker waits before each trial attempt."`
 	CredentialsFile   string   `placeholder:"F" help:"JSON file with the credentials that inboxd presents to the handler (headers, bearer, basic, oauth2, tls); - reads standard input. The content {} removes them."`
 
+	Pull               *bool   `help:"Let workers fetch its deliveries through the API, instead of --to."`
 	DefaultContentType *string `placeholder:"TYPE" help:"Content-Type to send to the handler for messages that arrived without one."`
 }
 
@@ -106,7 +115,7 @@ type handlersCreate struct {
 	remoteFlags
 	handlerFlags
 	Name      string   `arg:"" help:"Name of the new handler."`
-	HandlerTo string   `type:"url" name:"to" required:"" placeholder:"URL" help:"URL to which the handler's messages are delivered."`
+	HandlerTo string   `type:"url" name:"to" placeholder:"URL" help:"URL to which the handler's messages are delivered."`
 	Source    []string `required:"" placeholder:"NAME" help:"Sources whose messages the handler receives; * means all sources."`
 	Paused    *bool    `help:"Create the handler paused. Its messages stay queued until you resume it."`
 	sinceFlag
@@ -115,6 +124,9 @@ type handlersCreate struct {
 
 // Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *handlersCreate) Validate() error {
+	if pull := cmd.Pull != nil && *cmd.Pull; pull == (cmd.HandlerTo != "") {
+		return errors.New("give either --to=URL or --pull")
+	}
 	if cmd.Wait && cmd.Since == nil {
 		return errors.New("--wait needs --since")
 	}
@@ -139,6 +151,9 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *commandIO) error {
 	err = cmd.show(c, created, func(w io.Writer) {
 		handlerTable(w, []client.HandlerView{created.Handler})
 		fmt.Fprintf(w, "\nSigning secret (shown only once): %s\n", created.Secret)
+		if created.Handler.Pull != nil {
+			fmt.Fprintf(w, "Create a token for its workers: inboxd tokens create %s --pull %[1]s\n", cmd.Name)
+		}
 	})
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -27,6 +28,16 @@ type tokensCreate struct {
 	Expires  *time.Time `ahead:"" span:"" placeholder:"TIME" help:"Expiry date, such as 2027-01-31, or lifetime, such as 12h or 90d. By default, the token doesn't expire."`
 	Sources  []string   `name:"source" placeholder:"GLOB" default:"*" help:"Limit the token to sources whose names match this glob. The flag can be repeated."`
 	Handlers []string   `name:"handler" placeholder:"GLOB" default:"*" help:"Limit the token to handlers whose names match this glob. The flag can be repeated."`
+	Pull     string     `placeholder:"HANDLER" help:"Only allow pulling the deliveries of this pull handler."`
+}
+
+// Validate is called once the arguments are parsed.
+func (cmd *tokensCreate) Validate() error {
+	all := []string{"*"}
+	if cmd.Pull != "" && (cmd.Role != "read" || !slices.Equal(cmd.Sources, all) || !slices.Equal(cmd.Handlers, all)) {
+		return errors.New("--pull can't be combined with --role, --source or --handler")
+	}
+	return nil
 }
 
 func (cmd *tokensCreate) Run(ctx context.Context, c *commandIO) error {
@@ -45,6 +56,16 @@ func (cmd *tokensCreate) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	defer db.Close()
+	if cmd.Pull != "" {
+		h, err := db.Handler(ctx, cmd.Pull)
+		if errors.Is(err, inbox.ErrNotFound) || err == nil && !h.Pull {
+			return fmt.Errorf("--pull: there is no pull handler named %q; `inboxd handlers list` shows them", cmd.Pull)
+		}
+		if err != nil {
+			return err
+		}
+		token.Role, token.Scope = inbox.RolePull, inbox.PullScope(cmd.Pull)
+	}
 	text, err := db.CreateToken(ctx, commandLineActor(), token)
 	if err != nil {
 		return err

@@ -19,6 +19,8 @@
 //		}
 //		w.WriteHeader(http.StatusNoContent)
 //	}
+//
+// A service that inboxd can't reach uses a [Worker] to fetch its deliveries instead.
 package receiver
 
 import (
@@ -78,17 +80,22 @@ func Read(r *http.Request, secrets ...string) (*Delivery, error) {
 	if err := Verify(r.Header, body, secrets...); err != nil {
 		return nil, err
 	}
+	return parse(r.Header, body)
+}
+
+// parse reads a delivery from the headers that inboxd sets.
+func parse(header http.Header, body []byte) (_ *Delivery, err error) {
 	d := &Delivery{
-		ID: r.Header.Get("webhook-id"), Source: r.Header.Get("inbox-source"), MessageID: r.Header.Get("inbox-message-id"),
-		MessageType: r.Header.Get("inbox-message-type"), BizKey: r.Header.Get("inbox-biz-key"), Late: r.Header.Get("inbox-late"), Test: r.Header.Get("inbox-test") != "",
-		Header: r.Header, Body: body,
+		ID: header.Get("webhook-id"), Source: header.Get("inbox-source"), MessageID: header.Get("inbox-message-id"),
+		MessageType: header.Get("inbox-message-type"), BizKey: header.Get("inbox-biz-key"),
+		Late: header.Get("inbox-late"), Test: header.Get("inbox-test") != "", Header: header, Body: body,
 	}
 	for name, number := range map[string]*int{"inbox-attempt": &d.Attempt, "inbox-replay": &d.Replay} {
-		if *number, err = strconv.Atoi(r.Header.Get(name)); err != nil {
+		if *number, err = strconv.Atoi(header.Get(name)); err != nil {
 			return nil, fmt.Errorf("receiver: the header %s is not a number", name)
 		}
 	}
-	if d.Fence, err = strconv.ParseInt(r.Header.Get("inbox-fence"), 10, 64); err != nil {
+	if d.Fence, err = strconv.ParseInt(header.Get("inbox-fence"), 10, 64); err != nil {
 		return nil, errors.New("receiver: the header inbox-fence is not a number")
 	}
 	if d.Replay > 0 {

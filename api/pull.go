@@ -1,0 +1,329 @@
+package api
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// Puller hands the deliveries of pull handlers to workers and records their results, as package processor does.
+type Puller interface {
+	// Pull waits for up to limit deliveries, and returns them claimed. It returns none once wait has passed.
+	Pull(ctx context.Context, h *inbox.Handler, limit int, wait time.Duration) ([]inbox.Pulled, error)
+	// Report commits results, and returns the deliveries whose claim was lost.
+	Report(ctx context.Context, h *inbox.Handler, reports []inbox.Report) ([]inbox.DeliveryID, error)
+	// Extend renews leases, and returns the deliveries whose claim was lost.
+	Extend(ctx context.Context, h *inbox.Handler, refs []inbox.ClaimRef) ([]inbox.DeliveryID, error)
+}
+
+// PullConfig is what the operations for workers need.
+type PullConfig struct {
+	Puller Puller
+	// Snapshot returns the sources and handlers in this instance's memory.
+	Snapshot func() *inbox.Snapshot
+	// CheckReach fails if the handler has unfinished deliveries from sources that the actor has no access to.
+	CheckReach func(ctx context.Context, by inbox.Actor, handler int64) error
+}
+
+// The defaults of a poll; openapi.yaml states the same.
+const (
+	defaultPullMax  = 10
+	defaultPullWait = "20s"
+)
+
+// recheckAfter is how long a poll may wait before its token is checked again, because it may have been revoked.
+const recheckAfter = time.Second
+
+// pullHandler returns the handler that a worker's request names, if the request's token may pull for it.
+func (s *server) pullHandler(ctx context.Context, name string) (*inbox.Handler, error) {
+	if s.cfg.Pull == nil {
+		return nil, &apiError{
+			kind: ProblemConflict, detail: "This instance is read-only. Connect workers to one without --read-only.",
+		}
+	}
+	h := s.cfg.Pull.Snapshot().HandlerNamed(name)
+	if h == nil || !h.Pull {
+		// Another instance may just have created or changed the handler. Unlike reload, this also reports errors.
+		stored, err := s.cfg.Store.Handler(ctx, name)
+		if err != nil {
+			return nil, orNotFound(err, "handler", name)
+		}
+		if h = stored; h.Pull {
+			s.reload(ctx)
+		}
+	}
+	if token, _ := ctx.Value(tokenKey{}).(*inbox.OperatorToken); token.Role == inbox.RolePull {
+		return h, nil
+	}
+	return h, checkSubscriptions(scope(ctx), h.Sources)
+}
+
+// PullDeliveries implements the operation.
+func (s *server) PullDeliveries(
+	ctx context.Context, request PullDeliveriesRequestObject,
+) (PullDeliveriesResponseObject, error) {
+	h, err := s.pullHandler(ctx, request.Name)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case !h.Pull:
+		return nil, &apiError{kind: ProblemConflict, detail: fmt.Sprintf(
+			"The handler %s is not a pull handler: inboxd sends its deliveries. "+
+				"To pull them instead, run `inboxd handlers change %[1]s --pull`.", h.Name)}
+	case h.SecretFault != "":
+		return nil, &apiError{kind: ProblemConflict, detail: "Deliveries can't be signed: " + h.SecretFault}
+	}
+	if err := s.cfg.Pull.CheckReach(ctx, actor(ctx), h.ID); err != nil {
+		return nil, err
+	}
+	in, started := or(request.Body, PullRequest{}), time.Now()
+	pulled, err := s.cfg.Pull.Puller.Pull(ctx, h, or(in.Max, defaultPullMax), duration(or(in.Wait, defaultPullWait)))
+	if errors.Is(err, inbox.ErrTooManyPolls) {
+		err = &apiError{kind: ProblemTooManyStreams, detail: "Too many polls are waiting at this instance. Retry later."}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if current := s.cfg.Pull.Snapshot().Handler(h.ID); current != nil {
+		h = current
+	}
+	answer := &pullAnswer{handler: h, pulled: pulled, abandoned: ctx.Err, release: func() { s.release(ctx, h, pulled) }}
+	if len(pulled) > 0 && time.Since(started) > recheckAfter {
+		if _, err := requestCredential(ctx).token(ctx); err != nil {
+			answer.release()
+			if errors.Is(err, inbox.ErrNotFound) {
+				err = &apiError{kind: ProblemUnauthorized, detail: "The token was revoked or has expired."}
+			}
+			return nil, err
+		}
+	}
+	return answer, nil
+}
+
+// release gives back deliveries that haven't reached the worker, so that they use no retry.
+func (s *server) release(ctx context.Context, h *inbox.Handler, pulled []inbox.Pulled) {
+	if len(pulled) == 0 {
+		return
+	}
+	reports := make([]inbox.Report, len(pulled))
+	for i, d := range pulled {
+		reports[i] = inbox.Report{
+			ClaimRef: inbox.ClaimRef{DeliveryID: d.DeliveryID, Token: d.Token}, Verdict: inbox.VerdictRelease,
+		}
+	}
+	if _, err := s.cfg.Pull.Puller.Report(context.WithoutCancel(ctx), h, reports); err != nil {
+		s.cfg.Logger.Warn().Err(err).Str("handler", h.Name).Int("deliveries", len(pulled)).
+			Msg("deliveries didn't reach their worker and can't be released; they are retried when their leases expire")
+	}
+}
+
+// pullAnswer is the response to a poll. Unlike a generated response, it notices that the worker is gone.
+type pullAnswer struct {
+	handler   *inbox.Handler
+	pulled    []inbox.Pulled
+	abandoned func() error // returns an error once the worker has closed its connection
+	release   func()
+}
+
+// VisitPullDeliveriesResponse writes the response, and releases the deliveries if that fails.
+func (a *pullAnswer) VisitPullDeliveriesResponse(w http.ResponseWriter) error {
+	body := PulledDeliveries{
+		Items: make([]PulledDelivery, len(a.pulled)), LeaseSeconds: int(a.handler.Timeout.Seconds()),
+		Paused: some(a.handler.Paused),
+	}
+	for i := range a.pulled {
+		body.Items[i] = showPulled(&a.pulled[i])
+	}
+	if a.abandoned() != nil {
+		a.release()
+		body.Items, a.release = body.Items[:0], func() {}
+	}
+	control := http.NewResponseController(w)
+	_ = control.SetWriteDeadline(time.Now().Add(a.handler.Lease())) // a worker may stop reading
+	defer func() { _ = control.SetWriteDeadline(time.Time{}) }()
+	w.Header().Set("Content-Type", "application/json")
+	err := json.NewEncoder(w).Encode(body)
+	if err == nil {
+		err = control.Flush()
+	}
+	if err != nil && !errors.Is(err, http.ErrNotSupported) {
+		a.release()
+	}
+	return nil
+}
+
+func showPulled(d *inbox.Pulled) PulledDelivery {
+	shown := PulledDelivery{
+		ID: d.DeliveryID.String(), ClaimToken: formatClaimToken(d.Token), Source: d.Source,
+		MessageType: d.Content.MessageType, ReceivedAt: d.ReceivedAt.UTC(), Attempt: d.RetryCount + 1, Fence: d.ClaimSeq,
+		Headers: make([]PulledHeader, 0, len(d.Header)), Body: d.Content.Body,
+	}
+	if shown.Body == nil {
+		shown.Body = []byte{} // "" in JSON, not null
+	}
+	for _, name := range slices.Sorted(maps.Keys(d.Header)) {
+		for _, value := range d.Header[name] {
+			header := PulledHeader{Name: name, Value: value}
+			if !utf8.ValidString(value) {
+				header.Value, header.ValueBase64 = strings.ToValidUTF8(value, "\uFFFD"), []byte(value)
+			}
+			shown.Headers = append(shown.Headers, header)
+		}
+	}
+	return shown
+}
+
+var verdicts = map[PullResultResult]inbox.Verdict{
+	PullDone: inbox.VerdictDone, PullRetry: inbox.VerdictRetry, PullPermanent: inbox.VerdictPermanent,
+	PullRelease: inbox.VerdictRelease,
+}
+
+// ReportResults implements the operation. It accepts results after the handler has stopped being a pull handler.
+func (s *server) ReportResults(
+	ctx context.Context, request ReportResultsRequestObject,
+) (ReportResultsResponseObject, error) {
+	h, err := s.pullHandler(ctx, request.Name)
+	if err != nil {
+		return nil, err
+	}
+	refs := newRefReader(h)
+	reports := make([]inbox.Report, len(request.Body.Items))
+	for i, in := range request.Body.Items {
+		r := inbox.Report{
+			ClaimRef: refs.read(i, in.ID, in.ClaimToken), Verdict: verdicts[in.Result], Reason: or(in.Reason, ""),
+			RetryAt: or(in.RetryAt, Time{}).Time, ResponseStatus: or(in.ResponseStatus, 0),
+		}
+		if in.RetryAfter != nil {
+			r.RetryAfter = new(duration(*in.RetryAfter))
+		}
+		switch {
+		case in.RetryAfter != nil && in.RetryAt != nil:
+			refs.refuse(i, "retry_at", "must not be given together with retry_after")
+		case (in.RetryAfter != nil || in.RetryAt != nil) && in.Result != PullRetry:
+			refs.refuse(i, "result", "must be retry if retry_after or retry_at is given")
+		}
+		reports[i] = r
+	}
+	if err := refs.err(); err != nil {
+		return nil, err
+	}
+	lost, err := s.cfg.Pull.Puller.Report(ctx, h, reports)
+	return ReportResults200JSONResponse(showLost(lost)), err
+}
+
+// ExtendLeases implements the operation.
+func (s *server) ExtendLeases(
+	ctx context.Context, request ExtendLeasesRequestObject,
+) (ExtendLeasesResponseObject, error) {
+	h, err := s.pullHandler(ctx, request.Name)
+	if err != nil {
+		return nil, err
+	}
+	refs := newRefReader(h)
+	claims := make([]inbox.ClaimRef, len(request.Body.Items))
+	for i, in := range request.Body.Items {
+		claims[i] = refs.read(i, in.ID, in.ClaimToken)
+	}
+	if err := refs.err(); err != nil {
+		return nil, err
+	}
+	lost, err := s.cfg.Pull.Puller.Extend(ctx, h, claims)
+	return ExtendLeases200JSONResponse(showLost(lost)), err
+}
+
+func showLost(lost []inbox.DeliveryID) LostClaims {
+	shown := LostClaims{Lost: make([]string, len(lost))}
+	for i, id := range lost {
+		shown.Lost[i] = id.String()
+	}
+	return shown
+}
+
+// refReader reads the claims that the items of a request refer to, and collects the errors.
+type refReader struct {
+	handler *inbox.Handler
+	seen    map[inbox.DeliveryID]bool
+	wrong   []FieldError
+}
+
+func newRefReader(h *inbox.Handler) *refReader {
+	return &refReader{handler: h, seen: make(map[inbox.DeliveryID]bool)}
+}
+
+func (r *refReader) read(item int, id, token string) (ref inbox.ClaimRef) {
+	var err error
+	if ref.DeliveryID, err = deliveryID(id); err != nil || ref.Handler != r.handler.ID {
+		r.refuse(item, "id", "must be the id of a delivery of the handler "+r.handler.Name)
+	} else if r.seen[ref.DeliveryID] {
+		r.refuse(item, "id", "must occur only once in a request")
+	}
+	r.seen[ref.DeliveryID] = true
+	decoded, err := hex.DecodeString(strings.ReplaceAll(token, "-", ""))
+	if err != nil || len(decoded) != len(ref.Token) {
+		r.refuse(item, "claim_token", "must be the claim_token of a pulled delivery")
+	}
+	copy(ref.Token[:], decoded)
+	return ref
+}
+
+func (r *refReader) refuse(item int, field, detail string) {
+	r.wrong = append(r.wrong, FieldError{Field: fmt.Sprintf("items[%d].%s", item, field), Detail: detail})
+}
+
+func (r *refReader) err() error {
+	if r.wrong == nil {
+		return nil
+	}
+	return &apiError{kind: ProblemInvalid, fields: r.wrong}
+}
+
+// formatClaimToken writes a token as a UUID, as PostgreSQL does.
+func formatClaimToken(t inbox.Token) string {
+	text := hex.EncodeToString(t[:])
+	return text[:8] + "-" + text[8:12] + "-" + text[12:16] + "-" + text[16:20] + "-" + text[20:]
+}
+
+// authorizePull allows a token with the role pull the operations for workers, for its own handler only.
+func authorizePull(token *inbox.OperatorToken, needed permission, request any) error {
+	if needed.pull && pathParameter(request, "Name") == token.PullHandler() {
+		return nil
+	}
+	return forbidden(fmt.Sprintf("This token can only pull the deliveries of the handler %s.", token.PullHandler()))
+}
+
+// checkPull refuses a handler that has both a URL and pull, or neither, and a pull handler with credentials.
+func checkPull(h *inbox.Handler) error {
+	switch {
+	case !h.Pull && h.URL == "":
+		return invalid("url", "is required, unless pull is true")
+	case h.Pull && h.URL != "":
+		return invalid("url", "must be omitted for a pull handler")
+	case h.Pull && !h.Credentials.Empty():
+		return invalid("credentials", "must be omitted or {} for a pull handler, because inboxd doesn't call it")
+	}
+	return nil
+}
+
+// limitToPull makes a new token one that can only pull for the handler that the request names.
+func (s *server) limitToPull(ctx context.Context, t *inbox.OperatorToken, in *NewToken) error {
+	if in.Role != "" || in.Sources != nil || in.Handlers != nil {
+		return invalid("pull", "must not be given together with role, sources or handlers")
+	}
+	h, err := s.cfg.Store.Handler(ctx, *in.Pull)
+	if errors.Is(err, inbox.ErrNotFound) || err == nil && !h.Pull {
+		return invalid("pull", "must be the name of a pull handler")
+	}
+	t.Role, t.Scope = inbox.RolePull, inbox.PullScope(*in.Pull)
+	return err
+}

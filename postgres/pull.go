@@ -1,0 +1,171 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// pullURL is stored as the URL of a pull handler. Earlier releases read it as a function that they don't have, so they
+// claim nothing for the handler. No function can have this name.
+const pullURL = "func:(pull)"
+
+// readCurrentClaims looks up each delivery by its primary key.
+const readCurrentClaims = `
+SELECT now(), d.*
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
+     AS r (id, handler_id, token)
+CROSS JOIN LATERAL (
+    SELECT id, handler_id, claim_token, source_id, claim_seq, replay_no, retry_count, max_retry_count, received_at,
+           claimed_at, coalesce(ordering_key, '')
+    FROM delivery WHERE id = r.id AND handler_id = r.handler_id LIMIT 1
+) AS d
+WHERE d.claim_token = r.token`
+
+// readEndedClaims finds claims in the ledgers. A released claim leaves no row there.
+const readEndedClaims = `
+SELECT r.id, r.handler_id, r.token, e.*
+FROM unnest(@ids::bigint[], @handlers::bigint[], @tokens::uuid[]) AS r (id, handler_id, token)
+CROSS JOIN LATERAL (
+    SELECT 'DONE', source_id, claim_seq, replay_no, greatest(attempts - 1, 0) FROM outcome
+    WHERE id = r.id AND handler_id = r.handler_id AND claim_token = r.token
+    UNION ALL
+    SELECT 'FAILED', source_id, claim_seq, replay_no, retry_count FROM attempt
+    WHERE id = r.id AND handler_id = r.handler_id AND claim_token = r.token
+    LIMIT 1
+) AS e`
+
+// Claims looks up the claims that workers refer to, and omits unknown ones. It also returns the database's time, unless
+// none of the claims is current.
+func (db *DB) Claims(
+	ctx context.Context, refs []inbox.ClaimRef,
+) (claims map[inbox.DeliveryID]inbox.StoredClaim, now time.Time, err error) {
+	claims = make(map[inbox.DeliveryID]inbox.StoredClaim, len(refs))
+	var (
+		c     inbox.StoredClaim
+		token pgtype.UUID
+	)
+	add := func() error {
+		c.Token = token.Bytes
+		claims[c.DeliveryID] = c
+		return nil
+	}
+	c.Status = inbox.Processing
+	err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+		batch.Queue(readCurrentClaims, refArgs(refs)).Query(func(rows pgx.Rows) error {
+			_, err := pgx.ForEachRow(rows, []any{
+				&now, &c.Message, &c.Handler, &token, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
+				&c.MaxRetryCount, &c.ReceivedAt, &c.ClaimedAt, &c.OrderingKey,
+			}, add)
+			return err
+		})
+	})
+	if err == nil && len(claims) < len(refs) {
+		ended := slices.DeleteFunc(slices.Clone(refs), func(r inbox.ClaimRef) bool {
+			_, current := claims[r.DeliveryID]
+			return current
+		})
+		c = inbox.StoredClaim{}
+		rows, _ := db.pool.Query(ctx, readEndedClaims, planned, refArgs(ended))
+		_, err = pgx.ForEachRow(rows, []any{
+			&c.Message, &c.Handler, &token, &c.Status, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
+		}, add)
+	}
+	if err != nil {
+		return nil, now, fmt.Errorf("look up %d claims: %w", len(refs), mapError(err))
+	}
+	return claims, now, nil
+}
+
+// extendLeases also renews a lease that has expired, as long as the leader hasn't reclaimed the delivery. It skips
+// locked rows, whose claim is about to end: waiting for them could deadlock with the statement that records them.
+const extendLeases = `
+WITH claim AS (
+    SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
+                  AS r (id, handler_id, token)
+), locked AS (
+    SELECT d.id, d.handler_id FROM claim AS r
+    CROSS JOIN LATERAL (
+        SELECT id, handler_id FROM delivery
+        WHERE id = r.id AND handler_id = r.handler_id AND claim_token = r.token LIMIT 1 FOR UPDATE SKIP LOCKED
+    ) AS d
+), extended AS (
+    UPDATE delivery AS d SET lease_until = now() + @lease::interval
+    FROM locked AS l WHERE d.id = ANY (ARRAY [l.id]) AND d.handler_id = l.handler_id
+)
+SELECT r.id, r.handler_id FROM claim AS r
+WHERE r.token IS DISTINCT FROM (SELECT claim_token FROM delivery WHERE id = r.id AND handler_id = r.handler_id)`
+
+// ExtendLeases gives each claim a new lease that starts now. It returns the deliveries whose claim was already lost.
+func (db *DB) ExtendLeases(
+	ctx context.Context, refs []inbox.ClaimRef, lease time.Duration,
+) (lost []inbox.DeliveryID, err error) {
+	args := refArgs(refs)
+	args["lease"] = lease
+	err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+		batch.Queue(extendLeases, args).Query(func(rows pgx.Rows) (err error) {
+			lost, err = pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
+			return err
+		})
+	})
+	if err != nil {
+		return nil, fmt.Errorf("extend %d leases: %w", len(refs), mapError(err))
+	}
+	return lost, nil
+}
+
+func refArgs(refs []inbox.ClaimRef) pgx.StrictNamedArgs {
+	token := func(r *inbox.ClaimRef) pgtype.UUID { return pgtype.UUID{Bytes: r.Token, Valid: true} }
+	return pgx.StrictNamedArgs{
+		"ids":      column(refs, func(r *inbox.ClaimRef) int64 { return r.Message }),
+		"handlers": column(refs, func(r *inbox.ClaimRef) int64 { return r.Handler }),
+		"tokens":   column(refs, token),
+	}
+}
+
+// notePolls writes its rows in a fixed order, so that two instances can't deadlock.
+const notePolls = `
+INSERT INTO handler_poll (handler_id, polled_at) SELECT id, now() FROM unnest(@handlers::bigint[]) AS id ORDER BY id
+ON CONFLICT (handler_id) DO UPDATE SET polled_at = excluded.polled_at`
+
+// NotePolls stores that workers of these pull handlers are active now.
+func (db *DB) NotePolls(ctx context.Context, handlers []int64) error {
+	if _, err := db.pool.Exec(ctx, notePolls, pgx.StrictNamedArgs{"handlers": handlers}); err != nil {
+		return fmt.Errorf("store the time of the latest polls: %w", mapError(err))
+	}
+	return nil
+}
+
+const readPolls = `
+SELECT handler_id, least(polled_at, now()) FROM handler_poll
+WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)`
+
+// measurePolls adds the time of each handler's latest poll to v.Activity.
+func (db *DB) measurePolls(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
+	args := withReach(within, pgx.StrictNamedArgs{})
+	delete(args, "sources")
+	var (
+		id int64
+		at time.Time
+	)
+	rows, _ := db.pool.Query(ctx, readPolls, args)
+	_, err := pgx.ForEachRow(rows, []any{&id, &at}, func() error {
+		a := v.Activity[id]
+		a.PolledAt = at
+		v.Activity[id] = a
+		return nil
+	})
+	return err
+}
+
+// CheckDeliveriesInReach fails with a ConflictError if the handler has unfinished deliveries from sources that the
+// actor has no access to.
+func (db *DB) CheckDeliveriesInReach(ctx context.Context, by inbox.Actor, handler int64) error {
+	return checkDeliveriesInReach(ctx, db.pool, by, handler)
+}

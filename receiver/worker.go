@@ -1,0 +1,325 @@
+package receiver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Worker fetches the deliveries of a pull handler from inboxd. Any number of workers can serve one handler.
+//
+//	worker := receiver.Worker{URL: "https://inboxd.example.com", Token: token, Handler: "books"}
+//	err := worker.Run(ctx, func(ctx context.Context, d *receiver.Delivery) error {
+//		return markPaid(ctx, d.Body)
+//	})
+type Worker struct {
+	URL     string // of inboxd's operators' listener, without /api/v1
+	Token   string // created with `inboxd tokens create NAME --pull HANDLER`
+	Handler string // the pull handler's name
+
+	// Secrets are the handler's signing secrets. If there are any, a delivery whose signature is wrong fails.
+	Secrets []string
+	// Concurrency is the maximum number of deliveries that are processed concurrently. The default is 10.
+	Concurrency int
+	// Timeout limits the processing of one delivery. Its lease is extended until then. The default is 10 minutes.
+	Timeout time.Duration
+	// Client sends the requests. Its Timeout must be 0 or at least a minute. The default doesn't follow redirects.
+	Client *http.Client
+	// OnError is called with each error that the worker recovers from, such as an unreachable inboxd. It may be called
+	// concurrently. The default logs the error with log/slog.
+	OnError func(error)
+}
+
+// ErrClaimLost is the cause with which a delivery's context ends if its lease has expired. inboxd delivers it again.
+var ErrClaimLost = errors.New("receiver: the lease of the delivery has expired")
+
+// resultError is an error that selects the result of a delivery.
+type resultError struct {
+	error
+	permanent bool
+	after     time.Duration
+}
+
+func (e *resultError) Unwrap() error { return e.error }
+
+// Permanent marks an error that a retry can't fix. If a Worker's function returns it, the delivery is parked.
+func Permanent(err error) error {
+	return &resultError{error: cmp.Or(err, errors.New("no reason was given")), permanent: true}
+}
+
+// RetryAfter marks an error after which a Worker's delivery is retried with the given delay, instead of the handler's
+// backoff. The delay is limited to 7 days.
+func RetryAfter(after time.Duration, err error) error {
+	return &resultError{error: cmp.Or(err, errors.New("no reason was given")), after: min(max(after, 0), 7*24*time.Hour)}
+}
+
+const (
+	maxItems      = 500              // in one request or response of the API
+	shutdownGrace = 10 * time.Second // for reporting the last results
+)
+
+// Run calls handle for each delivery, concurrently, until ctx is done. If handle returns nil, the delivery is done.
+// Otherwise it is retried, unless the error is Permanent. Operators see the error's text, so it must not contain
+// secrets. A message can be delivered more than once; see Once.
+//
+// Run retries while inboxd is unreachable. It returns an error if inboxd refuses the token or the request. When ctx is
+// done, the contexts of the running calls end too, and deliveries that fail then use no retry. Run returns nil after
+// it has reported their results.
+func (w *Worker) Run(ctx context.Context, handle func(context.Context, *Delivery) error) error {
+	if err := w.check(); err != nil {
+		return err
+	}
+	concurrency := cmp.Or(w.Concurrency, 10)
+	r := &workerRun{
+		Worker: w, handle: handle, slots: make(chan struct{}, concurrency), results: make(chan result, concurrency),
+		leases: make(map[claim]context.CancelCauseFunc), leaseChanged: make(chan time.Duration, 1),
+	}
+	// Results are reported and leases are extended until the last call of handle has returned.
+	background, stop := context.WithCancel(context.WithoutCancel(ctx))
+	defer stop()
+	var reporter, extender sync.WaitGroup
+	reporter.Go(func() { r.reportResults(background) })
+	extender.Go(func() { r.extendLeases(background) })
+
+	ctx, cancel := context.WithCancel(ctx)
+	err := r.poll(ctx)
+	cancel()
+	r.calls.Wait()
+	close(r.results)
+	defer time.AfterFunc(shutdownGrace, stop).Stop()
+	reporter.Wait()
+	stop()
+	extender.Wait()
+	return err
+}
+
+// workerRun is the state of one call of Run.
+type workerRun struct {
+	*Worker
+	handle func(context.Context, *Delivery) error
+	calls  sync.WaitGroup // of handle
+
+	slots        chan struct{}      // one value for each delivery that is being pulled or isn't reported yet
+	results      chan result        // closed by Run after the last call of handle
+	leaseChanged chan time.Duration // the latest length of a lease that extendLeases hasn't seen yet
+
+	mu     sync.Mutex
+	leases map[claim]context.CancelCauseFunc // the claims to extend, each with the function that cancels its call
+}
+
+// poll fetches deliveries for all free slots and starts them, until ctx is done or inboxd refuses the request.
+func (r *workerRun) poll(ctx context.Context) error {
+	var (
+		retry backoff
+		lease time.Duration
+	)
+	for ctx.Err() == nil {
+		select {
+		case r.slots <- struct{}{}:
+		case <-ctx.Done():
+			return nil
+		}
+		free := 1
+		for ; free < maxItems && len(r.slots) < cap(r.slots); free++ {
+			r.slots <- struct{}{} // doesn't block: no other goroutine sends
+		}
+		var answer pulled
+		err := r.post(ctx, "pull", map[string]any{"max": free, "wait": pollWait.String()}, &answer)
+		if err == nil && (answer.LeaseSeconds < 1 || len(answer.Items) > free) {
+			err = errors.New("receiver: pull: the response is not from inboxd; check Worker.URL")
+		}
+		if err != nil {
+			r.freeSlots(free)
+			if isRefusal(err) {
+				return err
+			}
+			if ctx.Err() == nil {
+				r.warn(err)
+				retry.wait(ctx)
+			}
+			continue
+		}
+		retry = backoff{}
+		r.freeSlots(free - len(answer.Items))
+		if now := time.Duration(answer.LeaseSeconds) * time.Second; now != lease {
+			lease = now
+			select {
+			case <-r.leaseChanged:
+			default:
+			}
+			r.leaseChanged <- lease
+		}
+		for _, item := range answer.Items {
+			r.calls.Go(func() { r.results <- r.process(ctx, item) })
+		}
+	}
+	return nil
+}
+
+func (r *workerRun) freeSlots(n int) {
+	for range n {
+		<-r.slots
+	}
+}
+
+// process calls handle for one delivery and returns the result.
+func (r *workerRun) process(runCtx context.Context, item pulledDelivery) result {
+	ctx, cancel := context.WithCancelCause(runCtx)
+	defer cancel(nil)
+	r.mu.Lock()
+	r.leases[item.claim] = cancel
+	r.mu.Unlock()
+	timeout := cmp.Or(r.Timeout, 10*time.Minute)
+	ctx, stopTimeout := context.WithTimeout(ctx, timeout)
+	defer stopTimeout()
+	// A call that ignores its context must not keep the delivery forever.
+	defer time.AfterFunc(timeout, func() { r.stopExtending(item.claim) }).Stop()
+
+	res := result{claim: item.claim, Result: "done"}
+	err := r.call(ctx, item)
+	if err == nil {
+		return res
+	}
+	res.Result, res.Reason = "retry", truncate(err.Error())
+	switch chosen, ok := errors.AsType[*resultError](err); {
+	case ok && chosen.permanent:
+		res.Result = "permanent"
+	case ok:
+		res.RetryAfter = chosen.after.String()
+	case runCtx.Err() != nil:
+		res.Result = "release"
+	}
+	return res
+}
+
+// call verifies a delivery and calls handle. A panic fails only this delivery.
+func (r *workerRun) call(ctx context.Context, item pulledDelivery) (err error) {
+	header := item.header()
+	if len(r.Secrets) > 0 {
+		if err := Verify(header, item.Body, r.Secrets...); err != nil {
+			return err
+		}
+	}
+	d, err := parse(header, item.Body)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			r.warn(fmt.Errorf("receiver: panic in delivery %s: %v\n%s", item.ID, p, debug.Stack()))
+			err = errors.New("the worker's function panicked; its log has the stack")
+		}
+	}()
+	return r.handle(ctx, d)
+}
+
+// reportResults sends results in batches that grow while a request is in flight. It retries a batch until inboxd has
+// it, because otherwise finished work would be delivered again.
+func (r *workerRun) reportResults(ctx context.Context) {
+	for first := range r.results {
+		batch, size := []result{first}, first.maxSize()
+		for len(batch) < maxItems && size < maxRequest && len(r.results) > 0 {
+			next := <-r.results
+			batch, size = append(batch, next), size+next.maxSize()
+		}
+		var (
+			answer lostClaims
+			retry  backoff
+		)
+		for {
+			err := r.post(ctx, "results", map[string]any{"items": batch}, &answer)
+			if err == nil {
+				break
+			}
+			if isRefusal(err) || ctx.Err() != nil {
+				r.warn(fmt.Errorf("%w; %d deliveries will be delivered again", err, len(batch)))
+				break
+			}
+			r.warn(err)
+			retry.wait(ctx)
+		}
+		if len(answer.Lost) > 0 {
+			r.warn(fmt.Errorf("%w: %d results came too late, such as that of delivery %s",
+				ErrClaimLost, len(answer.Lost), answer.Lost[0]))
+		}
+		for _, res := range batch {
+			r.stopExtending(res.claim)
+		}
+		r.freeSlots(len(batch))
+	}
+}
+
+func (r *workerRun) stopExtending(c claim) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.leases, c)
+}
+
+// extendLeases extends all leases three times per lease, so that one request may fail, until ctx is done.
+func (r *workerRun) extendLeases(ctx context.Context) {
+	ticker := time.NewTicker(time.Hour)
+	defer ticker.Stop()
+	var lease time.Duration
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case lease = <-r.leaseChanged:
+			ticker.Reset(lease / 3)
+		case <-ticker.C:
+		}
+		for _, batch := range r.claimBatches() {
+			timeout, cancel := context.WithTimeout(ctx, max(lease/3, 3*time.Second))
+			var answer lostClaims
+			err := r.post(timeout, "extend", map[string]any{"items": batch}, &answer)
+			cancel()
+			if err != nil && ctx.Err() == nil {
+				r.warn(err)
+			}
+			r.cancelLost(batch, answer.Lost)
+		}
+	}
+}
+
+// claimBatches returns the claims to extend, divided into requests. A request may name a delivery only once, but the
+// worker can have two claims on it: a lost one whose call hasn't returned yet, and the current one.
+func (r *workerRun) claimBatches() (batches [][]claim) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var inBatch map[string]bool
+	for c := range r.leases {
+		if inBatch == nil || inBatch[c.ID] || len(inBatch) == maxItems {
+			batches, inBatch = append(batches, nil), make(map[string]bool)
+		}
+		last := len(batches) - 1
+		batches[last], inBatch[c.ID] = append(batches[last], c), true
+	}
+	return batches
+}
+
+// cancelLost cancels the calls whose claim was lost.
+func (r *workerRun) cancelLost(batch []claim, lost []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, c := range batch {
+		if cancel := r.leases[c]; cancel != nil && slices.Contains(lost, c.ID) {
+			cancel(ErrClaimLost)
+			delete(r.leases, c)
+		}
+	}
+}
+
+func (w *Worker) warn(err error) {
+	if w.OnError != nil {
+		w.OnError(err)
+		return
+	}
+	slog.Warn("inboxd worker", "handler", w.Handler, "error", err)
+}

@@ -1,0 +1,179 @@
+package receiver
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// This file calls the three operations for workers. It doesn't use package client, which has many more dependencies.
+
+const (
+	pollWait       = 20 * time.Second
+	requestTimeout = pollWait + 40*time.Second // detects a connection that died without being closed
+
+	maxReason   = 1024      // bytes of a reason that inboxd stores
+	maxRequest  = 900 << 10 // bytes after which a batch of results is complete; inboxd accepts 1 MiB
+	maxResponse = 2 * MaxBody
+)
+
+// claim identifies a worker's claim on a delivery.
+type claim struct {
+	ID    string `json:"id"`
+	Token string `json:"claim_token"`
+}
+
+type pulled struct {
+	Items        []pulledDelivery `json:"items"`
+	LeaseSeconds int              `json:"lease_seconds"`
+}
+
+type pulledDelivery struct {
+	claim
+	Headers []struct {
+		Name  string `json:"name"`
+		Value string `json:"value"`
+		Exact []byte `json:"value_base64"`
+	} `json:"headers"`
+	Body []byte `json:"body_base64"`
+}
+
+func (d *pulledDelivery) header() http.Header {
+	header := make(http.Header, len(d.Headers))
+	for _, h := range d.Headers {
+		header.Add(h.Name, cmp.Or(string(h.Exact), h.Value))
+	}
+	return header
+}
+
+type result struct {
+	claim
+	Result     string `json:"result"`
+	RetryAfter string `json:"retry_after,omitempty"`
+	Reason     string `json:"reason,omitempty"`
+}
+
+// maxSize is an upper bound for the result's size in JSON, where a byte can become an escape of six bytes.
+func (r *result) maxSize() int { return 200 + 6*len(r.Reason) }
+
+func truncate(reason string) string {
+	return strings.ToValidUTF8(reason[:min(len(reason), maxReason)], "")
+}
+
+type lostClaims struct {
+	Lost []string `json:"lost"`
+}
+
+// statusError is a response outside 2xx.
+type statusError struct {
+	status int
+	detail string // from inboxd's problem document; "" if the response is none
+}
+
+func (e *statusError) Error() string {
+	return fmt.Sprintf("status %d: %s", e.status, cmp.Or(e.detail, "the response is not from inboxd's API"))
+}
+
+// isRefusal reports whether inboxd would refuse the request again. 404 and 409 are not refusals: an instance of an
+// earlier release answers 404 during an upgrade, and an operator can fix the handler while the worker runs.
+func isRefusal(err error) bool {
+	e, ok := errors.AsType[*statusError](err)
+	if !ok || e.detail == "" {
+		return false
+	}
+	switch e.status {
+	case http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusRequestEntityTooLarge,
+		http.StatusUnprocessableEntity:
+		return true
+	}
+	return false
+}
+
+func (w *Worker) check() error {
+	u, err := url.Parse(w.URL)
+	switch {
+	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
+		return errors.New("receiver: Worker.URL must be the http or https URL of inboxd's operators' listener")
+	case strings.TrimSpace(w.Token) == "" || w.Handler == "":
+		return errors.New("receiver: Worker.Token and Worker.Handler must be set")
+	case w.Concurrency < 0 || w.Timeout < 0:
+		return errors.New("receiver: Worker.Concurrency and Worker.Timeout must not be negative")
+	}
+	return nil
+}
+
+// defaultClient sends the token to the configured URL only.
+var defaultClient = &http.Client{
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+}
+
+// post calls one of the handler's operations and decodes the response into out.
+func (w *Worker) post(ctx context.Context, operation string, in, out any) (err error) {
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("receiver: %s: %w", operation, err)
+		}
+	}()
+	body, err := json.Marshal(in)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	to := strings.TrimSuffix(w.URL, "/") + "/api/v1/handlers/" + url.PathEscape(w.Handler) + "/" + operation
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Authorization", "Bearer "+strings.TrimSpace(w.Token))
+	request.Header.Set("Content-Type", "application/json")
+	response, err := cmp.Or(w.Client, defaultClient).Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
+	if err != nil {
+		return err
+	}
+	if response.StatusCode != http.StatusOK {
+		return &statusError{response.StatusCode, problemDetail(text)}
+	}
+	return json.Unmarshal(text, out)
+}
+
+// problemDetail returns the text of a problem document (RFC 9457), or "" if the body is none.
+func problemDetail(body []byte) string {
+	var problem struct {
+		Title, Detail string
+		Errors        []struct{ Field, Detail string }
+	}
+	if json.Unmarshal(body, &problem) != nil {
+		return ""
+	}
+	text := cmp.Or(problem.Detail, problem.Title)
+	if len(problem.Errors) > 0 {
+		text += ": " + problem.Errors[0].Field + " " + problem.Errors[0].Detail
+	}
+	return text
+}
+
+// backoff spaces out the retries of a failed request. The zero value starts with the shortest delay.
+type backoff struct{ delay time.Duration }
+
+func (b *backoff) wait(ctx context.Context) {
+	b.delay = min(max(2*b.delay, 200*time.Millisecond), 5*time.Second)
+	select {
+	case <-ctx.Done():
+	case <-time.After(b.delay/2 + rand.N(b.delay/2)):
+	}
+}
