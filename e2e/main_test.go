@@ -11,17 +11,14 @@
 package e2e
 
 import (
-	"context"
 	"flag"
 	"fmt"
 	"net/http"
 	"net/url"
 	"os"
-	"os/signal"
 	"runtime"
 	"runtime/debug"
 	"strconv"
-	"syscall"
 	"testing"
 	"time"
 
@@ -51,13 +48,10 @@ func TestMain(m *testing.M) {
 		serveWorker(os.Args[1:])
 	}
 	if os.Getenv(asInboxd) != "" {
-		_ = os.Unsetenv(asInboxd)
 		if proxy, err := url.Parse(os.Getenv(throughProxy)); err == nil && proxy.Host != "" {
 			http.DefaultTransport.(*http.Transport).Proxy = http.ProxyURL(proxy)
 		}
-		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-		defer stop()
-		os.Exit(program.Run(ctx, os.Args[1:], os.Stdout, os.Stderr, nil))
+		program.Main(nil)
 	}
 	flag.Parse()
 	if testing.Short() {

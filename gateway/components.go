@@ -36,6 +36,9 @@ func (g *Gateway) openCatalog(context.Context) (err error) {
 	if g.catalog, err = g.cfg.Settings.Catalog(); err != nil {
 		return err
 	}
+	for _, warning := range g.catalog.Ignored() {
+		g.cfg.Log.Warn().Msg(warning)
+	}
 	if g.evaluator, err = expression.New(g.catalog.SignatureHeader); err != nil {
 		return err
 	}

@@ -3,10 +3,12 @@ package gateway
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"strconv"
+	"syscall"
 
 	"github.com/inboxd/inboxd/internal/httpserver"
 )
@@ -22,7 +24,7 @@ func (g *Gateway) openPublic(context.Context) (err error) {
 		return nil
 	}
 	settings := &g.cfg.Settings
-	if g.public, err = g.listen("public", settings.Listen, settings.TLSCert, settings.TLSKey); err != nil {
+	if g.public, err = g.listen("--listen", settings.Listen, settings.TLSCert, settings.TLSKey); err != nil {
 		return err
 	}
 	g.health.db.Announce(g.PublicURL(), Hostname())
@@ -37,7 +39,7 @@ func (g *Gateway) openAdmin(context.Context) (err error) {
 	if g.signIn, err = settings.signIn(); err != nil {
 		return err
 	}
-	g.admin, err = g.listen("operators'", settings.AdminListen, settings.AdminTLSCert, settings.AdminTLSKey)
+	g.admin, err = g.listen("--admin-listen", settings.AdminListen, settings.AdminTLSCert, settings.AdminTLSKey)
 	if err != nil {
 		return err
 	}
@@ -47,14 +49,17 @@ func (g *Gateway) openAdmin(context.Context) (err error) {
 	return nil
 }
 
-func (g *Gateway) listen(name, address, cert, key string) (*listener, error) {
+func (g *Gateway) listen(flag, address, cert, key string) (*listener, error) {
 	certificate, err := loadTLS(cert, key)
 	if err != nil {
 		return nil, err
 	}
 	opened, err := net.Listen("tcp", address)
+	if errors.Is(err, syscall.EADDRINUSE) {
+		return nil, fmt.Errorf("%w: stop the program that listens there, such as inboxd dev, or change %s", err, flag)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("open the %s listener: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
 	g.closers = append(g.closers, func() { _ = opened.Close() })
 	return &listener{opened, certificate}, nil

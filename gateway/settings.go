@@ -88,6 +88,10 @@ func (f *SecretSettings) Secrets() (postgres.Secrets, error) {
 // MaxSecretFile is the maximum size of a secret file in bytes.
 const MaxSecretFile = 16 << 10
 
+// errServerEnvironment explains a missing variable to an operator who has set it in the shell of a command.
+var errServerEnvironment = errors.New("in the environment of the inboxd server: the server reads it, not your " +
+	"shell, so set it there and restart the server")
+
 // lookupSecret resolves env:NAME or file:/path. It strips a file's trailing newline. Its errors name the reference,
 // but never the value.
 func lookupSecret(reference string) (inbox.Secret, error) {
@@ -98,7 +102,7 @@ func lookupSecret(reference string) (inbox.Secret, error) {
 			return "", fmt.Errorf("the secret %s is not allowed, because INBOXD_ variables are inboxd's own settings", reference)
 		}
 		if text, ok = os.LookupEnv(name); !ok {
-			return "", fmt.Errorf("the secret %s is not set", reference)
+			return "", fmt.Errorf("the secret %s is not set %w", reference, errServerEnvironment)
 		}
 	} else {
 		path := strings.TrimPrefix(reference, "file:")

@@ -18,6 +18,13 @@ func LoadVerifier(
 	if err != nil {
 		return nil, nil, err
 	}
+	secrets.Lookup = func(reference string) (inbox.Secret, error) {
+		secret, err := lookupSecret(reference)
+		if errors.Is(err, errServerEnvironment) { // this process is a command
+			err = fmt.Errorf("the secret %s is not set in this shell: this command needs it to sign", reference)
+		}
+		return secret, err
+	}
 	db, err := postgres.Open(ctx, databaseURL, 1, postgres.WithSecrets(secrets))
 	if err != nil {
 		return nil, nil, err

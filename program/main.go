@@ -16,7 +16,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"reflect"
 	"strings"
 	"syscall"
@@ -36,9 +35,7 @@ import (
 func Main(functions map[string]HandlerFunc) {
 	zerolog.TimeFieldFormat = "2006-01-02T15:04:05.000Z07:00"
 	tuneGC()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	os.Exit(Run(ctx, os.Args[1:], os.Stdout, os.Stderr, functions))
+	os.Exit(runProcess(functions))
 }
 
 // commands is the root of the command line. Each group is a section of the help page.
@@ -105,6 +102,9 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 	err = command.Run()
 	if exit, ok := errors.AsType[exitError](err); ok {
 		return int(exit)
+	}
+	if errors.Is(context.Cause(ctx), syscall.EPIPE) { // as in "inboxd messages list | head", which is no failure
+		return exitBrokenPipe
 	}
 	if err != nil {
 		fmt.Fprintf(jsontext.Escaping(stderr), "inboxd: %v%s\n", err, suggestName(ctx, selected(command), err))

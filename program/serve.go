@@ -30,17 +30,19 @@ func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 	if err := cmd.Check(); err != nil {
 		return err
 	}
-	if cmd.MigrateFirst {
-		if err := postgres.Migrate(ctx, cmd.DatabaseURL); err != nil {
-			return err
-		}
-	}
+	// New binds the ports. If they are in use, this fails before the database is changed.
 	g, err := gateway.New(ctx, gateway.Config{
 		DatabaseURL: cmd.DatabaseURL, Settings: cmd.Settings, Version: buildVersion(), Log: log,
 		Functions: functionsOf(c.functions),
 	})
 	if err != nil {
 		return err
+	}
+	defer g.Close()
+	if cmd.MigrateFirst {
+		if err := postgres.Migrate(ctx, cmd.DatabaseURL); err != nil {
+			return err
+		}
 	}
 	return g.Run(ctx)
 }

@@ -26,6 +26,8 @@ var sheets embed.FS
 type Catalog struct {
 	sheets map[string]func() *sheet
 	remote *keys.Remote
+
+	misnamed map[string]string // files that look like sheets and were not read, by the provider that each would be
 }
 
 // Fetch sets the client that fetches vendors' public keys. Without it, requests that need such a key are refused as
@@ -104,8 +106,10 @@ func Load(folder string) (*Catalog, error) {
 		return nil, err
 	}
 	if len(own.sheets) == 0 {
-		return nil, fmt.Errorf("the folder %s contains no sheets: expected files named NAME.yaml", folder)
+		cause := cmp.Or(strings.Join(own.Ignored(), "; "), "expected files named NAME.yaml")
+		return nil, fmt.Errorf("the folder %s contains no sheets: %s", folder, cause)
 	}
+	c.misnamed = own.misnamed
 	c.sheets = maps.Clone(c.sheets)
 	maps.Copy(c.sheets, own.sheets)
 	return c, nil
@@ -151,8 +155,13 @@ func load(fsys fs.FS, dir string) (*Catalog, error) {
 	}
 	var read []*sheet
 	var errs []error
+	misnamed := map[string]string{}
 	for _, file := range files {
 		if path.Ext(file.Name()) != ".yaml" {
+			// This is no error, because the folder may contain other YAML files.
+			if provider, ok := misnamedSheet(file.Name()); ok {
+				misnamed[provider] = file.Name()
+			}
 			continue
 		}
 		s, err := readSheet(fsys, path.Join(dir, file.Name()))
@@ -165,7 +174,9 @@ func load(fsys fs.FS, dir string) (*Catalog, error) {
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
-	return catalogOf(read...), nil
+	c := catalogOf(read...)
+	c.misnamed = misnamed
+	return c, nil
 }
 
 func readSheet(fsys fs.FS, file string) (*sheet, error) {
@@ -197,7 +208,9 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 	members["facts"] = func(n node) { r.object(n, s.facts.members(r)) }
 	members["variants"] = func(n node) { variants = n }
 	r.object(root, members)
-	if s.name+".yaml" != file {
+	if _, misnamed := misnamedSheet(file); misnamed {
+		r.fail(root, "a sheet's file name must end in .yaml: rename the file to %s.yaml", s.name)
+	} else if s.name+".yaml" != file {
 		r.fail(root, "name must match the file name without .yaml")
 	}
 	if s.about == "" {
@@ -308,6 +321,10 @@ func (c *Catalog) SignatureHeader(src *inbox.Source) string {
 // that name none.
 func (c *Catalog) variant(provider, name string) (*sheet, spec, error) {
 	s, ok := c.sheet(provider)
+	if !ok && c.misnamed[provider] != "" {
+		detail := fmt.Sprintf("%q is unknown: %s", provider, c.whyIgnored(provider))
+		return nil, spec{}, &inbox.InvalidError{Field: "provider", Detail: detail}
+	}
 	if !ok {
 		return nil, spec{}, &inbox.InvalidError{Field: "provider", Detail: fmt.Sprintf("%q is unknown; the "+
 			"providers are %s", provider, strings.Join(c.Names(), ", "))}

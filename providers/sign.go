@@ -18,6 +18,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/providers/keys"
+	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // Draft is the input of Sign.
@@ -34,6 +35,19 @@ type Draft struct {
 // Sign creates a request as the provider would send it, signed with the source's first secret. Verify accepts the
 // request unless d.Forge is set.
 func (v *Verifier) Sign(d Draft) (*Request, error) {
+	r, err := v.signDraft(d)
+	if err != nil && d.Body != nil && strings.Contains(v.spec.sample.contentType, "json") {
+		// Invalid JSON would otherwise be reported as a missing field.
+		text := saved.Text(d.Body)
+		if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); ok {
+			line := 1 + bytes.Count(text[:max(syntax.Offset-1, 0)], []byte("\n"))
+			return nil, fmt.Errorf("the body is not valid JSON: line %d: %w", line, syntax)
+		}
+	}
+	return r, err
+}
+
+func (v *Verifier) signDraft(d Draft) (*Request, error) {
 	r, opened := v.draw(d)
 	if v.scheme == nil {
 		if d.Forge {
