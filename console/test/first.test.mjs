@@ -36,7 +36,7 @@ test('first run: a person clicks until the provider’s event has reached a hand
   const secret = (await page.locator('.once code').textContent()) ?? ''
   assert.match(secret, /^whsec_/)
   await page.getByRole('button', { name: 'Ping' }).click()
-  await page.getByText('answers 200').waitFor()
+  await page.getByText('Answered 200').waitFor()
 
   // The page's own lines verify what the service got.
   await page.getByText('Code that verifies a delivery').click()

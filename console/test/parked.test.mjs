@@ -39,7 +39,7 @@ test('an outage is one line, and three clicks retry it', async t => {
   await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Parked' }).click()
   const group = page.getByRole('region', { name: 'tax' })
   await group.getByRole('button', { name: 'Ping' }).click()
-  await group.getByText('Answers 200').waitFor()
+  await group.getByText('Answered 200').waitFor()
   await lookAround(page, 'parked')
   await group.getByRole('button', { name: 'Retry 9…' }).click()
   const dialog = page.getByRole('dialog')
