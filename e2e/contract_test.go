@@ -204,8 +204,8 @@ func TestContractOfEveryOperation(t *testing.T) {
 			t.Errorf("a new source's %s is %v, and openapi.yaml says %v", name, made[name], want)
 		}
 	}
-	if untold := w.contract.Untold(); len(untold) > 0 {
-		t.Errorf("openapi.yaml doesn't say what is checked:\n%s", strings.Join(untold, "\n"))
+	if missing := w.contract.UndocumentedLimits(); len(missing) > 0 {
+		t.Errorf("openapi.yaml doesn't say what is checked:\n%s", strings.Join(missing, "\n"))
 	}
 
 	// Their secrets.

@@ -30,7 +30,8 @@ func TestLoadMistakes(t *testing.T) {
 			"acme.yaml:5: signature.algorithm: must be one of md5, sha1, sha256, sha512",
 		}},
 		{"a place that isn't one", "name: acme\nabout: x\nsignature: {in: \"cookie:x\"}\nsigned: \"{fresh}{body}\"\n", []string{
-			"acme.yaml:3: signature.in: expected a place of one of these kinds: header, headers, query, form, json", "acme.yaml:4: signed: {fresh}: a place of kind ",
+			"acme.yaml:3: signature.in: expected a place of one of these kinds: header, headers, query, form, json",
+			"acme.yaml:4: signed: {fresh}: expected a place of one of these kinds",
 		}},
 		{"a template that isn't one", "name: acme\nabout: x\nsigned: \"{body\"\nmessage_id: \"json:id}\"\n", []string{
 			"acme.yaml:3: signed: has a { without its }", "acme.yaml:4: message_id: has a } without its {",
@@ -42,10 +43,11 @@ func TestLoadMistakes(t *testing.T) {
 			"acme.yaml:3: message_id: needs a separator between two places",
 		}},
 		{"a condition without a text", "name: acme\nabout: x\nmessage_id:\n  - when: [{value: \"{json:a}\", present: \"true\"}]\nmessage_type: {fields: [\"json:a\"]}\n", []string{
-			"acme.yaml:4: message_id[0]: needs text or, in an id or a key, fields", "acme.yaml:5: message_type.fields: unknown key; the keys are text, when",
+			"acme.yaml:4: message_id[0]: needs text or, in an id or a key, fields",
+			"acme.yaml:5: message_type.fields: unknown key; the keys are text, when",
 		}},
 		{"an id of the method", "name: acme\nabout: x\nmessage_id: \"{method}\"\n", []string{
-			"acme.yaml:3: message_id: {method}: a place of kind ",
+			"acme.yaml:3: message_id: {method}: expected a place of",
 		}},
 		{"a key twice", "name: acme\nabout: x\nabout: y\n", []string{"acme.yaml: ", "already defined"}},
 		{"a key without a value", "name: acme\nabout:\n", []string{"acme.yaml:2: about: has no value"}},
@@ -57,8 +59,14 @@ func TestLoadMistakes(t *testing.T) {
 			"acme.yaml:3: signed: begins with “",
 		}},
 		{"another file's name", "name: other\nabout: x\n", []string{"acme.yaml:1: name must match the file name"}},
-		{"an alias", "name: acme\nabout: &a x\nsigned: *a\n", []string{"acme.yaml:2: about: Anchor is not allowed in sheets"}},
-		{"an unknown default", "name: acme\nabout: x\nvariants: {v1: {}}\ndefault: v2\n", []string{"acme.yaml:1: default is not the name of a variant"}},
+		{
+			"an alias", "name: acme\nabout: &a x\nsigned: *a\n",
+			[]string{"acme.yaml:2: about: Anchor is not allowed in sheets"},
+		},
+		{
+			"an unknown default", "name: acme\nabout: x\nvariants: {v1: {}}\ndefault: v2\n",
+			[]string{"acme.yaml:1: default is not the name of a variant"},
+		},
 		{"no check under another name", "name: acme\nabout: x\nsignature: {scheme: none}\n", []string{`variant "" verifies nothing`}},
 		{"an answer that isn't a success", "name: acme\nabout: x\nanswer: {status: 302}\n", []string{"acme.yaml:3: answer.status: must be a status from 200 to 299"}},
 		{"nothing", "", []string{"acme.yaml: expected exactly one YAML document"}},

@@ -19,7 +19,11 @@ func TestConfigureMistakes(t *testing.T) {
 	}{
 		{"no provider", inbox.Source{}, []string{`provider "" is unknown; the providers are 17track, `}},
 		{"an unknown provider", inbox.Source{Provider: "None"}, []string{`provider "None" is unknown`}},
-		{"an unknown variant", inbox.Source{Provider: "stripe", Variant: "v0", Secrets: secrets{"x"}}, []string{`variant "v0" is not a variant of stripe; its variants are: v1`}},
+		{
+			"an unknown variant",
+			inbox.Source{Provider: "stripe", Variant: "v0", Secrets: secrets{"x"}},
+			[]string{`variant "v0" is not a variant of stripe; its variants are: v1`},
+		},
 		{"no variant where there are two", inbox.Source{Provider: "shippo", Secrets: secrets{"x"}}, []string{"variant ", "hmac, url-token"}},
 		{"no secret", inbox.Source{Provider: "stripe"}, []string{"secrets are missing"}},
 		{"an empty secret", inbox.Source{Provider: "stripe", Secrets: secrets{""}}, []string{"secrets[0] is empty"}},
@@ -33,7 +37,7 @@ func TestConfigureMistakes(t *testing.T) {
 		},
 		{"a secret that isn't base64", inbox.Source{Provider: "standard-webhooks", Secrets: secrets{hush}}, []string{"secrets[0] is not base64"}},
 		{"a public key where a secret is expected", inbox.Source{Provider: "standard-webhooks", Secrets: secrets{"whpk_1SiA4o9hyqTCpIqC5V9HUakiiaeACeqfZTInDBbOir4="}}, []string{
-			"secrets[0] is not base64", "keys of another variant",
+			"secrets[0] is not base64", "need another variant",
 		}},
 		{"a secret where a public key is expected", inbox.Source{Provider: "standard-webhooks", Variant: "v1a", Secrets: secrets{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}}, []string{
 			"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_",
@@ -45,7 +49,11 @@ func TestConfigureMistakes(t *testing.T) {
 			Provider: "standard-webhooks", Variant: "v1a",
 			Secrets: secrets{"whsk_" + "c2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZA=="},
 		}, []string{"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_"}},
-		{"secrets for none", inbox.Source{Provider: "none", Secrets: secrets{hush}}, []string{"secrets are not used, because nothing is verified"}},
+		{
+			"secrets for none",
+			inbox.Source{Provider: "none", Secrets: secrets{hush}},
+			[]string{"secrets are not used, because nothing is verified"},
+		},
 
 		{"an unknown setting", inbox.Source{Provider: "stripe", Settings: []byte(`{"tolerance": "1m"}`), Secrets: secrets{"x"}}, []string{
 			"settings.tolerance unknown key; the keys are biz_key, config, duplicate, items, ordering_key, timestamp",
@@ -56,7 +64,11 @@ func TestConfigureMistakes(t *testing.T) {
 		{"a scheme for hmac", inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"scheme": "none"}}`)}, []string{"settings.signature.scheme is fixed"}},
 		{"a key twice", inbox.Source{Provider: "none", Settings: []byte(`{"items": "json:a", "items": "json:b"}`)}, []string{"settings.items is set twice"}},
 		{"settings that are not JSON", inbox.Source{Provider: "none", Settings: []byte(`{"items": `)}, []string{"settings.items is not JSON"}},
-		{"settings that are a list", inbox.Source{Provider: "none", Settings: []byte(`[]`)}, []string{"settings is a list; expected an object"}},
+		{
+			"settings that are a list",
+			inbox.Source{Provider: "none", Settings: []byte(`[]`)},
+			[]string{"settings is a list; expected an object"},
+		},
 		{"two settings", inbox.Source{Provider: "none", Settings: []byte(`{} {}`)}, []string{"settings more than one JSON value"}},
 		{"settings without end", inbox.Source{Provider: "none", Settings: []byte(strings.Repeat("[", 100_000))}, []string{"nested too deeply"}},
 		{"nothing configured", inbox.Source{Provider: "hmac"}, []string{
@@ -99,7 +111,10 @@ func TestConfigureMistakes(t *testing.T) {
 		{"a key that isn't hex", inbox.Source{Provider: "hmac", Settings: settings(`"key": "hex"`, ""), Secrets: secrets{"abc", hush}}, []string{
 			"secrets[0] is not hex", "secrets[1] is not hex",
 		}},
-		{"a key of another scheme", inbox.Source{Provider: "hmac", Settings: settings(`"key": "userpass"`, ""), Secrets: secrets{hush}}, []string{"signature.key userpass is not a key format for an HMAC"}},
+		{"a key of another scheme", inbox.Source{
+			Provider: "hmac", Settings: settings(`"key": "userpass"`, ""),
+			Secrets: secrets{hush},
+		}, []string{"signature.key userpass is not a key format for an HMAC"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			v, err := embedded(t).Configure(&tt.src)

@@ -48,8 +48,12 @@ func TestRemarks(t *testing.T) {
 		`{"type":` + long + `}`:         {"message_type: {json:type} has more than 512 bytes, so it was not used"},
 		`{"type":"\ud800"}`:             {"message_type: {json:type} is not valid Unicode, so it was not used"},
 		`{"key":` + long + `}`:          {"ordering_key: {json:key} has more than 512 bytes, so it is stored with a hash"},
-		`{"key":[1]}`:                   {"ordering_key: {json:key} is an object or an array, so the message has no such key"},
-		`{"at":"Monday"}`:               {"event_time: {json:at} is not a time in the unit date, so the message has no event time"},
+		`{"key":[1]}`: {
+			"ordering_key: {json:key} is an object or an array, so the message has no such key",
+		},
+		`{"at":"Monday"}`: {
+			"event_time: {json:at} is not a time in the unit date, so the message has no event time",
+		},
 	} {
 		items, err := v.Verify(&providers.Request{Body: []byte(body)})
 		if err != nil || !slices.Equal(items[0].Remarks, want) {

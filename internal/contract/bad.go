@@ -81,7 +81,7 @@ func badQueries(parameters openapi3.Parameters) []Bad {
 		if p.Required {
 			list = append(list, Bad{Name: p.Name + " is missing", Field: p.Name, Statuses: unreadable})
 		}
-		schema := own(p.Schema.Value)
+		schema := unwrapSchema(p.Schema.Value)
 		add("twice", p.Name, unreadable, valid(schema), valid(schema))
 		for _, value := range badValues(schema) {
 			statuses := wrong
@@ -147,12 +147,12 @@ func badValues(schema *openapi3.Schema) []badValue {
 		}
 	case schema.Type.Is("array"):
 		if schema.MaxItems != nil {
-			add("has too many items", slices.Repeat([]any{validJSON(own(schema.Items.Value))}, int(*schema.MaxItems)+1))
+			add("has too many items", slices.Repeat([]any{validJSON(unwrapSchema(schema.Items.Value))}, int(*schema.MaxItems)+1))
 		}
 		if schema.MinItems > 0 {
-			add("has too few items", slices.Repeat([]any{validJSON(own(schema.Items.Value))}, int(schema.MinItems)-1))
+			add("has too few items", slices.Repeat([]any{validJSON(unwrapSchema(schema.Items.Value))}, int(schema.MinItems)-1))
 		}
-		for _, item := range badValues(own(schema.Items.Value)) {
+		for _, item := range badValues(unwrapSchema(schema.Items.Value)) {
 			list = append(list, badValue{"has an item that " + item.name, []any{item.json}, item.kind})
 		}
 	}
@@ -176,13 +176,13 @@ func badObjects(prefix string, schema *openapi3.Schema, within func(any) any) []
 		others := make(map[string]any)
 		for _, other := range schema.Required {
 			if other != name {
-				others[other] = validJSON(own(schema.Properties[other].Value))
+				others[other] = validJSON(unwrapSchema(schema.Properties[other].Value))
 			}
 		}
 		add(name+" is missing", prefix+name, []int{http.StatusUnprocessableEntity}, others)
 	}
 	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
-		property := own(schema.Properties[name].Value)
+		property := unwrapSchema(schema.Properties[name].Value)
 		of := func(value any) map[string]any { return map[string]any{name: value} }
 		for _, wrong := range []any{nil, "x", 7, true, []any{7}, []any{nil}, map[string]any{"a": 1}} {
 			if !isOf(property, wrong) {
@@ -203,8 +203,8 @@ func badObjects(prefix string, schema *openapi3.Schema, within func(any) any) []
 	return list
 }
 
-// own unwraps a schema that only refers to another schema in order to add a description.
-func own(schema *openapi3.Schema) *openapi3.Schema {
+// unwrapSchema unwraps a schema that only refers to another schema in order to add a description.
+func unwrapSchema(schema *openapi3.Schema) *openapi3.Schema {
 	for schema.Type == nil && len(schema.AllOf) == 1 {
 		schema = schema.AllOf[0].Value
 	}
@@ -243,7 +243,7 @@ func validJSON(schema *openapi3.Schema) any {
 		}
 		return 1
 	case schema.Type.Is("array"):
-		return []any{validJSON(own(schema.Items.Value))}
+		return []any{validJSON(unwrapSchema(schema.Items.Value))}
 	case schema.Type.Is("object"):
 		return map[string]any{}
 	case schema.Type.Is("boolean"):

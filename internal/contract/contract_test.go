@@ -119,7 +119,7 @@ func TestBadRequests(t *testing.T) {
 			t.Errorf("there is no request %q among %q", want, names)
 		}
 	}
-	if untold := c.Untold(); len(untold) != 1 || !strings.Contains(untold[0], "max=4") {
-		t.Errorf("untold are %q", untold)
+	if missing := c.UndocumentedLimits(); len(missing) != 1 || !strings.Contains(missing[0], "max=4") {
+		t.Errorf("missing are %q", missing)
 	}
 }

@@ -10,42 +10,43 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 )
 
-// Untold returns the limits that the server enforces through validator tags but that the document doesn't state.
-func (c *Contract) Untold() []string {
+// UndocumentedLimits returns the limits that the server enforces through validator tags but that the document doesn't
+// state.
+func (c *Contract) UndocumentedLimits() []string {
 	var list []string
 	for _, name := range slices.Sorted(maps.Keys(c.doc.Components.Schemas)) {
-		list = append(list, untoldOf(name, c.doc.Components.Schemas[name].Value)...)
+		list = append(list, undocumentedIn(name, c.doc.Components.Schemas[name].Value)...)
 	}
 	for path, item := range c.doc.Paths.Map() {
 		for method, o := range item.Operations() {
 			for _, p := range o.Parameters {
 				at := fmt.Sprintf("%s %s: %s", method, path, p.Value.Name)
-				list = append(list, untold(at, p.Value.Schema.Value, p.Value.Extensions)...)
+				list = append(list, undocumented(at, p.Value.Schema.Value, p.Value.Extensions)...)
 			}
 		}
 	}
 	return list
 }
 
-func untoldOf(at string, object *openapi3.Schema) []string {
+func undocumentedIn(at string, object *openapi3.Schema) []string {
 	var list []string
 	for _, name := range slices.Sorted(maps.Keys(object.Properties)) {
 		property := object.Properties[name].Value
-		list = append(list, untold(at+"."+name, property, property.Extensions)...)
-		list = append(list, untoldOf(at+"."+name, property)...)
+		list = append(list, undocumented(at+"."+name, property, property.Extensions)...)
+		list = append(list, undocumentedIn(at+"."+name, property)...)
 	}
 	return list
 }
 
-func untold(at string, schema *openapi3.Schema, extensions map[string]any) []string {
+func undocumented(at string, schema *openapi3.Schema, extensions map[string]any) []string {
 	tags, _ := extensions["x-oapi-codegen-extra-tags"].(map[string]any)
 	rules, _ := tags["validate"].(string)
-	schema = own(schema)
+	schema = unwrapSchema(schema)
 	var list []string
 	ofKeys := false // the document can't express limits on an object's keys
 	for rule := range strings.SplitSeq(rules, ",") {
 		name, value, _ := strings.Cut(rule, "=")
-		told := ""
+		documented := ""
 		switch name {
 		case "keys", "endkeys":
 			ofKeys = name == "keys"
@@ -58,23 +59,23 @@ func untold(at string, schema *openapi3.Schema, extensions map[string]any) []str
 			if items == nil {
 				return append(list, at+": has no items to check")
 			}
-			at, schema = at+"[]", own(items.Value)
+			at, schema = at+"[]", unwrapSchema(items.Value)
 			continue
 		case "min":
-			told = least(schema)
+			documented = least(schema)
 		case "max":
-			told = most(schema)
+			documented = most(schema)
 		case "oneof":
 			var values []string
 			for _, v := range schema.Enum {
 				values = append(values, fmt.Sprint(v))
 			}
-			told = strings.Join(values, " ")
+			documented = strings.Join(values, " ")
 		default:
 			continue
 		}
-		if told != value && !ofKeys {
-			list = append(list, fmt.Sprintf("%s: %s is checked, and the document says %q", at, rule, told))
+		if documented != value && !ofKeys {
+			list = append(list, fmt.Sprintf("%s: %s is checked, and the document says %q", at, rule, documented))
 		}
 	}
 	return list

@@ -73,8 +73,8 @@ func (e *UnreachableError) Error() string {
 		e.User, e.Path, e.Parent, e.Mode.Perm())
 }
 
-// reach returns an *UnreachableError if the account can't enter one of the existing parents of path.
-func (a account) reach(path string) error {
+// checkAccess returns an *UnreachableError if the account can't enter one of the existing parents of path.
+func (a account) checkAccess(path string) error {
 	if !a.drop {
 		return nil
 	}
@@ -85,7 +85,7 @@ func (a account) reach(path string) error {
 	for _, p := range []string{abs, resolved(abs)} {
 		for parent := filepath.Dir(p); ; parent = filepath.Dir(parent) {
 			info, err := os.Stat(parent)
-			if err == nil && !a.passes(info) {
+			if err == nil && !a.canEnter(info) {
 				return &UnreachableError{Path: path, Parent: parent, Mode: info.Mode(), User: a.name}
 			}
 			if parent == filepath.Dir(parent) {
@@ -96,8 +96,8 @@ func (a account) reach(path string) error {
 	return nil
 }
 
-// passes reports whether the account may enter the folder. It ignores access control lists.
-func (a account) passes(info os.FileInfo) bool {
+// canEnter reports whether the account may enter the folder. It ignores access control lists.
+func (a account) canEnter(info os.FileInfo) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {
 		return true

@@ -163,7 +163,7 @@ func chooseBinaries(ctx context.Context, o Options, dir string, acc account) (Bi
 	}
 	var problems []error
 	for _, b := range all {
-		if err := acc.reach(b.path("postgres")); err != nil {
+		if err := acc.checkAccess(b.path("postgres")); err != nil {
 			problems = append(problems, err)
 			continue
 		}

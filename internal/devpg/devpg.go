@@ -432,7 +432,7 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 		}
 		conn, err := c.connect(ctx)
 		if err != nil {
-			if refusedForGood(err) {
+			if isPermanentRefusal(err) {
 				c.proc = p
 				return errors.Join(fmt.Errorf("connect to the PostgreSQL just started: %w", err), c.stop(ctx))
 			}
@@ -444,9 +444,9 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 	}
 }
 
-// refusedForGood reports whether the server returned an error that a retry won't fix. A starting server returns 57P03
-// or doesn't listen yet.
-func refusedForGood(err error) bool {
+// isPermanentRefusal reports whether the server returned an error that a retry won't fix. A starting server returns
+// 57P03 or doesn't listen yet.
+func isPermanentRefusal(err error) bool {
 	pgErr, ok := errors.AsType[*pgconn.PgError](err)
 	return ok && pgErr.Code != "57P03" && pgErr.Code != "53300"
 }

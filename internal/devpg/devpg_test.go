@@ -119,7 +119,7 @@ func mustQuery(t *testing.T, url, statement string) string {
 // serverPid returns the process of the server that runs in dir, 0 if none.
 func serverPid(dir string) int {
 	f, ok := readPidFile(pidPath(dir))
-	if !ok || whose(f.pid, dir) != ownerServer {
+	if !ok || ownerOf(f.pid, dir) != ownerServer {
 		return 0
 	}
 	return f.pid

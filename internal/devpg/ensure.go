@@ -37,7 +37,7 @@ func Ensure(ctx context.Context, o Options) (url string, stop func(context.Conte
 	if err != nil {
 		return "", nil, err
 	}
-	if closed, ok := errors.AsType[*UnreachableError](acc.reach(o.Dir)); ok {
+	if closed, ok := errors.AsType[*UnreachableError](acc.checkAccess(o.Dir)); ok {
 		abs, err := filepath.Abs(o.Dir)
 		if err != nil {
 			return "", nil, err

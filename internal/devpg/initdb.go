@@ -15,7 +15,7 @@ import (
 // prepareDir creates the folder, makes the account its owner, and denies access to other users. It returns the
 // absolute path without symbolic links, because the path is compared with those of running servers.
 func prepareDir(dir string, acc account) (string, error) {
-	if err := acc.reach(dir); err != nil {
+	if err := acc.checkAccess(dir); err != nil {
 		return "", err
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -29,7 +29,7 @@ func prepareDir(dir string, acc account) (string, error) {
 		return "", fmt.Errorf("create PostgreSQL's folder: %w", err)
 	}
 	// The umask may have made the new parents inaccessible.
-	if err := acc.reach(abs); err != nil {
+	if err := acc.checkAccess(abs); err != nil {
 		return "", err
 	}
 	entries, err := os.ReadDir(abs)

@@ -224,8 +224,8 @@ const (
 	ownerPostgres              // a PostgreSQL process, or unknown
 )
 
-// whose determines whether the process is the server of dir.
-func whose(pid int, dir string) owner {
+// ownerOf determines whether the process is the server of dir.
+func ownerOf(pid int, dir string) owner {
 	if !alive(pid) {
 		return ownerNone
 	}
@@ -260,7 +260,7 @@ func whose(pid int, dir string) owner {
 // stopLeftover stops a server that a killed parent left running in dir. The caller must have locked dir.
 func stopLeftover(ctx context.Context, dir string, log func(string)) error {
 	f, ok := readPidFile(pidPath(dir))
-	if !ok || whose(f.pid, dir) != ownerServer {
+	if !ok || ownerOf(f.pid, dir) != ownerServer {
 		return nil
 	}
 	log(fmt.Sprintf("stopping the PostgreSQL (process %d) that an earlier run left behind", f.pid))
@@ -292,7 +292,7 @@ func stopLeftover(ctx context.Context, dir string, log func(string)) error {
 func removeStaleLocks(dir string) error {
 	for _, path := range []string{pidPath(dir), socketPath(dir) + ".lock"} {
 		f, ok := readPidFile(path)
-		if !ok || whose(f.pid, dir) != ownerNone {
+		if !ok || ownerOf(f.pid, dir) != ownerNone {
 			continue
 		}
 		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -306,7 +306,7 @@ func removeStaleLocks(dir string) error {
 // Errors are ignored, because the next start works either way.
 func clearLeftovers(dir string) {
 	f, ok := readPidFile(pidPath(dir))
-	if !ok || whose(f.pid, dir) != ownerNone {
+	if !ok || ownerOf(f.pid, dir) != ownerNone {
 		return
 	}
 	if f.shmid != "" {

@@ -122,7 +122,7 @@ func TestRefusedMySQL(t *testing.T) {
 		"Server=db;User Id=u;Password=s3cret":           "PostgreSQL or MySQL",
 		"mysql://db/app?password=s3a&s3b=c":             "piece of the password",
 		at + "?colour=1":                                "colour is unknown",
-		at + "?timeout=s3":                              "timeout has a value",
+		at + "?timeout=s3":                              "timeout has an invalid value",
 		at + "?tls=s3":                                  "VERIFY_CA",
 		at + "?ssl-mode=s3":                             "VERIFY_CA",
 		at + "?tls=true;a=b":                            "VERIFY_CA",

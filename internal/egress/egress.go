@@ -159,12 +159,12 @@ func (d *Dialer) checkAddr(addr netip.Addr, named bool) error {
 // denied returns the reason why the address, or an IPv4 address embedded in it, is refused. It returns "" otherwise.
 func (d *Dialer) denied(addr netip.Addr) string {
 	switch {
-	case slices.ContainsFunc(always, func(p netip.Prefix) bool { return p.Contains(addr) }):
+	case slices.ContainsFunc(alwaysDenied, func(p netip.Prefix) bool { return p.Contains(addr) }):
 		return whyAlways
 	case d.policy.Deny.has(addr):
 		return whyDenied
 	case addr.Is6():
-		for _, v4 := range carried(addr) {
+		for _, v4 := range embeddedIPv4(addr) {
 			if why := d.denied(v4); why != "" {
 				return why
 			}

@@ -152,8 +152,14 @@ func TestProxyFails(t *testing.T) {
 		{"refuses", "HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 6\r\n\r\nSECRET", "the proxy answered 407"},
 		{"no HTTP", "SECRET\r\n\r\n", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
 		{"hangs up", "", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
-		{"too much", "HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 20000) + "\r\n\r\n", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
-		{"speaks first", "HTTP/1.1 200 OK\r\n\r\nSECRET", "the proxy can't be used: it sent unexpected data after its response to CONNECT"},
+		{
+			"too much", "HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 20000) + "\r\n\r\n",
+			"the proxy can't be used: its response to CONNECT is incomplete or not HTTP",
+		},
+		{
+			"speaks first", "HTTP/1.1 200 OK\r\n\r\nSECRET",
+			"the proxy can't be used: it sent unexpected data after its response to CONNECT",
+		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

@@ -84,8 +84,8 @@ func endsInNumber(host string) bool {
 	return last != "" && strings.Trim(last, "0123456789") == ""
 }
 
-// always lists the networks that no policy allows.
-var always = []netip.Prefix{
+// alwaysDenied lists the networks that no policy allows.
+var alwaysDenied = []netip.Prefix{
 	// "This network": Linux connects 0.0.0.0 and :: to the host itself, whatever loopback rules say.
 	netip.MustParsePrefix("0.0.0.0/8"),
 	netip.MustParsePrefix("::/128"),
@@ -120,8 +120,8 @@ var (
 	isatapIfaceID = [3]byte{0x00, 0x5e, 0xfe}                // RFC 5214, after the byte with the universal bit
 )
 
-// carried returns the IPv4 addresses that an IPv6 address may lead to.
-func carried(addr netip.Addr) []netip.Addr {
+// embeddedIPv4 returns the IPv4 addresses that an IPv6 address may lead to.
+func embeddedIPv4(addr netip.Addr) []netip.Addr {
 	b := addr.As16()
 	at := func(i int) netip.Addr { return netip.AddrFrom4([4]byte(b[i : i+4])) }
 	var list []netip.Addr

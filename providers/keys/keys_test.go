@@ -168,7 +168,10 @@ func TestParseMistakes(t *testing.T) {
 		{"a short key", jwk(short, ""), keys.RS256, "at least 2048 bits"},
 		{"a symmetric JWK", jwk([]byte("secret"), "k"), keys.RS256, "is not a key"},
 		{"31 bytes", "whpk_" + base64.StdEncoding.EncodeToString(make([]byte, 31)), keys.EdDSA, "is not a key"},
-		{"a seed with another's public key", "whsk_" + base64.StdEncoding.EncodeToString(make([]byte, 64)), keys.EdDSA, "is not a key"},
+		{
+			"a seed with another's public key", "whsk_" + base64.StdEncoding.EncodeToString(make([]byte, 64)), keys.EdDSA,
+			"is not a key",
+		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -35,7 +35,7 @@ func Parse(text string, alg Algorithm) ([]*Key, error) {
 	parsed, err := parse(strings.TrimSpace(text))
 	if errors.Is(err, errForm) {
 		return nil, fmt.Errorf("is not a key: expected %s, in PEM, in base64, as a JWK or a JWK set, or its certificate",
-			wanted[alg])
+			keyDescriptions[alg])
 	}
 	if err != nil {
 		return nil, err
@@ -47,7 +47,7 @@ func Parse(text string, alg Algorithm) ([]*Key, error) {
 		}
 	}
 	if len(fit) == 0 {
-		return nil, fmt.Errorf("is the wrong kind of key: expected %s", wanted[alg])
+		return nil, fmt.Errorf("is the wrong kind of key: expected %s", keyDescriptions[alg])
 	}
 	return fit, nil
 }
@@ -55,11 +55,11 @@ func Parse(text string, alg Algorithm) ([]*Key, error) {
 func parse(text string) ([]*Key, error) {
 	if start := strings.Index(text, "-----BEGIN "); start >= 0 {
 		key, err := parsePEM([]byte(text[start:]))
-		return named(text[:start], err, key)
+		return withID(text[:start], err, key)
 	}
 	if start := strings.IndexByte(text, '{'); start >= 0 {
 		set, err := parseJWKS([]byte(text[start:]))
-		return named(text[:start], err, set...)
+		return withID(text[:start], err, set...)
 	}
 	// Base64 may be split into lines. So the first word is an id only if the whole text isn't a key.
 	words := strings.Fields(text)
@@ -68,14 +68,14 @@ func parse(text string) ([]*Key, error) {
 	}
 	if len(words) > 1 {
 		if key := parseWord(strings.Join(words[1:], "")); key != nil {
-			return named(words[0], nil, key)
+			return withID(words[0], nil, key)
 		}
 	}
 	return nil, errForm
 }
 
-// named sets the key's id to the word that preceded the key, if there is one.
-func named(id string, err error, keys ...*Key) ([]*Key, error) {
+// withID sets the key's id to the word that preceded the key, if there is one.
+func withID(id string, err error, keys ...*Key) ([]*Key, error) {
 	id = strings.TrimSpace(id)
 	switch {
 	case err != nil:
@@ -184,19 +184,19 @@ func parseDER(der []byte) *Key {
 		return &Key{public: public}
 	}
 	if private, err := x509.ParsePKCS8PrivateKey(der); err == nil {
-		return owned(private)
+		return keyOf(private)
 	}
 	if private, err := x509.ParsePKCS1PrivateKey(der); err == nil {
-		return owned(private)
+		return keyOf(private)
 	}
 	if private, err := x509.ParseECPrivateKey(der); err == nil {
-		return owned(private)
+		return keyOf(private)
 	}
 	return nil
 }
 
-// owned returns the Key for a private or public key.
-func owned(material any) *Key {
+// keyOf returns the Key for a private or public key.
+func keyOf(material any) *Key {
 	if private, ok := material.(crypto.Signer); ok {
 		return &Key{public: private.Public(), private: private}
 	}
@@ -224,7 +224,7 @@ func parseJWKS(text []byte) ([]*Key, error) {
 		if _, symmetric := jwk.Key.([]byte); symmetric {
 			continue // a published symmetric key would not be secret
 		}
-		key := owned(jwk.Key)
+		key := keyOf(jwk.Key)
 		key.ID, key.Chain = jwk.KeyID, jwk.Certificates
 		found = append(found, key)
 	}

@@ -20,19 +20,19 @@ import (
 )
 
 const (
-	fetchTime  = 5 * time.Second // the timeout of a fetch, from DNS lookup to the last byte
-	fetchLimit = 128 << 10       // the size limit of a document, in bytes
+	fetchTimeout = 5 * time.Second // the timeout of a fetch, from DNS lookup to the last byte
+	fetchLimit   = 128 << 10       // the size limit of a document, in bytes
 
 	// The bounds for a lifetime from Cache-Control.
-	shortest = 5 * time.Minute
-	usual    = time.Hour // the default lifetime
-	longest  = 24 * time.Hour
+	minLifetime     = 5 * time.Minute
+	defaultLifetime = time.Hour // the default lifetime
+	maxLifetime     = 24 * time.Hour
 
 	// An expired document is used this much longer if it can't be fetched again.
 	staleTime = 24 * time.Hour
 
-	askAgain = time.Minute     // the interval between fetches for an unknown key
-	tryAgain = 5 * time.Second // the delay after a failed fetch; Amazon SNS drops a message after a minute
+	refetchInterval = time.Minute     // the interval between fetches for an unknown key
+	retryDelay      = 5 * time.Second // the delay after a failed fetch; Amazon SNS drops a message after a minute
 
 	maxDocuments = 256
 )
@@ -203,9 +203,9 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 	r.mu.Lock()
 	d := r.documents[address]
 	now := r.now()
-	pause := askAgain
+	pause := refetchInterval
 	if d.err != nil {
-		pause = tryAgain
+		pause = retryDelay
 	}
 	switch {
 	case now.Sub(d.tried) < pause:
@@ -220,7 +220,7 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 	r.mu.Unlock()
 	defer r.running.Done()
 
-	ctx, cancel := context.WithTimeout(context.Background(), fetchTime)
+	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
 	defer cancel()
 	found, lasts, err := load(ctx)
 	if err != nil {
@@ -235,14 +235,14 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 	}
 	r.documents[address] = d
 	if len(r.documents) > maxDocuments {
-		r.forget()
+		r.evict()
 	}
 	return d
 }
 
-// forget evicts one document. It prefers documents without keys, because any request can create those, and then the
+// evict evicts one document. It prefers documents without keys, because any request can create those, and then the
 // document that was fetched first.
-func (r *Remote) forget() {
+func (r *Remote) evict() {
 	var oldest string
 	for address, d := range r.documents {
 		o, empty := r.documents[oldest], len(d.keys) == 0
@@ -268,7 +268,7 @@ func (r *Remote) get(ctx context.Context, address string) ([]byte, time.Duration
 	switch answer.StatusCode {
 	case http.StatusOK:
 	case http.StatusNotFound, http.StatusGone:
-		return nil, shortest, nil
+		return nil, minLifetime, nil
 	default:
 		return nil, 0, fmt.Errorf("%s answered %d", request.URL.Host, answer.StatusCode)
 	}
@@ -284,18 +284,18 @@ func (r *Remote) get(ctx context.Context, address string) ([]byte, time.Duration
 
 // lifetime returns how long a response may be cached (RFC 9111 section 5.2.2), within the bounds above.
 func lifetime(header http.Header) time.Duration {
-	lasts := usual
+	lasts := defaultLifetime
 	for directive := range strings.SplitSeq(strings.ToLower(strings.Join(header.Values("Cache-Control"), ",")), ",") {
 		name, value, _ := strings.Cut(strings.TrimSpace(directive), "=")
 		switch name {
 		case "no-store", "no-cache":
-			return shortest
+			return minLifetime
 		case "max-age":
 			if seconds, err := strconv.Atoi(value); err == nil {
 				age, _ := strconv.Atoi(header.Get("Age"))
-				lasts = time.Duration(min(seconds, int(longest/time.Second))-age) * time.Second
+				lasts = time.Duration(min(seconds, int(maxLifetime/time.Second))-age) * time.Second
 			}
 		}
 	}
-	return min(max(lasts, shortest), longest)
+	return min(max(lasts, minLifetime), maxLifetime)
 }

@@ -28,8 +28,8 @@ const (
 	RS1 Algorithm = "RS1"
 )
 
-// wanted describes the keys that each algorithm accepts, for error messages.
-var wanted = map[Algorithm]string{
+// keyDescriptions describes the keys that each algorithm accepts, for error messages.
+var keyDescriptions = map[Algorithm]string{
 	RS256: "an RSA key of at least 2048 bits",
 	RS1:   "an RSA key of at least 2048 bits",
 	ES256: "an ECDSA key on P-256",

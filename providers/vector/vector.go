@@ -76,8 +76,11 @@ func Read(path string) ([]Vector, error) {
 	return vectors, nil
 }
 
-// decided are settings of vendors' libraries that a sheet fixes for all sources.
-var decided = []string{"allow_unsigned", "check_revocation", "clock_skew_seconds", "effective_date", "require_body_match", "sign_types"}
+// ignoredSettings are settings of vendors' libraries that a sheet fixes for all sources.
+var ignoredSettings = []string{
+	"allow_unsigned", "check_revocation", "clock_skew_seconds", "effective_date",
+	"require_body_match", "sign_types",
+}
 
 // Check returns an error that describes how the catalog's verdict differs from the expected one, or nil.
 func (v *Vector) Check(catalog *providers.Catalog) error {
@@ -275,7 +278,8 @@ func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 	source := &inbox.Source{Provider: v.Provider, Variant: variant.Name}
 	config, settings := map[string][]string{}, map[string]any{}
 	for name, value := range v.Config {
-		if value == nil || slices.Contains([]string{"now", "variant", "mode", "url", "notification_url", "key_id"}, name) || slices.Contains(decided, name) {
+		if value == nil || slices.Contains([]string{"now", "variant", "mode", "url", "notification_url", "key_id"},
+			name) || slices.Contains(ignoredSettings, name) {
 			continue
 		}
 		if seconds, ok := value.(float64); ok && name == "tolerance_seconds" {
@@ -288,7 +292,7 @@ func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 			settings["message_type"] = fmt.Sprintf("{json:%v}", value)
 			continue
 		}
-		if as, ok := entered[name]; ok {
+		if as, ok := secretAliases[name]; ok {
 			name = as
 		}
 		switch at := slices.IndexFunc(variant.Secrets, isNamed(name)); {
@@ -319,8 +323,11 @@ func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 	return source, err
 }
 
-// entered maps a vector's secret names to the sheet's, where the sheet accepts several kinds under one name.
-var entered = map[string]string{"platform_certificates_pem": "public_keys_pem", "trusted_roots_pem": "cert_by_url"}
+// secretAliases maps a vector's secret names to the sheet's, where the sheet accepts several kinds under one name.
+var secretAliases = map[string]string{
+	"platform_certificates_pem": "public_keys_pem",
+	"trusted_roots_pem":         "cert_by_url",
+}
 
 // isNamed matches a field by its name or the plural of its name.
 func isNamed(name string) func(providers.Field) bool {
