@@ -3,7 +3,7 @@ import { type JSX, useState } from 'view'
 import { type ApiError, call, type Schemas } from './api'
 import { CredentialFields, credentialsOf } from './credentials'
 import { Missed } from './handler-missed'
-import { OneTimeSecret } from './lib/copy'
+import { Command, OneTimeSecret } from './lib/copy'
 import { Crumbs, ErrorBox } from './lib/page'
 import { link } from './lib/router'
 import { Ping } from './ping'
@@ -14,6 +14,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
   const [draft, setDraft] = useState<Subscription>({ sources: [source], message_types: ['*'], expression: '' })
   const [made, setMade] = useState<Schemas['CreatedHandler']>()
   const [error, setError] = useState<ApiError>()
+  const [pull, setPull] = useState(false)
   if (made !== undefined) {
     const { name } = made.handler
     return (
@@ -26,12 +27,18 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
           <p>Your service uses this secret to verify that a message comes from inboxd:</p>
           <OneTimeSecret text={made.secret} label="Copy the secret" />
           <p class="hint">The handler receives the messages that arrive from now on.</p>
+          {pull ? (
+            <>
+              <p>Its workers need a token. This command creates one that can only pull these deliveries:</p>
+              <Command text={`inboxd tokens create ${name} --pull ${name}`} />
+            </>
+          ) : null}
           <Missed handler={name} />
           <div class="filters">
             <a class="button primary" href={link('/handlers/' + name)}>
               Open {name}
             </a>
-            <Ping name={name} />
+            {pull ? null : <Ping name={name} />}
           </div>
         </div>
       </>
@@ -48,10 +55,10 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
         onSubmit={e => {
           e.preventDefault()
           const form = new FormData(e.currentTarget)
-          const credentials = credentialsOf(form)
+          const credentials = pull ? {} : credentialsOf(form)
           const body = {
             name: form.get('name') as string,
-            url: form.get('url') as string,
+            ...(pull ? { pull } : { url: form.get('url') as string }),
             ...draft,
             ...(Object.keys(credentials).length === 0 ? {} : { credentials })
           }
@@ -63,15 +70,25 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
             Name <small>lowercase letters, digits, - and _</small>
             <input name="name" required pattern="[a-z0-9][a-z0-9_\-]*" maxLength={63} autocomplete="off" />
           </label>
-          <label class="wide">
-            URL <small>where messages are delivered</small>
-            <input name="url" required maxLength={2048} autocomplete="off" placeholder="https://" />
-          </label>
+          {pull ? null : (
+            <label class="wide">
+              URL <small>where messages are delivered</small>
+              <input name="url" required maxLength={2048} autocomplete="off" placeholder="https://" />
+            </label>
+          )}
         </div>
-        <details>
-          <summary>Credentials that your service requires</summary>
-          <CredentialFields />
-        </details>
+        <label class="check">
+          <input type="checkbox" checked={pull} onChange={() => setPull(!pull)} />
+          <span>
+            <b>Pull handler</b> workers fetch the deliveries, so inboxd doesn’t call your service
+          </span>
+        </label>
+        {pull ? null : (
+          <details>
+            <summary>Credentials that your service requires</summary>
+            <CredentialFields />
+          </details>
+        )}
         <Subscribe value={draft} onChange={setDraft} />
         <ErrorBox error={error} />
         <footer class="acts">

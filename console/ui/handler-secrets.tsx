@@ -44,9 +44,11 @@ export function HandlerSecrets({ handler: h, me, done }: Props): JSX.Element {
             <button type="button" onClick={() => setAsk('rotate')}>
               Replace…
             </button>
-            <button type="button" onClick={() => setAsk('credentials')}>
-              Credentials…
-            </button>
+            {h.pull ? null : (
+              <button type="button" onClick={() => setAsk('credentials')}>
+                Credentials…
+              </button>
+            )}
           </>
         ) : null}
       </header>

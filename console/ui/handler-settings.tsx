@@ -88,8 +88,17 @@ const advanced = (h: Handler): HandlerSetting[] => [
   { field: 'breaker_pause', label: 'Breaker trial interval', hint: 'such as 30s', irrelevant: h.breaker_failures === 0 }
 ]
 
+// forPull adapts a setting to a pull handler, and omits it if it has no effect there.
+function forPull(s: HandlerSetting): HandlerSetting[] {
+  if (s.field === 'url')
+    return [{ ...s, hint: 'if you enter one, inboxd sends the deliveries to it', off: 'none: workers pull' }]
+  if (s.field === 'timeout') return [{ ...s, hint: 'for a worker to report a result or extend its lease' }]
+  return s.field === 'concurrency' || s.field === 'permanent_statuses' ? [] : [s]
+}
+
 export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me: Me; done: () => void }): JSX.Element {
-  const settings = [...common, ...advanced(h).map(s => ({ ...s, advanced: true }))]
+  const all = [...common, ...advanced(h).map(s => ({ ...s, advanced: true }))]
+  const settings = h.pull ? all.flatMap(forPull) : all
   const needsCredentials = (changes: Change[]) =>
     h.credentials !== undefined && changes.some(([s]) => s.field === 'url')
   const save = async (changes: Change[], form: FormData) => {

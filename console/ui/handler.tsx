@@ -50,7 +50,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
         <span class="gap" />
         {me.may('operate') ? (
           <>
-            <Ping name={name} />
+            {h.pull ? null : <Ping name={name} />}
             {s?.backlog.failed.count || parked.length > 0 ? (
               <button type="button" onClick={() => setAsk(['retry', { handler: name, failed: true }])}>
                 Retry all…
@@ -82,6 +82,9 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
             {s === undefined ? '–' : count(backlog(s))}
           </a>
         </Fact>
+        {h.pull ? (
+          <Fact word="Latest poll">{h.polled_at === undefined ? 'never' : <Time at={h.polled_at} relative />}</Fact>
+        ) : null}
         <Fact word="Delivered/min">{s === undefined ? '–' : rate(s.done)}</Fact>
         <Fact word="Failed attempts/min">{s === undefined ? '–' : rate(s.failed)}</Fact>
         <Fact word="Response time">{percentiles(s?.attempt)}</Fact>

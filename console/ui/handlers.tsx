@@ -78,7 +78,7 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
             <tr key={h.name}>
               <td class="main">
                 <a href={link('/handlers/' + h.name)}>{h.name}</a>
-                <small>{h.url}</small>
+                <small>{h.pull ? 'pulled by workers' : h.url}</small>
                 <p class="hint">{subscribed(h)}</p>
               </td>
               <td>

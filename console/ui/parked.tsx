@@ -73,7 +73,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
               <span class="gap" />
               {me.may('operate') ? (
                 <>
-                  <Ping name={name} />
+                  {h?.pull ? null : <Ping name={name} />}
                   {list.length === 1 && failed === undefined ? null : (
                     <button
                       type="button"

@@ -45,7 +45,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
               {t.name}
               {t.person === true ? <small> signed in</small> : t.name === me.name ? <small> you</small> : null}
             </td>
-            <td title={'May ' + roles[t.role]}>{t.role}</td>
+            <td title={'May ' + (t.pull ? 'only pull deliveries' : roles[t.role])}>{t.pull ? 'pull' : t.role}</td>
             <td class="wrap" data-word="for">
               {scope(t) || 'everything'}
             </td>
