@@ -58,12 +58,13 @@ linters:
       #
       # A package without "$" at its end stands for all below it, too. More specific entries win.
       rules:
-        inbox: # the standard library alone
+        inbox: # the standard library, and one function that needs nothing else
           list-mode: strict
           files: ["${base-path}/inbox/**"]
           allow:
             - $gostd
             - github.com/inboxd/inboxd/inbox # its tests, from outside
+            - github.com/inboxd/inboxd/internal/editdistance$
 
         providers: # adds only what reads sheets and keys; its tests add the vendors' own libraries
           list-mode: strict

@@ -9,13 +9,14 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/shell"
 )
 
 // maxInlineBody is the size of the largest body that is included in a command. A larger body is read from a file.
 const maxInlineBody = 64 << 10
 
 // curlCommand returns a command for sh or fish that sends the request. The command is safe to paste, even if the
-// headers and the body are hostile; see quoteShell. A body larger than maxInlineBody is read from file.
+// headers and the body are hostile; see encodeForPrintf. A body larger than maxInlineBody is read from file.
 func curlCommand(url string, headers []Header, body []byte, file string) string {
 	const next = " \\\n  "
 	var text strings.Builder
@@ -23,14 +24,14 @@ func curlCommand(url string, headers []Header, body []byte, file string) string 
 	if len(body) > maxInlineBody {
 		data = "@" + file
 	} else {
-		quoted, escaped := quoteShell(string(body))
+		quoted, escaped := encodeForPrintf(string(body))
 		format := "%s"
 		if escaped {
 			format = "%b"
 		}
 		fmt.Fprintf(&text, "printf %s %s |%s", format, quoted, next)
 	}
-	text.WriteString("curl --globoff " + quoteWord(url))
+	text.WriteString("curl --globoff " + untrustedWord(url))
 	typed := false
 	for _, h := range headers {
 		typed = typed || h.Name == "Content-Type"
@@ -38,7 +39,7 @@ func curlCommand(url string, headers []Header, body []byte, file string) string 
 		if h.Value == "" {
 			line = h.Name + ";" // with a colon, curl would omit the header
 		}
-		text.WriteString(next + "--header " + quoteWord(line))
+		text.WriteString(next + "--header " + untrustedWord(line))
 	}
 	if !typed {
 		text.WriteString(next + "--header 'Content-Type:'") // otherwise curl sends a form's content type
@@ -47,9 +48,9 @@ func curlCommand(url string, headers []Header, body []byte, file string) string 
 	return text.String()
 }
 
-// quoteWord quotes text as one shell word. The text must not contain NUL or a line feed.
-func quoteWord(text string) string {
-	quoted, escaped := quoteShell(text)
+// untrustedWord quotes text as one shell word. The text must not contain NUL or a line feed.
+func untrustedWord(text string) string {
+	quoted, escaped := encodeForPrintf(text)
 	if escaped {
 		return `"$(printf %b ` + quoted + `)"`
 	}
@@ -60,33 +61,29 @@ func quoteWord(text string) string {
 // That would drop the closing quote, and the shell would run the rest as commands.
 const maxQuotedLine = 1000
 
-// quoteShell returns text in single quotes, split over several lines if it is long. Only bytes that have no meaning to
-// a shell, its history expansion or a terminal appear literally: a pasted control character acts as a key press, and
-// in fish a backslash can escape the closing quote. All other bytes are escaped for printf %b, and escaped is then
-// true.
-func quoteShell(text string) (quoted string, escaped bool) {
+// encodeForPrintf returns text as a quoted argument for printf, split over several lines if it is long. Only bytes that
+// have no meaning to a shell, its history expansion or a terminal appear literally, because a pasted control character
+// acts as a key press. All other bytes are escaped for printf %b, and escaped is then true.
+func encodeForPrintf(text string) (quoted string, escaped bool) {
 	plain := func(b byte) bool { return b >= ' ' && b < 0x7f && b != '\'' && b != '!' && b != '\\' }
 	for i := range len(text) {
 		escaped = escaped || !plain(text[i])
 	}
-	var out strings.Builder
-	out.WriteByte('\'')
-	line := 0
+	var (
+		lines []string
+		line  []byte
+	)
 	for i := range len(text) {
-		if line >= maxQuotedLine {
-			out.WriteString("'\\\n'")
-			line = 0
+		if len(line) >= maxQuotedLine {
+			lines, line = append(lines, shell.Quote(string(line))), line[:0]
 		}
-		before := out.Len()
 		if b := text[i]; plain(b) {
-			out.WriteByte(b)
+			line = append(line, b)
 		} else {
-			fmt.Fprintf(&out, `\0%03o`, b)
+			line = fmt.Appendf(line, `\0%03o`, b)
 		}
-		line += out.Len() - before
 	}
-	out.WriteByte('\'')
-	return out.String(), escaped
+	return strings.Join(append(lines, shell.Quote(string(line))), "\\\n"), escaped
 }
 
 // defaultCurlTarget is the default destination of the curl command, a common address for a development server.

@@ -2,10 +2,10 @@ package doctor
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/shell"
 )
 
 func dropSlot(slot string) string {
@@ -31,8 +31,6 @@ func setForServer(setting, value string) []string {
 	return []string{psql("ALTER SYSTEM SET " + setting + " = " + value), psql("SELECT pg_reload_conf()")}
 }
 
-var plainWord = regexp.MustCompile(`^[\w./-][\w.:/@%+=-]*$`)
-
 // quoteIdentifier quotes an SQL identifier.
 func quoteIdentifier(identifier string) string {
 	return `"` + strings.ReplaceAll(identifier, `"`, `""`) + `"`
@@ -41,11 +39,5 @@ func quoteIdentifier(identifier string) string {
 // quoteLiteral quotes an SQL string literal.
 func quoteLiteral(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-// ShellWord quotes word for a shell, if necessary. Backslashes are placed outside the single quotes, because fish
-// treats them as escapes inside single quotes.
-func ShellWord(word string) string {
-	if plainWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.NewReplacer("'", `'\''`, `\`, `'\\'`).Replace(word) + "'"
-}
+// ShellWord quotes word for sh, bash, zsh and fish, unless it needs no quotes.
+func ShellWord(word string) string { return shell.QuoteIfNeeded(word) }

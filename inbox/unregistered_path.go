@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/editdistance"
 )
 
 // UnregisteredPath is a URL path whose requests were refused because it doesn't lead to an enabled source.
@@ -93,7 +95,7 @@ func nameDistance(a, b string) int {
 	shorter := min(len(a), len(b))
 	allowed := min(shorter/3, 2)
 	if d := max(len(a), len(b)) - shorter; d <= allowed {
-		if d = distance(a, b); d <= allowed {
+		if d = editdistance.Between(a, b); d <= allowed {
 			return d
 		}
 	}
@@ -101,31 +103,4 @@ func nameDistance(a, b string) int {
 		return notSimilar - 1
 	}
 	return notSimilar
-}
-
-// distance returns the optimal string alignment distance between two short texts.
-func distance(a, b string) int {
-	var (
-		before = make([]int, len(b)+1) // the row before the last
-		last   = make([]int, len(b)+1)
-		row    = make([]int, len(b)+1)
-	)
-	for j := range last {
-		last[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			differs := 1
-			if a[i-1] == b[j-1] {
-				differs = 0
-			}
-			row[j] = min(last[j]+1, row[j-1]+1, last[j-1]+differs)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
-			}
-		}
-		before, last, row = last, row, before
-	}
-	return last[len(b)]
 }

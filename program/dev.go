@@ -22,6 +22,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/devpg"
 	"github.com/inboxd/inboxd/internal/dsn"
+	"github.com/inboxd/inboxd/internal/shell"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -129,7 +130,7 @@ func (cmd *devCommand) shownURL(databaseURL string) string {
 	if cmd.DatabaseURL != "" && (err != nil || strings.Contains(cfg.ConnString(), "password=")) {
 		return `"$INBOXD_DATABASE_URL"`
 	}
-	return "'" + strings.ReplaceAll(databaseURL, "'", `'\''`) + "'"
+	return shell.Quote(databaseURL)
 }
 
 func (cmd *devCommand) prepareDir(ctx context.Context) error {

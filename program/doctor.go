@@ -16,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/shell"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -140,7 +141,7 @@ func probeURLs(ctx context.Context, api *client.Client) (found []client.Finding)
 				Severity: client.SeverityWarning, Kind: "url_unreachable", Source: new(s.Name),
 				Problem:  fmt.Sprintf("The URL of the source %s can't be reached from this machine: %s.", s.Name, problem),
 				Effect:   "If its provider can't reach it either, no messages arrive.",
-				Commands: []string{"curl --verbose " + doctor.ShellWord(baseURL+"/healthz")},
+				Commands: []string{"curl --verbose " + shell.QuoteIfNeeded(baseURL+"/healthz")},
 			})
 		}
 	}

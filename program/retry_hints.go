@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/doctor"
+	"github.com/inboxd/inboxd/internal/shell"
 )
 
 const retryCommand = "inboxd deliveries retry"
@@ -106,7 +106,7 @@ func filterArguments(f client.JobFilter) string {
 			if at, ok := flag.value.(*time.Time); ok {
 				text = at.Format(time.RFC3339Nano)
 			}
-			line.WriteString(" " + flag.name + " " + doctor.ShellWord(text))
+			line.WriteString(" " + flag.name + " " + shell.QuoteIfNeeded(text))
 		}
 	}
 	if len(f.Messages) > 0 {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/editdistance"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -164,7 +165,7 @@ func didYouMean(word string, names []string) string {
 		if strings.EqualFold(word, name) && word != name {
 			best, least = name, 0
 		}
-		if d := distance(strings.ToLower(word), strings.ToLower(name)); d < least {
+		if d := editdistance.Between(strings.ToLower(word), strings.ToLower(name)); d < least {
 			best, least = name, d
 		}
 	}
@@ -172,30 +173,4 @@ func didYouMean(word string, names []string) string {
 		return ""
 	}
 	return "\nDid you mean " + best + "?"
-}
-
-// distance counts the letters that have to be added, taken away, changed or swapped with the next to make b of a.
-func distance(a, b string) int {
-	from, to := []rune(a), []rune(b)
-	var before []int
-	row := make([]int, len(to)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i, r := range from {
-		next := make([]int, len(to)+1)
-		next[0] = i + 1
-		for j, s := range to {
-			change := row[j]
-			if r != s {
-				change++
-			}
-			next[j+1] = min(row[j+1]+1, next[j]+1, change)
-			if i > 0 && j > 0 && r == to[j-1] && from[i-1] == s {
-				next[j+1] = min(next[j+1], before[j-1]+1)
-			}
-		}
-		before, row = row, next
-	}
-	return row[len(to)]
 }
