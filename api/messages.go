@@ -145,7 +145,9 @@ func bodyFile(m *inbox.MessageState) string {
 }
 
 // ReplayMessage handles POST /messages/{id}/replay.
-func (s *server) ReplayMessage(ctx context.Context, request ReplayMessageRequestObject) (ReplayMessageResponseObject, error) {
+func (s *server) ReplayMessage(
+	ctx context.Context, request ReplayMessageRequestObject,
+) (ReplayMessageResponseObject, error) {
 	id, err := messageNumber(request.ID)
 	if err != nil {
 		return nil, orNotFound(err, "message", request.ID)

@@ -31,7 +31,7 @@ type deliverCommand struct {
 	Rounds      int `default:"5" help:"Number of rounds. The median of the rounds is reported."`
 
 	River      string `placeholder:"COMMAND" help:"Command that benchmarks the River job queue, run in each round for comparison: 'go -C bench/river run .' in inboxd's source tree."`
-	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last round to this file."`
+	CPUProfile string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last round."`
 }
 
 // deliverRun is the result of one round. CPU times are in seconds per 1000 deliveries.

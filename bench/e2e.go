@@ -23,7 +23,7 @@ type e2eCommand struct {
 	Concurrency int `default:"64" help:"Maximum number of concurrent requests to the handler."`
 	Rounds      int `default:"5" help:"Number of rounds. Each runs at full speed, then with a pull handler, and then at half the rate. The median of the rounds is reported."`
 
-	CPUProfile  string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last full-speed run to this file."`
+	CPUProfile  string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last full-speed run."`
 	PullProfile string `placeholder:"FILE" help:"Like --cpu-profile, for the last run with a pull handler."`
 }
 

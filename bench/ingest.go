@@ -37,7 +37,7 @@ type ingestCommand struct {
 	Flushers    int  `default:"2" help:"Maximum number of concurrent transactions that store batches of messages."`
 	Compare     bool `help:"Compare batched commits with one transaction per request (with pools of 10 and 64 connections) and with no database at all."`
 
-	CPUProfile string `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last run with batched commits to this file."`
+	CPUProfile string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last round, with batched commits."`
 }
 
 // ingestRun is the result of one variant in one round. CPU times are in seconds per 1000 messages.

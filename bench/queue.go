@@ -21,7 +21,7 @@ type queueCommand struct {
 	Concurrency int      `default:"64" help:"Maximum number of concurrent deliveries, for both HTTP and queues."`
 	Connections int      `default:"128" help:"Number of client connections in the HTTP run that is used for comparison."`
 	Rounds      int      `default:"5" help:"Number of rounds. The median of the rounds is reported."`
-	CPUProfile  string   `placeholder:"FILE" help:"Write a CPU profile of the inboxd server in the last run that reads a queue to this file."`
+	CPUProfile  string   `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server while it reads the last queue in the last round."`
 }
 
 // Validate rejects flag values that can't be measured.

@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// judge reads the handler's answer and sets the verdict, error and retry delay in r. token is the OAuth 2 token that
+// judge reads the handler's response and sets the verdict, error and retry delay in r. token is the OAuth 2 token that
 // was sent with the request, or "".
 func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *http.Response, r *inbox.Result) {
 	r.ResponseStatus = resp.StatusCode
@@ -46,7 +46,7 @@ func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *ht
 	}
 }
 
-// judgeFailure fills in r for an answer that is not a success. resultHeader is the value of its inbox-result header.
+// judgeFailure fills in r for a response that is not a success. resultHeader is the value of its inbox-result header.
 func judgeFailure(h *inbox.Handler, resultHeader string, resp *http.Response, now time.Time, r *inbox.Result) {
 	r.Class, r.Error = inbox.ClassStatus, "answered "+strconv.Itoa(resp.StatusCode)
 	switch resultHeader {
@@ -97,7 +97,7 @@ func retryAfter(value string, now time.Time) time.Duration {
 	return max(at.Sub(now), 0)
 }
 
-// drain reads an answer's body so that the connection can be reused. It returns the first keep bytes and discards up
+// drain reads a response's body so that the connection can be reused. It returns the first keep bytes and discards up
 // to drainLimit more. It stops early when the request's context ends.
 func drain(resp *http.Response, keep int) []byte {
 	if resp.Body == http.NoBody || resp.StatusCode == http.StatusSwitchingProtocols {

@@ -19,7 +19,7 @@ type auth struct {
 	headers       []fixedHeader
 	tls           *tls.Config  // nil means the default TLS settings
 	tokens        *tokenSource // nil unless the handler uses OAuth 2
-	secrets       []string     // the secrets as they are sent, which mask hides in answers
+	secrets       []string     // the secrets as they are sent, which mask hides in responses
 }
 
 // fixedHeader is a header whose value is the same on every request.

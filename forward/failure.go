@@ -20,7 +20,7 @@ import (
 type progress struct {
 	hooks     httptrace.ClientTrace
 	connected atomic.Bool           // a connection was established, so the request may have been sent
-	answered  atomic.Bool           // the first byte of an answer arrived
+	answered  atomic.Bool           // the first byte of a response arrived
 	handshake atomic.Pointer[error] // the error of a failed TLS handshake
 }
 
@@ -38,7 +38,7 @@ func (x *progress) trace(scheme string) *httptrace.ClientTrace {
 	return &x.hooks
 }
 
-// failed fills in r for a request that got no answer. ctx is the processor's context, and limited is the request's
+// failed fills in r for a request that got no response. ctx is the processor's context, and limited is the request's
 // context, which is derived from it.
 func (x *progress) failed(ctx, limited context.Context, err error, timeout time.Duration, r *inbox.Result) {
 	switch {
@@ -59,8 +59,9 @@ func (x *progress) failed(ctx, limited context.Context, err error, timeout time.
 	}
 }
 
-// explain classifies and describes an error that prevented an answer. It builds the text only from parts that are
-// known to be safe. An error from net/http may quote the server's response, which may contain the URL or the message.
+// explain classifies and describes the error of a request that got no valid response. It builds the text only from
+// parts that are known to be safe. An error from net/http may quote what the server sent, which may contain the URL or
+// the payload.
 func (x *progress) explain(err error) (inbox.Class, string) {
 	if class, text, ok := explainDial(err); ok {
 		return class, text

@@ -38,7 +38,7 @@ type Config struct {
 	RootCAs *x509.CertPool // trusted CAs for handlers' certificates; nil means the system's CAs
 	Version string         // inboxd's version, sent as User-Agent: inboxd/{Version}; default "dev"
 
-	// Clock returns the time for the webhook-timestamp header and for interpreting times in handlers' answers. Nil means
+	// Clock returns the time for the webhook-timestamp header and for interpreting times in handlers' responses. Nil means
 	// time.Now.
 	Clock func() time.Time
 
@@ -107,7 +107,7 @@ func (f *Forwarder) Forward(
 }
 
 // Ping sends a test message, which is not stored, in the same way as Forward. The message is marked as a test.
-// Result.ResponseBody contains the first 1024 bytes of the answer, even for a success. For a queue, Ping only checks
+// Result.ResponseBody contains the first 1024 bytes of the response, even for a success. For a queue, Ping only checks
 // that the queue exists. A function can't be pinged.
 func (f *Forwarder) Ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	return f.target(h).ping(ctx, h)

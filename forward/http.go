@@ -17,10 +17,10 @@ import (
 
 // Limits of an attempt.
 const (
-	maxStoredAnswer = 1024             // bytes of a failed attempt's answer that are stored
-	drainLimit      = 64 << 10         // bytes of an answer that are discarded so that the connection can be reused
-	bodyTimeout     = time.Second      // time to read an answer's body after its headers have arrived
-	headerLimit     = 64 << 10         // maximum size of an answer's headers, in bytes
+	maxStoredAnswer = 1024             // bytes of a failed attempt's response that are stored
+	drainLimit      = 64 << 10         // bytes of a response that are discarded so that the connection can be reused
+	bodyTimeout     = time.Second      // time to read a response's body after its headers have arrived
+	headerLimit     = 64 << 10         // maximum size of a response's headers, in bytes
 	tlsTimeout      = 10 * time.Second // time limit of a TLS handshake
 
 	// idleTimeout is shorter than the 5 s after which Node and uvicorn close an idle connection. A request that is sent
@@ -69,7 +69,7 @@ func (t *httpTarget) newTransport(own *tls.Config) *http.Transport {
 			ClientSessionCache: tls.NewLRUClientSessionCache(16),
 		},
 		TLSHandshakeTimeout: tlsTimeout,
-		// Don't request or decompress gzip, so that an answer is stored as it arrived.
+		// Don't request or decompress gzip, so that a response is stored as it arrived.
 		DisableCompression:     true,
 		MaxIdleConnsPerHost:    maxIdle,
 		IdleConnTimeout:        idleTimeout,
@@ -102,21 +102,21 @@ func (t *httpTarget) check(h *inbox.Handler) error { return newPrepared(h).err }
 // forward sends one POST to h.URL with the unchanged body, h.Credentials and the headers listed in docs/handlers.md.
 // It doesn't follow redirects, and never resends a request that the handler may have received. The result follows
 // these rules:
-//   - The answer's inbox-result header (done, retry or permanent) overrides the status.
+//   - The response's inbox-result header (done, retry or permanent) overrides the status.
 //   - A 2xx is VerdictDone as soon as its headers arrive, even if reading the body fails.
 //   - A status in h.PermanentStatuses is VerdictPermanent.
 //   - A 410 sets Gone: the handler wants no more messages (Standard Webhooks, "Delivery success and failure").
 //   - A 429 or 503 with Retry-After (RFC 9110 section 10.2.3) is VerdictRetry after that delay. The delay is capped at
 //     h.Backoff.Cap and is never shorter than the normal backoff.
-//   - A future time in the answer's inbox-retry-at header (RFC 3339) sets the time of a retry, at most 7 days ahead.
-//   - Any other answer, or no answer, is VerdictRetry after the backoff. The same applies if the handler's URL,
+//   - A future time in the response's inbox-retry-at header (RFC 3339) sets the time of a retry, at most 7 days ahead.
+//   - Any other response, or no response, is VerdictRetry after the backoff. The same applies if the handler's URL,
 //     secrets or credentials are unusable, if the token endpoint returns no token, and to the first 401 for a token.
 //   - If ctx ends before there is a connection, nothing was sent, and the verdict is VerdictRelease. If ctx ends
 //     later, the attempt counts as failed, because the handler may have received the message.
 //
-// Result.Error contains no part of the URL except the host. From the answer it contains only the status, the
+// Result.Error contains no part of the URL except the host. From the response it contains only the status, the
 // inbox-reason header and the output of redirectTarget. After a failure, Result.ResponseBody contains up to 1024 bytes
-// of the answer, read for at most a second, with the handler's credentials masked.
+// of the response, read for at most a second, with the handler's credentials masked.
 //
 // A header value with a control character can't be sent and is omitted. This includes inboxd's own headers, such as a
 // biz_key with a line feed. Values are sent as raw bytes, and text is UTF-8. A provider's header with a name that
@@ -140,7 +140,7 @@ func (t *httpTarget) forward(
 }
 
 // errTimeout is the cause with which an attempt is canceled when it exceeds the handler's timeout, or when reading the
-// answer's body exceeds bodyTimeout.
+// response's body exceeds bodyTimeout.
 var errTimeout = errors.New("the attempt timed out")
 
 // exchange sends the message and stores the outcome in r. ctx is the processor's context, which ends when the drain

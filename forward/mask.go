@@ -13,9 +13,9 @@ const minSecretLength = 6
 
 var maskText = []byte("***")
 
-// mask replaces the credentials with *** in an answer that will be stored. A handler's error page may echo the
+// mask replaces the credentials with *** in a response that will be stored. A handler's error page may echo the
 // request, escaped as JSON, HTML or part of a URL. mask also hides the start of a secret at the end of a truncated
-// answer.
+// response.
 func (s *auth) mask(answer []byte, token string) []byte {
 	secrets := s.secrets
 	if token != "" {
@@ -31,7 +31,7 @@ func (s *auth) mask(answer []byte, token string) []byte {
 
 func maskSecret(answer []byte, secret string) []byte {
 	var masked []byte
-	rest := 0 // start of the part of answer that is not yet copied to masked
+	rest := 0 // start of the part of response that is not yet copied to masked
 	for i := 0; i < len(answer); {
 		n := matchSecret(answer[i:], secret)
 		if n == 0 {

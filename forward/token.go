@@ -217,7 +217,7 @@ func (t *tokenSource) failed(ctx context.Context, err error, timeout time.Durati
 	}
 }
 
-// explain describes why no token was obtained. Of the endpoint's answer it includes only the status, the error code
+// explain describes why no token was obtained. Of the endpoint's response it includes only the status, the error code
 // and the redirect target, because the rest may contain secrets.
 func (t *tokenSource) explain(err error) (inbox.Class, string) {
 	class, text := inbox.ClassToken, "the answer can't be used"

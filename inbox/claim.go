@@ -28,8 +28,8 @@ type Claim struct {
 	ReplayNo      int       // 0 for the original run, incremented by each replay
 	NextRetryTime time.Time // when the delivery became due
 
-	// OrderingKey identifies the lane in which later deliveries wait for this one. It is "" if the handler did not use
-	// ordered delivery when the delivery was created.
+	// OrderingKey is the message's ordering key. The handler's later deliveries with the same key wait for this one.
+	// It is "" if the handler did not use ordered delivery when the delivery was created.
 	OrderingKey string
 
 	// LateAfter is the id of a message with a later event time that the handler has already accepted. The processor sets

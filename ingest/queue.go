@@ -22,7 +22,7 @@ var errMisconfigured = fmt.Errorf("%w: the source can't be used; see the log for
 // errNoQuarantine means that a queue message must be quarantined, but the Server has no store for that.
 var errNoQuarantine = fmt.Errorf("%w: there is no quarantine", inbox.ErrUnavailable)
 
-// queued is one message from a queue. It is passed to the source's sheet in the form of a request.
+// queued is one message from a queue. It is wrapped as a request, so that it can be parsed like a webhook.
 type queued struct {
 	request  *providers.Request
 	original *inbox.QueueOriginal

@@ -290,7 +290,9 @@ func deliveriesOf(messages []inbox.JobMessage) (ids, handlers []int64) {
 }
 
 // lockChosen blocks concurrent replays of the messages, and returns the lanes of the deliveries.
-func lockChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage) (lanes []inbox.Lane, err error) {
+func lockChosen(
+	ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage,
+) (lanes []inbox.Lane, err error) {
 	ids, handlers := deliveriesOf(messages)
 	for _, m := range messages {
 		for _, item := range m.Items {

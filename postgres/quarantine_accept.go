@@ -17,7 +17,8 @@ const (
 	// lockQuarantined also reports whether the request's day is still within the source's retention. A message that was
 	// backdated into an expired day would be removed, possibly after that day was archived.
 	lockQuarantined = `
-SELECT q.numbers, q.received_at, q.refused_for, s.message_days = 0 OR q.received_at > now() - make_interval(days => s.message_days - 1)
+SELECT q.numbers, q.received_at, q.refused_for,
+       s.message_days = 0 OR q.received_at > now() - make_interval(days => s.message_days - 1)
 FROM quarantine AS q JOIN source AS s ON s.id = q.source_id WHERE q.id = @id FOR UPDATE OF q`
 
 	// keepDifferent keeps a request in quarantine as DifferentBody, unless the same difference is already there.
@@ -47,7 +48,8 @@ WITH moved AS MATERIALIZED (
     UPDATE delivery AS d SET id = m.number, received_at = @received_at FROM moved AS m WHERE d.id = m.stored
 ), outcomes AS (
     UPDATE outcome AS o
-    SET id = m.number, received_at = @received_at, dup_of = coalesce((SELECT number FROM moved AS w WHERE w.stored = o.dup_of), o.dup_of)
+    SET id = m.number, received_at = @received_at,
+        dup_of = coalesce((SELECT number FROM moved AS w WHERE w.stored = o.dup_of), o.dup_of)
     FROM moved AS m WHERE o.id = m.stored AND o.finished_at = now()
 )
 UPDATE inbox_message AS i SET id = m.number, received_at = @received_at
@@ -67,7 +69,9 @@ FROM unnest(@messages::bigint[], @duplicates::boolean[]) AS a (message, duplicat
 // If a stored message has the same id but a different body, the new message gets its own id, provided that the source
 // is configured for that or the request was quarantined for that reason. Otherwise the request stays in quarantine,
 // now with the reason DifferentBody.
-func (db *DB) Accept(ctx context.Context, by inbox.Actor, version, id int64, messages []inbox.Message) (stored []inbox.Stored, err error) {
+func (db *DB) Accept(
+	ctx context.Context, by inbox.Actor, version, id int64, messages []inbox.Message,
+) (stored []inbox.Stored, err error) {
 	a := acceptance{by: by, version: version, id: id, messages: messages}
 	gone := false
 	err = db.persist(ctx, func(conn *pgx.Conn) error {
@@ -258,7 +262,9 @@ func (a *acceptance) leaveQuarantine(ctx context.Context, tx pgx.Tx, differs []i
 }
 
 // backdateStored gives messages their reserved ids and their time of receipt, in the database and in stored.
-func backdateStored(ctx context.Context, tx pgx.Tx, stored []inbox.Stored, numbers []int64, receivedAt time.Time) error {
+func backdateStored(
+	ctx context.Context, tx pgx.Tx, stored []inbox.Stored, numbers []int64, receivedAt time.Time,
+) error {
 	var from, to []int64
 	for i := range stored {
 		// There are fewer ids than messages if the source now splits requests differently.
@@ -272,6 +278,7 @@ func backdateStored(ctx context.Context, tx pgx.Tx, stored []inbox.Stored, numbe
 			stored[i].DupOf = to[at]
 		}
 	}
-	_, err := tx.Exec(ctx, backdate, planned, pgx.StrictNamedArgs{"stored": from, "numbers": to, "received_at": receivedAt})
+	_, err := tx.Exec(ctx, backdate, planned,
+		pgx.StrictNamedArgs{"stored": from, "numbers": to, "received_at": receivedAt})
 	return err
 }

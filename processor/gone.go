@@ -32,7 +32,7 @@ type goneDetector struct {
 	goneVersion atomic.Int64               // the handler's UpdatedAt when it was found gone; 0 if it wasn't
 }
 
-// goneAnswer records a 410 answer.
+// goneAnswer records a 410 response.
 type goneAnswer struct {
 	at      time.Time
 	message int64

@@ -47,7 +47,8 @@ func parkedTasks(
 	ctx context.Context, c *commandIO, api *client.Client, source string, pages pageFlags,
 ) (list[client.Task], error) {
 	return collect(c, pages, func(cursor *string, limit int) ([]client.Task, *string, error) {
-		page, err := client.Read[client.TaskList](api.ListTasks(ctx, source, &client.ListTasksParams{Cursor: cursor, Limit: &limit}))
+		page, err := client.Read[client.TaskList](api.ListTasks(ctx, source,
+			&client.ListTasksParams{Cursor: cursor, Limit: &limit}))
 		return page.Items, page.Next, err
 	})
 }

@@ -27,7 +27,8 @@ func (r *reader) isSettings() bool { return r.open != nil }
 
 // opens reports whether the key, or something below it, may be set.
 func (r *reader) opens(key string) bool {
-	return r.opensAll(key) || slices.ContainsFunc(r.open, func(open string) bool { return strings.HasPrefix(open, key+".") })
+	return r.opensAll(key) || slices.ContainsFunc(r.open,
+		func(open string) bool { return strings.HasPrefix(open, key+".") })
 }
 
 // opensAll reports whether the key and everything below it may be set.

@@ -101,8 +101,8 @@ func (o *outboxFeed) blockedBy() string {
 	return ""
 }
 
-// Checker is an optional extension of Store. Check finds faults that don't make a claim fail, such as rows that are
-// hidden from the relay.
+// Checker is an optional extension of Store. Check finds faults that don't make a claim fail, such as a row-level
+// security policy that hides rows from the relay.
 type Checker interface {
 	Check(ctx context.Context) error
 }

@@ -197,7 +197,8 @@ FROM (SELECT count(*) AS n, min(due) AS due FROM (
            WHERE status = 'PROCESSING' AND coalesce(lease_until, finished_at) <= now() ORDER BY 1 LIMIT @cap)
       ) AS owed) AS ready,
      (SELECT count(*) AS n, min(created_at) AS oldest
-      FROM (SELECT created_at FROM outbox_task WHERE status = 'MANUAL_REQUIRED' ORDER BY coalesce(lease_until, finished_at), id LIMIT @cap) AS t) AS parked`
+      FROM (SELECT created_at FROM outbox_task WHERE status = 'MANUAL_REQUIRED'
+            ORDER BY coalesce(lease_until, finished_at), id LIMIT @cap) AS t) AS parked`
 
 // State implements Store.
 func (s *pgStore) State(ctx context.Context, limit int) (inbox.OutboxState, error) {
