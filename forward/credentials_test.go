@@ -71,7 +71,7 @@ func TestForwardShowsCredentials(t *testing.T) {
 	}
 }
 
-// TestAnswersAreMasked: a handler's error page repeats what it was sent, also where it is cut off.
+// TestAnswersAreMasked: secrets that a handler's error page echoes are masked, even where the page is truncated.
 func TestAnswersAreMasked(t *testing.T) {
 	t.Parallel()
 	pad := ""
@@ -429,7 +429,7 @@ func TestForwardWithoutToken(t *testing.T) {
 	}
 }
 
-// TestTokenEndpointIsGuarded: the egress rules hold for it, and so does the time of the attempt.
+// TestTokenEndpointIsGuarded: the egress rules and the attempt's timeout also apply to the token endpoint.
 func TestTokenEndpointIsGuarded(t *testing.T) {
 	t.Parallel()
 	endpoint := newTokenEndpoint(t)

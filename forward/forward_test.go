@@ -89,7 +89,7 @@ func forward(t *testing.T, h *inbox.Handler) inbox.Result {
 	return newForwarder(t, Config{}).Forward(t.Context(), h, "shop", c, m)
 }
 
-// received is what a handler got.
+// received is a request that a handler received.
 type received struct {
 	header http.Header
 	body   []byte
@@ -97,7 +97,7 @@ type received struct {
 	path   string
 }
 
-// record serves 204 and passes on what it gets.
+// record starts a server that responds with 204 and passes on each request.
 func record(t *testing.T) (url string, got <-chan received) {
 	t.Helper()
 	requests := make(chan received, 16)
@@ -303,7 +303,7 @@ func TestForwardBodies(t *testing.T) {
 	}
 }
 
-// TestForwardRotation: while a secret is rotated, a handler that knows the old or the new one accepts.
+// TestForwardRotation: during a secret rotation, a handler can verify with either the old or the new secret.
 func TestForwardRotation(t *testing.T) {
 	t.Parallel()
 	url, requests := record(t)
@@ -1097,8 +1097,8 @@ func TestForwardStoppedHTTP2(t *testing.T) {
 	}
 }
 
-// TestForwardBesideOneThatHangs: over HTTP/2 requests share a connection, and what it may carry. A handler that reads
-// nothing must not use that up for another one behind the same gateway.
+// TestForwardBesideOneThatHangs: HTTP/2 requests share a connection and its flow-control window. A handler that reads
+// nothing must not exhaust the window for another handler behind the same gateway.
 func TestForwardBesideOneThatHangs(t *testing.T) {
 	t.Parallel()
 	const hanging = 4
@@ -1135,7 +1135,7 @@ func TestForwardBesideOneThatHangs(t *testing.T) {
 	}
 }
 
-// TestForwardMany: no handler's version is mixed up with another's, and what is kept of them is bounded.
+// TestForwardMany: the cached versions of different handlers are never mixed up, and the cache is bounded.
 func TestForwardMany(t *testing.T) {
 	t.Parallel()
 	url, requests := record(t)
@@ -1161,7 +1161,7 @@ func TestForwardMany(t *testing.T) {
 	}
 }
 
-// FuzzHeader: whatever a provider's headers are, the request can be sent and inboxd's own headers stand.
+// FuzzHeader: for any provider headers, the request can be sent and inboxd's own headers are not overridden.
 func FuzzHeader(f *testing.F) {
 	f.Add([]byte("Webhook-Id: x\r\nInbox-Fence: 1\r\n"), "evt", "1001")
 	f.Add([]byte("Connection: webhook-id, inbox-fence, traceparent\r\n"), "evt", "")
@@ -1183,7 +1183,7 @@ func FuzzHeader(f *testing.F) {
 		if err := verify(t, secretOf("the handler's key"), header, m.Body); err != nil {
 			t.Error(err)
 		}
-		// What http.Transport makes of it, without a connection.
+		// Let http.Transport validate the request, without a connection.
 		req := p.request.WithContext(t.Context())
 		req.Header = header
 		_, err := (&http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) {
@@ -1279,7 +1279,7 @@ func BenchmarkForward(b *testing.B) {
 	}
 }
 
-// cpuTime is what this process has used so far.
+// cpuTime returns the CPU time that this process has used.
 func cpuTime(b *testing.B) time.Duration {
 	b.Helper()
 	var used syscall.Rusage
@@ -1289,7 +1289,7 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }
 
-// BenchmarkHeader is what one attempt costs before it is sent.
+// BenchmarkHeader measures the cost of preparing one attempt.
 func BenchmarkHeader(b *testing.B) {
 	p := newPrepared(handlerAt("http://handler.test"))
 	c, m := testMessage(strings.Repeat("x", 1500))

@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestFunctionSaysWhatItMeans: an error says whether and when the delivery is tried again.
+// TestFunctionSaysWhatItMeans: the function's error determines whether and when the delivery is retried.
 func TestFunctionSaysWhatItMeans(t *testing.T) {
 	t.Parallel()
 	locked := errors.New("the order is locked")

@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// fakeBroker says what it is told to, and counts its writers.
+// fakeBroker returns a configured result and counts its writers.
 type fakeBroker struct {
 	queue.Driver
 	err  atomic.Pointer[error]
@@ -37,7 +37,7 @@ func (w fakeWriter) Write(_ context.Context, m *queue.Outgoing) error {
 func (w fakeWriter) Check(context.Context) error { return *w.err.Load() }
 func (w fakeWriter) Close()                      { w.open.Add(-1) }
 
-// TestQueueVerdicts: what a queue says of a message decides whether it is tried again, and what that costs.
+// TestQueueVerdicts: the queue's response to a message determines whether it is retried, and at what cost.
 func TestQueueVerdicts(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -90,8 +90,8 @@ func TestQueueVerdicts(t *testing.T) {
 	})
 }
 
-// TestDeliveryNames: a queue that drops repetitions has to know another attempt from all else that has the message's
-// number. Two installations number their messages alike, as does one whose database was restored.
+// TestDeliveryNames: a queue that deduplicates must be able to distinguish a repeated attempt from other deliveries
+// with the same message number. Two installations use the same numbers, and a restored database reuses numbers.
 func TestDeliveryNames(t *testing.T) {
 	t.Parallel()
 	broker := &fakeBroker{}

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestMain leaves the tests one processor. The race detector crashes now and then, with SIGSEGV or "CHECK failed", when
-// two goroutines of a synctest bubble see at once that their timers are due: https://go.dev/issue/78156.
+// TestMain limits the tests to one CPU. The race detector sometimes crashes with SIGSEGV or "CHECK failed" when the
+// timers of two goroutines in a synctest bubble fire concurrently: https://go.dev/issue/78156.
 func TestMain(m *testing.M) {
 	runtime.GOMAXPROCS(1)
 	os.Exit(m.Run())

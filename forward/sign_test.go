@@ -21,8 +21,8 @@ func secretOf(text string) inbox.Secret {
 
 var catalog = sync.OnceValues(providers.Embedded)
 
-// verify checks headers and body as the sheet of Standard Webhooks does, which is held to the official library; at the
-// time when they were signed.
+// verify checks the headers and body, as of their signing time, with the Standard Webhooks sheet. That sheet is tested
+// against the official library.
 func verify(t *testing.T, secret inbox.Secret, header http.Header, body []byte) error {
 	t.Helper()
 	sheets, err := catalog()

@@ -34,7 +34,7 @@ func newGateway(t *testing.T, databaseURL string) *Gateway {
 	return g
 }
 
-// TestNewThatFails: what was opened before the mistake is closed, so that a second try finds its port free.
+// TestNewThatFails: resources opened before the error are closed, so a second call finds its port free.
 func TestNewThatFails(t *testing.T) {
 	t.Parallel()
 	free, err := loopback.Free()

@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// TestSlowListsLeaveReadinessAlone: whoever reads the API can't take an instance out of the load balancer.
+// TestSlowListsLeaveReadinessAlone: slow API reads can't take an instance out of the load balancer.
 func TestSlowListsLeaveReadinessAlone(t *testing.T) {
 	t.Parallel()
 	url := pgtest.New(t).URL
@@ -65,8 +65,8 @@ SELECT count(*) FROM pg_locks WHERE NOT granted AND relation = 'audit'::regclass
 	}
 }
 
-// TestProbeThatHangsUp: whoever gives up before the database has answered doesn't make others hear that the instance
-// isn't ready.
+// TestProbeThatHangsUp: a probe that disconnects before the database responds doesn't make other probes report that
+// the instance isn't ready.
 func TestProbeThatHangsUp(t *testing.T) {
 	t.Parallel()
 	db, err := postgres.Open(t.Context(), pgtest.New(t).URL, 1)

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestOIDCMistakes: all of them are told at once, and none with a secret.
+// TestOIDCMistakes: all configuration errors are reported together, and none contains a secret.
 func TestOIDCMistakes(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {

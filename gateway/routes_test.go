@@ -8,8 +8,8 @@ import (
 	"github.com/go-chi/chi/v5"
 )
 
-// TestRoutes: the lists name all that is answered, also by who has routes of his own. What takes all other paths
-// doesn't count: whatever a part adds has its row, with who calls it and why.
+// TestRoutes: the route lists cover every path that is served, including those of components with their own routers.
+// The catch-all route doesn't count: each route that a component adds needs a row with its caller and purpose.
 func TestRoutes(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t, "postgres://127.0.0.1/nowhere") // it isn't asked for anything

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestLookupSecret: a reference gives out what is meant to be a secret, and none of inboxd's own settings.
+// TestLookupSecret: a reference resolves only values that are meant as secrets, never inboxd's own settings.
 func TestLookupSecret(t *testing.T) {
 	const text = "plant-referenced-91d0"
 	t.Setenv("PLANTED", text)

@@ -37,8 +37,8 @@ func newTestServer(t *testing.T, sources ...*inbox.Source) (*Server, http.Handle
 	return server, router
 }
 
-// TestChallenges: senders that wait for it are told how to sign in (RFC 9110, section 15.5.2), at every source that
-// takes credentials.
+// TestChallenges: every source that accepts credentials sends an authentication challenge (RFC 9110, section 15.5.2),
+// because some senders wait for one.
 func TestChallenges(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {
@@ -92,8 +92,8 @@ func TestChallenges(t *testing.T) {
 	}
 }
 
-// TestBasicInAnyForm: the scheme's name has no case, and spaces may follow it (RFC 9110, sections 11.1 and 11.4). What
-// isn't ASCII comes in UTF-8 or in Latin-1.
+// TestBasicInAnyForm: the scheme name is case-insensitive, and spaces may follow it (RFC 9110, sections 11.1 and
+// 11.4). Non-ASCII characters arrive in UTF-8 or Latin-1.
 func TestBasicInAnyForm(t *testing.T) {
 	keys := []inbox.AccessKey{{Username: "u", Secret: "p"}, {Username: "u", Secret: "pä"}}
 	_, router := newTestServer(t, &inbox.Source{ID: 1, Name: "carrier", Provider: "none", Enabled: true, AccessKeys: keys})

@@ -19,14 +19,14 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// instantStore has stored everything at once.
+// instantStore reports every message as stored immediately.
 type instantStore struct{}
 
 func (instantStore) Insert(_ context.Context, _ int64, batch []inbox.Message) ([]inbox.Stored, error) {
 	return make([]inbox.Stored, len(batch)), nil
 }
 
-// BenchmarkServe is what a request costs apart from the database: HTTP, verification and the way into a commit.
+// BenchmarkServe measures the cost of a request without the database: HTTP, verification and batching.
 func BenchmarkServe(b *testing.B) {
 	catalog, err := providers.Embedded()
 	if err != nil {

@@ -106,14 +106,14 @@ func messagesOf(ids ...string) *submission {
 	return s
 }
 
-// answer is what one caller of submit got.
+// answer is the result of one call to submit.
 type answer struct {
 	stored []inbox.Stored
 	err    error
 }
 
-// submitAll submits each while the first commit is held, so that the rest make up the next batches, and
-// returns the answers in order.
+// submitAll submits the messages while the first commit is blocked, so that the rest form the next batches. It returns
+// the answers in order.
 func submitAll(t *testing.T, c *committer, f *fakeStore, submissions ...*submission) []answer {
 	t.Helper()
 	answers := make([]answer, len(submissions))
@@ -176,7 +176,7 @@ func TestItemsOfARequestTravelTogether(t *testing.T) {
 func TestBatchBesideAnother(t *testing.T) {
 	for _, test := range []struct {
 		name          string
-		first, second int // messages; those of the second come one by one
+		first, second int // message counts; the second group arrives one by one
 		beside        bool
 	}{
 		{"as large", minConcurrentRows + 1, minConcurrentRows + 1, true},
@@ -211,7 +211,7 @@ func TestBatchBesideAnother(t *testing.T) {
 				if beside := len(store.started) == 2; beside != test.beside || beside && len(store.started[1]) != test.second {
 					t.Errorf("under way at once: %v", store.started)
 				}
-				close(store.hold) // what still waits needs no other message to set out
+				close(store.hold) // waiting messages must be committed without another one arriving
 				synctest.Wait()
 				if want := test.first + test.second; len(store.keys) != want {
 					t.Errorf("stored %v, want all %d rows", store.batches, want)
@@ -314,7 +314,7 @@ func TestCallerIsNotHeldUp(t *testing.T) {
 	})
 }
 
-// slowExpressions say yes once they are let.
+// slowExpressions blocks until it is released, and then matches every expression.
 type slowExpressions struct{ let chan struct{} }
 
 func (e slowExpressions) Evaluate(_ *inbox.Message, _ *inbox.Source, expressions []string) []inbox.Answer {
@@ -322,8 +322,8 @@ func (e slowExpressions) Evaluate(_ *inbox.Message, _ *inbox.Source, expressions
 	return slices.Repeat([]inbox.Answer{{Yes: true}}, len(expressions))
 }
 
-// TestExpressionHoldsUpNobodyElse: a handler with an expression is registered while messages wait. Those that it has to look at
-// are routed again by their own callers; the others of the batch are committed meanwhile.
+// TestExpressionHoldsUpNobodyElse: a handler with an expression is registered while messages wait. Messages that need
+// the expression are routed again by their own callers. The rest of the batch is committed without waiting for them.
 func TestExpressionHoldsUpNobodyElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		slow := slowExpressions{make(chan struct{})}

@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// saidStore says the same of every message.
+// saidStore returns the same result for every message.
 type saidStore struct{ inbox.Stored }
 
 func (s saidStore) Insert(_ context.Context, _ int64, batch []inbox.Message) ([]inbox.Stored, error) {
@@ -41,7 +41,7 @@ func (k *keeper) QuarantineDifferent(_ context.Context, q inbox.Quarantined) err
 
 func (k *keeper) CountDifferentBodies(context.Context, []inbox.DifferentBodies) error { return k.fail }
 
-// A 2xx says that nothing is lost. Of a duplicate that is true if its body is the first one's, or is kept.
+// A 2xx promises that nothing is lost. For a duplicate, that is true if its body equals the original's or is stored.
 func TestDuplicateIsAnsweredWhenItsBodyIsKept(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {

@@ -14,7 +14,8 @@ func newTestIntake(limit int64) *intake {
 	return &intake{limit: limit, gauge: newMetrics(prometheus.NewRegistry()).intake}
 }
 
-// TestStillUploadsGiveWay: the ones that have been still for longest, as many as are needed, and none that go on.
+// TestStillUploadsGiveWay: the longest-stalled uploads are evicted, only as many as needed, and never an active
+// upload.
 func TestStillUploadsGiveWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const each = 100
@@ -54,8 +55,8 @@ func TestStillUploadsGiveWay(t *testing.T) {
 	})
 }
 
-// TestRoomIsWaitedFor: while the intake is full of what waits for a commit, a body waits for a moment and no longer.
-// Two that wait for each other's room don't do so for ever.
+// TestRoomIsWaitedFor: while the intake is full of messages that wait for a commit, a body waits only briefly for
+// space. Two bodies that wait for each other's space don't deadlock.
 func TestRoomIsWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := newTestIntake(100)

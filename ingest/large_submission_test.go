@@ -28,7 +28,8 @@ func manyMessages(n int) *submission {
 	return messagesOf(ids...)
 }
 
-// TestManyMessagesAreCommittedInParts: in their order, in batches of bounded size, and nobody waits for them.
+// TestManyMessagesAreCommittedInParts: the messages are committed in order, in batches of bounded size, and don't
+// block other requests.
 func TestManyMessagesAreCommittedInParts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := &fakeStore{keys: map[string]int64{}, hold: make(chan struct{})}
@@ -90,7 +91,7 @@ func TestLargeOneIsSentAgain(t *testing.T) {
 	})
 }
 
-// TestPartThatIsNotStored: what comes after it isn't stored either, and what is there is known.
+// TestPartThatIsNotStored: after a part fails, later parts aren't stored, and the stored messages are identified.
 func TestPartThatIsNotStored(t *testing.T) {
 	for _, failure := range []error{inbox.ErrRefused, inbox.ErrUnavailable} {
 		store := &fakeStore{keys: map[string]int64{}, fail: func(batch []inbox.Message) error {
@@ -112,7 +113,8 @@ func TestPartThatIsNotStored(t *testing.T) {
 	}
 }
 
-// TestPartsFollowChanges: sources and handlers change between two parts, and an expression has to look at the rest.
+// TestPartsFollowChanges: sources and handlers change between two parts, and an expression must be evaluated for the
+// remaining messages.
 func TestPartsFollowChanges(t *testing.T) {
 	let := make(chan struct{})
 	close(let)
@@ -136,7 +138,7 @@ func TestPartsFollowChanges(t *testing.T) {
 	}
 }
 
-// holding is snapshots that change whenever they are read, unless changes are held back.
+// holding provides snapshots that change on every read, unless changes are blocked.
 type holding struct {
 	fakeSnapshots
 	store *fakeStore

@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Beside signed messages of a request may stand one that its provider never signs. No secret has verified it.
+// A request can contain signed messages and a message that its provider never signs. No secret verified that message.
 func TestUnsignedBesideSigned(t *testing.T) {
 	source := &inbox.Source{SecretInfo: []inbox.SecretInfo{{ID: "s1"}}}
 	for _, secrets := range [][]int{{-1, 0}, {0, -1}, {-1, -1}, {0, 0}} {

@@ -21,7 +21,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// fakeQuarantine is away while fail is set.
+// fakeQuarantine is unavailable while fail is set.
 type fakeQuarantine struct {
 	mu      sync.Mutex
 	fail    error
@@ -78,8 +78,8 @@ func newTestIngress(t *testing.T) *ingress {
 	return &ingress{source: source, verifier: verifier}
 }
 
-// TestQuarantineOfAFlood: forged requests by the hundred thousand make a few writes of a few rows, and leave room for what is
-// refused for another reason.
+// TestQuarantineOfAFlood: hundreds of thousands of forged requests cause only a few small writes, and leave room for
+// requests that are refused for other reasons.
 func TestQuarantineOfAFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fakeQuarantine{}
@@ -113,7 +113,8 @@ func TestQuarantineOfAFlood(t *testing.T) {
 	})
 }
 
-// TestQuarantineWithoutDatabase: while the database is away what is refused waits, up to a bound, and nobody waits for it.
+// TestQuarantineWithoutDatabase: while the database is down, refused requests are buffered up to a limit, and no
+// caller blocks on them.
 func TestQuarantineWithoutDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fakeQuarantine{fail: inbox.ErrUnavailable}
@@ -125,7 +126,7 @@ func TestQuarantineWithoutDatabase(t *testing.T) {
 			close(ended)
 		}()
 		came := time.Now()
-		const large = 1<<20 - 1024 // and what else it takes
+		const large = 1<<20 - 1024 // leaves room for the overhead
 		for n := range 40 {
 			q.add(in, &providers.Request{Now: came, Body: make([]byte, large)}, netip.Addr{}, fmt.Sprint("reason ", n))
 		}
@@ -140,7 +141,7 @@ func TestQuarantineWithoutDatabase(t *testing.T) {
 		if kept, _ := f.set(nil); kept != queueBytes>>20 || f.kept[0].Waited < time.Minute {
 			t.Errorf("%d were kept after %s, want %d", kept, f.kept[0].Waited, queueBytes>>20)
 		}
-		// There is room again, and what waits at the end is stored.
+		// There is room again, and requests that are still buffered at shutdown are stored.
 		q.add(in, &providers.Request{Now: time.Now(), Body: make([]byte, 1<<20)}, netip.Addr{}, "the last")
 		cancel()
 		<-ended
@@ -150,7 +151,7 @@ func TestQuarantineWithoutDatabase(t *testing.T) {
 	})
 }
 
-// TestHead: a request is verified again as it came, and shown without what proves anything.
+// TestHead: a request is verified again as it was received, and is displayed without its credentials and signatures.
 func TestHead(t *testing.T) {
 	request := &providers.Request{
 		Path: "/in/shop%2F", RawQuery: "token=a?b&c",
@@ -170,9 +171,9 @@ func TestHead(t *testing.T) {
 	}
 }
 
-// TestUnknownKeysAreKept: a request may name a key that the source doesn't have, or that its vendor doesn't give out
-// for hours. That says nothing against the request. It is kept until the key is there, and the provider is told to send
-// again where that may help.
+// TestUnknownKeysAreKept: a request may name a key that the source doesn't have, or that the vendor doesn't publish
+// for hours. The request may still be authentic. It is kept until the key is available, and the provider is asked to
+// retry where that can help.
 func TestUnknownKeysAreKept(t *testing.T) {
 	f := &fakeQuarantine{}
 	s := &Server{quarantine: newTestQuarantine(f), metrics: newMetrics(prometheus.NewRegistry()), log: zerolog.Nop()}
@@ -191,8 +192,8 @@ func TestUnknownKeysAreKept(t *testing.T) {
 	}
 }
 
-// TestQuarantineByTheClockOfRequests: Go's clock is an hour behind the database's, which says when requests come. That
-// hour is no time that they have waited.
+// TestQuarantineByTheClockOfRequests: Go's clock is an hour behind the database's clock, which timestamps the
+// requests. That hour doesn't count as waiting time.
 func TestQuarantineByTheClockOfRequests(t *testing.T) {
 	f := &fakeQuarantine{}
 	q, in := newTestQuarantine(f), newTestIngress(t)

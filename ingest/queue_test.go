@@ -16,8 +16,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// TestTake: a message of a queue that can't be read or stored is held, the others are stored in their order, and the
-// queue isn't told before all of that is committed.
+// TestTake: a queue message that can't be read or stored is quarantined, and the other messages are stored in order.
+// The batch isn't acknowledged until all of this is committed.
 func TestTake(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {

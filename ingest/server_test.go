@@ -31,7 +31,7 @@ func TestNoSecretIsKept(t *testing.T) {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.VariantNames() {
 			if name == "hmac" {
-				continue // says nothing without settings
+				continue // yields nothing without settings
 			}
 			t.Run(name+" "+variant, func(t *testing.T) {
 				source, err := catalog.Mock(name, variant)
@@ -79,8 +79,8 @@ func TestNoSecretOfTheQueryIsKept(t *testing.T) {
 	}
 }
 
-// TestNoSheetLosesAHeader: what a provider identifies and signs its messages with is none of the headers that are left
-// out, but for those that show the secret.
+// TestNoSheetLosesAHeader: headers that a provider uses to identify or sign its messages are never omitted, unless
+// they reveal the secret.
 func TestNoSheetLosesAHeader(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {
@@ -90,7 +90,7 @@ func TestNoSheetLosesAHeader(t *testing.T) {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.VariantNames() {
 			if name == "hmac" {
-				continue // says nothing without settings
+				continue // yields nothing without settings
 			}
 			source, err := catalog.Mock(name, variant)
 			if err != nil {
@@ -125,8 +125,8 @@ func (b slowBody) Read(p []byte) (int, error) {
 	return b.Reader.Read(p)
 }
 
-// TestDeadlineOfSlowSenders: a sender begins to wait when it has sent its request. From its headers on, one that needs
-// longer than its source's answer deadline would be told each time to send again.
+// TestDeadlineOfSlowSenders: a sender starts to wait after it has sent its whole request. If the answer deadline
+// started at the headers, a sender whose upload takes longer than the deadline would always be asked to retry.
 func TestDeadlineOfSlowSenders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		source := &inbox.Source{ID: 1, Name: "shop", Provider: "none", Enabled: true, AnswerDeadline: time.Second / 2}

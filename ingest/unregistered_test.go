@@ -37,7 +37,7 @@ func (f *fakeUnregistered) CountUnregistered(_ context.Context, paths []inbox.Un
 	return nil
 }
 
-// TestUnregisteredPathsHoldNoToken: what is shown of a path is enough to find a mistake in it, and never a token.
+// TestUnregisteredPathsHoldNoToken: the displayed part of a path is enough to spot a typo, and never contains a token.
 func TestUnregisteredPathsHoldNoToken(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {

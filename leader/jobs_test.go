@@ -21,7 +21,7 @@ type jobFake struct {
 	refused int64 // the message that the database refuses
 	moved   []int64
 	pages   []int // how many deliveries each page moved
-	err     error // what every page fails with
+	err     error // the error that every page returns
 	selects int
 }
 
@@ -171,7 +171,7 @@ func TestJobsLeaveRoom(t *testing.T) {
 		t.Errorf("the job is %+v, %d selections", f.job, f.selects)
 	}
 
-	// What ends deliveries needs no room, and lets others go.
+	// A job that ends deliveries needs no free capacity, and can unblock other deliveries.
 	f = newJobFake(20)
 	f.job.Action, f.room[1] = inbox.JobDiscard, 0
 	jobs, ready := newTestJobs(f, yes)
@@ -224,7 +224,7 @@ func TestJobsOutlastTheDatabase(t *testing.T) {
 			t.Fatalf("without a database it rests for %s", rest)
 		}
 	}
-	// A page whose commit nobody knows of was committed: the row says so.
+	// A commit with an unknown outcome did succeed, as the job's row shows.
 	f.err, f.job.Cursor = nil, 100
 	for range 20 {
 		jobs.turn(t.Context())

@@ -31,7 +31,7 @@ func (f *leaderFake) Reclaim(context.Context, string, int, func(int64, int) time
 	return nil, nil
 }
 
-// stuck waits for a lock that nobody gives back.
+// stuck waits for a lock that is never released.
 func (f *leaderFake) stuck(ctx context.Context, what string) error {
 	if f.trouble != what {
 		return nil

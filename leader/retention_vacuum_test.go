@@ -19,7 +19,7 @@ import (
 
 // fakeMaintenanceStore is a database whose transactions are numbered by the second.
 type fakeMaintenanceStore struct {
-	mu       sync.Mutex // held while a test changes something, and by each method
+	mu       sync.Mutex // locked by each method, and while a test changes a field
 	start    time.Time
 	holder   time.Time // when the oldest snapshot was taken; zero for none
 	vacuumed int
@@ -31,7 +31,7 @@ type fakeMaintenanceStore struct {
 	sweeps  []inbox.SweptTable
 
 	exports int
-	full    error // what the archive answers
+	full    error // the error that the archive returns
 	leads   bool
 }
 
@@ -111,7 +111,7 @@ func (f *fakeMaintenanceStore) Sweep(_ context.Context, table inbox.SweptTable, 
 	return nil
 }
 
-// TestVacuumWaitsForSnapshots: nothing is vacuumed in vain, and the metric says why.
+// TestVacuumWaitsForSnapshots: no vacuum runs while it can't remove rows, and the metric shows the reason.
 func TestVacuumWaitsForSnapshots(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -130,7 +130,7 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 		}
 		at(1.05, 6, 0)
 		f.change(func() { f.holder = time.Now() })
-		at(5.05, 8, 230*time.Second) // the first two turns can't know yet
+		at(5.05, 8, 230*time.Second) // the first two turns can't detect it yet
 		f.change(func() { f.holder = time.Time{} })
 		at(6.05, 14, 0)
 		f.change(func() { f.holder = time.Now() })
@@ -150,7 +150,8 @@ func expiredDay(name string) inbox.ExpiredDay {
 	return day
 }
 
-// TestRetentionHoldsLedgers: while a day of messages can't go, no ledger does that may tell of them.
+// TestRetentionHoldsLedgers: while a day of messages can't be removed, the ledgers that may refer to them are kept
+// too.
 func TestRetentionHoldsLedgers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -186,8 +187,8 @@ func TestRetentionHoldsLedgers(t *testing.T) {
 	})
 }
 
-// TestRetentionArchivesFirst: nothing goes of which the archive has no copy, nor what it has left out; and a day that
-// can't go yet is archived once.
+// TestRetentionArchivesFirst: data is removed only after it is archived, and data that the archive omitted is kept. A
+// day that can't be removed yet is archived only once.
 func TestRetentionArchivesFirst(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -44,14 +44,14 @@ func begin(t *testing.T, db *sql.DB) *sql.Tx {
 func TestWriteMySQL(t *testing.T) {
 	t.Parallel()
 	eachMySQL(t, func(t *testing.T, db *mysqltest.DB) {
-		db.SetMaxIdleConns(0) // what a session sets is its own
+		db.SetMaxIdleConns(0) // session settings must not carry over
 		ctx, later := t.Context(), time.Now().Add(time.Hour).Truncate(time.Microsecond)
 		full := outbox.Event{
 			Type: `order\'paid`, BizKey: "payment-1", OrderingKey: "Zoë 😀",
 			Headers: map[string]string{"X-Tenant": `"7"`}, ContentType: "text/plain",
 			Body: []byte("a\x00\xff"), NotBefore: later,
 		}
-		// Neither the session's settings nor those of its driver change what is written.
+		// Neither session settings nor driver settings affect the written row.
 		for _, set := range []string{
 			"time_zone = '+05:00'", "sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'", "NAMES latin1",
 		} {
@@ -110,7 +110,7 @@ func TestMySQLRollbackLeavesNoEvent(t *testing.T) {
 	})
 }
 
-// A *sql.Tx doesn't tell which database it leads to. Whoever takes the wrong function is told the right one.
+// A *sql.Tx doesn't reveal its kind of database. If the caller uses the wrong function, the error names the right one.
 func TestTheOtherDatabase(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
@@ -137,7 +137,7 @@ func TestTheOtherDatabase(t *testing.T) {
 	told(t, outbox.MigrateMySQL(ctx, db), "outbox.Migrate ")
 }
 
-// The SQL that the manual gives to services in other languages does what the package does.
+// The SQL that the manual shows for services in other languages behaves like the package.
 func TestMySQLRecipes(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../docs/outbox.md")

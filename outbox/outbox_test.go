@@ -161,7 +161,7 @@ func TestQueue(t *testing.T) {
 				t.Errorf("the batch ends with %v", err)
 			}
 
-			// A caller who passes the error over must not commit half of it.
+			// A caller that ignores the error must not be able to commit a partial write.
 			end := tx.Commit
 			if test.rollback {
 				end = tx.Rollback

@@ -19,7 +19,7 @@ var (
 	placeholder = regexp.MustCompile(`\?|%s|\$\d`)
 )
 
-// The SQL that the manual gives to services in other languages does what the packages do.
+// The SQL that the manual shows for services in other languages behaves like the packages.
 func TestRecipes(t *testing.T) {
 	t.Parallel()
 	ctx, conn := t.Context(), connect(t)

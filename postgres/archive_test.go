@@ -21,7 +21,7 @@ FROM inbox_message AS m WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id =
 	return text
 }
 
-// export returns what an archive would get of the oldest day of messages.
+// export returns the archive data for the oldest day of messages.
 func (f *fixture) export(t *testing.T) (day inbox.ExpiredDay, messages []*inbox.ArchivedMessage) {
 	t.Helper()
 	day = f.day(t, inbox.MessageTable)
@@ -40,7 +40,7 @@ func (f *fixture) export(t *testing.T) (day inbox.ExpiredDay, messages []*inbox.
 	}
 }
 
-// TestRestoreBringsBackAllColumns: whoever adds a column to messages or outcomes sees here if an archive would lose it.
+// TestRestoreBringsBackAllColumns fails if an archive would lose a column that is added to messages or outcomes.
 func TestRestoreBringsBackAllColumns(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

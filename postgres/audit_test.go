@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// operator is who makes the changes of these tests.
+// operator is the actor for the changes in these tests.
 var operator = inbox.Actor{Name: "test"}
 
 func (f *fixture) audit(t *testing.T, filter inbox.AuditFilter) []inbox.AuditEntry {
@@ -22,8 +22,8 @@ func (f *fixture) audit(t *testing.T, filter inbox.AuditFilter) []inbox.AuditEnt
 	return page.Items
 }
 
-// TestAuditOfDeliveries shows that each thing an operator does to a delivery is an entry, with who and why,
-// and that what is refused is none.
+// TestAuditOfDeliveries checks that each operator action on a delivery creates an entry with the actor and the reason,
+// and that a refused action creates none.
 func TestAuditOfDeliveries(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -116,7 +116,7 @@ func TestAuditMasksSecrets(t *testing.T) {
 	}
 }
 
-// TestAuditIsInsertOnly tries what an intruder would.
+// TestAuditIsInsertOnly attempts the changes that an intruder would make.
 func TestAuditIsInsertOnly(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

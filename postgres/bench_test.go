@@ -66,7 +66,7 @@ func BenchmarkInsert(b *testing.B) {
 	}
 }
 
-// BenchmarkInsertKeyed is BenchmarkInsert with business keys, of which one in so many is known.
+// BenchmarkInsertKeyed is BenchmarkInsert with business keys. One in every "known" keys already exists.
 func BenchmarkInsertKeyed(b *testing.B) {
 	for _, known := range []int{0, 10} {
 		for _, size := range []int{1, 16, 64, 256} {

@@ -69,11 +69,11 @@ func TestBizKey(t *testing.T) {
 	if stored := f.insert(t, m)[0]; stored.DupOf == 0 || stored.DupOf == first.ID {
 		t.Errorf("in a shared scope: %+v, want a duplicate of the other source's", stored)
 	}
-	// What the provider sends again is a duplicate of its first self, as ever, and no second outcome.
+	// A message that the provider resends is still a duplicate of its first copy, and gets no second outcome.
 	if again := f.insert(t, f.keyed("again", "order 1"))[0]; !again.Duplicate || again.DupOf != 0 {
 		t.Errorf("sent again: %+v, want a duplicate of itself", again)
 	}
-	// Nobody subscribed to the first one, so it is no reason to keep the second from anybody.
+	// No handler subscribed to the first message, so it must not suppress the second.
 	unrouted := f.keyed("unrouted", "order 3")
 	unrouted.Routes = nil
 	f.insert(t, unrouted)
@@ -113,7 +113,8 @@ func TestBizKeyInOneBatch(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestBizKeyWhileWaiting: what a batch waits for decides who has the key, and the loser knows whom it lost to.
+// TestBizKeyWhileWaiting: the transaction that a batch waits for decides which message owns the key, and the losing
+// message refers to the winner.
 func TestBizKeyWhileWaiting(t *testing.T) {
 	t.Parallel()
 	const (
@@ -183,8 +184,8 @@ func (f *fixture) awaitBlocked(t *testing.T) {
 	}
 }
 
-// TestBizKeyRace: whatever the order in which many senders on several instances bring the same facts, each fact has
-// one winner, the others are duplicates of it, nobody is refused, and PostgreSQL never has to break a deadlock.
+// TestBizKeyRace: many senders on several instances send the same business keys in any order. Each key has one winner,
+// the other messages are its duplicates, no request is refused, and no deadlock occurs.
 func TestBizKeyRace(t *testing.T) {
 	t.Parallel()
 	const (
@@ -279,7 +280,8 @@ func TestBizKeyGivenUp(t *testing.T) {
 	f.exec(t, `UPDATE delivery SET claim_seq = 0`)
 	discard(inbox.DeliveryID{Message: winner, Handler: mail})
 
-	// Another one takes it. The first can't come back then; what came as a duplicate can, since that is what it is replayed for.
+	// Another message takes the key. The first can't be replayed then. A message that arrived as a duplicate can, because
+	// that is the purpose of its replay.
 	third := f.insert(t, f.keyed("third", "order 1"))[0]
 	if third.DupOf != 0 || holder() != third.ID {
 		t.Errorf("the third is %+v, and the key is %d's", third, holder())
@@ -311,8 +313,8 @@ func TestBizKeyOfDeletedHandler(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestBizKeyOperatorsAtOnce: one discards the last delivery but one, another the last, and a third replays, all at
-// once. Whoever comes last, the key is held if and only if a handler gets the message.
+// TestBizKeyOperatorsAtOnce: three operators concurrently discard the second-to-last delivery, discard the last one,
+// and replay. In any order, the message owns the key if and only if a handler gets the message.
 func TestBizKeyOperatorsAtOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

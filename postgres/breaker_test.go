@@ -19,7 +19,7 @@ func TestBreakersAreAnnouncedOnce(t *testing.T) {
 	f := newFixture(t)
 	f.subscribe(t, "breaker.*")
 	told := 0
-	opened := make(map[string]bool) // by instance, as it knows it
+	opened := make(map[string]bool) // each instance's own view
 	report := func(instance string, wantOpen bool, wantTold string, reasons ...string) {
 		t.Helper()
 		var open []inbox.OpenBreaker
@@ -89,8 +89,8 @@ func TestTrialsAreTaken(t *testing.T) {
 	}
 }
 
-// TestHasten: when a handler answers again, what failed by its fault is due, the next first; what is wrong with a
-// message, what the handler wants later, and what has failed too often waits on.
+// TestHasten: when a handler recovers, deliveries that failed because of the handler become due, earliest first. A
+// delivery keeps waiting if its message is at fault, the handler asked for a delay, or it has failed too often.
 func TestHasten(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestSearch: pages of a search have each message that is found once, in order, and say truly how far they have looked.
+// TestSearch: the pages of a search contain each match once, in order, and correctly report how far they searched.
 func TestSearch(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -89,7 +89,7 @@ func TestSearch(t *testing.T) {
 			}
 		}
 	}
-	// Retention takes the oldest messages away, also while somebody reads them: the others are still to come.
+	// Retention removes the oldest messages, even during a search. The remaining messages must still be returned.
 	page, searched, err := f.SearchMessages(t.Context(), inbox.Filter{OldestFirst: true},
 		func(_ context.Context, m *inbox.Message) (bool, error) {
 			f.exec(t, `DELETE FROM inbox_message WHERE message_id = 'm0'`)

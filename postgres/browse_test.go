@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// TestLedgers: both ledgers by pages of any length, with each filter, hold what plain SQL finds.
+// TestLedgers: for every page size and filter, both ledgers return the same rows as plain SQL.
 func TestLedgers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -110,7 +110,7 @@ func TestLedgersBeginWhereTheyAreAsked(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	url := f.pool.Config().ConnString()
-	// A session tells what it read when it ends at the latest.
+	// A session reports its statistics at the latest when it ends.
 	blocks := func() int64 {
 		return f.value(t, `SELECT coalesce(sum(idx_blks_read + idx_blks_hit), 0)::bigint FROM pg_statio_user_indexes WHERE relname LIKE 'outcome%'`)
 	}
@@ -120,7 +120,7 @@ func TestLedgersBeginWhereTheyAreAsked(t *testing.T) {
 			if t.Context().Err() != nil {
 				t.Fatal("the server counts no reads")
 			}
-			time.Sleep(10 * time.Millisecond) // between two looks
+			time.Sleep(10 * time.Millisecond) // poll interval
 		}
 		return now
 	}
@@ -244,7 +244,7 @@ FROM (VALUES ('a-elsewhere', '{bank}', '{*}'), ('b-refunds', '{shop}', '{refunde
 	if _, err := f.Finish(t.Context(), inbox.Actor{Name: "test", Reason: "a test order"}, c.DeliveryID, c.ClaimSeq, inbox.Discarded); err != nil {
 		t.Fatal(err)
 	}
-	// What was parked stays told when somebody has acted, whose act comes before what it led to.
+	// The parked event remains after an operator has acted. The action is listed before its effect.
 	line = step(begin + " failed failed parked acted discarded")
 	if e := line.Events[6]; e.ClaimSeq != c.ClaimSeq || !e.At.Equal(line.Events[5].At) || e.Detail != "answered 500" {
 		t.Errorf("it was parked as %+v, after %+v", e, line.Events[5])

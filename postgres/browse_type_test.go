@@ -8,7 +8,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestListByGlob holds lists to what a glob stands for everywhere else.
+// TestListByGlob checks that a glob means the same in lists as everywhere else.
 func TestListByGlob(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

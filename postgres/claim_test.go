@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// TestClaimsBesideAnOldSnapshot: while somebody's transaction keeps all dead rows, a claim from its lower bound reads as little as
-// ever.
+// TestClaimsBesideAnOldSnapshot: while an old transaction prevents the removal of dead rows, a claim from its lower
+// bound reads no more than usual.
 func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -95,7 +95,7 @@ SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 30000) AS n
 		t.Fatalf("%d claims, want 10", len(claims))
 	}
 	f.Close()
-	for read := int64(0); read == 0; { // a connection that ends tells what it has read
+	for read := int64(0); read == 0; { // a connection reports its statistics on close
 		read = f.value(t, `SELECT sum(idx_tup_read)::bigint FROM pg_stat_user_indexes WHERE relname = 'delivery'`)
 		if read > 100 {
 			t.Errorf("a claim of 10 deliveries read %d entries of indexes", read)
@@ -108,14 +108,14 @@ func (f *fixture) closeAndCount(t *testing.T) int64 {
 	t.Helper()
 	f.Close()
 	for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`) > 0 {
-		continue // a connection that ends tells what it has read
+		continue // a connection reports its statistics on close
 	}
 	return f.value(t, `
 SELECT (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'delivery') + sum(idx_tup_read)::bigint
 FROM pg_stat_user_indexes WHERE relname = 'delivery'`)
 }
 
-// The leader looks for deliveries of deleted handlers every five seconds, and reads nothing of the others' backlog for it.
+// The leader checks for deliveries of deleted handlers every five seconds, without reading other handlers' backlogs.
 func TestOrphansAreLookedUp(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -134,8 +134,8 @@ SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, $3::bigint)
 	}
 }
 
-// A VACUUM that finds the table empty makes PostgreSQL believe that it stays so. Claims and results look up their own deliveries even
-// so, and read nothing of the backlog that has come since.
+// After a VACUUM of an empty table, the planner assumes that the table is still empty. Claims and results must still
+// read only their own deliveries, and not the backlog that has built up since.
 func TestBacklogAfterVacuumOfNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -104,7 +104,7 @@ func TestCredentialsAreSealed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A build that doesn't know of credentials leaves them when it deletes; Rekey forgets those.
+	// A build without support for credentials leaves them behind when it deletes a handler. Rekey removes them.
 	if _, err := v.pool.Exec(t.Context(), `UPDATE handler SET credentials = 'sealed:v1:lost:' WHERE name = 'books'`); err != nil {
 		t.Fatal(err)
 	}

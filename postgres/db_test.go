@@ -11,7 +11,8 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// TestFailover: connections that lead to a server which is read-only now are given up by whoever finds out, claims as well.
+// TestFailover: connections to a server that has become read-only are dropped by any operation that detects it,
+// including claims.
 func TestFailover(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -262,7 +262,7 @@ func TestReplayDuplicate(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestOperatorsAtOnce: of those who act on one delivery at once, exactly one wins.
+// TestOperatorsAtOnce: when several operators act on one delivery concurrently, exactly one succeeds.
 func TestOperatorsAtOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -308,8 +308,8 @@ func TestOperatorsAtOnce(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestReplayWhileOneEnds: a replay that waited for another whose delivery has ended meanwhile continues
-// that one's number.
+// TestReplayWhileOneEnds: a replay waits for another replay, whose delivery ends during the wait. The second replay
+// continues the numbering of the first.
 func TestReplayWhileOneEnds(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -440,8 +440,8 @@ func (f *fixture) history(t *testing.T) (other int64) {
 	return other
 }
 
-// TestListsAgreeWithTheView: both lists, whatever the page's length, hold what the view delivery_status and
-// the rule of a message's one status say.
+// TestListsAgreeWithTheView: for every page size, both lists agree with the view delivery_status and with the rule
+// that derives a message's status.
 func TestListsAgreeWithTheView(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -604,7 +604,7 @@ func (f *fixture) texts(t *testing.T, sql string) []string {
 	return list
 }
 
-// TestListsUnderInserts: pages that are read while messages arrive hold each older message once.
+// TestListsUnderInserts: pages that are read while messages arrive contain each older message once.
 func TestListsUnderInserts(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -644,8 +644,8 @@ func TestListsUnderInserts(t *testing.T) {
 	}
 }
 
-// TestListsWalkInSteps: a filter that matches little is followed over many steps and, beyond what one page
-// may look at, over pages that can be empty.
+// TestListsWalkInSteps: a filter with few matches is scanned in many steps. Beyond the scan limit of one page, it
+// continues on further pages, which can be empty.
 func TestListsWalkInSteps(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -656,7 +656,7 @@ func TestListsWalkInSteps(t *testing.T) {
 		var batch []inbox.Message
 		for i := from; i < from+1000; i++ {
 			m := f.message(fmt.Sprintf("m%d", i))
-			if i < total-1 { // the newest has one delivery, so a step of rows ends among those of a message
+			if i < total-1 { // the newest has one delivery, so a step ends in the middle of a message
 				m.Routes = append(m.Routes, inbox.Route{HandlerID: other, MaxRetryCount: 2})
 			}
 			if i%2999 == 0 {

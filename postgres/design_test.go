@@ -28,7 +28,7 @@ func readText(t *testing.T, path string) string {
 	return string(text)
 }
 
-// namesIn returns what is a name of the database in a text: words in code.
+// namesIn returns the database names in a text, which are the words formatted as code.
 func namesIn(text string) (names []string) {
 	for _, name := range nameInCode.FindAllStringSubmatch(text, -1) {
 		names = append(names, name[1])
@@ -36,8 +36,8 @@ func namesIn(text string) (names []string) {
 	return names
 }
 
-// TestDatabasePage holds docs/design/database.md to the schema. Each table and view has a section whose first column
-// lists its columns, and each name in code is one of the schema's.
+// TestDatabasePage checks docs/design/database.md against the schema. Each table and view has a section whose first
+// column lists its columns, and each name formatted as code exists in the schema.
 func TestDatabasePage(t *testing.T) {
 	t.Parallel()
 	conn, err := pgx.Connect(t.Context(), pgtest.New(t).URL)
@@ -101,7 +101,7 @@ UNION SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace`)
 	}
 }
 
-// TestStatesPage: whoever reads of a transition by its number finds it in docs/design/states.md.
+// TestStatesPage: every transition that is cited by number appears in docs/design/states.md.
 func TestStatesPage(t *testing.T) {
 	t.Parallel()
 	files, err := os.ReadDir(".")

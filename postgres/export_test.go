@@ -8,7 +8,7 @@ var MigrateFrom = migrate
 // ClaimReady is the statement of Claim, so that a test can have it explained.
 const ClaimReady = claimReady
 
-// MendPending is what the leader runs twice a minute, so that a test can have it explained.
+// MendPending exports the statement that the leader runs twice a minute, so that a test can EXPLAIN it.
 const MendPending = resetFuturePending
 
 // ConnectTimeout bounds an attempt to connect.

@@ -12,11 +12,11 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// TestClockWasAhead: PostgreSQL's clock was an hour ahead for a moment and is right again. What was stored in that
-// moment holds nobody up for an hour.
+// TestClockWasAhead: PostgreSQL's clock was briefly an hour ahead and is correct again. Rows stored during that time
+// must not delay anything for an hour.
 func TestClockWasAhead(t *testing.T) {
 	t.Parallel()
-	// holds says that a condition of the rows holds once the leader has looked.
+	// holds returns a check that the rows satisfy a condition after the leader has run.
 	holds := func(condition string) func(t *testing.T, f *fixture) bool {
 		return func(t *testing.T, f *fixture) bool {
 			f.reclaim(t)
@@ -27,7 +27,7 @@ func TestClockWasAhead(t *testing.T) {
 AND lease_until BETWEEN now() + interval '1 s' AND now() + interval '21 s'`
 	for _, test := range []struct {
 		name  string
-		ahead string // makes rows look as they do then; @ahead is an hour from now
+		ahead string // simulates rows written at that time; @ahead is an hour from now
 		over  func(t *testing.T, f *fixture) bool
 	}{
 		{
@@ -124,8 +124,8 @@ VALUES ('retry', '{}', 10, 'ann', '', '', 0, 0, 0, 0, @ahead, @ahead + interval 
 	}
 }
 
-// TestLookAheadBesideRetries: the leader looks twice a minute for times that are ahead. What that reads doesn't grow
-// with the retries of a handler that is down.
+// TestLookAheadBesideRetries: the leader checks twice a minute for timestamps in the future. The cost of that check
+// doesn't grow with the retries of a handler that is down.
 func TestLookAheadBesideRetries(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -134,7 +134,7 @@ func TestJobOutcomeSaysWhatHolds(t *testing.T) {
 		"1 ordering_key books|0|answered 422|", "1 parked books|422|answered 422|no")
 }
 
-// TestLargeJobOutcome: a read counts a part, the next one continues, and what has finished is not read again.
+// TestLargeJobOutcome: each read counts one part and the next read continues. Finished deliveries aren't read again.
 func TestLargeJobOutcome(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -187,7 +187,8 @@ func TestOutcomeOfRunningJob(t *testing.T) {
 	f.wantOutcome(t, id, inbox.JobOutcome{Delivered: 5})
 }
 
-// TestReplayOfMissedMessages: a handler gets what it subscribes to and never had, whether or not another one had it.
+// TestReplayOfMissedMessages: a handler gets the messages that it subscribes to and never received, whether or not
+// another handler received them.
 func TestReplayOfMissedMessages(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// park stores so many messages for the handler, and parks them without attempts.
+// park stores the given number of messages for the handler, and parks them without attempts.
 func (f *fixture) parkMany(t *testing.T, prefix string, n int) {
 	t.Helper()
 	messages := make([]inbox.Message, n)
@@ -24,7 +24,7 @@ func (f *fixture) parkMany(t *testing.T, prefix string, n int) {
 	f.parkAll(t)
 }
 
-// parkAll parks what is PENDING, each under a claim of its own.
+// parkAll parks all PENDING deliveries, each under its own claim.
 func (f *fixture) parkAll(t *testing.T) {
 	t.Helper()
 	f.exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity', claim_seq = nextval('claim_fence') WHERE status = 'PENDING'`)
@@ -53,7 +53,7 @@ func (f *fixture) plan(t *testing.T, j inbox.Job) inbox.JobPlan {
 	return plan
 }
 
-// runJob runs a job to its end by pages of about so many deliveries, and returns it as it is then.
+// runJob runs a job to completion in pages of about the given size, and returns its final state.
 func (f *fixture) runJob(t *testing.T, id int64, page int) inbox.Job {
 	t.Helper()
 	for range 10_000 {
@@ -121,7 +121,7 @@ func TestJobActsOnWhatIsParked(t *testing.T) {
 			if got := f.read(t, inbox.DeliveryID{Message: id, Handler: other}); got.status != "MANUAL_REQUIRED" {
 				t.Errorf("the other handler's delivery is %+v", got)
 			}
-			// Who did it and why: from the message, and from the job.
+			// The actor and the reason can be found from both the message and the job.
 			acts, err := f.ListAudit(t.Context(), inbox.AuditFilter{Message: id}, 0, 10)
 			if err != nil || len(acts.Items) != 1 || acts.Items[0].Action != test.audit || acts.Items[0].Job != j.ID || acts.Items[0].Actor.Reason != "a test order" {
 				t.Errorf("the audit of the message is %+v, %v", acts, err)
@@ -138,7 +138,8 @@ func TestJobActsOnWhatIsParked(t *testing.T) {
 	}
 }
 
-// TestJobLeavesLaterAlone: what fails again after its retry, and what comes later, is not the job's.
+// TestJobLeavesLaterAlone: a job ignores deliveries that fail again after their retry, and deliveries that arrive
+// later.
 func TestJobLeavesLaterAlone(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -155,7 +156,7 @@ func TestJobLeavesLaterAlone(t *testing.T) {
 		t.Errorf("%d are parked, want 5", n)
 	}
 
-	// A replay takes what had ended when it was created.
+	// A replay selects the deliveries that had ended when it was created.
 	f.exec(t, `UPDATE delivery SET status = 'PENDING', next_retry_time = now()`)
 	claims := f.claim(t, 5)
 	f.record(t, done(claims[0]))
@@ -169,8 +170,8 @@ func TestJobLeavesLaterAlone(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestRetryOfWhatFailed: a retry takes what is parked, as ever, and what is FAILED if that is asked for. Whoever
-// asks for less is told what there is instead.
+// TestRetryOfWhatFailed: a retry selects parked deliveries, and FAILED deliveries on request. A caller whose request
+// excludes them is informed of the deliveries that exist instead.
 func TestRetryOfWhatFailed(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -210,7 +211,7 @@ func TestRetryOfWhatFailed(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestJobSkipsWhatHasMovedOn: a page is only what was selected, and still as it was.
+// TestJobSkipsWhatHasMovedOn: a page contains only deliveries that were selected and haven't changed since.
 func TestJobSkipsWhatHasMovedOn(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -261,7 +262,7 @@ func TestJobSkipsWhatHasMovedOn(t *testing.T) {
 	}
 }
 
-// TestJobReplays: names and keys that look alike are others.
+// TestJobReplays: similar names and keys are not confused.
 func TestJobReplays(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -319,7 +320,7 @@ SELECT id, handler_id, source_id, received_at, now(), nextval('claim_fence'), re
 	f.checkClean(t)
 }
 
-// TestReplayToALaterHandler: a handler that was registered later gets what another one had, once, and in its order.
+// TestReplayToALaterHandler: a handler that was registered later gets another handler's messages, once and in order.
 func TestReplayToALaterHandler(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -448,8 +449,8 @@ WHERE job_id = $1 GROUP BY h.name, m.message_type ORDER BY count(*) DESC, h.name
 	}
 }
 
-// TestJobKeepsOrder: what a job replays or retries of an ordering key is delivered in its order, even if the handler is faster than
-// the job.
+// TestJobKeepsOrder: deliveries of an ordering key that a job replays or retries stay in order, even if the handler is
+// faster than the job.
 func TestJobKeepsOrder(t *testing.T) {
 	t.Parallel()
 	const messages = 12
@@ -556,7 +557,7 @@ func TestCancelJob(t *testing.T) {
 	}
 }
 
-// TestJobPace looks at when the next page may come, which each page writes down.
+// TestJobPace checks the earliest time of the next page, which each page records.
 func TestJobPace(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -578,7 +579,7 @@ func TestJobPace(t *testing.T) {
 	}
 }
 
-// TestJobRooms: half of a handler's concurrency may be due at once.
+// TestJobRooms: the number of due deliveries is limited to half of a handler's concurrency.
 func TestJobRooms(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -629,8 +630,8 @@ func TestJobOfANewerRelease(t *testing.T) {
 	}
 }
 
-// TestTwoLeadersRunOneJob: for a while two instances can take themselves for the leader. Of those who do a page
-// at once, one does it.
+// TestTwoLeadersRunOneJob: two instances can briefly both act as leader. If they process the same page concurrently,
+// only one succeeds.
 func TestTwoLeadersRunOneJob(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -32,7 +32,7 @@ func (f *fixture) keepOrder(t *testing.T, parked inbox.WhenParked) {
 	f.readVersion(t)
 }
 
-// lane is how the deliveries of a key stand, by number, and whether it still has a lane.
+// lane returns the statuses of a key's deliveries, ordered by number, and whether the key still has a lane.
 func (f *fixture) lane(t *testing.T, key string) string {
 	t.Helper()
 	rows, _ := f.pool.Query(t.Context(), `
@@ -183,7 +183,7 @@ func TestLanes(t *testing.T) {
 			if got := counts(f.runJob(t, j.ID, 1)); got != [3]int64{2, 2, 0} {
 				t.Errorf("the job came to %v", got)
 			}
-			f.record(t, done(f.claim(t, 10)[0])) // the third was under way
+			f.record(t, done(f.claim(t, 10)[0])) // the third was in flight
 		}, "PENDING WAITING DONE"},
 		{"15 discarded at block", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.record(t, permanent(c))
@@ -279,7 +279,7 @@ func TestLanesOfOthers(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestAcceptIntoLane: what comes out of quarantine is older than what waits, and goes before it.
+// TestAcceptIntoLane: a message accepted from quarantine is older than the waiting messages, and is delivered first.
 func TestAcceptIntoLane(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -21,7 +21,7 @@ func inOrder(c inbox.Claim, key string, at time.Time) inbox.Result {
 	return r
 }
 
-// TestLateArrivals: what counts as delivered before, and to whom.
+// TestLateArrivals checks which messages count as already delivered, and for which handler.
 func TestLateArrivals(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -46,7 +46,7 @@ func TestLateArrivals(t *testing.T) {
 		return d.Outcomes[0].LateAfter
 	}
 
-	// A claim that was lost tells nothing.
+	// A lost claim has no effect.
 	lost := claims[1]
 	lost.Token = newToken()
 	f.record(t, inOrder(lost, "cart 1", hour(20)))
@@ -77,7 +77,7 @@ func TestLateArrivals(t *testing.T) {
 		}
 	}
 
-	// An earlier one that was delivered all the same doesn't become the latest, and its outcome tells.
+	// An earlier message that was delivered anyway doesn't become the latest, and its outcome shows that it was late.
 	f.record(t, inOrder(claims[0], "cart 1", hour(8)))
 	if got := lateAfter(claims[0]); got != by.By {
 		t.Errorf("the outcome says late after %d, want %d", got, by.By)
@@ -85,13 +85,13 @@ func TestLateArrivals(t *testing.T) {
 	if got := overtaken(claims[2], "cart 1", hour(9)); got != by {
 		t.Errorf("after a late one: %+v, want %+v", got, by)
 	}
-	// Of one batch the latest counts, in whatever order they stand.
+	// Within one batch, the latest message counts, regardless of its position.
 	f.record(t, inOrder(claims[3], "cart 1", hour(13)), inOrder(claims[4], "cart 1", hour(12)))
 	if got := overtaken(claims[2], "cart 1", hour(12)); got.By != claims[3].Message || lateAfter(claims[3]) != 0 {
 		t.Errorf("after a batch: %+v, want by %d", got, claims[3].Message)
 	}
 
-	// Who runs again what was held gets it.
+	// A delivery that was held as late is delivered when an operator runs it again.
 	held := permanent(claims[2])
 	held.Class = inbox.ClassLate
 	f.record(t, held)
@@ -143,8 +143,8 @@ func TestNothingIsLateAfterTheFuture(t *testing.T) {
 	}
 }
 
-// TestLateArrivalsRace: several instances finish deliveries of the same keys at once, in any order. What is remembered
-// of each key is its latest, nobody fails, and what an outcome says of being late is true.
+// TestLateArrivalsRace: several instances finish deliveries of the same keys concurrently, in any order. The latest
+// message of each key is recorded, no instance fails, and each outcome correctly reports whether it was late.
 func TestLateArrivalsRace(t *testing.T) {
 	t.Parallel()
 	const instances, keys, each = 4, 5, 300

@@ -99,7 +99,7 @@ func TestMigrateInterrupted(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			url, conn := emptyDatabase(t)
-			// The first migration's last statement wants this lock to make partitions: there it is held up.
+			// The first migration's last statement needs this lock to create partitions, so it blocks there.
 			if _, err := conn.Exec(t.Context(), `SELECT pg_advisory_lock(hashtextextended('inboxd.make_partition', 0))`); err != nil {
 				t.Fatal(err)
 			}
@@ -127,8 +127,8 @@ func TestMigrateInterrupted(t *testing.T) {
 	}
 }
 
-// waiter returns the session of this database that waits for an advisory lock. Nobody reports that it
-// does, so it is looked for.
+// waiter returns the session of this database that waits for an advisory lock. It polls, because there is no
+// notification.
 func waiter(t *testing.T, conn *pgx.Conn) int32 {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -150,7 +150,7 @@ WHERE l.locktype = 'advisory' AND NOT l.granted AND d.datname = current_database
 	}
 }
 
-// next is what another release might bring.
+// next returns a migration that a later release might add.
 func next(statements string) fstest.MapFS {
 	return fstest.MapFS{"90001_next.sql": {Data: []byte(statements)}}
 }
@@ -207,7 +207,7 @@ ALTER TABLE outcome ADD COLUMN next integer;`))
 	f.checkClean(t)
 }
 
-// TestIndexBuildInterrupted: an index that was being built beside the work, when its session ended, is built anew.
+// TestIndexBuildInterrupted: a concurrent index build is restarted if its session ended.
 func TestIndexBuildInterrupted(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

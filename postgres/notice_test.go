@@ -29,7 +29,7 @@ func (f *fixture) subscribe(t *testing.T, types ...string) *inbox.Handler {
 	return h
 }
 
-// notices returns what inboxd has told, the oldest first.
+// notices returns the notices that inboxd has emitted, oldest first.
 func (f *fixture) notices(t *testing.T) []inbox.Notice {
 	t.Helper()
 	rows, _ := f.pool.Query(t.Context(), `SELECT body FROM inbox_message AS m JOIN source AS s ON s.id = m.source_id WHERE s.name = 'inboxd' ORDER BY m.id`)
@@ -89,7 +89,7 @@ func TestParkedIsAnnounced(t *testing.T) {
 		t.Errorf("the pager's own failure came to %+v and %d notices, want no more", got, len(f.notices(t)))
 	}
 
-	// A claim that ran out for the last time is told of as well.
+	// A claim that expires on its last attempt also causes a notice.
 	f.insert(t, f.message("two"))
 	claim := f.setRetries(t, claimAll(f.handler)[0], 2)
 	f.expire(t, claim)
@@ -102,7 +102,7 @@ func TestParkedIsAnnounced(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestNoticesDontHinder: what can't be told happens all the same, and is counted.
+// TestNoticesDontHinder: an operation succeeds even if its notice fails, and the failure is counted.
 func TestNoticesDontHinder(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

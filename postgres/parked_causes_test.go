@@ -28,8 +28,8 @@ func (f *fixture) causes(t *testing.T, within *inbox.Reach, handler int64) []str
 	return list
 }
 
-// TestParkedCauses: a delivery counts for how its latest attempt failed, whatever failed before; a job for that cause
-// takes exactly what was counted.
+// TestParkedCauses: a delivery is counted under the cause of its latest failure, regardless of earlier ones. A job for
+// that cause selects exactly the counted deliveries.
 func TestParkedCauses(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -66,7 +66,7 @@ func TestParkedCauses(t *testing.T) {
 	if got := f.causes(t, nil, 0); !slices.Equal(got, want) {
 		t.Errorf("causes = %q, want %q", got, want)
 	}
-	// What came after the lease had run out isn't why it is parked.
+	// A result that arrived after the lease expired isn't the cause of parking.
 	f.exec(t, `
 INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, retry_count, stale,
                      class, response_body)
@@ -120,7 +120,8 @@ FROM delivery WHERE status = 'MANUAL_REQUIRED'`)
 	f.checkClean(t)
 }
 
-// TestCausesOfEarlierReleases: the migration finds what the ledger has. The rest has a cause of its own.
+// TestCausesOfEarlierReleases: the migration takes causes from the ledger. Deliveries without one get a separate
+// cause.
 func TestCausesOfEarlierReleases(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

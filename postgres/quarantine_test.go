@@ -41,8 +41,8 @@ func (f *fixture) reasons(t *testing.T) map[string]int {
 	return reasons
 }
 
-// TestTrimQuarantine: what is kept stays within its bounds, and a flood for one reason pushes out nothing that was refused for
-// another.
+// TestTrimQuarantine: the quarantine stays within its limits, and a flood for one reason doesn't evict requests that
+// were refused for another.
 func TestTrimQuarantine(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -76,7 +76,7 @@ func TestTrimQuarantine(t *testing.T) {
 	trim(wide, map[string]int{"signature_mismatch": 9})
 }
 
-// TestAcceptIsOneTransaction: the messages come and the request goes, both or neither, however many try at once.
+// TestAcceptIsOneTransaction: storing the messages and deleting the request is atomic, even with concurrent callers.
 func TestAcceptIsOneTransaction(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -185,8 +185,8 @@ func TestQuarantineIsSealed(t *testing.T) {
 	}
 }
 
-// TestSourceStats: counts of several instances add up, those of before the window are gone, and a source isn't silent because
-// the instance that took its last message died before it could say so.
+// TestSourceStats: counts from several instances add up, and counts from before the window are dropped. A source
+// doesn't appear silent when the instance that ingested its last message died before reporting it.
 func TestSourceStats(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -232,7 +232,7 @@ func TestSourceStats(t *testing.T) {
 	}
 }
 
-// TestRefusalReasons: each source has its share of what is counted, so a flood at one hides nothing of another.
+// TestRefusalReasons: each source has its own share of the counters, so a flood at one source doesn't hide another's.
 func TestRefusalReasons(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

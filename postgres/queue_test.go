@@ -61,8 +61,8 @@ func TestQueueGapsAreCountedOnce(t *testing.T) {
 	save("orders/0", 50, 52, 2)
 }
 
-// TestHeldMessagesStay: what came by a queue is the only copy, so no limit and no earlier release removes it, and one
-// that the queue gives again is kept once. An operator can still delete it.
+// TestHeldMessagesStay: a quarantined queue message is the only copy, so neither a limit nor an earlier release
+// removes it. A redelivered message is stored once. An operator can still delete it.
 func TestHeldMessagesStay(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -75,7 +75,7 @@ func TestHeldMessagesStay(t *testing.T) {
 	if err := f.TrimQuarantine(t.Context(), []int64{f.source}, old); err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, `DELETE FROM quarantine`) // as a release that knows nothing of held ones
+	f.exec(t, `DELETE FROM quarantine`) // like a release without held messages
 	list, err := f.ListQuarantine(t.Context(), inbox.QuarantineFilter{Held: true}, 0, 10)
 	if err != nil || len(list) != 1 || list[0].ID != id || !list[0].Held {
 		t.Fatalf("what is held is %+v, %v; want request %d alone", list, err, id)

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestPace: instances that ask at once get together what the rate allows, neither more nor less.
+// TestPace: instances that request concurrently get exactly the allowed rate in total.
 func TestPace(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -11,8 +11,8 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// TestReclaimBesideAnOldSnapshot: while somebody holds one, claims that have ended stay in the index. Reclaim comes every second and
-// doesn't walk through all of them each time.
+// TestReclaimBesideAnOldSnapshot: while an old snapshot is open, ended claims stay in the index. Reclaim runs every
+// second and must not scan all of them each time.
 func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -31,7 +31,8 @@ func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 	query := to.Query()
 	query.Set("application_name", "reader")
 	to.RawQuery = query.Encode()
-	// reads returns how many blocks of deliveries the reader's session reads. All of it is told once the session is gone.
+	// reads returns how many blocks of deliveries the reader's session reads. The count is complete once the session
+	// ends.
 	reads := func(do func() error) int64 {
 		t.Helper()
 		const blocks = `SELECT heap_blks_read + heap_blks_hit FROM pg_statio_user_tables WHERE relname = 'delivery'`
@@ -40,7 +41,7 @@ func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 			t.Fatal(err)
 		}
 		for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE application_name = 'reader' AND datname = current_database()`) > 0 {
-			time.Sleep(10 * time.Millisecond) // between two looks
+			time.Sleep(10 * time.Millisecond) // poll interval
 		}
 		return f.value(t, blocks) - before
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// age makes all that was received and done look so many days older.
+// age moves all received and finished timestamps back by the given number of days.
 func (f *fixture) age(t *testing.T, days int) {
 	t.Helper()
 	f.exec(t, `
@@ -33,7 +33,7 @@ ORDER BY 1`, days)
 	f.readVersion(t)
 }
 
-// retain removes what is past its days, as the leader does, and returns the partitions that were kept for unfinished work.
+// retain removes expired data, as the leader does, and returns the partitions that were kept for unfinished work.
 func (f *fixture) retain(t *testing.T) (kept []string) {
 	t.Helper()
 	days, err := f.ExpiredDays(t.Context())
@@ -106,7 +106,7 @@ func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 		f.record(t, result)
 	}
 	f.age(t, 29)
-	f.exec(t, `UPDATE source SET created_at = now()`) // as if somebody had moved its messages here
+	f.exec(t, `UPDATE source SET created_at = now()`) // as if its messages had been imported
 	if kept := f.retain(t); kept != nil || f.messageIDs(t) != "parked taken unrouted" {
 		t.Fatalf("after 29 of 30 days there are %q, kept %q", f.messageIDs(t), kept)
 	}
@@ -148,7 +148,7 @@ func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestRetentionBySource: what one source keeps doesn't keep another's.
+// TestRetentionBySource: one source's retention period doesn't extend another's.
 func TestRetentionBySource(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -202,7 +202,7 @@ func TestRetentionIsResumed(t *testing.T) {
 		t.Fatalf("there are %q, %d kept, %v; want the row that came late", f.messageIDs(t), kept, err)
 	}
 
-	// Who reads the day isn't disturbed.
+	// A reader of that day isn't interrupted.
 	reader, err := f.pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -215,7 +215,7 @@ func TestRetentionIsResumed(t *testing.T) {
 		t.Errorf("RemoveDay = %v while somebody reads, want %v", err, inbox.ErrBusy)
 	}
 
-	// A detachment that is interrupted leaves a partition that nobody sees and that is still there.
+	// An interrupted detach leaves a partition that is invisible but still exists.
 	conn, err := f.pool.Acquire(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -308,8 +308,8 @@ func TestSweepAuditAndJobs(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestRetentionBesideWork: retention, replays and claims at once wait for each other and never deadlock, and no replay loses
-// its message.
+// TestRetentionBesideWork: concurrent retention, replays and claims wait for each other without deadlock, and no
+// replay loses its message.
 func TestRetentionBesideWork(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -375,7 +375,7 @@ func TestRetentionBesideWork(t *testing.T) {
 		t.Errorf("%d messages were replayed and %d of %d are left: nothing met", replayed, n, len(all))
 	}
 	f.checkClean(t)
-	f.Close() // its sessions then tell the statistics
+	f.Close() // its sessions then report their statistics
 	if n := f.value(t, `SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`); n != 0 {
 		t.Errorf("%d deadlocks", n)
 	}

@@ -42,8 +42,8 @@ func TestReach(t *testing.T) {
 	}
 }
 
-// TestListsWithinReach: each list, with each filter and by pages of any length, holds what is left of the same list for
-// everybody when what is out of reach is taken away by hand.
+// TestListsWithinReach: for every filter and page size, each restricted list equals the unrestricted list with the
+// out-of-reach rows removed by the test.
 func TestListsWithinReach(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -82,7 +82,7 @@ func TestListsWithinReach(t *testing.T) {
 			filters = append(filters, inbox.Filter{Status: status}, inbox.Filter{Status: status, MessageType: "refunded"}, inbox.Filter{Status: status, BizKey: "order 1"})
 		}
 		for _, filter := range filters {
-			// What the filter chooses of all, limited; a status is that of what is left, so it is applied by hand.
+			// Filter the unrestricted list, then restrict it. A status depends on the remaining rows, so the test applies it.
 			wide := filter
 			wide.Status = ""
 			var messages, deliveries []string
@@ -203,7 +203,7 @@ func deliveriesOf(t *testing.T, f *fixture, filter inbox.Filter, limit int) (lis
 	return list
 }
 
-// TestRareSourceAmongMany: a page of what few may see doesn't walk through what they may not.
+// TestRareSourceAmongMany: a page for a caller with narrow access doesn't scan the rows that the caller may not see.
 func TestRareSourceAmongMany(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -237,8 +237,8 @@ func TestReferencesAreLookedUpAtEachRefresh(t *testing.T) {
 	}
 }
 
-// TestSecretEnds rotates secrets and moves the end of the overlap into the past, without a change that the
-// snapshot's version would tell.
+// TestSecretEnds rotates secrets and moves the end of the overlap into the past, without changing the snapshot's
+// version.
 func TestSecretEnds(t *testing.T) {
 	t.Parallel()
 	v := newVault(t)
@@ -315,7 +315,7 @@ UPDATE `+table+` SET secret_info = jsonb_set(secret_info, '{1,not_after}', to_js
 		t.Fatal(err)
 	}
 	version++ // by the trigger, this time
-	// What is loaded knows of the hour only; a fresh one sees the end that has passed.
+	// The loaded snapshot still has the one-hour overlap. A fresh snapshot sees that it has ended.
 	snapshots = db.Snapshots()
 	if got := look(); got != "new new new-token" || snapshots.Current().Version != version {
 		t.Errorf("after the overlap the snapshot has %q, version %d of %d", got, snapshots.Current().Version, version)
@@ -368,7 +368,7 @@ func TestSecretEndsInMemory(t *testing.T) {
 			if time.Now().After(deadline) {
 				t.Fatalf("the old %s is still there long after its end", name)
 			}
-			time.Sleep(20 * time.Millisecond) // between two looks, not instead of one
+			time.Sleep(20 * time.Millisecond) // poll interval; the loop checks the condition
 		}
 		if s := snapshots.Current().Source(name); (s.Secrets[0] == "new") == (s.AccessKeys[0].Secret == "new") || len(s.SecretInfo) != 1 {
 			t.Errorf("the %s that is left is not the new one: %+v", name, s.SecretInfo)
@@ -376,7 +376,7 @@ func TestSecretEndsInMemory(t *testing.T) {
 	}
 }
 
-// TestSecretsOfAnEarlierBuild: one that doesn't know ids writes secrets beside them.
+// TestSecretsOfAnEarlierBuild: a build without support for secret ids writes secrets next to existing ids.
 func TestSecretsOfAnEarlierBuild(t *testing.T) {
 	t.Parallel()
 	v := newVault(t)

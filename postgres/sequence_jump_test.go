@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// exactInJavaScript is the first integer that a float64 can't tell from the next one.
+// exactInJavaScript is the first integer that a float64 can't distinguish from the next one.
 const exactInJavaScript = 1 << 53
 
 // deliverNew stores and claims a message, and returns its number and its fence.

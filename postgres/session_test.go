@@ -35,7 +35,7 @@ func (f *fixture) claimLocally(t *testing.T) inbox.Claim {
 	return local.claim(t, 1)[0]
 }
 
-// lazyWriter is a server that by itself writes a commit to disk only after ten seconds, unless somebody waits for it.
+// lazyWriter is a server that flushes a commit to disk only after ten seconds, unless a session waits for the flush.
 func lazyWriter(t *testing.T, settings map[string]string) *devpg.Cluster {
 	t.Helper()
 	set := map[string]string{"wal_writer_delay": "10s", "wal_writer_flush_after": "1GB"}
@@ -43,7 +43,7 @@ func lazyWriter(t *testing.T, settings map[string]string) *devpg.Cluster {
 	return pgtest.Cluster(t, set)
 }
 
-// crash kills the server right after what was done, and starts it again.
+// crash kills the server immediately and restarts it.
 func crash(t *testing.T, c *devpg.Cluster) {
 	t.Helper()
 	if err := errors.Join(c.Kill(), c.Restart(t.Context())); err != nil {
@@ -51,7 +51,7 @@ func crash(t *testing.T, c *devpg.Cluster) {
 	}
 }
 
-// reliedUpon are commits that somebody relies on, each with what it leaves.
+// reliedUpon lists the commits that must be durable, each with the state that it leaves.
 var reliedUpon = []struct {
 	name string
 	do   func(t *testing.T, f *fixture) error
@@ -105,7 +105,7 @@ var reliedUpon = []struct {
 	}, `SELECT count(*) FROM source WHERE name = 'shop' AND deleted_at IS NOT NULL`},
 }
 
-// TestCommitsOutliveACrash: what somebody relies on is on disk, though the server's commits don't wait for that.
+// TestCommitsOutliveACrash: commits that must be durable are on disk, although the server commits asynchronously.
 func TestCommitsOutliveACrash(t *testing.T) {
 	t.Parallel()
 	cluster := lazyWriter(t, map[string]string{"synchronous_commit": "off"})
@@ -172,8 +172,8 @@ func TestWhereverCommitsAreTurnedOff(t *testing.T) {
 	}
 }
 
-// TestWhateverTheIsolation: a statement waits for a row that somebody is changing, though the database's transactions
-// are serializable and would fail.
+// TestWhateverTheIsolation: a statement waits for a row that another transaction is changing, even if the database
+// defaults to serializable transactions, which would fail.
 func TestWhateverTheIsolation(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -230,7 +230,7 @@ func withoutStandby(t *testing.T, end string) *fixture {
 			select {
 			case <-stop:
 				return
-			case <-time.After(10 * time.Millisecond): // between two looks
+			case <-time.After(10 * time.Millisecond): // poll interval
 				_, _ = f.pool.Exec(context.Background(), `SELECT `+end+`(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`)
 			}
 		}
@@ -239,8 +239,8 @@ func withoutStandby(t *testing.T, end string) *fixture {
 	return f
 }
 
-// TestCancelledWaitForAStandby: PostgreSQL says that a commit succeeded whose wait for a synchronous standby was
-// cancelled. Nobody is told that it is stored.
+// TestCancelledWaitForAStandby: PostgreSQL reports success for a commit whose wait for a synchronous standby was
+// cancelled. inboxd must not report the message as stored.
 func TestCancelledWaitForAStandby(t *testing.T) {
 	t.Parallel()
 	for _, end := range []string{"pg_cancel_backend", "pg_terminate_backend"} {
@@ -259,8 +259,8 @@ func TestCancelledWaitForAStandby(t *testing.T) {
 	}
 }
 
-// TestRepeatedAfterACancelledWait: what no standby has confirmed is found when it comes again. It waits for them
-// then, and that wait may be cancelled, too.
+// TestRepeatedAfterACancelledWait: a message that no standby has confirmed is found when it is sent again. The second
+// request then waits for the standbys, and that wait can be cancelled too.
 func TestRepeatedAfterACancelledWait(t *testing.T) {
 	t.Parallel()
 	f := withoutStandby(t, "pg_cancel_backend")

@@ -18,7 +18,7 @@ INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, ti
 SELECT 'h' || n, 'http://127.0.0.1/', '{shop}', ARRAY['order-' || n || '.*'], '{x}', 1, '1 s', 1, '1 s', '1 s'
 FROM generate_series(1, $1::integer) AS n`
 
-// names are those of a snapshot's handlers.
+// names returns the names of a snapshot's handlers.
 func names(s *inbox.Snapshot) (names []string) {
 	for _, h := range s.Handlers {
 		names = append(names, h.Name)
@@ -26,8 +26,8 @@ func names(s *inbox.Snapshot) (names []string) {
 	return names
 }
 
-// TestRefreshReadsWhatChanged: what hasn't changed stays the same in memory, and whatever way a row went or came, the
-// snapshot has it.
+// TestRefreshReadsWhatChanged: unchanged entries are reused in memory, and the snapshot reflects every way of adding
+// or removing a row.
 func TestRefreshReadsWhatChanged(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -101,7 +101,7 @@ func TestRefreshBesideChanges(t *testing.T) {
 	writing.Wait()
 }
 
-// TestHold: while changes are held back, a batch gets in with the snapshot that it was routed with.
+// TestHold: while changes are blocked, a batch is stored with the snapshot that it was routed with.
 func TestHold(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -126,7 +126,7 @@ func TestHold(t *testing.T) {
 	}
 }
 
-// BenchmarkRefresh takes in the change of one handler.
+// BenchmarkRefresh measures a refresh after one handler has changed.
 func BenchmarkRefresh(b *testing.B) {
 	for _, n := range []int{10, 500, 5000} {
 		b.Run(fmt.Sprint("handlers=", n), func(b *testing.B) {

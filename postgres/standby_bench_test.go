@@ -56,8 +56,8 @@ func replicatedBench(b *testing.B, standbyNames string) *fixture {
 	return f
 }
 
-// BenchmarkClaimWithStandby measures what a claim pays for waiting. It claims in turns on a primary whose standby is
-// asynchronous, where claims wait for nothing, and on one whose standby is synchronous. It reports the medians.
+// BenchmarkClaimWithStandby measures the cost of a claim's wait for a standby. It alternates between a primary with an
+// asynchronous standby, where claims don't wait, and one with a synchronous standby. It reports the medians.
 func BenchmarkClaimWithStandby(b *testing.B) {
 	servers := []*fixture{replicatedBench(b, ""), replicatedBench(b, "*")}
 	made := 0

@@ -142,7 +142,7 @@ func newToken() inbox.Token {
 	return token
 }
 
-// row is what a test expects of a delivery; attempts counts its rows of attempt.
+// row is the expected state of a delivery. attempts counts its rows in the attempt table.
 type row struct {
 	status     string
 	retryCount int
@@ -153,7 +153,7 @@ type row struct {
 	class      string // of the last attempt
 }
 
-// read returns the delivery as it stands.
+// read returns the current state of the delivery.
 func (f *fixture) read(t *testing.T, id inbox.DeliveryID) row {
 	t.Helper()
 	var (
@@ -218,7 +218,7 @@ func release(c inbox.Claim) inbox.Result {
 	return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
 }
 
-// setRetries makes the delivery look as if so many of its retries had been used.
+// setRetries sets the number of retries that the delivery has used.
 func (f *fixture) setRetries(t *testing.T, c inbox.Claim, n int) inbox.Claim {
 	t.Helper()
 	f.exec(t, `UPDATE delivery SET retry_count = $1 WHERE id = $2 AND handler_id = $3`, n, c.Message, c.Handler)
@@ -455,7 +455,7 @@ func TestIngestTransitions(t *testing.T) {
 		t.Errorf("Insert = %+v, want a duplicate of %d with another body", again, first.ID)
 	}
 
-	// 5: nobody subscribes.
+	// 5: no handler subscribes.
 	lonely := f.message("m2")
 	lonely.Routes = nil
 	stored := f.insert(t, lonely)[0]
@@ -518,8 +518,8 @@ func TestInsertBatches(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestMissingPartitionIsMade: the partition of a new day is missing. Messages are stored all the same, and operators
-// are told.
+// TestMissingPartitionIsMade: the partition of a new day is missing. Messages are still stored, and operators are
+// notified.
 func TestMissingPartitionIsMade(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -639,8 +639,8 @@ func TestLeadChangesHands(t *testing.T) {
 	}
 }
 
-// TestWholeSchedule takes a thousand deliveries through every retry. The clock is the database's; the test
-// turns it by moving what is due.
+// TestWholeSchedule takes a thousand deliveries through every retry. The database's clock decides, so the test
+// simulates time by moving the due times.
 func TestWholeSchedule(t *testing.T) {
 	t.Parallel()
 	const (

@@ -78,7 +78,7 @@ unrouted  1 false`
 	}
 }
 
-// TestStatsStopAtTheirBounds: what is beyond a bound is said to be.
+// TestStatsStopAtTheirBounds: a count that exceeds its limit is marked as such.
 func TestStatsStopAtTheirBounds(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -114,7 +114,7 @@ func TestSystem(t *testing.T) {
 	if _, err := f.Lead(t.Context(), "the leader", time.Minute); err != nil {
 		t.Fatal(err)
 	}
-	// Somebody else's transaction, the oldest.
+	// Another client's transaction, which is the oldest.
 	tx, err := f.pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
 	if err != nil {
 		t.Fatal(err)

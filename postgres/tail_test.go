@@ -42,7 +42,7 @@ func tell(e inbox.TailEvent) string {
 	return fmt.Sprintf("%s %s %s %d/%d", d.MessageID, d.Handler, d.Status, d.RetryCount, d.MaxRetryCount)
 }
 
-// next tells what is new.
+// next returns the new events.
 func (l *tailer) next(t *testing.T) (events []string) {
 	t.Helper()
 	for more := true; more; {
@@ -65,7 +65,7 @@ func (l *tailer) want(t *testing.T, want ...string) {
 	}
 }
 
-// TestTail tells what happens to two messages, once, and what each filter leaves of it.
+// TestTail checks that the events of two messages are reported once, and which events each filter passes.
 func TestTail(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -101,7 +101,7 @@ func TestTail(t *testing.T) {
 	f.record(t, done(f.claim(t, 1)[0]))
 	all.want(t, "first books FAILED 1/2", "first books DONE 1/2") // the failure's delivery has moved on
 
-	// Those who look only now are told the end of it.
+	// Tails that first poll now get only the final state.
 	tails["parked"].want(t)
 	tails["type"].want(t, "unrouted UNROUTED")
 	tails["source"].want(t)
@@ -154,7 +154,8 @@ func TestTailAfterTheClockWasSetBack(t *testing.T) {
 	tail.want(t, "second DONE", "second books DONE 0/2")
 }
 
-// TestTailPages: more than one look takes is told by page, and whoever is cut off between goes on there.
+// TestTailPages: events that exceed one poll are returned in pages, and a client that disconnects between pages
+// resumes at the same position.
 func TestTailPages(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -202,8 +203,8 @@ VALUES (nextval('inbox_message_id'), now(), $1, $2, 'paid', '', '', '')`, f.sour
 	return err
 }
 
-// TestTailOfLateCommits: transactions that stay open, for short and for long, while others commit after them are told
-// when they commit.
+// TestTailOfLateCommits: short and long transactions stay open while later ones commit. Their events are reported when
+// they commit.
 func TestTailOfLateCommits(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -242,7 +243,7 @@ func TestTailOfLateCommits(t *testing.T) {
 	commit(short, "")
 	tail.want(t, "short DONE")
 
-	// Marks are up to two seconds old. Let them pass by the transactions that are still open.
+	// Marks are up to two seconds old. Wait until they have passed the open transactions.
 	for began := time.Now(); time.Since(began) < 3500*time.Millisecond; time.Sleep(100 * time.Millisecond) {
 		tail.want(t)
 	}
@@ -260,7 +261,7 @@ func TestTailOfLateCommits(t *testing.T) {
 	tail.want(t)
 }
 
-// followed tells what is new, every other time as far as another tail has just come.
+// followed returns the new events. About half the time, it reads only up to the position of another, new tail.
 func (f *fixture) followed(ctx context.Context, tail *tailer) (inbox.TailPage, error) {
 	if rand.N(2) == 0 {
 		return f.Tail(ctx, inbox.Filter{}, tail.position)
@@ -297,7 +298,7 @@ func TestTailUnderLoad(t *testing.T) {
 					t.Error(err)
 					return
 				}
-				time.Sleep(rand.N(10 * time.Millisecond)) // others draw numbers and commit meanwhile
+				time.Sleep(rand.N(10 * time.Millisecond)) // other writers get ids and commit here
 				if err := tx.Commit(t.Context()); err != nil {
 					t.Error(err)
 					return
@@ -323,7 +324,7 @@ func TestTailUnderLoad(t *testing.T) {
 				for _, e := range page.Events {
 					seen[e.Message.MessageID]++
 				}
-				// The first that tells nothing may have been the rest of what was cut off.
+				// The first empty page may have been the remainder of a truncated page.
 				if quiet++; !ended || len(page.Events) > 0 || page.More {
 					quiet = 0
 				}

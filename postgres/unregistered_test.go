@@ -9,7 +9,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestUnregisteredPaths: instances add up what comes to a path, and a client that tries thousands pushes out its own.
+// TestUnregisteredPaths: the instances' counts for a path add up, and a client that tries thousands of paths evicts
+// only its own entries.
 func TestUnregisteredPaths(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// readyStore always has as many deliveries for the first handler as it is asked for.
+// readyStore always returns the requested number of deliveries for the first handler.
 type readyStore struct{ claims []inbox.Claim }
 
 func (s *readyStore) Claim(
@@ -36,8 +36,8 @@ func (s *readyStore) Record(_ context.Context, _ string, results []inbox.Result)
 	return make([]inbox.Recorded, len(results)), nil
 }
 
-// BenchmarkClaim is what a claim of up to 100 deliveries and their attempts cost beside the database and the handler,
-// with so many handlers of which one has work.
+// BenchmarkClaim measures a claim of up to 100 deliveries and their attempts, excluding the database and the handler.
+// The number of handlers varies, and only one has work.
 func BenchmarkClaim(b *testing.B) {
 	for _, n := range []int{1, 500} {
 		b.Run(fmt.Sprint(n, " handlers"), func(b *testing.B) {

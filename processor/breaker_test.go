@@ -24,7 +24,7 @@ type queue struct {
 	done    []inbox.Result
 	parked  int
 	reports [][]inbox.OpenBreaker
-	opened  map[string]bool // instances that told of an open breaker
+	opened  map[string]bool // instances that reported an open breaker
 	trial   time.Time       // until when it is one instance's turn
 	given   time.Time       // until when attempts are given out
 	asked   int             // how often
@@ -151,7 +151,7 @@ func (q *queue) open() int {
 	return len(q.reports[len(q.reports)-1])
 }
 
-// looks returns how many claims there were, with a result or without.
+// looks returns the number of claim queries, including the empty ones.
 func (q *queue) looks() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -204,8 +204,8 @@ func books(b inbox.Breaker) *inbox.Handler {
 	}
 }
 
-// TestBreakerOutlastsAnOutage: a handler is down for ten minutes, ten times as long as the retries last; then
-// everything goes, and at once.
+// TestBreakerOutlastsAnOutage: a handler is down for ten minutes, ten times as long as the retries last. Afterwards,
+// everything is delivered immediately.
 func TestBreakerOutlastsAnOutage(t *testing.T) {
 	for _, waiting := range []int{3, 500} { // a few would be tried again and again
 		synctest.Test(t, func(t *testing.T) {
@@ -241,8 +241,8 @@ func TestBreakerOutlastsAnOutage(t *testing.T) {
 	}
 }
 
-// TestNothingWaitsForAMendedHandler: what had failed at any instance isn't due for a day, yet the handler is tried,
-// and gets everything once it answers one of them.
+// TestNothingWaitsForAMendedHandler: the deliveries that failed on any instance aren't due for a day. The handler is
+// still probed, and gets all of them once one succeeds.
 func TestNothingWaitsForAMendedHandler(t *testing.T) {
 	for _, waiting := range []int{3, 500} {
 		synctest.Test(t, func(t *testing.T) {
@@ -359,7 +359,8 @@ func TestWhatOpensABreaker(t *testing.T) {
 	}
 }
 
-// TestOldAttemptsDontCloseABreaker: what began before it opened says nothing about the handler now.
+// TestOldAttemptsDontCloseABreaker: an attempt that began before the breaker opened doesn't show the handler's current
+// health.
 func TestOldAttemptsDontCloseABreaker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var b breaker
@@ -410,7 +411,7 @@ type fixed struct{ snapshot *inbox.Snapshot }
 
 func (f fixed) Current() *inbox.Snapshot { return f.snapshot }
 
-// later lets time of the bubble's clock pass, and returns when all that it set off has been done.
+// later advances the bubble's clock, and returns when all work that this triggered has finished.
 func later(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()

@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// store stands for the database between the two halves of Express: it stores every other claim that it was asked for.
+// store simulates the database between the two halves of Express: it stores every second requested claim.
 func store(messages []inbox.Message) (stored []inbox.Stored, holds int) {
 	for i := range messages {
 		stored = append(stored, inbox.Stored{ID: int64(1000 + i)})
@@ -38,7 +38,8 @@ func incoming(n int, h *inbox.Handler) []inbox.Message {
 	return messages
 }
 
-// TestExpressFillsFreeSlots: what fits is delivered without a claim, and what wasn't stored gives its slot back.
+// TestExpressFillsFreeSlots: messages that fit the free slots are delivered without a claim query, and a message that
+// wasn't stored frees its slot.
 func TestExpressFillsFreeSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := books(inbox.Breaker{})
@@ -61,7 +62,7 @@ func TestExpressFillsFreeSlots(t *testing.T) {
 		if _, holds := store(messages); holds != 4 {
 			t.Fatalf("%d deliveries are held, want 4", holds)
 		}
-		told(nil) // nobody knows whether they were stored
+		told(nil) // it is unknown whether they were stored
 		if done, _ := q.finished(); done != 3*2 {
 			t.Errorf("%d delivered, want the 2 that were stored of the 4 that were held, 3 times", done)
 		}
@@ -118,7 +119,7 @@ func TestExpressLeavesRoom(t *testing.T) {
 	}
 }
 
-// TestExpressKeepsTheRules: what a handler's settings or its breaker hold back is not taken past them.
+// TestExpressKeepsTheRules: Express doesn't bypass a handler's settings or its breaker.
 func TestExpressKeepsTheRules(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := books(inbox.Breaker{Failures: 1, Pause: time.Hour})
@@ -152,8 +153,8 @@ func TestExpressKeepsTheRules(t *testing.T) {
 	})
 }
 
-// TestBreakerOpensMeanwhile: what was claimed before a breaker opened, and is stored after it, isn't sent as so many
-// trials.
+// TestBreakerOpensMeanwhile: deliveries that are claimed before a breaker opens and stored afterwards aren't all sent
+// as trial attempts.
 func TestBreakerOpensMeanwhile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := books(inbox.Breaker{Failures: 1, Pause: time.Hour})
@@ -182,8 +183,8 @@ type changing struct{ atomic.Pointer[inbox.Snapshot] }
 
 func (c *changing) Current() *inbox.Snapshot { return c.Load() }
 
-// TestWaitingIsGivenBack: what was claimed ahead of a handler's slots isn't sent once the handler is paused or its
-// breaker is open.
+// TestWaitingIsGivenBack: deliveries claimed ahead of a handler's free slots aren't sent once the handler is paused or
+// its breaker is open.
 func TestWaitingIsGivenBack(t *testing.T) {
 	for name, status := range map[string]int{"paused": 200, "broken": 500} {
 		t.Run(name, func(t *testing.T) {
@@ -223,8 +224,7 @@ func TestWaitingIsGivenBack(t *testing.T) {
 	}
 }
 
-// TestQuickHandlerIsClaimedAhead: claims of a handler that is quick take more than its slots, and never more attempts
-// are under way than it has.
+// TestQuickHandlerIsClaimedAhead: claims for a fast handler exceed its slots, but the attempts in flight never do.
 func TestQuickHandlerIsClaimedAhead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := books(inbox.Breaker{})

@@ -9,8 +9,8 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestManyHandlers: of thousands of handlers a claim looks at some, and what comes for any of them is still sent at
-// once.
+// TestManyHandlers: with thousands of handlers, a claim checks only some of them. A new message for any handler is
+// still sent immediately.
 func TestManyHandlers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		handlers := make([]*inbox.Handler, 5000)

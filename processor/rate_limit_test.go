@@ -27,7 +27,7 @@ func (q *queue) Pace(_ context.Context, asks []inbox.PaceAsk) (given []inbox.Pac
 	return given, nil
 }
 
-// TestRateOfAllInstances: three instances send what a handler's rate allows, within a tenth, and ask for it seldom.
+// TestRateOfAllInstances: three instances together send at a handler's rate, within 10%, and rarely request quota.
 func TestRateOfAllInstances(t *testing.T) {
 	for _, rate := range []float64{0.5, 7, 60} {
 		synctest.Test(t, func(t *testing.T) {
@@ -71,7 +71,7 @@ func TestHangingHandlerDelaysNoOther(t *testing.T) {
 			time.Sleep(time.Millisecond)
 			return answer(200, h, c)
 		}, hanging, healthy)
-		later(time.Second) // ten at once, a millisecond each
+		later(time.Second) // ten concurrently, a millisecond each
 		if done, _ := q.finished(); done != messages {
 			t.Errorf("%d of the other handler's messages are done, want all %d", done, messages)
 		}
@@ -116,7 +116,7 @@ func TestSlowLookUpDelaysNoOther(t *testing.T) {
 	})
 }
 
-// TestLargeMessagesAreRead: ten that take too long to be read at once are delivered nevertheless.
+// TestLargeMessagesAreRead: ten messages that take too long to read in one query are still delivered.
 func TestLargeMessagesAreRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(7, 10)

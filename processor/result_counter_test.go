@@ -24,7 +24,7 @@ func (f *fakeResults) CountResults(_ context.Context, results []inbox.Results) e
 	return nil
 }
 
-// What the store doesn't take is told the next time; what changed nothing is never told.
+// A report that the store rejects is repeated the next time. An event that changed nothing is never reported.
 func TestTallyOutlastsAnOutage(t *testing.T) {
 	t.Parallel()
 	store := &fakeResults{err: inbox.ErrUnavailable}

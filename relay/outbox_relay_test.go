@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// fakeOutbox has ordered tasks in memory: what is written is claimed in order, and what is released comes back.
+// fakeOutbox keeps ordered tasks in memory. Tasks are claimed in order, and released tasks can be claimed again.
 type fakeOutbox struct {
 	mu      sync.Mutex
 	waiting []*inbox.Message // ID is the task's number
@@ -76,7 +76,7 @@ func (f *fakeOutbox) Record(_ context.Context, _ string, results []inbox.Result)
 	return make([]inbox.Recorded, len(results)), nil
 }
 
-// OrderedClaimed stands for Reclaim, too: what another has is given back a minute later.
+// OrderedClaimed also simulates Reclaim: tasks claimed by another instance are released a minute later.
 func (f *fakeOutbox) OrderedClaimed(context.Context) (bool, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -136,7 +136,7 @@ func (f *fakeOutbox) write(names ...string) {
 	}
 }
 
-// fakeInbox stores what accept lets it.
+// fakeInbox stores the messages that accept allows.
 type fakeInbox struct {
 	mu     sync.Mutex
 	stored []string
@@ -159,7 +159,7 @@ func (f *fakeInbox) Accept(_ context.Context, _ *inbox.Source, messages []inbox.
 
 func (f *fakeInbox) Take(context.Context, *inbox.Source, []inbox.QueueMessage) error { return nil }
 
-// of returns what is stored of a key.
+// of returns the stored messages of a key.
 func (f *fakeInbox) of(key string) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -194,7 +194,7 @@ func newFakeOutbox() *fakeOutbox {
 	return &fakeOutbox{claimed: make(map[int64]*inbox.Message), ended: make(map[int64]inbox.Verdict)}
 }
 
-// later lets time of the bubble's clock pass, and returns when all that it set off has been done.
+// later advances the bubble's clock, and returns when all work that this triggered has finished.
 func later(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
@@ -241,7 +241,7 @@ func TestRelayLeavesOutWhatIsRefused(t *testing.T) {
 	})
 }
 
-// The inbox is away for longer than a claim may wait for it.
+// The inbox is unavailable for longer than a claim may wait for it.
 func TestRelayWaitsForTheInbox(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		outbox, back := newFakeOutbox(), time.Now().Add(time.Minute)
@@ -263,8 +263,8 @@ func TestRelayWaitsForTheInbox(t *testing.T) {
 	})
 }
 
-// Beside an old snapshot, sweeps and counts walk through all that was relayed since. They come seldom then, and are no
-// reason to wait.
+// While an old snapshot is open, sweeps and counts scan every task relayed since then. They run rarely in that case,
+// and don't delay relaying.
 func TestRelayBesideAnOldSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		outbox := newFakeOutbox()
@@ -282,7 +282,7 @@ func TestRelayBesideAnOldSnapshot(t *testing.T) {
 	})
 }
 
-// The answer to a claim is lost: what comes after these tasks waits until their leases have run out.
+// The response to a claim is lost. Later tasks wait until the leases of the claimed tasks have expired.
 func TestLostClaimHoldsUpItsFollowers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		outbox := newFakeOutbox()

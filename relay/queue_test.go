@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// fakeQueue has messages in memory. It writes down what it is told, in order.
+// fakeQueue keeps messages in memory and records the calls that it receives, in order.
 type fakeQueue struct {
 	mu      sync.Mutex
 	waiting []string
@@ -57,7 +57,7 @@ func opens(q queue.Reader) func(*inbox.Source) (queue.Reader, error) {
 	return func(*inbox.Source) (queue.Reader, error) { return q, nil }
 }
 
-// takingInbox takes batches as take says.
+// takingInbox passes each batch to take.
 type takingInbox struct {
 	fakeInbox
 	take func(batch []inbox.QueueMessage) error
@@ -79,8 +79,8 @@ func (f *tellFake) Tell(_ context.Context, n inbox.Notice) error {
 	return nil
 }
 
-// TestQueueIsToldLast: a batch is settled once all of it is stored. Until then the queue is told that it is held,
-// however long that lasts, and operators are told once.
+// TestQueueIsToldLast: a batch is settled once all of it is stored. Until then, the reader keeps reporting it to the
+// queue as in progress, for as long as needed, and operators are notified once.
 func TestQueueIsToldLast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := &fakeQueue{waiting: []string{"a", "b"}}
@@ -128,7 +128,8 @@ func TestQueueIsToldLast(t *testing.T) {
 	})
 }
 
-// TestStopLeavesBatch: what isn't stored when the reader stops is not settled, so the queue gives it again.
+// TestStopLeavesBatch: messages that aren't stored when the reader stops are not settled, so the queue redelivers
+// them.
 func TestStopLeavesBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := &fakeQueue{waiting: []string{"a"}}
@@ -147,7 +148,7 @@ func TestStopLeavesBatch(t *testing.T) {
 	})
 }
 
-// silentQueue is one whose server doesn't answer. Next says so when its time is over.
+// silentQueue is a queue whose server doesn't respond. Next returns an error when its context ends.
 type silentQueue struct{ fakeQueue }
 
 func (*silentQueue) Next(ctx context.Context, _ int) ([]inbox.QueueMessage, error) {

@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// TestRun: a small measurement beside inboxd's own tables.
+// TestRun runs a small benchmark in a database that also has inboxd's own tables.
 func TestRun(t *testing.T) {
 	t.Parallel()
 	db := pgtest.New(t)

@@ -1,4 +1,4 @@
-// Charts, and what lists say at a glance.
+// Tests the charts and the summaries in lists.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { close, handler, lookAround, open, start, until } from './inboxd.mjs'

@@ -1,4 +1,4 @@
-// The overview: what needs attention, and the buttons that fix it.
+// Tests the overview: the problems that need attention, and the buttons that fix them.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { close, handler, look, lookAround, narrow, open, start, until } from './inboxd.mjs'

@@ -1,4 +1,4 @@
-// A retry shows what became of the deliveries, on each page that offers one.
+// Each page that offers a retry shows the result of the retried deliveries.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { close, handler, look, narrow, open, start, until } from './inboxd.mjs'

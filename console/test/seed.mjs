@@ -4,8 +4,8 @@ import { handler, until } from './inboxd.mjs'
 /** @typedef {import('./inboxd.mjs').Inboxd} Inboxd */
 
 /**
- * seed registers the sources shop and billing, and handlers: books takes everything, stock is away and has parked
- * deliveries, mail is paused. It returns once all has settled.
+ * seed registers the sources shop and billing, and handlers: books takes everything, stock is down and has parked
+ * deliveries, mail is paused. It returns once all deliveries have settled.
  * @param {import('node:test').TestContext} t
  * @param {Inboxd} inboxd
  */

@@ -1,4 +1,4 @@
-// Signing in, and what becomes of a page whose session ends.
+// Tests sign-in, and the behavior of a page when its session ends.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
@@ -60,7 +60,7 @@ test('the link of inboxd dev signs in once', async t => {
 })
 
 test('an OpenID provider is offered, and its refusal is explained', async t => {
-  const away = 'http://127.0.0.1:9' // nobody listens there
+  const away = 'http://127.0.0.1:9' // no server listens on this port
   const flags = ['--oidc-issuer', away, '--oidc-client-id', 'inboxd', '--oidc-roles', 'operators=operate']
   const inboxd = await start(t, ...flags)
   const page = await open(t, inboxd, { at: '/messages?status=DONE', allow: refused })

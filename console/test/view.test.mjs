@@ -1,5 +1,5 @@
-// Runs view.test.tsx in the browser, under a policy like the console's: with the view layer, and again with Preact in
-// its place, which says whether a test asks for more than others offer.
+// Runs view.test.tsx in the browser, under a policy like the console's. It runs once with the view layer and once with
+// Preact instead. The second run shows whether a test expects more than other libraries offer.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { after, test } from 'node:test'

@@ -49,7 +49,7 @@ func (l *log) String() string {
 	return l.text.String()
 }
 
-// newGateway starts one. The grants are those of --oidc-roles.
+// newGateway starts a gateway. The grants are the value of --oidc-roles.
 func newGateway(t *testing.T, grants string, more ...string) *gateway {
 	t.Helper()
 	address, err := loopback.Free()
@@ -168,7 +168,7 @@ func (b *browser) refused(t *testing.T, at *url.URL) string {
 	return why
 }
 
-// who asks inboxd; nil is nobody.
+// who returns the browser's identity according to inboxd, or nil if it isn't signed in.
 func (b *browser) who(t *testing.T) *client.Identity {
 	t.Helper()
 	_, text := b.open(t, http.MethodGet, b.g.url+"/api/v1/session", nil)
@@ -204,7 +204,7 @@ func TestSignIn(t *testing.T) {
 		t.Fatalf("refused for %s: %s", why, g.log.String())
 	}
 
-	// An admin sees who may do what, and who has signed in.
+	// An admin sees the permissions and the users who have signed in.
 	_, text := eve.open(t, http.MethodGet, g.url+"/api/v1/tokens", nil)
 	var tokens client.TokenList
 	if err := json.Unmarshal([]byte(text), &tokens); err != nil || len(tokens.Items) != 2 ||
@@ -216,7 +216,7 @@ func TestSignIn(t *testing.T) {
 		t.Errorf("the audit says %s", text)
 	}
 
-	// To revoke a person ends what is open. Who may come back is the provider's to say.
+	// Revoking a user ends their open sessions. The identity provider decides whether they can sign in again.
 	g.run(t, "tokens", "revoke", "ada@example.com")
 	if who := ada.who(t); who != nil {
 		t.Errorf("after the end: %+v", who)
@@ -254,7 +254,7 @@ func TestRefused(t *testing.T) {
 		t.Errorf("the log doesn't say what the claim held: %s", log)
 	}
 
-	// What isn't this browser's sign-in.
+	// Callbacks that don't belong to a sign-in of this browser are refused.
 	b := g.browser(t)
 	for _, query := range []string{"", "?code=x&state=", "?code=x&state=other"} {
 		at, _ := b.open(t, http.MethodGet, g.url+"/sign-in/callback"+query, nil)
@@ -367,7 +367,7 @@ func TestGroupRemoved(t *testing.T) {
 	}
 }
 
-// TestReadOnly: the database takes no changes, so the instance remembers who is there.
+// TestReadOnly: the database accepts no writes, so the instance keeps the signed-in users in memory.
 func TestReadOnly(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t, "payments=operate:payments-*", "--read-only")

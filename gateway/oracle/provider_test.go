@@ -30,7 +30,7 @@ type provider struct {
 	swap atomic.Pointer[func(string) string]
 }
 
-// people are all whom the provider knows, with their groups. The password is the name.
+// people lists the identity provider's users with their groups. Each password equals the user name.
 var people = map[string][]string{
 	"ada":  {"everybody", "payments"},
 	"eve":  {"admins"},
@@ -52,7 +52,7 @@ func (users) GetUserByID(id string) *storage.User {
 	}
 }
 
-// newProvider starts one that knows inboxd and another client by these redirect URLs.
+// newProvider starts an identity provider with two clients, inboxd and another one, that use these redirect URLs.
 func newProvider(t *testing.T, redirectURLs ...string) *provider {
 	t.Helper()
 	p := &provider{}
@@ -115,7 +115,7 @@ func (p *provider) SetUserinfoFromRequest(
 	return p.Storage.SetUserinfoFromRequest(ctx, info, request, scopes)
 }
 
-// SetUserinfoFromToken answers who asks with an access token.
+// SetUserinfoFromToken answers a userinfo request that has an access token.
 func (p *provider) SetUserinfoFromToken(
 	ctx context.Context, info *oidc.UserInfo, tokenID, subject, origin string,
 ) error {

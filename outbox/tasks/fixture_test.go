@@ -25,7 +25,7 @@ type service struct {
 	another       func(t *testing.T) *service // in the same kind of database
 }
 
-// everywhere runs a test of what holds for every kind of database.
+// everywhere runs a test against every kind of database.
 func everywhere(t *testing.T, test func(t *testing.T, s *service)) {
 	t.Parallel()
 	t.Run("PostgreSQL", func(t *testing.T) {
@@ -120,7 +120,7 @@ func (s *service) events(t *testing.T, events ...outbox.Event) {
 	}
 }
 
-// dialect is what the tests' statements, which are PostgreSQL's, have to be in MySQL.
+// dialect translates the tests' PostgreSQL statements for MySQL.
 var dialect = []struct {
 	from *regexp.Regexp
 	to   string

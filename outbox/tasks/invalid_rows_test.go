@@ -31,7 +31,7 @@ func (s *service) insert(t *testing.T, kind, key string, columns string) {
 	}
 	insert := `INSERT INTO shop.outbox_task (` + names + `) ` + overriding + `VALUES (` + values + `)`
 	tx := s.begin(t)
-	if s.inMySQL { // which then cuts what is too long, and takes a date of zeros
+	if s.inMySQL { // MySQL then truncates long values and accepts zero dates
 		if _, err := tx.ExecContext(t.Context(), `SET SESSION sql_mode = ''`); err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +44,7 @@ func (s *service) insert(t *testing.T, kind, key string, columns string) {
 	}
 }
 
-// oddColumns are values that no relay writes, and what becomes of a task that has them.
+// oddColumns lists values that no relay writes, and the expected outcome of a task that has them.
 var oddColumns = []struct{ columns, want string }{
 	{`next_retry_time='-infinity'`, "claimed"},
 	{`next_retry_time='4713-01-01 BC'`, "claimed"},
@@ -84,8 +84,8 @@ var oddColumns = []struct{ columns, want string }{
 	{`biz_key=repeat('x', 600)`, "claimed"},
 }
 
-// TestInvalidColumns: whatever an INSERT sets, the task harms itself alone: the others are claimed and recorded at
-// once, and nothing fails.
+// TestInvalidColumns: a task with invalid column values affects only itself. The other tasks are claimed and recorded
+// immediately, and nothing fails.
 func TestInvalidColumns(t *testing.T) { everywhere(t, testOddColumns) }
 
 func testOddColumns(t *testing.T, s *service) {
@@ -111,7 +111,7 @@ func testOddColumns(t *testing.T, s *service) {
 				if _, err := r.State(t.Context(), 10); err != nil {
 					t.Fatalf("%s: %v", test.columns, err)
 				}
-				// The leader looks at both tracks.
+				// The leader polls both tracks.
 				r.last++
 				claims, now, err := r.Claim(t.Context(), "one", inbox.Token{r.last}, []inbox.Want{
 					{HandlerID: inbox.PlainTasks, Free: 10, Bound: bound, Lease: lease},
@@ -155,8 +155,8 @@ func testOddColumns(t *testing.T, s *service) {
 	}
 }
 
-// TestOrderOfWriting: events of a key go out in the order in which they were written, whatever the clocks of the
-// services say.
+// TestOrderOfWriting: events with the same key are relayed in the order of writing, regardless of the services'
+// clocks.
 func TestOrderOfWriting(t *testing.T) { everywhere(t, testOrderOfWriting) }
 
 func testOrderOfWriting(t *testing.T, s *service) {
@@ -225,8 +225,8 @@ func TestUnreadableText(t *testing.T) {
 	}
 }
 
-// TestNewTasksAlone: an instance that has looked at a backlog once reads only what has come since, though
-// PostgreSQL believes the table to be empty.
+// TestNewTasksAlone: after an instance has scanned a backlog once, it reads only newer tasks, even though PostgreSQL's
+// statistics show an empty table.
 func TestNewTasksAlone(t *testing.T) {
 	t.Parallel()
 	s := newService(t)
@@ -252,7 +252,7 @@ func TestNewTasksAlone(t *testing.T) {
 		r.record(t, claims, inbox.VerdictDone)
 	}
 	r.Close()
-	for sessions, read := 1, 0; sessions > 0; { // a connection that ends tells what it has read
+	for sessions, read := 1, 0; sessions > 0; { // a connection reports its statistics on close
 		err := s.QueryRow(t.Context(), `
 SELECT (SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'),
        (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'outbox_task') + sum(idx_tup_read)
@@ -266,7 +266,8 @@ FROM pg_stat_user_indexes WHERE relname = 'outbox_task'`).Scan(&sessions, &read)
 	}
 }
 
-// TestClockWasAhead: bounds, leases and claims of an hour that PostgreSQL's clock took back hold nothing up.
+// TestClockWasAhead: after PostgreSQL's clock is set back an hour, bounds, leases and claims from that hour block
+// nothing.
 func TestClockWasAhead(t *testing.T) { everywhere(t, testClockWasAhead) }
 
 func testClockWasAhead(t *testing.T, s *service) {
@@ -298,8 +299,8 @@ func testClockWasAhead(t *testing.T, s *service) {
 	}
 }
 
-// TestRepairIsForbidden: where the service refuses changes of its columns, odd tasks go out as they are, and
-// hold up nothing.
+// TestRepairIsForbidden: if the service forbids updates of its columns, invalid tasks are relayed unchanged and block
+// nothing.
 func TestRepairIsForbidden(t *testing.T) {
 	t.Parallel()
 	s := newService(t)

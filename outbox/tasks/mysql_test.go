@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/outbox/tasks"
 )
 
-// TestMySQLErrorsNameTheRemedy: an operator reads how to mend the outbox. The same store works again once that is done.
+// TestMySQLErrorsNameTheRemedy: the error explains how to fix the outbox. The same store works again after the fix.
 func TestMySQLErrorsNameTheRemedy(t *testing.T) {
 	t.Parallel()
 	for _, server := range mysqltest.Servers {
@@ -57,7 +57,7 @@ func TestMySQLErrorsNameTheRemedy(t *testing.T) {
 	}
 }
 
-// TestMySQLOverTLS: the server's certificate is verified, by the system's authorities or by those that the URL names.
+// TestMySQLOverTLS: the server's certificate is verified against the system's CAs or the CAs that the URL names.
 func TestMySQLOverTLS(t *testing.T) {
 	t.Parallel()
 	for _, server := range mysqltest.Servers {
@@ -80,7 +80,7 @@ func TestMySQLOverTLS(t *testing.T) {
 	}
 }
 
-// TestDatabaseURLs: a mistake is told when the source is made, and without the password.
+// TestDatabaseURLs: an invalid URL is reported when the source is created, and the error omits the password.
 func TestDatabaseURLs(t *testing.T) {
 	t.Parallel()
 	for text, ok := range map[string]bool{

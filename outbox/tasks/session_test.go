@@ -63,8 +63,8 @@ func (s *service) useEveryStatement(t *testing.T, r *relay) {
 	}
 }
 
-// TestMySQLSessionDefaults: the relay works whatever a new session starts with. init_connect stands for the server's
-// defaults: it runs for users without administrative rights, so the other tests aren't affected.
+// TestMySQLSessionDefaults: the relay works with any session defaults. init_connect simulates the server's defaults.
+// It runs only for users without administrative rights, so the other tests aren't affected.
 func TestMySQLSessionDefaults(t *testing.T) {
 	for _, server := range mysqltest.Servers {
 		t.Run(server.Name, func(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 
 const lease = 20 * time.Minute
 
-// relay is an instance's look at the outbox.
+// relay is one instance's view of the outbox.
 type relay struct {
 	tasks.Store
 	name string
@@ -122,8 +122,8 @@ func testStates(t *testing.T, s *service) {
 	}
 }
 
-// A transaction that commits late is seen at the next look, however far the bound has moved; and before what was written
-// after its commit.
+// A transaction that commits late is seen by the next poll, however far the bound has moved. Its tasks come before
+// tasks that were written after its commit.
 func TestLateCommit(t *testing.T) { everywhere(t, testLateCommit) }
 
 func testLateCommit(t *testing.T, s *service) {
@@ -287,7 +287,7 @@ func testReclaim(t *testing.T, s *service) {
 	if left := s.tasks(t, `concat(message_type, ' ', status, ' ', retry_count)`); left != "plain FAILED 1" {
 		t.Errorf("left is %q", left)
 	}
-	// A result whose commit was done, though nobody heard of it.
+	// The result was committed, but the confirmation was lost.
 	if recorded := two.record(t, again, inbox.VerdictDone); recorded[0].Stale || recorded[0].Status != inbox.TaskSuccess {
 		t.Errorf("recorded again: %v, want SUCCESS", recorded)
 	}
@@ -413,7 +413,7 @@ func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 		t.Fatalf("%d claims, want 10", len(claims))
 	}
 	r.Close()
-	for read := 0; read == 0; { // a connection that ends tells what it has read
+	for read := 0; read == 0; { // a connection reports its statistics on close
 		if err := s.QueryRow(t.Context(), `SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'outbox_task_ready'`).Scan(&read); err != nil {
 			t.Fatal(err)
 		}
@@ -423,7 +423,8 @@ func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 	}
 }
 
-// A VACUUM that finds the table empty makes PostgreSQL believe that it stays so. Claims and results look up their own tasks even so.
+// After a VACUUM of an empty table, the planner assumes that the table is still empty. Claims and results must still
+// read only their own tasks.
 func TestBacklogAfterVacuumOfNothing(t *testing.T) {
 	t.Parallel()
 	s := newService(t)
@@ -444,7 +445,7 @@ func TestBacklogAfterVacuumOfNothing(t *testing.T) {
 		r.record(t, claims, verdict)
 	}
 	r.Close()
-	for sessions, read := 1, 0; sessions > 0; { // a connection that ends tells what it has read
+	for sessions, read := 1, 0; sessions > 0; { // a connection reports its statistics on close
 		err := s.QueryRow(t.Context(), `
 SELECT (SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'),
        (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'outbox_task') + sum(idx_tup_read)
@@ -458,7 +459,7 @@ FROM pg_stat_user_indexes WHERE relname = 'outbox_task'`).Scan(&sessions, &read)
 	}
 }
 
-// While somebody's transaction keeps all dead rows, a claim from its lower bound reads none of them.
+// While an old transaction prevents the removal of dead rows, a claim from its lower bound reads none of them.
 func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 	t.Parallel()
 	s := newService(t)
@@ -477,7 +478,7 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 		r, before := s.relay(t, "one"), total
 		work(r)
 		r.Close()
-		for sessions := 1; sessions > 0; { // one that has ended has told what it has read
+		for sessions := 1; sessions > 0; { // a closed session has reported its statistics
 			if err := s.QueryRow(t.Context(), `
 SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`).Scan(&sessions); err != nil {
 				t.Fatal(err)

@@ -57,7 +57,7 @@ func TestNewIsolatesTests(t *testing.T) {
 	for i, db := range append(dbs, New(t)) {
 		want := int64(1)
 		if i == len(dbs) {
-			want = 0 // what tests write never reaches the template
+			want = 0 // writes by tests never reach the template
 		}
 		if got := value[int64](t, db.URL, countSources); got != want {
 			t.Errorf("database %d has %d sources, want %d", i, got, want)
@@ -207,7 +207,7 @@ func TestRunEnds(t *testing.T) {
 	if err := os.Chmod(filepath.Dir(parent), 0o711); err != nil { // for the server's user, if we are root
 		t.Fatal(err)
 	}
-	owner := exec.Command("sleep", "600") // stands for the go command
+	owner := exec.Command("sleep", "600") // simulates the go command
 	if err := owner.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -267,7 +267,7 @@ func TestRunEnds(t *testing.T) {
 	}
 
 	end()
-	// The supervisor isn't a child of ours, so look whether it has done its work.
+	// The supervisor isn't a child of this process, so poll until it has finished.
 	for began := time.Now(); len(folders()) > 0; time.Sleep(50 * time.Millisecond) {
 		if time.Since(began) > 5*time.Minute {
 			t.Fatalf("left after the run: %q", folders())
@@ -333,7 +333,7 @@ func TestFolderOfSomeoneElse(t *testing.T) {
 	}
 }
 
-// BenchmarkNew measures what a test pays for its database.
+// BenchmarkNew measures the cost of creating a test database.
 func BenchmarkNew(b *testing.B) {
 	s, err := server()
 	if err != nil {

@@ -51,7 +51,7 @@ type broker struct {
 
 func start(t testing.TB, options ...kfake.Opt) *broker {
 	t.Helper()
-	// A reader that was killed must not hold its partitions for long.
+	// A killed reader must not keep its partitions for long.
 	options = append(options, kfake.GroupMaxSessionTimeout(10*time.Second))
 	listen := func(_, address string) (net.Listener, error) {
 		_, port, err := net.SplitHostPort(address)
@@ -213,7 +213,7 @@ func next(t testing.TB, r queue.Reader) []inbox.QueueMessage {
 	}
 }
 
-// A topic that is made anew counts from 0 again. Its messages must not pass for those of the old one.
+// A recreated topic starts at offset 0 again. Its messages must not be mistaken for those of the old topic.
 func TestRecreatedTopic(t *testing.T) {
 	t.Parallel()
 	for name, options := range map[string][]kfake.Opt{
@@ -259,7 +259,7 @@ func TestRecreatedTopic(t *testing.T) {
 	}
 }
 
-// Whoever may not ask for the size that a topic takes still has only the message refused that is too large.
+// Without permission to query a topic's size limit, the writer still gets only the oversized message refused.
 func TestTooLargeForTopic(t *testing.T) {
 	t.Parallel()
 	topic := func(operation kmsg.ACLOperation) kfake.ACL {
@@ -349,7 +349,7 @@ func drain(t testing.TB, r queue.Reader) map[string]bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		batch, err := r.Next(ctx, 256)
 		if err == nil {
-			_ = r.Settle(ctx) // what fails is tried again
+			_ = r.Settle(ctx) // failures are retried
 		}
 		cancel()
 		for _, m := range batch {
@@ -377,7 +377,7 @@ func TestSilentBroker(t *testing.T) {
 	}
 }
 
-// A group gives up a member that it doesn't hear of, also while it holds a batch.
+// A group removes a member that stops responding, even while the member has an unsettled batch.
 func TestExpelled(t *testing.T) {
 	t.Parallel()
 	b := start(t, kfake.SeedTopics(1, "orders"))
@@ -499,7 +499,7 @@ func TestCredentials(t *testing.T) {
 	}
 }
 
-// kfake takes no tokens, and hangs up where a broker says why.
+// kfake doesn't support tokens, and closes the connection where a real broker returns an error.
 func TestToken(t *testing.T) {
 	t.Parallel()
 	b := start(t, kfake.SeedTopics(1, "orders"))
@@ -556,7 +556,7 @@ func TestInvalid(t *testing.T) {
 	}
 }
 
-// A message that came by a queue has headers of that queue, which must not pass for those of the next.
+// A message from a queue has that queue's headers. They must not be mistaken for headers of the next queue.
 func TestHeadersOut(t *testing.T) {
 	t.Parallel()
 	b := start(t, kfake.SeedTopics(1, "orders"))

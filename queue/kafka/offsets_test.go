@@ -21,7 +21,7 @@ import (
 	"github.com/inboxd/inboxd/queue"
 )
 
-// versions are those with topic ids. 3.0 has none in fetches, and only the latest has them in commits.
+// versions lists Kafka versions with topic ids. 3.0 has no ids in fetches, and only the latest has them in commits.
 var versions = map[string][]kfake.Opt{
 	"3.0":    {kfake.MaxVersions(kversion.V3_0_0())},
 	"3.9":    {kfake.MaxVersions(kversion.V3_9_0())},
@@ -139,7 +139,7 @@ func commit(t testing.TB, b *broker, offset int64, epoch int32, metadata string)
 
 func TestOffsetBelongsToTopicID(t *testing.T) {
 	t.Parallel()
-	// Each gets a reader that holds the old topic's 5 records, and returns the one that goes on.
+	// Each scenario gets a reader with the old topic's 5 records unsettled, and returns the reader that continues.
 	scenarios := map[string]func(t *testing.T, b *broker, r queue.Reader, replace func()) queue.Reader{
 		"while a batch is held": func(t *testing.T, _ *broker, r queue.Reader, replace func()) queue.Reader {
 			replace()

@@ -60,7 +60,7 @@ func TestCredentials(t *testing.T) {
 	})
 }
 
-// letsIn checks that the server refuses whoever has no credentials, and takes these.
+// letsIn checks that the server refuses a client without credentials, and accepts the given credentials.
 func letsIn(
 	t *testing.T, s *natstest.Server, scheme string, c *inbox.Credentials, token func(context.Context) (string, error),
 ) {
@@ -76,14 +76,14 @@ func letsIn(
 		}
 		defer w.Close()
 		err = w.Check(t.Context())
-		// A server without JetStream has let the user in if it says that nobody responds.
+		// On a server without JetStream, a "no responders" error shows that authentication succeeded.
 		if refused := errors.Is(err, queue.ErrNotSent) && !errors.Is(err, client.ErrNoResponders); refused == good {
 			t.Errorf("Check = %v, and the credentials are there: %t", err, good)
 		}
 	}
 }
 
-// newAccount returns a server's trust in an operator, and the credentials file of a user whom that operator knows.
+// newAccount returns the server configuration that trusts an operator, and the credentials file of one of its users.
 func newAccount(t *testing.T) (func(*server.Options), string) {
 	t.Helper()
 	must := func(err error) {

@@ -24,7 +24,7 @@ import (
 	"github.com/inboxd/inboxd/queue/queuetest"
 )
 
-// broker is a server, and what the contract's tests do there.
+// broker is a server with the operations that the contract tests need.
 type broker struct{ *natstest.Server }
 
 func newBroker(t testing.TB) broker { return broker{natstest.New(t, nil)} }
@@ -73,7 +73,7 @@ func (b broker) take(t testing.TB, name, last string) (messages []queue.Outgoing
 	}
 }
 
-// outlast lets the server send everything again for want of an answer.
+// outlast makes the server redeliver all messages because they weren't acknowledged.
 func (b broker) outlast(t testing.TB, name string, hold func()) {
 	t.Helper()
 	c, err := b.JS.PushConsumer(t.Context(), name, "inboxd")
@@ -230,7 +230,7 @@ func TestCluster(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	// try repeats what fails while the servers agree on who leads.
+	// try retries a failing call while the servers elect a leader.
 	try := func(call func(context.Context) error) {
 		for again := time.Tick(20 * time.Millisecond); ctx.Err() == nil; <-again {
 			ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -318,7 +318,7 @@ func complete(ctx context.Context, js jetstream.JetStream) error {
 	return nil
 }
 
-// The server sends again what isn't settled for long. The reader knows it.
+// The server redelivers messages that stay unsettled for long. The reader recognizes them.
 func TestHeldLong(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
@@ -365,7 +365,7 @@ func TestIDsOfStreamMadeAgain(t *testing.T) {
 	}
 }
 
-// What a sender of webhooks puts into headers of JetStream must not have its effect there.
+// JetStream headers that a webhook sender sets must have no effect in JetStream.
 func TestHeadersOfJetStream(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
@@ -390,7 +390,7 @@ func TestHeadersOfJetStream(t *testing.T) {
 	}
 }
 
-// NATS answers what a user may not do by silence. A user with the rights that the manual names can do all.
+// NATS doesn't respond to a forbidden request. The permissions listed in the manual are enough for every operation.
 func TestRights(t *testing.T) {
 	t.Parallel()
 	const password = "made-up-4hB8"

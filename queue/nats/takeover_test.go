@@ -44,7 +44,8 @@ func TestTakeoverBesideWildcardAndOldReader(t *testing.T) {
 	}
 }
 
-// The consumer is that of a released build, whose reader holds more than a reader keeps in memory.
+// The consumer comes from a released build, whose reader has more unsettled messages than a reader now keeps in
+// memory.
 func TestTakeoverOfMuch(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)

@@ -12,8 +12,8 @@ import (
 	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
 )
 
-// The server confirms an unroutable message at once, and a stored one later. The client library hands such confirms
-// over under the lock that publishing needs, and drops one that isn't taken within 5 s.
+// The server confirms an unroutable message immediately, and a stored one later. The client library delivers such
+// confirms while it has the lock that publishing needs, and drops a confirm that isn't received within 5 s.
 func TestConfirmsOutOfOrder(t *testing.T) {
 	s := rabbittest.Shared(t)
 	name := fmt.Sprint("out-of-order-", time.Now().UnixNano())

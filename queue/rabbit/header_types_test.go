@@ -107,7 +107,7 @@ func TestHeadersAsText(t *testing.T) {
 	}
 }
 
-// rewriting changes what a client sends.
+// rewriting modifies the data that a client sends.
 type rewriting struct {
 	net.Conn
 	old, replacement string

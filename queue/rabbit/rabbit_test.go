@@ -281,8 +281,8 @@ func testMissingExchange(t *testing.T, s *rabbittest.Server) {
 	}
 }
 
-// TestUnknownLimit: a server that takes less than its release does by itself says so once, at the cost of what was on
-// its way. After that the message is refused alone.
+// TestUnknownLimit: a server with a size limit below its release's default reports the limit once, and the messages in
+// flight fail. After that, only the oversized message is refused.
 func TestUnknownLimit(t *testing.T) { onEach(t, testUnknownLimit) }
 
 func testUnknownLimit(t *testing.T, s *rabbittest.Server) {
@@ -300,7 +300,7 @@ func testUnknownLimit(t *testing.T, s *rabbittest.Server) {
 	}
 }
 
-// TestAlarm: while the server is short of memory, Write says at once that nothing was sent.
+// TestAlarm: while the server is low on memory, Write immediately reports that nothing was sent.
 func TestAlarm(t *testing.T) { onEach(t, testAlarm) }
 
 func testAlarm(t *testing.T, s *rabbittest.Server) {
@@ -308,7 +308,7 @@ func testAlarm(t *testing.T, s *rabbittest.Server) {
 	w := writer(t, "amqp://"+s.Addr+"/?routing_key=alarm", password)
 	s.Ctl(t, "set_vm_memory_high_watermark", "0.000001")
 	for {
-		// The server tells a connection only once it has sent something.
+		// The server notifies a connection only after the connection has published something.
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		err := w.Write(ctx, &queue.Outgoing{ID: "msg_early"})
 		cancel()
@@ -358,7 +358,7 @@ func testTLS(t *testing.T, s *rabbittest.Server) {
 	}
 }
 
-// TestSingleActiveConsumer: such a queue refuses exclusive readers, even the first. The error says how to go on.
+// TestSingleActiveConsumer: such a queue refuses exclusive readers, even the first. The error explains what to do.
 func TestSingleActiveConsumer(t *testing.T) { onEach(t, testSingleActiveConsumer) }
 
 func testSingleActiveConsumer(t *testing.T, s *rabbittest.Server) {
@@ -374,7 +374,7 @@ func testSingleActiveConsumer(t *testing.T, s *rabbittest.Server) {
 	}
 }
 
-// TestConsumerTimeout: a batch that is held for longer than the server waits goes back to the queue, and comes again.
+// TestConsumerTimeout: a batch that stays unsettled beyond the server's timeout is requeued and redelivered.
 func TestConsumerTimeout(t *testing.T) { onEach(t, testConsumerTimeout) }
 
 func testConsumerTimeout(t *testing.T, s *rabbittest.Server) {
@@ -421,7 +421,7 @@ func testConsumerTimeout(t *testing.T, s *rabbittest.Server) {
 	}
 }
 
-// TestRights: a user needs no more than docs/rabbitmq.md says.
+// TestRights: the permissions listed in docs/rabbitmq.md are sufficient.
 func TestRights(t *testing.T) { onEach(t, testRights) }
 
 func testRights(t *testing.T, s *rabbittest.Server) {
