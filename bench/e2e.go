@@ -21,7 +21,7 @@ type e2eCommand struct {
 	Messages    int `default:"40000" help:"Number of messages sent in each run."`
 	Size        int `default:"1500" help:"Size of each message body in bytes."`
 	Concurrency int `default:"64" help:"Maximum number of concurrent requests to the handler."`
-	Rounds      int `default:"5" help:"Number of rounds. Each runs at full speed, then with a pull handler, and then at half the rate. The median of the rounds is reported."`
+	Rounds      int `default:"5" help:"Number of rounds. The median is reported. A round has three runs: at full speed, at full speed with a pull handler, and at half the rate of the first run."`
 
 	CPUProfile  string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last full-speed run."`
 	PullProfile string `placeholder:"FILE" help:"Like --cpu-profile, for the last run with a pull handler."`

@@ -35,7 +35,7 @@ type ingestCommand struct {
 	Size        int  `default:"1500" help:"Size of each message body in bytes."`
 	Rounds      int  `default:"5" help:"Number of rounds. Each runs every variant once. The median of the rounds is reported."`
 	Flushers    int  `default:"2" help:"Maximum number of concurrent transactions that store batches of messages."`
-	Compare     bool `help:"Compare batched commits with one transaction per request (with pools of 10 and 64 connections) and with no database at all."`
+	Compare     bool `help:"Also measure two alternatives to batched commits: one transaction per request (on 10 and 64 connections), and no database at all."`
 
 	CPUProfile string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last round, with batched commits."`
 }

@@ -23,7 +23,7 @@ type OIDCSettings struct {
 	OIDCClientSecret string   `type:"value" name:"oidc-client-secret" placeholder:"SECRET" help:"OpenID Connect client secret, or a reference to it as env:NAME or file:/path. Omit it for a public client. Prefer the environment variable to the flag."`
 	OIDCRoles        []string `name:"oidc-roles" placeholder:"GROUP=ROLE,…" help:"Roles of signed-in users by group: GROUP=admin, GROUP=operate or GROUP=read. Append :GLOB to limit a role to matching sources and handlers, such as payments=operate:payments-*. The first entry that matches one of the user's groups applies."`
 	OIDCClaim        string   `name:"oidc-claim" default:"groups" placeholder:"NAME" help:"OpenID Connect claim that contains the groups for --oidc-roles, as a string or a list of strings. Use dots for nested claims. The claim email counts only if the address is verified."`
-	OIDCScopes       []string `name:"oidc-scopes" default:"profile,email" placeholder:"SCOPE,…" help:"OpenID Connect scopes to request in addition to openid. Some providers return groups only with the scope groups."`
+	OIDCScopes       []string `name:"oidc-scopes" default:"profile,email" placeholder:"SCOPE,…" help:"OpenID Connect scopes to request in addition to openid. Some providers return a user's groups only if you request the scope named 'groups'."`
 }
 
 // check returns all errors in the settings.

@@ -29,9 +29,9 @@ const (
 type Job struct {
 	ID     int64
 	Action JobAction
-	// Filter selects the deliveries. For a replay, its Status is DONE, DISCARDED, UNROUTED or DUPLICATE. For other
-	// actions it is MANUAL_REQUIRED, and a retry may add FAILED in Also. Within is the access that the job's creator had
-	// when the job was created.
+	// Filter selects the deliveries. For a replay, Filter.Status is DONE, DISCARDED, UNROUTED or DUPLICATE. For other
+	// actions it is MANUAL_REQUIRED, and a retry may add FAILED in Filter.Also. Filter.Within has the sources and
+	// handlers that the job's creator was allowed to act on when the job was created.
 	Filter Filter
 	// ToHandler restricts a replay to one handler. If it is 0, a message is replayed to each handler that had a delivery
 	// of it or, if there was none, to each handler that subscribes to it now. If the filter names a different handler,

@@ -27,8 +27,8 @@ const (
 )
 
 // extraMemory returns how many bytes to reserve for a request's messages, in addition to the bytes already reserved
-// for its body. A tiny item uses a hundred times its length in memory. The result is capped at half of the remaining
-// limit, so that a request always fits if it is the only one.
+// for its body. A tiny item uses a hundred times its length in memory. The result is at most half of (the memory
+// limit minus reserved), so that a request always fits if it is the only one.
 func (s *Server) extraMemory(items []providers.Item, reserved int64) int64 {
 	var size int64
 	if len(items) > manyItems {

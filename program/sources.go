@@ -145,7 +145,7 @@ func (cmd *sourcesTest) Run(ctx context.Context, c *commandIO) error {
 type sourceFlags struct {
 	Variant       *string  `placeholder:"V" help:"Verification method, for providers that offer several. inboxd providers show lists the variants."`
 	Configuration string   `name:"settings" placeholder:"JSON" help:"Provider-specific settings as a JSON object, without secrets. inboxd providers show lists them."`
-	Queue         *string  `type:"url" placeholder:"URL" help:"Read messages from this queue instead of accepting HTTP requests, such as amqps://host/vhost?queue=orders. Put the password in --credentials-file."`
+	Queue         *string  `type:"url" placeholder:"URL" help:"URL of a queue to read messages from, such as amqps://host/vhost?queue=orders. The source then accepts no HTTP requests. Put the password in --credentials-file."`
 	SecretFile    []string `placeholder:"F" help:"File that contains a secret for verifying the provider's requests; - reads standard input."`
 	SecretRef     []string `placeholder:"REF" help:"Store a reference instead of the secret: env:NAME or file:/path. Each inboxd instance resolves it on its own machine."`
 	BodyLimit     *int64   `placeholder:"N" help:"Maximum body size in bytes. 0 uses the server's limit, or the provider's known maximum if that is larger."`
