@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// TestOrderWatch: messages 7 to 12 are of three keys that take turns.
+// TestOrderWatch: messages 7 to 12 alternate among three keys.
 func TestOrderWatch(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {

@@ -31,7 +31,7 @@ import (
 	"github.com/inboxd/inboxd/internal/egress"
 )
 
-// withCredentials returns handlerAt's with credentials.
+// withCredentials returns the handler from handlerAt with credentials added.
 func withCredentials(url string, c inbox.Credentials) *inbox.Handler {
 	h := handlerAt(url)
 	h.Credentials = &c
@@ -100,7 +100,7 @@ func TestAnswersAreMasked(t *testing.T) {
 	}
 }
 
-// TestAnswersAreMaskedInEverySpelling: an error page is JSON or HTML as a rule, and may have a part of the header only.
+// TestAnswersAreMaskedInEverySpelling: an error page is usually JSON or HTML, and may contain only part of the header.
 func TestAnswersAreMaskedInEverySpelling(t *testing.T) {
 	t.Parallel()
 	const secret = `pl4nt/ed+k3y=="<&>'\%`
@@ -175,7 +175,7 @@ func newAuthority(t *testing.T, name string) *authority {
 	return a
 }
 
-// issue makes a certificate for both ends of a connection to 127.0.0.1, or the authority's own.
+// issue creates a certificate for both ends of a connection to 127.0.0.1, or the CA's own certificate.
 func (a *authority) issue(t *testing.T, name string) (cert, key inbox.Secret) {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -207,7 +207,7 @@ func (a *authority) issue(t *testing.T, name string) (cert, key inbox.Secret) {
 		inbox.Secret(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: text}))
 }
 
-// serveTLS serves with a certificate of the authority, and asks clients for one of clients' if that is set.
+// serveTLS serves with a certificate from the CA. If clients is set, it requires a client certificate from that CA.
 func serveTLS(t *testing.T, a, clients *authority, handler http.HandlerFunc) string {
 	t.Helper()
 	cert, key := a.issue(t, "server")
@@ -263,7 +263,7 @@ func TestForwardClientCertificate(t *testing.T) {
 	}
 }
 
-// tokenEndpoint gives tokens t1, t2, …, and counts.
+// tokenEndpoint issues the tokens t1, t2, … and counts the requests.
 type tokenEndpoint struct {
 	url    string
 	asked  atomic.Int64
@@ -347,7 +347,8 @@ func TestForwardFetchesOneToken(t *testing.T) {
 	}
 }
 
-// TestForwardForgetsTokenOnce: a 401 makes the next attempt fetch a token; when that is refused too, it is kept.
+// TestForwardForgetsTokenOnce: after a 401, the next attempt fetches a new token. If that token is refused too, it
+// stays cached.
 func TestForwardForgetsTokenOnce(t *testing.T) {
 	t.Parallel()
 	endpoint := newTokenEndpoint(t)
@@ -455,7 +456,7 @@ func TestTokenEndpointIsGuarded(t *testing.T) {
 	}
 	h.Timeout = time.Minute
 	ctx, cancel := context.WithCancel(t.Context())
-	before := endpoint.asked.Load() // 0 if the 50 ms were over before it was reached
+	before := endpoint.asked.Load() // 0 if the 50 ms elapsed before it was reached
 	go func() {
 		for endpoint.asked.Load() == before {
 			time.Sleep(time.Millisecond) // until the endpoint has the request

@@ -33,8 +33,7 @@ import (
 	"github.com/inboxd/inboxd/internal/loopback"
 )
 
-// handlerAt returns a handler of that URL with one secret and a backoff of exactly base·2^n: too short for
-// jitter.
+// handlerAt returns a handler for the URL with one secret. Its backoff is exactly base·2^n, too short for jitter.
 func handlerAt(url string) *inbox.Handler {
 	return &inbox.Handler{
 		ID: 3, Name: "orders", URL: url, Secrets: []inbox.Secret{secretOf("the handler's key")},
@@ -76,13 +75,13 @@ func TestNetHTTP(t *testing.T) {
 	}
 }
 
-// show prints a result. Its own String is that of its delivery's id.
+// show formats a result. The result's own String method prints only the delivery id.
 func show(r inbox.Result) string {
 	return fmt.Sprintf("{verdict %d, class %q, status %d, delay %v, took %v, error %q, body %q}",
 		r.Verdict, r.Class, r.ResponseStatus, r.Delay, r.Duration, r.Error, r.ResponseBody)
 }
 
-// forward makes one attempt of a small message.
+// forward makes one attempt with a small message.
 func forward(t *testing.T, h *inbox.Handler) inbox.Result {
 	t.Helper()
 	c, m := testMessage("{}")
@@ -153,7 +152,7 @@ func TestForwardHeaders(t *testing.T) {
 		t.Errorf("webhook-timestamp = %d, %v, want now", at, err)
 	}
 
-	// The id is that of the message, whatever attempt or handler it is.
+	// The id is the message's id for every attempt and handler.
 	c.RetryCount, c.ReplayNo, c.ClaimSeq, m.BizKey, m.MessageType, m.ContentType = 0, 0, 99, "", "", ""
 	f.Forward(t.Context(), h, "shop", c, m)
 	got = <-requests
@@ -474,7 +473,7 @@ func TestForwardVerdicts(t *testing.T) {
 	}
 }
 
-// TestHandlerSaysWhatItMeans: an answer's inbox-result counts, whatever its status is, and its reason is kept.
+// TestHandlerSaysWhatItMeans: the inbox-result header of a response overrides its status, and its reason is stored.
 func TestHandlerSaysWhatItMeans(t *testing.T) {
 	t.Parallel()
 	const backoff = 8 * time.Nanosecond
@@ -520,7 +519,7 @@ func TestHandlerSaysWhatItMeans(t *testing.T) {
 	}
 }
 
-// TestRetryAfterBackoff: a Retry-After never makes it sooner than the backoff.
+// TestRetryAfterBackoff: Retry-After never schedules a retry earlier than the backoff.
 func TestRetryAfterBackoff(t *testing.T) {
 	t.Parallel()
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -582,8 +581,8 @@ func TestForwardRedirect(t *testing.T) {
 	}
 }
 
-// serveRaw listens and gives each connection, once a request was read from it, to answer. accepted counts the
-// connections.
+// serveRaw listens, reads a request from each connection, and then passes the connection to answer. accepted counts
+// the connections.
 func serveRaw(t *testing.T, answer func(net.Conn, *http.Request)) (url string, accepted *atomic.Int64) {
 	t.Helper()
 	ln, err := net.Listen("tcp4", "127.0.0.1:0")
@@ -700,7 +699,7 @@ func TestForwardBrokenAnswers(t *testing.T) {
 	}
 }
 
-// TestForwardOnce: a provider's Idempotency-Key doesn't let the transport send an attempt twice when a kept
+// TestForwardOnce: a provider's Idempotency-Key doesn't make the transport resend an attempt when a keep-alive
 // connection breaks.
 func TestForwardOnce(t *testing.T) {
 	t.Parallel()
@@ -726,7 +725,7 @@ func TestForwardOnce(t *testing.T) {
 	}
 }
 
-// TestForwardKeepAlive: connections are used again after a success and after a failure whose answer is long.
+// TestForwardKeepAlive: connections are reused after a success, and after a failure with a long response.
 func TestForwardKeepAlive(t *testing.T) {
 	t.Parallel()
 	for _, status := range []int{200, 500} {
@@ -894,8 +893,8 @@ func TestForwardTLS(t *testing.T) {
 
 var discardLog = log.New(io.Discard, "", 0)
 
-// inMemory returns a Forwarder for a test with a fake clock: its connections are pipes, and each request that
-// comes in by one is given to answer.
+// inMemory returns a Forwarder for tests with a fake clock. Its connections are pipes, and each request is passed to
+// answer.
 func inMemory(t *testing.T, answer func(net.Conn, *http.Request)) *Forwarder {
 	t.Helper()
 	var serving sync.WaitGroup
@@ -1077,7 +1076,7 @@ func TestForwardStopped(t *testing.T) {
 	}
 }
 
-// TestForwardStoppedHTTP2: over HTTP/2 too, a message that the handler may have got is not released.
+// TestForwardStoppedHTTP2: over HTTP/2 too, a message that the handler may have received is not released.
 func TestForwardStoppedHTTP2(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -1200,7 +1199,7 @@ func FuzzHeader(f *testing.F) {
 	})
 }
 
-// sink answers 200 to everything, with as little work as can be.
+// sink responds to every request with 200, as cheaply as possible.
 func sink(b *testing.B) string {
 	b.Helper()
 	ln, err := net.Listen("tcp4", "127.0.0.1:0")

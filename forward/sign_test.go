@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// secretOf makes a secret of the form that handlers have from any text.
+// secretOf turns any text into a secret in the format that handlers use.
 func secretOf(text string) inbox.Secret {
 	return inbox.Secret("whsec_" + base64.StdEncoding.EncodeToString([]byte(text)))
 }
@@ -55,7 +55,7 @@ func TestSign(t *testing.T) {
 	at := time.Unix(1_700_000_000, 0)
 	for _, body := range []string{"", "{}", "a=1&a=2&b=", "\x00\xff\x1f\x8b", strings.Repeat("x", 1<<20)} {
 		head := fmt.Sprintf("msg_7.%d.", at.Unix())
-		// Twice, so that a hash out of the pool is used as well as a new one.
+		// Run twice, to use both a new hash and one from the pool.
 		for range 2 {
 			got := string(sign([]byte("kept "), signers, []byte(head), []byte(body)))
 			signatures, ok := strings.CutPrefix(got, "kept ")

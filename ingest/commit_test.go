@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// fakeStore fails on cue. Ids are looked up in a set, as the unique key does.
+// fakeStore fails on demand. It looks up ids in a set, like the unique key.
 type fakeStore struct {
 	mu      sync.Mutex
 	keys    map[string]int64
@@ -251,7 +251,7 @@ func TestStaleSnapshotIsRoutedAgain(t *testing.T) {
 		t.Errorf("routes %+v, want handler 7", routes)
 	}
 
-	// The database can't be read for the new snapshot: a failure of ours, not a duplicate.
+	// The new snapshot can't be read from the database. That is a server error, not a duplicate.
 	snapshots.current, snapshots.refresh = before, nil
 	if a := submitAll(t, newTestCommitter(store, snapshots), store, messagesOf("m"))[0]; !errors.Is(a.err, inbox.ErrUnavailable) {
 		t.Errorf("got %+v, %v, want ErrUnavailable", a.stored, a.err)
@@ -261,7 +261,7 @@ func TestStaleSnapshotIsRoutedAgain(t *testing.T) {
 func TestFailedCommits(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		lost bool // the commit happened, its answer did not come
+		lost bool // the commit succeeded, but its response was lost
 	}{{"not stored", false}, {"stored but reported lost", true}} {
 		t.Run(test.name, func(t *testing.T) {
 			store := &fakeStore{keys: map[string]int64{}, lost: test.lost, fail: func([]inbox.Message) error { return inbox.ErrUnavailable }}
@@ -290,7 +290,7 @@ func TestCallerIsNotHeldUp(t *testing.T) {
 		var wg sync.WaitGroup
 		wg.Go(func() { c.run(running) })
 
-		// One is being committed, two wait, and there is no room for more.
+		// One message is being committed, two are waiting, and there is no room for more.
 		for _, id := range []string{"a", "b", "c"} {
 			wg.Go(func() {
 				started := time.Now()

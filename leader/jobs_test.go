@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// jobFake is a database with one job, whose messages have one delivery each, by the handlers in turn.
+// jobFake is a database with one job. Each message has one delivery, and the handlers alternate.
 type jobFake struct {
 	job     inbox.Job
 	handler func(message int64) int64
@@ -157,7 +157,7 @@ func TestJobsLeaveRoom(t *testing.T) {
 	jobs.turn(t.Context()) // 1, 2 … 7: three of handler 1; then its fourth has no room
 	f.room[1] = 0
 	if rest := jobs.turn(t.Context()); rest != jobWait {
-		// Number 9 is handler 2's, but 8 comes first.
+		// Message 9 belongs to handler 2, but message 8 comes first.
 		t.Errorf("without room it rests for %s, want %s", rest, jobWait)
 	}
 	f.room[1] = -2
@@ -198,7 +198,7 @@ func TestJobsKeepPace(t *testing.T) {
 	}
 }
 
-// TestJobsSkipWhatIsRefused: one row that the database refuses costs itself, not the job.
+// TestJobsSkipWhatIsRefused: a row that the database refuses is skipped, and doesn't fail the job.
 func TestJobsSkipWhatIsRefused(t *testing.T) {
 	f := newJobFake(1000)
 	f.refused = 700

@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// leaderFake is a database where one of the leader's tasks is in trouble.
+// leaderFake is a database on which one of the leader's tasks has a problem.
 type leaderFake struct {
 	Store
 	trouble   string

@@ -141,7 +141,7 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 	})
 }
 
-// expiredDay is one of January, m1 of messages and o1 of a ledger, all of which can go.
+// expiredDay returns a removable day in January: m1 for messages, o1 for a ledger.
 func expiredDay(name string) inbox.ExpiredDay {
 	day := inbox.ExpiredDay{Table: inbox.MessageTable, Partition: name, Day: time.Date(2026, 1, int(name[1]-'0'), 0, 0, 0, 0, time.UTC), Whole: true, Attached: true}
 	if name[0] == 'o' {

@@ -180,7 +180,7 @@ func TestQueue(t *testing.T) {
 	}
 }
 
-// A batch that is sent without a transaction is one by itself.
+// A batch that is sent outside a transaction runs as its own transaction.
 func TestQueueWithoutATransaction(t *testing.T) {
 	t.Parallel()
 	ctx, conn := t.Context(), connect(t)

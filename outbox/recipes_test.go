@@ -71,7 +71,7 @@ func TestRecipes(t *testing.T) {
 		}
 	}
 
-	// Here is the same event as the package writes it.
+	// Write the same event with the package.
 	err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 		return outbox.Write(ctx, tx, outbox.Event{Type: "order.paid", OrderingKey: "order-17", Body: []byte(`{"name": "Zoë \\"}`)})
 	})

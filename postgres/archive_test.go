@@ -58,7 +58,7 @@ func TestRestoreBringsBackAllColumns(t *testing.T) {
 	}
 	before := f.rows(t)
 
-	// One ends between its day's export and its removal: it stays until it is exported, too.
+	// A message ends between the export and the removal of its day. It stays until it has been exported too.
 	f.exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
 	f.record(t, done(f.claim(t, 1)[0]))
 	if kept, err := f.RemoveDay(t.Context(), &day); err != nil || kept != 2 || f.messageIDs(t) != "late parked" {
@@ -99,7 +99,7 @@ func TestRestoreBringsBackAllColumns(t *testing.T) {
 		t.Errorf("there are %q, want what was restored gone again", f.messageIDs(t))
 	}
 
-	// Its key was forgotten, and the provider has sent it again.
+	// The message's key has expired, and the provider has sent the message again.
 	f.exec(t, `DELETE FROM inbox_biz_key; DELETE FROM inbox_key WHERE message_id = 'full'`)
 	f.readVersion(t)
 	f.insert(t, full)

@@ -73,7 +73,8 @@ func TestAuditOfDeliveries(t *testing.T) {
 	}
 }
 
-// TestAuditMasksSecrets shows before and after of a change, and that no secret is in the table.
+// TestAuditMasksSecrets checks that an entry has the values before and after a change, and that the table contains no
+// secret.
 func TestAuditMasksSecrets(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

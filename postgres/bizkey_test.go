@@ -21,7 +21,7 @@ func (f *fixture) keyed(id, key string) inbox.Message {
 	return m
 }
 
-// TestBizKey: which messages are one business fact, whatever their ids.
+// TestBizKey checks which messages count as the same business fact, regardless of their ids.
 func TestBizKey(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -273,7 +273,7 @@ func TestBizKeyGivenUp(t *testing.T) {
 		t.Fatal("the key was kept although all was discarded")
 	}
 
-	// A replay takes the key again, and leaves it with its discard.
+	// A replay takes the key again, and discarding the replay releases it.
 	if _, err := f.Replay(t.Context(), operator, winner, []int64{mail}); err != nil || holder() != winner {
 		t.Errorf("Replay = %v, and the key is %d's", err, holder())
 	}
@@ -296,7 +296,7 @@ func TestBizKeyGivenUp(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestBizKeyOfDeletedHandler: the leader's discards count as an operator's.
+// TestBizKeyOfDeletedHandler: a discard by the leader has the same effect as a discard by an operator.
 func TestBizKeyOfDeletedHandler(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -63,7 +63,7 @@ func TestBreakersAreAnnouncedOnce(t *testing.T) {
 	report("a", false, "breaker.closed books; ")
 }
 
-// TestTrialsAreTaken: of the instances whose breaker is open one may try the handler in each pause.
+// TestTrialsAreTaken: in each pause, only one of the instances with an open breaker may make a trial attempt.
 func TestTrialsAreTaken(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

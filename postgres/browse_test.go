@@ -81,7 +81,7 @@ ORDER BY finished_at DESC, id DESC, coalesce(handler_id, 0) DESC, claim_seq DESC
 	}
 }
 
-// TestLedgersWalkInSteps: a filter that matches next to nothing gives short pages, and loses no row.
+// TestLedgersWalkInSteps: a filter with very few matches returns short pages, and loses no row.
 func TestLedgersWalkInSteps(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -105,7 +105,7 @@ SELECT n, 1, 1, now(), now() - n * interval '1 millisecond', n, 'DONE', CASE WHE
 	}
 }
 
-// TestLedgersBeginWhereTheyAreAsked: a page up to a time doesn't walk there through all that came later.
+// TestLedgersBeginWhereTheyAreAsked: a page with an end time doesn't scan the rows after that time.
 func TestLedgersBeginWhereTheyAreAsked(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -182,7 +182,7 @@ func TestLookUp(t *testing.T) {
 	}
 }
 
-// kinds returns the kinds of a timeline's events and checks that they are in order of time.
+// kinds returns the kinds of a timeline's events and checks that they are in chronological order.
 func kinds(t *testing.T, f *fixture, id int64) (string, *inbox.Timeline) {
 	t.Helper()
 	line, err := f.Timeline(t.Context(), id)

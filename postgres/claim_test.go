@@ -74,7 +74,8 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 	}
 }
 
-// An ANALYZE during a large INSERT sees many pages and no rows. A claim reads the head of the index even so, and not the backlog.
+// An ANALYZE during a large INSERT sees many pages and no rows. A claim must still read only the head of the index,
+// not the backlog.
 func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

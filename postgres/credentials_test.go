@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// everyCredential has a secret of each kind, with the word planted in it.
+// everyCredential has a secret of each kind, and each secret contains the marker word.
 func everyCredential() *inbox.Credentials {
 	return &inbox.Credentials{
 		Headers: []inbox.CredentialHeader{{Name: "X-Key", Value: "planted-header"}},
@@ -70,7 +70,7 @@ func TestCredentialsAreSealed(t *testing.T) {
 		t.Errorf("after Rekey %v", h.Credentials.Kinds())
 	}
 
-	// Without the key they can't be used, and a change of something else keeps them.
+	// Without the key, the credentials can't be used. Changing another field preserves them.
 	one := v.open(t, ring(t, key[0]))
 	if h := read(one); h.Credentials.Sealed == "" || !strings.Contains(h.SecretFault, "not configured: two") {
 		t.Errorf("without the key %v, fault %q", h.Credentials.Kinds(), h.SecretFault)

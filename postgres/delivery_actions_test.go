@@ -40,7 +40,7 @@ func (f *fixture) ledger(t *testing.T, id inbox.DeliveryID) []string {
 	return list
 }
 
-// TestOperatorTransitions walks the transitions of the table of states that operators make, with their guards.
+// TestOperatorTransitions tests each operator transition in the state table, with its guards.
 func TestOperatorTransitions(t *testing.T) {
 	for _, test := range []struct {
 		name    string
@@ -234,7 +234,7 @@ func TestReplayUnrouted(t *testing.T) {
 	if got := f.read(t, replayed[0].DeliveryID); got != want {
 		t.Errorf("the delivery is %+v, want %+v", got, want)
 	}
-	// It has reached no handler when it came, so others can still be named.
+	// The message reached no handler when it arrived, so other handlers can still be named.
 	if replayed, err = f.Replay(t.Context(), operator, id, []int64{f.handler}); err != nil || len(replayed) != 1 {
 		t.Errorf("Replay to a named handler = %+v, %v", replayed, err)
 	}
@@ -390,7 +390,7 @@ func TestTokens(t *testing.T) {
 	}
 }
 
-// history gives every status there is, on several days and two handlers.
+// history creates every possible status, across several days and two handlers.
 func (f *fixture) history(t *testing.T) (other int64) {
 	t.Helper()
 	other = f.addHandler(t, "other")
@@ -537,7 +537,7 @@ WHERE s.handler_id IS NOT NULL AND `+test.where+` ORDER BY s.id DESC, s.handler_
 	}
 }
 
-// TestFailedDeliveries: the filters of deliveries by their attempts, alone and with others.
+// TestFailedDeliveries tests the delivery filters on attempts, alone and combined with other filters.
 func TestFailedDeliveries(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -5,7 +5,7 @@ import "time"
 // MigrateFrom is Migrate with other files, such as a later release might have.
 var MigrateFrom = migrate
 
-// ClaimReady is the statement of Claim, so that a test can have it explained.
+// ClaimReady exports the statement of Claim, so that a test can EXPLAIN it.
 const ClaimReady = claimReady
 
 // MendPending exports the statement that the leader runs twice a minute, so that a test can EXPLAIN it.

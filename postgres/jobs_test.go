@@ -82,7 +82,7 @@ func (f *fixture) job(t *testing.T, id int64) inbox.Job {
 	return j
 }
 
-// counts is selected, moved and skipped of a job.
+// counts returns a job's selected, moved and skipped counts.
 func counts(j inbox.Job) [3]int64 { return [3]int64{j.Selected, j.Moved, j.Skipped} }
 
 func TestJobActsOnWhatIsParked(t *testing.T) {
@@ -221,7 +221,7 @@ func TestJobSkipsWhatHasMovedOn(t *testing.T) {
 	if err != nil || len(selection.Messages) != 4 || selection.Next != 0 {
 		t.Fatalf("SelectForJob = %+v, %v", selection, err)
 	}
-	// One was retried by hand, one failed again since, and is parked by a later claim.
+	// One delivery was retried manually. Another has failed again and was parked by a later claim.
 	at := func(i int) inbox.DeliveryID {
 		return inbox.DeliveryID{Message: selection.Messages[i].ID, Handler: f.handler}
 	}
@@ -236,7 +236,7 @@ func TestJobSkipsWhatHasMovedOn(t *testing.T) {
 	if now := f.job(t, j.ID); counts(now) != [3]int64{4, 2, 2} || now.Status != inbox.JobEnded {
 		t.Errorf("the job is %+v", now)
 	}
-	// The same page again, as a second leader would: nothing.
+	// Running the same page again, as a second leader would, changes nothing.
 	if moved, err := f.MoveForJob(t.Context(), j, page); !errors.Is(err, inbox.ErrConflict) || moved != 0 {
 		t.Errorf("MoveForJob again = %d, %v, want a conflict", moved, err)
 	}
@@ -494,7 +494,7 @@ func TestJobKeepsOrder(t *testing.T) {
 	}
 }
 
-// TestJobOfAnEarlierBuild: it goes from the newest message down, and is finished so.
+// TestJobOfAnEarlierBuild: such a job runs from the newest message to the oldest, and is finished in that order.
 func TestJobOfAnEarlierBuild(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

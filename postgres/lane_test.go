@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// ordered is a message of an ordering key, to a handler that keeps the order.
+// ordered returns a message with an ordering key, for a handler that preserves order.
 func (f *fixture) ordered(id, key string) inbox.Message {
 	m := f.message(id)
 	m.OrderingKey = key
@@ -25,7 +25,7 @@ func (f *fixture) ordered(id, key string) inbox.Message {
 	return m
 }
 
-// keepOrder makes the fixture's handler keep the order.
+// keepOrder turns on ordered delivery for the fixture's handler.
 func (f *fixture) keepOrder(t *testing.T, parked inbox.WhenParked) {
 	t.Helper()
 	f.exec(t, `UPDATE handler SET ordering = 'key', when_parked = $1 WHERE id = $2`, string(parked), f.handler)
@@ -47,8 +47,8 @@ SELECT status FROM delivery_status JOIN inbox_message AS m USING (id) WHERE m.or
 	return strings.Join(statuses, " ")
 }
 
-// TestLanes: whatever ends, parks or brings back a delivery moves its lane on, and nothing else does. Each starts with three messages of a key, the
-// first of them claimed.
+// TestLanes: a lane advances only when a delivery ends, is parked or is brought back. Each case starts with three
+// messages of one key, and the first is claimed.
 func TestLanes(t *testing.T) {
 	t.Parallel()
 	retry := func(t *testing.T, f *fixture, c inbox.Claim) {
@@ -257,7 +257,7 @@ func TestLanes(t *testing.T) {
 	}
 }
 
-// TestLanesOfOthers: a key's order is one source's and one handler's, and messages without a key have none.
+// TestLanesOfOthers: ordering applies per source, handler and key. Messages without a key are unordered.
 func TestLanesOfOthers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -379,7 +379,7 @@ func TestOrderUnderContention(t *testing.T) {
 		t.Errorf("%d lanes are left", n)
 	}
 	f.checkClean(t)
-	// A session counts its deadlocks when it ends at the latest.
+	// A session reports its deadlocks at the latest when it ends.
 	f.Close()
 	for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`) > 0 {
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// hour returns a time of a day that is long over.
+// hour returns a time on a day in the distant past.
 func hour(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
 
-// inOrder is a delivery that the handler took, as one with the guard reports it.
+// inOrder returns a successful result, as reported for a handler with the ordering guard.
 func inOrder(c inbox.Claim, key string, at time.Time) inbox.Result {
 	r := done(c)
 	r.InOrder = inbox.InOrder{Key: key, EventTime: at}

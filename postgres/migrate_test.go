@@ -43,7 +43,7 @@ func tables(t *testing.T, conn *pgx.Conn) int {
 	return n
 }
 
-// applied returns the versions that goose has written down.
+// applied returns the versions that goose has recorded.
 func applied(t *testing.T, conn *pgx.Conn) []int64 {
 	t.Helper()
 	rows, err := conn.Query(t.Context(), `SELECT version_id FROM goose_db_version WHERE version_id > 0 ORDER BY id`)
@@ -155,8 +155,8 @@ func next(statements string) fstest.MapFS {
 	return fstest.MapFS{"90001_next.sql": {Data: []byte(statements)}}
 }
 
-// TestMigrateBesideWork: while a backup reads the tables that a migration changes, messages come in and go out, and they do so on the
-// new schema.
+// TestMigrateBesideWork: while a backup reads the tables that a migration changes, messages are still ingested and
+// delivered. The same is true on the new schema.
 func TestMigrateBesideWork(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// quarantine keeps a request and returns its number.
+// quarantine stores a request and returns its number.
 func (f *fixture) quarantine(t *testing.T, q inbox.Quarantined) int64 {
 	t.Helper()
 	if q.SourceID == 0 {
@@ -121,7 +121,7 @@ func TestAcceptIsOneTransaction(t *testing.T) {
 	if n := f.value(t, `SELECT id FROM inbox_biz_key JOIN inbox_message USING (id, received_at)`); n != id {
 		t.Errorf("the business key is message %d's, want %d's", n, id)
 	}
-	// By number and by time they are from before the message that came later.
+	// By number and by time, the accepted messages precede the message that arrived later.
 	page, err := f.ListMessages(t.Context(), inbox.Filter{To: time.Now().Add(-25 * time.Hour)}, inbox.DeliveryID{}, 10)
 	if err != nil || len(page.Items) != 2 || page.Items[0].MessageID != "three" || page.Items[1].MessageID != "one" {
 		t.Errorf("the messages of yesterday are %+v, %v", page.Items, err)
@@ -132,7 +132,8 @@ func TestAcceptIsOneTransaction(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestQuarantineIsSealed: heads are sealed, follow a new key, and are left out where there is none.
+// TestQuarantineIsSealed: request heads are encrypted, are re-encrypted with a new key, and are omitted if there is no
+// key.
 func TestQuarantineIsSealed(t *testing.T) {
 	t.Parallel()
 	entries := make([]string, 2)
@@ -219,7 +220,7 @@ func TestSourceStats(t *testing.T) {
 	count(3, 1)
 	count(0, 4)
 	check(3, 5, false)
-	// The clock goes round the slots once.
+	// The clock wraps around all slots once.
 	f.exec(t, `UPDATE source_traffic SET minute = minute - interval '16 minutes'`)
 	check(0, 0, false)
 	count(0, 2)

@@ -36,7 +36,7 @@ func TestPace(t *testing.T) {
 		instances.Wait()
 		f.exec(t, `UPDATE handler_pace SET given_until = given_until - interval '0.1 s'`) // as if that had passed
 	}
-	// Real time passes as well, and the beginning brings a quarter of a second's.
+	// Real time passes too, and the bucket starts with a quarter of a second's quota.
 	passed := time.Since(started).Seconds() + 0.1*steps
 	if n := float64(given.Load()); n < rate*0.1*(steps-1) || n > rate*(passed+0.25)+1 {
 		t.Errorf("%v attempts in %v s, want %d a second", n, passed, rate)

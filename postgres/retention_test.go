@@ -72,7 +72,7 @@ func (f *fixture) sweep(t *testing.T, table inbox.SweptTable, days int) int64 {
 	return sweep.Deleted
 }
 
-// oldPartitions counts the days that are past the 30 of a source.
+// oldPartitions counts the days that are past a source's 30-day retention.
 func (f *fixture) oldPartitions(t *testing.T) int64 {
 	t.Helper()
 	return f.value(t, `
@@ -90,8 +90,8 @@ func (f *fixture) messageIDs(t *testing.T) string {
 	return strings.Join(ids, " ")
 }
 
-// TestRetentionKeepsUnfinishedWork: a day goes as a whole, but for work that isn't finished; that has its message, its key and
-// its attempts until it is.
+// TestRetentionKeepsUnfinishedWork: a day is removed as a whole, except for unfinished deliveries. They keep their
+// message, key and attempts until they finish.
 func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -174,7 +174,7 @@ func TestRetentionBySource(t *testing.T) {
 	if n := f.value(t, `SELECT count(*) FROM outcome WHERE source_id = $1`, f.source); n != 0 {
 		t.Errorf("%d outcomes of the source are left", n)
 	}
-	// The ledger has no row of unfinished work, and isn't gone through again.
+	// The ledger has no rows for unfinished work, and isn't scanned again.
 	if n := f.value(t, `SELECT count(*) FROM partition_expiry WHERE source_id = $1 AND partition LIKE 'outcome%' AND again_at < 'infinity'`, f.source); n != 0 {
 		t.Errorf("%d days of outcomes are to be looked at again", n)
 	}
@@ -186,7 +186,7 @@ func TestRetentionBySource(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestRetentionIsResumed: an instance may be killed after each step, and rows that come between two are not lost.
+// TestRetentionIsResumed: an instance may be killed after any step, and rows that arrive between steps are not lost.
 func TestRetentionIsResumed(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -195,7 +195,7 @@ func TestRetentionIsResumed(t *testing.T) {
 	f.age(t, 40)
 	day := f.day(t, "inbox_message")
 
-	// It was detached though it has a row: that came after the day was emptied.
+	// The partition was detached although it has a row, which arrived after the day was emptied.
 	f.exec(t, `ALTER TABLE inbox_message DETACH PARTITION `+day.Partition)
 	day = f.day(t, "inbox_message")
 	if kept, err := f.RemoveDay(t.Context(), &day); err != nil || kept != 0 || f.messageIDs(t) != "taken" {
@@ -280,7 +280,7 @@ func (f *fixture) day(t *testing.T, table string) inbox.ExpiredDay {
 	return days[i]
 }
 
-// TestSweepAuditAndJobs: only the leader's sweep removes rows of the audit, and only old ones.
+// TestSweepAuditAndJobs: only the leader's sweep removes audit rows, and only old ones.
 func TestSweepAuditAndJobs(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestReach: globs become the numbers of sources and handlers, deleted ones as well.
+// TestReach: globs resolve to the ids of sources and handlers, including deleted ones.
 func TestReach(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -51,7 +51,7 @@ func (v *vault) stored(t *testing.T) string {
 	return text
 }
 
-// loaded returns the shop as ingest gets it.
+// loaded returns the source "shop" as ingest receives it.
 func loaded(t *testing.T, db *postgres.DB) *inbox.Source {
 	t.Helper()
 	snapshots := db.Snapshots()
@@ -97,7 +97,7 @@ func TestSecretsAreSealedAndSealedAgain(t *testing.T) {
 		t.Errorf("loaded %d secrets, fault %q", len(s.Secrets), s.SecretFault)
 	}
 
-	// A secret that an earlier release stored as it was given works, and is sealed with the others.
+	// A secret that an earlier release stored unencrypted still works, and is sealed with the other secrets.
 	if _, err := v.pool.Exec(t.Context(), `INSERT INTO source (name, provider, secrets) VALUES ('old', 'stripe', '{a plain text}')`); err != nil {
 		t.Fatal(err)
 	}
@@ -132,7 +132,7 @@ func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 	if s := loaded(t, two); len(s.Secrets) != 0 || !strings.Contains(s.SecretFault, "not configured: one") {
 		t.Errorf("loaded %d secrets, fault %q", len(s.Secrets), s.SecretFault)
 	}
-	// A change of something else keeps it.
+	// Changing another field preserves the secret.
 	changed, err := two.ChangeSource(t.Context(), operator, "shop", func(s *inbox.Source, _ time.Time) error { s.Enabled = true; return nil })
 	if err != nil || changed.SecretFault == "" {
 		t.Fatalf("ChangeSource = %v; the fault must be told", err)
@@ -150,7 +150,7 @@ func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 	if s := loaded(t, one); len(s.Secrets) != 0 || s.SecretFault == "" {
 		t.Errorf("another row's secret is used: fault %q", s.SecretFault)
 	}
-	// Rotation without an overlap leaves it behind.
+	// Rotation without an overlap drops the secret.
 	rotated, err := two.ChangeSourceSecrets(t.Context(), operator, inbox.SourceSecretRotate, "shop", func(s *inbox.Source, now time.Time) error {
 		s.Secrets, s.SecretInfo = inbox.RotateSecrets(s.Secrets, s.SecretInfo, "fresh", now, 0)
 		return nil
@@ -270,7 +270,7 @@ func TestSecretEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// Another key seals both, and ids and ends stay.
+	// Another key seals both secrets. Their ids and end times don't change.
 	both := v.open(t, ring(t, key[1], key[0]))
 	if n, err := both.Rekey(t.Context(), operator); err != nil || n != 6 {
 		t.Fatalf("Rekey = %d, %v, want 4 secrets and 2 access keys", n, err)
@@ -304,7 +304,7 @@ func TestSecretEnds(t *testing.T) {
 	}
 	version := snapshots.Current().Version
 	for _, table := range []string{"source", "handler"} {
-		// The trigger would make a new version.
+		// The trigger would create a new version.
 		_, err := v.pool.Exec(t.Context(), `ALTER TABLE `+table+` DISABLE TRIGGER bump;
 UPDATE `+table+` SET secret_info = jsonb_set(secret_info, '{1,not_after}', to_jsonb(now())); ALTER TABLE `+table+` ENABLE TRIGGER bump`)
 		if err != nil {
@@ -333,7 +333,7 @@ UPDATE `+table+` SET secret_info = jsonb_set(secret_info, '{1,not_after}', to_js
 	}
 }
 
-// TestSecretEndsInMemory: a snapshot that stays current drops a secret when its end comes, by the database's time.
+// TestSecretEndsInMemory: a snapshot that stays current drops a secret when it expires by the database's clock.
 func TestSecretEndsInMemory(t *testing.T) {
 	t.Parallel()
 	v := newVault(t)
@@ -392,7 +392,7 @@ func TestSecretsOfAnEarlierBuild(t *testing.T) {
 		t.Fatalf("Source = %+v, %v", s, err)
 	}
 	s, err = db.ChangeSource(t.Context(), operator, "shop", func(s *inbox.Source, _ time.Time) error {
-		s.Secrets = append(s.Secrets[1:], "b") // the other way round: the ids go with their secrets
+		s.Secrets = append(s.Secrets[1:], "b") // reversed: the ids stay with their secrets
 		return nil
 	})
 	if err != nil || s.SecretInfo[0].ID != "unnamed-2" || s.SecretInfo[1].ID != "unnamed-1" || s.SecretInfo[0].Kind != inbox.SecretSealed {

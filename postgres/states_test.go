@@ -20,7 +20,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// fixture is a database with one source and one handler that takes everything.
+// fixture is a database with one source and one handler that subscribes to everything.
 type fixture struct {
 	*postgres.DB
 	pool    *pgxpool.Pool
@@ -445,7 +445,7 @@ func TestIngestTransitions(t *testing.T) {
 		t.Errorf("got %+v, want PENDING and due", got)
 	}
 
-	// 3: it is there already, with the same bytes and with others.
+	// 3: the message already exists. It is sent again with the same body and with a different one.
 	if again := f.insert(t, f.message("m1"))[0]; again != (inbox.Stored{ID: first.ID, Duplicate: true}) {
 		t.Errorf("Insert = %+v, want a duplicate of %d", again, first.ID)
 	}
@@ -687,8 +687,8 @@ func TestWholeSchedule(t *testing.T) {
 	f.checkClean(t)
 }
 
-// TestStoredAsClaimed: a delivery can be stored under its processor's claim, with business keys or without, and then goes the usual
-// way. A duplicate has none.
+// TestStoredAsClaimed: a delivery can be stored already claimed by its processor, with or without business keys, and
+// then proceeds normally. A duplicate gets no delivery.
 func TestStoredAsClaimed(t *testing.T) {
 	f := newFixture(t)
 	second := f.addHandler(t, "stock")

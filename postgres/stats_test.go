@@ -97,7 +97,7 @@ SELECT n, $1, now(), now() - interval '1 hour', 'UNROUTED' FROM generate_series(
 	if s.Backlog[inbox.Pending] != (inbox.Count{N: 60000, AtLeast: true}) || !s.Unfinished.Estimated || s.Unfinished.N < 61000 {
 		t.Errorf("backlog %+v, unfinished %+v", s.Backlog, s.Unfinished)
 	}
-	// One each millisecond, and the time since they were made on top.
+	// One per millisecond, plus the time since they were created.
 	if !s.Ended.Estimated || s.Ended.PerMinute > 60_001 || s.Ended.PerMinute <= 0 || s.Received.Estimated {
 		t.Errorf("ended %+v, received %+v", s.Ended, s.Received)
 	}

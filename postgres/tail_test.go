@@ -128,7 +128,7 @@ func TestTail(t *testing.T) {
 	}
 }
 
-// TestTailAfterTheClockWasSetBack: marks that lie ahead, as they do then, hide nothing.
+// TestTailAfterTheClockWasSetBack: marks that are in the future after a clock change hide no events.
 func TestTailAfterTheClockWasSetBack(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -195,7 +195,7 @@ SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message`, f.hand
 	}
 }
 
-// storeIn stores a message in a transaction of the caller's.
+// storeIn stores a message in the caller's transaction.
 func (f *fixture) storeIn(ctx context.Context, tx pgx.Tx, id string) error {
 	_, err := tx.Exec(ctx, `
 INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
@@ -273,8 +273,8 @@ func (f *fixture) followed(ctx context.Context, tail *tailer) (inbox.TailPage, e
 	return f.TailUntil(ctx, inbox.Filter{}, tail.position, other)
 }
 
-// TestTailUnderLoad: writers commit in any order, and readers are cut off after any event and continue after it. None
-// loses anything, none sees anything twice.
+// TestTailUnderLoad: writers commit in any order, and readers disconnect after any event and resume from it. No reader
+// misses an event or sees one twice.
 func TestTailUnderLoad(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

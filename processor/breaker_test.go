@@ -17,7 +17,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// queue is a database of deliveries, in memory.
+// queue is an in-memory database of deliveries.
 type queue struct {
 	mu      sync.Mutex
 	waiting []inbox.Claim // by due time
@@ -308,7 +308,7 @@ func TestOneTrialForAllInstances(t *testing.T) {
 	})
 }
 
-// TestTooOldIsParked: a message that can't be tried again within its handler's maximum age waits for a person instead.
+// TestTooOldIsParked: a message is parked if its next retry would exceed its handler's maximum age.
 func TestTooOldIsParked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(7, 1)

@@ -96,7 +96,7 @@ func TestStopDoesntWaitForExpress(t *testing.T) {
 	})
 }
 
-// TestExpressLeavesRoom: while older deliveries wait, new ones have half of the room at most.
+// TestExpressLeavesRoom: while older deliveries wait, new ones get at most half of the capacity.
 func TestExpressLeavesRoom(t *testing.T) {
 	var l slotQueue
 	if room := l.capacity(8, time.Now()); room != 8 {
@@ -178,7 +178,7 @@ func TestBreakerOpensMeanwhile(t *testing.T) {
 	})
 }
 
-// changing is a snapshot that another one takes the place of.
+// changing is a snapshot that can be replaced.
 type changing struct{ atomic.Pointer[inbox.Snapshot] }
 
 func (c *changing) Current() *inbox.Snapshot { return c.Load() }

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Pace gives out attempts as postgres.DB does.
+// Pace grants attempts as postgres.DB does.
 func (q *queue) Pace(_ context.Context, asks []inbox.PaceAsk) (given []inbox.Pace, _ error) {
 	time.Sleep(q.slow)
 	q.mu.Lock()
@@ -52,7 +52,7 @@ func TestRateOfAllInstances(t *testing.T) {
 	}
 }
 
-// TestHangingHandlerDelaysNoOther: each of its attempts lasts for the timeout, and the other handler never notices.
+// TestHangingHandlerDelaysNoOther: every attempt of one handler times out, and the other handler isn't affected.
 func TestHangingHandlerDelaysNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const messages = 500
@@ -83,7 +83,7 @@ func TestHangingHandlerDelaysNoOther(t *testing.T) {
 	})
 }
 
-// TestSlowLookUpDelaysNoOther: a handler waits for its own attempts only, and not while it has some left.
+// TestSlowLookUpDelaysNoOther: a handler waits only for its own attempt quota, and only when it has none left.
 func TestSlowLookUpDelaysNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		limited, free := books(inbox.Breaker{}), books(inbox.Breaker{})

@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// fakeLedger takes results and fails on cue.
+// fakeLedger records results and fails on demand.
 type fakeLedger struct {
 	Store
 	mu       sync.Mutex

@@ -25,8 +25,8 @@ type fakeOutbox struct {
 	ended   map[int64]inbox.Verdict
 	claims  int
 	foreign bool // another instance still has an ordered task
-	lost    bool // the next claim is done, but its answer doesn't come
-	endless bool // sweeps and counts take longer than they may
+	lost    bool // the next claim succeeds, but its response is lost
+	endless bool // sweeps and counts exceed their time limit
 	sweeps  int
 	counts  int
 }

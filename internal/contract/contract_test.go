@@ -42,7 +42,7 @@ components:
     Author: {type: object, properties: {name: {type: string}}}
 `
 
-// TestTransport: each exchange has at most one mistake, and it is found.
+// TestTransport: each exchange has at most one contract violation, which must be detected.
 func TestTransport(t *testing.T) {
 	c, err := contract.Parse([]byte(document))
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// throwaway is for clusters whose data need not survive the machine.
+// throwaway is the configuration for clusters whose data need not survive a machine crash.
 var throwaway = map[string]string{"fsync": "off", "shared_buffers": "16MB"}
 
 // testDir returns a folder that the server's user can access. For root, t.TempDir is not such a folder.
@@ -72,7 +72,7 @@ func startCopy(t *testing.T, o Options) *Cluster {
 	return start(t, o)
 }
 
-// start starts a cluster that is gone when the test ends.
+// start starts a cluster that is removed when the test ends.
 func start(t *testing.T, o Options) *Cluster {
 	t.Helper()
 	if o.Settings == nil {
@@ -187,7 +187,7 @@ func TestSecondStartKeepsDataAndTakesNewSettings(t *testing.T) {
 	}
 }
 
-// parent is a process that runs a cluster and can be killed. It is this test binary again.
+// parent is a process that runs a cluster and can be killed. It is a second run of this test binary.
 type parent struct{ cmd *exec.Cmd }
 
 const (
@@ -332,7 +332,7 @@ func TestInterruptedInitdb(t *testing.T) {
 		if errors.Is(err, os.ErrNotExist) {
 			break
 		}
-		if tries == 10 { // on a busy machine a kill may come too late, but not each time
+		if tries == 10 { // on a busy machine, some kills may come too late, but not all
 			t.Fatalf("the data are in place: %v", err)
 		}
 	}

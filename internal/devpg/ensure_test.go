@@ -30,7 +30,7 @@ func fakePrograms(t *testing.T, bin, version string) {
 	}
 }
 
-// lookIn stands for a PATH of one folder.
+// lookIn simulates a PATH with one folder.
 func lookIn(dir string) func(string) (string, error) {
 	return func(program string) (string, error) {
 		path := filepath.Join(dir, program)

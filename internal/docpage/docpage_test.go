@@ -110,8 +110,8 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// TestValid reads the pages as a strict parser does: elements nest and end, ids are unique, links lead somewhere within the page, and
-// the policy allows the style and nothing else.
+// TestValid parses the pages strictly: elements are nested and closed, ids are unique, links point to targets in the
+// page, and the policy allows only the stylesheet.
 func TestValid(t *testing.T) {
 	large, err := os.ReadFile("../../openapi.yaml")
 	if err != nil {

@@ -107,7 +107,7 @@ func rules(t *testing.T, entries ...string) egress.Rules {
 	return parsed
 }
 
-// TestDial connects for real: what is allowed is reached, what is denied is not.
+// TestDial makes real connections: allowed addresses are reached, and denied addresses are not.
 func TestDial(t *testing.T) {
 	t.Parallel()
 	conn, err := egress.New(egress.Policy{}).DialContext(t.Context(), "tcp", listen(t).Addr().String())
@@ -135,8 +135,8 @@ func TestDial(t *testing.T) {
 	}
 }
 
-// TestSpellings tries the ways of writing an IPv4 address that inet_aton knows. The system's resolver
-// may understand them (glibc does) or not (Go's own): either way nothing is reached.
+// TestSpellings tries the IPv4 notations that inet_aton accepts. The resolver may understand them (glibc does) or not
+// (Go's own). In both cases no connection is made.
 func TestSpellings(t *testing.T) {
 	t.Parallel()
 	ln := listen(t)
@@ -185,7 +185,7 @@ func TestSpellings(t *testing.T) {
 	})
 }
 
-// TestRebinding has a name that is harmless when first looked up and denied from then on.
+// TestRebinding uses a name that first resolves to an allowed address and then to a denied one.
 func TestRebinding(t *testing.T) {
 	t.Parallel()
 	ln := listen(t)
@@ -212,7 +212,7 @@ func TestRebinding(t *testing.T) {
 	}
 }
 
-// TestSeveralAddresses passes over the denied address of a name and connects to its other one.
+// TestSeveralAddresses checks that a name's denied address is skipped and its other address is used.
 func TestSeveralAddresses(t *testing.T) {
 	t.Parallel()
 	ln := listen(t)
@@ -262,7 +262,7 @@ func listen(t *testing.T) *listener {
 	return ln
 }
 
-// fakeDNS resolves every name to the addresses that answer returns; to none at all if it returns none.
+// fakeDNS resolves every name to the addresses that answer returns, which may be none.
 func fakeDNS(answer func() []netip.Addr) *net.Resolver {
 	return &net.Resolver{
 		PreferGo: true,
@@ -278,8 +278,7 @@ func fakeDNS(answer func() []netip.Addr) *net.Resolver {
 	}
 }
 
-// serveDNS answers one question as DNS over TCP does (RFC 1035 section 4.2.2): each message has its
-// length before it.
+// serveDNS answers one DNS query over TCP, where each message has a length prefix (RFC 1035 section 4.2.2).
 func serveDNS(conn net.Conn, addrs []netip.Addr) error {
 	var length [2]byte
 	if _, err := io.ReadFull(conn, length[:]); err != nil {

@@ -113,7 +113,7 @@ func TestProxy(t *testing.T) {
 	}
 }
 
-// TestProxyDenied: a proxy is no way around the rules.
+// TestProxyDenied: a proxy doesn't bypass the rules.
 func TestProxyDenied(t *testing.T) {
 	t.Parallel()
 	p := newProxy(t, false)

@@ -39,7 +39,7 @@ func (s *service) relay(t *testing.T, name string) *relay {
 	return &relay{Store: store, name: name}
 }
 
-// lead makes the relay the one for ordered tasks.
+// lead makes this relay the leader for ordered tasks.
 func (r *relay) lead(t *testing.T) *relay {
 	t.Helper()
 	if term, err := r.Lead(t.Context(), r.name, time.Hour); err != nil || term == 0 {
@@ -60,7 +60,7 @@ func (r *relay) claim(t *testing.T, track int64, free int, bound time.Time) ([]i
 	return claims, now
 }
 
-// kinds are the types of the claimed tasks, in the order in which they were claimed.
+// kinds returns the types of the claimed tasks, in claim order.
 func (r *relay) kinds(t *testing.T, claims []inbox.Claim) string {
 	t.Helper()
 	messages, err := r.Messages(t.Context(), claims)
@@ -389,7 +389,8 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 	}
 }
 
-// An ANALYZE during a large INSERT sees many pages and no rows. A claim reads the head of the index even so, and not the backlog.
+// An ANALYZE during a large INSERT sees many pages and no rows. A claim must still read only the head of the index,
+// not the backlog.
 func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 	t.Parallel()
 	s := newService(t)

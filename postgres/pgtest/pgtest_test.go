@@ -27,7 +27,7 @@ func connect(t *testing.T, url string) *pgx.Conn {
 	return conn
 }
 
-// value returns the one value that the query gives.
+// value returns the query's single value.
 func value[T any](t *testing.T, url, query string, args ...any) T {
 	t.Helper()
 	var got T
@@ -91,7 +91,7 @@ func TestNewDropsItsDatabase(t *testing.T) {
 	}
 }
 
-// TestTemplateInterrupted: one that was not finished is made again, and old ones go.
+// TestTemplateInterrupted: an unfinished template is recreated, and old templates are dropped.
 func TestTemplateInterrupted(t *testing.T) {
 	t.Parallel()
 	c := Cluster(t, nil)
@@ -188,7 +188,7 @@ func TestRunProcess(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A server of the test's own, which it has no time to clean up.
+	// Start a private server, which the test will have no time to clean up.
 	c, err := ownCluster(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -200,7 +200,8 @@ func TestRunProcess(t *testing.T) {
 	os.Exit(0)
 }
 
-// TestRunEnds: the processes of a run share a server, which ends with the run, as does all that they left.
+// TestRunEnds: the processes of a run share a server. When the run ends, the server and all their leftovers are
+// removed.
 func TestRunEnds(t *testing.T) {
 	t.Parallel()
 	parent := t.TempDir()
@@ -274,14 +275,15 @@ func TestRunEnds(t *testing.T) {
 		}
 	}
 	for _, pid := range pids {
-		// Not its number: in a container, a zombie may keep that for a while.
+		// Don't check the pid: in a container, a zombie may keep it for a while.
 		if line := commandLine(pid); strings.Contains(line, parent) {
 			t.Errorf("server %d is alive after the run: %s", pid, line)
 		}
 	}
 }
 
-// commandLine returns that of a process, nothing that can be mistaken for one if it is gone or a zombie.
+// commandLine returns a process's command line. For an exited or zombie process, the result matches no real command
+// line.
 func commandLine(pid int) string {
 	if text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)); err == nil {
 		return string(text)
