@@ -103,7 +103,7 @@ func TestFirstRefusalIsReported(t *testing.T) {
 	refused := i.quarantined(t, 1)[0]
 	for _, args := range [][]string{{"sources", "list"}, {"sources", "get", "shop"}} {
 		text := i.command(t, 0, args...)
-		if !strings.Contains(text, "the secret isn't the one") || !strings.Contains(text, "quarantine get "+refused.ID) {
+		if !strings.Contains(text, "secret isn't the one") || !strings.Contains(text, "quarantine get "+refused.ID) {
 			t.Errorf("%v doesn't say what is wrong:\n%s", args, text)
 		}
 	}
