@@ -17,7 +17,7 @@ func TestJobs(t *testing.T) {
 	g.store(t, "first", "second", "third")
 	g.run(t, "books", inbox.VerdictPermanent)
 
-	const body = `{"action": "retry", "filter": {"handler": "books", "response_status": 500}, "pace": 7, "reason": "mended", "note": "ticket 8"`
+	const body = `{"action": "retry", "filter": {"handler": "books", "response_status": 500}, "pace": 7, "reason": "fixed", "note": "ticket 8"`
 	plan := into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs", body+`, "dry_run": true}`))
 	if plan.Deliveries != 3 || plan.AtLeast != nil || len(plan.Groups) != 1 || plan.Groups[0] != (api.JobGroup{Handler: "books", MessageType: "charge.paid", Deliveries: 3}) {
 		t.Errorf("the plan is %+v", plan)
@@ -26,7 +26,8 @@ func TestJobs(t *testing.T) {
 		t.Errorf("after a dry run there are %+v", list)
 	}
 	job := into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs", body+`}`))
-	if job.Status != api.JobRunning || job.By != "test" || *job.Reason != "mended" || *job.Note != "ticket 8" || job.Pace != 7 || *job.Filter.Handler != "books" ||
+	if job.Status != api.JobRunning || job.By != "test" || *job.Reason != "fixed" || *job.Note != "ticket 8" ||
+		job.Pace != 7 || *job.Filter.Handler != "books" ||
 		*job.Filter.Status != "MANUAL_REQUIRED" || *job.Filter.ResponseStatus != 500 || job.Filter.All != nil || job.Progress != 0 || job.CreatedAt.IsZero() {
 		t.Errorf("created %+v", job)
 	}

@@ -19,7 +19,7 @@ type queueCommand struct {
 	Messages    int      `default:"50000" help:"Number of messages to write to each queue and read back."`
 	Size        int      `default:"1000" help:"Size of each message body in bytes."`
 	Concurrency int      `default:"64" help:"Maximum number of concurrent deliveries, for both HTTP and queues."`
-	Connections int      `default:"128" help:"Number of client connections in the HTTP run that is used for comparison."`
+	Connections int      `default:"128" help:"Number of client connections when the same messages are sent as webhooks, for comparison with reading a queue."`
 	Rounds      int      `default:"5" help:"Number of rounds. The median of the rounds is reported."`
 	CPUProfile  string   `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server while it reads the last queue in the last round."`
 }

@@ -230,7 +230,7 @@ func (t *tokenSource) explain(err error) (inbox.Class, string) {
 				text += "; redirects are not followed; its Location is " + to
 			}
 		}
-		// RFC 6749 section 5.2 defines six error codes, which all look like invalid_client.
+		// RFC 6749 section 5.2 defines six error codes. All consist of lowercase letters and underscores.
 		code := answer.ErrorCode
 		if code != "" && len(code) <= 40 && strings.Trim(code, "abcdefghijklmnopqrstuvwxyz_") == "" {
 			text += " " + code

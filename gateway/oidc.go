@@ -45,7 +45,7 @@ func (f *OIDCSettings) check(adminURL string) error {
 		errs = append(errs, errors.New("--admin-url is missing: the OpenID provider redirects users there after sign-in"))
 	}
 	if len(f.OIDCRoles) == 0 {
-		errs = append(errs, errors.New("--oidc-roles is empty, so nobody could sign in"))
+		errs = append(errs, errors.New("--oidc-roles is empty, so no user could sign in"))
 	}
 	_, err := f.grants()
 	_, err2 := f.clientSecret()

@@ -132,7 +132,8 @@ func (h Headers) SecretID() string { return h.note(noteSecret) }
 // IsDerived reports whether inboxd derived the message's id from the request.
 func (h Headers) IsDerived() bool { return h.note(noteDerived) != "" }
 
-// DifferentFrom returns the earlier message that had this message's id and a different body, or 0 if there is none.
+// DifferentFrom returns the number of an earlier message with the same provider's id and a different body, or 0 if
+// there is none.
 func (h Headers) DifferentFrom() int64 {
 	from, _ := strconv.ParseInt(h.note(noteDifferent), 10, 64)
 	return from

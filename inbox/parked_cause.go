@@ -5,7 +5,7 @@ import "time"
 // ClassUnknown is used when no class was recorded, because a different release parked the delivery.
 const ClassUnknown Class = "unknown"
 
-// NoAnswer matches attempts without a response in filters, where a status of 0 matches any attempt.
+// NoAnswer is the status by which a filter selects attempts that got no response. A status of 0 selects all attempts.
 const NoAnswer = -1
 
 // ParkedCause is a group of one handler's parked deliveries whose last attempts failed in the same way.

@@ -8,8 +8,8 @@ var MigrateFrom = migrate
 // ClaimReady exports the statement of Claim, so that a test can EXPLAIN it.
 const ClaimReady = claimReady
 
-// MendPending exports the statement that the leader runs twice a minute, so that a test can EXPLAIN it.
-const MendPending = resetFuturePending
+// ResetFuturePending exports the statement that the leader runs twice a minute, so that a test can EXPLAIN it.
+const ResetFuturePending = resetFuturePending
 
 // ConnectTimeout bounds an attempt to connect.
 func (db *DB) ConnectTimeout() time.Duration { return db.pool.raw.Config().ConnConfig.ConnectTimeout }

@@ -146,7 +146,7 @@ FROM handler AS h, generate_series(%d, %d) AS n`, from, to))
 			if _, err := tx.Exec(t.Context(), `SET LOCAL enable_seqscan = off`); err != nil { // as the leader does
 				return err
 			}
-			explain := `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ` + postgres.MendPending
+			explain := `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ` + postgres.ResetFuturePending
 			return tx.QueryRow(t.Context(), explain).Scan(&explained)
 		})
 		if err != nil {

@@ -46,7 +46,8 @@ func (p *rateBudget) ask(free int, rate float64, backlog bool) int {
 }
 
 // applyRateLimit returns how many free slots a handler with a rate limit may use now. It never blocks. If the budget
-// is used up, it appends a request to asks, and the reply wakes the claim loop.
+// is used up, it appends an entry to asks, which requests more budget from the database. New budget wakes the claim
+// loop.
 func (p *Processor) applyRateLimit(
 	h *inbox.Handler, state *handlerState, free int, asks []inbox.PaceAsk,
 ) (int, []inbox.PaceAsk) {

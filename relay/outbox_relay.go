@@ -123,7 +123,8 @@ func (r *relay) Current() *inbox.Snapshot {
 	}
 }
 
-// claimable reports whether tasks of a track may be claimed now.
+// claimable reports whether tasks may be claimed now. track is one of the two pseudo-handlers that the processor
+// claims for: that of ordered tasks, or that of unordered tasks.
 func (r *relay) claimable(track *inbox.Handler) bool {
 	return !r.unavailable.Load() && (track.ID == inbox.PlainTasks || r.orderedEnabled.Load() && r.ordered.Load() == 0)
 }

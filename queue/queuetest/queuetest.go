@@ -63,7 +63,7 @@ func Run(t *testing.T, b Broker) {
 		{"another reader takes over", takesOver, true},
 		{"two instances keep the order", twoKeepOrder, true},
 		{"a batch is bounded in bytes", boundsBatch, b.PutUnusual != nil},
-		{"a batch that is held long is given to nobody", outlasts, b.Outlast != nil},
+		{"an unsettled batch is not redelivered", outlasts, b.Outlast != nil},
 		{"Next ends with its context", nextEnds, true},
 		{"a server that is silent is no empty queue", tellsSilence, true},
 		{"Close ends Next", closeEndsNext, true},
