@@ -6,18 +6,18 @@ import (
 )
 
 // compileAuthentic returns the check of signature and timestamp.
-func (s *spec) compileAuthentic(b *build, scheme scheme, ring *keyring) func(*call) Reason {
+func (s *spec) compileAuthentic(b *compiler, scheme scheme, ring *keyring) func(*requestState) Reason {
 	candidates := s.signature.compile(b)
 	fresh := s.timestamp.compile(b)
 	if s.signature.anyOrder {
 		scheme = anyOrderScheme{scheme}
 	}
 	inToken := s.timestamp.in != nil && s.timestamp.in.kind == inOpened
-	keyID := func(*call) (string, bool) { return "", true }
+	keyID := func(*requestState) (string, bool) { return "", true }
 	if s.signature.keyID != nil {
 		keyID = s.signature.keyID.compile(b)
 	}
-	authentic := func(c *call) Reason {
+	authentic := func(c *requestState) Reason {
 		if reason := candidates(c); reason != "" {
 			return reason
 		}
@@ -48,10 +48,10 @@ func (s *spec) compileAuthentic(b *build, scheme scheme, ring *keyring) func(*ca
 	}
 
 	// Each element has a signature of its own.
-	signed := &plan{}
+	signed := &scanPlan{}
 	at := signed.add(s.signature.each.path)
 	b.unsigned = compileAll(b, s.signature.unsigned)
-	return func(c *call) Reason {
+	return func(c *requestState) Reason {
 		found := make([]value, signed.slots())
 		if !signed.scan(c.decodedBody(), found) || found[at].kind != valueArray {
 			return SignedPartMissing
@@ -77,21 +77,21 @@ func (s *spec) compileAuthentic(b *build, scheme scheme, ring *keyring) func(*ca
 }
 
 // isUnsigned reports whether the current element is of a kind that the vendor never signs.
-func (b *build) isUnsigned(c *call) bool { return len(b.unsigned) > 0 && all(b.unsigned, c) }
+func (b *compiler) isUnsigned(c *requestState) bool { return len(b.unsigned) > 0 && all(b.unsigned, c) }
 
 // compile returns a function that finds the request's signatures and decodes them into c.candidates.
-func (s *signatureSpec) compile(b *build) func(*call) Reason {
+func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
 	decode := encodings[s.encoding].decode
 	lines := s.lines(b, s.in)
-	also := make([]func(*call) []string, len(s.also))
+	also := make([]func(*requestState) []string, len(s.also))
 	for i, p := range s.also {
 		also[i] = s.lines(b, p)
 	}
 	cut, whole := strings.CutPrefix, s.isWhole()
-	if s.in.showsCredentials() {
+	if s.in.isAuthorization() {
 		cut = cutScheme
 	}
-	addWithout := func(c *call, text, prefix string) bool {
+	addWithout := func(c *requestState, text, prefix string) bool {
 		text, ok := cut(text, prefix)
 		if !ok || text == "" {
 			return true
@@ -111,7 +111,7 @@ func (s *signatureSpec) compile(b *build) func(*call) Reason {
 		}
 		return true
 	}
-	add := func(c *call, text string) bool {
+	add := func(c *requestState, text string) bool {
 		for _, prefix := range s.prefixes {
 			if !addWithout(c, text, prefix) {
 				return false
@@ -120,7 +120,7 @@ func (s *signatureSpec) compile(b *build) func(*call) Reason {
 		return addWithout(c, text, s.prefix)
 	}
 	name := s.pairName(b)
-	return func(c *call) Reason {
+	return func(c *requestState) Reason {
 		c.candidates, c.pairs = c.candidates[:0], c.pairs[:0]
 		texts := lines(c)
 		if len(texts) > 1 && !s.repeated && s.in.kind != inHeaders {
@@ -188,7 +188,7 @@ func (s *signatureSpec) compile(b *build) func(*call) Reason {
 const anyPair = "*"
 
 // pairName returns the name of the pairs that are signatures; some vendors name them after the customer.
-func (s *signatureSpec) pairName(b *build) string {
+func (s *signatureSpec) pairName(b *compiler) string {
 	if of, ok := strings.CutPrefix(s.pairs.name, "config:"); ok {
 		name, _ := only(b.config[of])
 		return name
@@ -197,15 +197,15 @@ func (s *signatureSpec) pairName(b *build) string {
 }
 
 // lines returns a function that reads all texts in a signature's place.
-func (s *signatureSpec) lines(b *build, in *place) func(*call) []string {
+func (s *signatureSpec) lines(b *compiler, in *place) func(*requestState) []string {
 	switch in.kind {
 	case inHeader:
 		if s.isList() {
-			return func(c *call) []string { return s.rejoin(in.lines(c)) }
+			return func(c *requestState) []string { return s.rejoin(in.lines(c)) }
 		}
 		return in.lines
 	case inHeaders:
-		return func(c *call) []string {
+		return func(c *requestState) []string {
 			var texts []string
 			for name, lines := range c.req.Header {
 				if strings.HasPrefix(name, in.name) {
@@ -215,12 +215,12 @@ func (s *signatureSpec) lines(b *build, in *place) func(*call) []string {
 			return texts
 		}
 	case inQuery:
-		return func(c *call) []string { return c.parameters(in.name) }
+		return func(c *requestState) []string { return c.parameters(in.name) }
 	case inForm:
-		return func(c *call) []string { return c.formValues()[in.name] }
+		return func(c *requestState) []string { return c.formValues()[in.name] }
 	}
 	read := in.compile(b)
-	return func(c *call) []string {
+	return func(c *requestState) []string {
 		if text, ok := read(c); ok {
 			return []string{text}
 		}
@@ -229,16 +229,16 @@ func (s *signatureSpec) lines(b *build, in *place) func(*call) []string {
 }
 
 // compile returns the check that the request's time is within the tolerance.
-func (s *timestampSpec) compile(b *build) func(*call) Reason {
+func (s *timestampSpec) compile(b *compiler) func(*requestState) Reason {
 	if s.in == nil {
-		return func(*call) Reason { return "" }
+		return func(*requestState) Reason { return "" }
 	}
 	read, parse := s.in.compile(b), units[s.unit]
-	return func(c *call) Reason {
-		c.doubt = nil
+	return func(c *requestState) Reason {
+		c.unusableRaw = nil
 		text, ok := read(c)
 		switch {
-		case !ok && c.doubt != nil:
+		case !ok && c.unusableRaw != nil:
 			return TimestampMalformed
 		case !ok && s.optional:
 			return ""

@@ -27,7 +27,7 @@ type decoding struct {
 }
 
 // decodedBody returns the request's body, decoded.
-func (c *call) decodedBody() []byte {
+func (c *requestState) decodedBody() []byte {
 	d := &c.decoding
 	if !d.allowed {
 		return c.req.Body
@@ -41,10 +41,12 @@ func (c *call) decodedBody() []byte {
 }
 
 // isDecoded reports whether decoding has changed the body.
-func (c *call) isDecoded() bool { return c.decoding.done && !bytes.Equal(c.decoding.text, c.req.Body) }
+func (c *requestState) isDecoded() bool {
+	return c.decoding.done && !bytes.Equal(c.decoding.text, c.req.Body)
+}
 
 // document returns the bytes from which json places are read.
-func (c *call) document() []byte {
+func (c *requestState) document() []byte {
 	if c.asReceived {
 		return c.decodedBody()
 	}
@@ -54,16 +56,16 @@ func (c *call) document() []byte {
 func (r *Request) unpackLimit() int64 { return cmp.Or(r.BodyLimit, inbox.MaxUnpacked) }
 
 // isTooLarge reports whether the decompressed body exceeded the limit.
-func (c *call) isTooLarge() bool { return errors.Is(c.decoding.err, inbox.ErrUnpackedTooLarge) }
+func (c *requestState) isTooLarge() bool { return errors.Is(c.decoding.err, inbox.ErrUnpackedTooLarge) }
 
 // exceedsLimit reports whether the request must be refused because its decompressed body is too large. Without a
 // Content-Encoding header, the compressed bytes are the content (a file, for example), and the limit applies to them.
-func (c *call) exceedsLimit() bool {
+func (c *requestState) exceedsLimit() bool {
 	return c.isTooLarge() && c.req.BodyLimit > 0 && c.req.Header.Get("Content-Encoding") != ""
 }
 
 // whyUndecoded explains why an encoded body could not be decoded. It returns "" if there was no error.
-func (c *call) whyUndecoded() string {
+func (c *requestState) whyUndecoded() string {
 	switch {
 	case c.isTooLarge():
 		return fmt.Sprintf("the body is larger than %d bytes after decompression", c.req.unpackLimit())
@@ -74,7 +76,7 @@ func (c *call) whyUndecoded() string {
 }
 
 // whyNotJSON explains why the body could not be read as JSON.
-func (c *call) whyNotJSON() string {
+func (c *requestState) whyNotJSON() string {
 	if why := c.whyUndecoded(); why != "" {
 		return why
 	}
@@ -89,7 +91,7 @@ func (c *call) whyNotJSON() string {
 
 // formerID returns the id that the message had in releases that read neither encoded bodies nor cloudevent places. c
 // must not be used afterwards.
-func (c *call) formerID(as *identity) string {
+func (c *requestState) formerID(as *identity) string {
 	c.decoding.allowed, c.formParsed, c.form = false, false, nil
 	c.setBody(c.req.Body)
 	c.event = noEvent

@@ -9,9 +9,9 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// lacks records a missing or inconsistent key, unless that key already has an error. A key that sources may set is
+// missing records a missing or inconsistent key, unless that key already has an error. A key that sources may set is
 // only reported for a source, not for the sheet.
-func (r *reader) lacks(key, advice string) {
+func (r *reader) missing(key, advice string) {
 	if r.sheet != "" && r.opens(key) {
 		return
 	}
@@ -32,75 +32,75 @@ func (s *spec) check(r *reader) {
 	s.checkTimestamp(r)
 	for _, config := range s.configs {
 		if config.required && len(s.config[config.name]) == 0 && len(config.fallback) == 0 {
-			r.lacks("config."+config.name, "is missing: "+config.about)
+			r.missing("config."+config.name, "is missing: "+config.about)
 		}
 	}
 
 	if len(s.identity.messageID) == 0 {
-		r.lacks("message_id", "is missing: specify where the id is, such as {json:id} or {header:X-Id}; use "+
+		r.missing("message_id", "is missing: specify where the id is, such as {json:id} or {header:X-Id}; use "+
 			"body:{sha256:body} if the provider sends no id")
 	}
 	if s.items.split && s.items.in == nil {
-		r.lacks("items.in", "is missing: specify where the array of messages is, such as json:events")
+		r.missing("items.in", "is missing: specify where the array of messages is, such as json:events")
 	}
 	each := s.identity
 	if s.items.split {
 		each = s.items.identity.over(s.identity)
 		for _, t := range each.messageID {
 			if !t.has(func(p place) bool { return p.isOfBody() || p.kind == isFresh }) {
-				r.lacks("message_id", "must contain a json place or sha256:body; otherwise all items of a request get "+
+				r.missing("message_id", "must contain a json place or sha256:body; otherwise all items of a request get "+
 					"the same id")
 			}
 		}
 	}
 	if key := each.bizKey; key.set && (len(key.types) == 0 || len(key.from) == 0) {
-		r.lacks("biz_key", "needs types (the message types to deliver only once) and from (the template of the key)")
+		r.missing("biz_key", "needs types (the message types to deliver only once) and from (the template of the key)")
 	}
 	for _, identity := range []identitySpec{s.identity, s.items.identity} {
 		if (len(identity.eventTime.from) == 0) != (len(identity.eventTime.units) == 0) {
-			r.lacks("event_time", "needs from and unit")
+			r.missing("event_time", "needs from and unit")
 		}
 	}
 }
 
 func (s *spec) checkSignature(r *reader) {
 	sig := &s.signature
-	signs := sig.covers()
+	signs := sig.signsTemplates()
 	hashes := strings.Join(slices.Sorted(maps.Keys(hashes)), ", ")
 	switch {
 	case sig.scheme == "":
-		r.lacks("signature.scheme", "is missing")
+		r.missing("signature.scheme", "is missing")
 	case sig.scheme != "none" && sig.in == nil:
-		r.lacks("signature.in", "is missing: specify where the signature is, such as header:X-Signature")
+		r.missing("signature.in", "is missing: specify where the signature is, such as header:X-Signature")
 	}
 	if (sig.scheme == "hmac" || sig.scheme == "digest") && sig.algorithm == "" {
-		r.lacks("signature.algorithm", "is missing: "+hashes)
+		r.missing("signature.algorithm", "is missing: "+hashes)
 	}
 	if sig.scheme == "hmac" && sig.key == "" {
-		r.lacks("signature.key", "is missing: specify how a secret is converted to the key, such as utf8")
+		r.missing("signature.key", "is missing: specify how a secret is converted to the key, such as utf8")
 	}
 	if signs && sig.encoding == "" {
-		r.lacks("signature.encoding", "is missing")
+		r.missing("signature.encoding", "is missing")
 	}
 	if sig.unsigned != nil && sig.each == nil {
-		r.lacks("signature.unsigned", "requires each, the place of the elements that are signed individually")
+		r.missing("signature.unsigned", "requires each, the place of the elements that are signed individually")
 	}
 	if p := sig.pairs; p.name != "" && (p.between == "" || p.within == "") {
-		r.lacks("signature.pairs", "needs between, within and name")
+		r.missing("signature.pairs", "needs between, within and name")
 	}
 	for _, t := range s.signed {
 		if signs && !s.unsigned && !t.has(place.isOfBody) && !s.bindsBody() {
-			r.lacks("signed", "must contain {body}; otherwise a captured signature is valid for any body")
+			r.missing("signed", "must contain {body}; otherwise a captured signature is valid for any body")
 		}
 		if t.has(func(p place) bool { return p.kind == inPair }) && sig.pairs.name == "" {
-			r.lacks("signed", "uses a pair, but signature.pairs is not set")
+			r.missing("signed", "uses a pair, but signature.pairs is not set")
 		}
 		if has := t.has(func(p place) bool { return p.hasSecret() }); has != (sig.scheme == "digest") {
-			r.lacks("signed", "must contain {secret} if the scheme is digest, and must not contain it otherwise")
+			r.missing("signed", "must contain {secret} if the scheme is digest, and must not contain it otherwise")
 		}
 	}
 	if signs && len(s.signed) == 0 {
-		r.lacks("signed", "is missing: specify what is signed, such as {body}")
+		r.missing("signed", "is missing: specify what is signed, such as {body}")
 	}
 }
 
@@ -116,22 +116,22 @@ func (s *spec) checkTimestamp(r *reader) {
 	ts := &s.timestamp
 	if ts.in == nil {
 		if ts.unit != "" || ts.tolerance != 0 && !strings.HasPrefix(s.signature.scheme, "jwt-") {
-			r.lacks("timestamp", "unit and tolerance require in, the place of the timestamp")
+			r.missing("timestamp", "unit and tolerance require in, the place of the timestamp")
 		}
 		return
 	}
 	if ts.unit == "" {
-		r.lacks("timestamp.unit", "is missing: "+strings.Join(unitNames(), ", "))
+		r.missing("timestamp.unit", "is missing: "+strings.Join(unitNames(), ", "))
 	}
 	if ts.tolerance == 0 && !ts.off {
-		r.lacks("timestamp.tolerance", "is missing: specify the allowed clock difference, such as 5m")
+		r.missing("timestamp.tolerance", "is missing: specify the allowed clock difference, such as 5m")
 	}
 	same := func(p place) bool {
 		return p.kind == ts.in.kind && p.name == ts.in.name || p.kind == inBody && ts.in.isOfBody()
 	}
 	for _, t := range s.signed {
 		if !t.has(same) {
-			r.lacks("timestamp.in", "must be part of signed; otherwise anyone can put a new timestamp on an old request")
+			r.missing("timestamp.in", "must be part of signed; otherwise anyone can put a new timestamp on an old request")
 		}
 	}
 }

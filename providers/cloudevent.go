@@ -17,15 +17,15 @@ const specVersion = "specversion"
 
 // compileCloudEvent returns a reader for an attribute of a CloudEvent in structured mode. Unlike a json place, it
 // never reports an unusable value, so a body that is not a CloudEvent gets its id from the later choices.
-func compileCloudEvent(b *build, name string) reading {
+func compileCloudEvent(b *compiler, name string) textReader {
 	version := b.wanted.add([]step{{name: specVersion, index: -1}})
 	slot := b.wanted.add([]step{{name: name, index: -1}})
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		if c.event == eventUnknown {
 			c.event = noEvent
 			// In binary mode the body is the event's data, whatever it contains. Skip the scan if the word is absent.
 			if len(c.req.Header["Ce-Id"]) == 0 && bytes.Contains(c.document(), []byte(specVersion)) &&
-				!c.json(&b.wanted, version).isNothing() {
+				!c.json(&b.wanted, version).isEmpty() {
 				c.event = isEvent
 			}
 		}

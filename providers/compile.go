@@ -12,25 +12,25 @@ import (
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
-// build is the state that the compiled parts of a Verifier share.
-type build struct {
-	wanted plan // the values to extract from a message's or request's body
+// compiler is the state that the compiled parts of a Verifier share.
+type compiler struct {
+	wanted scanPlan // the values to extract from a message's or request's body
 	config map[string][]string
 	named  map[string][]string // additional secrets, by name
 
 	payload     *payloadSpec
-	readPayload reading
-	inPayload   plan
-	inOpened    plan
+	readPayload textReader
+	inPayload   scanPlan
+	inOpened    scanPlan
 
-	unsigned []func(*call) bool  // true for an element that the vendor never signs; empty if it signs all
-	hmac     func([]byte) []byte // uses the source's first secret; nil unless the scheme is hmac
-	token    string              // the source's first token; "" unless the scheme is token
+	unsigned []func(*requestState) bool // true for an element that the vendor never signs; empty if it signs all
+	hmac     func([]byte) []byte        // uses the source's first secret; nil unless the scheme is hmac
+	token    string                     // the source's first token; "" unless the scheme is token
 }
 
 // compile turns the spec into a Verifier. It records mistakes in r, and returns nil if there are any.
 func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *Verifier {
-	b := &build{config: map[string][]string{}, named: map[string][]string{}, payload: &s.payload}
+	b := &compiler{config: map[string][]string{}, named: map[string][]string{}, payload: &s.payload}
 	for _, config := range s.configs {
 		b.config[config.name] = config.fallback
 	}
@@ -44,10 +44,10 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 	if len(r.errs) > 0 {
 		return nil
 	}
-	fieldsSigned := s.signature.covers() && slices.ContainsFunc(s.signed, func(t template) bool {
+	fieldsSigned := s.signature.signsTemplates() && slices.ContainsFunc(s.signed, func(t template) bool {
 		return !t.has(func(p place) bool { return p.kind == inBody })
 	})
-	v.calls.New = func() any { return &call{fieldsSigned: fieldsSigned} }
+	v.calls.New = func() any { return &requestState{fieldsSigned: fieldsSigned} }
 	if mac, ok := v.scheme.(*hmacScheme); ok {
 		b.hmac = mac.sum
 	}
@@ -61,7 +61,7 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 	v.whole = s.compileIdentity(b, s.identity)
 	v.each = v.whole
 	if s.items.split {
-		v.array, v.arrayAt = &plan{}, 0
+		v.array, v.arrayAt = &scanPlan{}, 0
 		v.arrayAt = v.array.add(s.items.in.path)
 		v.each = s.compileIdentity(b, s.items.identity.over(s.identity))
 	}
@@ -75,7 +75,7 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 }
 
 // keyring separates the secrets that verify requests from additional secrets, which are entered as name=secret.
-func (s *spec) keyring(r *reader, b *build, secrets []inbox.Secret) *keyring {
+func (s *spec) keyring(r *reader, b *compiler, secrets []inbox.Secret) *keyring {
 	warnings := make(map[string]string) // by field
 	fail := func(field, format string, args ...any) {
 		// "Is an API key" helps more than "is not base64".
@@ -90,7 +90,7 @@ func (s *spec) keyring(r *reader, b *build, secrets []inbox.Secret) *keyring {
 		if !verifies {
 			b.named[about.name], readings = append(b.named[about.name], text), nil
 		}
-		for _, text := range s.signature.possible(readings) {
+		for _, text := range s.signature.validReadings(readings) {
 			id := ""
 			if s.signature.keyID != nil && s.signature.symmetric() { // keys.Parse reads the ids of public keys
 				if before, after, ok := strings.Cut(text, " "); ok && !strings.HasPrefix(text, "-----") {

@@ -70,13 +70,13 @@ func (s duplicateSpec) String() string {
 
 // compile returns two functions. own reports whether a different body is a separate message. compared returns the part
 // of a body to compare; it is nil if the whole body is compared.
-func (s *duplicateSpec) compile(b *build) (own func(*call) bool, compared func(body []byte) []byte) {
+func (s *duplicateSpec) compile(b *compiler) (own func(*requestState) bool, compared func(body []byte) []byte) {
 	conditions := compileAll(b, s.ownWhen)
-	own = func(c *call) bool { return s.own && all(conditions, c) }
+	own = func(c *requestState) bool { return s.own && all(conditions, c) }
 	if len(s.without) == 0 {
 		return own, nil
 	}
-	plans := make([]plan, len(s.without))
+	plans := make([]scanPlan, len(s.without))
 	for i, p := range s.without {
 		plans[i].add(p.path)
 	}
@@ -113,7 +113,7 @@ func cutField(form []byte, name string) []byte {
 
 // cut returns doc without the one value that p selects, and without the value's name if it is a member. It returns doc
 // unchanged unless the value occurs exactly once. It never modifies doc.
-func cut(doc []byte, p *plan, last step) []byte {
+func cut(doc []byte, p *scanPlan, last step) []byte {
 	values := make([]value, p.slots())
 	if !p.scan(doc, values) || values[p.wants].kind <= valueAmbiguous {
 		return doc

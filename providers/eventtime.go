@@ -12,22 +12,22 @@ const maxAhead = 24 * time.Hour
 // firstEvent is earlier than any webhook. An unset time is usually in the year 1, 1900 or 1970.
 var firstEvent = time.Date(1971, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// canBe reports whether an event time is plausible for a request received at now. After an event time far in the
-// future, every later message with the same ordering key would count as late.
-func canBe(event, now time.Time) bool {
+// isPlausibleEventTime reports whether an event time is plausible for a request received at now. After an event time
+// far in the future, every later message with the same ordering key would count as late.
+func isPlausibleEventTime(event, now time.Time) bool {
 	return !event.Before(firstEvent) && (now.IsZero() || event.Sub(now) <= maxAhead)
 }
 
 // compile returns a function that reads the event time. That function returns zero if there is no plausible time.
-func (s *eventTimeSpec) compile(b *build) func(*call) time.Time {
+func (s *eventTimeSpec) compile(b *compiler) func(*requestState) time.Time {
 	if len(s.from) == 0 {
-		return func(*call) time.Time { return time.Time{} }
+		return func(*requestState) time.Time { return time.Time{} }
 	}
-	readings := make([]reading, len(s.from))
+	readings := make([]textReader, len(s.from))
 	for i, t := range s.from {
 		readings[i] = t.compile(b)
 	}
-	return func(c *call) time.Time {
+	return func(c *requestState) time.Time {
 		var unread template
 		for i, read := range readings {
 			text, ok := read(c)
@@ -37,7 +37,7 @@ func (s *eventTimeSpec) compile(b *build) func(*call) time.Time {
 			parsed := false
 			for _, unit := range s.units {
 				t, ok := parseEventTime(unit, text)
-				if ok && canBe(t, c.req.Now) {
+				if ok && isPlausibleEventTime(t, c.req.Now) {
 					return t
 				}
 				parsed = parsed || ok

@@ -29,23 +29,23 @@ const (
 func (f flaw) isOfText() bool { return f == flawNoText || f == flawLineFeed || f == flawSeparator }
 
 // remark adds a note for operators to the message that is being read.
-func (c *call) remark(format string, args ...any) {
+func (c *requestState) remark(format string, args ...any) {
 	c.remarks = append(c.remarks, fmt.Sprintf(format, args...))
 }
 
 // whyUnusable explains why the result of the last read can't be used.
-func (c *call) whyUnusable(text string, ok bool) string {
+func (c *requestState) whyUnusable(text string, ok bool) string {
 	switch {
 	case ok && strings.TrimSpace(text) != "":
 		return inbox.WhyUnstorable(text)
-	case !ok && c.doubt != nil:
+	case !ok && c.unusableRaw != nil:
 		return string(c.flaw)
 	}
 	return "is missing or empty"
 }
 
 // whyNoID explains why messageID found no id.
-func (i *identity) whyNoID(c *call) string {
+func (i *identity) whyNoID(c *requestState) string {
 	if c.scanned && !c.valid {
 		return c.whyNotJSON()
 	}
@@ -54,7 +54,7 @@ func (i *identity) whyNoID(c *call) string {
 		reasons = append(reasons, why)
 	}
 	for _, choice := range i.id {
-		c.doubt = nil
+		c.unusableRaw = nil
 		id, _, ok := choice.readWhole(c)
 		reasons = append(reasons, choice.text+" "+c.whyUnusable(id, ok))
 	}
@@ -65,7 +65,7 @@ func (i *identity) whyNoID(c *call) string {
 const maxListed = 10
 
 // whichItems explains why the item at index first has no id, and lists the other items without an id.
-func (v *Verifier) whichItems(c *call, bodies [][]byte, first int) string {
+func (v *Verifier) whichItems(c *requestState, bodies [][]byte, first int) string {
 	detail := fmt.Sprintf("item %d of %d has no id: %s", first+1, len(bodies), c.detail)
 	var others []string
 	count := 0

@@ -10,16 +10,16 @@ import (
 )
 
 // field returns a field of the form that occurs once.
-func (c *call) field(name string) (string, bool) {
+func (c *requestState) field(name string) (string, bool) {
 	values := c.formValues()[name]
 	if len(values) == 0 && c.formBroken {
-		return c.unclear(flawUnreadable, c.decodedBody())
+		return c.unusable(flawUnreadable, c.decodedBody())
 	}
 	return c.only(values)
 }
 
 // formValues returns the fields of the request's form, or nil if the body isn't a form. It ignores setBody.
-func (c *call) formValues() url.Values {
+func (c *requestState) formValues() url.Values {
 	if c.formParsed {
 		return c.form
 	}
@@ -36,7 +36,7 @@ func (c *call) formValues() url.Values {
 	}
 	// Reject a partly invalid form as a whole, because parsers differ in which fields they keep.
 	if !c.fieldsSigned {
-		body = withoutMark(body)
+		body = trimBOM(body)
 	}
 	form, err := url.ParseQuery(string(body))
 	if err == nil {
@@ -48,7 +48,7 @@ func (c *call) formValues() url.Values {
 
 // sortedForm returns the fields sorted by name, each name followed by its value. A repeated field contributes each
 // distinct value once, in sorted order (twilio-node, webhooks).
-func (c *call) sortedForm() string {
+func (c *requestState) sortedForm() string {
 	form := c.formValues()
 	names := make([]string, 0, len(form))
 	for name := range form {
@@ -67,7 +67,7 @@ func (c *call) sortedForm() string {
 
 // joinedForm returns the fields not listed in without, sorted by name, as a=1&b=2. It returns false if a different
 // form could produce the same text: if a field is repeated, or appears inside another field's value.
-func (c *call) joinedForm(without, freeText []string) (string, bool) {
+func (c *requestState) joinedForm(without, freeText []string) (string, bool) {
 	var fields []string
 	for name, values := range c.formValues() {
 		if len(values) != 1 {
@@ -93,7 +93,7 @@ func (c *call) joinedForm(without, freeText []string) (string, bool) {
 // listedForm is like joinedForm for the fields whose comma-separated names are in the field list. It adds the secret
 // as a field of its own. A missing field counts as empty, because senders omit empty fields. It returns false if a
 // different form could produce the same text.
-func (c *call) listedForm(list, secret string, freeText []string) (string, bool) {
+func (c *requestState) listedForm(list, secret string, freeText []string) (string, bool) {
 	form := c.formValues()
 	names, ok := only(form[list])
 	if !ok {
@@ -144,7 +144,7 @@ func hidesField(value string, names, freeText []string) bool {
 // formTexts returns the values of the fields not listed in without, sorted by field name and joined with "|". It
 // returns false if a different form could produce the same text: if a field is repeated or contains "|". Like Paytm's
 // libraries, it treats "null" as empty.
-func (c *call) formTexts(without []string) (string, bool) {
+func (c *requestState) formTexts(without []string) (string, bool) {
 	form := c.formValues()
 	var names []string
 	for name, values := range form {

@@ -80,25 +80,25 @@ const maxEcho = 4096
 
 // handshake is a compiled handshakeSpec.
 type handshake struct {
-	when, required []func(*call) bool
+	when, required []func(*requestState) bool
 	signed         bool
 	confirm        bool
-	grant          func(*call) (Answer, Reason) // used instead of answer if not nil
-	answer         func(*call) (Answer, bool)
+	grant          func(*requestState) (Answer, Reason) // used instead of answer if not nil
+	answer         func(*requestState) (Answer, bool)
 }
 
 // urlCheck answers a provider that asks by GET or HEAD whether the URL exists.
 var urlCheck = handshake{
-	when: []func(*call) bool{
-		func(c *call) bool { return c.req.Method == http.MethodGet || c.req.Method == http.MethodHead },
+	when: []func(*requestState) bool{
+		func(c *requestState) bool { return c.req.Method == http.MethodGet || c.req.Method == http.MethodHead },
 	},
-	answer: func(*call) (Answer, bool) { return Answer{Status: http.StatusOK}, true },
+	answer: func(*requestState) (Answer, bool) { return Answer{Status: http.StatusOK}, true },
 }
 
-func (h *handshakeSpec) compile(b *build) handshake {
+func (h *handshakeSpec) compile(b *compiler) handshake {
 	type reader struct {
 		name string
-		read reading
+		read textReader
 	}
 	compileMembers := func(members []member) []reader {
 		readers := make([]reader, len(members))
@@ -108,18 +108,18 @@ func (h *handshakeSpec) compile(b *build) handshake {
 		return readers
 	}
 	headers, members := compileMembers(h.headers), compileMembers(h.json)
-	body := func(*call) (string, bool) { return "", true }
+	body := func(*requestState) (string, bool) { return "", true }
 	if h.body != nil {
 		body = h.body.compile(b)
 	}
-	var grants func(*call) (Answer, Reason)
+	var grants func(*requestState) (Answer, Reason)
 	if h.grants != "" {
-		grants = func(c *call) (Answer, Reason) { return grant(c, b.named[h.grants], b.token) }
+		grants = func(c *requestState) (Answer, Reason) { return grant(c, b.named[h.grants], b.token) }
 	}
 	return handshake{
 		when: compileAll(b, h.when), required: compileAll(b, h.require), signed: h.signed, confirm: h.confirm,
 		grant: grants,
-		answer: func(c *call) (Answer, bool) {
+		answer: func(c *requestState) (Answer, bool) {
 			answer := Answer{Status: h.status, ContentType: h.contentType, Headers: map[string]string{"X-Content-Type-Options": "nosniff"}}
 			size := 0
 			for _, header := range headers {
@@ -159,7 +159,7 @@ func (h *handshakeSpec) compile(b *build) handshake {
 
 // isAuthentic reports whether the request has a valid signature.
 func (v *Verifier) isAuthentic(r *Request) bool {
-	c := v.calls.Get().(*call)
+	c := v.calls.Get().(*requestState)
 	defer v.release(c)
 	c.begin(r)
 	c.decoding.allowed = true
@@ -181,7 +181,7 @@ func (v *Verifier) Handshake(r *Request) (*Greeting, error) {
 	if len(v.handshakes) == 0 {
 		return nil, nil
 	}
-	c := v.calls.Get().(*call)
+	c := v.calls.Get().(*requestState)
 	defer v.release(c)
 	// Handshakes are matched before the signature is checked, and an unverified body must not be decompressed.
 	decode := inbox.IsEncoded(r.Body) && v.isAuthentic(r)

@@ -26,7 +26,7 @@ func (s *signatureSpec) rejoin(lines []string) []string {
 			return lines
 		}
 		joined := strings.Join(lines, ",")
-		if pairs, ok := s.pairs.parse(nil, joined); s.pairs.name != "" && (!ok || s.pairs.isTwice(pairs)) {
+		if pairs, ok := s.pairs.parse(nil, joined); s.pairs.name != "" && (!ok || s.pairs.hasRepeatedPair(pairs)) {
 			return lines
 		}
 		return []string{joined}
@@ -62,8 +62,8 @@ func isTight(line string) bool {
 
 func isSpace(c byte) bool { return c == ' ' || c == '\t' }
 
-// isTwice reports whether a pair other than a signature occurs twice, which means that two headers were sent.
-func (p pairsSpec) isTwice(pairs []pair) bool {
+// hasRepeatedPair reports whether a pair other than a signature occurs twice, which means that two headers were sent.
+func (p pairsSpec) hasRepeatedPair(pairs []pair) bool {
 	seen := map[string]bool{}
 	for _, pair := range pairs {
 		if seen[pair.name] && pair.name != p.name && p.name != anyPair {
@@ -76,9 +76,9 @@ func (p pairsSpec) isTwice(pairs []pair) bool {
 
 const authorization = "Authorization"
 
-// showsCredentials reports whether the place is the Authorization header. Its value is a case-insensitive scheme name,
+// isAuthorization reports whether the place is the Authorization header. Its value is a case-insensitive scheme name,
 // one or more spaces, and the credentials (RFC 9110, sections 11.1 and 11.4).
-func (p *place) showsCredentials() bool {
+func (p *place) isAuthorization() bool {
 	return p != nil && p.kind == inHeader && (p.name == authorization || slices.Contains(p.others, authorization))
 }
 
@@ -112,7 +112,7 @@ func toUTF8(userpass []byte) []byte {
 
 // isWhole reports whether the secret is the whole Authorization header, including the scheme name.
 func (s *signatureSpec) isWhole() bool {
-	return s.scheme == "token" && s.prefix == "" && s.encoding == "" && s.in.showsCredentials()
+	return s.scheme == "token" && s.prefix == "" && s.encoding == "" && s.in.isAuthorization()
 }
 
 // foldScheme normalizes credentials in place: a lower-case scheme name, followed by one space.
@@ -136,11 +136,11 @@ const BasicChallenge = `Basic realm="webhooks"`
 // Challenge returns the WWW-Authenticate value for a 401 response to the request (RFC 9110, section 11.6.1). It
 // returns "" if the source doesn't use the Authorization header. Some senders send credentials only after a challenge.
 func (v *Verifier) Challenge(r *Request) string {
-	if v.asksForToken(r) {
+	if v.isTokenRequest(r) {
 		return BasicChallenge
 	}
 	sig := &v.spec.signature
-	if !slices.ContainsFunc(append([]*place{sig.in}, sig.also...), (*place).showsCredentials) {
+	if !slices.ContainsFunc(append([]*place{sig.in}, sig.also...), (*place).isAuthorization) {
 		return ""
 	}
 	scheme := strings.TrimSpace(sig.prefix)

@@ -17,16 +17,16 @@ import (
 // identity reads a message's id, type, keys and time.
 type identity struct {
 	id       []idChoice
-	kind     reading
-	order    reading
-	bizKey   reading
-	occurred func(*call) time.Time
-	own      func(*call) bool         // whether a different body with a known id is a new message; nil means never
+	kind     textReader
+	order    textReader
+	bizKey   textReader
+	occurred func(*requestState) time.Time
+	own      func(*requestState) bool // whether a different body with a known id is a new message; nil means never
 	compared func(body []byte) []byte // the part of a body to compare; nil compares all of it
 	unhashed *identity                // reads the id of earlier releases if that contains a secret; otherwise nil
 }
 
-func (s identitySpec) compile(b *build) *identity {
+func (s identitySpec) compile(b *compiler) *identity {
 	i := &identity{
 		kind:     firstType(b, s.messageType),
 		order:    firstKey(b, "ordering_key", s.orderingKey),
@@ -45,15 +45,15 @@ func (s identitySpec) compile(b *build) *identity {
 // idChoice is one of the templates for a message's id.
 type idChoice struct {
 	text    string // as written in the sheet
-	read    reading
-	apart   reading // distinguishes messages with the same id; may be nil
-	derived bool    // inboxd computes the id
-	whole   bool    // different bodies always get different ids
-	inBody  bool    // all its places are in the body
-	raw     func(c *call, to hash.Hash)
+	read    textReader
+	apart   textReader // distinguishes messages with the same id; may be nil
+	derived bool       // inboxd computes the id
+	whole   bool       // different bodies always get different ids
+	inBody  bool       // all its places are in the body
+	raw     func(c *requestState, to hash.Hash)
 }
 
-func (b *build) idChoice(t template) idChoice {
+func (b *compiler) idChoice(t template) idChoice {
 	choice := idChoice{
 		text: t.String(), read: t.compileKey(b), derived: t.has(place.isDerived),
 		whole: t.has(func(p place) bool { return p.kind == isFresh || p.kind == ofSHA256 && p.of.kind == inBody }),
@@ -70,7 +70,7 @@ func (b *build) idChoice(t template) idChoice {
 }
 
 // readWhole reads the id, including its apart suffix.
-func (choice *idChoice) readWhole(c *call) (id, apart string, ok bool) {
+func (choice *idChoice) readWhole(c *requestState) (id, apart string, ok bool) {
 	if id, ok = choice.read(c); ok && choice.apart != nil {
 		if apart, ok = choice.apart(c); ok {
 			apart = "~" + apart
@@ -81,23 +81,23 @@ func (choice *idChoice) readWhole(c *call) (id, apart string, ok bool) {
 }
 
 // messageID returns a message's id, and the id's suffix that distinguishes messages with the same provider id.
-func (i *identity) messageID(c *call) (id, apart string, derived bool) {
-	var doubtful []*idChoice
+func (i *identity) messageID(c *requestState) (id, apart string, derived bool) {
+	var unusable []*idChoice
 	for n := range i.id {
 		choice := &i.id[n]
-		c.doubt = nil
+		c.unusableRaw = nil
 		id, apart, ok := choice.readWhole(c)
 		switch {
-		case !ok && c.doubt == nil, ok && strings.TrimSpace(id) == "":
+		case !ok && c.unusableRaw == nil, ok && strings.TrimSpace(id) == "":
 		case !ok, !usable(id):
-			doubtful = append(doubtful, choice)
+			unusable = append(unusable, choice)
 			c.remark("message_id: %s %s, so it was not used", choice.text, c.whyUnusable(id, ok))
-		case len(doubtful) == 0, choice.whole && !slices.ContainsFunc(doubtful, func(d *idChoice) bool { return !d.inBody }):
+		case len(unusable) == 0, choice.whole && !slices.ContainsFunc(unusable, func(d *idChoice) bool { return !d.inBody }):
 			return id, apart, choice.derived || apart != ""
 		default:
 			// An earlier choice was unusable, and unrelated messages may share this text. So hash both.
 			h := sha256.New()
-			for _, d := range doubtful {
+			for _, d := range unusable {
 				d.raw(c, h)
 			}
 			h.Write([]byte(id))
@@ -111,8 +111,8 @@ func (i *identity) messageID(c *call) (id, apart string, derived bool) {
 func rawID(h hash.Hash) string { return "raw:" + hex.EncodeToString(h.Sum(nil)) }
 
 // compileRaw returns a function that hashes the content of the places. Different content never gives the same input.
-func (b *build) compileRaw(places []place) func(c *call, to hash.Hash) {
-	var readings []reading
+func (b *compiler) compileRaw(places []place) func(c *requestState, to hash.Hash) {
+	var readings []textReader
 	for _, p := range places {
 		if p.kind != ofFields {
 			readings = append(readings, b.withParents(p))
@@ -122,15 +122,15 @@ func (b *build) compileRaw(places []place) func(c *call, to hash.Hash) {
 			readings = append(readings, b.withParents(f.place))
 		}
 	}
-	return func(c *call, to hash.Hash) {
+	return func(c *requestState, to hash.Hash) {
 		for _, read := range readings {
-			c.doubt = nil
+			c.unusableRaw = nil
 			text, ok := read(c)
 			kind, raw := byte('t'), []byte(text)
 			if !ok {
 				kind, raw = 'm', nil
-				if c.doubt != nil {
-					kind, raw = 'u', c.doubt
+				if c.unusableRaw != nil {
+					kind, raw = 'u', c.unusableRaw
 				}
 			}
 			to.Write(binary.BigEndian.AppendUint64([]byte{kind}, uint64(len(raw))))
@@ -141,7 +141,7 @@ func (b *build) compileRaw(places []place) func(c *call, to hash.Hash) {
 
 // withParents returns a reader for a place in the body. The place is also unusable if a parent has an unexpected type.
 // Vendors sometimes send an object's id instead of the object, or one element instead of an array.
-func (b *build) withParents(p place) reading {
+func (b *compiler) withParents(p place) textReader {
 	read := p.compile(b)
 	if p.kind != inJSON {
 		return read
@@ -158,14 +158,14 @@ func (b *build) withParents(p place) reading {
 		}
 		parents = append(parents, parent{b.wanted.add(p.path[:i]), kind})
 	}
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		text, ok := read(c)
-		if ok || c.doubt != nil {
+		if ok || c.unusableRaw != nil {
 			return text, ok
 		}
 		for _, parent := range parents {
-			if v := c.json(&b.wanted, parent.slot); v.kind != parent.kind && !v.isNothing() {
-				return c.unclear(flawParent, v.raw)
+			if v := c.json(&b.wanted, parent.slot); v.kind != parent.kind && !v.isEmpty() {
+				return c.unusable(flawParent, v.raw)
 			}
 		}
 		return "", false
@@ -174,8 +174,8 @@ func (b *build) withParents(p place) reading {
 
 // compileFields returns a reader for the hash of several texts. They are joined with line feeds, so they must not
 // contain any: otherwise "a\nb", "c" and "a", "b\nc" would have the same hash.
-func compileFields(b *build, fields []keyField) reading {
-	readings := make([]reading, len(fields))
+func compileFields(b *compiler, fields []keyField) textReader {
+	readings := make([]textReader, len(fields))
 	places := make([]place, len(fields))
 	for i, f := range fields {
 		if readings[i], places[i] = f.place.compile(b), f.place; f.optional {
@@ -183,29 +183,29 @@ func compileFields(b *build, fields []keyField) reading {
 		}
 	}
 	raw := b.compileRaw(places)
-	required := make([][]reading, len(fields)) // the required fields after each field
+	required := make([][]textReader, len(fields)) // the required fields after each field
 	for i := len(fields) - 1; i > 0; i-- {
 		if required[i-1] = required[i]; !fields[i].optional {
 			required[i-1] = append(slices.Clone(required[i]), readings[i])
 		}
 	}
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		h := sha256.New()
 		unclear := false
 		for i, read := range readings {
-			c.doubt = nil
+			c.unusableRaw = nil
 			text, ok := read(c)
 			if strings.TrimSpace(text) == "" {
 				text, ok = "", false
 			}
 			if strings.Contains(text, "\n") {
-				text, ok = c.unclear(flawLineFeed, []byte(text))
+				text, ok = c.unusable(flawLineFeed, []byte(text))
 			}
 			if !ok && !fields[i].optional {
-				c.weigh(required[i])
+				c.clearIfOthersMissing(required[i])
 				return "", false
 			}
-			unclear = unclear || c.doubt != nil
+			unclear = unclear || c.unusableRaw != nil
 			if i > 0 {
 				h.Write([]byte{'\n'})
 			}
@@ -227,19 +227,19 @@ func usable(text string) bool {
 }
 
 // firstType returns a reader for the first template that has a usable value.
-func firstType(b *build, templates []template) reading {
-	readings := make([]reading, len(templates))
+func firstType(b *compiler, templates []template) textReader {
+	readings := make([]textReader, len(templates))
 	for i, t := range templates {
 		readings[i] = t.compile(b)
 	}
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		for i, read := range readings {
-			c.doubt = nil
+			c.unusableRaw = nil
 			text, ok := read(c)
 			switch {
 			case ok && usable(text):
 				return text, true
-			case ok && strings.TrimSpace(text) != "", !ok && c.doubt != nil && c.flaw == flawNoText:
+			case ok && strings.TrimSpace(text) != "", !ok && c.unusableRaw != nil && c.flaw == flawNoText:
 				c.remark("message_type: %s %s, so it was not used", templates[i], c.whyUnusable(text, ok))
 			}
 		}
@@ -250,12 +250,12 @@ func firstType(b *build, templates []template) reading {
 // firstKey returns a reader for the first template that has a value. A text that can't be stored is replaced by its
 // hash. An unusable value ends the search, because later choices are less specific and may be equal for unrelated
 // messages.
-func firstKey(b *build, name string, templates []template) reading {
-	keys := make([]func(*call) (key string, final bool), len(templates))
+func firstKey(b *compiler, name string, templates []template) textReader {
+	keys := make([]func(*requestState) (key string, final bool), len(templates))
 	for i, t := range templates {
 		keys[i] = compileOneKey(b, name, t)
 	}
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		for _, read := range keys {
 			if key, final := read(c); final {
 				return key, key != ""
@@ -265,15 +265,15 @@ func firstKey(b *build, name string, templates []template) reading {
 	}
 }
 
-func compileOneKey(b *build, name string, t template) func(*call) (key string, final bool) {
+func compileOneKey(b *compiler, name string, t template) func(*requestState) (key string, final bool) {
 	read, raw := t.compileKey(b), b.compileRaw(t.places())
-	return func(c *call) (string, bool) {
-		c.doubt = nil
+	return func(c *requestState) (string, bool) {
+		c.unusableRaw = nil
 		text, ok := read(c)
 		switch {
 		case ok && usable(text):
 			return text, true
-		case ok && strings.TrimSpace(text) == "", !ok && c.doubt == nil:
+		case ok && strings.TrimSpace(text) == "", !ok && c.unusableRaw == nil:
 			return "", false
 		case !ok && !c.flaw.isOfText():
 			c.remark("%s: %s %s, so the message has no such key", name, t, c.flaw)
@@ -283,8 +283,9 @@ func compileOneKey(b *build, name string, t template) func(*call) (key string, f
 		switch {
 		case ok:
 			return inbox.StoredKey(text), true
-		case len(t) == 1 && t[0].place.kind == inJSON && !utf8.Valid(c.doubt) && !bytes.Contains(c.doubt, []byte(`\`)):
-			return inbox.StoredKey(string(c.doubt)), true // the same key as for these bytes in a header
+		case len(t) == 1 && t[0].place.kind == inJSON && !utf8.Valid(c.unusableRaw) &&
+			!bytes.Contains(c.unusableRaw, []byte(`\`)):
+			return inbox.StoredKey(string(c.unusableRaw)), true // the same key as for these bytes in a header
 		}
 		h := sha256.New()
 		raw(c, h)

@@ -55,25 +55,25 @@ func parsePath(path string) ([]step, error) {
 	return steps, nil
 }
 
-// plan is the tree of the values to extract from a document.
-type plan struct {
-	root  want // its slot is 0
-	wants int  // the number of nodes, without the root
+// scanPlan is the tree of the values to extract from a document.
+type scanPlan struct {
+	root  planNode // its slot is 0
+	wants int      // the number of nodes, without the root
 }
 
-// want is a node of a plan: a wanted value or one of its parents.
-type want struct {
+// planNode is a node of a plan: a wanted value or one of its parents.
+type planNode struct {
 	slot     int // the value's index in the scan result
-	children []wantChild
+	children []planChild
 }
 
-type wantChild struct {
+type planChild struct {
 	step step
-	want *want
+	want *planNode
 }
 
 // add adds the value at path to the plan and returns its slot.
-func (p *plan) add(path []step) int {
+func (p *scanPlan) add(path []step) int {
 	w := &p.root
 next:
 	for _, s := range path {
@@ -84,15 +84,15 @@ next:
 			}
 		}
 		p.wants++
-		child := &want{slot: p.wants}
-		w.children = append(w.children, wantChild{s, child})
+		child := &planNode{slot: p.wants}
+		w.children = append(w.children, planChild{s, child})
 		w = child
 	}
 	return w.slot
 }
 
 // slots returns the number of values that a scan fills.
-func (p *plan) slots() int { return p.wants + 1 }
+func (p *scanPlan) slots() int { return p.wants + 1 }
 
 type valueKind byte
 
@@ -127,9 +127,9 @@ func (v value) text() (string, bool) {
 
 // scan fills values, one per slot of the plan, and reports whether doc is one valid JSON value. If it
 // isn't, every value is missing.
-func (p *plan) scan(doc []byte, values []value) bool {
+func (p *scanPlan) scan(doc []byte, values []value) bool {
 	clear(values)
-	s := scanner{data: doc, pos: len(doc) - len(withoutMark(doc)), values: values}
+	s := scanner{data: doc, pos: len(doc) - len(trimBOM(doc)), values: values}
 	s.space()
 	if !s.value(&p.root) {
 		clear(values)
@@ -143,9 +143,9 @@ func (p *plan) scan(doc []byte, values []value) bool {
 	return true
 }
 
-// withoutMark returns a document without its byte order mark. Some senders write one, and parsers may ignore it (RFC
+// trimBOM returns a document without its byte order mark. Some senders write one, and parsers may ignore it (RFC
 // 8259, section 8.1).
-func withoutMark(doc []byte) []byte { return bytes.TrimPrefix(doc, []byte("\ufeff")) }
+func trimBOM(doc []byte) []byte { return bytes.TrimPrefix(doc, []byte("\ufeff")) }
 
 // elements returns the raw elements of a valid JSON array.
 func elements(array []byte) [][]byte {
@@ -196,7 +196,7 @@ func (s *scanner) peek() byte {
 }
 
 // value consumes one value and stores the parts that w selects.
-func (s *scanner) value(w *want) bool {
+func (s *scanner) value(w *planNode) bool {
 	start := s.pos
 	var kind valueKind
 	var ok bool
@@ -226,7 +226,7 @@ func (s *scanner) value(w *want) bool {
 	return ok
 }
 
-func (s *scanner) nested(scan func(*scanner, *want) bool, w *want) bool {
+func (s *scanner) nested(scan func(*scanner, *planNode) bool, w *planNode) bool {
 	if s.depth++; s.depth > maxDepth {
 		return false
 	}
@@ -236,7 +236,7 @@ func (s *scanner) nested(scan func(*scanner, *want) bool, w *want) bool {
 	return ok
 }
 
-func (s *scanner) object(w *want) bool {
+func (s *scanner) object(w *planNode) bool {
 	if s.space(); s.peek() == '}' {
 		s.pos++
 		return true
@@ -249,7 +249,7 @@ func (s *scanner) object(w *want) bool {
 		}
 		child := w.member(s.data[start+1 : s.pos-1])
 		if child != nil && s.values[child.slot].kind != valueMissing {
-			child.forget(s.values)
+			child.markAmbiguous(s.values)
 			child = nil
 		}
 		if s.space(); s.peek() != ':' {
@@ -273,7 +273,7 @@ func (s *scanner) object(w *want) bool {
 	}
 }
 
-func (s *scanner) array(w *want) bool {
+func (s *scanner) array(w *planNode) bool {
 	if s.space(); s.peek() == ']' {
 		s.pos++
 		return true
@@ -297,7 +297,7 @@ func (s *scanner) array(w *want) bool {
 }
 
 // member returns the child for a member name. raw is the name without its quotes, still escaped.
-func (w *want) member(raw []byte) *want {
+func (w *planNode) member(raw []byte) *planNode {
 	if w == nil {
 		return nil
 	}
@@ -317,7 +317,7 @@ func (w *want) member(raw []byte) *want {
 	return nil
 }
 
-func (w *want) element(i int) *want {
+func (w *planNode) element(i int) *planNode {
 	if w == nil {
 		return nil
 	}
@@ -329,11 +329,11 @@ func (w *want) element(i int) *want {
 	return nil
 }
 
-// forget marks w and all its descendants as ambiguous.
-func (w *want) forget(values []value) {
+// markAmbiguous marks w and all its descendants as ambiguous.
+func (w *planNode) markAmbiguous(values []value) {
 	values[w.slot] = value{kind: valueAmbiguous}
 	for _, child := range w.children {
-		child.want.forget(values)
+		child.want.markAmbiguous(values)
 	}
 }
 

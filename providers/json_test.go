@@ -15,7 +15,7 @@ func read(t *testing.T, doc, path string) (value, bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var p plan
+	var p scanPlan
 	slot := p.add(steps)
 	values := make([]value, p.slots())
 	ok := p.scan([]byte(doc), values)
@@ -97,15 +97,15 @@ func FuzzScan(f *testing.F) {
 			t.Skip("deeper than the scan goes")
 		}
 		v, valid := read(t, string(doc), "id")
-		if valid != json.Valid(withoutMark(doc)) {
-			t.Fatalf("scan(%q) = %v, json.Valid = %v", doc, valid, json.Valid(withoutMark(doc)))
+		if valid != json.Valid(trimBOM(doc)) {
+			t.Fatalf("scan(%q) = %v, json.Valid = %v", doc, valid, json.Valid(trimBOM(doc)))
 		}
 		text, ok := v.text()
 		if !ok || v.kind != valueString {
 			return
 		}
 		var object map[string]json.RawMessage
-		if err := json.Unmarshal(withoutMark(doc), &object); err != nil {
+		if err := json.Unmarshal(trimBOM(doc), &object); err != nil {
 			t.Fatal(err)
 		}
 		var want string

@@ -15,7 +15,7 @@ const (
 // ReadJSON parses a document into map[string]any, []any, string, bool, nil, Number and Unclear values. It reports
 // whether the document is one valid JSON value, at most 1000 levels deep.
 func ReadJSON(doc []byte) (any, bool) {
-	s := scanner{data: withoutMark(doc)}
+	s := scanner{data: trimBOM(doc)}
 	s.space()
 	value, ok := s.tree()
 	s.space()
@@ -27,10 +27,10 @@ func (s *scanner) tree() (any, bool) {
 	switch s.peek() {
 	case '{':
 		object := map[string]any{}
-		return object, s.nested(func(s *scanner, _ *want) bool { return s.members(object) }, nil)
+		return object, s.nested(func(s *scanner, _ *planNode) bool { return s.members(object) }, nil)
 	case '[':
 		list := []any{}
-		ok := s.nested(func(s *scanner, _ *want) bool { return s.items(&list) }, nil)
+		ok := s.nested(func(s *scanner, _ *planNode) bool { return s.items(&list) }, nil)
 		return list, ok
 	}
 	if !s.value(nil) {

@@ -90,8 +90,8 @@ func parseYAML(file string, text []byte) (node, error) {
 	return fromYAML(file, "", parsed.Docs[0].Body)
 }
 
-// forPeople matches the keys with prose or samples, which may begin with any quotation mark.
-var forPeople = regexp.MustCompile(`^(?:facts|sample)\b|\babout$`)
+// proseKeys matches the keys with prose or samples, which may begin with any quotation mark.
+var proseKeys = regexp.MustCompile(`^(?:facts|sample)\b|\babout$`)
 
 func fromYAML(file, path string, from ast.Node) (node, error) {
 	n := node{at: fmt.Sprintf("%s:%d", file, from.GetToken().Position.Line), path: path, kind: kindScalar}
@@ -100,7 +100,7 @@ func fromYAML(file, path string, from ast.Node) (node, error) {
 		n.text = v.Value
 		first, _ := utf8.DecodeRuneInString(n.text)
 		plain := v.Token.Type == token.StringType
-		if plain && strings.ContainsRune("“”„‘’«", first) && !forPeople.MatchString(path) {
+		if plain && strings.ContainsRune("“”„‘’«", first) && !proseKeys.MatchString(path) {
 			return node{}, n.errorf("begins with %c, which would be part of the text: use \" or '", first)
 		}
 	case *ast.LiteralNode:

@@ -17,7 +17,7 @@ const grantSeconds = 3600
 // grant answers a vendor's OAuth 2.0 token request (RFC 6749, section 4.4). A client that sends one of the ID:SECRET
 // pairs in clients gets the grantedToken of the source's first token. Only Basic authentication is accepted, because
 // credentials in a body could be stored if the request is refused.
-func grant(c *call, clients []string, token string) (Answer, Reason) {
+func grant(c *requestState, clients []string, token string) (Answer, Reason) {
 	shown, ok := BasicAuth(c.req.Header)
 	id, secret, colon := strings.Cut(shown, ":")
 	if !ok || !colon {
@@ -27,7 +27,8 @@ func grant(c *call, clients []string, token string) (Answer, Reason) {
 	plainID, idErr := url.QueryUnescape(id)
 	plainSecret, secretErr := url.QueryUnescape(secret)
 	if !slices.ContainsFunc(clients, func(client string) bool {
-		return same(client, shown) || idErr == nil && secretErr == nil && same(client, plainID+":"+plainSecret)
+		return constantTimeEqual(client, shown) || idErr == nil && secretErr == nil &&
+			constantTimeEqual(client, plainID+":"+plainSecret)
 	}) {
 		return Answer{}, SignatureMismatch
 	}
@@ -57,13 +58,13 @@ func (s *spec) grants() bool {
 	return slices.ContainsFunc(s.handshake, func(h handshakeSpec) bool { return h.grants != "" })
 }
 
-// asksForToken reports whether the request is an OAuth 2.0 token request.
-func (v *Verifier) asksForToken(r *Request) bool {
+// isTokenRequest reports whether the request is an OAuth 2.0 token request.
+func (v *Verifier) isTokenRequest(r *Request) bool {
 	return slices.ContainsFunc(v.handshakes, func(h handshake) bool {
 		if h.grant == nil {
 			return false
 		}
-		c := v.calls.New().(*call)
+		c := v.calls.New().(*requestState)
 		c.begin(r)
 		return all(h.when, c)
 	})

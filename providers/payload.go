@@ -41,23 +41,23 @@ var payloadEncodings = map[string]func(string) ([]byte, error){
 }
 
 // compile returns a reader for a value of the payload.
-func (s *payloadSpec) compile(b *build, path []step) reading {
+func (s *payloadSpec) compile(b *compiler, path []step) textReader {
 	if s.in == nil {
-		return func(*call) (string, bool) { return "", false }
+		return func(*requestState) (string, bool) { return "", false }
 	}
 	if b.readPayload == nil {
 		b.readPayload = s.in.compile(b)
 	}
-	load := func(c *call) *payload {
+	load := func(c *requestState) *payload {
 		p := &c.payload
 		if p.read {
 			return p
 		}
 		*p = payload{read: true, values: p.values}
-		c.doubt = nil
+		c.unusableRaw = nil
 		text, ok := b.readPayload(c)
 		var err error
-		if p.broken = c.doubt; ok {
+		if p.broken = c.unusableRaw; ok {
 			p.text, err = payloadEncodings[s.encoding](text)
 		}
 		if s.format == "xml" {
@@ -80,23 +80,23 @@ func (s *payloadSpec) compile(b *build, path []step) reading {
 			names = append(names, s.name)
 		}
 		name := strings.Join(names, ".")
-		return func(c *call) (string, bool) {
+		return func(c *requestState) (string, bool) {
 			p := load(c)
 			found := p.xml[name]
 			switch {
 			case p.broken != nil:
-				return c.unclear(flawUnreadable, p.broken)
+				return c.unusable(flawUnreadable, p.broken)
 			case found.unclear:
-				return c.unclear(flawTwice, p.text)
+				return c.unusable(flawTwice, p.text)
 			}
 			return found.text, found.text != ""
 		}
 	}
 	slot := b.inPayload.add(path)
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		p := load(c)
 		if p.broken != nil {
-			return c.unclear(flawUnreadable, p.broken)
+			return c.unusable(flawUnreadable, p.broken)
 		}
 		return c.textOf(p.values[slot], p.text, p.valid)
 	}
@@ -104,7 +104,7 @@ func (s *payloadSpec) compile(b *build, path []step) reading {
 
 // rootName returns the name of a JSON object's only member or of an XML document's root element, or "".
 func rootName(doc string) string {
-	doc = string(withoutMark([]byte(doc)))
+	doc = string(trimBOM([]byte(doc)))
 	var members map[string]json.RawMessage
 	if json.Unmarshal([]byte(doc), &members) == nil {
 		for name := range members {
@@ -137,7 +137,7 @@ func scanXML(doc []byte) map[string]xmlText {
 		}
 		texts[name] = xmlText{text: text}
 	}
-	dec := xml.NewDecoder(bytes.NewReader(withoutMark(doc)))
+	dec := xml.NewDecoder(bytes.NewReader(trimBOM(doc)))
 	var path []string
 	var text strings.Builder
 	parent := false // the element that ends next has child elements

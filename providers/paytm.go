@@ -22,7 +22,7 @@ const (
 // paytmScheme verifies Paytm's checksum. Paytm hashes the signed bytes, "|" and a salt, appends the salt to the hex
 // hash, and encrypts the result with the merchant key.
 type paytmScheme struct {
-	signed []writing
+	signed []signedWriter
 	keys   []cipher.Block
 }
 
@@ -47,7 +47,7 @@ func parsePaytmKey(text string) ([]byte, error) {
 	return []byte(text), nil
 }
 
-func (s *paytmScheme) matches(c *call) Reason {
+func (s *paytmScheme) matches(c *requestState) Reason {
 	reason := SignedPartMissing
 	for i, key := range s.keys {
 		if !c.allows(i) {
@@ -77,7 +77,7 @@ func (s *paytmScheme) matches(c *call) Reason {
 	return reason
 }
 
-func (s *paytmScheme) sign(c *call, forged bool) ([]byte, error) {
+func (s *paytmScheme) sign(c *requestState, forged bool) ([]byte, error) {
 	key := s.keys[0]
 	if forged {
 		key, _ = aes.NewCipher([]byte(rand.Text()[:paytmKey]))
@@ -94,7 +94,7 @@ func (s *paytmScheme) sign(c *call, forged bool) ([]byte, error) {
 const paytmLength = (2*sha256.Size+paytmSalt)/aes.BlockSize*aes.BlockSize + aes.BlockSize
 
 // paytmChecksum returns the checksum that is encrypted, with its padding.
-func paytmChecksum(c *call, signed writing, salt []byte) ([]byte, bool) {
+func paytmChecksum(c *requestState, signed signedWriter, salt []byte) ([]byte, bool) {
 	hash := sha256.New()
 	if !signed(c, hash) {
 		return nil, false

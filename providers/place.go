@@ -180,7 +180,7 @@ func oneOf[T ~string](words []T) string {
 
 // lines returns the lines of a header, using the first of its names that the request has. Identical lines, which a
 // proxy may have repeated, count as one line.
-func (p place) lines(c *call) []string {
+func (p place) lines(c *requestState) []string {
 	lines := c.req.Header[p.name]
 	for i := 0; len(lines) == 0 && i < len(p.others); i++ {
 		lines = c.req.Header[p.others[i]]
@@ -212,35 +212,35 @@ func (p place) hasSecret() bool { return p.kind == inSecret || p.kind == formLis
 // isDerived reports whether inboxd computes the place's text, instead of reading an id that the provider sent.
 func (p place) isDerived() bool { return p.kind == ofSHA256 || p.kind == ofFields || p.kind == isFresh }
 
-// reading returns the text of a place or template in a request, or false if it has no value.
-type reading func(*call) (string, bool)
+// textReader returns the text of a place or template in a request, or false if it has no value.
+type textReader func(*requestState) (string, bool)
 
 // compile returns a reader for the place. It adds values in the body or the payload to the scan plan.
-func (p place) compile(b *build) reading {
+func (p place) compile(b *compiler) textReader {
 	switch p.kind {
 	case inHeader:
-		return func(c *call) (string, bool) { return c.only(p.lines(c)) }
+		return func(c *requestState) (string, bool) { return c.only(p.lines(c)) }
 	case inQuery:
-		return func(c *call) (string, bool) { return c.parameter(p.name) }
+		return func(c *requestState) (string, bool) { return c.parameter(p.name) }
 	case inForm:
-		return func(c *call) (string, bool) { return c.field(p.name) }
+		return func(c *requestState) (string, bool) { return c.field(p.name) }
 	case formSorted:
-		return func(c *call) (string, bool) {
+		return func(c *requestState) (string, bool) {
 			// A non-empty body without readable fields must not match the signature of an empty text.
 			return c.sortedForm(), len(c.formValues()) > 0 || len(c.req.Body) == 0
 		}
 	case formJoined:
 		without := strings.Split(p.name, "|")
-		return func(c *call) (string, bool) { return c.joinedForm(without, p.freeText) }
+		return func(c *requestState) (string, bool) { return c.joinedForm(without, p.freeText) }
 	case formListed:
 		list, secret, _ := strings.Cut(p.name, "|")
-		return func(c *call) (string, bool) { return c.listedForm(list, secret, p.freeText) }
+		return func(c *requestState) (string, bool) { return c.listedForm(list, secret, p.freeText) }
 	case formTexts:
 		without := strings.Split(p.name, "|")
-		return func(c *call) (string, bool) { return c.formTexts(without) }
+		return func(c *requestState) (string, bool) { return c.formTexts(without) }
 	case inJSON:
 		slot := b.wanted.add(p.path)
-		return func(c *call) (string, bool) {
+		return func(c *requestState) (string, bool) {
 			v := c.json(&b.wanted, slot)
 			return c.textOf(v, c.document(), c.valid)
 		}
@@ -249,35 +249,35 @@ func (p place) compile(b *build) reading {
 	case inPayload:
 		return b.payload.compile(b, p.path)
 	case inPair:
-		return func(c *call) (string, bool) { return c.pair(p.name) }
+		return func(c *requestState) (string, bool) { return c.pair(p.name) }
 	case inItem:
-		return func(c *call) (string, bool) {
+		return func(c *requestState) (string, bool) {
 			if p.index >= len(c.list) {
 				return "", false
 			}
 			return c.list[p.index], c.list[p.index] != ""
 		}
 	case inBody:
-		return func(c *call) (string, bool) { return string(c.body), true }
+		return func(c *requestState) (string, bool) { return string(c.body), true }
 	case inMethod:
-		return func(c *call) (string, bool) { return c.req.Method, true }
+		return func(c *requestState) (string, bool) { return c.req.Method, true }
 	case inPath:
-		return func(c *call) (string, bool) { return c.req.Path, true }
+		return func(c *requestState) (string, bool) { return c.req.Path, true }
 	case inURL:
 		if write := urlForms[p.name]; write != nil {
-			return func(c *call) (string, bool) { return write(c.req.URL), c.req.URL != "" }
+			return func(c *requestState) (string, bool) { return write(c.req.URL), c.req.URL != "" }
 		}
-		return func(c *call) (string, bool) { return c.req.URL, c.req.URL != "" }
+		return func(c *requestState) (string, bool) { return c.req.URL, c.req.URL != "" }
 	case ofHeaders:
-		return func(c *call) (string, bool) { return c.listedHeaders(p.name) }
+		return func(c *requestState) (string, bool) { return c.listedHeaders(p.name) }
 	case inConfig:
 		text, ok := only(b.config[p.name])
-		return func(*call) (string, bool) { return text, ok }
+		return func(*requestState) (string, bool) { return text, ok }
 	case inSecret:
-		return func(c *call) (string, bool) { return string(c.secret), len(c.secret) > 0 }
+		return func(c *requestState) (string, bool) { return string(c.secret), len(c.secret) > 0 }
 	case inOpened:
 		slot := b.inOpened.add(p.path)
-		return func(c *call) (string, bool) {
+		return func(c *requestState) (string, bool) {
 			if c.openedValues == nil {
 				c.openedValues = make([]value, b.inOpened.slots())
 				b.inOpened.scan(c.opened, c.openedValues)
@@ -285,12 +285,12 @@ func (p place) compile(b *build) reading {
 			return c.textOf(c.openedValues[slot], c.opened, true)
 		}
 	case isFresh:
-		return func(*call) (string, bool) { return rand.Text(), true }
+		return func(*requestState) (string, bool) { return rand.Text(), true }
 	case ofFields:
 		return compileFields(b, p.fields)
 	case ofHMAC:
 		read := p.of.compile(b)
-		return func(c *call) (string, bool) {
+		return func(c *requestState) (string, bool) {
 			text, ok := read(c)
 			if !ok || b.hmac == nil {
 				return "", false
@@ -298,8 +298,8 @@ func (p place) compile(b *build) reading {
 			return hex.EncodeToString(b.hmac([]byte(text))), true
 		}
 	case ofSHA256, ofCRC32, ofTrim, ofLower, ofRoot:
-		read, change := p.of.compile(b), changes[p.kind]
-		return func(c *call) (string, bool) {
+		read, change := p.of.compile(b), transforms[p.kind]
+		return func(c *requestState) (string, bool) {
 			text, ok := read(c)
 			if !ok {
 				return "", false
@@ -310,8 +310,8 @@ func (p place) compile(b *build) reading {
 	panic("providers: a place of kind " + string(p.kind) + " has no text")
 }
 
-// changes are the kinds of place that transform the text of another place.
-var changes = map[placeKind]func(string) string{
+// transforms are the kinds of place that transform the text of another place.
+var transforms = map[placeKind]func(string) string{
 	ofSHA256: func(text string) string {
 		sum := sha256.Sum256([]byte(text))
 		return hex.EncodeToString(sum[:])

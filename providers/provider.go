@@ -83,7 +83,8 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			identity = spec.items.identity.over(identity)
 		}
 		v := Variant{
-			Name: name, Scheme: spec.signature.scheme, Unsigned: spec.unsigned || spec.signature.scheme == "none" || spec.signature.shows(),
+			Name: name, Scheme: spec.signature.scheme, Unsigned: spec.unsigned || spec.signature.scheme == "none" ||
+				spec.signature.isBearer(),
 			MessageID: alternatives(identity.messageID), MessageType: alternatives(identity.messageType), OrderingKey: alternatives(identity.orderingKey),
 			BizKey: alternatives(identity.bizKey.from), BizKeyTypes: identity.bizKey.types, BodyLimit: int64(spec.bodyLimit),
 			Tolerance: spec.timestamp.String(),

@@ -39,7 +39,7 @@ func (k *keyring) public(alg keys.Algorithm) publicKeys {
 // published finds the keys of the vendor's JWK set.
 func (k *keyring) published() keys.Finder {
 	if k.remote == nil || k.spec.signature.jwks == "" {
-		return nowhere{}
+		return noFetchFinder{}
 	}
 	finder, err := k.remote.JWKS(k.spec.signature.jwks)
 	if err != nil {
@@ -48,13 +48,13 @@ func (k *keyring) published() keys.Finder {
 	return finder
 }
 
-// nowhere is the Finder that is used when fetching keys is disabled.
-type nowhere struct{}
+// noFetchFinder is the Finder that is used when fetching keys is disabled.
+type noFetchFinder struct{}
 
-func (nowhere) Find(string) ([]*keys.Key, error) { return nil, keys.ErrUnavailable }
+func (noFetchFinder) Find(string) ([]*keys.Key, error) { return nil, keys.ErrUnavailable }
 
 // verifiedBy records which secret verified the request, or -1 for a published key.
-func (p *publicKeys) verifiedBy(c *call, key *keys.Key) {
+func (p *publicKeys) verifiedBy(c *requestState, key *keys.Key) {
 	c.key = -1
 	if text, ok := p.texts[key]; ok {
 		c.key = text
@@ -89,20 +89,20 @@ func refusal(err error) Reason {
 // keyScheme verifies a signature that was created with a private key.
 type keyScheme struct {
 	publicKeys
-	signed    []writing
+	signed    []signedWriter
 	named     bool // requests contain a key id
-	algorithm func(*call) keys.Algorithm
-	accepts   func(*call, *keys.Key) bool // nil accepts every key
+	algorithm func(*requestState) keys.Algorithm
+	accepts   func(*requestState, *keys.Key) bool // nil accepts every key
 }
 
 func newKeyScheme(k *keyring, alg keys.Algorithm) *keyScheme {
 	return &keyScheme{
 		publicKeys: k.public(alg), signed: k.signed(), named: k.spec.signature.keyID != nil,
-		algorithm: func(*call) keys.Algorithm { return alg },
+		algorithm: func(*requestState) keys.Algorithm { return alg },
 	}
 }
 
-func (s *keyScheme) matches(c *call) Reason {
+func (s *keyScheme) matches(c *requestState) Reason {
 	if s.named && c.keyID == "" {
 		return UnknownKey
 	}
@@ -132,7 +132,7 @@ func (s *keyScheme) matches(c *call) Reason {
 	return reason
 }
 
-func (s *keyScheme) sign(c *call, forged bool) ([]byte, error) {
+func (s *keyScheme) sign(c *requestState, forged bool) ([]byte, error) {
 	key, err := s.signer()
 	if err != nil {
 		return nil, err
@@ -174,10 +174,12 @@ func newCertificateScheme(k *keyring, publisher *keys.Publisher) *keyScheme {
 	case k.remote != nil:
 		s.finder = k.remote.Certificates(publisher)
 	default:
-		s.finder = nowhere{}
+		s.finder = noFetchFinder{}
 	}
-	s.algorithm = func(*call) keys.Algorithm { return keys.RS256 }
-	s.accepts = func(c *call, key *keys.Key) bool { return publisher.Check(c.keyID, key, roots, c.req.Now) == nil }
+	s.algorithm = func(*requestState) keys.Algorithm { return keys.RS256 }
+	s.accepts = func(c *requestState, key *keys.Key) bool {
+		return publisher.Check(c.keyID, key, roots, c.req.Now) == nil
+	}
 	return s
 }
 
@@ -185,7 +187,7 @@ func newCertificateScheme(k *keyring, publisher *keys.Publisher) *keyScheme {
 func newSNSScheme(k *keyring) scheme {
 	s := newCertificateScheme(k, keys.SNS)
 	version := place{kind: inJSON, path: []step{{"SignatureVersion", -1}}}.compile(k.build)
-	s.algorithm = func(c *call) keys.Algorithm {
+	s.algorithm = func(c *requestState) keys.Algorithm {
 		if number, _ := version(c); number == "1" {
 			return keys.RS1
 		}
@@ -198,7 +200,7 @@ func newSNSScheme(k *keyring) scheme {
 type weChatPayScheme struct {
 	*keyScheme
 	keys                      []string // if empty, the message is not decrypted
-	nonce, associated, sealed reading
+	nonce, associated, sealed textReader
 }
 
 // sealedMark is the placeholder for the encrypted message in a sample's body.
@@ -206,7 +208,7 @@ const sealedMark = "$sealed"
 
 func newWeChatPayScheme(k *keyring) scheme {
 	s := &weChatPayScheme{keyScheme: newKeyScheme(k, keys.RS256), keys: k.build.named["apiv3_key"]}
-	read := func(name string) reading {
+	read := func(name string) textReader {
 		return place{kind: inJSON, path: []step{{"resource", -1}, {name, -1}}}.compile(k.build)
 	}
 	s.nonce, s.associated, s.sealed = read("nonce"), read("associated_data"), read("ciphertext")
@@ -218,7 +220,7 @@ func newWeChatPayScheme(k *keyring) scheme {
 	return s
 }
 
-func (s *weChatPayScheme) matches(c *call) Reason {
+func (s *weChatPayScheme) matches(c *requestState) Reason {
 	if reason := s.keyScheme.matches(c); reason != "" || len(s.keys) == 0 {
 		return reason
 	}
@@ -234,7 +236,7 @@ func (s *weChatPayScheme) matches(c *call) Reason {
 	return SignatureMismatch
 }
 
-func (s *weChatPayScheme) sign(c *call, forged bool) ([]byte, error) {
+func (s *weChatPayScheme) sign(c *requestState, forged bool) ([]byte, error) {
 	nonce, _ := s.nonce(c)
 	associated, _ := s.associated(c)
 	if len(s.keys) > 0 && bytes.Contains(c.req.Body, []byte(sealedMark)) {
@@ -259,7 +261,7 @@ func newJWTScheme(k *keyring, alg keys.Algorithm) *jwtScheme {
 	return &jwtScheme{k.public(alg), alg, &k.spec.timestamp}
 }
 
-func (s *jwtScheme) matches(c *call) Reason {
+func (s *jwtScheme) matches(c *requestState) Reason {
 	claims, key, err := keys.VerifyToken(string(c.candidates[0]), s.algorithm, s.finder, c.req.Now, s.times.tolerance)
 	if err != nil && !(errors.Is(err, keys.ErrTooNew) && s.times.ignoreAhead) {
 		return refusal(err)
@@ -269,7 +271,7 @@ func (s *jwtScheme) matches(c *call) Reason {
 	return ""
 }
 
-func (s *jwtScheme) sign(c *call, forged bool) ([]byte, error) {
+func (s *jwtScheme) sign(c *requestState, forged bool) ([]byte, error) {
 	key, err := s.signer()
 	if err != nil {
 		return nil, err
@@ -310,7 +312,7 @@ func newAppStoreScheme(k *keyring) scheme {
 	return s
 }
 
-func (s *appStoreScheme) matches(c *call) Reason {
+func (s *appStoreScheme) matches(c *requestState) Reason {
 	var reason Reason
 	for i, store := range s.stores {
 		payload, err := store.Verify(string(c.candidates[0]), c.req.Now)
@@ -327,7 +329,7 @@ func (s *appStoreScheme) matches(c *call) Reason {
 	return reason
 }
 
-func (s *appStoreScheme) sign(c *call, forged bool) ([]byte, error) {
+func (s *appStoreScheme) sign(c *requestState, forged bool) ([]byte, error) {
 	key, err := s.signer()
 	if err != nil {
 		return nil, err

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// call is the state of one Verify call. A Verifier pools these values to reduce allocations.
-type call struct {
+// requestState is the state of one Verify call. A Verifier pools these values to reduce allocations.
+type requestState struct {
 	req *Request
 
 	query       url.Values // parsed from req.RawQuery if queryParsed
@@ -46,8 +46,8 @@ type call struct {
 	readRaw  []byte // the JSON value that was read last
 	readText string // the text of readRaw
 
-	doubt []byte // the raw content of the last place read, if it was unusable; otherwise nil
-	flaw  flaw   // why that content is unusable
+	unusableRaw []byte // the raw content of the last place read, if it was unusable; otherwise nil
+	flaw        flaw   // why that content is unusable
 
 	opened       []byte  // the document that the scheme decrypted or took from a token
 	openedValues []value // the values of opened; nil until one is read
@@ -55,35 +55,35 @@ type call struct {
 }
 
 // setBody sets the bytes that json and body places read.
-func (c *call) setBody(body []byte) {
+func (c *requestState) setBody(body []byte) {
 	c.body, c.scanned, c.valid = body, false, false
 	c.payload.read, c.asReceived, c.event = false, false, eventUnknown
 }
 
 // setReceived makes body places read the raw request body.
-func (c *call) setReceived() {
+func (c *requestState) setReceived() {
 	c.setBody(c.req.Body)
 	c.asReceived = true
 }
 
 // open stores the document that the scheme decrypted or took from a token.
-func (c *call) open(document []byte) { c.opened, c.openedValues = document, nil }
+func (c *requestState) open(document []byte) { c.opened, c.openedValues = document, nil }
 
 // begin prepares c for a request.
-func (c *call) begin(r *Request) {
+func (c *requestState) begin(r *Request) {
 	c.req = r
 	c.setReceived()
 }
 
 // reset drops all references to the request.
-func (c *call) reset() {
+func (c *requestState) reset() {
 	if c.decoding.done {
 		<-decodeSlots
 	}
 	clear(c.pairs)
 	clear(c.values)
 	clear(c.payload.values)
-	*c = call{
+	*c = requestState{
 		fieldsSigned: c.fieldsSigned,
 		pairs:        c.pairs[:0], candidates: c.candidates[:0], sum: c.sum[:0], scratch: c.scratch[:0], values: c.values,
 		payload: payload{values: c.payload.values},
@@ -92,11 +92,11 @@ func (c *call) reset() {
 
 // allows reports whether the request may be signed with the key. A key with an id is only valid for requests that name
 // that id.
-func (c *call) allows(key int) bool {
+func (c *requestState) allows(key int) bool {
 	return c.keyIDs == nil || c.keyIDs[key] == "" || c.keyIDs[key] == c.keyID
 }
 
-func (c *call) allowsAny() bool {
+func (c *requestState) allowsAny() bool {
 	for i := range c.keyIDs {
 		if c.allows(i) {
 			return true
@@ -106,7 +106,7 @@ func (c *call) allowsAny() bool {
 }
 
 // isCandidate reports whether the request contains this signature.
-func (c *call) isCandidate(signature []byte) bool {
+func (c *requestState) isCandidate(signature []byte) bool {
 	for _, candidate := range c.candidates {
 		if subtle.ConstantTimeCompare(candidate, signature) == 1 {
 			return true
@@ -116,7 +116,7 @@ func (c *call) isCandidate(signature []byte) bool {
 }
 
 // parameters returns the values of a parameter of the query.
-func (c *call) parameters(name string) []string {
+func (c *requestState) parameters(name string) []string {
 	if !c.queryParsed {
 		// Parameters that can't be parsed are omitted.
 		var err error
@@ -127,16 +127,16 @@ func (c *call) parameters(name string) []string {
 }
 
 // parameter returns a parameter of the query that occurs once.
-func (c *call) parameter(name string) (string, bool) {
+func (c *requestState) parameter(name string) (string, bool) {
 	values := c.parameters(name)
 	if len(values) == 0 && c.queryBroken && strings.Contains(c.req.RawQuery, name) {
-		return c.unclear(flawUnreadable, []byte(c.req.RawQuery))
+		return c.unusable(flawUnreadable, []byte(c.req.RawQuery))
 	}
 	return c.only(values)
 }
 
 // pair returns the value of a pair that occurs once.
-func (c *call) pair(name string) (string, bool) {
+func (c *requestState) pair(name string) (string, bool) {
 	value, found := "", false
 	for _, p := range c.pairs {
 		if p.name == name {
@@ -150,7 +150,7 @@ func (c *call) pair(name string) (string, bool) {
 }
 
 // json returns the body's value in a slot of the scan plan.
-func (c *call) json(wanted *plan, slot int) value {
+func (c *requestState) json(wanted *scanPlan, slot int) value {
 	if !c.scanned {
 		if c.values == nil {
 			c.values = make([]value, wanted.slots())

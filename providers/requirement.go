@@ -99,37 +99,37 @@ func (r requirement) String() string {
 }
 
 // compile returns a function that checks the condition. A missing value satisfies only "present: false".
-func (r *requirement) compile(b *build) func(*call) bool {
+func (r *requirement) compile(b *compiler) func(*requestState) bool {
 	check := r.compileCheck(b)
 	if r.when == nil {
 		return check
 	}
 	when := compileAll(b, r.when)
-	return func(c *call) bool {
-		c.doubt = nil
+	return func(c *requestState) bool {
+		c.unusableRaw = nil
 		// The requirement also applies if an unusable value makes the conditions under when undecidable.
-		return !all(when, c) && c.doubt == nil || check(c)
+		return !all(when, c) && c.unusableRaw == nil || check(c)
 	}
 }
 
 // compileValue returns a reader for the value that the condition checks.
-func (r *requirement) compileValue(b *build) reading {
+func (r *requirement) compileValue(b *compiler) textReader {
 	value := r.value.compile(b)
 	if len(r.or) == 0 {
 		return value
 	}
-	readings := []reading{value}
+	readings := []textReader{value}
 	for _, t := range r.or {
 		readings = append(readings, t.compile(b))
 	}
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		for _, read := range readings {
-			c.doubt = nil
+			c.unusableRaw = nil
 			text, ok := read(c)
 			if ok && text != "" {
 				return text, true
 			}
-			if c.doubt != nil {
+			if c.unusableRaw != nil {
 				break // another parser may find a value here
 			}
 		}
@@ -137,10 +137,10 @@ func (r *requirement) compileValue(b *build) reading {
 	}
 }
 
-func (r *requirement) compileCheck(b *build) func(*call) bool {
+func (r *requirement) compileCheck(b *compiler) func(*requestState) bool {
 	value := r.compileValue(b)
-	is := func(condition func(text string) bool) func(*call) bool {
-		return func(c *call) bool {
+	is := func(condition func(text string) bool) func(*requestState) bool {
+		return func(c *requestState) bool {
 			text, ok := value(c)
 			return ok && condition(text)
 		}
@@ -148,30 +148,30 @@ func (r *requirement) compileCheck(b *build) func(*call) bool {
 	switch {
 	case r.equals != nil:
 		equals := r.equals.compile(b)
-		return func(c *call) bool {
+		return func(c *requestState) bool {
 			a, ok := value(c)
 			b, too := equals(c)
-			return ok && too && same(a, b)
+			return ok && too && constantTimeEqual(a, b)
 		}
 	case r.matches != nil:
 		return is(r.matches.MatchString)
 	case r.present == "true":
 		return is(func(text string) bool { return strings.TrimSpace(text) != "" })
 	case r.present == "false":
-		return func(c *call) bool {
-			c.doubt = nil
+		return func(c *requestState) bool {
+			c.unusableRaw = nil
 			text, ok := value(c)
-			return !ok && c.doubt == nil || ok && strings.TrimSpace(text) == ""
+			return !ok && c.unusableRaw == nil || ok && strings.TrimSpace(text) == ""
 		}
 	case r.amongOf != nil && r.amongOf.kind == inConfig && len(b.config[r.amongOf.name]) == 0:
-		return func(*call) bool { return true }
+		return func(*requestState) bool { return true }
 	case r.amongOf != nil || r.among != nil:
 		words := r.among
 		if r.amongOf != nil {
 			words = slices.Concat(b.config[r.amongOf.name], b.named[r.amongOf.name])
 		}
 		return is(func(text string) bool {
-			return slices.ContainsFunc(words, func(word string) bool { return same(word, text) })
+			return slices.ContainsFunc(words, func(word string) bool { return constantTimeEqual(word, text) })
 		})
 	}
 	if r.apart != nil {
@@ -180,11 +180,13 @@ func (r *requirement) compileCheck(b *build) func(*call) bool {
 	return is(func(text string) bool { return !strings.Contains(text, r.without) })
 }
 
-// same compares in constant time, because one of the texts may be a secret.
-func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+// constantTimeEqual compares in constant time, because one of the texts may be a secret.
+func constantTimeEqual(a, b string) bool {
+	return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1
+}
 
 // all reports whether every condition is true.
-func all(conditions []func(*call) bool, c *call) bool {
+func all(conditions []func(*requestState) bool, c *requestState) bool {
 	for _, holds := range conditions {
 		if !holds(c) {
 			return false
@@ -193,8 +195,8 @@ func all(conditions []func(*call) bool, c *call) bool {
 	return true
 }
 
-func compileAll(b *build, requirements []requirement) []func(*call) bool {
-	conditions := make([]func(*call) bool, len(requirements))
+func compileAll(b *compiler, requirements []requirement) []func(*requestState) bool {
+	conditions := make([]func(*requestState) bool, len(requirements))
 	for i, r := range requirements {
 		conditions[i] = r.compile(b)
 	}

@@ -20,11 +20,11 @@ type secretSpec struct {
 	named
 	begins []string       // the public prefixes of the vendor's secrets
 	found  *regexp.Regexp // finds a secret with such a prefix; nil if there are no prefixes
-	not    []mistaken
+	not    []commonMistake
 }
 
-// mistaken is another value from the vendor that users enter by mistake, such as an API key.
-type mistaken struct {
+// commonMistake is another value from the vendor that users enter by mistake, such as an API key.
+type commonMistake struct {
 	what string
 	word *regexp.Regexp
 }
@@ -48,7 +48,7 @@ func (s *secretSpec) members(r *reader) map[string]func(node) {
 			if !r.is(n, kindObject) {
 				return
 			}
-			s.not = make([]mistaken, len(n.fields))
+			s.not = make([]commonMistake, len(n.fields))
 			for i, f := range n.fields {
 				s.not[i].what = f.name
 				r.pattern(&s.not[i].word)(f.value)
@@ -66,7 +66,7 @@ func (s *secretSpec) read(text string) (readings []string, warning string, err e
 	secret, wrong := s.find(text)
 	if secret == "" {
 		secret = unwrap(text)
-		wrong = cmp.Or(wrong, s.mistakes(secret))
+		wrong = cmp.Or(wrong, s.whyNotSecret(secret))
 	}
 	if wrong != "" {
 		warning = fmt.Sprintf("is %s; enter %s", wrong, cmp.Or(s.about, "the secret itself"))
@@ -120,17 +120,17 @@ func (c *Catalog) SecretWarnings(src *inbox.Source) []*inbox.InvalidError {
 	return warnings
 }
 
-// surelyWhole is the minimum length of a secret that is extracted from surrounding text. A shorter match may be only
-// the beginning of a secret, which could be guessed.
-const surelyWhole = 16
+// minExtractedLength is the minimum length of a secret that is extracted from surrounding text. A shorter match may be
+// only the beginning of a secret, which could be guessed.
+const minExtractedLength = 16
 
 var (
 	severalWords = regexp.MustCompile(`^[\w+/=-]+(?:\s+[\w+/-]+=*)+$`)
-	cutShort     = regexp.MustCompile(`^(?:[…•●]|\.{3}|\*{3})`)
+	truncated    = regexp.MustCompile(`^(?:[…•●]|\.{3}|\*{3})`)
 	example      = regexp.MustCompile(`(?i)^(?:x{4,}(?:\W|$)|your_|\$?[<{[])`) // matches the text after the prefix
-	// atItsEnd matches what can follow a complete secret: white space, a quotation mark, or a delimiter.
-	atItsEnd  = regexp.MustCompile("^(?:$|[\\s\"'`“”‘’»<>,;)\\]}&|#%\\\\]|[.:!?](?:\\s|$))")
-	unescaped = strings.NewReplacer(`\_`, "_", `\/`, "/")
+	// afterSecret matches what can follow a complete secret: white space, a quotation mark, or a delimiter.
+	afterSecret = regexp.MustCompile("^(?:$|[\\s\"'`“”‘’»<>,;)\\]}&|#%\\\\]|[.:!?](?:\\s|$))")
+	unescaped   = strings.NewReplacer(`\_`, "_", `\/`, "/")
 )
 
 // find extracts a secret with one of the vendor's prefixes from text, or describes what is wrong with it. Both results
@@ -145,15 +145,15 @@ func (s *secretSpec) find(text string) (secret, wrong string) {
 			text = begin + rest // phones and word processors capitalize the first letter
 		}
 	}
-	if encoded, err := base64.StdEncoding.DecodeString(text); err == nil && s.startsIn(string(encoded)) {
+	if encoded, err := base64.StdEncoding.DecodeString(text); err == nil && s.hasPrefix(string(encoded)) {
 		text = saved.Trim(string(encoded)) // kubectl shows secrets in base64
 	}
 	for _, at := range s.found.FindAllStringSubmatchIndex(text, -1) {
 		word, rest := text[at[2]:at[3]], text[at[3]:]
 		switch {
-		case cutShort.MatchString(rest), example.MatchString(text[at[4]:]):
+		case truncated.MatchString(rest), example.MatchString(text[at[4]:]):
 			wrong = "a placeholder, or truncated"
-		case len(word) < surelyWhole || !atItsEnd.MatchString(rest) || word == secret:
+		case len(word) < minExtractedLength || !afterSecret.MatchString(rest) || word == secret:
 		case secret != "":
 			return "", "several secrets, which must be entered separately"
 		default:
@@ -161,7 +161,7 @@ func (s *secretSpec) find(text string) (secret, wrong string) {
 		}
 	}
 	switch {
-	case len(text) > 2*surelyWhole && s.startsIn(text) && severalWords.MatchString(text):
+	case len(text) > 2*minExtractedLength && s.hasPrefix(text) && severalWords.MatchString(text):
 		return "", "split into several lines or words"
 	case secret != "":
 		return secret, ""
@@ -169,15 +169,16 @@ func (s *secretSpec) find(text string) (secret, wrong string) {
 	return "", wrong
 }
 
-// startsIn reports whether a text begins with one of the vendor's prefixes.
-func (s *secretSpec) startsIn(text string) bool {
+// hasPrefix reports whether a text begins with one of the vendor's prefixes.
+func (s *secretSpec) hasPrefix(text string) bool {
 	return slices.ContainsFunc(s.begins, func(begin string) bool { return strings.HasPrefix(text, begin) })
 }
 
 const emptyVariable = "a variable's name without a value"
 
-// fakes match texts that are not secrets. No secret generator produces them, and users are unlikely to choose them.
-var fakes = []struct {
+// placeholderTexts match texts that are not secrets. No secret generator produces them, and users are unlikely to
+// choose them.
+var placeholderTexts = []struct {
 	text *regexp.Regexp
 	what string
 }{
@@ -190,8 +191,8 @@ var fakes = []struct {
 	{regexp.MustCompile(`^<[A-Za-z]+(?:[ _-][A-Za-z]+)*>$`), "a placeholder"},
 }
 
-// strangers match texts that can't be a secret if the vendor's secrets have a fixed prefix.
-var strangers = []struct {
+// unprefixedTexts match texts that can't be a secret if the vendor's secrets have a fixed prefix.
+var unprefixedTexts = []struct {
 	text *regexp.Regexp
 	what string
 }{
@@ -207,8 +208,8 @@ var strangers = []struct {
 	{regexp.MustCompile(`^(?:[A-Z]+_)*(?:WEBHOOK|SIGNING|ENDPOINT)_(?:SECRET|KEY)$`), "a variable's name"},
 }
 
-// mistakes describes what a text is if it is not a secret. It returns "" if the text may be a secret.
-func (s *secretSpec) mistakes(text string) string {
+// whyNotSecret describes what a text is if it is not a secret. It returns "" if the text may be a secret.
+func (s *secretSpec) whyNotSecret(text string) string {
 	notOfWord := func(r rune) bool { return r != '_' && r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	for word := range strings.FieldsFuncSeq(text, notOfWord) {
 		for _, other := range s.not {
@@ -217,9 +218,9 @@ func (s *secretSpec) mistakes(text string) string {
 			}
 		}
 	}
-	known := fakes
+	known := placeholderTexts
 	if s.found != nil {
-		known = slices.Concat(fakes, strangers)
+		known = slices.Concat(placeholderTexts, unprefixedTexts)
 	}
 	for _, fake := range known {
 		if fake.text.MatchString(text) {
@@ -255,26 +256,26 @@ func Passwords(text string) ([]string, error) {
 	return append(read, text), err
 }
 
-// beforeSecrets are public prefixes of secrets.
-var beforeSecrets = []string{"v1,", "whsec_", "whpk_", "whsk_", "bearer ", "basic "}
+// secretPrefixes are public prefixes of secrets.
+var secretPrefixes = []string{"v1,", "whsec_", "whpk_", "whsk_", "bearer ", "basic "}
 
-// noSecrets are texts that programs print when a secret is unset.
-var noSecrets = []string{"null", "undefined", "none", "nil", "(null)", "[object object]", "bearer", "basic", "og=="}
+// unsetValues are texts that programs print when a secret is unset.
+var unsetValues = []string{"null", "undefined", "none", "nil", "(null)", "[object object]", "bearer", "basic", "og=="}
 
 var errEmptySecret = errors.New("is empty: it has no secret part; enter the complete secret")
 
 // isEmpty reports whether an entered secret or password has no secret part.
 func isEmpty(text string) bool {
-	text = strings.ToLower(strings.TrimFunc(text, isNoSecret))
-	for _, before := range beforeSecrets {
-		text = strings.TrimFunc(strings.TrimPrefix(text, before), isNoSecret)
+	text = strings.ToLower(strings.TrimFunc(text, isFiller))
+	for _, before := range secretPrefixes {
+		text = strings.TrimFunc(strings.TrimPrefix(text, before), isFiller)
 	}
-	return slices.Contains(noSecrets, text) ||
+	return slices.Contains(unsetValues, text) ||
 		text == "" || text == "v1" || text == "whsec" || text == "whpk" || text == "whsk"
 }
 
-// isNoSecret reports whether a character is invisible, a quotation mark, or a masking character.
-func isNoSecret(r rune) bool {
+// isFiller reports whether a character is invisible, a quotation mark, or a masking character.
+func isFiller(r rune) bool {
 	return unicode.IsSpace(r) || !unicode.IsGraphic(r) || unicode.In(r, unicode.Other_Default_Ignorable_Code_Point) ||
 		strings.ContainsRune("\u2800\"'`“”„‘’‚«»*•●….\ufffc", r)
 }

@@ -13,19 +13,19 @@ import (
 // Everyone who may read messages can see their ids, types and keys, so these must not come from a place that contains
 // a secret. A condition on such a place is unsafe too: it can reveal the secret one character at a time.
 
-// holdsSecret reports whether the place's text is derived from the source's token or from a credential header.
-func (s *spec) holdsSecret(p place) bool {
+// containsSecret reports whether the place's text is derived from the source's token or from a credential header.
+func (s *spec) containsSecret(p place) bool {
 	sig := &s.signature
 	switch {
 	case p.kind == ofFields:
-		return slices.ContainsFunc(p.fields, func(f keyField) bool { return s.holdsSecret(f.place) })
+		return slices.ContainsFunc(p.fields, func(f keyField) bool { return s.containsSecret(f.place) })
 	case p.of != nil && p.of.kind == inBody:
 		return (p.kind == ofTrim || p.kind == ofLower) && sig.scheme == "token" && sig.in != nil && sig.in.isOfBody()
 	case p.of != nil:
-		return s.holdsSecret(*p.of)
+		return s.containsSecret(*p.of)
 	case p.kind == inHeader && slices.ContainsFunc(p.names(), inbox.IsCredentialHeader):
 		return true
-	case !sig.shows() || sig.in == nil:
+	case !sig.isBearer() || sig.in == nil:
 		return false
 	}
 	return sig.in.overlaps(p) || slices.ContainsFunc(sig.also, func(token *place) bool { return token.overlaps(p) })
@@ -56,7 +56,7 @@ type secretRead struct{ setting, place string }
 func (s *spec) secretReads(identities ...identitySpec) (reads []secretRead) {
 	add := func(setting string, places []place) {
 		for _, p := range places {
-			if read := (secretRead{setting, p.String()}); s.holdsSecret(p) && !slices.Contains(reads, read) {
+			if read := (secretRead{setting, p.String()}); s.containsSecret(p) && !slices.Contains(reads, read) {
 				reads = append(reads, read)
 			}
 		}
@@ -92,7 +92,7 @@ func (s *identitySpec) templates() []identitySetting {
 // compileIdentity compiles the readers for a message's id, type, keys and time. A stored source or a user's sheet may
 // still name a place that contains a secret. The secret's hash is used instead, which distinguishes the same messages,
 // and each message gets a remark. The unhashed id is only used for lookups, because earlier releases stored it.
-func (s *spec) compileIdentity(b *build, of identitySpec) *identity {
+func (s *spec) compileIdentity(b *compiler, of identitySpec) *identity {
 	reads := s.secretReads(of)
 	if len(reads) == 0 {
 		return of.compile(b)
@@ -110,7 +110,7 @@ func (s *spec) compileIdentity(b *build, of identitySpec) *identity {
 		compiled.unhashed = unhashed.compile(b)
 	}
 	kind := compiled.kind
-	compiled.kind = func(c *call) (string, bool) {
+	compiled.kind = func(c *requestState) (string, bool) {
 		for _, read := range reads {
 			c.remark("%s: {%s} contains a secret, so at most its hash is stored; choose another place",
 				read.setting, read.place)
@@ -128,7 +128,7 @@ func (s *spec) hashSecrets(t template) template {
 			t[i].optional = s.hashSecrets(part.optional)
 		case part.head != nil:
 			t[i].head = &head{when: part.head.when, apart: s.hashSecrets(part.head.apart)}
-		case part.isPlace() && !p.isDerived() && s.holdsSecret(p):
+		case part.isPlace() && !p.isDerived() && s.containsSecret(p):
 			t[i].place = place{kind: ofSHA256, name: p.String(), of: &p}
 		}
 	}

@@ -48,7 +48,7 @@ func (v *Verifier) Sign(d Draft) (*Request, error) {
 }
 
 func (v *Verifier) signDraft(d Draft) (*Request, error) {
-	r, opened := v.draw(d)
+	r, opened := v.fillSample(d)
 	if v.scheme == nil {
 		if d.Forge {
 			return nil, errors.New("the source verifies nothing: there is nothing to forge")
@@ -68,8 +68,8 @@ func (v *Verifier) signDraft(d Draft) (*Request, error) {
 // signatureMark is the placeholder for the signature in a sample's body.
 const signatureMark = "$signature"
 
-// draw fills in the sample. opened is the document that the scheme must sign or encrypt.
-func (v *Verifier) draw(d Draft) (r *Request, opened []byte) {
+// fillSample fills in the sample. opened is the document that the scheme must sign or encrypt.
+func (v *Verifier) fillSample(d Draft) (r *Request, opened []byte) {
 	sample := &v.spec.sample
 	id, kind := d.MessageID, d.MessageType
 	if id == "" {
@@ -108,7 +108,7 @@ func (v *Verifier) draw(d Draft) (r *Request, opened []byte) {
 		body := strings.ReplaceAll(sample.body, "$object", sample.object(kind))
 		r.Body = []byte(strings.ReplaceAll(fill(body, quote), "$payload", quote(inside)))
 	}
-	sum := changes[ofSHA256](string(r.Body))
+	sum := transforms[ofSHA256](string(r.Body))
 	r.Header.Set("Content-Type", sample.contentType)
 	for name, value := range sample.headers {
 		r.Header.Set(name, fill(strings.ReplaceAll(value, "$path", d.Path), plain))
@@ -163,7 +163,7 @@ func quoteFor(contentType string) func(string) string {
 
 // sign puts the timestamp and the signature in the places where the source expects them.
 func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
-	c := &call{opened: opened}
+	c := &requestState{opened: opened}
 	c.begin(r)
 	sig, quote := v.spec.signature, quoteFor(r.Header.Get("Content-Type"))
 	set := func(p place, text string) {
@@ -200,7 +200,7 @@ func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
 		})
 	}
 	if sig.each != nil {
-		signed := &plan{}
+		signed := &scanPlan{}
 		at := signed.add(sig.each.path)
 		found := make([]value, signed.slots())
 		if !signed.scan(r.Body, found) || found[at].kind != valueArray || len(elements(found[at].raw)) != 1 {

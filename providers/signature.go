@@ -53,7 +53,7 @@ func (p pairsSpec) parse(pairs []pair, text string) ([]pair, bool) {
 
 // encoding converts between a signature's bytes and its text.
 type encoding struct {
-	decode func(c *call, to []byte, text string) ([]byte, bool) // appends
+	decode func(c *requestState, to []byte, text string) ([]byte, bool) // appends
 	encode func([]byte) string
 }
 
@@ -61,7 +61,7 @@ var encodings = map[string]encoding{
 	"hex": {decodeHex, hex.EncodeToString},
 	// For senders whose libraries compare the text, and so never send the other letter case.
 	"hex-lower": {
-		func(c *call, to []byte, text string) ([]byte, bool) {
+		func(c *requestState, to []byte, text string) ([]byte, bool) {
 			if strings.ContainsAny(text, "ABCDEF") {
 				return to, false
 			}
@@ -70,7 +70,7 @@ var encodings = map[string]encoding{
 		hex.EncodeToString,
 	},
 	"hex-upper": {
-		func(c *call, to []byte, text string) ([]byte, bool) {
+		func(c *requestState, to []byte, text string) ([]byte, bool) {
 			if strings.ContainsAny(text, "abcdef") {
 				return to, false
 			}
@@ -82,7 +82,7 @@ var encodings = map[string]encoding{
 	"base64url": {decodeBase64(base64.RawURLEncoding), base64.RawURLEncoding.EncodeToString},
 	// For tokens, which are not encoded.
 	"": {
-		func(_ *call, to []byte, text string) ([]byte, bool) { return append(to, text...), true },
+		func(_ *requestState, to []byte, text string) ([]byte, bool) { return append(to, text...), true },
 		func(token []byte) string { return string(token) },
 	},
 }
@@ -91,9 +91,9 @@ func encodingNames() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(encodings)), func(name string) bool { return name == "" })
 }
 
-func decodeBase64(alphabet *base64.Encoding) func(c *call, to []byte, text string) ([]byte, bool) {
+func decodeBase64(alphabet *base64.Encoding) func(c *requestState, to []byte, text string) ([]byte, bool) {
 	strict := alphabet.Strict()
-	return func(c *call, to []byte, text string) ([]byte, bool) {
+	return func(c *requestState, to []byte, text string) ([]byte, bool) {
 		// The decoder would skip line ends, so refuse them. Ignore padding, which some senders omit.
 		if strings.ContainsAny(text, "\r\n") {
 			return to, false
@@ -104,7 +104,7 @@ func decodeBase64(alphabet *base64.Encoding) func(c *call, to []byte, text strin
 	}
 }
 
-func decodeHex(c *call, to []byte, text string) ([]byte, bool) {
+func decodeHex(c *requestState, to []byte, text string) ([]byte, bool) {
 	c.scratch = append(c.scratch[:0], text...)
 	to, err := hex.AppendDecode(to, c.scratch)
 	return to, err == nil
@@ -153,9 +153,9 @@ func base64Key(secret string) ([]byte, error) {
 	return key, checkKey(key)
 }
 
-// possible removes the readings of a secret that aren't valid keys. If none is valid, it keeps the first, which causes
-// an error later.
-func (s *signatureSpec) possible(readings []string) []string {
+// validReadings removes the readings of a secret that aren't valid keys. If none is valid, it keeps the first, which
+// causes an error later.
+func (s *signatureSpec) validReadings(readings []string) []string {
 	parse := map[string]func(string) ([]byte, error){
 		"hmac": hmacKeys[s.key], "digest": digestKeys[s.key], "token": tokenKeys[s.key],
 		"paytm": parsePaytmKey, "jwt-hs256": hmacKeys["utf8"],
@@ -187,9 +187,9 @@ func keyNames() []string {
 type scheme interface {
 	// matches returns "" and sets c.key if one of c.candidates is authentic. Otherwise it returns the reason. It skips
 	// keys that c doesn't allow.
-	matches(c *call) Reason
+	matches(c *requestState) Reason
 	// sign returns a signature by the first key. If forged is set, the signature matches none of the source's keys.
-	sign(c *call, forged bool) ([]byte, error)
+	sign(c *requestState, forged bool) ([]byte, error)
 }
 
 // schemes are the constructors of the schemes. An error about a secret omits the subject, as in "is not hex".
@@ -241,7 +241,7 @@ var schemes = map[string]func(k *keyring) scheme{
 // keyring is the input of a scheme's constructor: a source's secrets, and the sheet that describes them.
 type keyring struct {
 	spec  *spec
-	build *build
+	build *compiler
 	texts []string
 	ids   []string // the key ids that requests use; "" for a secret without an id
 	at    []int    // each text's index among the source's secrets
@@ -252,8 +252,8 @@ type keyring struct {
 }
 
 // signed returns a writer of the signed bytes for each template under signed.
-func (k *keyring) signed() []writing {
-	writings := make([]writing, len(k.spec.signed))
+func (k *keyring) signed() []signedWriter {
+	writings := make([]signedWriter, len(k.spec.signed))
 	for i, t := range k.spec.signed {
 		writings[i] = t.compileSigned(k.build)
 	}
@@ -284,11 +284,11 @@ func parseKeys[K any](k *keyring, parsers map[string]func(string) (K, error), wh
 // hmacScheme is an HMAC over the signed bytes.
 type hmacScheme struct {
 	hash   func() hash.Hash
-	signed []writing
+	signed []signedWriter
 	keys   []*sync.Pool // a pool of keyed hash states for each secret
 }
 
-func (s *hmacScheme) matches(c *call) Reason {
+func (s *hmacScheme) matches(c *requestState) Reason {
 	reason := SignedPartMissing
 	for i, states := range s.keys {
 		if !c.allows(i) {
@@ -321,7 +321,7 @@ func (s *hmacScheme) sum(text []byte) []byte {
 	return mac.Sum(nil)
 }
 
-func (s *hmacScheme) sign(c *call, forged bool) ([]byte, error) {
+func (s *hmacScheme) sign(c *requestState, forged bool) ([]byte, error) {
 	mac := s.keys[0].New().(hash.Hash)
 	if forged {
 		mac = hmac.New(s.hash, []byte(rand.Text()))
@@ -335,11 +335,11 @@ func (s *hmacScheme) sign(c *call, forged bool) ([]byte, error) {
 // digestScheme is a hash over signed bytes that include the secret.
 type digestScheme struct {
 	hash    func() hash.Hash
-	signed  []writing
+	signed  []signedWriter
 	secrets [][]byte
 }
 
-func (s *digestScheme) matches(c *call) Reason {
+func (s *digestScheme) matches(c *requestState) Reason {
 	reason := SignedPartMissing
 	for i, secret := range s.secrets {
 		if !c.allows(i) {
@@ -361,7 +361,7 @@ func (s *digestScheme) matches(c *call) Reason {
 	return reason
 }
 
-func (s *digestScheme) sign(c *call, forged bool) ([]byte, error) {
+func (s *digestScheme) sign(c *requestState, forged bool) ([]byte, error) {
 	c.secret = s.secrets[0]
 	if forged {
 		c.secret = []byte(rand.Text())
@@ -403,7 +403,7 @@ type tokenScheme struct {
 	first   []byte   // the first token, as it was entered
 }
 
-func (s *tokenScheme) matches(c *call) Reason {
+func (s *tokenScheme) matches(c *requestState) Reason {
 	for i, token := range s.tokens {
 		if c.allows(i) && (c.isCandidate(token) || s.granted != nil && c.isCandidate(s.granted[i])) {
 			c.key = i
@@ -413,7 +413,7 @@ func (s *tokenScheme) matches(c *call) Reason {
 	return SignatureMismatch
 }
 
-func (s *tokenScheme) sign(_ *call, forged bool) ([]byte, error) {
+func (s *tokenScheme) sign(_ *requestState, forged bool) ([]byte, error) {
 	if forged {
 		return []byte(rand.Text()), nil
 	}

@@ -21,7 +21,7 @@ type unsignedUse struct {
 // signs no part of a request. It omits places in the body if the sheet sets body_unsigned. Both cases are reported as
 // a whole.
 func (s *spec) unsignedUses() []unsignedUse {
-	if scheme := s.signature.scheme; scheme == "none" || s.signature.shows() && !s.isSigned(place{kind: inBody}) {
+	if scheme := s.signature.scheme; scheme == "none" || s.signature.isBearer() && !s.isSigned(place{kind: inBody}) {
 		return nil
 	}
 	var uses []unsignedUse
@@ -100,7 +100,7 @@ func (s *spec) isSignedDirectly(p place) bool {
 	case inOpened, inConfig, isFresh, inMethod, inPath: // the sender can't choose these
 		return true
 	}
-	return len(s.signed) > 0 && s.signature.covers() && !slices.ContainsFunc(s.signed, func(t template) bool {
+	return len(s.signed) > 0 && s.signature.signsTemplates() && !slices.ContainsFunc(s.signed, func(t template) bool {
 		return !t.has(func(signed place) bool { return s.protects(signed, p) })
 	})
 }

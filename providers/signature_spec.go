@@ -94,13 +94,13 @@ func (s *signatureSpec) symmetric() bool {
 	return slices.Contains([]string{"hmac", "digest", "token"}, s.scheme)
 }
 
-// covers reports whether the scheme signs the templates under signed.
-func (s *signatureSpec) covers() bool {
-	return s.scheme != "" && s.scheme != "none" && s.scheme != "app-store" && !s.shows()
+// signsTemplates reports whether the scheme signs the templates under signed.
+func (s *signatureSpec) signsTemplates() bool {
+	return s.scheme != "" && s.scheme != "none" && s.scheme != "app-store" && !s.isBearer()
 }
 
-// shows reports whether requests carry a bearer credential, which an observer could reuse with a different body.
-func (s *signatureSpec) shows() bool {
+// isBearer reports whether requests carry a bearer credential, which an observer could reuse with a different body.
+func (s *signatureSpec) isBearer() bool {
 	return s.scheme == "token" || strings.HasPrefix(s.scheme, "jwt-")
 }
 

@@ -107,35 +107,35 @@ func (t template) has(condition func(place) bool) bool {
 }
 
 // compile returns a reader for the template.
-func (t template) compile(b *build) reading {
-	readings := make([]reading, len(t))
+func (t template) compile(b *compiler) textReader {
+	readings := make([]textReader, len(t))
 	for i, part := range t {
 		readings[i] = part.compile(b)
 	}
 	return join(readings)
 }
 
-func (p part) compile(b *build) reading {
+func (p part) compile(b *compiler) textReader {
 	switch {
 	case p.text != "":
-		return func(*call) (string, bool) { return p.text, true }
+		return func(*requestState) (string, bool) { return p.text, true }
 	case p.optional != nil:
 		read := p.optional.compile(b)
-		return func(c *call) (string, bool) {
-			c.doubt = nil
+		return func(c *requestState) (string, bool) {
+			c.unusableRaw = nil
 			text, ok := read(c)
 			if !ok {
 				// An unusable value doesn't count as missing: another parser may find an unsigned value there.
-				return "", c.doubt == nil
+				return "", c.unusableRaw == nil
 			}
 			return text, true
 		}
 	case p.head != nil:
 		conditions := compileAll(b, p.head.when)
-		return func(c *call) (string, bool) {
+		return func(c *requestState) (string, bool) {
 			ok := all(conditions, c)
 			if ok {
-				c.doubt = nil // a condition may have read an unusable value
+				c.unusableRaw = nil // a condition may have read an unusable value
 			}
 			return "", ok
 		}
@@ -148,30 +148,30 @@ func (p part) compile(b *build) reading {
 //   - It is a single boolean, which unrelated messages share.
 //   - A place contains only white space.
 //   - A place contains the separator that follows it: "a:b" and "c" would equal "a" and "b:c".
-func (t template) compileKey(b *build) reading {
-	readings := make([]reading, len(t))
+func (t template) compileKey(b *compiler) textReader {
+	readings := make([]textReader, len(t))
 	alone := len(t) == 1 || len(t) == 2 && t[0].head != nil
 	for i, part := range t {
 		read := part.compile(b)
 		readings[i] = read
 		if alone && part.place.kind == inJSON {
 			slot := b.wanted.add(part.place.path)
-			readings[i] = func(c *call) (string, bool) {
+			readings[i] = func(c *requestState) (string, bool) {
 				if v := c.json(&b.wanted, slot); v.kind == valueBool {
-					return c.unclear(flawBoolean, v.raw)
+					return c.unusable(flawBoolean, v.raw)
 				}
 				return read(c)
 			}
 		}
 		if part.isPlace() && len(t) > 1 { // usable checks a template with a single place
 			plain, last := readings[i], i+1 == len(t)
-			readings[i] = func(c *call) (string, bool) {
+			readings[i] = func(c *requestState) (string, bool) {
 				text, ok := plain(c)
 				switch {
 				case !ok || strings.TrimSpace(text) == "":
 					return "", false
 				case !last && strings.Contains(text, t[i+1].text):
-					return c.unclear(flawSeparator, []byte(text))
+					return c.unusable(flawSeparator, []byte(text))
 				}
 				return text, true
 			}
@@ -200,16 +200,16 @@ func (t template) identifies() error {
 }
 
 // join concatenates the readers' texts. The result has no value if any reader has none.
-func join(readings []reading) reading {
+func join(readings []textReader) textReader {
 	if len(readings) == 1 {
 		return readings[0]
 	}
-	return func(c *call) (string, bool) {
+	return func(c *requestState) (string, bool) {
 		var text strings.Builder
 		for i, read := range readings {
 			s, ok := read(c)
 			if !ok {
-				c.weigh(readings[i+1:])
+				c.clearIfOthersMissing(readings[i+1:])
 				return "", false
 			}
 			text.WriteString(s)
@@ -218,22 +218,22 @@ func join(readings []reading) reading {
 	}
 }
 
-// writing writes signed bytes. It reports false if a part is missing.
-type writing func(*call, io.Writer) bool
+// signedWriter writes signed bytes. It reports false if a part is missing.
+type signedWriter func(*requestState, io.Writer) bool
 
 // compileSigned returns a writer for the signed bytes.
-func (t template) compileSigned(b *build) writing {
-	writings := make([]writing, len(t))
+func (t template) compileSigned(b *compiler) signedWriter {
+	writings := make([]signedWriter, len(t))
 	for i, part := range t {
 		switch {
 		case part.text != "":
 			text := []byte(part.text)
-			writings[i] = func(_ *call, w io.Writer) bool { return write(w, text) }
+			writings[i] = func(_ *requestState, w io.Writer) bool { return write(w, text) }
 		case part.isPlace() && part.place.kind == inBody:
-			writings[i] = func(c *call, w io.Writer) bool { return write(w, c.body) }
+			writings[i] = func(c *requestState, w io.Writer) bool { return write(w, c.body) }
 		default:
 			read := part.compile(b)
-			writings[i] = func(c *call, w io.Writer) bool {
+			writings[i] = func(c *requestState, w io.Writer) bool {
 				text, ok := read(c)
 				if !ok {
 					return false
@@ -243,7 +243,7 @@ func (t template) compileSigned(b *build) writing {
 			}
 		}
 	}
-	return func(c *call, w io.Writer) bool {
+	return func(c *requestState, w io.Writer) bool {
 		for _, write := range writings {
 			if !write(c, w) {
 				return false

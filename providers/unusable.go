@@ -10,8 +10,8 @@ import (
 // surrogate. That is different from a missing place. Two messages that differ only in such content are different
 // messages, so the raw bytes become part of their ids, and a key doesn't fall back to another place.
 
-// isNothing reports whether the value is missing, null, or an empty string, object or array.
-func (v value) isNothing() bool {
+// isEmpty reports whether the value is missing, null, or an empty string, object or array.
+func (v value) isEmpty() bool {
 	switch v.kind {
 	case valueMissing, valueNull:
 		return true
@@ -23,33 +23,33 @@ func (v value) isNothing() bool {
 	return false
 }
 
-// unclear records that the current place has unusable content, and returns no value.
-func (c *call) unclear(why flaw, raw []byte) (string, bool) {
+// unusable records that the current place has unusable content, and returns no value.
+func (c *requestState) unusable(why flaw, raw []byte) (string, bool) {
 	c.flaw = why
-	if c.doubt = raw; raw == nil {
-		c.doubt = []byte{}
+	if c.unusableRaw = raw; raw == nil {
+		c.unusableRaw = []byte{}
 	}
 	return "", false
 }
 
-// weigh clears the record of an unusable value if one of the other parts is missing. The whole template is then
-// missing, regardless of that value.
-func (c *call) weigh(others []reading) {
-	doubt, why := c.doubt, c.flaw
+// clearIfOthersMissing clears the record of an unusable value if one of the other parts is missing. The whole template
+// is then missing, regardless of that value.
+func (c *requestState) clearIfOthersMissing(others []textReader) {
+	raw, why := c.unusableRaw, c.flaw
 	for _, read := range others {
-		if doubt == nil {
+		if raw == nil {
 			return
 		}
-		c.doubt = nil
-		if _, ok := read(c); !ok && c.doubt == nil {
+		c.unusableRaw = nil
+		if _, ok := read(c); !ok && c.unusableRaw == nil {
 			return
 		}
 	}
-	c.doubt, c.flaw = doubt, why
+	c.unusableRaw, c.flaw = raw, why
 }
 
 // textOf returns the text of a document's value.
-func (c *call) textOf(v value, doc []byte, valid bool) (string, bool) {
+func (c *requestState) textOf(v value, doc []byte, valid bool) (string, bool) {
 	if len(v.raw) > 0 && len(v.raw) == len(c.readRaw) && &v.raw[0] == &c.readRaw[0] {
 		return c.readText, true // the same value is often read twice in a row
 	}
@@ -59,28 +59,28 @@ func (c *call) textOf(v value, doc []byte, valid bool) (string, bool) {
 		c.readRaw, c.readText = v.raw, text
 		return text, true
 	case v.kind == valueAmbiguous:
-		return c.unclear(flawTwice, doc) // other parsers may pick either value
+		return c.unusable(flawTwice, doc) // other parsers may pick either value
 	case !valid && opensJSON(doc):
-		return c.unclear(flawUnreadable, doc)
-	case v.isNothing():
+		return c.unusable(flawUnreadable, doc)
+	case v.isEmpty():
 		return "", false
 	case v.kind == valueString:
-		return c.unclear(flawNoText, v.raw)
+		return c.unusable(flawNoText, v.raw)
 	}
-	return c.unclear(flawCompound, v.raw)
+	return c.unusable(flawCompound, v.raw)
 }
 
 // opensJSON reports whether the document starts like an object or an array.
 func opensJSON(doc []byte) bool {
-	doc = bytes.TrimLeft(withoutMark(doc), " \t\r\n")
+	doc = bytes.TrimLeft(trimBOM(doc), " \t\r\n")
 	return len(doc) > 0 && (doc[0] == '{' || doc[0] == '[')
 }
 
 // only is like the function only, but records a repeated name as unusable.
-func (c *call) only(texts []string) (string, bool) {
+func (c *requestState) only(texts []string) (string, bool) {
 	text, ok := only(texts)
 	if !ok && slices.ContainsFunc(texts, func(text string) bool { return text != "" }) {
-		return c.unclear(flawTwice, []byte(strings.Join(texts, "\x00")))
+		return c.unusable(flawTwice, []byte(strings.Join(texts, "\x00")))
 	}
 	return text, ok
 }

@@ -26,7 +26,7 @@ const maxReordered = 5
 // URL as it was entered, but sorts the query before it sends the request.
 type anyOrderScheme struct{ scheme }
 
-func (s anyOrderScheme) matches(c *call) Reason {
+func (s anyOrderScheme) matches(c *requestState) Reason {
 	reason := s.scheme.matches(c)
 	if reason != SignatureMismatch {
 		return reason
@@ -78,7 +78,7 @@ func reordered(url string) []string {
 
 // listedHeaders returns the values of the headers that a signature pair lists. The pair separates names with spaces,
 // and the result separates values with dots. It returns false if a header is missing or repeated.
-func (c *call) listedHeaders(pair string) (string, bool) {
+func (c *requestState) listedHeaders(pair string) (string, bool) {
 	names, ok := c.pair(pair)
 	if !ok {
 		return "", false

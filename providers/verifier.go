@@ -123,25 +123,25 @@ func (e *RejectError) Error() string {
 // Verifier checks the requests of one source and splits them into messages. It is safe for concurrent use.
 type Verifier struct {
 	spec  spec
-	build *build
+	build *compiler
 	calls sync.Pool // of *call
 
 	// authentic authenticates the sender. It is nil if nothing is verified.
-	authentic  func(*call) Reason
+	authentic  func(*requestState) Reason
 	scheme     scheme
 	keys       *keyring
-	required   []func(*call) bool
+	required   []func(*requestState) bool
 	handshakes []handshake
 
-	array   *plan // finds the array of items; nil if requests aren't split
-	arrayAt int   // the array's slot
+	array   *scanPlan // finds the array of items; nil if requests aren't split
+	arrayAt int       // the array's slot
 	whole   *identity
 	each    *identity // for the items of a split request
 }
 
 // Verify returns the messages of a genuine request, one or more. Every refusal is a *RejectError.
 func (v *Verifier) Verify(r *Request) ([]Item, error) {
-	c := v.calls.Get().(*call)
+	c := v.calls.Get().(*requestState)
 	defer v.release(c)
 	c.begin(r)
 	c.decoding.allowed = inbox.IsEncoded(r.Body)
@@ -152,12 +152,12 @@ func (v *Verifier) Verify(r *Request) ([]Item, error) {
 	return items, nil
 }
 
-func (v *Verifier) release(c *call) {
+func (v *Verifier) release(c *requestState) {
 	c.reset()
 	v.calls.Put(c)
 }
 
-func (v *Verifier) verify(c *call) ([]Item, Reason) {
+func (v *Verifier) verify(c *requestState) ([]Item, Reason) {
 	reason := v.admit(c)
 	if reason == "" && c.decoding.allowed {
 		c.setBody(c.decodedBody())
@@ -175,7 +175,7 @@ func (v *Verifier) verify(c *call) ([]Item, Reason) {
 }
 
 // admit checks the signature and the requirements.
-func (v *Verifier) admit(c *call) Reason {
+func (v *Verifier) admit(c *requestState) Reason {
 	if v.authentic != nil {
 		if reason := v.authentic(c); reason != "" {
 			return reason
@@ -188,7 +188,7 @@ func (v *Verifier) admit(c *call) Reason {
 }
 
 // single reads the request as one message.
-func (v *Verifier) single(c *call) ([]Item, Reason) {
+func (v *Verifier) single(c *requestState) ([]Item, Reason) {
 	item, reason := v.item(c, v.whole, c.req.Body)
 	if reason != "" {
 		return nil, reason
@@ -206,7 +206,7 @@ func (v *Verifier) single(c *call) ([]Item, Reason) {
 }
 
 // split reads each element of the request's array as a message.
-func (v *Verifier) split(c *call) ([]Item, Reason) {
+func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 	found := make([]value, v.array.slots())
 	if !v.array.scan(c.document(), found) {
 		c.detail = c.whyNotJSON()
@@ -244,7 +244,7 @@ func (v *Verifier) split(c *call) ([]Item, Reason) {
 }
 
 // item reads one message from c's current body. body is the bytes to store.
-func (v *Verifier) item(c *call, as *identity, body []byte) (Item, Reason) {
+func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reason) {
 	c.remarks = nil
 	item, unsigned := Item{Body: body, Secret: -1, Compared: as.compared}, false
 	if v.authentic != nil {
@@ -252,7 +252,7 @@ func (v *Verifier) item(c *call, as *identity, body []byte) (Item, Reason) {
 		if c.key >= 0 && !unsigned {
 			item.Secret = v.keys.at[c.key]
 		}
-		if sig := &v.spec.signature; sig.shows() && sig.in.kind == inHeader {
+		if sig := &v.spec.signature; sig.isBearer() && sig.in.kind == inHeader {
 			item.TokenHeader = sig.in.name
 		}
 	}
@@ -301,7 +301,7 @@ func (v *Verifier) Answer() Answer { return v.spec.answer }
 
 // TokenParameter returns the query parameter that carries the secret itself, or "" if there is none.
 func (v *Verifier) TokenParameter() string {
-	if sig := &v.spec.signature; sig.shows() && sig.in.kind == inQuery {
+	if sig := &v.spec.signature; sig.isBearer() && sig.in.kind == inQuery {
 		return sig.in.name
 	}
 	return ""
