@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/inboxd/inboxd/internal/shell"
 )
 
 // view is what the template shows.
@@ -462,7 +464,7 @@ func curl(cfg Config, method, address string, sends any) string {
 		encoder := json.NewEncoder(&text)
 		encoder.SetEscapeHTML(false)
 		_ = encoder.Encode(sends) // the value came from a parsed document
-		line += " -H 'Content-Type: application/json' \\\n  -d '" + strings.ReplaceAll(strings.TrimSpace(text.String()), "'", `'\''`) + "'"
+		line += " -H 'Content-Type: application/json' \\\n  -d " + shell.Quote(strings.TrimSpace(text.String()))
 	}
 	return line + " \\\n  \"" + cfg.URL + address + `"`
 }
