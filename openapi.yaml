@@ -46,6 +46,7 @@ tags:
     description: |
       Workers fetch the deliveries of pull handlers. These operations also accept a token that is limited to pulling
       for the handler.
+  - {name: configuration, description: All sources and handlers as one document.}
   - {name: messages, description: Messages are the stored events.}
   - {name: deliveries, description: A delivery is one message on its way to one handler.}
   - {name: jobs, description: A job applies one action to all deliveries that match a filter.}
@@ -581,6 +582,43 @@ paths:
         "200":
           description: All leases were extended, except those listed in `lost`.
           content: {application/json: {schema: {$ref: "#/components/schemas/LostClaims"}}}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /apply:
+    post:
+      operationId: ApplyConfiguration
+      x-role: admin
+      x-scoped: true
+      tags: [configuration]
+      summary: Create and change sources and handlers to match a document
+      description: |
+        All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+        is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+        mistakes of all entries, with paths such as `handlers[2].timeout`.
+
+        An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+        and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+        If none is stored, the source or handler doesn't work until the secret is entered.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ApplyRequest"}}}
+      responses:
+        "200":
+          description: What was changed or, in a dry run, would be changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Applied"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /export:
+    get:
+      operationId: ExportConfiguration
+      x-role: read
+      x-scoped: true
+      tags: [configuration]
+      summary: All sources and handlers, in the form that an apply takes
+      description: Default settings are omitted. References are shown, and every other secret is `***`.
+      responses:
+        "200":
+          description: The sources and handlers, by name.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Exported"}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /messages:
@@ -2882,7 +2920,9 @@ components:
           x-go-name: Handler
         secret:
           type: string
-          description: The Standard Webhooks secret that signs the handler's deliveries. It is shown only once.
+          description: |
+            The Standard Webhooks secret that signs the handler's requests. It is shown only once. It is empty if the
+            request had `secrets`.
     HandlerList:
       type: object
       required: [items]
@@ -2919,6 +2959,15 @@ components:
             If true, workers fetch the deliveries with `POST /handlers/{name}/pull`. Omit `url` and `credentials` then.
             `timeout` is the length of a worker's lease. `concurrency` and `permanent_statuses` have no effect.
         credentials: {$ref: "#/components/schemas/Credentials"}
+        secrets:
+          type: array
+          minItems: 1
+          maxItems: 20
+          description: |
+            The secrets that sign its requests: `whsec_` and a key in base64, or env:NAME or file:/path. If omitted,
+            one is generated.
+          items: {type: string, maxLength: 16384, writeOnly: true}
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=20,dive,max=16384"}
         sources:
           type: array
           minItems: 1
@@ -3184,6 +3233,103 @@ components:
           type: string
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=1s 1h"}
         paused: {type: boolean}
+    ApplyRequest:
+      type: object
+      examples: [{owner: shop, sources: [{name: shop, provider: stripe, secrets: ["***"]}], dry_run: true}]
+      required: [owner]
+      additionalProperties: false
+      properties:
+        owner:
+          type: string
+          minLength: 1
+          maxLength: 200
+          description: |
+            A name for this set of sources and handlers. Pruning deletes only what was last applied with the same
+            owner. For a file, the default is the name of the file or folder.
+          x-oapi-codegen-extra-tags: {validate: "required,min=1,max=200"}
+        sources:
+          type: array
+          items: {$ref: "#/components/schemas/NewSource"}
+          x-go-type: "[]json.RawMessage" # each entry is decoded separately, so that all mistakes are reported
+          x-go-type-skip-optional-pointer: true
+          x-oapi-codegen-extra-tags: {validate: "omitempty,dive,object"}
+        handlers:
+          type: array
+          items: {$ref: "#/components/schemas/NewHandler"}
+          x-go-type: "[]json.RawMessage"
+          x-go-type-skip-optional-pointer: true
+          x-oapi-codegen-extra-tags: {validate: "omitempty,dive,object"}
+        dry_run: {type: boolean, description: Report the differences and change nothing.}
+        prune: {type: boolean, description: Delete the owner's sources and handlers that are not listed.}
+        reason:
+          type: string
+          maxLength: 500
+          description: Recorded in the audit log with each change.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,max=500"}
+    Applied:
+      type: object
+      required: [owner, changes, unchanged, missing_secrets, notes]
+      properties:
+        owner: {type: string, description: "The owner, with the token's scope if the token is limited."}
+        changes: {type: array, items: {$ref: "#/components/schemas/AppliedChange"}}
+        unchanged: {type: integer, description: How many entries already matched.}
+        missing_secrets: {type: array, items: {$ref: "#/components/schemas/MissingSecrets"}}
+        notes:
+          type: array
+          description: What else the caller should know. `field` is empty if a note is not about one entry.
+          items: {$ref: "#/components/schemas/FieldError"}
+    ObjectKind:
+      type: string
+      enum: [source, handler]
+      x-enum-varnames: [ObjectSource, ObjectHandler]
+    AppliedChange:
+      type: object
+      required: [kind, name, action, fields]
+      properties:
+        kind: {$ref: "#/components/schemas/ObjectKind"}
+        name: {type: string}
+        action:
+          type: string
+          enum: [create, update, delete]
+          x-enum-varnames: [AppliedCreate, AppliedUpdate, AppliedDelete]
+        fields: {type: array, items: {$ref: "#/components/schemas/FieldChange"}}
+        discarded_deliveries:
+          type: integer
+          format: int64
+          description: For a deleted handler, the number of its unfinished deliveries.
+        secret: {type: string, description: The generated signing secret of a new handler. It is shown only once.}
+    FieldChange:
+      type: object
+      required: [field]
+      properties:
+        field: {type: string, examples: [access.networks]}
+        before: {type: string, description: "The previous value as JSON text, with secrets masked, if it had one."}
+        after: {type: string, description: The new value in the same form.}
+    MissingSecrets:
+      type: object
+      description: A source or handler that doesn't work until its secrets are entered.
+      required: [kind, name, fields, command]
+      properties:
+        kind: {$ref: "#/components/schemas/ObjectKind"}
+        name: {type: string}
+        fields: {type: array, items: {type: string}}
+        command: {type: string, description: The command that enters them.}
+    Exported:
+      type: object
+      required: [sources, handlers, notes]
+      properties:
+        sources:
+          type: array
+          description: Each has the fields of NewSource.
+          items: {type: object, additionalProperties: true, x-go-type: json.RawMessage}
+        handlers:
+          type: array
+          description: Each has the fields of NewHandler.
+          items: {type: object, additionalProperties: true, x-go-type: json.RawMessage}
+        notes:
+          type: array
+          description: What must be fixed before the export can be applied to another installation.
+          items: {type: string}
     Subscription:
       type: object
       examples: [{sources: [shop], message_types: ["payment_intent.*"], expression: "body.data.object.amount >= 10000"}]

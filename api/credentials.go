@@ -45,7 +45,7 @@ func toCredentials(in *Credentials) *inbox.Credentials {
 
 // checkHandler refuses a handler whose secrets, credentials or URL can't be used for deliveries.
 func (s *server) checkHandler(h *inbox.Handler) error {
-	return orInvalid(s.cfg.Checker.CheckHandler(h))
+	return orInvalid(s.cfg.Checker.CheckHandler(withEnteredParts(h)))
 }
 
 // credentialsRequired is the error for a URL change that would reuse the stored credentials. Without this rule, a

@@ -17,6 +17,27 @@ import (
 	"github.com/oapi-codegen/runtime"
 )
 
+// Defines values for AppliedChangeAction.
+const (
+	AppliedCreate AppliedChangeAction = "create"
+	AppliedDelete AppliedChangeAction = "delete"
+	AppliedUpdate AppliedChangeAction = "update"
+)
+
+// Valid indicates whether the value is a known member of the AppliedChangeAction enum.
+func (e AppliedChangeAction) Valid() bool {
+	switch e {
+	case AppliedCreate:
+		return true
+	case AppliedDelete:
+		return true
+	case AppliedUpdate:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for BlockedKeyStatus.
 const (
 	BlockedKeyStatusFAILED         BlockedKeyStatus = "FAILED"
@@ -602,6 +623,24 @@ func (e OAuth2CredentialClientIn) Valid() bool {
 	}
 }
 
+// Defines values for ObjectKind.
+const (
+	ObjectHandler ObjectKind = "handler"
+	ObjectSource  ObjectKind = "source"
+)
+
+// Valid indicates whether the value is a known member of the ObjectKind enum.
+func (e ObjectKind) Valid() bool {
+	switch e {
+	case ObjectHandler:
+		return true
+	case ObjectSource:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for ParkingPlacePlace.
 const (
 	ParkingPlacePlaceBlocked        ParkingPlacePlace = "blocked"
@@ -1133,6 +1172,56 @@ type Access struct {
 	Username *string `json:"username,omitempty" validate:"omitnil,max=256"`
 }
 
+// Applied defines model for Applied.
+type Applied struct {
+	Changes        []AppliedChange  `json:"changes"`
+	MissingSecrets []MissingSecrets `json:"missing_secrets"`
+
+	// Notes What else the caller should know. `field` is empty if a note is not about one entry.
+	Notes []FieldError `json:"notes"`
+
+	// Owner The owner, with the token's scope if the token is limited.
+	Owner string `json:"owner"`
+
+	// Unchanged How many entries already matched.
+	Unchanged int `json:"unchanged"`
+}
+
+// AppliedChange defines model for AppliedChange.
+type AppliedChange struct {
+	Action AppliedChangeAction `json:"action"`
+
+	// DiscardedDeliveries For a deleted handler, the number of its unfinished deliveries.
+	DiscardedDeliveries *int64        `json:"discarded_deliveries,omitempty"`
+	Fields              []FieldChange `json:"fields"`
+	Kind                ObjectKind    `json:"kind"`
+	Name                string        `json:"name"`
+
+	// Secret The generated signing secret of a new handler. It is shown only once.
+	Secret *string `json:"secret,omitempty"`
+}
+
+// AppliedChangeAction defines model for AppliedChange.Action.
+type AppliedChangeAction string
+
+// ApplyRequest Examples: {"dry_run":true,"owner":"shop","sources":[{"name":"shop","provider":"stripe","secrets":["***"]}]}
+type ApplyRequest struct {
+	// DryRun Report the differences and change nothing.
+	DryRun   *bool             `json:"dry_run,omitempty"`
+	Handlers []json.RawMessage `json:"handlers,omitempty" validate:"omitempty,dive,object"`
+
+	// Owner A name for this set of sources and handlers. Pruning deletes only what was last applied with the same
+	// owner. For a file, the default is the name of the file or folder.
+	Owner string `json:"owner" validate:"required,min=1,max=200"`
+
+	// Prune Delete the owner's sources and handlers that are not listed.
+	Prune *bool `json:"prune,omitempty"`
+
+	// Reason Recorded in the audit log with each change.
+	Reason  *string           `json:"reason,omitempty" validate:"omitnil,max=500"`
+	Sources []json.RawMessage `json:"sources,omitempty" validate:"omitempty,dive,object"`
+}
+
 // Attempt defines model for Attempt.
 type Attempt struct {
 	ClaimSeq int64 `json:"claim_seq"`
@@ -1267,7 +1356,8 @@ type Count struct {
 type CreatedHandler struct {
 	Handler HandlerView `json:"handler"`
 
-	// Secret The Standard Webhooks secret that signs the handler's deliveries. It is shown only once.
+	// Secret The Standard Webhooks secret that signs the handler's requests. It is shown only once. It is empty if the
+	// request had `secrets`.
 	Secret string `json:"secret"`
 }
 
@@ -1417,6 +1507,30 @@ type Event struct {
 
 // EventKind defines model for Event.Kind.
 type EventKind string
+
+// Exported defines model for Exported.
+type Exported struct {
+	// Handlers Each has the fields of NewHandler.
+	Handlers []json.RawMessage `json:"handlers"`
+
+	// Notes What must be fixed before the export can be applied to another installation.
+	Notes []string `json:"notes"`
+
+	// Sources Each has the fields of NewSource.
+	Sources []json.RawMessage `json:"sources"`
+}
+
+// FieldChange defines model for FieldChange.
+type FieldChange struct {
+	// After The new value in the same form.
+	After *string `json:"after,omitempty"`
+
+	// Before The previous value as JSON text, with secrets masked, if it had one.
+	Before *string `json:"before,omitempty"`
+
+	// Field Examples: access.networks
+	Field string `json:"field"`
+}
 
 // FieldError defines model for FieldError.
 type FieldError struct {
@@ -2112,6 +2226,15 @@ type MessageList struct {
 	Searched *Searched `json:"searched,omitempty"`
 }
 
+// MissingSecrets A source or handler that doesn't work until its secrets are entered.
+type MissingSecrets struct {
+	// Command The command that enters them.
+	Command string     `json:"command"`
+	Fields  []string   `json:"fields"`
+	Kind    ObjectKind `json:"kind"`
+	Name    string     `json:"name"`
+}
+
 // NewHandler Examples: {"message_types":["payment_intent.*"],"name":"books","sources":["shop"],"url":"https://books.example/events"}
 type NewHandler struct {
 	// BackoffBase The delay after the first failure, from 1ms to 24h. By default 5s.
@@ -2200,6 +2323,10 @@ type NewHandler struct {
 	// RateLimit The maximum number of attempts per second across all instances, such as 0.5 or 200. 0 means no limit.
 	// By default 0.
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
+
+	// Secrets The secrets that sign its requests: `whsec_` and a key in base64, or env:NAME or file:/path. If omitted,
+	// one is generated.
+	Secrets []string `json:"secrets,omitempty" validate:"omitnil,min=1,max=20,dive,max=16384"`
 
 	// Sources The names of the sources that the handler subscribes to. `*` matches every registered source. The built-in
 	// source `inboxd` carries inboxd's own notices, for example when a delivery is parked. A notice is JSON with
@@ -2427,6 +2554,9 @@ type OAuth2Credential struct {
 
 // OAuth2CredentialClientIn Where to send client_id and client_secret in the token request. By default header.
 type OAuth2CredentialClientIn string
+
+// ObjectKind defines model for ObjectKind.
+type ObjectKind string
 
 // OpenBreaker Present while the handler's circuit breaker is open on any instance. The first successful trial attempt closes
 // the breaker.
@@ -4151,6 +4281,9 @@ type TailParams struct {
 	LastEventID *string `json:"Last-Event-ID,omitempty"`
 }
 
+// ApplyConfigurationJSONRequestBody defines body for ApplyConfiguration for application/json ContentType.
+type ApplyConfigurationJSONRequestBody = ApplyRequest
+
 // DiscardDeliveryJSONRequestBody defines body for DiscardDelivery for application/json ContentType.
 type DiscardDeliveryJSONRequestBody = ParkedAction
 
@@ -4225,6 +4358,9 @@ type CreateTokenJSONRequestBody = NewToken
 
 // ServerInterface represents all server handlers.
 type ServerInterface interface {
+	// ApplyConfiguration Create and change sources and handlers to match a document
+	// (POST /apply)
+	ApplyConfiguration(w http.ResponseWriter, r *http.Request)
 	// ListAttempts List failed attempts, newest first
 	// (GET /attempts)
 	ListAttempts(w http.ResponseWriter, r *http.Request, params ListAttemptsParams)
@@ -4249,6 +4385,9 @@ type ServerInterface interface {
 	// RetryDelivery Retry a parked or failed delivery now
 	// (POST /deliveries/{id}/retry)
 	RetryDelivery(w http.ResponseWriter, r *http.Request, id DeliveryID)
+	// ExportConfiguration All sources and handlers, in the form that an apply takes
+	// (GET /export)
+	ExportConfiguration(w http.ResponseWriter, r *http.Request)
 	// ListFindings List problems and how to fix them
 	// (GET /findings)
 	ListFindings(w http.ResponseWriter, r *http.Request)
@@ -4438,6 +4577,12 @@ type ServerInterface interface {
 
 type Unimplemented struct{}
 
+// ApplyConfiguration Create and change sources and handlers to match a document
+// (POST /apply)
+func (_ Unimplemented) ApplyConfiguration(w http.ResponseWriter, r *http.Request) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
 // ListAttempts List failed attempts, newest first
 // (GET /attempts)
 func (_ Unimplemented) ListAttempts(w http.ResponseWriter, r *http.Request, params ListAttemptsParams) {
@@ -4483,6 +4628,12 @@ func (_ Unimplemented) GetDeliveryRequest(w http.ResponseWriter, r *http.Request
 // RetryDelivery Retry a parked or failed delivery now
 // (POST /deliveries/{id}/retry)
 func (_ Unimplemented) RetryDelivery(w http.ResponseWriter, r *http.Request, id DeliveryID) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// ExportConfiguration All sources and handlers, in the form that an apply takes
+// (GET /export)
+func (_ Unimplemented) ExportConfiguration(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNotImplemented)
 }
 
@@ -4860,6 +5011,20 @@ type ServerInterfaceWrapper struct {
 }
 
 type MiddlewareFunc func(http.Handler) http.Handler
+
+// ApplyConfiguration operation middleware
+func (siw *ServerInterfaceWrapper) ApplyConfiguration(w http.ResponseWriter, r *http.Request) {
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.ApplyConfiguration(w, r)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
 
 // ListAttempts operation middleware
 func (siw *ServerInterfaceWrapper) ListAttempts(w http.ResponseWriter, r *http.Request) {
@@ -5513,6 +5678,20 @@ func (siw *ServerInterfaceWrapper) RetryDelivery(w http.ResponseWriter, r *http.
 
 	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		siw.Handler.RetryDelivery(w, r, id)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// ExportConfiguration operation middleware
+func (siw *ServerInterfaceWrapper) ExportConfiguration(w http.ResponseWriter, r *http.Request) {
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.ExportConfiguration(w, r)
 	}))
 
 	for _, middleware := range siw.HandlerMiddlewares {
@@ -7844,6 +8023,12 @@ func HandlerWithOptions(si ServerInterface, options ChiServerOptions) http.Handl
 		r.Post(options.BaseURL+"/handlers/{name}/extend", wrapper.ExtendLeases)
 	})
 	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/apply", wrapper.ApplyConfiguration)
+	})
+	r.Group(func(r chi.Router) {
+		r.Get(options.BaseURL+"/export", wrapper.ExportConfiguration)
+	})
+	r.Group(func(r chi.Router) {
 		r.Get(options.BaseURL+"/messages", wrapper.ListMessages)
 	})
 	r.Group(func(r chi.Router) {
@@ -7966,6 +8151,52 @@ type ProblemApplicationProblemPlusJSONResponse struct {
 	Body Problem
 
 	Headers ProblemResponseHeaders
+}
+
+type ApplyConfigurationRequestObject struct {
+	Body *ApplyConfigurationJSONRequestBody
+}
+
+type ApplyConfigurationResponseObject interface {
+	VisitApplyConfigurationResponse(w http.ResponseWriter) error
+}
+
+type ApplyConfiguration200JSONResponse Applied
+
+func (response ApplyConfiguration200JSONResponse) VisitApplyConfigurationResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ApplyConfigurationdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response ApplyConfigurationdefaultApplicationProblemPlusJSONResponse) VisitApplyConfigurationResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
 }
 
 type ListAttemptsRequestObject struct {
@@ -8323,6 +8554,51 @@ type RetryDeliverydefaultApplicationProblemPlusJSONResponse struct {
 }
 
 func (response RetryDeliverydefaultApplicationProblemPlusJSONResponse) VisitRetryDeliveryResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ExportConfigurationRequestObject struct {
+}
+
+type ExportConfigurationResponseObject interface {
+	VisitExportConfigurationResponse(w http.ResponseWriter) error
+}
+
+type ExportConfiguration200JSONResponse Exported
+
+func (response ExportConfiguration200JSONResponse) VisitExportConfigurationResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ExportConfigurationdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response ExportConfigurationdefaultApplicationProblemPlusJSONResponse) VisitExportConfigurationResponse(w http.ResponseWriter) error {
 
 	var buf bytes.Buffer
 	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
@@ -11178,6 +11454,9 @@ func (response ListUnregistereddefaultApplicationProblemPlusJSONResponse) VisitL
 
 // StrictServerInterface represents all server handlers.
 type StrictServerInterface interface {
+	// ApplyConfiguration Create and change sources and handlers to match a document
+	// (POST /apply)
+	ApplyConfiguration(ctx context.Context, request ApplyConfigurationRequestObject) (ApplyConfigurationResponseObject, error)
 	// ListAttempts List failed attempts, newest first
 	// (GET /attempts)
 	ListAttempts(ctx context.Context, request ListAttemptsRequestObject) (ListAttemptsResponseObject, error)
@@ -11202,6 +11481,9 @@ type StrictServerInterface interface {
 	// RetryDelivery Retry a parked or failed delivery now
 	// (POST /deliveries/{id}/retry)
 	RetryDelivery(ctx context.Context, request RetryDeliveryRequestObject) (RetryDeliveryResponseObject, error)
+	// ExportConfiguration All sources and handlers, in the form that an apply takes
+	// (GET /export)
+	ExportConfiguration(ctx context.Context, request ExportConfigurationRequestObject) (ExportConfigurationResponseObject, error)
 	// ListFindings List problems and how to fix them
 	// (GET /findings)
 	ListFindings(ctx context.Context, request ListFindingsRequestObject) (ListFindingsResponseObject, error)
@@ -11424,6 +11706,37 @@ type strictHandler struct {
 	ssi         StrictServerInterface
 	middlewares []StrictMiddlewareFunc
 	options     StrictHTTPServerOptions
+}
+
+// ApplyConfiguration operation middleware
+func (sh *strictHandler) ApplyConfiguration(w http.ResponseWriter, r *http.Request) {
+	var request ApplyConfigurationRequestObject
+
+	var body ApplyConfigurationJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.ApplyConfiguration(ctx, request.(ApplyConfigurationRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "ApplyConfiguration")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(ApplyConfigurationResponseObject); ok {
+		if err := validResponse.VisitApplyConfigurationResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
 }
 
 // ListAttempts operation middleware
@@ -11649,6 +11962,30 @@ func (sh *strictHandler) RetryDelivery(w http.ResponseWriter, r *http.Request, i
 		sh.options.ResponseErrorHandlerFunc(w, r, err)
 	} else if validResponse, ok := response.(RetryDeliveryResponseObject); ok {
 		if err := validResponse.VisitRetryDeliveryResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// ExportConfiguration operation middleware
+func (sh *strictHandler) ExportConfiguration(w http.ResponseWriter, r *http.Request) {
+	var request ExportConfigurationRequestObject
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.ExportConfiguration(ctx, request.(ExportConfigurationRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "ExportConfiguration")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(ExportConfigurationResponseObject); ok {
+		if err := validResponse.VisitExportConfigurationResponse(w); err != nil {
 			sh.options.ResponseErrorHandlerFunc(w, r, err)
 		}
 	} else if response != nil {

@@ -47,6 +47,12 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	if err := checkNewName(scope(ctx).Handler, in.Name, scope(ctx).Handlers); err != nil {
 		return nil, err
 	}
+	if in.Secrets != nil {
+		if err := checkNewSecrets(ctx, in.Secrets); err != nil {
+			return nil, err
+		}
+		secret, h.Secrets = "", toSecrets(in.Secrets)
+	}
 	if err := s.checkSources(ctx, h.Sources); err != nil {
 		return nil, err
 	}
@@ -65,10 +71,10 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	if err := s.checkURL("url", h.URL); err != nil {
 		return nil, err
 	}
-	if err := checkUnmasked("url", h.URL); err != nil {
+	if err := checkUnmasked(ctx, "url", h.URL); err != nil {
 		return nil, err
 	}
-	if !h.Credentials.Empty() || inbox.IsQueueURL(h.URL) {
+	if in.Secrets != nil || !h.Credentials.Empty() || inbox.IsQueueURL(h.URL) {
 		if err := s.checkHandler(h); err != nil {
 			return nil, err
 		}

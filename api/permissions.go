@@ -65,6 +65,9 @@ var permissions = map[string]permission{
 	"RotateHandlerSecret": {role: inbox.RoleAdmin, scoped: true},
 	"RetireHandlerSecret": {role: inbox.RoleAdmin, scoped: true},
 
+	"ApplyConfiguration":  {role: inbox.RoleAdmin, scoped: true},
+	"ExportConfiguration": {role: inbox.RoleRead, scoped: true},
+
 	"ListMessages":   {role: inbox.RoleRead, scoped: true},
 	"GetMessage":     {role: inbox.RoleRead, scoped: true},
 	"GetMessageHead": {role: inbox.RoleRead, scoped: true},

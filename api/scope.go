@@ -161,6 +161,12 @@ func checkSubscriptions(scope inbox.Scope, sources []string) error {
 // checkReference refuses an env: or file: reference from a limited token. A reference reads from the instance, so it
 // could resolve to another team's secret.
 func checkReference(ctx context.Context, secret inbox.Secret) error {
+	if isMissing(secret) { // it reads nothing
+		if applying(ctx) == nil {
+			return &apiError{kind: ProblemInvalid, detail: "This reference is reserved for secrets that are missing."}
+		}
+		return nil
+	}
 	if secret.Reference() && !scope(ctx).Everything() {
 		return forbidden("A reference reads a variable or file of the instance, so it needs a token for all sources and " +
 			"handlers, but this token is limited to some of them.")
@@ -174,7 +180,7 @@ func checkCredentials(ctx context.Context, c *inbox.Credentials) error {
 		return nil
 	}
 	if c.OAuth2 != nil {
-		if err := checkUnmasked("credentials.oauth2.token_url", c.OAuth2.TokenURL); err != nil {
+		if err := checkUnmasked(ctx, "credentials.oauth2.token_url", c.OAuth2.TokenURL); err != nil {
 			return err
 		}
 	}

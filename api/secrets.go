@@ -90,6 +90,9 @@ func (s *server) changeSourceSecrets(
 			return err
 		}
 		isNew := func(secret inbox.Secret) bool { return !slices.Contains(before, secret) }
+		if slices.ContainsFunc(source.Secrets, isNew) {
+			source.Secrets = slices.DeleteFunc(source.Secrets, isMissing)
+		}
 		problem, _ := errors.AsType[*apiError](s.checkSource(ctx, source))
 		// An earlier release accepted secrets in formats that can never verify a request. Drop them, so that they
 		// don't prevent adding the correct secret.

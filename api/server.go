@@ -22,6 +22,9 @@ import (
 type Config struct {
 	Store   Store
 	Checker Checker
+	// Transact runs the work of an apply in one transaction, and commits it unless work fails. No other transaction
+	// changes an existing source or handler meanwhile. If it is nil, applies are refused.
+	Transact func(ctx context.Context, work func(ApplyStore) error) error
 	// Changed is called after each change to a source or handler, so that this instance applies the change
 	// immediately.
 	Changed func(context.Context)
@@ -98,6 +101,7 @@ type server struct {
 	streams  streamCounter
 	reader   tailReader
 	searches chan struct{} // semaphore that limits concurrent searches
+	applies  chan struct{} // semaphore that allows one apply at a time
 }
 
 // New returns the HTTP handler of the operators' API. It serves the operations of openapi.yaml under /api/v1, the
@@ -105,6 +109,7 @@ type server struct {
 func New(c Config) http.Handler {
 	c.Guesses = cmp.Or(c.Guesses, c.Tries, DefaultGuessLimit())
 	s := &server{cfg: c, sessions: c.Store, searches: make(chan struct{}, maxSearches), reader: tailReader{store: c.Store}}
+	s.applies = make(chan struct{}, 1)
 	s.site = newSite(c)
 	if c.ReadOnly {
 		s.sessions = &memorySessions{sessions: make(map[[sha256.Size]byte]memorySession)}

@@ -12,6 +12,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
+// newSource returns a source with the default settings, which openapi.yaml also describes.
+func newSource(name string) *inbox.Source {
+	return &inbox.Source{Name: name, Settings: json.RawMessage("{}"), Enabled: true, Retention: inbox.DefaultRetention}
+}
+
 // ListSources handles GET /sources.
 func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (ListSourcesResponseObject, error) {
 	sources, err := s.cfg.Store.Sources(ctx)
@@ -37,10 +42,8 @@ func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (L
 // CreateSource handles POST /sources.
 func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestObject) (CreateSourceResponseObject, error) {
 	in := request.Body
-	source := &inbox.Source{
-		Name: in.Name, Secrets: toSecrets(in.Secrets), Settings: json.RawMessage("{}"), Enabled: true,
-		Credentials: toCredentials(in.Credentials),
-	}
+	source := newSource(in.Name)
+	source.Secrets, source.Credentials = toSecrets(in.Secrets), toCredentials(in.Credentials)
 	applySettings(inbox.SourceSettings(source), in)
 	s.setDefaultVariant(source)
 	var err error
@@ -79,7 +82,7 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 	if err := s.checkSecretUse(ctx, nil, source, true); err != nil {
 		return nil, err
 	}
-	if err := checkUnmasked("queue", source.Queue); err != nil {
+	if err := checkUnmasked(ctx, "queue", source.Queue); err != nil {
 		return nil, err
 	}
 	if err := s.checkStrictSecrets(ctx, source, in.Secrets, in.Access); err != nil {
@@ -298,7 +301,7 @@ func (s *server) checkSource(ctx context.Context, source *inbox.Source) error {
 	if source.Kind() != inbox.SourceQueue && !source.Credentials.Empty() {
 		return invalid("credentials", "are used only to connect to a queue, and this source has no queue")
 	}
-	return orInvalid(s.cfg.Checker.CheckSource(source))
+	return orInvalid(checkEnteredParts(s.cfg.Checker, source))
 }
 
 // requestOnlyField returns the name of a field that is set and applies only to HTTP requests, or "" if there is none.

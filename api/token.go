@@ -32,7 +32,11 @@ type tokenKey struct{}
 // actor identifies the request's token for the audit log, and includes its reach.
 func actor(ctx context.Context) inbox.Actor {
 	if token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken); ok {
-		return inbox.Actor{Name: token.Name, TokenID: token.ID, Within: within(ctx)}
+		by := inbox.Actor{Name: token.Name, TokenID: token.ID, Within: within(ctx)}
+		if in := applying(ctx); in != nil {
+			by.Reason, by.Note = or(in.Reason, ""), "applied for the owner "+in.Owner
+		}
+		return by
 	}
 	return inbox.Actor{}
 }

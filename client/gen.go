@@ -17,6 +17,27 @@ import (
 	"github.com/oapi-codegen/runtime"
 )
 
+// Defines values for AppliedChangeAction.
+const (
+	AppliedCreate AppliedChangeAction = "create"
+	AppliedDelete AppliedChangeAction = "delete"
+	AppliedUpdate AppliedChangeAction = "update"
+)
+
+// Valid indicates whether the value is a known member of the AppliedChangeAction enum.
+func (e AppliedChangeAction) Valid() bool {
+	switch e {
+	case AppliedCreate:
+		return true
+	case AppliedDelete:
+		return true
+	case AppliedUpdate:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for BlockedKeyStatus.
 const (
 	BlockedKeyStatusFAILED         BlockedKeyStatus = "FAILED"
@@ -602,6 +623,24 @@ func (e OAuth2CredentialClientIn) Valid() bool {
 	}
 }
 
+// Defines values for ObjectKind.
+const (
+	ObjectHandler ObjectKind = "handler"
+	ObjectSource  ObjectKind = "source"
+)
+
+// Valid indicates whether the value is a known member of the ObjectKind enum.
+func (e ObjectKind) Valid() bool {
+	switch e {
+	case ObjectHandler:
+		return true
+	case ObjectSource:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for ParkingPlacePlace.
 const (
 	ParkingPlacePlaceBlocked        ParkingPlacePlace = "blocked"
@@ -1133,6 +1172,56 @@ type Access struct {
 	Username *string `json:"username,omitempty" validate:"omitnil,max=256"`
 }
 
+// Applied defines model for Applied.
+type Applied struct {
+	Changes        []AppliedChange  `json:"changes"`
+	MissingSecrets []MissingSecrets `json:"missing_secrets"`
+
+	// Notes What else the caller should know. `field` is empty if a note is not about one entry.
+	Notes []FieldError `json:"notes"`
+
+	// Owner The owner, with the token's scope if the token is limited.
+	Owner string `json:"owner"`
+
+	// Unchanged How many entries already matched.
+	Unchanged int `json:"unchanged"`
+}
+
+// AppliedChange defines model for AppliedChange.
+type AppliedChange struct {
+	Action AppliedChangeAction `json:"action"`
+
+	// DiscardedDeliveries For a deleted handler, the number of its unfinished deliveries.
+	DiscardedDeliveries *int64        `json:"discarded_deliveries,omitempty"`
+	Fields              []FieldChange `json:"fields"`
+	Kind                ObjectKind    `json:"kind"`
+	Name                string        `json:"name"`
+
+	// Secret The generated signing secret of a new handler. It is shown only once.
+	Secret *string `json:"secret,omitempty"`
+}
+
+// AppliedChangeAction defines model for AppliedChange.Action.
+type AppliedChangeAction string
+
+// ApplyRequest Examples: {"dry_run":true,"owner":"shop","sources":[{"name":"shop","provider":"stripe","secrets":["***"]}]}
+type ApplyRequest struct {
+	// DryRun Report the differences and change nothing.
+	DryRun   *bool             `json:"dry_run,omitempty"`
+	Handlers []json.RawMessage `json:"handlers,omitempty" validate:"omitempty,dive,object"`
+
+	// Owner A name for this set of sources and handlers. Pruning deletes only what was last applied with the same
+	// owner. For a file, the default is the name of the file or folder.
+	Owner string `json:"owner" validate:"required,min=1,max=200"`
+
+	// Prune Delete the owner's sources and handlers that are not listed.
+	Prune *bool `json:"prune,omitempty"`
+
+	// Reason Recorded in the audit log with each change.
+	Reason  *string           `json:"reason,omitempty" validate:"omitnil,max=500"`
+	Sources []json.RawMessage `json:"sources,omitempty" validate:"omitempty,dive,object"`
+}
+
 // Attempt defines model for Attempt.
 type Attempt struct {
 	ClaimSeq int64 `json:"claim_seq"`
@@ -1267,7 +1356,8 @@ type Count struct {
 type CreatedHandler struct {
 	Handler HandlerView `json:"handler"`
 
-	// Secret The Standard Webhooks secret that signs the handler's deliveries. It is shown only once.
+	// Secret The Standard Webhooks secret that signs the handler's requests. It is shown only once. It is empty if the
+	// request had `secrets`.
 	Secret string `json:"secret"`
 }
 
@@ -1417,6 +1507,30 @@ type Event struct {
 
 // EventKind defines model for Event.Kind.
 type EventKind string
+
+// Exported defines model for Exported.
+type Exported struct {
+	// Handlers Each has the fields of NewHandler.
+	Handlers []json.RawMessage `json:"handlers"`
+
+	// Notes What must be fixed before the export can be applied to another installation.
+	Notes []string `json:"notes"`
+
+	// Sources Each has the fields of NewSource.
+	Sources []json.RawMessage `json:"sources"`
+}
+
+// FieldChange defines model for FieldChange.
+type FieldChange struct {
+	// After The new value in the same form.
+	After *string `json:"after,omitempty"`
+
+	// Before The previous value as JSON text, with secrets masked, if it had one.
+	Before *string `json:"before,omitempty"`
+
+	// Field Examples: access.networks
+	Field string `json:"field"`
+}
 
 // FieldError defines model for FieldError.
 type FieldError struct {
@@ -2112,6 +2226,15 @@ type MessageList struct {
 	Searched *Searched `json:"searched,omitempty"`
 }
 
+// MissingSecrets A source or handler that doesn't work until its secrets are entered.
+type MissingSecrets struct {
+	// Command The command that enters them.
+	Command string     `json:"command"`
+	Fields  []string   `json:"fields"`
+	Kind    ObjectKind `json:"kind"`
+	Name    string     `json:"name"`
+}
+
 // NewHandler Examples: {"message_types":["payment_intent.*"],"name":"books","sources":["shop"],"url":"https://books.example/events"}
 type NewHandler struct {
 	// BackoffBase The delay after the first failure, from 1ms to 24h. By default 5s.
@@ -2200,6 +2323,10 @@ type NewHandler struct {
 	// RateLimit The maximum number of attempts per second across all instances, such as 0.5 or 200. 0 means no limit.
 	// By default 0.
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
+
+	// Secrets The secrets that sign its requests: `whsec_` and a key in base64, or env:NAME or file:/path. If omitted,
+	// one is generated.
+	Secrets []string `json:"secrets,omitempty" validate:"omitnil,min=1,max=20,dive,max=16384"`
 
 	// Sources The names of the sources that the handler subscribes to. `*` matches every registered source. The built-in
 	// source `inboxd` carries inboxd's own notices, for example when a delivery is parked. A notice is JSON with
@@ -2427,6 +2554,9 @@ type OAuth2Credential struct {
 
 // OAuth2CredentialClientIn Where to send client_id and client_secret in the token request. By default header.
 type OAuth2CredentialClientIn string
+
+// ObjectKind defines model for ObjectKind.
+type ObjectKind string
 
 // OpenBreaker Present while the handler's circuit breaker is open on any instance. The first successful trial attempt closes
 // the breaker.
@@ -4151,6 +4281,9 @@ type TailParams struct {
 	LastEventID *string `json:"Last-Event-ID,omitempty"`
 }
 
+// ApplyConfigurationJSONRequestBody defines body for ApplyConfiguration for application/json ContentType.
+type ApplyConfigurationJSONRequestBody = ApplyRequest
+
 // DiscardDeliveryJSONRequestBody defines body for DiscardDelivery for application/json ContentType.
 type DiscardDeliveryJSONRequestBody = ParkedAction
 
@@ -4297,6 +4430,36 @@ func WithRequestEditorFn(fn RequestEditorFn) ClientOption {
 // The interface specification for the client above.
 type ClientInterface interface {
 
+	// ApplyConfigurationWithBody Create and change sources and handlers to match a document
+	//
+	// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+	// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+	// mistakes of all entries, with paths such as `handlers[2].timeout`.
+	//
+	// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+	// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+	// If none is stored, the source or handler doesn't work until the secret is entered.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+	ApplyConfigurationWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ApplyConfiguration Create and change sources and handlers to match a document
+	//
+	// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+	// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+	// mistakes of all entries, with paths such as `handlers[2].timeout`.
+	//
+	// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+	// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+	// If none is stored, the source or handler doesn't work until the secret is entered.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+	ApplyConfiguration(ctx context.Context, body ApplyConfigurationJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ListAttempts List failed attempts, newest first
 	//
 	// Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
@@ -4392,6 +4555,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /deliveries/{id}/retry (the `RetryDelivery` operationId).
 	RetryDelivery(ctx context.Context, id DeliveryID, body RetryDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ExportConfiguration All sources and handlers, in the form that an apply takes
+	//
+	// Default settings are omitted. References are shown, and every other secret is `***`.
+	//
+	// Corresponds with GET /export (the `ExportConfiguration` operationId).
+	ExportConfiguration(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListFindings List problems and how to fix them
 	//
@@ -5189,6 +5359,56 @@ type ClientInterface interface {
 	ListUnregistered(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 }
 
+// ApplyConfigurationWithBody Create and change sources and handlers to match a document
+//
+// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+// mistakes of all entries, with paths such as `handlers[2].timeout`.
+//
+// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+// If none is stored, the source or handler doesn't work until the secret is entered.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+func (c *Client) ApplyConfigurationWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyConfigurationRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ApplyConfiguration Create and change sources and handlers to match a document
+//
+// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+// mistakes of all entries, with paths such as `handlers[2].timeout`.
+//
+// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+// If none is stored, the source or handler doesn't work until the secret is entered.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+func (c *Client) ApplyConfiguration(ctx context.Context, body ApplyConfigurationJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyConfigurationRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ListAttempts List failed attempts, newest first
 //
 // Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
@@ -5385,6 +5605,23 @@ func (c *Client) RetryDeliveryWithBody(ctx context.Context, id DeliveryID, conte
 // Corresponds with POST /deliveries/{id}/retry (the `RetryDelivery` operationId).
 func (c *Client) RetryDelivery(ctx context.Context, id DeliveryID, body RetryDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewRetryDeliveryRequest(c.Server, id, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ExportConfiguration All sources and handlers, in the form that an apply takes
+//
+// Default settings are omitted. References are shown, and every other secret is `***`.
+//
+// Corresponds with GET /export (the `ExportConfiguration` operationId).
+func (c *Client) ExportConfiguration(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExportConfigurationRequest(c.Server)
 	if err != nil {
 		return nil, err
 	}
@@ -7010,6 +7247,46 @@ func (c *Client) ListUnregistered(ctx context.Context, reqEditors ...RequestEdit
 	return c.Client.Do(req)
 }
 
+// NewApplyConfigurationRequest calls the generic ApplyConfiguration builder with application/json body
+func NewApplyConfigurationRequest(server string, body ApplyConfigurationJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewApplyConfigurationRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewApplyConfigurationRequestWithBody constructs an http.Request for the ApplyConfiguration method, with any body, and a specified content type
+func NewApplyConfigurationRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/apply")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewListAttemptsRequest constructs an http.Request for the ListAttempts method
 func NewListAttemptsRequest(server string, params *ListAttemptsParams) (*http.Request, error) {
 	var err error
@@ -7788,6 +8065,33 @@ func NewRetryDeliveryRequestWithBody(server string, id DeliveryID, contentType s
 	}
 
 	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewExportConfigurationRequest constructs an http.Request for the ExportConfiguration method
+func NewExportConfigurationRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/export")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
 
 	return req, nil
 }
@@ -10880,6 +11184,36 @@ func WithBaseURL(baseURL string) ClientOption {
 // ClientWithResponsesInterface is the interface specification for the client with responses above.
 type ClientWithResponsesInterface interface {
 
+	// ApplyConfigurationWithBodyWithResponse Create and change sources and handlers to match a document
+	//
+	// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+	// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+	// mistakes of all entries, with paths such as `handlers[2].timeout`.
+	//
+	// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+	// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+	// If none is stored, the source or handler doesn't work until the secret is entered.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+	ApplyConfigurationWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyConfigurationResponse, error)
+
+	// ApplyConfigurationWithResponse Create and change sources and handlers to match a document
+	//
+	// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+	// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+	// mistakes of all entries, with paths such as `handlers[2].timeout`.
+	//
+	// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+	// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+	// If none is stored, the source or handler doesn't work until the secret is entered.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+	ApplyConfigurationWithResponse(ctx context.Context, body ApplyConfigurationJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyConfigurationResponse, error)
+
 	// ListAttemptsWithResponse List failed attempts, newest first
 	//
 	// Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
@@ -10985,6 +11319,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /deliveries/{id}/retry (the `RetryDelivery` operationId).
 	RetryDeliveryWithResponse(ctx context.Context, id DeliveryID, body RetryDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*RetryDeliveryResponse, error)
+
+	// ExportConfigurationWithResponse All sources and handlers, in the form that an apply takes
+	//
+	// Default settings are omitted. References are shown, and every other secret is `***`.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /export (the `ExportConfiguration` operationId).
+	ExportConfigurationWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ExportConfigurationResponse, error)
 
 	// ListFindingsWithResponse List problems and how to fix them
 	//
@@ -11862,6 +12205,62 @@ type ClientWithResponsesInterface interface {
 	ListUnregisteredWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListUnregisteredResponse, error)
 }
 
+// ApplyConfigurationResponseDefaultHeaders the declared response headers of an HTTP default response for ApplyConfiguration
+type ApplyConfigurationResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type ApplyConfigurationResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Applied
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *ApplyConfigurationResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ApplyConfigurationResponse) GetJSON200() *Applied {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r ApplyConfigurationResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ApplyConfigurationResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ApplyConfigurationResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ApplyConfigurationResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ApplyConfigurationResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ListAttemptsResponseDefaultHeaders the declared response headers of an HTTP default response for ListAttempts
 type ListAttemptsResponseDefaultHeaders struct {
 	RetryAfter      *int
@@ -12304,6 +12703,62 @@ func (r RetryDeliveryResponse) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r RetryDeliveryResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ExportConfigurationResponseDefaultHeaders the declared response headers of an HTTP default response for ExportConfiguration
+type ExportConfigurationResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type ExportConfigurationResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Exported
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *ExportConfigurationResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ExportConfigurationResponse) GetJSON200() *Exported {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r ExportConfigurationResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ExportConfigurationResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ExportConfigurationResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ExportConfigurationResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ExportConfigurationResponse) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -15677,6 +16132,48 @@ func (r ListUnregisteredResponse) ContentType() string {
 	return ""
 }
 
+// ApplyConfigurationWithBodyWithResponse Create and change sources and handlers to match a document
+//
+// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+// mistakes of all entries, with paths such as `handlers[2].timeout`.
+//
+// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+// If none is stored, the source or handler doesn't work until the secret is entered.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+func (c *ClientWithResponses) ApplyConfigurationWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyConfigurationResponse, error) {
+	rsp, err := c.ApplyConfigurationWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyConfigurationResponse(rsp)
+}
+
+// ApplyConfigurationWithResponse Create and change sources and handlers to match a document
+//
+// All changes are stored in one transaction, or none is. Concurrent applies run one after the other. Each entry
+// is checked and audited as if it were created, changed or deleted by its own request. A refusal lists the
+// mistakes of all entries, with paths such as `handlers[2].timeout`.
+//
+// An omitted setting gets its default. The exceptions are `enabled`, `paused`, `secrets`, `credentials`, `access`
+// and the days of retention, which stay as they are. `***` in place of a secret keeps the stored one.
+// If none is stored, the source or handler doesn't work until the secret is entered.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /apply (the `ApplyConfiguration` operationId).
+func (c *ClientWithResponses) ApplyConfigurationWithResponse(ctx context.Context, body ApplyConfigurationJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyConfigurationResponse, error) {
+	rsp, err := c.ApplyConfiguration(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyConfigurationResponse(rsp)
+}
+
 // ListAttemptsWithResponse List failed attempts, newest first
 //
 // Includes attempts whose lease expired, and attempts whose result was reported after the instance had lost its
@@ -15847,6 +16344,21 @@ func (c *ClientWithResponses) RetryDeliveryWithResponse(ctx context.Context, id 
 		return nil, err
 	}
 	return ParseRetryDeliveryResponse(rsp)
+}
+
+// ExportConfigurationWithResponse All sources and handlers, in the form that an apply takes
+//
+// Default settings are omitted. References are shown, and every other secret is `***`.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /export (the `ExportConfiguration` operationId).
+func (c *ClientWithResponses) ExportConfigurationWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ExportConfigurationResponse, error) {
+	rsp, err := c.ExportConfiguration(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExportConfigurationResponse(rsp)
 }
 
 // ListFindingsWithResponse List problems and how to fix them
@@ -17216,6 +17728,59 @@ func (c *ClientWithResponses) ListUnregisteredWithResponse(ctx context.Context, 
 	return ParseListUnregisteredResponse(rsp)
 }
 
+// ParseApplyConfigurationResponse parses an HTTP response from a ApplyConfigurationWithResponse call
+func ParseApplyConfigurationResponse(rsp *http.Response) (*ApplyConfigurationResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ApplyConfigurationResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Applied
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers ApplyConfigurationResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
 // ParseListAttemptsResponse parses an HTTP response from a ListAttemptsWithResponse call
 func ParseListAttemptsResponse(rsp *http.Response) (*ListAttemptsResponse, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -17620,6 +18185,59 @@ func ParseRetryDeliveryResponse(rsp *http.Response) (*RetryDeliveryResponse, err
 	switch {
 	case true:
 		var headers RetryDeliveryResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseExportConfigurationResponse parses an HTTP response from a ExportConfigurationWithResponse call
+func ParseExportConfigurationResponse(rsp *http.Response) (*ExportConfigurationResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ExportConfigurationResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Exported
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers ExportConfigurationResponseDefaultHeaders
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -89,7 +89,11 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 		v.raiseState(inbox.HealthHealthy)
 	}
 	about := "The handler " + h.Name + " "
+	enter := inbox.EnterSecretsCommand(inbox.KindHandler, h.Name, h.SecretFault)
 	switch {
+	case enter != "":
+		v.report(inbox.HealthFailing, severityError, "handler_secret", about+"can't be used, because "+h.SecretFault,
+			"Nothing is sent to the handler. "+m.waiting()).addCommand(enter)
 	case h.SecretFault != "":
 		v.report(inbox.HealthFailing, severityError, "handler_secret", about+"can't use its secrets: "+h.SecretFault,
 			"Nothing is sent to the handler. "+m.waiting()+" If the encryption key is lost, create a new secret and give "+

@@ -81,11 +81,15 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 	}
 	v.heldMessages(s, m.held)
 	defer v.unrouted(s, m.unrouted, j.Handlers) // report last: these messages are safely stored
+	enter := inbox.EnterSecretsCommand(inbox.KindSource, s.Name, s.SecretFault)
 	switch {
 	case !s.Enabled:
 		v.report(inbox.HealthPaused, severityNote, "source_disabled", about+"is disabled",
 			ifRequests("Requests to the source get 404.")).addActions(enable(s.Name))
 		return
+	case enter != "":
+		v.report(inbox.HealthFailing, severityError, "source_secret", about+"can't be used, because "+s.SecretFault,
+			ifRequests("Requests to the source get 503.")).addCommand(enter)
 	case s.SecretFault != "":
 		flag := " --secret-file -"
 		if s.Kind() == inbox.SourceQueue && len(s.Secrets) == 0 {

@@ -462,6 +462,12 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 	w.must(t, 200, "GetSession", "/session", "")
 	w.must(t, 204, "EndSession", "/session", "")
 
+	entries := `"sources": [{"name": "applied", "provider": "github", "secrets": ["***"]}],
+		"handlers": [{"name": "applied", "url": "http://127.0.0.1:9", "sources": ["applied"]}]`
+	w.must(t, 200, "ApplyConfiguration", "/apply", `{"owner": "test", "reason": "a test", `+entries+`}`)
+	w.must(t, 200, "ExportConfiguration", "/export", "")
+	w.must(t, 200, "ApplyConfiguration", "/apply", `{"owner": "test", "prune": true}`)
+
 	w.refuseAll(t)
 	w.must(t, 204, "DeleteHandler", "/handlers/pot", "")
 	w.must(t, 404, "DeleteHandler", "/handlers/pot", "")

@@ -97,6 +97,10 @@ func mux(routes []route) *chi.Mux {
 
 // api returns the handler for the operators' API and its documentation.
 func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Handler {
+	return api.New(g.apiConfig(guesses, draining))
+}
+
+func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) api.Config {
 	recheck := &ingest.Recheck{
 		Store: g.adminDB, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.wakeProcessors,
 		Failures: g.failures, PublicURL: g.cfg.Settings.PublicURL, BodyLimit: g.cfg.Settings.BodyLimit,
@@ -107,7 +111,7 @@ func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Ha
 			Puller: g.processor, Snapshot: g.snapshots.Current, CheckReach: g.adminDB.CheckDeliveriesInReach,
 		}
 	}
-	return api.New(api.Config{
+	return api.Config{
 		Store: g.adminDB, Checker: checker{g.catalog, g.adminDB, g.dialer, g.forwarder}, Changed: g.applyChange,
 		Ready: g.wakeProcessors, Ping: g.ping, Request: g.request,
 		Recheck: recheck.Run, Examine: g.findings, Expressions: g.evaluator,
@@ -119,8 +123,8 @@ func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Ha
 		Catalog: g.catalog, Test: g.ingestTestEvent, ReadOnly: g.cfg.Settings.ReadOnly,
 		URL: g.cfg.Settings.AdminURL, People: g.signIn,
 		Secure:   g.admin.certificate != nil || strings.HasPrefix(g.cfg.Settings.AdminURL, "https:"),
-		Instance: g.owner, Guesses: guesses, Draining: draining, Pull: pull,
-	})
+		Instance: g.owner, Guesses: guesses, Draining: draining, Pull: pull, Transact: g.transact,
+	}
 }
 
 // readinessWarnings returns the warnings of a ready instance: a newer schema, and problems with outboxes and queues.

@@ -39,7 +39,8 @@ func ReplaceAccessKey(keys []AccessKey, next AccessKey, now time.Time, overlap t
 	replaced, end := []AccessKey{next}, now.Add(overlap)
 	for _, key := range keys {
 		if key.Basic() == next.Basic() {
-			if overlap == 0 || key.Username == next.Username && key.Secret == next.Secret {
+			same := key.Username == next.Username && key.Secret == next.Secret
+			if overlap == 0 || same || key.Secret == MissingSecret {
 				continue
 			}
 			if key.NotAfter.IsZero() || key.NotAfter.After(end) {

@@ -185,7 +185,10 @@ func (db *DB) sealFault(sealed string) string {
 // ResolveSource returns a copy of the source with its references resolved, ready to be used.
 func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 	resolved := *s
-	resolved.Secrets, resolved.SecretFault = db.resolve(s.Secrets)
+	resolved.SecretFault = inbox.MissingSecretsFault(s.MissingSecrets())
+	if resolved.Secrets = nil; resolved.SecretFault == "" {
+		resolved.Secrets, resolved.SecretFault = db.resolve(s.Secrets)
+	}
 	if resolved.AccessKeys = nil; resolved.SecretFault == "" {
 		resolved.AccessKeys, resolved.SecretFault = db.resolveAccess(s.AccessKeys)
 	}
@@ -201,7 +204,10 @@ func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 // ResolveHandler is like ResolveSource, for a handler.
 func (db *DB) ResolveHandler(h *inbox.Handler) *inbox.Handler {
 	resolved := *h
-	resolved.Secrets, resolved.SecretFault = db.resolve(h.Secrets)
+	resolved.SecretFault = inbox.MissingSecretsFault(h.MissingSecrets())
+	if resolved.Secrets = nil; resolved.SecretFault == "" {
+		resolved.Secrets, resolved.SecretFault = db.resolve(h.Secrets)
+	}
 	if resolved.Credentials = nil; resolved.SecretFault == "" {
 		resolved.Credentials, resolved.SecretFault = db.resolveCredentials(h.Credentials)
 	}

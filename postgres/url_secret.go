@@ -47,6 +47,9 @@ func (db *DB) openURL(c urlColumn, name string, stored storedURL, auth *inbox.Cr
 
 // sealURL returns the stored form of a complete URL.
 func (db *DB) sealURL(c urlColumn, name, whole string, auth *inbox.Credentials) (storedURL, error) {
+	if inbox.IsMaskedURL(whole) { // an applied file had no secret for it
+		return storedURL{inbox.MaskURL(whole, auth), new(inbox.MissingSecret.Reveal())}, nil
+	}
 	return db.sealURLAs(c, name, whole, inbox.MaskURL(whole, auth))
 }
 
@@ -161,7 +164,7 @@ func (db *DB) rekeyURLs(ctx context.Context, by inbox.Actor, c urlColumn) (resea
 		}
 	}
 	for _, row := range live {
-		if !row.isPlain() && (row.sealed == nil || db.secrets.Keys.Current(*row.sealed)) {
+		if !row.isPlain() && (row.sealed == nil || !seal.Sealed(*row.sealed) || db.secrets.Keys.Current(*row.sealed)) {
 			continue
 		}
 		switch fault, err := db.rekeyURL(ctx, by, c, row.id); {

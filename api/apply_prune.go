@@ -1,0 +1,142 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// ownerOf returns the owner as it is stored. That of a team's token includes the token's scope. So teams whose files
+// have the same name don't prune each other's entries, and a team can't add an entry to what an admin prunes.
+func ownerOf(ctx context.Context, name string) string {
+	s := scope(ctx)
+	if s.Everything() {
+		return name
+	}
+	globs := func(list []string) string { return strings.Join(slices.Sorted(slices.Values(list)), " ") }
+	return fmt.Sprintf("%s (sources %s, handlers %s)", name, globs(s.Sources), globs(s.Handlers))
+}
+
+// settleOwnership makes the apply the owner of its entries, and prunes or reports the owner's other entries.
+func (a *applier) settleOwnership(ctx context.Context, owners map[inbox.Object]string) error {
+	owner := ownerOf(ctx, a.in.Owner)
+	a.result.Owner = owner
+	handlers, err := a.store.Handlers(ctx)
+	if err != nil {
+		return err
+	}
+	for _, h := range handlers {
+		// A token that may not change a handler doesn't become its owner.
+		object := inbox.Object{Kind: inbox.KindHandler, Name: h.Name}
+		if a.declared[object] != "" && owners[object] != owner && checkSubscriptions(scope(ctx), h.Sources) != nil {
+			delete(a.declared, object)
+			delete(owners, object)
+		}
+	}
+	var adopted, omitted []inbox.Object
+	taken, others := map[string]int{}, map[string]int{} // by owner
+	for _, object := range sortedObjects(a.declared) {
+		if former := owners[object]; former != owner {
+			adopted = append(adopted, object)
+			taken[former]++
+		}
+	}
+	for _, object := range sortedObjects(owners) {
+		switch {
+		case a.declared[object] != "" || !inScope(scope(ctx), object):
+		case owners[object] == owner:
+			omitted = append(omitted, object)
+		default:
+			others[owners[object]]++
+		}
+	}
+	if delete(taken, ""); len(taken) > 0 {
+		a.note("", "The owner %q takes over entries that other owners applied last: %s.", owner, countsText(taken))
+	}
+	if len(adopted) > 0 {
+		if err := a.store.SetOwner(ctx, actor(ctx), owner, adopted); err != nil {
+			return err
+		}
+	}
+	if !or(a.in.Prune, false) {
+		for _, object := range omitted {
+			a.note("", "The %s was applied before and is no longer listed. --prune deletes it.", object)
+		}
+		return nil
+	}
+	if len(others) > 0 {
+		a.note("", "Only entries of the owner %q are pruned. Other owners keep theirs: %s.", owner, countsText(others))
+	}
+	return a.prune(ctx, omitted, handlers)
+}
+
+func inScope(s inbox.Scope, object inbox.Object) bool {
+	if object.Kind == inbox.KindSource {
+		return s.Source(object.Name)
+	}
+	return s.Handler(object.Name)
+}
+
+// sortedObjects returns handlers before sources, each by name.
+func sortedObjects(objects map[inbox.Object]string) []inbox.Object {
+	return slices.SortedFunc(maps.Keys(objects), func(a, b inbox.Object) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
+	})
+}
+
+func countsText(byOwner map[string]int) string {
+	var counts []string
+	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
+		counts = append(counts, fmt.Sprintf("%d of %q", byOwner[owner], owner))
+	}
+	return strings.Join(counts, ", ")
+}
+
+// prune deletes objects, of which the handlers come first. handlers are all that exist.
+func (a *applier) prune(ctx context.Context, objects []inbox.Object, handlers []*inbox.Handler) (err error) {
+	for _, object := range objects {
+		change := AppliedChange{
+			Kind: ObjectKind(object.Kind), Name: object.Name, Action: AppliedDelete, Fields: []FieldChange{},
+		}
+		if object.Kind == inbox.KindHandler {
+			i := slices.IndexFunc(handlers, func(h *inbox.Handler) bool { return h.Name == object.Name })
+			var discarded int64
+			if discarded, err = a.store.UnfinishedDeliveries(ctx, handlers[i].ID); err != nil {
+				return err
+			}
+			change.DiscardedDeliveries, handlers = &discarded, slices.Delete(handlers, i, i+1)
+			_, err = a.api.DeleteHandler(ctx, DeleteHandlerRequestObject{Name: object.Name})
+		} else {
+			a.checkSubscribers(ctx, object.Name, handlers)
+			_, err = a.api.DeleteSource(ctx, DeleteSourceRequestObject{Name: object.Name})
+		}
+		if e := toAPIError(err); err != nil && problems[e.kind].status < 500 {
+			err = &apiError{kind: e.kind, detail: fmt.Sprintf("The %s can't be deleted. %s", object, e.detail)}
+		}
+		if err := a.refuse("prune", err); err != nil {
+			return err
+		}
+		a.result.Changes = append(a.result.Changes, change)
+	}
+	return nil
+}
+
+// checkSubscribers refuses to prune a source that a listed handler subscribes to, and reports other subscribers.
+func (a *applier) checkSubscribers(ctx context.Context, source string, handlers []*inbox.Handler) {
+	for _, h := range handlers {
+		i := slices.Index(h.Sources, source)
+		switch path := a.declared[inbox.Object{Kind: inbox.KindHandler, Name: h.Name}]; {
+		case i < 0 || !scope(ctx).Handler(h.Name):
+		case path != "":
+			_ = a.refuse(path, invalid(fmt.Sprintf("sources[%d]", i), // a 422 is only recorded
+				"is the source "+source+", which is no longer listed and would be pruned"))
+		default:
+			a.note("", "The handler %s still subscribes to the pruned source %s.", h.Name, source)
+		}
+	}
+}

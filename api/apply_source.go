@@ -1,0 +1,228 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// applySource creates a source, or changes it to what the entry says.
+func (a *applier) applySource(ctx context.Context, path string, in *NewSource) error {
+	if err := checkNewName(scope(ctx).Source, in.Name, scope(ctx).Sources); err != nil {
+		return err
+	}
+	a.noteLiterals(path, in.Secrets, in.Credentials, "queue", or(in.Queue, ""))
+	if access := in.Access; access != nil {
+		a.noteLiteral(path+".access.path_token", or(access.PathToken, ""))
+		a.noteLiteral(path+".access.password", or(access.Password, ""))
+	}
+	object, changed := inbox.Object{Kind: inbox.KindSource, Name: in.Name}, true
+	before, err := a.store.Source(ctx, in.Name)
+	if errors.Is(err, inbox.ErrNotFound) {
+		err = a.createSource(ctx, in)
+	} else if err == nil {
+		changed, err = a.changeSource(ctx, path, before, in)
+	}
+	if err != nil {
+		return err
+	}
+	if !changed {
+		a.result.Unchanged++
+		a.noteFault(path, object, before.MissingSecrets(), before.SecretFault)
+		return nil
+	}
+	after, err := a.store.Source(ctx, in.Name)
+	if err != nil {
+		return err
+	}
+	a.noteFault(path, object, after.MissingSecrets(), after.SecretFault)
+	for _, warning := range a.api.secretWarnings(after) {
+		a.note(path+"."+warning.Field, "%s", warning.Detail)
+	}
+	if before == nil {
+		is := a.api.sourceEntry(after, maskForDiff(nil))
+		markURL(is, nil, "queue", "", after.SecretQueue)
+		a.record(object, nil, is.without(sourceDefaults()), "")
+		return nil
+	}
+	known := slices.AppendSeq([]inbox.Secret{before.PathToken()}, maps.Values(before.Credentials.SecretsByField()))
+	_, password := before.BasicAuth()
+	mask := maskForDiff(append(slices.Concat(known, before.Secrets), password))
+	was, is := a.api.sourceEntry(before, mask), a.api.sourceEntry(after, mask)
+	markURL(was, nil, "queue", "", before.SecretQueue)
+	markURL(is, was, "queue", before.SecretQueue, after.SecretQueue)
+	a.record(object, was, is, "")
+	return nil
+}
+
+func (a *applier) createSource(ctx context.Context, entry *NewSource) (err error) {
+	in := *entry
+	in.Secrets = withStored(in.Secrets, []inbox.Secret{inbox.MissingSecret})
+	if in.Access, err = accessChange(in.Access, &inbox.Source{}); err != nil {
+		return err
+	}
+	if in.Credentials, err = credentialsChange(in.Credentials, nil); err != nil {
+		return err
+	}
+	_, err = a.api.CreateSource(ctx, CreateSourceRequestObject{Body: &in})
+	if refusal, ok := errors.AsType[*apiError](err); ok && in.Secrets == nil {
+		for i, f := range refusal.fields {
+			if f.Field == "secrets" {
+				refusal.fields[i].Detail += `. Write secrets: [env:NAME], or secrets: ["***"] to enter it later`
+			}
+		}
+	}
+	return err
+}
+
+// wantedSource returns the settings that an entry asks for. An omitted setting has its default, except as noted.
+func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource) (_ *inbox.Source, err error) {
+	wanted := newSource(in.Name)
+	wanted.Enabled = stored.Enabled // a restart with --apply must not undo what an operator did during an incident
+	if in.Enabled == nil && !stored.Enabled {
+		a.note(path, "The source %s stays disabled. Write enabled: true to enable it.", in.Name)
+	}
+	if or(in.Mock, false) { // these were generated with the mock
+		wanted.Settings, wanted.PublicURL = stored.Settings, stored.PublicURL
+	}
+	applySettings(inbox.SourceSettings(wanted), in)
+	if !urlChanged(wanted.Queue, stored.Queue, stored.SecretQueue) {
+		wanted.Queue = stored.Queue
+	}
+	sameProvider := wanted.Provider == stored.Provider
+	if sameProvider && wanted.Variant == "" && (stored.Variant == "" || a.api.isFormerDefault(stored)) {
+		wanted.Variant = stored.Variant // today's default would change the source's message ids
+	} else {
+		a.api.setDefaultVariant(wanted)
+	}
+	if name := a.api.variantOf(stored).Name; sameProvider && name != "" && name == a.api.variantOf(wanted).Name {
+		wanted.Variant = stored.Variant
+	}
+	// A forgotten line must not delete messages.
+	if wanted.Retention, err = stored.Retention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
+		return nil, orInvalid(err)
+	}
+	if r, _ := inbox.DefaultRetention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); r != wanted.Retention {
+		a.note(path, "The source %s keeps message_days: %d, outcome_days: %d and key_days: %d. Write all three to "+
+			"change them.", in.Name, wanted.Retention.MessageDays, wanted.Retention.OutcomeDays, wanted.Retention.KeyDays)
+	}
+	return wanted, nil
+}
+
+// changeSource reports whether the entry differs from the stored source.
+func (a *applier) changeSource(ctx context.Context, path string, stored *inbox.Source, in *NewSource) (bool, error) {
+	wanted, err := a.wantedSource(path, stored, in)
+	if err != nil {
+		return false, err
+	}
+	var change SourceChange
+	differs, err := changeOf(
+		settingsEntry(inbox.SourceSettings(stored)), settingsEntry(inbox.SourceSettings(wanted)), in, &change)
+	if err != nil {
+		return false, err
+	}
+	if change.Variant = nil; wanted.Provider != stored.Provider || wanted.Variant != stored.Variant {
+		change.Variant = &wanted.Variant
+	}
+	if change.Access, err = accessChange(in.Access, stored); err != nil {
+		return false, err
+	}
+	if change.Credentials, err = credentialsChange(in.Credentials, stored.Credentials); err != nil {
+		return false, err
+	}
+	a.noteOmitted(path, in, stored)
+	differs = differs || change.Access != nil || change.Credentials != nil
+	if change.Credentials == nil && wanted.Queue != stored.Queue {
+		change.Credentials = repeatedCredentials(in.Credentials, stored.Credentials)
+	}
+	send := func(change SourceChange) error {
+		_, err := a.api.ChangeSource(ctx, ChangeSourceRequestObject{Name: in.Name, Body: &change})
+		return err
+	}
+
+	secrets, keepsStored := secretsChange(in.Secrets, stored.SecretInfo)
+	if secrets != nil && keepsStored {
+		// The operation assumes that the caller knows the secrets in a request. So stored secrets are sent on their
+		// own, and the other changes are checked as those of a caller that doesn't know them.
+		if err := send(SourceChange{Secrets: secrets}); err != nil || !differs {
+			return true, err
+		}
+		secrets = nil
+	}
+	if change.Secrets = secrets; !differs && secrets == nil {
+		return false, nil
+	}
+	err = send(change)
+	if refusal, _ := errors.AsType[*apiError](err); refusal.hasFieldPrefix("secrets") && secrets == nil && !keepsStored &&
+		in.Secrets != nil {
+		// Some changes need the secrets again. They are not sent otherwise, because that would end a rotation.
+		change.Secrets = in.Secrets
+		err = send(change)
+	}
+	return true, err
+}
+
+// noteOmitted reports what stays in effect although the entry doesn't show it.
+func (a *applier) noteOmitted(path string, in *NewSource, stored *inbox.Source) {
+	access := or(in.Access, Access{})
+	if access.Networks == nil && len(stored.Networks) > 0 {
+		a.note(path, "The source %s keeps its networks. Write access: {networks: []} to allow all.", in.Name)
+	}
+	if access.PathToken == nil && stored.PathToken() != "" {
+		a.note(path, `The source %s keeps its path token. Write access: {path_token: ""} to remove it.`, in.Name)
+	}
+	if username, _ := stored.BasicAuth(); access.Username == nil && username != "" {
+		a.note(path, `The source %s keeps its basic auth. Write access: {username: ""} to remove it.`, in.Name)
+	}
+	if in.Credentials == nil && !stored.Credentials.Empty() {
+		a.note(path, "The source %s keeps its credentials. Write credentials: {} to remove them.", in.Name)
+	}
+}
+
+// accessChange returns the part of an entry's access that differs from the stored source, or nil.
+func accessChange(in *Access, stored *inbox.Source) (*Access, error) {
+	given, change := or(in, Access{}), Access{}
+	var wanted inbox.Source
+	// Only keys can fail.
+	_ = setAccess(context.Background(), &wanted, &Access{Networks: given.Networks}, time.Time{})
+	if !slices.Equal(wanted.Networks, stored.Networks) {
+		change.Networks = given.Networks
+	}
+
+	missing := new(inbox.MissingSecret.Reveal())
+	switch token := or(given.PathToken, stored.PathToken().Reveal()); {
+	case token == storedSecret && stored.PathToken() == "":
+		change.PathToken = missing
+	case token != storedSecret && token != stored.PathToken().Reveal():
+		change.PathToken = &token
+	}
+
+	username, password := stored.BasicAuth()
+	switch {
+	case or(given.Username, "") == "" && given.Password != nil:
+		return nil, invalid("access.username", "is required with a password")
+	case given.Username == nil:
+	case *given.Username == "":
+		if username != "" {
+			change.Username = given.Username
+		}
+	case or(given.Password, storedSecret) != storedSecret:
+		if *given.Username != username || *given.Password != password.Reveal() {
+			change.Username, change.Password = given.Username, given.Password
+		}
+	case *given.Username == username:
+	case password == "" || isMissing(password):
+		change.Username, change.Password = given.Username, missing
+	default:
+		return nil, invalid("access.password", "must be given again, because the username changes")
+	}
+	if change == (Access{}) {
+		return nil, nil
+	}
+	change.Overlap = given.Overlap
+	return &change, nil
+}

@@ -1,0 +1,41 @@
+package gateway
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/inboxd/inboxd/api"
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/postgres"
+)
+
+// Apply applies sources and handlers as POST /apply does for an admin's token, whatever the gateway's roles are. Call
+// it before Run. The audit log shows the actor's name. A refusal is a *client.Error.
+func (g *Gateway) Apply(ctx context.Context, actor string, request client.ApplyRequest) (client.Applied, error) {
+	if g.cfg.Settings.ReadOnly {
+		return client.Applied{}, errors.New("--apply can't be used with --read-only")
+	}
+	in := api.ApplyRequest(request)
+	applied, problem := api.Apply(ctx, g.apiConfig(nil, nil), actor, &in)
+	if problem != nil {
+		refusal, err := convert[client.Problem](problem)
+		return client.Applied{}, cmp.Or[error](err, &client.Error{Problem: refusal})
+	}
+	return convert[client.Applied](applied)
+}
+
+// convert turns a type of the server into the client's type for the same schema.
+func convert[T any](value any) (converted T, err error) {
+	text, err := json.Marshal(value)
+	if err == nil {
+		err = json.Unmarshal(text, &converted)
+	}
+	return converted, err
+}
+
+// transact runs the work of an apply in one transaction.
+func (g *Gateway) transact(ctx context.Context, work func(api.ApplyStore) error) error {
+	return g.adminDB.Apply(ctx, func(tx postgres.ApplyTx) error { return work(tx) })
+}

@@ -1,0 +1,109 @@
+package inbox
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// MissingSecret is stored in place of a secret that an applied file mentions and the installation doesn't have. Its
+// source accepts nothing, and its handler is sent nothing, until an operator enters the secret.
+//
+// It has the form of a reference that no release resolves, so earlier releases don't use it as a key either.
+const MissingSecret Secret = "env:INBOXD_SECRET_NOT_ENTERED"
+
+// MissingSecrets returns the API's fields whose secrets have not been entered. References must not be resolved yet.
+func (s *Source) MissingSecrets() (fields []string) {
+	if slices.Contains(s.Secrets, MissingSecret) {
+		fields = append(fields, "secrets")
+	}
+	if s.PathToken() == MissingSecret {
+		fields = append(fields, "access.path_token")
+	}
+	if _, password := s.BasicAuth(); password == MissingSecret {
+		fields = append(fields, "access.password")
+	}
+	if s.SecretQueue == MissingSecret && IsMaskedURL(s.Queue) {
+		fields = append(fields, "queue")
+	}
+	if s.Credentials.Incomplete() {
+		fields = append(fields, "credentials")
+	}
+	return fields
+}
+
+// MissingSecrets returns the API's fields whose secrets have not been entered. References must not be resolved yet.
+func (h *Handler) MissingSecrets() (fields []string) {
+	if h.SecretURL == MissingSecret && IsMaskedURL(h.URL) {
+		fields = append(fields, "url")
+	}
+	if h.Credentials.Incomplete() {
+		fields = append(fields, "credentials")
+	}
+	return fields
+}
+
+// Incomplete reports whether a secret of the credentials has not been entered.
+func (c *Credentials) Incomplete() bool {
+	return slices.Contains(slices.Collect(maps.Values(c.SecretsByField())), MissingSecret)
+}
+
+// SecretsByField returns the secrets that are set, by their paths in the API, such as "basic.password".
+func (c *Credentials) SecretsByField() map[string]Secret {
+	if c == nil {
+		return nil
+	}
+	secrets := map[string]Secret{"bearer": c.Bearer}
+	for i, h := range c.Headers {
+		secrets[fmt.Sprintf("headers[%d].value", i)] = h.Value
+	}
+	if c.Basic != nil {
+		secrets["basic.password"] = c.Basic.Password
+	}
+	if o := c.OAuth2; o != nil {
+		secrets["oauth2.client_secret"], secrets["oauth2.ca"] = o.ClientSecret, o.CA
+		for name, value := range o.Params {
+			secrets["oauth2.params."+name] = value
+		}
+	}
+	if t := c.TLS; t != nil {
+		secrets["tls.certificate"], secrets["tls.key"], secrets["tls.ca"] = t.Certificate, t.Key, t.CA
+	}
+	maps.DeleteFunc(secrets, func(_ string, s Secret) bool { return s == "" })
+	return secrets
+}
+
+const missingFault = "a secret has not been entered yet: "
+
+// MissingSecretsFault returns the SecretFault for the result of MissingSecrets, or "" if nothing is missing.
+func MissingSecretsFault(fields []string) string {
+	if len(fields) == 0 {
+		return ""
+	}
+	return missingFault + strings.Join(fields, ", ")
+}
+
+// enteringFlags are the flags that set each field of MissingSecrets.
+var enteringFlags = map[string]string{
+	"secrets":           "--secret-file FILE",
+	"access.path_token": "--path-token-file FILE",
+	"access.password":   "--username USER --password-file FILE",
+	"queue":             "--queue URL",
+	"url":               "--to URL",
+	"credentials":       "--credentials-file FILE",
+}
+
+// EnterSecretsCommand returns the command that fixes a MissingSecretsFault, or "" for any other fault. kind is
+// "source" or "handler".
+func EnterSecretsCommand(kind, name, fault string) string {
+	fields, ok := strings.CutPrefix(fault, missingFault)
+	if !ok {
+		return ""
+	}
+	command := "inboxd " + kind + "s change " + name
+	for field := range strings.SplitSeq(fields, ", ") {
+		command += " " + enteringFlags[field]
+	}
+	return command
+}

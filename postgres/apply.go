@@ -1,0 +1,119 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// ApplyTx is the database within the transaction of an apply. Each method of DB that would be a transaction is a
+// savepoint, so one that fails leaves the others' changes in place. It is for one goroutine.
+type ApplyTx struct{ *DB }
+
+// savepoints begins a savepoint where a pool would begin a transaction.
+type savepoints struct{ pgx.Tx }
+
+func (s savepoints) BeginTx(ctx context.Context, _ pgx.TxOptions) (pgx.Tx, error) {
+	return s.Begin(ctx)
+}
+
+// lockConfiguration makes applies run one after the other. It also locks the rows before the first write locks
+// snapshot_version. Other changes lock in that order too, and the reverse order could deadlock with them. Ingest and
+// claims only read these rows, so they don't wait.
+var lockConfiguration = []string{
+	`SELECT pg_advisory_xact_lock(hashtextextended('inboxd.apply', 0))`,
+	`SELECT FROM source WHERE deleted_at IS NULL ORDER BY id FOR NO KEY UPDATE`,
+	`SELECT FROM handler WHERE deleted_at IS NULL ORDER BY id FOR NO KEY UPDATE`,
+}
+
+// Apply runs work in one transaction, during which no other transaction changes an existing source or handler. If work
+// returns an error, nothing is stored and the error is returned unchanged.
+func (db *DB) Apply(ctx context.Context, work func(ApplyTx) error) error {
+	var failed error
+	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
+		for _, lock := range lockConfiguration {
+			if _, err := tx.Exec(ctx, lock); err != nil {
+				return err
+			}
+		}
+		inner := &DB{server: db.server, settings: db.settings, secrets: db.secrets, expressions: db.expressions}
+		inner.sessions.Store(int32(sessionsOwn)) // the transaction has the settings already
+		inner.pool = configuredPool{configuredConn: configuredConn{inner, savepoints{tx}}}
+		failed = work(ApplyTx{inner})
+		return failed
+	})
+	if err == nil || failed != nil {
+		return failed
+	}
+	return fmt.Errorf("apply sources and handlers: %w", mapError(err))
+}
+
+const readOwners = `
+SELECT 'source', name, owner FROM source WHERE deleted_at IS NULL AND owner <> ''
+UNION ALL
+SELECT 'handler', name, owner FROM handler WHERE deleted_at IS NULL AND owner <> ''`
+
+// Owners returns the owner that last applied each source and handler. Those that were never applied are omitted.
+func (tx ApplyTx) Owners(ctx context.Context) (map[inbox.Object]string, error) {
+	var (
+		object inbox.Object
+		owner  string
+	)
+	owners := make(map[inbox.Object]string)
+	rows, _ := tx.pool.Query(ctx, readOwners)
+	_, err := pgx.ForEachRow(rows, []any{&object.Kind, &object.Name, &owner}, func() error {
+		owners[object] = owner
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read owners: %w", mapError(err))
+	}
+	return owners, nil
+}
+
+const (
+	ownSources  = `UPDATE source SET owner = @owner WHERE name = ANY (@names) AND deleted_at IS NULL`
+	ownHandlers = `UPDATE handler SET owner = @owner WHERE name = ANY (@names) AND deleted_at IS NULL`
+)
+
+// SetOwner records the owner of sources and handlers, with one audit entry for all of them.
+func (tx ApplyTx) SetOwner(ctx context.Context, by inbox.Actor, owner string, objects []inbox.Object) error {
+	names := map[string][]string{inbox.KindSource: {}, inbox.KindHandler: {}}
+	for _, o := range objects {
+		names[o.Kind] = append(names[o.Kind], o.Name)
+	}
+	sources, handlers := names[inbox.KindSource], names[inbox.KindHandler]
+	err := pgx.BeginFunc(ctx, tx.pool, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, ownSources, pgx.StrictNamedArgs{"owner": owner, "names": sources}); err != nil {
+			return err
+		}
+		if _, err := tx.Exec(ctx, ownHandlers, pgx.StrictNamedArgs{"owner": owner, "names": handlers}); err != nil {
+			return err
+		}
+		after := map[string][]string{"sources": sources, "handlers": handlers}
+		return audit(ctx, tx, by, change{action: inbox.OwnerSet, object: owner, after: after})
+	})
+	if err != nil {
+		return fmt.Errorf("set the owner: %w", mapError(err))
+	}
+	return nil
+}
+
+// countUnfinishedOf counts each group of statuses separately, so that each uses its partial index.
+const countUnfinishedOf = `
+SELECT (SELECT count(*) FROM delivery WHERE handler_id = @handler AND status IN ('PENDING', 'FAILED'))
+     + (SELECT count(*) FROM delivery WHERE handler_id = @handler AND status = 'PROCESSING')
+     + (SELECT count(*) FROM delivery WHERE handler_id = @handler AND status = 'WAITING')
+     + (SELECT count(*) FROM delivery WHERE handler_id = @handler AND status = 'MANUAL_REQUIRED')`
+
+// UnfinishedDeliveries counts the deliveries that would be discarded if the handler were deleted.
+func (tx ApplyTx) UnfinishedDeliveries(ctx context.Context, handler int64) (n int64, err error) {
+	args := pgx.StrictNamedArgs{"handler": handler}
+	if err := tx.pool.QueryRow(ctx, countUnfinishedOf, planned, args).Scan(&n); err != nil {
+		return 0, fmt.Errorf("count unfinished deliveries: %w", mapError(err))
+	}
+	return n, nil
+}
