@@ -31,7 +31,7 @@ services:
       args:
         VERSION: ${INBOXD_VERSION:-}
     image: inboxd
-    command: [serve, --migrate]
+    command: [serve, --migrate, --apply, /etc/inboxd]
     restart: unless-stopped
     stop_grace_period: 40s # more than --drain-delay and --drain together
     depends_on:
@@ -46,6 +46,7 @@ services:
       INBOXD_DATABASE_URL: postgres://inboxd:${POSTGRES_PASSWORD:-inboxd}@postgres/inboxd?sslmode=disable
     volumes:
       - inboxd:/var/lib/inboxd
+      - ./deploy/inboxd:/etc/inboxd:ro # sources and handlers; see docs/configuration.md
     ports:
       - "8080:8080"
       - "127.0.0.1:8081:8081"

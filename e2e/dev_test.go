@@ -79,10 +79,10 @@ func stopped(t *testing.T, dir string) bool {
 func TestDevOnce(t *testing.T) {
 	t.Parallel()
 	dir := devDir(t)
-	first := runDevOnce(t, dir)
+	first := runDevOnce(t, dir, "--apply", yamlFile(t, "inboxd.yaml", "sources: [{name: own, provider: none}]"))
 	for _, want := range []string{
 		"200 OK in", "stored as message 1\n", "duplicate of message 1\n", "401 Unauthorized",
-		"webhook-id msg_1", "message 1 is DONE",
+		"webhook-id msg_1", "message 1 is DONE", "+ source own",
 	} {
 		if !strings.Contains(first, want) {
 			t.Errorf("it doesn't say %q:\n%s", want, first)

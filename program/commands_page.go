@@ -23,6 +23,7 @@ var exitStatuses = []struct {
 	{exitNotFound, "the named object was not found"},
 	{exitConflict, "conflict, such as a name that is taken"},
 	{exitRefused, "the API token was refused"},
+	{exitDifferences, "`apply --dry-run` found differences"},
 }
 
 // pageWidth is the line length of paragraphs in the generated pages.

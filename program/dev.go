@@ -32,6 +32,7 @@ type devCommand struct {
 	Dir         string `default:".inboxd" help:"Directory for the private PostgreSQL server's data, the API token and the encryption key."`
 	Listen      string `default:"127.0.0.1:8080" help:"Address on which to receive webhooks. If it is in use, inboxd picks a free port."`
 	AdminListen string `default:"127.0.0.1:8081" help:"Address of the operators' API and the web console. If it is in use, inboxd picks a free port."`
+	Apply       string `placeholder:"FILE" help:"Apply the sources and handlers of this YAML file or folder at the start."`
 	Existing    bool   `help:"Use the database of --database-url even if it contains sources that inboxd dev didn't create."`
 	Once        bool   `help:"Exit after the demo. The exit status is 0 only if every step passed."`
 	Reset       bool   `help:"Delete the data of the private PostgreSQL server before starting."`
@@ -49,6 +50,10 @@ const stepTimeout = time.Minute
 
 func (cmd *devCommand) Run(ctx context.Context, c *commandIO) (err error) {
 	d := &dev{out: c.out}
+	file, err := readOptionalConfiguration(cmd.Apply)
+	if err != nil {
+		return err
+	}
 	if err := cmd.prepareDir(ctx); err != nil {
 		return err
 	}
@@ -103,6 +108,11 @@ func (cmd *devCommand) Run(ctx context.Context, c *commandIO) (err error) {
 	group, running := errgroup.WithContext(running)
 	group.Go(func() error { return g.Run(running) })
 	group.Go(func() error {
+		if file != nil {
+			if err := file.applyInDev(running, c, d.api); err != nil {
+				return err
+			}
+		}
 		err := d.demonstrate(running, &cfg)
 		if cmd.Once {
 			end()

@@ -50,6 +50,10 @@ var examples = map[string][]string{
 	"handlers blocked":        {"inboxd handlers blocked books"},
 	"handlers try":            {"inboxd handlers try 'body.amount >= 10000' --source shop"},
 
+	"apply":  {"inboxd apply inboxd.yaml --dry-run", "inboxd apply config/ --prune --reason 'commit 8f14e45'"},
+	"export": {"inboxd export"},
+	"schema": {"inboxd schema"},
+
 	"providers list":   {"inboxd providers list"},
 	"providers show":   {"inboxd providers show stripe"},
 	"providers check":  {"inboxd providers check sheets/erp.yaml"},

@@ -52,6 +52,10 @@ type commands struct {
 	Providers providersCommand `cmd:"" group:"Connect" help:"List the supported webhook providers, and test your own provider definitions."`
 	Send      sendCommand      `cmd:"" group:"Connect" help:"Send correctly signed test messages to a source."`
 
+	Apply  applyCommand  `cmd:"" group:"Configure from files" help:"Make sources and handlers match a YAML file."`
+	Export exportCommand `cmd:"" group:"Configure from files" help:"Print all sources and handlers as YAML."`
+	Schema schemaCommand `cmd:"" group:"Configure from files" help:"Print the JSON Schema of these files."`
+
 	Messages   messagesCommand   `cmd:"" group:"See what happened" help:"List and show received messages."`
 	Deliveries deliveriesCommand `cmd:"" group:"See what happened" help:"List, show and retry deliveries. A delivery is one message sent to one handler."`
 	Lookup     lookupCommand     `cmd:"" group:"See what happened" help:"Find messages by a key, such as an order number, or by the provider's message ID."`

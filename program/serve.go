@@ -17,7 +17,8 @@ import (
 type serveCommand struct {
 	gateway.DatabaseSettings
 	gateway.Settings
-	MigrateFirst bool `name:"migrate" help:"Apply pending database migrations before starting the server."`
+	MigrateFirst bool   `name:"migrate" help:"Apply pending database migrations before starting the server."`
+	Apply        string `placeholder:"FILE" help:"Apply the sources and handlers of this YAML file or folder before serving."`
 }
 
 func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
@@ -39,8 +40,17 @@ func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	defer g.Close()
+	file, err := readOptionalConfiguration(cmd.Apply)
+	if err != nil {
+		return err
+	}
 	if cmd.MigrateFirst {
 		if err := postgres.Migrate(ctx, cmd.DatabaseURL); err != nil {
+			return err
+		}
+	}
+	if file != nil {
+		if err := file.applyAtStart(ctx, g, log); err != nil {
 			return err
 		}
 	}

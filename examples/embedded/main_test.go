@@ -20,7 +20,6 @@ import (
 
 // TestPayment follows a payment from its provider into the books and on to shipping.
 func TestPayment(t *testing.T) {
-	t.Parallel()
 	ctx, database := t.Context(), pgtest.New(t).URL
 	err := transact(ctx, database, func(tx pgx.Tx) error {
 		if err := books.Migrate(ctx, tx); err != nil {
@@ -35,7 +34,9 @@ func TestPayment(t *testing.T) {
 	public, admin := freeAddress(t), freeAddress(t)
 	key := "--secret-keys=" + inboxd(t, "secrets", "key")
 	token := inboxd(t, "tokens", "create", "operator", "--role=admin", "--database-url="+database)
-	serve(t, "--database-url="+database, key, "--listen="+public, "--admin-listen="+admin)
+	t.Setenv("PAYMENTS_SECRET", "whsec_dGhpcyBwcm90ZWN0cyBub3RoaW5n")
+	t.Setenv("BOOKS_DATABASE_URL", database)
+	serve(t, "--apply=inboxd.yaml", "--database-url="+database, key, "--listen="+public, "--admin-listen="+admin)
 	api, err := client.New("http://"+admin, token)
 	if err != nil {
 		t.Fatal(err)
@@ -45,16 +46,7 @@ func TestPayment(t *testing.T) {
 		return err == nil
 	})
 
-	schema := json.RawMessage(`{"schema": "books"}`)
-	read[client.Source](t)(api.CreateSource(ctx, client.NewSource{
-		Name: "payments", Provider: "standard-webhooks", Secrets: []string{"whsec_dGhpcyBwcm90ZWN0cyBub3RoaW5n"},
-	}))
-	read[client.Source](t)(api.CreateSource(ctx, client.NewSource{
-		Name: "books", Provider: "outbox", Secrets: []string{database}, Settings: &schema,
-	}))
-	read[client.CreatedHandler](t)(api.CreateHandler(ctx, client.NewHandler{
-		Name: "books", URL: "func:books", Sources: []string{"payments"},
-	}))
+	// The file has the sources and the function. Another service registers its handler through the API.
 	told := make(chan string, 1)
 	shipping := httptest.NewUnstartedServer(nil)
 	made := read[client.CreatedHandler](t)(api.CreateHandler(ctx, client.NewHandler{

@@ -1,16 +1,19 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
+	_ "embed"
+	"encoding/base64"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -19,7 +22,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/inboxd/inboxd/internal/loopback"
-	"github.com/inboxd/inboxd/program"
 )
 
 // stripeSecret verifies the payments. It protects nothing.
@@ -85,69 +87,50 @@ FROM generate_series(1, $1::integer) AS n`, orders); err != nil {
 	return s, s.startAll(ctx, urls)
 }
 
-// startAll does what an operator does in a shell: it starts inboxd, registers sources and services, and starts the
-// services.
-func (s *stage) startAll(ctx context.Context, urls map[string]string) (err error) {
-	// Once a command has failed, none is run.
-	inboxd := func(args ...string) string {
-		var out, complaint strings.Builder
-		if err == nil && program.Run(ctx, args, &out, &complaint, nil) != 0 {
-			err = fmt.Errorf("inboxd %s %s: %s", args[0], args[1], complaint.String())
-		}
-		return strings.TrimSpace(out.String())
-	}
-	address := func() string {
-		free, failed := loopback.Free()
-		err = cmp.Or(err, failed)
-		return free.String()
-	}
-	public, admin := address(), address()
-	s.public = "http://" + public
-	database := "--database-url=" + urls["inboxd"]
-	inboxd("migrate", "up", database)
-	token := inboxd("tokens", "create", "operator", "--role=admin", database)
-	key := inboxd("secrets", "key")
-	if err != nil {
-		return err
-	}
-	if err := s.start("inboxd", []string{"inboxd", "serve", database, "--listen=" + public, "--admin-listen=" + admin, "--log-level=error"},
-		"INBOXD_SECRET_KEYS="+key, "STRIPE_SECRET="+stripeSecret, "ORDERS_DATABASE_URL="+urls["orders"]); err != nil {
-		return err
-	}
-	if err := ready(ctx, "http://"+admin); err != nil {
-		return err
-	}
-	queue, err := s.startQueue(ctx, address())
-	if err != nil {
-		return err
-	}
+// configuration has the sources and handlers.
+//
+//go:embed inboxd.yaml
+var configuration string
 
-	operate := func(args ...string) string {
-		return inboxd(append(args, "--url=http://"+admin, "--token="+token, "--json")...)
-	}
-	operate("sources", "create", "payments", "--provider=stripe", "--secret-ref=env:STRIPE_SECRET")
-	operate("sources", "create", "orders", "--provider=outbox", "--secret-ref=env:ORDERS_DATABASE_URL")
-	for name, service := range services {
-		address := address()
-		to := "http://" + address
-		if service.queue {
-			to = queue + "/?subject=" + paidSubject
-		}
-		made := operate("handlers", "create", name, "--to="+to, "--source="+service.source,
-			"--timeout=5s", "--backoff-base=100ms", "--backoff-cap=1s", "--max-retry-count=100")
+// startAll starts the queue, the services and inboxd, which applies inboxd.yaml.
+func (s *stage) startAll(ctx context.Context, urls map[string]string) error {
+	addresses := make(map[string]string)
+	file := configuration
+	for _, name := range slices.AppendSeq([]string{"public", "admin", "queue"}, maps.Keys(services)) {
+		free, err := loopback.Free()
 		if err != nil {
 			return err
 		}
-		var handler struct{ Secret string }
-		if err := json.Unmarshal([]byte(made), &handler); err != nil {
-			return err
-		}
-		if err := s.start(name, []string{name}, "DATABASE_URL="+urls[name], "LISTEN="+address,
-			"HANDLER_SECRET="+handler.Secret, "QUEUE="+queue); err != nil {
+		addresses[name] = free.String()
+		file = strings.ReplaceAll(file, name+".internal", free.String())
+	}
+	s.public = "http://" + addresses["public"]
+	queue, err := s.startQueue(ctx, addresses["queue"])
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(s.folder, "inboxd.yaml")
+	if err := os.WriteFile(path, []byte(file), 0o600); err != nil {
+		return err
+	}
+	// inboxd.yaml refers to these variables.
+	env := []string{"STRIPE_SECRET=" + stripeSecret, "ORDERS_DATABASE_URL=" + urls["orders"]}
+	for name := range services {
+		secret := "whsec_" + base64.StdEncoding.EncodeToString([]byte("the demonstration's key for "+name))
+		env = append(env, strings.ToUpper(name)+"_SIGNING_SECRET="+secret)
+		if err := s.start(name, []string{name}, "DATABASE_URL="+urls[name], "LISTEN="+addresses[name],
+			"HANDLER_SECRET="+secret, "QUEUE="+queue); err != nil {
 			return err
 		}
 	}
-	return nil
+	if err := s.start("inboxd", []string{
+		"inboxd", "serve", "--migrate", "--apply=" + path, "--database-url=" + urls["inboxd"],
+		"--secret-keys-file=" + filepath.Join(s.folder, "secret-keys"), "--log-level=error",
+		"--listen=" + addresses["public"], "--admin-listen=" + addresses["admin"],
+	}, env...); err != nil {
+		return err
+	}
+	return ready(ctx, "http://"+addresses["admin"])
 }
 
 // ready waits until inboxd is.

@@ -1,0 +1,255 @@
+package program
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/inboxd/inboxd"
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/internal/configfile"
+)
+
+//go:generate sh -c "go run ../cmd/inboxd schema >../deploy/inboxd.schema.json"
+
+// exitDifferences is the exit status of apply --dry-run if the installation differs from the file.
+const exitDifferences = 6
+
+type applyCommand struct {
+	remoteFlags
+	Path        string  `arg:"" name:"file" help:"YAML file, or a folder of them; - reads standard input."`
+	DryRun      bool    `help:"Show the differences and change nothing. The exit status is 6 if there are any."`
+	Prune       bool    `help:"Delete the sources and handlers that the same owner applied before and no longer lists."`
+	Owner       string  `placeholder:"NAME" help:"Owner of the entries, for --prune. The default is the field owner, or else the name of the file or folder."`
+	Reason      *string `placeholder:"TEXT" help:"The reason for the audit log, such as a commit's hash."`
+	ShowSecrets bool    `help:"Print the signing secrets that are generated for new handlers."`
+}
+
+func (cmd *applyCommand) Run(ctx context.Context, c *commandIO) error {
+	file, err := readConfiguration(cmd.Path, cmd.Owner)
+	if err != nil {
+		return err
+	}
+	api, err := cmd.connect()
+	if err != nil {
+		return err
+	}
+	file.request.DryRun, file.request.Prune, file.request.Reason = &cmd.DryRun, &cmd.Prune, cmd.Reason
+	if err := cmd.confirmDiscards(ctx, c, api, *file); err != nil {
+		return err
+	}
+	applied, err := file.send(ctx, api)
+	if err != nil {
+		return err
+	}
+	hidden := 0
+	for i, change := range applied.Changes {
+		if change.Secret != nil && !cmd.ShowSecrets { // the output often goes to the log of a CI job
+			applied.Changes[i].Secret = nil
+			hidden++
+		}
+	}
+	if cmd.JSON {
+		err = cmd.show(c, applied, nil)
+	} else {
+		err = writeApplied(c.out, applied, cmd.DryRun)
+	}
+	file.writeNotes(c.err, applied)
+	if hidden > 0 {
+		fmt.Fprintf(c.err, "note: %s generated and not shown. To get one that a handler can verify with:\n"+
+			"    inboxd handlers secrets rotate NAME --overlap 0s\n",
+			countOf(int64(hidden), "signing secret was", "signing secrets were"))
+	}
+	if err == nil && cmd.DryRun && len(applied.Changes) > 0 {
+		return exitError(exitDifferences)
+	}
+	return err
+}
+
+// confirmDiscards asks a user at a terminal before --prune discards deliveries. Scripts are never asked.
+func (cmd *applyCommand) confirmDiscards(
+	ctx context.Context, c *commandIO, api *client.Client, file configuration,
+) error {
+	if c.keyboard == nil {
+		c.keyboard = keyboard(c.out, c.err)
+	}
+	if !cmd.Prune || cmd.DryRun || cmd.JSON || c.keyboard == nil {
+		return nil
+	}
+	file.request.DryRun = new(true)
+	plan, err := file.send(ctx, api)
+	if err != nil || discardedBy(plan) == 0 {
+		return err
+	}
+	for _, change := range plan.Changes {
+		if change.Action == client.AppliedDelete {
+			writeChange(c.err, change)
+		}
+	}
+	if !c.confirm(ctx, "Discard "+deliveriesText(discardedBy(plan))+"?") {
+		return errors.New("cancelled; nothing was changed")
+	}
+	return nil
+}
+
+// send applies the configuration through the API.
+func (f *configuration) send(ctx context.Context, api *client.Client) (client.Applied, error) {
+	applied, err := client.Read[client.Applied](api.ApplyConfiguration(ctx, f.request))
+	refusal, answered := errors.AsType[*client.Error](err)
+	_, wrongServer := errors.AsType[*wrongServerError](err)
+	switch {
+	case err == nil || wrongServer:
+	case answered && refusal.Status == http.StatusNotFound:
+		err = errors.New("this server's release doesn't have apply. Upgrade the server first")
+	case answered && refusal.Status < http.StatusInternalServerError:
+		err = f.locate(refusal)
+	case f.request.DryRun == nil || !*f.request.DryRun:
+		err = fmt.Errorf("%w\nEither all changes were stored or none. It is safe to run the command again", err)
+	}
+	return applied, err
+}
+
+func discardedBy(applied client.Applied) (n int64) {
+	for _, change := range applied.Changes {
+		if change.DiscardedDeliveries != nil {
+			n += *change.DiscardedDeliveries
+		}
+	}
+	return n
+}
+
+func deliveriesText(n int64) string {
+	return countOf(n, "unfinished delivery", "unfinished deliveries")
+}
+
+func countOf(n int64, one, many string) string {
+	if n == 1 {
+		many = one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}
+
+// writeApplied prints the diff and its summary.
+func writeApplied(w io.Writer, applied client.Applied, dryRun bool) error {
+	for _, change := range applied.Changes {
+		writeChange(w, change)
+		fmt.Fprintln(w)
+	}
+	_, err := fmt.Fprintln(w, summaryOf(applied, dryRun))
+	return err
+}
+
+func summaryOf(applied client.Applied, dryRun bool) string {
+	if len(applied.Changes) == 0 {
+		return "no differences"
+	}
+	counts := make(map[client.AppliedChangeAction]int)
+	for _, change := range applied.Changes {
+		counts[change.Action]++
+	}
+	format, discarded := "%d created, %d changed, %d deleted, %d unchanged", "; %s discarded"
+	if dryRun {
+		format, discarded = "dry run: %d to create, %d to change, %d to delete, %d unchanged", "; %s would be discarded"
+	}
+	summary := fmt.Sprintf(format,
+		counts[client.AppliedCreate], counts[client.AppliedUpdate], counts[client.AppliedDelete], applied.Unchanged)
+	if counts[client.AppliedDelete] > 0 {
+		summary += fmt.Sprintf(discarded, deliveriesText(discardedBy(applied)))
+	}
+	return summary
+}
+
+// writeChange prints one change. The signs are in the first column, where tools for diffs colour them.
+func writeChange(w io.Writer, change client.AppliedChange) {
+	sign := map[client.AppliedChangeAction]string{client.AppliedCreate: "+", client.AppliedDelete: "-"}[change.Action]
+	fmt.Fprintf(w, "%s %s %s", cmp.Or(sign, "~"), change.Kind, change.Name)
+	switch {
+	case change.DiscardedDeliveries != nil:
+		fmt.Fprintf(w, " (discards %s)", deliveriesText(*change.DiscardedDeliveries))
+	case change.Action == client.AppliedDelete:
+		fmt.Fprint(w, " (its stored messages are still delivered)")
+	}
+	fmt.Fprintln(w)
+	for _, f := range change.Fields {
+		if f.Before != nil {
+			fmt.Fprintf(w, "-     %s: %s\n", printable(f.Field), printable(*f.Before))
+		}
+		if f.After != nil {
+			fmt.Fprintf(w, "+     %s: %s\n", printable(f.Field), printable(*f.After))
+		}
+	}
+	if change.Secret != nil {
+		fmt.Fprintf(w, "      signing secret, shown only once: %s\n", *change.Secret)
+	}
+}
+
+// printable escapes the characters that a terminal would act on or hide.
+func printable(text string) string {
+	var escaped strings.Builder
+	for _, r := range text {
+		if strconv.IsPrint(r) {
+			escaped.WriteRune(r)
+		} else {
+			escaped.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		}
+	}
+	return escaped.String()
+}
+
+type exportCommand struct{ remoteFlags }
+
+const exportHeader = `# Sources and handlers of inboxd, for: inboxd apply FILE
+# Omitted settings have their defaults. *** stands for a secret that is stored in inboxd.
+`
+
+func (cmd *exportCommand) Run(ctx context.Context, c *commandIO) error {
+	api, err := cmd.connect()
+	if err != nil {
+		return err
+	}
+	export, err := client.Read[client.Exported](api.ExportConfiguration(ctx))
+	if err != nil {
+		return err
+	}
+	for _, note := range export.Notes {
+		fmt.Fprintf(c.err, "warning: %s\n", printable(note))
+	}
+	document := struct {
+		Sources  []json.RawMessage `json:"sources"`
+		Handlers []json.RawMessage `json:"handlers"`
+	}{export.Sources, export.Handlers}
+	if cmd.JSON {
+		return cmd.show(c, document, nil)
+	}
+	text, err := json.Marshal(document)
+	if err == nil {
+		text, err = configfile.ToYAML(text)
+	}
+	if err != nil {
+		return err
+	}
+	// An empty line before each entry. No value spans lines, so this can't change one.
+	text = bytes.ReplaceAll(text, []byte("\n  - name: "), []byte("\n\n  - name: "))
+	text = bytes.ReplaceAll(text, []byte("s:\n\n"), []byte("s:\n"))
+	text = bytes.Replace(text, []byte("\nhandlers:"), []byte("\n\nhandlers:"), 1)
+	_, err = io.WriteString(c.out, exportHeader+string(text))
+	return err
+}
+
+type schemaCommand struct{}
+
+func (schemaCommand) Run(c *commandIO) error {
+	schema, err := configfile.Schema(inboxd.OpenAPI, "ApplyRequest", fileFields...)
+	if err != nil {
+		return err
+	}
+	schema["title"] = "Sources and handlers for inboxd apply"
+	return (&printFlags{JSON: true}).show(c, schema, nil)
+}
