@@ -53,7 +53,7 @@ test('first run: a person clicks until the provider’s event has reached a hand
 
   // The secret is that of another mode: the commonest mistake of a first day.
   assert.equal(await fromStripe(inboxd, 'shop', 'whsec_live', 'evt_1'), 401)
-  await page.getByText('The secret isn’t the one that the provider signs with').waitFor()
+  await page.getByText('The source’s secret isn’t the one that the provider signs with').waitFor()
   await look(page, 'first-run-4')
   await page.getByRole('button', { name: 'Replace the secret…' }).click()
   await page.getByLabel('New secret').fill('whsec_live')

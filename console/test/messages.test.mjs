@@ -91,7 +91,7 @@ test('all messages, and one', async t => {
     page.getByRole('link', { name: 'order.paid' }).first().waitFor()
   )
   await each(t, inboxd, token, '/messages?text=SKU&last=24h', 'search', page =>
-    page.getByText('Searched 12 messages, all').waitFor()
+    page.getByText('Searched 12 messages, which is all').waitFor()
   )
   await each(t, inboxd, token, '/messages/' + parked, 'message', page =>
     page.getByText('"no such article').first().waitFor()
