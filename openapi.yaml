@@ -1735,7 +1735,7 @@ components:
             - {$ref: "#/components/schemas/Role"}
           description: Required, unless `pull` is given.
           x-go-type-skip-optional-pointer: true
-          x-oapi-codegen-extra-tags: {validate: "omitempty,oneof=read operate admin"}
+          x-oapi-codegen-extra-tags: {validate: "required_without=Pull,omitempty,oneof=read operate admin"}
         pull:
           type: string
           pattern: "^[a-z0-9][a-z0-9_-]{0,62}$"
@@ -2952,7 +2952,7 @@ components:
             A message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`. Put its password in
             `credentials`.
           x-go-type-skip-optional-pointer: true
-          x-oapi-codegen-extra-tags: {validate: "omitempty,max=2048,handler_url"}
+          x-oapi-codegen-extra-tags: {validate: "required_without=Pull,omitempty,max=2048,handler_url"}
         pull:
           type: boolean
           description: |

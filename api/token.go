@@ -96,8 +96,6 @@ func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObje
 		if err := s.limitToPull(ctx, t, in); err != nil {
 			return nil, err
 		}
-	} else if in.Role == "" {
-		return nil, invalid("role", "is required, unless pull is given")
 	}
 	if in.ExpiresAt != nil && !in.ExpiresAt.After(time.Now()) {
 		return nil, invalid("expires_at", "must be in the future")

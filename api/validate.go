@@ -107,6 +107,8 @@ func describeRule(e validator.FieldError) string {
 	switch e.Tag() {
 	case "required":
 		return "is required"
+	case "required_without":
+		return "is required, unless " + strings.ToLower(e.Param()) + " is given"
 	case "min":
 		return "must be at least " + e.Param() + unit
 	case "max":

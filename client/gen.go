@@ -2345,7 +2345,7 @@ type NewHandler struct {
 	//
 	// A message queue, such as `amqps://host/vhost?exchange=events&routing_key=orders`. Put its password in
 	// `credentials`.
-	URL string `json:"url,omitempty" validate:"omitempty,max=2048,handler_url"`
+	URL string `json:"url,omitempty" validate:"required_without=Pull,omitempty,max=2048,handler_url"`
 
 	// WhenParked With `ordering: key`, what happens to a key's later messages when a delivery is parked. With `block`, they
 	// wait until the parked delivery is retried, marked as delivered or discarded. With `skip`, they are
@@ -2518,7 +2518,7 @@ type NewToken struct {
 	Pull *string `json:"pull,omitempty" validate:"omitnil,name"`
 
 	// Role Required, unless `pull` is given.
-	Role Role `json:"role,omitempty" validate:"omitempty,oneof=read operate admin"`
+	Role Role `json:"role,omitempty" validate:"required_without=Pull,omitempty,oneof=read operate admin"`
 
 	// Sources Glob patterns (Go's path.Match syntax) for the names of the sources that the token can access.
 	// By default `["*"]`.
