@@ -185,6 +185,7 @@ func TestListsRespectScope(t *testing.T) {
 	if a := mine.must(t, 200, "POST", "/api/v1/quarantine/verify", `{"filter": {"all": true}}`); !strings.Contains(a.text, "shop") || strings.Contains(a.text, "foreign") {
 		t.Errorf("verified again was %s, want what is the shop's and nothing else", a.text)
 	}
+	lists["ExportConfiguration"] = []string{""}
 	lists["ListJobs"] = []string{"", "status=running", "limit=1"}
 	// These filters match only foreign rows.
 	hidden := map[string][]string{
