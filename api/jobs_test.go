@@ -17,7 +17,8 @@ func TestJobs(t *testing.T) {
 	g.store(t, "first", "second", "third")
 	g.run(t, "books", inbox.VerdictPermanent)
 
-	const body = `{"action": "retry", "filter": {"handler": "books", "response_status": 500}, "pace": 7, "reason": "fixed", "note": "ticket 8"`
+	const body = `{"action": "retry", "filter": {"handler": "books", "response_status": 500}, "pace": 7,
+		"reason": "fixed", "note": "ticket 8"`
 	plan := into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs", body+`, "dry_run": true}`))
 	if plan.Deliveries != 3 || plan.AtLeast != nil || len(plan.Groups) != 1 || plan.Groups[0] != (api.JobGroup{Handler: "books", MessageType: "charge.paid", Deliveries: 3}) {
 		t.Errorf("the plan is %+v", plan)

@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// A sheet with mistakes is refused with all of them, each with file, line and key.
+// An invalid sheet is refused with all of its errors, each with file, line and key.
 func TestLoadMistakes(t *testing.T) {
 	const fine = "name: fine\nabout: x\nsignature: {scheme: none}\n"
 	for _, tt := range []struct {

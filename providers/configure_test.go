@@ -133,7 +133,7 @@ func TestConfigureMistakes(t *testing.T) {
 	}
 }
 
-// settings are those of an hmac source: members of signature, and others.
+// settings returns the settings of an hmac source, with the given members of signature and other members.
 func settings(signature, others string) []byte {
 	if signature != "" {
 		signature = ", " + signature

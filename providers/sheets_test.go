@@ -125,7 +125,7 @@ func TestBlankIsNothing(t *testing.T) {
 			if json.Unmarshal(r.Body, &body) != nil {
 				continue
 			}
-			// id returns that of the first message, if hashes of the body don't make it another each time.
+			// id returns the id of the first message, unless it depends on a hash of the body and so differs each time.
 			id := func() string {
 				var ids []string
 				for _, space := range []string{"", " "} {
@@ -163,7 +163,7 @@ func TestBlankIsNothing(t *testing.T) {
 	}
 }
 
-// eachValue visits each text within a document, and puts it back.
+// eachValue visits each string in a document, and restores it afterwards.
 func eachValue(in any, path string, visit func(path string, set func(any))) {
 	switch in := in.(type) {
 	case map[string]any:
@@ -237,7 +237,7 @@ func TestDividedElsewhere(t *testing.T) {
 	}
 }
 
-// A signature of the URL alone must not fit a body whose fields can't be read.
+// A signature of only the URL must not verify a body whose fields can't be parsed.
 func TestTwilioUnreadableForm(t *testing.T) {
 	source, err := embedded(t).Mock("twilio", "form")
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/providers/keys"
 )
 
-// now is the clock of tests that don't meet a library with a clock of its own.
+// now is the time for tests that don't use a library with its own clock.
 var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
 const hmacSettings = `{

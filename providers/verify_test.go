@@ -614,7 +614,7 @@ func TestItems(t *testing.T) {
 	}
 }
 
-// Bytes are verified as they are, whatever they are.
+// The body is verified byte for byte, whatever it contains.
 func TestAnyBody(t *testing.T) {
 	var zipped bytes.Buffer
 	w := gzip.NewWriter(&zipped)

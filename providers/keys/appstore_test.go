@@ -31,7 +31,7 @@ func marked(id ...int) []pkix.Extension {
 	return []pkix.Extension{{Id: append(asn1.ObjectIdentifier{1, 2, 840, 113635, 100, 6}, id...), Value: []byte{5, 0}}}
 }
 
-// appleChain makes the three certificates of a notification.
+// appleChain creates the three certificates of a notification.
 func appleChain(rootKey crypto.Signer, issuerMark, leafMark []pkix.Extension) []*x509.Certificate {
 	root := authority("Root", rootKey)
 	issuer := issue(&x509.Certificate{

@@ -32,7 +32,7 @@ func BenchmarkVerify(b *testing.B) {
 	}
 }
 
-// BenchmarkVerifyToken checks one token as Google's are.
+// BenchmarkVerifyToken checks one token of the kind that Google sends.
 func BenchmarkVerifyToken(b *testing.B) {
 	for _, bench := range []struct {
 		alg  keys.Algorithm
@@ -65,7 +65,7 @@ func BenchmarkPayPal(b *testing.B) {
 	}
 }
 
-// BenchmarkAppStore checks a notification; its certificates are known.
+// BenchmarkAppStore checks a notification whose certificates are cached.
 func BenchmarkAppStore(b *testing.B) {
 	chain := appleChain(appleKey(), marked(2, 1), marked(11, 1))
 	token, store := appleToken(b, `{}`, chain...), keys.NewAppStore(trust(chain[2]))

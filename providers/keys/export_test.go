@@ -2,5 +2,5 @@ package keys
 
 import "time"
 
-// SetClock makes the Remote see another time.
+// SetClock replaces the Remote's clock.
 func (r *Remote) SetClock(now func() time.Time) { r.now = now }

@@ -24,7 +24,7 @@ import (
 	"github.com/inboxd/inboxd/providers/keys"
 )
 
-// Test keys are made once: an RSA key takes a while.
+// Test keys are generated once, because generating an RSA key is slow.
 var (
 	rsaKey   = sync.OnceValue(func() crypto.Signer { return must(rsa.GenerateKey(rand.Reader, 2048)) })
 	otherRSA = sync.OnceValue(func() crypto.Signer { return must(rsa.GenerateKey(rand.Reader, 2048)) })
@@ -39,7 +39,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// issue makes a certificate of the template; parent and signer are nil for one that signs itself.
+// issue creates a certificate from the template. parent and signer are nil for a self-signed certificate.
 func issue(template *x509.Certificate, own crypto.Signer, parent *x509.Certificate, signer crypto.Signer) *x509.Certificate {
 	if parent == nil {
 		parent, signer = template, own
@@ -74,7 +74,7 @@ func jwk(key any, id string) string {
 
 var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
-// TestParse reads each form, and tries it on a signature of the key that it is made of. Private ones sign, too.
+// TestParse parses each key format, and verifies a signature of the original key with it. Private keys also sign.
 func TestParse(t *testing.T) {
 	t.Parallel()
 	rsaPrivate, ecPrivate, edPrivate := rsaKey().(*rsa.PrivateKey), ecKey().(*ecdsa.PrivateKey), edKey().(ed25519.PrivateKey)

@@ -25,7 +25,7 @@ import (
 
 const keysURL = "https://keys.example.com/jwks"
 
-// site is a real TLS server on loopback, for whatever name is asked for. Its clock is the Remote's.
+// site is a real TLS server on loopback that serves any host name. It shares the Remote's clock.
 type site struct {
 	*keys.Remote
 	fetches atomic.Int32
@@ -301,7 +301,7 @@ func TestGuarded(t *testing.T) {
 	}
 }
 
-// payPal answers as PayPal and its certificate authority do: each has one certificate.
+// payPal simulates PayPal and its certificate authority. Each serves one certificate.
 func payPal(leaf, issuer *x509.Certificate) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		switch r.Host + r.URL.Path {
@@ -346,7 +346,7 @@ func TestRemoteCertificates(t *testing.T) {
 	s.want(t, 0, "URLs that aren't PayPal's")
 }
 
-// An issuer is fetched only where public ones are, whatever the certificate says.
+// An issuer certificate is fetched only from public locations, whatever URL the certificate names.
 func TestIssuerElsewhere(t *testing.T) {
 	t.Parallel()
 	root := authority("Root", rsaKey())
@@ -382,7 +382,7 @@ func TestMadeUpURLs(t *testing.T) {
 		t.Errorf("another source's certificate: %v", err)
 	}
 
-	// There is room for 256 documents; the one with a certificate stays.
+	// The cache has room for 256 documents. The document with a certificate isn't evicted.
 	s.fetches.Store(0)
 	for i := range 300 {
 		s.pass(6 * time.Second)

@@ -50,7 +50,7 @@ type lapse struct {
 
 var errRefused = errors.New("refused")
 
-// verdict is the error of a library that answers with yes or no.
+// verdict converts a library's boolean result to an error.
 func verdict(ok bool, err error) error {
 	if err == nil && !ok {
 		return errRefused
@@ -71,12 +71,12 @@ func publicKey(secret string) crypto.PublicKey {
 	return private.(crypto.Signer).Public()
 }
 
-// plain is the request as a server's handler gets it.
+// plain returns the request as an HTTP handler receives it.
 func plain(r *providers.Request) *http.Request {
 	return &http.Request{Method: r.Method, Header: r.Header, Body: io.NopCloser(bytes.NewReader(r.Body))}
 }
 
-// excuse returns why the library may accept what Verify refuses for the reason, or "".
+// excuse returns why the library may accept a request that Verify refuses for this reason, or "".
 func (o *oracle) excuse(r *providers.Request, reason providers.Reason) string {
 	for _, l := range o.laxer {
 		if l.reason == reason && (l.header == "" || regexp.MustCompile(l.matches).MatchString(r.Header.Get(l.header))) {
@@ -91,7 +91,8 @@ const (
 	anyCase   = "names in the body may be written in any case, and of two alike the last one counts"
 )
 
-// svixLapses are those of both libraries for Standard Webhooks, which Svix began. The headers' names begin as given.
+// svixLapses lists the known lapses of both libraries for Standard Webhooks, which originated at Svix. The header
+// names start with the given prefix.
 func svixLapses(prefix string) []lapse {
 	return []lapse{
 		{providers.TimestampMalformed, prefix + "-Timestamp", `^\+`, rewritten},
@@ -152,7 +153,7 @@ var oracles = []oracle{
 		laxer: svixLapses("Svix"),
 	},
 	{
-		provider: "standard-webhooks", variant: "v1", // what our users' handlers verify deliveries with
+		provider: "standard-webhooks", variant: "v1", // users' handlers verify deliveries with this library
 		verify: func(secret string, r *providers.Request) error { return receiver.Verify(r.Header, r.Body, secret) },
 	},
 	{
@@ -183,7 +184,7 @@ var oracles = []oracle{
 		verify:   func(secret string, r *providers.Request) error { return webhookv3.VerifySignature(plain(r), secret) },
 	},
 	{
-		provider: "slack", // the community's, which everybody uses
+		provider: "slack", // the widely used community library
 		verify: func(secret string, r *providers.Request) error {
 			library, err := slack.NewSecretsVerifier(r.Header, secret)
 			if err != nil {
@@ -194,7 +195,7 @@ var oracles = []oracle{
 		},
 	},
 	{
-		provider: "discord", variant: "interactions", // the community's, which everybody uses
+		provider: "discord", variant: "interactions", // the widely used community library
 		verify: func(secret string, r *providers.Request) error {
 			return verdict(discordgo.VerifyInteraction(plain(r), publicKey(secret).(ed25519.PublicKey)), nil)
 		},
