@@ -47,6 +47,7 @@ tags:
       Workers fetch the deliveries of pull handlers. These operations also accept a token that is limited to pulling
       for the handler.
   - {name: configuration, description: All sources and handlers as one document.}
+  - {name: listeners, description: "Listeners pull copies of messages for a limited time, such as for development."}
   - {name: messages, description: Messages are the stored events.}
   - {name: deliveries, description: A delivery is one message on its way to one handler.}
   - {name: jobs, description: A job applies one action to all deliveries that match a filter.}
@@ -619,6 +620,71 @@ paths:
         "200":
           description: The sources and handlers, by name.
           content: {application/json: {schema: {$ref: "#/components/schemas/Exported"}}}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /listeners:
+    get:
+      operationId: ListListeners
+      x-role: read
+      x-scoped: true
+      tags: [listeners]
+      summary: List all listeners, sorted by name
+      description: A limited token sees its own listeners, and the listeners whose sources are all in its scope.
+      responses:
+        "200":
+          description: The listeners.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ListenerList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: CreateListener
+      x-role: operate
+      x-scoped: true
+      tags: [listeners]
+      summary: Create a listener
+      description: |
+        A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+        no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+        it. A listener expires after five minutes without a poll.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewListener"}}}
+      responses:
+        "201":
+          description: The listener, and the cursor for its first poll.
+          content: {application/json: {schema: {$ref: "#/components/schemas/CreatedListener"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /listeners/{name}:
+    parameters:
+      - {$ref: "#/components/parameters/Name"}
+    delete:
+      operationId: DeleteListener
+      x-role: operate
+      x-scoped: true
+      tags: [listeners]
+      summary: Delete a listener
+      responses:
+        "204": {description: Deleted.}
+        default: {$ref: "#/components/responses/Problem"}
+  /listeners/{name}/pull:
+    parameters:
+      - {$ref: "#/components/parameters/Name"}
+    post:
+      operationId: PullMessages
+      x-role: operate
+      x-scoped: true
+      tags: [listeners]
+      summary: Wait for a listener's next messages
+      description: |
+        Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+        same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+        the last cursor.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ListenerPoll"}}}
+      responses:
+        "200":
+          description: The next messages. The list is empty if none arrived during the wait.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PulledMessages"}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /messages:
@@ -1493,7 +1559,7 @@ components:
       name: name
       in: path
       required: true
-      description: The name of the source, handler, provider or token.
+      description: The name of the source, handler, listener, provider or token.
       schema: {type: string, examples: [shop]}
     SecretID:
       name: secret
@@ -1912,6 +1978,12 @@ components:
           maxLength: 200
           description: The message type of the sample event. The default comes from the provider's sheet.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=200,message_type"}
+        body_base64:
+          type: string
+          description: The body to send instead of the sample, in base64. It needs the role admin.
+        forge:
+          type: boolean
+          description: Sign with a wrong key, to check that the source refuses the event.
         reason:
           type: string
           maxLength: 500
@@ -2779,6 +2851,107 @@ components:
         received_at: {type: string, format: date-time}
         attempt: {type: integer, description: 1 for the first attempt.}
         fence: {type: integer, format: int64, description: Increases with each claim of the delivery.}
+        headers: {type: array, items: {$ref: "#/components/schemas/PulledHeader"}}
+        body_base64: {type: string, format: byte, x-go-name: Body, description: "The exact body, in base64."}
+    NewListener:
+      type: object
+      examples: [{name: anns-laptop, sources: [shop], to: "http://localhost:3000/hooks"}]
+      required: [name]
+      additionalProperties: false
+      properties:
+        name:
+          type: string
+          pattern: "^[a-z0-9][a-z0-9_-]{0,62}$"
+          x-oapi-codegen-extra-tags: {validate: "required,name"}
+        sources:
+          type: array
+          minItems: 1
+          maxItems: 100
+          description: Source names, as for a handler. The default is `*`, which means all sources in the token's scope.
+          items: {type: string, minLength: 1, maxLength: 63}
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,required,max=63"}
+        message_types:
+          type: array
+          minItems: 1
+          maxItems: 100
+          description: Message types or globs, as for a handler. The default is `*`.
+          items: {type: string, maxLength: 512}
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=100,dive,max=512,message_type"}
+        since:
+          type: string
+          format: date-time
+          description: Begin with the stored messages since this time. The default is now.
+          x-go-type: Time
+        to:
+          type: string
+          maxLength: 2048
+          description: Where the client forwards the requests. inboxd only shows this text to operators.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,message_type"}
+    Listener:
+      type: object
+      required: [name, owner, sources, message_types, to, connected, created_at, polled_at, expires_at]
+      properties:
+        name: {type: string}
+        owner: {type: string, description: The name of the token that created the listener.}
+        sources: {type: array, items: {type: string}}
+        message_types: {type: array, items: {type: string}}
+        to: {type: string, description: Where the client forwards the requests. It may be empty.}
+        connected: {type: boolean, description: True if a poll began within the last 20 seconds.}
+        created_at: {type: string, format: date-time}
+        polled_at: {type: string, format: date-time, description: When the latest poll began.}
+        expires_at: {type: string, format: date-time, description: When the listener expires unless it polls again.}
+    ListenerList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Listener"}}
+    CreatedListener:
+      type: object
+      required: [listener, cursor, secret_headers]
+      properties:
+        listener: {$ref: "#/components/schemas/Listener"}
+        cursor: {type: string, description: The cursor for the first poll.}
+        secret_headers:
+          type: boolean
+          description: |
+            Whether messages include the provider's signature and other secret headers. They need the role admin.
+    ListenerPoll:
+      type: object
+      examples: [{cursor: eyJ2Ijp7InMiOiI3NTE6NzUxOiJ9fQ, max: 100, wait: 5s}]
+      required: [cursor]
+      additionalProperties: false
+      properties:
+        cursor:
+          type: string
+          description: The cursor from the listener's creation or from the previous poll.
+          x-oapi-codegen-extra-tags: {validate: "required"}
+        max:
+          type: integer
+          minimum: 0
+          maximum: 500
+          description: The maximum number of messages. The default is 100. 0 only keeps the listener from expiring.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=500"}
+        wait:
+          type: string
+          description: How long to wait for a message, from 0s to 10s. The default is 5s.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,duration=0s 10s"}
+    PulledMessages:
+      type: object
+      required: [items, cursor]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/PulledMessage"}}
+        cursor: {type: string, description: The cursor for the next poll.}
+    PulledMessage:
+      type: object
+      required: [id, source, message_type, received_at, headers, body_base64]
+      description: |
+        A message with the headers and the body of its first delivery to a handler. The headers lack `webhook-timestamp`
+        and `webhook-signature`, because the client signs the request when it sends it.
+      properties:
+        id: {type: string, description: The number of the message.}
+        source: {type: string}
+        message_type: {type: string}
+        received_at: {type: string, format: date-time}
         headers: {type: array, items: {$ref: "#/components/schemas/PulledHeader"}}
         body_base64: {type: string, format: byte, x-go-name: Body, description: "The exact body, in base64."}
     PulledHeader:

@@ -1361,6 +1361,16 @@ type CreatedHandler struct {
 	Secret string `json:"secret"`
 }
 
+// CreatedListener defines model for CreatedListener.
+type CreatedListener struct {
+	// Cursor The cursor for the first poll.
+	Cursor   string   `json:"cursor"`
+	Listener Listener `json:"listener"`
+
+	// SecretHeaders Whether messages include the provider's signature and other secret headers. They need the role admin.
+	SecretHeaders bool `json:"secret_headers"`
+}
+
 // CreatedToken defines model for CreatedToken.
 type CreatedToken struct {
 	// Secret The bearer token. It is shown only once.
@@ -2137,6 +2147,45 @@ type JobProblem struct {
 // JobStatus defines model for JobStatus.
 type JobStatus string
 
+// Listener defines model for Listener.
+type Listener struct {
+	// Connected True if a poll began within the last 20 seconds.
+	Connected bool      `json:"connected"`
+	CreatedAt time.Time `json:"created_at"`
+
+	// ExpiresAt When the listener expires unless it polls again.
+	ExpiresAt    time.Time `json:"expires_at"`
+	MessageTypes []string  `json:"message_types"`
+	Name         string    `json:"name"`
+
+	// Owner The name of the token that created the listener.
+	Owner string `json:"owner"`
+
+	// PolledAt When the latest poll began.
+	PolledAt time.Time `json:"polled_at"`
+	Sources  []string  `json:"sources"`
+
+	// To Where the client forwards the requests. It may be empty.
+	To string `json:"to"`
+}
+
+// ListenerList defines model for ListenerList.
+type ListenerList struct {
+	Items []Listener `json:"items"`
+}
+
+// ListenerPoll Examples: {"cursor":"eyJ2Ijp7InMiOiI3NTE6NzUxOiJ9fQ","max":100,"wait":"5s"}
+type ListenerPoll struct {
+	// Cursor The cursor from the listener's creation or from the previous poll.
+	Cursor string `json:"cursor" validate:"required"`
+
+	// Max The maximum number of messages. The default is 100. 0 only keeps the listener from expiring.
+	Max *int `json:"max,omitempty" validate:"omitnil,min=0,max=500"`
+
+	// Wait How long to wait for a message, from 0s to 10s. The default is 5s.
+	Wait *string `json:"wait,omitempty" validate:"omitnil,duration=0s 10s"`
+}
+
 // LostClaims defines model for LostClaims.
 type LostClaims struct {
 	// Lost The ids of the deliveries whose claim is no longer valid, usually because its lease expired.
@@ -2401,6 +2450,22 @@ type NewJob struct {
 // NewJobAction `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
 // `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
 type NewJobAction string
+
+// NewListener Examples: {"name":"anns-laptop","sources":["shop"],"to":"http://localhost:3000/hooks"}
+type NewListener struct {
+	// MessageTypes Message types or globs, as for a handler. The default is `*`.
+	MessageTypes []string `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
+	Name         string   `json:"name" validate:"required,name"`
+
+	// Since Begin with the stored messages since this time. The default is now.
+	Since *Time `json:"since,omitempty"`
+
+	// Sources Source names, as for a handler. The default is `*`, which means all sources in the token's scope.
+	Sources []string `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
+
+	// To Where the client forwards the requests. inboxd only shows this text to operators.
+	To *string `json:"to,omitempty" validate:"omitnil,max=2048,message_type"`
+}
 
 // NewSecret Examples: {"secret":"whsec_…"}
 type NewSecret struct {
@@ -3048,6 +3113,27 @@ type PulledHeader struct {
 	ValueBase64 []byte `json:"value_base64,omitempty"`
 }
 
+// PulledMessage A message with the headers and the body of its first delivery to a handler. The headers lack `webhook-timestamp`
+// and `webhook-signature`, because the client signs the request when it sends it.
+type PulledMessage struct {
+	// Body The exact body, in base64.
+	Body    []byte         `json:"body_base64"`
+	Headers []PulledHeader `json:"headers"`
+
+	// ID The number of the message.
+	ID          string    `json:"id"`
+	MessageType string    `json:"message_type"`
+	ReceivedAt  time.Time `json:"received_at"`
+	Source      string    `json:"source"`
+}
+
+// PulledMessages defines model for PulledMessages.
+type PulledMessages struct {
+	// Cursor The cursor for the next poll.
+	Cursor string          `json:"cursor"`
+	Items  []PulledMessage `json:"items"`
+}
+
 // QuarantineFilter Selects quarantined requests. All given conditions must match.
 type QuarantineFilter struct {
 	// All Select all quarantined requests. Use this instead of the other fields.
@@ -3529,6 +3615,12 @@ type SourceStats struct {
 
 // SourceTest Examples: {"message_type":"charge.refunded"}
 type SourceTest struct {
+	// BodyBase64 The body to send instead of the sample, in base64. It needs the role admin.
+	BodyBase64 *string `json:"body_base64,omitempty"`
+
+	// Forge Sign with a wrong key, to check that the source refuses the event.
+	Forge *bool `json:"forge,omitempty"`
+
 	// MessageType The message type of the sample event. The default comes from the provider's sheet.
 	MessageType *string `json:"message_type,omitempty" validate:"omitnil,max=200,message_type"`
 
@@ -4326,6 +4418,12 @@ type CreateJobJSONRequestBody = NewJob
 // CancelJobJSONRequestBody defines body for CancelJob for application/json ContentType.
 type CancelJobJSONRequestBody = Reason
 
+// CreateListenerJSONRequestBody defines body for CreateListener for application/json ContentType.
+type CreateListenerJSONRequestBody = NewListener
+
+// PullMessagesJSONRequestBody defines body for PullMessages for application/json ContentType.
+type PullMessagesJSONRequestBody = ListenerPoll
+
 // ReplayMessageJSONRequestBody defines body for ReplayMessage for application/json ContentType.
 type ReplayMessageJSONRequestBody = Replay
 
@@ -4451,6 +4549,18 @@ type ServerInterface interface {
 	// CancelJob Cancel a job
 	// (POST /jobs/{id}/cancel)
 	CancelJob(w http.ResponseWriter, r *http.Request, id JobNumber)
+	// ListListeners List all listeners, sorted by name
+	// (GET /listeners)
+	ListListeners(w http.ResponseWriter, r *http.Request)
+	// CreateListener Create a listener
+	// (POST /listeners)
+	CreateListener(w http.ResponseWriter, r *http.Request)
+	// DeleteListener Delete a listener
+	// (DELETE /listeners/{name})
+	DeleteListener(w http.ResponseWriter, r *http.Request, name Name)
+	// PullMessages Wait for a listener's next messages
+	// (POST /listeners/{name}/pull)
+	PullMessages(w http.ResponseWriter, r *http.Request, name Name)
 	// LookUp Find messages and their deliveries by key, newest first
 	// (GET /lookup)
 	LookUp(w http.ResponseWriter, r *http.Request, params LookUpParams)
@@ -4760,6 +4870,30 @@ func (_ Unimplemented) GetJob(w http.ResponseWriter, r *http.Request, id JobNumb
 // CancelJob Cancel a job
 // (POST /jobs/{id}/cancel)
 func (_ Unimplemented) CancelJob(w http.ResponseWriter, r *http.Request, id JobNumber) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// ListListeners List all listeners, sorted by name
+// (GET /listeners)
+func (_ Unimplemented) ListListeners(w http.ResponseWriter, r *http.Request) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// CreateListener Create a listener
+// (POST /listeners)
+func (_ Unimplemented) CreateListener(w http.ResponseWriter, r *http.Request) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// DeleteListener Delete a listener
+// (DELETE /listeners/{name})
+func (_ Unimplemented) DeleteListener(w http.ResponseWriter, r *http.Request, name Name) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// PullMessages Wait for a listener's next messages
+// (POST /listeners/{name}/pull)
+func (_ Unimplemented) PullMessages(w http.ResponseWriter, r *http.Request, name Name) {
 	w.WriteHeader(http.StatusNotImplemented)
 }
 
@@ -6249,6 +6383,86 @@ func (siw *ServerInterfaceWrapper) CancelJob(w http.ResponseWriter, r *http.Requ
 
 	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		siw.Handler.CancelJob(w, r, id)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// ListListeners operation middleware
+func (siw *ServerInterfaceWrapper) ListListeners(w http.ResponseWriter, r *http.Request) {
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.ListListeners(w, r)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// CreateListener operation middleware
+func (siw *ServerInterfaceWrapper) CreateListener(w http.ResponseWriter, r *http.Request) {
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.CreateListener(w, r)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// DeleteListener operation middleware
+func (siw *ServerInterfaceWrapper) DeleteListener(w http.ResponseWriter, r *http.Request) {
+
+	var err error
+	_ = err
+
+	// ------------- Path parameter "name" -------------
+	var name Name
+
+	err = runtime.BindStyledParameterWithOptions("simple", "name", chi.URLParam(r, "name"), &name, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationPath, Explode: false, Required: true, Type: "string", Format: "", ValueIsUnescaped: r.URL.RawPath == ""})
+	if err != nil {
+		siw.ErrorHandlerFunc(w, r, &InvalidParamFormatError{ParamName: "name", Err: err})
+		return
+	}
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.DeleteListener(w, r, name)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// PullMessages operation middleware
+func (siw *ServerInterfaceWrapper) PullMessages(w http.ResponseWriter, r *http.Request) {
+
+	var err error
+	_ = err
+
+	// ------------- Path parameter "name" -------------
+	var name Name
+
+	err = runtime.BindStyledParameterWithOptions("simple", "name", chi.URLParam(r, "name"), &name, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationPath, Explode: false, Required: true, Type: "string", Format: "", ValueIsUnescaped: r.URL.RawPath == ""})
+	if err != nil {
+		siw.ErrorHandlerFunc(w, r, &InvalidParamFormatError{ParamName: "name", Err: err})
+		return
+	}
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.PullMessages(w, r, name)
 	}))
 
 	for _, middleware := range siw.HandlerMiddlewares {
@@ -8029,6 +8243,18 @@ func HandlerWithOptions(si ServerInterface, options ChiServerOptions) http.Handl
 		r.Get(options.BaseURL+"/export", wrapper.ExportConfiguration)
 	})
 	r.Group(func(r chi.Router) {
+		r.Get(options.BaseURL+"/listeners", wrapper.ListListeners)
+	})
+	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/listeners", wrapper.CreateListener)
+	})
+	r.Group(func(r chi.Router) {
+		r.Delete(options.BaseURL+"/listeners/{name}", wrapper.DeleteListener)
+	})
+	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/listeners/{name}/pull", wrapper.PullMessages)
+	})
+	r.Group(func(r chi.Router) {
 		r.Get(options.BaseURL+"/messages", wrapper.ListMessages)
 	})
 	r.Group(func(r chi.Router) {
@@ -9575,6 +9801,184 @@ type CancelJobdefaultApplicationProblemPlusJSONResponse struct {
 }
 
 func (response CancelJobdefaultApplicationProblemPlusJSONResponse) VisitCancelJobResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ListListenersRequestObject struct {
+}
+
+type ListListenersResponseObject interface {
+	VisitListListenersResponse(w http.ResponseWriter) error
+}
+
+type ListListeners200JSONResponse ListenerList
+
+func (response ListListeners200JSONResponse) VisitListListenersResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ListListenersdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response ListListenersdefaultApplicationProblemPlusJSONResponse) VisitListListenersResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type CreateListenerRequestObject struct {
+	Body *CreateListenerJSONRequestBody
+}
+
+type CreateListenerResponseObject interface {
+	VisitCreateListenerResponse(w http.ResponseWriter) error
+}
+
+type CreateListener201JSONResponse CreatedListener
+
+func (response CreateListener201JSONResponse) VisitCreateListenerResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(201)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type CreateListenerdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response CreateListenerdefaultApplicationProblemPlusJSONResponse) VisitCreateListenerResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type DeleteListenerRequestObject struct {
+	Name Name `json:"name"`
+}
+
+type DeleteListenerResponseObject interface {
+	VisitDeleteListenerResponse(w http.ResponseWriter) error
+}
+
+type DeleteListener204Response struct {
+}
+
+func (response DeleteListener204Response) VisitDeleteListenerResponse(w http.ResponseWriter) error {
+	w.WriteHeader(204)
+	return nil
+}
+
+type DeleteListenerdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response DeleteListenerdefaultApplicationProblemPlusJSONResponse) VisitDeleteListenerResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type PullMessagesRequestObject struct {
+	Name Name `json:"name"`
+	Body *PullMessagesJSONRequestBody
+}
+
+type PullMessagesResponseObject interface {
+	VisitPullMessagesResponse(w http.ResponseWriter) error
+}
+
+type PullMessages200JSONResponse PulledMessages
+
+func (response PullMessages200JSONResponse) VisitPullMessagesResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type PullMessagesdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response PullMessagesdefaultApplicationProblemPlusJSONResponse) VisitPullMessagesResponse(w http.ResponseWriter) error {
 
 	var buf bytes.Buffer
 	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
@@ -11547,6 +11951,18 @@ type StrictServerInterface interface {
 	// CancelJob Cancel a job
 	// (POST /jobs/{id}/cancel)
 	CancelJob(ctx context.Context, request CancelJobRequestObject) (CancelJobResponseObject, error)
+	// ListListeners List all listeners, sorted by name
+	// (GET /listeners)
+	ListListeners(ctx context.Context, request ListListenersRequestObject) (ListListenersResponseObject, error)
+	// CreateListener Create a listener
+	// (POST /listeners)
+	CreateListener(ctx context.Context, request CreateListenerRequestObject) (CreateListenerResponseObject, error)
+	// DeleteListener Delete a listener
+	// (DELETE /listeners/{name})
+	DeleteListener(ctx context.Context, request DeleteListenerRequestObject) (DeleteListenerResponseObject, error)
+	// PullMessages Wait for a listener's next messages
+	// (POST /listeners/{name}/pull)
+	PullMessages(ctx context.Context, request PullMessagesRequestObject) (PullMessagesResponseObject, error)
 	// LookUp Find messages and their deliveries by key, newest first
 	// (GET /lookup)
 	LookUp(ctx context.Context, request LookUpRequestObject) (LookUpResponseObject, error)
@@ -12616,6 +13032,120 @@ func (sh *strictHandler) CancelJob(w http.ResponseWriter, r *http.Request, id Jo
 		sh.options.ResponseErrorHandlerFunc(w, r, err)
 	} else if validResponse, ok := response.(CancelJobResponseObject); ok {
 		if err := validResponse.VisitCancelJobResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// ListListeners operation middleware
+func (sh *strictHandler) ListListeners(w http.ResponseWriter, r *http.Request) {
+	var request ListListenersRequestObject
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.ListListeners(ctx, request.(ListListenersRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "ListListeners")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(ListListenersResponseObject); ok {
+		if err := validResponse.VisitListListenersResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// CreateListener operation middleware
+func (sh *strictHandler) CreateListener(w http.ResponseWriter, r *http.Request) {
+	var request CreateListenerRequestObject
+
+	var body CreateListenerJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.CreateListener(ctx, request.(CreateListenerRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "CreateListener")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(CreateListenerResponseObject); ok {
+		if err := validResponse.VisitCreateListenerResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// DeleteListener operation middleware
+func (sh *strictHandler) DeleteListener(w http.ResponseWriter, r *http.Request, name Name) {
+	var request DeleteListenerRequestObject
+
+	request.Name = name
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.DeleteListener(ctx, request.(DeleteListenerRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "DeleteListener")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(DeleteListenerResponseObject); ok {
+		if err := validResponse.VisitDeleteListenerResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// PullMessages operation middleware
+func (sh *strictHandler) PullMessages(w http.ResponseWriter, r *http.Request, name Name) {
+	var request PullMessagesRequestObject
+
+	request.Name = name
+
+	var body PullMessagesJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.PullMessages(ctx, request.(PullMessagesRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "PullMessages")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(PullMessagesResponseObject); ok {
+		if err := validResponse.VisitPullMessagesResponse(w); err != nil {
 			sh.options.ResponseErrorHandlerFunc(w, r, err)
 		}
 	} else if response != nil {

@@ -57,6 +57,11 @@ var permissions = map[string]permission{
 	"ReportResults":  {role: inbox.RoleOperate, scoped: true, pull: true},
 	"ExtendLeases":   {role: inbox.RoleOperate, scoped: true, pull: true},
 
+	"ListListeners":  {role: inbox.RoleRead, scoped: true},
+	"CreateListener": {role: inbox.RoleOperate, scoped: true},
+	"DeleteListener": {role: inbox.RoleOperate, scoped: true},
+	"PullMessages":   {role: inbox.RoleOperate, scoped: true},
+
 	"ListBlockedKeys": {role: inbox.RoleRead, scoped: true},
 
 	"TrySubscription": {role: inbox.RoleOperate, scoped: true, readOnly: true},

@@ -167,18 +167,23 @@ func showPulled(d *inbox.Pulled) PulledDelivery {
 	shown := PulledDelivery{
 		ID: d.DeliveryID.String(), ClaimToken: formatClaimToken(d.Token), Source: d.Source,
 		MessageType: d.Content.MessageType, ReceivedAt: d.ReceivedAt.UTC(), Attempt: d.RetryCount + 1, Fence: d.ClaimSeq,
-		Headers: make([]PulledHeader, 0, len(d.Header)), Body: d.Content.Body,
+		Headers: showPulledHeaders(d.Header), Body: d.Content.Body,
 	}
 	if shown.Body == nil {
 		shown.Body = []byte{} // "" in JSON, not null
 	}
-	for _, name := range slices.Sorted(maps.Keys(d.Header)) {
-		for _, value := range d.Header[name] {
-			header := PulledHeader{Name: name, Value: value}
+	return shown
+}
+
+func showPulledHeaders(header http.Header) []PulledHeader {
+	shown := make([]PulledHeader, 0, len(header))
+	for _, name := range slices.Sorted(maps.Keys(header)) {
+		for _, value := range header[name] {
+			h := PulledHeader{Name: name, Value: value}
 			if !utf8.ValidString(value) {
-				header.Value, header.ValueBase64 = strings.ToValidUTF8(value, "\uFFFD"), []byte(value)
+				h.Value, h.ValueBase64 = strings.ToValidUTF8(value, "\uFFFD"), []byte(value)
 			}
-			shown.Headers = append(shown.Headers, header)
+			shown = append(shown, h)
 		}
 	}
 	return shown

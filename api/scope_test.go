@@ -104,6 +104,8 @@ func TestObjectsOutsideScope(t *testing.T) {
 	foreign["/quarantine/{id}"] = []string{g.refuse(t, "foreign-bank")}
 	foreign["/jobs/{id}"] = []string{into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"handler": "books"}}`)).ID}
 	unknown := map[string]string{"/jobs/{id}": "999999", "/quarantine/{id}": "999999", "/sources/{name}": "nobody", "/handlers/{name}": "nobody", "/messages/{id}": "999999", "/deliveries/{id}": "999999.1"}
+	g.must(t, 201, "POST", "/api/v1/listeners", `{"name": "foreign-laptop", "sources": ["shop"]}`)
+	foreign["/listeners/{name}"], unknown["/listeners/{name}"] = []string{"foreign-laptop"}, "nobody"
 	before := g.rows(t)
 	for _, o := range operations(t) {
 		if !o.scoped || !strings.Contains(o.path, "{") || o.id == "GetProvider" { // providers belong to no tenant
@@ -112,6 +114,9 @@ func TestObjectsOutsideScope(t *testing.T) {
 		body := ""
 		if o.method == "POST" || o.method == "PATCH" {
 			body = `{}`
+		}
+		if o.id == "PullMessages" {
+			body = `{"cursor": "x"}`
 		}
 		path := strings.TrimPrefix(o.path, "/api/v1")
 		kind := path[:strings.Index(path, "}")+1]
@@ -137,6 +142,8 @@ func TestObjectsOutsideScope(t *testing.T) {
 		t.Errorf("Changed was called %d times, Ready %d", g.changed, g.ready)
 	}
 	// The objects exist; only the scope hid them.
+	g.must(t, 204, "DELETE", "/api/v1/listeners/foreign-laptop", "")
+	delete(foreign, "/listeners/{name}") // a single listener can't be read
 	for kind, things := range foreign {
 		for _, thing := range things[:min(len(things), 2)] {
 			g.must(t, 200, "GET", "/api/v1"+strings.Replace(kind, kind[strings.Index(kind, "{"):], thing, 1), "")
@@ -186,6 +193,11 @@ func TestListsRespectScope(t *testing.T) {
 		t.Errorf("verified again was %s, want what is the shop's and nothing else", a.text)
 	}
 	lists["ExportConfiguration"] = []string{""}
+	for _, source := range []string{"shop", "foreign-bank", "*"} {
+		name := strings.Replace(source, "*", "foreign-all", 1)
+		g.must(t, 201, "POST", "/api/v1/listeners", `{"name": "`+name+`", "sources": ["`+source+`"]}`)
+	}
+	lists["ListListeners"] = []string{""}
 	lists["ListJobs"] = []string{"", "status=running", "limit=1"}
 	// These filters match only foreign rows.
 	hidden := map[string][]string{

@@ -40,6 +40,8 @@ type Config struct {
 	Catalog *providers.Catalog
 	// Test generates a test event for a source and ingests it. An empty messageType selects the sheet's sample type.
 	Test func(ctx context.Context, source, messageType string) (inbox.Tested, error)
+	// Send is like Test, but also supports a custom body and a forged signature. If it is set, Test isn't used.
+	Send func(ctx context.Context, source string, event inbox.TestEvent) (inbox.Tested, error)
 	// Examine returns the findings within a reach, most severe first. A nil reach means everything.
 	Examine func(context.Context, *inbox.Reach) []inbox.Finding
 	Tasks   func(context.Context, *inbox.Source) (Tasks, error) // opens the outbox of a source
@@ -73,6 +75,8 @@ type Config struct {
 	Draining <-chan struct{}
 	// Pull serves the workers of pull handlers. If it is nil, their requests are refused.
 	Pull *PullConfig
+	// Listeners serves listeners. If it is nil, their requests are refused.
+	Listeners *ListenerConfig
 }
 
 // Checker validates sources and handlers. Its errors are shown to operators, so they must not contain secrets.
@@ -102,6 +106,8 @@ type server struct {
 	reader   tailReader
 	searches chan struct{} // semaphore that limits concurrent searches
 	applies  chan struct{} // semaphore that allows one apply at a time
+
+	listenerPolls streamCounter
 }
 
 // New returns the HTTP handler of the operators' API. It serves the operations of openapi.yaml under /api/v1, the
@@ -176,7 +182,8 @@ func New(c Config) http.Handler {
 func (s *server) logChange(next StrictHandlerFunc, operation string) StrictHandlerFunc {
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		response, err := next(ctx, w, r, request)
-		if err == nil && r.Method != http.MethodGet && !permissions[operation].pull {
+		polls := permissions[operation].pull || operation == "PullMessages"
+		if err == nil && r.Method != http.MethodGet && !polls {
 			s.cfg.Logger.Info().Str("operation", operation).Str("path", r.URL.Path).Str("token", actor(ctx).Name).
 				Msg("an operator acted")
 		}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -214,13 +215,22 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 		return nil, conflict("The source %s doesn't accept HTTP requests: %s", source.Name, way)
 	}
 	in := or(request.Body, SourceTest{})
+	event := inbox.TestEvent{MessageType: or(in.MessageType, ""), Forge: or(in.Forge, false)}
+	if in.BodyBase64 != nil {
+		if !isAdmin(ctx) {
+			return nil, forbidden("A test event with its own body needs the role admin, because handlers trust its content.")
+		}
+		if event.Body, err = base64.StdEncoding.DecodeString(*in.BodyBase64); err != nil {
+			return nil, invalid("body_base64", "must be in base64")
+		}
+	}
 	// The event is committed in a separate transaction. Write the audit entry first, so that no event exists without
 	// an entry.
 	why := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	if err := s.cfg.Store.AuditTest(ctx, why, source); err != nil {
 		return nil, err
 	}
-	tested, err := s.cfg.Test(ctx, source.Name, or(in.MessageType, ""))
+	tested, err := s.sendTestEvent(ctx, source.Name, event)
 	if err != nil {
 		return nil, err
 	}
@@ -236,6 +246,17 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 		shown.Result = TestDuplicate
 	}
 	return shown, nil
+}
+
+// sendTestEvent uses Config.Send, or else Config.Test.
+func (s *server) sendTestEvent(ctx context.Context, source string, event inbox.TestEvent) (inbox.Tested, error) {
+	if s.cfg.Send != nil {
+		return s.cfg.Send(ctx, source, event)
+	}
+	if event.Body != nil || event.Forge {
+		return inbox.Tested{}, conflict("This instance can send only sample events with a valid signature.")
+	}
+	return s.cfg.Test(ctx, source, event.MessageType)
 }
 
 // checkNewSecrets validates the secrets in a request. It refuses the prefix "sealed:", because such a value would be

@@ -41,6 +41,12 @@ func actor(ctx context.Context) inbox.Actor {
 	return inbox.Actor{}
 }
 
+// isAdmin reports whether the request's token has the role admin.
+func isAdmin(ctx context.Context) bool {
+	token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken)
+	return ok && token.Role.Includes(inbox.RoleAdmin)
+}
+
 // withReason adds the operator's reason and note, if any, to the actor.
 func withReason(by inbox.Actor, why *Reason) inbox.Actor {
 	if why != nil {

@@ -1361,6 +1361,16 @@ type CreatedHandler struct {
 	Secret string `json:"secret"`
 }
 
+// CreatedListener defines model for CreatedListener.
+type CreatedListener struct {
+	// Cursor The cursor for the first poll.
+	Cursor   string   `json:"cursor"`
+	Listener Listener `json:"listener"`
+
+	// SecretHeaders Whether messages include the provider's signature and other secret headers. They need the role admin.
+	SecretHeaders bool `json:"secret_headers"`
+}
+
 // CreatedToken defines model for CreatedToken.
 type CreatedToken struct {
 	// Secret The bearer token. It is shown only once.
@@ -2137,6 +2147,45 @@ type JobProblem struct {
 // JobStatus defines model for JobStatus.
 type JobStatus string
 
+// Listener defines model for Listener.
+type Listener struct {
+	// Connected True if a poll began within the last 20 seconds.
+	Connected bool      `json:"connected"`
+	CreatedAt time.Time `json:"created_at"`
+
+	// ExpiresAt When the listener expires unless it polls again.
+	ExpiresAt    time.Time `json:"expires_at"`
+	MessageTypes []string  `json:"message_types"`
+	Name         string    `json:"name"`
+
+	// Owner The name of the token that created the listener.
+	Owner string `json:"owner"`
+
+	// PolledAt When the latest poll began.
+	PolledAt time.Time `json:"polled_at"`
+	Sources  []string  `json:"sources"`
+
+	// To Where the client forwards the requests. It may be empty.
+	To string `json:"to"`
+}
+
+// ListenerList defines model for ListenerList.
+type ListenerList struct {
+	Items []Listener `json:"items"`
+}
+
+// ListenerPoll Examples: {"cursor":"eyJ2Ijp7InMiOiI3NTE6NzUxOiJ9fQ","max":100,"wait":"5s"}
+type ListenerPoll struct {
+	// Cursor The cursor from the listener's creation or from the previous poll.
+	Cursor string `json:"cursor" validate:"required"`
+
+	// Max The maximum number of messages. The default is 100. 0 only keeps the listener from expiring.
+	Max *int `json:"max,omitempty" validate:"omitnil,min=0,max=500"`
+
+	// Wait How long to wait for a message, from 0s to 10s. The default is 5s.
+	Wait *string `json:"wait,omitempty" validate:"omitnil,duration=0s 10s"`
+}
+
 // LostClaims defines model for LostClaims.
 type LostClaims struct {
 	// Lost The ids of the deliveries whose claim is no longer valid, usually because its lease expired.
@@ -2401,6 +2450,22 @@ type NewJob struct {
 // NewJobAction `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
 // `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
 type NewJobAction string
+
+// NewListener Examples: {"name":"anns-laptop","sources":["shop"],"to":"http://localhost:3000/hooks"}
+type NewListener struct {
+	// MessageTypes Message types or globs, as for a handler. The default is `*`.
+	MessageTypes []string `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
+	Name         string   `json:"name" validate:"required,name"`
+
+	// Since Begin with the stored messages since this time. The default is now.
+	Since *Time `json:"since,omitempty"`
+
+	// Sources Source names, as for a handler. The default is `*`, which means all sources in the token's scope.
+	Sources []string `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
+
+	// To Where the client forwards the requests. inboxd only shows this text to operators.
+	To *string `json:"to,omitempty" validate:"omitnil,max=2048,message_type"`
+}
 
 // NewSecret Examples: {"secret":"whsec_…"}
 type NewSecret struct {
@@ -3048,6 +3113,27 @@ type PulledHeader struct {
 	ValueBase64 []byte `json:"value_base64,omitempty"`
 }
 
+// PulledMessage A message with the headers and the body of its first delivery to a handler. The headers lack `webhook-timestamp`
+// and `webhook-signature`, because the client signs the request when it sends it.
+type PulledMessage struct {
+	// Body The exact body, in base64.
+	Body    []byte         `json:"body_base64"`
+	Headers []PulledHeader `json:"headers"`
+
+	// ID The number of the message.
+	ID          string    `json:"id"`
+	MessageType string    `json:"message_type"`
+	ReceivedAt  time.Time `json:"received_at"`
+	Source      string    `json:"source"`
+}
+
+// PulledMessages defines model for PulledMessages.
+type PulledMessages struct {
+	// Cursor The cursor for the next poll.
+	Cursor string          `json:"cursor"`
+	Items  []PulledMessage `json:"items"`
+}
+
 // QuarantineFilter Selects quarantined requests. All given conditions must match.
 type QuarantineFilter struct {
 	// All Select all quarantined requests. Use this instead of the other fields.
@@ -3529,6 +3615,12 @@ type SourceStats struct {
 
 // SourceTest Examples: {"message_type":"charge.refunded"}
 type SourceTest struct {
+	// BodyBase64 The body to send instead of the sample, in base64. It needs the role admin.
+	BodyBase64 *string `json:"body_base64,omitempty"`
+
+	// Forge Sign with a wrong key, to check that the source refuses the event.
+	Forge *bool `json:"forge,omitempty"`
+
 	// MessageType The message type of the sample event. The default comes from the provider's sheet.
 	MessageType *string `json:"message_type,omitempty" validate:"omitnil,max=200,message_type"`
 
@@ -4326,6 +4418,12 @@ type CreateJobJSONRequestBody = NewJob
 // CancelJobJSONRequestBody defines body for CancelJob for application/json ContentType.
 type CancelJobJSONRequestBody = Reason
 
+// CreateListenerJSONRequestBody defines body for CreateListener for application/json ContentType.
+type CreateListenerJSONRequestBody = NewListener
+
+// PullMessagesJSONRequestBody defines body for PullMessages for application/json ContentType.
+type PullMessagesJSONRequestBody = ListenerPoll
+
 // ReplayMessageJSONRequestBody defines body for ReplayMessage for application/json ContentType.
 type ReplayMessageJSONRequestBody = Replay
 
@@ -4882,6 +4980,62 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /jobs/{id}/cancel (the `CancelJob` operationId).
 	CancelJob(ctx context.Context, id JobNumber, body CancelJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListListeners List all listeners, sorted by name
+	//
+	// A limited token sees its own listeners, and the listeners whose sources are all in its scope.
+	//
+	// Corresponds with GET /listeners (the `ListListeners` operationId).
+	ListListeners(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CreateListenerWithBody Create a listener
+	//
+	// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+	// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+	// it. A listener expires after five minutes without a poll.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /listeners (the `CreateListener` operationId).
+	CreateListenerWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CreateListener Create a listener
+	//
+	// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+	// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+	// it. A listener expires after five minutes without a poll.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /listeners (the `CreateListener` operationId).
+	CreateListener(ctx context.Context, body CreateListenerJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DeleteListener Delete a listener
+	//
+	// Corresponds with DELETE /listeners/{name} (the `DeleteListener` operationId).
+	DeleteListener(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// PullMessagesWithBody Wait for a listener's next messages
+	//
+	// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+	// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+	// the last cursor.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+	PullMessagesWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// PullMessages Wait for a listener's next messages
+	//
+	// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+	// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+	// the last cursor.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+	PullMessages(ctx context.Context, name Name, body PullMessagesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// LookUp Find messages and their deliveries by key, newest first
 	//
@@ -6262,6 +6416,122 @@ func (c *Client) CancelJobWithBody(ctx context.Context, id JobNumber, contentTyp
 // Corresponds with POST /jobs/{id}/cancel (the `CancelJob` operationId).
 func (c *Client) CancelJob(ctx context.Context, id JobNumber, body CancelJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewCancelJobRequest(c.Server, id, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListListeners List all listeners, sorted by name
+//
+// A limited token sees its own listeners, and the listeners whose sources are all in its scope.
+//
+// Corresponds with GET /listeners (the `ListListeners` operationId).
+func (c *Client) ListListeners(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListListenersRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CreateListenerWithBody Create a listener
+//
+// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+// it. A listener expires after five minutes without a poll.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /listeners (the `CreateListener` operationId).
+func (c *Client) CreateListenerWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCreateListenerRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CreateListener Create a listener
+//
+// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+// it. A listener expires after five minutes without a poll.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /listeners (the `CreateListener` operationId).
+func (c *Client) CreateListener(ctx context.Context, body CreateListenerJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCreateListenerRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DeleteListener Delete a listener
+//
+// Corresponds with DELETE /listeners/{name} (the `DeleteListener` operationId).
+func (c *Client) DeleteListener(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDeleteListenerRequest(c.Server, name)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// PullMessagesWithBody Wait for a listener's next messages
+//
+// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+// the last cursor.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+func (c *Client) PullMessagesWithBody(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPullMessagesRequestWithBody(c.Server, name, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// PullMessages Wait for a listener's next messages
+//
+// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+// the last cursor.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+func (c *Client) PullMessages(ctx context.Context, name Name, body PullMessagesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPullMessagesRequest(c.Server, name, body)
 	if err != nil {
 		return nil, err
 	}
@@ -9008,6 +9278,154 @@ func NewCancelJobRequestWithBody(server string, id JobNumber, contentType string
 	return req, nil
 }
 
+// NewListListenersRequest constructs an http.Request for the ListListeners method
+func NewListListenersRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/listeners")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewCreateListenerRequest calls the generic CreateListener builder with application/json body
+func NewCreateListenerRequest(server string, body CreateListenerJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewCreateListenerRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewCreateListenerRequestWithBody constructs an http.Request for the CreateListener method, with any body, and a specified content type
+func NewCreateListenerRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/listeners")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewDeleteListenerRequest constructs an http.Request for the DeleteListener method
+func NewDeleteListenerRequest(server string, name Name) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/listeners/%s", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodDelete, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewPullMessagesRequest calls the generic PullMessages builder with application/json body
+func NewPullMessagesRequest(server string, name Name, body PullMessagesJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewPullMessagesRequestWithBody(server, name, "application/json", bodyReader)
+}
+
+// NewPullMessagesRequestWithBody constructs an http.Request for the PullMessages method, with any body, and a specified content type
+func NewPullMessagesRequestWithBody(server string, name Name, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/listeners/%s/pull", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewLookUpRequest constructs an http.Request for the LookUp method
 func NewLookUpRequest(server string, params *LookUpParams) (*http.Request, error) {
 	var err error
@@ -11669,6 +12087,66 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /jobs/{id}/cancel (the `CancelJob` operationId).
 	CancelJobWithResponse(ctx context.Context, id JobNumber, body CancelJobJSONRequestBody, reqEditors ...RequestEditorFn) (*CancelJobResponse, error)
 
+	// ListListenersWithResponse List all listeners, sorted by name
+	//
+	// A limited token sees its own listeners, and the listeners whose sources are all in its scope.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /listeners (the `ListListeners` operationId).
+	ListListenersWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListListenersResponse, error)
+
+	// CreateListenerWithBodyWithResponse Create a listener
+	//
+	// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+	// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+	// it. A listener expires after five minutes without a poll.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /listeners (the `CreateListener` operationId).
+	CreateListenerWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*CreateListenerResponse, error)
+
+	// CreateListenerWithResponse Create a listener
+	//
+	// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+	// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+	// it. A listener expires after five minutes without a poll.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /listeners (the `CreateListener` operationId).
+	CreateListenerWithResponse(ctx context.Context, body CreateListenerJSONRequestBody, reqEditors ...RequestEditorFn) (*CreateListenerResponse, error)
+
+	// DeleteListenerWithResponse Delete a listener
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /listeners/{name} (the `DeleteListener` operationId).
+	DeleteListenerWithResponse(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*DeleteListenerResponse, error)
+
+	// PullMessagesWithBodyWithResponse Wait for a listener's next messages
+	//
+	// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+	// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+	// the last cursor.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+	PullMessagesWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PullMessagesResponse, error)
+
+	// PullMessagesWithResponse Wait for a listener's next messages
+	//
+	// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+	// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+	// the last cursor.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+	PullMessagesWithResponse(ctx context.Context, name Name, body PullMessagesJSONRequestBody, reqEditors ...RequestEditorFn) (*PullMessagesResponse, error)
+
 	// LookUpWithResponse Find messages and their deliveries by key, newest first
 	//
 	// Searches all sources for messages whose `biz_key`, `ordering_key` or `message_id` equals the key.
@@ -13928,6 +14406,223 @@ func (r CancelJobResponse) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r CancelJobResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListListenersResponseDefaultHeaders the declared response headers of an HTTP default response for ListListeners
+type ListListenersResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type ListListenersResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ListenerList
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *ListListenersResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListListenersResponse) GetJSON200() *ListenerList {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r ListListenersResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ListListenersResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListListenersResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListListenersResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListListenersResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// CreateListenerResponseDefaultHeaders the declared response headers of an HTTP default response for CreateListener
+type CreateListenerResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type CreateListenerResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON201 the response for an HTTP 201 `application/json` response
+	JSON201 *CreatedListener
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *CreateListenerResponseDefaultHeaders
+}
+
+// GetJSON201 returns the response for an HTTP 201 `application/json` response
+func (r CreateListenerResponse) GetJSON201() *CreatedListener {
+	return r.JSON201
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r CreateListenerResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r CreateListenerResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CreateListenerResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CreateListenerResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CreateListenerResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// DeleteListenerResponseDefaultHeaders the declared response headers of an HTTP default response for DeleteListener
+type DeleteListenerResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type DeleteListenerResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *DeleteListenerResponseDefaultHeaders
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r DeleteListenerResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r DeleteListenerResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r DeleteListenerResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r DeleteListenerResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r DeleteListenerResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// PullMessagesResponseDefaultHeaders the declared response headers of an HTTP default response for PullMessages
+type PullMessagesResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type PullMessagesResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *PulledMessages
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *PullMessagesResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r PullMessagesResponse) GetJSON200() *PulledMessages {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r PullMessagesResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r PullMessagesResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r PullMessagesResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r PullMessagesResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r PullMessagesResponse) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -16893,6 +17588,102 @@ func (c *ClientWithResponses) CancelJobWithResponse(ctx context.Context, id JobN
 	return ParseCancelJobResponse(rsp)
 }
 
+// ListListenersWithResponse List all listeners, sorted by name
+//
+// A limited token sees its own listeners, and the listeners whose sources are all in its scope.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /listeners (the `ListListeners` operationId).
+func (c *ClientWithResponses) ListListenersWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListListenersResponse, error) {
+	rsp, err := c.ListListeners(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListListenersResponse(rsp)
+}
+
+// CreateListenerWithBodyWithResponse Create a listener
+//
+// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+// it. A listener expires after five minutes without a poll.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /listeners (the `CreateListener` operationId).
+func (c *ClientWithResponses) CreateListenerWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*CreateListenerResponse, error) {
+	rsp, err := c.CreateListenerWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCreateListenerResponse(rsp)
+}
+
+// CreateListenerWithResponse Create a listener
+//
+// A listener pulls the requests that a handler would receive; `inboxd listen` uses one. It has no deliveries, and
+// no effect on handlers, message statuses, health or retention. Only the token that created a listener can use
+// it. A listener expires after five minutes without a poll.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /listeners (the `CreateListener` operationId).
+func (c *ClientWithResponses) CreateListenerWithResponse(ctx context.Context, body CreateListenerJSONRequestBody, reqEditors ...RequestEditorFn) (*CreateListenerResponse, error) {
+	rsp, err := c.CreateListener(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCreateListenerResponse(rsp)
+}
+
+// DeleteListenerWithResponse Delete a listener
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /listeners/{name} (the `DeleteListener` operationId).
+func (c *ClientWithResponses) DeleteListenerWithResponse(ctx context.Context, name Name, reqEditors ...RequestEditorFn) (*DeleteListenerResponse, error) {
+	rsp, err := c.DeleteListener(ctx, name, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDeleteListenerResponse(rsp)
+}
+
+// PullMessagesWithBodyWithResponse Wait for a listener's next messages
+//
+// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+// the last cursor.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+func (c *ClientWithResponses) PullMessagesWithBodyWithResponse(ctx context.Context, name Name, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PullMessagesResponse, error) {
+	rsp, err := c.PullMessagesWithBody(ctx, name, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePullMessagesResponse(rsp)
+}
+
+// PullMessagesWithResponse Wait for a listener's next messages
+//
+// Returns the messages that were committed after the cursor. If a response is lost, repeat the request with the
+// same cursor. Returns 404 if the listener has expired. To continue then, create a new listener and poll it with
+// the last cursor.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /listeners/{name}/pull (the `PullMessages` operationId).
+func (c *ClientWithResponses) PullMessagesWithResponse(ctx context.Context, name Name, body PullMessagesJSONRequestBody, reqEditors ...RequestEditorFn) (*PullMessagesResponse, error) {
+	rsp, err := c.PullMessages(ctx, name, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePullMessagesResponse(rsp)
+}
+
 // LookUpWithResponse Find messages and their deliveries by key, newest first
 //
 // Searches all sources for messages whose `biz_key`, `ordering_key` or `message_id` equals the key.
@@ -19350,6 +20141,214 @@ func ParseCancelJobResponse(rsp *http.Response) (*CancelJobResponse, error) {
 	switch {
 	case true:
 		var headers CancelJobResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListListenersResponse parses an HTTP response from a ListListenersWithResponse call
+func ParseListListenersResponse(rsp *http.Response) (*ListListenersResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListListenersResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ListenerList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers ListListenersResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseCreateListenerResponse parses an HTTP response from a CreateListenerWithResponse call
+func ParseCreateListenerResponse(rsp *http.Response) (*CreateListenerResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CreateListenerResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 201:
+		var dest CreatedListener
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON201 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers CreateListenerResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseDeleteListenerResponse parses an HTTP response from a DeleteListenerWithResponse call
+func ParseDeleteListenerResponse(rsp *http.Response) (*DeleteListenerResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &DeleteListenerResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case rsp.StatusCode == 204:
+		break // No content-type
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers DeleteListenerResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParsePullMessagesResponse parses an HTTP response from a PullMessagesWithResponse call
+func ParsePullMessagesResponse(rsp *http.Response) (*PullMessagesResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &PullMessagesResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest PulledMessages
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers PullMessagesResponseDefaultHeaders
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

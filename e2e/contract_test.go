@@ -369,6 +369,17 @@ func TestContractOfEveryOperation(t *testing.T) {
 	w.must(t, 204, "DeleteQuarantined", "/quarantine/"+refused[0].ID, "")
 	w.must(t, 404, "DeleteQuarantined", "/quarantine/"+refused[0].ID, "")
 
+	// Listeners.
+	laptop := `{"name": "laptop", "sources": ["shop"], "since": "2026-01-01T00:00:00Z", "to": "http://localhost:3000"}`
+	listener := read[client.CreatedListener](t, w.must(t, 201, "CreateListener", "/listeners", laptop))
+	w.must(t, 409, "CreateListener", "/listeners", laptop)
+	w.must(t, 200, "ListListeners", "/listeners", "")
+	w.must(t, 200, "PullMessages", "/listeners/laptop/pull", `{"cursor": "`+listener.Cursor+`", "max": 2, "wait": "1s"}`)
+	w.must(t, 422, "PullMessages", "/listeners/laptop/pull", `{"cursor": "x"}`)
+	w.must(t, 204, "DeleteListener", "/listeners/laptop", "")
+	w.must(t, 404, "DeleteListener", "/listeners/laptop", "")
+	w.must(t, 404, "PullMessages", "/listeners/laptop/pull", `{"cursor": "`+listener.Cursor+`"}`)
+
 	// A service's outbox.
 	service := openShop(t, pgtest.New(t).URL)
 	w.must(t, 201, "CreateSource", "/sources", fmt.Sprintf(`{"name": "orders", "provider": "outbox", "secrets": [%q], "settings": {"batch": 10, "keep": "1h"}}`, service.url))

@@ -172,7 +172,7 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 	settings, log := &g.cfg.Settings, g.cfg.Log
 	lead := leader.New(leader.Config{
 		Store: g.leaderDB, Snapshots: g.snapshots, Owner: g.owner, Registerer: g.registry, Logger: log,
-		RefusedRatio: settings.RefusedRatio,
+		RefusedRatio: settings.RefusedRatio, Listeners: g.leaderDB,
 	})
 	jobs := leader.NewJobs(leader.JobsConfig{
 		Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Registerer: g.registry, Logger: log,

@@ -120,10 +120,11 @@ func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) a
 			return tasks.Open(ctx, g.adminDB.ResolveSource(s))
 		},
 		Logger: g.cfg.Log, Version: g.cfg.Version, PublicURL: cmp.Or(g.cfg.Settings.PublicURL, g.PublicURL()),
-		Catalog: g.catalog, Test: g.ingestTestEvent, ReadOnly: g.cfg.Settings.ReadOnly,
+		Catalog: g.catalog, Send: g.ingestTestEvent, ReadOnly: g.cfg.Settings.ReadOnly,
 		URL: g.cfg.Settings.AdminURL, People: g.signIn,
 		Secure:   g.admin.certificate != nil || strings.HasPrefix(g.cfg.Settings.AdminURL, "https:"),
 		Instance: g.owner, Guesses: guesses, Draining: draining, Pull: pull, Transact: g.transact,
+		Listeners: &api.ListenerConfig{Store: g.adminDB, Header: g.forwarder.ListenerHeader},
 	}
 }
 
@@ -159,11 +160,11 @@ func (g *Gateway) ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 
 // ingestTestEvent ingests a test event for a source. The event is passed directly to this instance, not over the
 // network.
-func (g *Gateway) ingestTestEvent(ctx context.Context, source, messageType string) (inbox.Tested, error) {
+func (g *Gateway) ingestTestEvent(ctx context.Context, source string, event inbox.TestEvent) (inbox.Tested, error) {
 	if g.ingest == nil {
 		return inbox.Tested{}, &inbox.ConflictError{
 			Detail: "This instance doesn't accept webhooks. Use an instance that has the role ingest.",
 		}
 	}
-	return g.ingest.Test(ctx, source, messageType)
+	return g.ingest.Send(ctx, source, event)
 }

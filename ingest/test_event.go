@@ -24,6 +24,11 @@ import (
 // The request is passed directly to ServeHTTP, without a network connection. If no sample can be created, Test returns
 // an inbox.ConflictError with the reason.
 func (s *Server) Test(ctx context.Context, source, messageType string) (inbox.Tested, error) {
+	return s.Send(ctx, source, inbox.TestEvent{MessageType: messageType})
+}
+
+// Send is like Test, but the event can have its own body or a wrong signature.
+func (s *Server) Send(ctx context.Context, source string, event inbox.TestEvent) (inbox.Tested, error) {
 	// The source may have just been changed through another instance.
 	if err := s.cfg.Snapshots.Refresh(ctx); err != nil {
 		return inbox.Tested{}, err
@@ -46,8 +51,8 @@ func (s *Server) Test(ctx context.Context, source, messageType string) (inbox.Te
 	}
 	if in.verifier != nil { // without a verifier, ServeHTTP refuses the request as misconfigured
 		if sample, err = in.verifier.Sign(providers.Draft{
-			Path: sample.Path, URL: in.source.URL(s.cfg.PublicURL, sample.Path, ""), MessageType: messageType,
-			Now: s.cfg.Clock(),
+			Path: sample.Path, URL: in.source.URL(s.cfg.PublicURL, sample.Path, ""), MessageType: event.MessageType,
+			Body: event.Body, Forge: event.Forge, Now: s.cfg.Clock(),
 		}); err != nil {
 			return inbox.Tested{}, &inbox.ConflictError{Detail: "inboxd can't make a test event: " + err.Error() + "."}
 		}

@@ -61,10 +61,11 @@ const (
 	turnTimeout    = 10 * time.Second
 )
 
-// Config configures a Leader. All fields except Logger are required.
+// Config configures a Leader. All fields except Logger and Listeners are required.
 type Config struct {
 	Store      Store
 	Snapshots  Snapshots
+	Listeners  ListenerStore
 	Owner      string // this instance's name, unique among the instances
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
@@ -86,6 +87,7 @@ type Leader struct {
 	nextDay        time.Time // when to check the partitions again
 	countAt        time.Time
 	tidyAt         time.Time
+	expireAt       time.Time           // when to remove expired listeners again
 	lane           inbox.Lane          // the cursor of the lane sweep
 	reportedSilent map[string]string   // silent sources that were reported, and when their silence began
 	refused        map[int64]time.Time // refusing sources that were reported, and when each was last changed
@@ -152,6 +154,9 @@ func (l *Leader) work(ctx context.Context) error {
 		return err
 	}
 	if err := l.makePartitions(ctx); err != nil {
+		return err
+	}
+	if err := l.expireListeners(ctx); err != nil {
 		return err
 	}
 	started := time.Now()

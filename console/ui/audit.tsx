@@ -21,6 +21,7 @@ const verbLabels: Record<string, string> = {
   delete: 'deleted',
   discard: 'discarded',
   done: 'marked as delivered',
+  expire: 'expired',
   rekey: 're-encrypted with a new key',
   replay: 'replayed',
   retry: 'retried',
@@ -36,6 +37,7 @@ const verbLabels: Record<string, string> = {
 const actions: Record<string, string> = {
   source: 'create change delete test secret.add secret.rotate secret.retire',
   handler: 'create change delete secret.rotate secret.retire',
+  listener: 'create delete expire',
   delivery: 'retry done discard replay',
   job: 'create cancel',
   quarantine: 'accept delete',

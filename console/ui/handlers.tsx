@@ -8,6 +8,7 @@ import { useGet } from './lib/load'
 import { ErrorBox, Loading } from './lib/page'
 import { link } from './lib/router'
 import { Table } from './lib/table'
+import { Listeners } from './listeners'
 import type { Me } from './signin'
 
 type Handler = Schemas['Handler']
@@ -19,7 +20,7 @@ export const backlog = (s: Stats): Schemas['Count'] => {
   return { count: all.reduce((n, c) => n + c.count, 0), at_least: all.some(c => c.at_least === true) }
 }
 
-export const subscribed = (h: Handler): string =>
+export const subscribed = (h: Pick<Handler, 'sources' | 'message_types'>): string =>
   `${h.message_types.includes('*') ? 'all messages' : h.message_types.map(t => (t === '' ? 'no type' : t)).join(', ')} of ` +
   (h.sources.includes('*') ? 'all sources' : h.sources.join(', '))
 
@@ -90,6 +91,7 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
         </Table>
       )}
       {more}
+      <Listeners describe={subscribed} />
     </>
   )
 }

@@ -1,0 +1,218 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// ListenerStore stores listeners and reads their messages.
+type ListenerStore interface {
+	ListListeners(ctx context.Context) ([]*inbox.Listener, error)
+	CreateListener(ctx context.Context, by inbox.Actor, l *inbox.Listener, since time.Time) (*inbox.Listener, error)
+	// RenewListener records a poll. Like DeleteListener, it finds only the listeners of the actor's token.
+	RenewListener(ctx context.Context, by inbox.Actor, name string) (*inbox.Listener, error)
+	DeleteListener(ctx context.Context, by inbox.Actor, name string) error
+	// ListenerMessages returns the messages after a position from TailFrom or from an earlier page. It returns ErrRefused
+	// if the position is invalid.
+	ListenerMessages(
+		ctx context.Context, l *inbox.Listener, within *inbox.Reach, position string, limit int,
+	) (inbox.ListenerPage, error)
+}
+
+// ListenerConfig is what the operations on listeners need.
+type ListenerConfig struct {
+	Store ListenerStore
+	// Header returns the headers of a message's first delivery, without a signature.
+	Header func(source string, m *inbox.Message) http.Header
+}
+
+const (
+	// The defaults of a listener's poll; openapi.yaml states the same.
+	defaultListenerMax  = 100
+	defaultListenerWait = "5s"
+
+	// listenerInterval is how often a waiting poll queries the database. It uses no connection in between.
+	listenerInterval = 250 * time.Millisecond
+
+	// listenerList is the list that a listener's cursor belongs to. The cursor is valid for any listener, because a client
+	// continues with it after its listener has expired.
+	listenerList = "listener"
+)
+
+var errNoListeners = &apiError{kind: ProblemConflict, detail: "This instance doesn't serve listeners."}
+
+// ListListeners handles GET /listeners.
+func (s *server) ListListeners(ctx context.Context, _ ListListenersRequestObject) (ListListenersResponseObject, error) {
+	list := ListListeners200JSONResponse{Items: []Listener{}}
+	if s.cfg.Listeners == nil {
+		return list, nil
+	}
+	listeners, err := s.cfg.Listeners.Store.ListListeners(ctx)
+	for _, l := range listeners {
+		if l.TokenID == actor(ctx).TokenID || checkSubscriptions(scope(ctx), l.Sources) == nil {
+			list.Items = append(list.Items, showListener(l))
+		}
+	}
+	return list, err
+}
+
+// CreateListener handles POST /listeners.
+func (s *server) CreateListener(
+	ctx context.Context, request CreateListenerRequestObject,
+) (CreateListenerResponseObject, error) {
+	if s.cfg.Listeners == nil {
+		return nil, errNoListeners
+	}
+	in, all := request.Body, []string{"*"}
+	l := &inbox.Listener{Name: in.Name, Sources: all, MessageTypes: all, Target: or(in.To, "")}
+	if in.Sources != nil {
+		l.Sources = in.Sources
+	}
+	if in.MessageTypes != nil {
+		l.MessageTypes = in.MessageTypes
+	}
+	if err := s.checkSources(ctx, l.Sources); err != nil {
+		return nil, err
+	}
+	if slices.Contains(l.Sources, inbox.OwnSource) {
+		if err := checkSubscriptions(scope(ctx), l.Sources); err != nil {
+			return nil, err
+		}
+	}
+	since := or(in.Since, Time{}).Time
+	position, err := s.cfg.Store.TailFrom(ctx, since)
+	if err != nil {
+		return nil, err
+	}
+	if l, err = s.cfg.Listeners.Store.CreateListener(ctx, actor(ctx), l, since); err != nil {
+		return nil, orNameTaken(err, "listener", in.Name)
+	}
+	return CreateListener201JSONResponse{
+		Listener: showListener(l), Cursor: *encodeCursor(listenerList, nil, position),
+		SecretHeaders: isAdmin(ctx),
+	}, nil
+}
+
+// DeleteListener handles DELETE /listeners/{name}.
+func (s *server) DeleteListener(
+	ctx context.Context, request DeleteListenerRequestObject,
+) (DeleteListenerResponseObject, error) {
+	if s.cfg.Listeners == nil {
+		return nil, errNoListeners
+	}
+	err := s.cfg.Listeners.Store.DeleteListener(ctx, actor(ctx), request.Name)
+	return DeleteListener204Response{}, orNotFound(err, "listener", request.Name)
+}
+
+// PullMessages handles POST /listeners/{name}/pull.
+func (s *server) PullMessages(
+	ctx context.Context, request PullMessagesRequestObject,
+) (PullMessagesResponseObject, error) {
+	if s.cfg.Listeners == nil {
+		return nil, errNoListeners
+	}
+	in := request.Body
+	leave, err := s.listenerPolls.enter(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	l, err := s.cfg.Listeners.Store.RenewListener(ctx, actor(ctx), request.Name)
+	if err != nil {
+		return nil, orNotFound(err, "listener", request.Name)
+	}
+	position, err := decodeCursor(listenerList, nil, in.Cursor)
+	if err != nil {
+		return nil, errListenerCursor
+	}
+	page := inbox.ListenerPage{Next: position}
+	if limit := or(in.Max, defaultListenerMax); limit > 0 {
+		if page, err = s.awaitMessages(ctx, l, position, limit, duration(or(in.Wait, defaultListenerWait))); err != nil {
+			return nil, err
+		}
+	}
+	items, err := s.showForListener(ctx, page.Messages)
+	return PullMessages200JSONResponse{Items: items, Cursor: *encodeCursor(listenerList, nil, page.Next)}, err
+}
+
+var errListenerCursor = invalid("cursor", "isn't a listener's cursor from this database; create a new listener")
+
+// awaitMessages returns the listener's next messages. It returns an empty page once wait has passed, or when the
+// instance stops.
+func (s *server) awaitMessages(
+	ctx context.Context, l *inbox.Listener, position string, limit int, wait time.Duration,
+) (inbox.ListenerPage, error) {
+	for deadline := time.Now().Add(wait); ; {
+		page, err := s.cfg.Listeners.Store.ListenerMessages(ctx, l, within(ctx), position, limit)
+		if errors.Is(err, inbox.ErrRefused) {
+			err = errListenerCursor
+		}
+		if err != nil || len(page.Messages) > 0 || !time.Now().Before(deadline) {
+			return page, err
+		}
+		if position = page.Next; page.More {
+			continue
+		}
+		select {
+		case <-ctx.Done():
+			return page, nil
+		case <-time.After(listenerInterval):
+		}
+		select {
+		case <-s.cfg.Draining: // checked after the pause, so that the client doesn't poll in a tight loop
+			return page, nil
+		default:
+		}
+		if within(ctx) != nil { // a source that is created during the wait may be in the token's scope
+			reach, err := s.cfg.Store.Reach(ctx, scope(ctx))
+			if err != nil {
+				return page, err
+			}
+			ctx = context.WithValue(ctx, reachKey{}, reach)
+		}
+	}
+}
+
+// showForListener returns the request of each message. It fails if the token has become invalid during the wait.
+func (s *server) showForListener(ctx context.Context, messages []*inbox.MessageState) ([]PulledMessage, error) {
+	items := make([]PulledMessage, len(messages))
+	if len(messages) == 0 {
+		return items, nil
+	}
+	if _, err := requestCredential(ctx).token(ctx); errors.Is(err, inbox.ErrNotFound) {
+		return nil, &apiError{kind: ProblemUnauthorized, detail: "The token was revoked or has expired."}
+	} else if err != nil {
+		return nil, err
+	}
+	signatures := make(map[int64]string) // the name of each source's signature header
+	for i, m := range messages {
+		if !isAdmin(ctx) { // an admin could also create a handler that receives the secret headers
+			if _, known := signatures[m.SourceID]; !known {
+				name, err := s.signatureHeader(ctx, m.SourceID)
+				if err != nil {
+					return nil, err
+				}
+				signatures[m.SourceID] = name
+			}
+			m.Headers = m.Headers.Shown(signatures[m.SourceID])
+		}
+		items[i] = PulledMessage{
+			ID: inbox.FormatMessage(m.ID), Source: m.Source, MessageType: m.MessageType, ReceivedAt: m.ReceivedAt.UTC(),
+			Headers: showPulledHeaders(s.cfg.Listeners.Header(m.Source, &m.Message)), Body: append([]byte{}, m.Body...),
+		}
+	}
+	return items, nil
+}
+
+func showListener(l *inbox.Listener) Listener {
+	return Listener{
+		Name: l.Name, Owner: l.Owner, Sources: l.Sources, MessageTypes: l.MessageTypes, To: l.Target,
+		Connected: l.Connected(), CreatedAt: l.CreatedAt.UTC(), PolledAt: l.PolledAt.UTC(),
+		ExpiresAt: l.PolledAt.Add(inbox.ListenerLifetime).UTC(),
+	}
+}

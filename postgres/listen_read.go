@@ -1,0 +1,140 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// maxListenerPage limits the bodies of a page, in bytes. A page with a single message can be larger.
+const maxListenerPage = 8 << 20
+
+// listenerTables replaces tailTables in the positions of listeners.
+var listenerTables = []func(context.Context, *DB, inbox.Filter, tailView, *tailSpan) (tailPart, error){
+	tailBackdated, tailMessages,
+}
+
+// ListenerMessages returns up to limit messages within reach that the listener wants, and that were committed after a
+// position. TailFrom returns the first position. ListenerMessages fails with ErrRefused if the position is invalid, or
+// belongs to another database.
+func (db *DB) ListenerMessages(
+	ctx context.Context, l *inbox.Listener, within *inbox.Reach, position string, limit int,
+) (inbox.ListenerPage, error) {
+	p, err := parseTailPosition(position)
+	if err == nil && p.Span == nil {
+		p.Span, err = db.nextSpan(ctx, p.Seen)
+	}
+	if err != nil {
+		return inbox.ListenerPage{}, fmt.Errorf("read a listener's position: %w", err)
+	}
+	page, err := db.selectForListener(ctx, l, inbox.Filter{Within: within}, p, limit)
+	if err == nil {
+		page.Messages, err = db.withPayloads(ctx, page.Messages)
+	}
+	if err != nil {
+		return inbox.ListenerPage{}, fmt.Errorf("read a listener's messages: %w", mapError(err))
+	}
+	return page, nil
+}
+
+// selectForListener reads the next part of a position's span, without payloads.
+func (db *DB) selectForListener(
+	ctx context.Context, l *inbox.Listener, f inbox.Filter, p tailPosition, limit int,
+) (page inbox.ListenerPage, err error) {
+	size := 0
+	for span := p.Span; span.Table < len(listenerTables); span.Table, span.After = span.Table+1, (tailRowKey{}) {
+		part, err := listenerTables[span.Table](ctx, db, f, p.Seen, span)
+		if err != nil {
+			return page, err
+		}
+		for _, e := range part.events {
+			if !l.Wants(e.Message) {
+				continue
+			}
+			size += e.Message.BodySize
+			if n := len(page.Messages); n == limit || n > 0 && size > maxListenerPage {
+				page.Next, page.More = p.String(), true
+				return page, nil
+			}
+			page.Messages, span.After = append(page.Messages, e.Message), e.key
+		}
+		if part.full {
+			span.After = part.last
+			page.Next, page.More = p.String(), true
+			return page, nil
+		}
+	}
+	page.Next = tailPosition{Seen: p.Span.Until}.String()
+	return page, nil
+}
+
+// withPayloads adds headers and bodies to messages. It omits a message that retention has just removed.
+func (db *DB) withPayloads(ctx context.Context, messages []*inbox.MessageState) ([]*inbox.MessageState, error) {
+	found := messages[:0]
+	for _, m := range messages {
+		if err := addPayload(ctx, db.pool, m); err == nil {
+			found = append(found, m)
+		} else if !errors.Is(err, pgx.ErrNoRows) {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// newlyAccepted finds the messages that were accepted from the quarantine, through their audit entries. The audit log
+// has no index by time, so the search walks back to an entry that is a minute older than the span.
+const newlyAccepted = `
+SELECT id, message, n, wanted FROM (
+    SELECT id, message, row_number() OVER (ORDER BY id) AS n, at >= @since AND` + tailNew + ` AS wanted
+    FROM (SELECT id, message, at, xmin AS xid FROM audit
+          WHERE id > greatest(@after::bigint, (SELECT id FROM audit WHERE at < @from::timestamptz - interval '1 minute'
+                                               ORDER BY id DESC LIMIT 1))
+            AND action = 'quarantine.accept' AND after ->> 'duplicate' = 'false'
+          ORDER BY id LIMIT @step) AS step` + tailWriter + `
+) AS c
+WHERE wanted OR n = @step
+ORDER BY n`
+
+// tailBackdated reads the messages of a span that tailMessages misses. A message that is accepted from the quarantine
+// gets the number and the time of its request, which are older than the span.
+func tailBackdated(
+	ctx context.Context, db *DB, f inbox.Filter, seen tailView, span *tailSpan,
+) (part tailPart, err error) {
+	rows, _ := db.pool.Query(ctx, newlyAccepted, planned, pgx.StrictNamedArgs{
+		"until": span.Until.Snapshot, "seen": seen.Snapshot, "after": span.After.ID, "from": span.From.At,
+		"since": seen.Since, "step": tailStep,
+	})
+	var (
+		found          idSpan
+		entries        = make(map[int64]int64) // the audit entry of each message
+		entry, message int64
+		no             int
+		wanted         bool
+	)
+	_, err = pgx.ForEachRow(rows, []any{&entry, &message, &no, &wanted}, func() error {
+		part.last, part.full = tailRowKey{ID: entry}, no == tailStep
+		if wanted {
+			found.add(message, time.Time{})
+			entries[message] = entry
+		}
+		return nil
+	})
+	if err != nil {
+		return part, err
+	}
+	messages, err := db.messagesOf(ctx, found)
+	for _, m := range messages {
+		missed := m.ID <= span.From.ID || m.ReceivedAt.Before(seen.Since)
+		if missed && f.Within.Source(m.SourceID) {
+			part.events = append(part.events, tailed{inbox.TailEvent{Message: m}, tailRowKey{ID: entries[m.ID]}})
+		}
+	}
+	slices.SortFunc(part.events, func(a, b tailed) int { return int(a.key.ID - b.key.ID) })
+	return part, err
+}
