@@ -25,6 +25,7 @@ const asInboxd = "INBOXD_TEST_AS_INBOXD"
 func TestMain(m *testing.M) {
 	if os.Getenv(asInboxd) != "" {
 		_ = os.Unsetenv(asInboxd)
+		_ = os.Setenv("INBOXD_CONFIG_DIR", os.DevNull) // ignore the profiles of the user who runs the tests
 		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 		defer stop()
 		os.Exit(program.Run(ctx, os.Args[1:], os.Stdout, os.Stderr, nil))

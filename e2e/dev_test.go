@@ -136,39 +136,25 @@ func TestDevPrintsNextSteps(t *testing.T) {
 	t.Parallel()
 	dir := devDir(t)
 	cmd, lines := devProcess(t, dir)
-	var public, databaseURL, operatorsURL, token string
+	var send, operatorsURL, token string
 	for lines.Scan() {
 		fields := strings.Fields(lines.Text())
 		switch {
 		case strings.HasPrefix(lines.Text(), "Send a message"):
-			for i, field := range fields {
-				if field == "--to" {
-					public = fields[i+1]
-				}
-				if field == "--database-url" {
-					databaseURL = strings.Trim(fields[i+1], "'")
-				}
-			}
+			_, send, _ = strings.Cut(lines.Text(), " send ")
 		case strings.HasPrefix(lines.Text(), "Operators' API"):
 			operatorsURL = fields[2]
 		case strings.HasPrefix(lines.Text(), "  with the token"):
 			token = fields[3]
 		}
-		if strings.HasPrefix(lines.Text(), "Ctrl-C") {
+		if strings.HasPrefix(lines.Text(), "Press Ctrl-C") {
 			break
 		}
 	}
-	var out bytes.Buffer
-	key, err := os.ReadFile(filepath.Join(dir, ".inboxd", "secret-key"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if status := program.Run(t.Context(), []string{
-		"send", "demo", "--count", "3", "--to", public, "--database-url",
-		databaseURL, "--secret-keys", string(key),
-	}, &out, &out, nil); status != 0 {
-		t.Errorf("inboxd send ended with %d: %s", status, out.String())
-	}
+	d := newDeveloper(t).with("INBOXD_DATABASE_URL=")
+	d.dir = dir
+	d.expect(t, 0, "inboxd send "+send+" --count 3", "Using inboxd dev at")
+	d.expect(t, 0, "mkdir src && cd src && inboxd handlers list && inboxd tokens list", "echo", "dev-")
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, operatorsURL+"/messages", nil)
 	if err != nil {
 		t.Fatal(err)

@@ -67,7 +67,15 @@ func TestMain(m *testing.M) {
 	if parallel := flag.Lookup("test.parallel"); parallel.Value.String() == parallel.DefValue {
 		_ = parallel.Value.Set(strconv.Itoa(3 * runtime.GOMAXPROCS(0)))
 	}
-	os.Exit(m.Run())
+	// Commands must not use the profiles of the user who runs the tests.
+	config, err := os.MkdirTemp("", "inboxd-config-")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(config)
+	_ = os.Setenv("INBOXD_CONFIG_DIR", config)
+	_ = os.Unsetenv("INBOXD_PROFILE")
+	m.Run()
 }
 
 // patience limits waits for something that never happens. It is far more than a busy machine needs.

@@ -16,6 +16,7 @@ type commandIO struct {
 
 	functions map[string]HandlerFunc
 	times     timeFlags
+	login     *storedLogin // nil unless the URL or the token comes from a profile or from inboxd dev
 
 	keyboard  io.Reader // answers to prompts; nil until a command needs to prompt
 	confirmed bool      // the user has confirmed a warning
@@ -25,6 +26,9 @@ type commandIO struct {
 type exitError int
 
 func (e exitError) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
+
+// usageError is an invalid command line that only the command itself can detect.
+type usageError struct{ error }
 
 func isTerminal(w io.Writer) bool {
 	file, ok := w.(*os.File)

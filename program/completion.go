@@ -13,6 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/profile"
 )
 
 // completionCommand prints a shell completion script. The script asks the inboxd binary for candidates, so it stays
@@ -121,7 +122,9 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 	given := make(map[string]string) // values of flags
 	values := func(v *kong.Value) (found []completion) {
 		texts := choices(v)
-		if kind := objectKind(node, v); kind != "" {
+		if v.Name == "profile" {
+			texts = profile.UserStore().Names()
+		} else if kind := objectKind(node, v); kind != "" {
 			texts = listNames(ctx, kind, func(name string) string { return flagValue(node, name, given) })
 		}
 		for _, text := range texts {
@@ -182,9 +185,19 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 	return startingWith(last, "", found)
 }
 
-// flagValue returns the effective value of a flag: from the command line, else the environment, else its default.
+// flagValue returns the effective value of a flag: from the command line, the environment, a stored login, or else
+// its default.
 func flagValue(node *kong.Node, name string, given map[string]string) string {
 	flag := findFlag(node, "--"+name)
+	if flag != nil && (name == "api" || name == "token") {
+		switch login, _ := findLogin(flagsGiven(node, given)); {
+		case login == nil:
+		case name == "api":
+			return login.URL
+		case login.Token != "":
+			return login.Token
+		}
+	}
 	if text, ok := given[name]; ok || flag == nil {
 		return text
 	}

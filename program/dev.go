@@ -22,6 +22,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/devpg"
 	"github.com/inboxd/inboxd/internal/dsn"
+	"github.com/inboxd/inboxd/internal/profile"
 	"github.com/inboxd/inboxd/internal/shell"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
@@ -102,6 +103,17 @@ func (cmd *devCommand) Run(ctx context.Context, c *commandIO) (err error) {
 		return err
 	}
 
+	keysFile, err := filepath.Abs(filepath.Join(cmd.Dir, secretKeyFile))
+	if err != nil {
+		return err
+	}
+	published := profile.Dev{Dir: cmd.Dir, URL: d.admin, Token: token, DatabaseURL: databaseURL, KeysFile: keysFile}
+	withdraw, err := published.Publish()
+	if err != nil {
+		return err
+	}
+	defer withdraw()
+
 	// With --once, the end of the demonstration stops the gateway, like Ctrl-C.
 	running, end := context.WithCancel(ctx)
 	defer end()
@@ -126,7 +138,7 @@ func (cmd *devCommand) Run(ctx context.Context, c *commandIO) (err error) {
 			if err != nil {
 				d.log("can't create a sign-in link, so sign in to the console with the token: " + err.Error())
 			}
-			d.printNextSteps(link, cmd.shownURL(databaseURL), filepath.Join(cmd.Dir, secretKeyFile))
+			d.printNextSteps(link, cmd.shownURL(databaseURL))
 		}
 		return nil
 	})
@@ -155,7 +167,11 @@ func (cmd *devCommand) prepareDir(ctx context.Context) error {
 			return err
 		}
 	}
-	return os.MkdirAll(cmd.Dir, 0o755)
+	if err := os.MkdirAll(cmd.Dir, 0o755); err != nil || filepath.Base(cmd.Dir) != profile.DevDir {
+		return err
+	}
+	// The folder contains a token and the encryption key, which must not be committed.
+	return os.WriteFile(filepath.Join(cmd.Dir, ".gitignore"), []byte("*\n"), 0o644)
 }
 
 const tokenFile = "token"
@@ -406,23 +422,31 @@ func (d *dev) link(ctx context.Context, databaseURL string) (string, error) {
 }
 
 // printNextSteps prints the URLs and the commands to try next.
-func (d *dev) printNextSteps(link, databaseURL, keyFile string) {
+func (d *dev) printNextSteps(link, databaseURL string) {
 	self := os.Args[0]
 	if strings.Contains(self, "go-build") {
 		self = "go run ./cmd/inboxd"
+	}
+	connection, where := "", "In this folder, commands need no URL or token."
+	if found, ok := profile.FindDev("."); !ok || found.Token != d.token {
+		connection = " --api " + d.admin + " --token " + d.token
+		where = "In the folder of --dir, commands need no URL or token."
 	}
 	fmt.Fprintf(d.out, `
 Open the console     %s
   (the link signs in once, within ten minutes)
 Point providers at   %s/in/{source}
-Send a message       INBOXD_SECRET_KEYS="$(cat '%s')" %s send %s --to %s --database-url %s
+Send a message       %s
+Forward to your app  %s
 Operators' API       %s/api/v1 (reference: %s/docs)
   with the token     %s
   for example        curl -H 'Authorization: Bearer %s' %s/api/v1/messages
 Metrics              %s/metrics
+Database             %s
+%s
 Press Ctrl-C to stop. The data is kept; start with --reset to delete it.
-`, link, d.public, keyFile, self, demoSource, d.public, databaseURL,
-		d.admin, d.admin, d.token, d.token, d.admin, d.admin)
+`, link, d.public, self+" send "+demoSource+connection, self+" listen 3000"+connection,
+		d.admin, d.admin, d.token, d.token, d.admin, d.admin, databaseURL, where)
 }
 
 // echo is the demonstration's handler. It responds 200 to every request.

@@ -58,6 +58,18 @@ var examples = map[string][]string{
 	"providers show":   {"inboxd providers show stripe"},
 	"providers check":  {"inboxd providers check sheets/erp.yaml"},
 	"providers verify": {"inboxd providers verify --providers-dir sheets vectors/erp.json"},
+	"login": {
+		"inboxd login https://inboxd.example.com",
+		"inboxd login https://inboxd.staging.example.com --profile staging --token-file token",
+	},
+	"logout":        {"inboxd logout --profile staging"},
+	"profiles list": {"inboxd profiles list"},
+	"profiles use":  {"inboxd profiles use staging"},
+	"listen": {
+		"inboxd listen 3000",
+		"inboxd listen --to http://localhost:3000/hooks --source shop --type 'payment.*' --since 1h",
+	},
+	"listeners": {"inboxd listeners"},
 	"send": {
 		"inboxd send shop --type charge.refunded",
 		"inboxd send shop --file event.json",

@@ -346,7 +346,7 @@ type flagGroup struct {
 }
 
 // connectionFlags are shared by many commands, so help pages list them last.
-var connectionFlags = []string{"api", "token", "json"}
+var connectionFlags = []string{"api", "profile", "token", "json"}
 
 // flagGroups orders a command's flags: required flags, optional flags, then connection flags.
 func flagGroups(node *kong.Node) (groups []flagGroup) {
@@ -385,7 +385,7 @@ func missing(node *kong.Node) string {
 	}
 	for _, group := range flagGroups(node) {
 		for _, flag := range group.flags {
-			if flag.Set || !flag.Required {
+			if flag.Set || !flag.Required && !lacksToken(node, flag) {
 				continue
 			}
 			name := flagName(flag)

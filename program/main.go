@@ -47,10 +47,16 @@ type commands struct {
 	Migrate migrateCommand `cmd:"" group:"Run inboxd" help:"Apply or list migrations of the database schema."`
 	Check   checkCommand   `cmd:"" group:"Run inboxd" help:"Check the stored data for inconsistencies. Exits with status 1 if it finds any."`
 
+	Login    loginCommand    `cmd:"" group:"Sign in" help:"Store the URL of an installation and a token as a profile, which other commands then use."`
+	Logout   logoutCommand   `cmd:"" group:"Sign in" help:"Delete a stored profile."`
+	Profiles profilesCommand `cmd:"" group:"Sign in" help:"List the stored profiles, and choose the default."`
+
 	Sources   sourcesCommand   `cmd:"" group:"Connect" help:"Manage sources, through which inboxd receives messages."`
 	Handlers  handlersCommand  `cmd:"" group:"Connect" help:"Manage handlers, the services to which inboxd delivers messages."`
 	Providers providersCommand `cmd:"" group:"Connect" help:"List the supported webhook providers, and test your own provider definitions."`
 	Send      sendCommand      `cmd:"" group:"Connect" help:"Send correctly signed test messages to a source."`
+	Listen    listenCommand    `cmd:"" group:"Connect" help:"Forward real events to a service on this machine, without a tunnel."`
+	Listeners listenersCommand `cmd:"" group:"Connect" help:"List the running listen commands of all users."`
 
 	Apply  applyCommand  `cmd:"" group:"Configure from files" help:"Make sources and handlers match a YAML file."`
 	Export exportCommand `cmd:"" group:"Configure from files" help:"Print all sources and handlers as YAML."`
@@ -102,6 +108,9 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 	if err := checkEnums(selected(command)); err != nil {
 		return reportUsageError(stderr, selected(command), err)
 	}
+	if err := c.useStoredLogin(command); err != nil {
+		return reportUsageError(stderr, selected(command), err)
+	}
 	c.times.printInterpreted(stderr)
 	err = command.Run()
 	if exit, ok := errors.AsType[exitError](err); ok {
@@ -110,8 +119,12 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 	if errors.Is(context.Cause(ctx), syscall.EPIPE) { // as in "inboxd messages list | head", which is no failure
 		return exitBrokenPipe
 	}
+	if wrong, ok := errors.AsType[usageError](err); ok {
+		return reportUsageError(stderr, selected(command), wrong)
+	}
 	if err != nil {
-		fmt.Fprintf(jsontext.Escaping(stderr), "inboxd: %v%s\n", err, suggestName(ctx, selected(command), err))
+		hint := suggestName(ctx, selected(command), err) + c.login.hint(err)
+		fmt.Fprintf(jsontext.Escaping(stderr), "inboxd: %v%s\n", err, hint)
 		if refusal, ok := errors.AsType[*client.Error](err); ok {
 			return remoteStatus(refusal)
 		}
@@ -128,6 +141,7 @@ func newParser(ctx context.Context, c *commandIO, exit func(status int), only ko
 		kong.DefaultEnvars("INBOXD"),
 		kong.PostBuild(restrictEnvFlags),
 		kong.Help(func(_ kong.HelpOptions, k *kong.Context) error { return writeHelp(c.out, selected(k)) }),
+		kong.Resolvers(kong.ResolverFunc(c.devDatabase)),
 		kong.Writers(c.out, c.err),
 		kong.Exit(exit),
 		kong.TypeMapper(reflect.TypeFor[*time.Time](), &c.times),

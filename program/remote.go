@@ -45,20 +45,27 @@ func remoteStatus(e *client.Error) int {
 
 // apiFlags locates the operators' API.
 type apiFlags struct {
-	API string `type:"url" aliases:"url" env:"INBOXD_API,INBOXD_URL" default:"http://127.0.0.1:8081" placeholder:"URL" help:"URL of inboxd's API, which the server offers at its --admin-listen address. --url is an alias."`
+	API     string `type:"url" aliases:"url" env:"INBOXD_API,INBOXD_URL" default:"http://127.0.0.1:8081" placeholder:"URL" help:"URL of inboxd's API, which the server offers at its --admin-listen address. --url is an alias."`
+	Profile string `placeholder:"NAME" help:"Use the URL and the token that inboxd login stored under this name. Without it, commands use an inboxd dev that runs in this folder, or else the default profile."`
+
+	typed map[string]string // the flags on the command line
+	login *storedLogin      // nil unless API comes from a profile or from inboxd dev
 }
+
+// connection marks the commands whose flags useStoredLogin completes.
+func (f *apiFlags) connection() *apiFlags { return f }
 
 // remoteFlags are the flags of every command that uses the operators' API.
 type remoteFlags struct {
 	apiFlags
-	Token string `type:"value" required:"" placeholder:"TOKEN" help:"API token, from inboxd tokens create. Prefer the environment variable: other users of this machine can see command-line arguments."`
+	Token string `type:"value" needed:"" placeholder:"TOKEN" help:"API token, from inboxd tokens create. Prefer inboxd login or the environment variable: other users of this machine can see command-line arguments."`
 	printFlags
 }
 
 func (f *remoteFlags) connect() (*client.Client, error) {
 	api, err := client.New(f.API, f.Token)
 	if err == nil {
-		api.Client = &verifiedClient{client: api.Client, url: f.API}
+		api.Client = announcingClient{next: &verifiedClient{client: api.Client, url: f.API}, login: f.login}
 	}
 	return api, err
 }

@@ -20,12 +20,14 @@ import (
 )
 
 type sendCommand struct {
-	gateway.DatabaseSettings
+	apiFlags
+	Token       string `type:"value" placeholder:"TOKEN" help:"API token. With it, the server signs the event, and send needs no database. --file needs the role admin."`
+	DatabaseURL string `type:"url" placeholder:"URL" help:"URL of inboxd's PostgreSQL database. With it, send reads the source's secret, signs the event, and posts it over the network."`
 	gateway.SecretSettings
 	gateway.CatalogSettings
-	Source string `arg:"" help:"Name of the source. Its provider and secret are read from the database."`
-	To     string `placeholder:"URL" help:"Base URL at which inboxd receives webhooks. The default is that of an instance running on this machine, or else http://127.0.0.1:8080."`
-	Public string `name:"public-url" placeholder:"URL" help:"The server's --public-url. Needed if the provider signs the URL and the source has no public URL of its own."`
+	Source string `arg:"" help:"Name of the source."`
+	To     string `placeholder:"URL" help:"With --database-url: the base URL at which inboxd receives webhooks. The default is that of an instance running on this machine, or else http://127.0.0.1:8080."`
+	Public string `name:"public-url" placeholder:"URL" help:"With --database-url: the server's --public-url. Needed if the provider signs the URL and the source has no public URL of its own."`
 	Type   string `placeholder:"T" help:"Message type of the sample message, such as charge.refunded. The default depends on the provider."`
 	File   string `placeholder:"F" help:"Send this file as the body instead of a sample message; - reads standard input."`
 	Count  int    `default:"1" help:"Number of messages to send. Each sample message gets a new ID."`
@@ -40,31 +42,17 @@ func (cmd *sendCommand) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
-	verifier, source, err := gateway.LoadVerifier(
-		ctx, cmd.DatabaseURL, &cmd.SecretSettings, &cmd.CatalogSettings, cmd.Source,
-	)
-	if err == nil && cmd.To == "" {
-		cmd.To, err = cmd.listener(ctx)
+	prepare := cmd.throughDatabase
+	if cmd.usesAPI() {
+		prepare = cmd.throughAPI
 	}
+	send, err := prepare(ctx, body)
 	if err != nil {
 		return err
 	}
-	path := "/in/" + cmd.Source
-	if token := saved.Unquoted(source.PathToken().Reveal()); token != "" {
-		path += "/" + token
-	}
 	unexpected := 0
 	for range cmd.Count {
-		signed, err := verifier.Sign(providers.Draft{
-			Path: path, URL: source.URL(cmd.Public, path, ""), Body: body, MessageType: cmd.Type, Now: time.Now(), Forge: cmd.Forge,
-		})
-		if err != nil {
-			return err
-		}
-		if username, password := source.BasicAuth(); username != "" {
-			signed.Header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(username+":"+password.Reveal())))
-		}
-		answer, err := post(ctx, cmd.To, signed)
+		answer, err := send()
 		if err != nil {
 			return err
 		}
@@ -78,6 +66,37 @@ func (cmd *sendCommand) Run(ctx context.Context, c *commandIO) error {
 		return exitError(1)
 	}
 	return nil
+}
+
+// throughDatabase returns a function that signs one event with the source's stored secret, and posts it.
+func (cmd *sendCommand) throughDatabase(ctx context.Context, body []byte) (func() (sendResult, error), error) {
+	verifier, source, err := gateway.LoadVerifier(
+		ctx, cmd.DatabaseURL, &cmd.SecretSettings, &cmd.CatalogSettings, cmd.Source,
+	)
+	if err == nil && cmd.To == "" {
+		cmd.To, err = cmd.listener(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	path := "/in/" + cmd.Source
+	if token := saved.Unquoted(source.PathToken().Reveal()); token != "" {
+		path += "/" + token
+	}
+	return func() (sendResult, error) {
+		signed, err := verifier.Sign(providers.Draft{
+			Path: path, URL: source.URL(cmd.Public, path, ""), Body: body, MessageType: cmd.Type,
+			Now: time.Now(), Forge: cmd.Forge,
+		})
+		if err != nil {
+			return sendResult{}, err
+		}
+		if username, password := source.BasicAuth(); username != "" {
+			basic := base64.StdEncoding.EncodeToString([]byte(username + ":" + password.Reveal()))
+			signed.Header.Set("Authorization", "Basic "+basic)
+		}
+		return post(ctx, cmd.To, signed)
+	}, nil
 }
 
 // clockFormat is the format for printing a time of day.

@@ -116,7 +116,7 @@ func listNames(ctx context.Context, kind string, settings func(flag string) stri
 	if settings("token") == "" {
 		return storedNames(ctx, kind, settings("database-url"))
 	}
-	api, err := (&remoteFlags{apiFlags: apiFlags{settings("api")}, Token: settings("token")}).connect()
+	api, err := (&remoteFlags{apiFlags: apiFlags{API: settings("api")}, Token: settings("token")}).connect()
 	if err != nil {
 		return nil
 	}

@@ -1,0 +1,176 @@
+package program
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/inboxd/inboxd/internal/jsontext"
+)
+
+// listenLines is the output of listen without a terminal. Events go to standard output, and everything else goes to
+// standard error. With json, everything is a line of JSON on standard output.
+type listenLines struct {
+	io     *commandIO
+	json   bool
+	failed chan error // receives the first write error; never closed
+
+	mu          sync.Mutex // guards the streams and unreachable
+	unreachable bool       // the local service is unreachable
+}
+
+// newListenLines prints the summary, and returns the output.
+func newListenLines(c *commandIO, asJSON bool, summary listenSummary) *listenLines {
+	l := &listenLines{io: c, json: asJSON, failed: make(chan error, 1)}
+	if asJSON {
+		l.encode(struct {
+			listenLine
+			listenSummary
+		}{newListenLine("listening"), summary})
+	} else {
+		fmt.Fprintln(c.err, strings.Join(summary.lines(), "\n"))
+	}
+	l.connected(summary.API)
+	return l
+}
+
+// listenLine has the fields that each line of JSON begins with.
+type listenLine struct {
+	Kind string    `json:"kind"`
+	Time time.Time `json:"time"`
+}
+
+func newListenLine(kind string) listenLine { return listenLine{kind, time.Now().UTC()} }
+
+func (l *listenLines) run(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+		return nil
+	case err := <-l.failed:
+		return fmt.Errorf("write the output: %w", err)
+	}
+}
+
+func (l *listenLines) check(err error) {
+	if err != nil && len(l.failed) == 0 {
+		l.failed <- err
+	}
+}
+
+func (l *listenLines) encode(line any) {
+	encoder := json.NewEncoder(jsontext.Escaping(l.io.out))
+	encoder.SetEscapeHTML(false)
+	l.check(encoder.Encode(line))
+}
+
+// status prints a line that isn't an event. The caller holds mu.
+func (l *listenLines) status(kind, text string) {
+	if !l.json {
+		fmt.Fprintf(l.io.err, "%s  %s\n", time.Now().Format(time.TimeOnly), printable(text))
+		return
+	}
+	l.encode(struct {
+		listenLine
+		Text string `json:"text"`
+	}{newListenLine(kind), text})
+}
+
+func (l *listenLines) connected(api string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.status("connected", "Connected to "+api)
+}
+
+func (l *listenLines) disconnected(reason error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.status("disconnected", disconnectedText(reason))
+}
+
+func disconnectedText(reason error) string { return "Disconnected, reconnecting: " + reason.Error() }
+
+func (l *listenLines) notice(text string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.status("notice", text)
+}
+
+// attempted prints an event's final attempt. If the event is retried, it also prints the first attempt.
+func (l *listenLines) attempted(a *listenAttempt) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !a.connected && !l.unreachable {
+		l.status("unreachable", "Events wait until the local service is reachable: "+a.err.Error())
+	}
+	if l.unreachable = !a.connected; !a.connected || a.retry && a.number > 1 {
+		return
+	}
+	if !l.json {
+		_, err := fmt.Fprintln(l.io.out, a.line(0, 0))
+		l.check(err)
+		return
+	}
+	line := struct {
+		listenLine
+		Message     string    `json:"message"`
+		ReceivedAt  time.Time `json:"received_at"`
+		Source      string    `json:"source"`
+		MessageType string    `json:"message_type"`
+		Attempt     int       `json:"attempt"`
+		OK          bool      `json:"ok"`
+		Status      int       `json:"status,omitempty"`
+		Error       string    `json:"error,omitempty"`
+		DurationMS  float64   `json:"duration_ms"`
+		Retry       bool      `json:"retry"`
+	}{
+		newListenLine("event"), a.event.ID, a.event.ReceivedAt, a.event.Source, a.event.MessageType, a.number,
+		a.succeeded(), a.status, "", float64(a.duration.Microseconds()) / 1000, a.retry,
+	}
+	if a.err != nil {
+		line.Error = a.err.Error()
+	}
+	l.encode(line)
+}
+
+// line returns an attempt's time, source, type, status and duration. It pads the source and the type to the widths.
+func (a *listenAttempt) line(sourceWidth, typeWidth int) string {
+	e, layout := a.event, time.TimeOnly
+	if e.ReceivedAt.Local().Format(time.DateOnly) != time.Now().Format(time.DateOnly) {
+		layout = time.DateTime
+	}
+	status, took := "---", "-"
+	if a.status != 0 {
+		status = strconv.Itoa(a.status)
+	}
+	if a.connected {
+		took = a.duration.Round(100 * time.Microsecond).String()
+	}
+	line := fmt.Sprintf("%s  %-*s  %-*s  %s  %7s  msg_%s", e.ReceivedAt.Local().Format(layout),
+		sourceWidth, untrusted(e.Source), typeWidth, untrusted(e.MessageType), status, took, untrusted(e.ID))
+	if a.replay > 0 {
+		line += "  resent"
+	}
+	if result := a.responseHeader.Get("Inbox-Result"); result != "" {
+		line += "  inbox-result: " + printable(result)
+	}
+	if a.retry {
+		line += "  will retry"
+	}
+	if a.err != nil {
+		line += "  " + printable(a.err.Error())
+	}
+	return line
+}
+
+// outcome returns the status line of the response, or why there was none.
+func (a *listenAttempt) outcome() string {
+	if a.err != nil {
+		return "No response: " + a.err.Error()
+	}
+	return fmt.Sprintf("%d %s in %s", a.status, http.StatusText(a.status), a.duration.Round(100*time.Microsecond))
+}

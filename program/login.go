@@ -1,0 +1,243 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"net/url"
+	"os"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/term"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/internal/profile"
+	"github.com/inboxd/inboxd/providers/saved"
+)
+
+type loginCommand struct {
+	URL       string `arg:"" type:"url" help:"URL of inboxd's API or web console, such as https://inboxd.example.com."`
+	Name      string `name:"profile" env:"-" placeholder:"NAME" help:"Name of the profile. Without this flag, the profile is named after the host and becomes the default."`
+	Token     string `type:"value" placeholder:"TOKEN" help:"API token to store. Without a token, login prompts for it or reads it from standard input."`
+	TokenFile string `placeholder:"F" help:"File that contains the token; - reads standard input."`
+}
+
+// loginTimeout limits the request that checks the token.
+const loginTimeout = 30 * time.Second
+
+func (cmd *loginCommand) Run(ctx context.Context, c *commandIO) error {
+	api, err := parseAPIURL(cmd.URL)
+	if err == nil && cmd.Name != "" {
+		err = profile.CheckName(cmd.Name)
+	}
+	if err != nil {
+		return usageError{err}
+	}
+	store, p := profile.UserStore(), profile.Profile{Name: cmd.Name, URL: api.String()}
+	if p.Name == "" {
+		p.Name = profileName(store, api)
+	}
+	if api.Scheme == "http" && !isLoopback(api.Hostname()) {
+		fmt.Fprintln(c.err, "warning: the URL doesn't use https, so the token is sent unencrypted")
+	}
+	if p.Token, err = cmd.readToken(ctx, c, p.URL); err != nil {
+		return err
+	}
+	identity, err := identify(ctx, p)
+	if err != nil {
+		return err
+	}
+	previous, _ := store.Load(p.Name)
+	if err := store.Save(p); err != nil {
+		return err
+	}
+	if cmd.Name == "" || len(store.Names()) == 1 {
+		if err := store.SetDefault(p.Name); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(c.out, "Signed in to %s as %s, with the role %s.\n",
+		p.URL, untrusted(identity.Name), untrusted(identity.Role))
+	if identity.ExpiresAt != nil {
+		fmt.Fprintf(c.out, "The token expires at %s.\n", stamp(*identity.ExpiresAt))
+	}
+	fmt.Fprintf(c.out, "Stored profile %s in %s.\n", p.Name, store.Path(p.Name))
+	if previous.URL != "" && !profile.SameURL(previous.URL, p.URL) {
+		fmt.Fprintf(c.out, "It replaces the profile for %s.\n", previous.URL)
+	}
+	if store.Default() == p.Name {
+		fmt.Fprintln(c.out, "It is the default profile.")
+	} else {
+		fmt.Fprintf(c.out, "Select it with --profile %s, or make it the default: inboxd profiles use %[1]s\n", p.Name)
+	}
+	for _, variable := range []string{"INBOXD_API", "INBOXD_URL", "INBOXD_TOKEN"} {
+		if os.Getenv(variable) != "" {
+			fmt.Fprintf(c.err, "warning: %s is set, and takes precedence over the profile\n", variable)
+		}
+	}
+	return nil
+}
+
+// identify asks the API for the name and the role of a profile's token.
+func identify(ctx context.Context, p profile.Profile) (client.Identity, error) {
+	api, err := (&remoteFlags{apiFlags: apiFlags{API: p.URL}, Token: p.Token}).connect()
+	if err != nil {
+		return client.Identity{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
+	defer cancel()
+	return client.Read[client.Identity](api.GetSession(ctx))
+}
+
+// pagePath matches the end of a URL that was copied from the console, the API or its reference.
+var pagePath = regexp.MustCompile(`/(console|api/v1)(/.*)?$|/docs/?$|/+$`)
+
+// parseAPIURL returns the API's base URL. Without a scheme, it uses http for this machine and https for all others.
+func parseAPIURL(text string) (*url.URL, error) {
+	schemeless := !strings.Contains(text, "://")
+	if schemeless {
+		text = "https://" + text
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil {
+		// The text isn't quoted, because it may contain a password.
+		return nil, errors.New("URL must be an http or https URL without a user, such as https://inboxd.example.com")
+	}
+	if schemeless && isLoopback(u.Hostname()) {
+		u.Scheme = "http"
+	}
+	return &url.URL{Scheme: u.Scheme, Host: u.Host, Path: pagePath.ReplaceAllString(u.Path, "")}, nil
+}
+
+func isLoopback(host string) bool {
+	address, err := netip.ParseAddr(host)
+	return strings.EqualFold(host, "localhost") || err == nil && address.IsLoopback()
+}
+
+var notInName = regexp.MustCompile(`[^a-z0-9.]+`)
+
+// profileName returns the name of the only profile that has the URL, or else a name that is derived from the URL.
+func profileName(store profile.Store, api *url.URL) string {
+	if found := profilesAt(store, func(url string) bool { return profile.SameURL(url, api.String()) }); len(found) == 1 {
+		return found[0].Name
+	}
+	name := strings.Trim(notInName.ReplaceAllString(strings.ToLower(api.Host+api.Path), "-"), "-.")
+	return name[:min(len(name), 100)]
+}
+
+// maxTokenFile is far more than the length of a token.
+const maxTokenFile = 4096
+
+func (cmd *loginCommand) readToken(ctx context.Context, c *commandIO, api string) (string, error) {
+	text, err := []byte(cmd.Token), error(nil)
+	switch {
+	case cmd.TokenFile != "":
+		text, err = readInput(cmd.TokenFile, maxTokenFile)
+	case cmd.Token != "":
+	case !term.IsTerminal(os.Stdin.Fd()):
+		text, err = readInput("-", maxTokenFile)
+	case os.Getenv("CI") == "":
+		text, err = promptHidden(ctx, c.err, "Token for "+api+" (input is hidden): ")
+	}
+	if err != nil {
+		return "", fmt.Errorf("read the token: %w", err)
+	}
+	token := saved.Unquoted(string(saved.Text(text)))
+	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return "", usageError{errors.New("expected one token at the prompt, on standard input, in --token-file or in " +
+			"INBOXD_TOKEN. An admin creates tokens in the console, or with inboxd tokens create")}
+	}
+	return token, nil
+}
+
+// promptHidden reads a line from the terminal without echoing it.
+func promptHidden(ctx context.Context, stderr io.Writer, prompt string) ([]byte, error) {
+	state, err := term.GetState(os.Stdin.Fd())
+	if err != nil {
+		return nil, err
+	}
+	fmt.Fprint(stderr, prompt)
+	defer fmt.Fprintln(stderr)
+	type answer struct {
+		line []byte
+		err  error
+	}
+	typed := make(chan answer, 1)
+	go func() { // a read from a terminal can't be cancelled; it ends with the process
+		line, err := term.ReadPassword(os.Stdin.Fd())
+		typed <- answer{line, err}
+	}()
+	select {
+	case a := <-typed:
+		return a.line, a.err
+	case <-ctx.Done():
+		return nil, errors.Join(ctx.Err(), term.Restore(os.Stdin.Fd(), state)) // turn the echo on again
+	}
+}
+
+type logoutCommand struct {
+	Name string `name:"profile" placeholder:"NAME" help:"Profile to delete instead of the default profile."`
+}
+
+func (cmd *logoutCommand) Run(c *commandIO) error {
+	store, name := profile.UserStore(), cmd.Name
+	if name == "" {
+		if name = store.Default(); name == "" {
+			return usageError{errors.New("there is no default profile; name a profile with --profile")}
+		}
+	}
+	if err := store.Delete(name); err != nil {
+		return withProfileHint(err, store, name)
+	}
+	_, err := fmt.Fprintf(c.out, "Deleted profile %s. Its token stays valid until an admin revokes it.\n", name)
+	return err
+}
+
+type profilesCommand struct {
+	List profilesList `cmd:"" help:"List the stored profiles. Their tokens are not shown."`
+	Use  profilesUse  `cmd:"" help:"Make a profile the default."`
+}
+
+type profilesList struct{ printFlags }
+
+func (cmd *profilesList) Run(c *commandIO) error {
+	type row struct {
+		Name    string `json:"name"`
+		URL     string `json:"url"`
+		Default bool   `json:"default"`
+	}
+	store, found := profile.UserStore(), list[row]{Items: []row{}}
+	for _, name := range store.Names() {
+		p, err := store.Load(name)
+		if err != nil {
+			fmt.Fprintln(c.err, "warning:", err)
+		}
+		found.Items = append(found.Items, row{name, p.URL, name == store.Default()})
+	}
+	if dev, ok := profile.FindDev("."); ok {
+		fmt.Fprintf(c.err, "In this folder, commands without --profile use inboxd dev at %s.\n", dev.URL)
+	}
+	return cmd.show(c, found, func(w io.Writer) {
+		fmt.Fprintln(w, "NAME\tURL\tDEFAULT")
+		for _, p := range found.Items {
+			fmt.Fprintf(w, "%s\t%s\t%s\n", p.Name, untrusted(p.URL), map[bool]string{true: "yes", false: "-"}[p.Default])
+		}
+	})
+}
+
+type profilesUse struct {
+	Profile string `arg:"" help:"Name of the profile."`
+}
+
+func (cmd *profilesUse) Run(c *commandIO) error {
+	store := profile.UserStore()
+	if err := store.SetDefault(cmd.Profile); err != nil {
+		return withProfileHint(err, store, cmd.Profile)
+	}
+	_, err := fmt.Fprintf(c.out, "The default profile is now %s.\n", cmd.Profile)
+	return err
+}
