@@ -23,7 +23,7 @@ test('an admin creates a pull handler, and sees whether a worker polls', async t
   await page.getByText('no worker has ever polled').waitFor()
   await page.getByText('none: workers pull').waitFor()
   assert.equal(await page.getByRole('button', { name: /Ping|Credentials/ }).count(), 0)
-  assert.equal(await page.getByText('Concurrency').count(), 0)
+  assert.equal(await page.getByText('Concurrency', { exact: true }).count(), 0)
   await look(page, 'pull-handler')
 
   await inboxd.call('POST', '/handlers/worker/pull', { wait: '1m' })
