@@ -7,6 +7,7 @@
 //   - lane, late_arrival: ordered delivery, and late arrivals
 //   - wakeup, claim, claim_failed, rate_limit, breaker, breaker_request: which instance delivers a message, and when
 //   - record, record_function, handler_gone: store the result of an attempt
+//   - pull: look up and extend the claims of workers, and store when workers last polled
 //
 // The registry:
 //   - sources, handlers, settings, audit: what operators register, and the audit log of their changes
