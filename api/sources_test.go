@@ -41,7 +41,8 @@ func TestSources(t *testing.T) {
 		change string
 		want   [3]int
 	}{
-		{`{"message_days": 40}`, [3]int{40, 40, 45}}, {`{"message_days": 7, "outcome_days": 14}`, [3]int{7, 14, 45}},
+		{`{"message_days": 40}`, [3]int{40, 40, 45}},
+		{`{"message_days": 7, "outcome_days": 14}`, [3]int{7, 14, 45}},
 		{`{"message_days": 0}`, [3]int{}},
 	} {
 		if got := kept(into[api.Source](t, g.must(t, 200, "PATCH", "/api/v1/sources/shop", test.change))); got != test.want {

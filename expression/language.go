@@ -106,8 +106,10 @@ func compileText(env *cel.Env, text string) (cel.Program, error) {
 		return nil, compileError(issues)
 	}
 	if kind := checked.OutputType(); !kind.IsExactType(cel.BoolType) && !kind.IsExactType(cel.DynType) {
-		return nil, &inbox.InvalidError{Field: "expression",
-			Detail: "must evaluate to true or false, but has the type " + kind.String()}
+		return nil, &inbox.InvalidError{
+			Field:  "expression",
+			Detail: "must evaluate to true or false, but has the type " + kind.String(),
+		}
 	}
 	return env.Program(checked, cel.CostLimit(maxCost), cel.CostTracking(costs{}), cel.OptimizeRegex(regex))
 }
