@@ -27,13 +27,6 @@ type ApplyStore interface {
 func (s *server) ApplyConfiguration(
 	ctx context.Context, request ApplyConfigurationRequestObject,
 ) (ApplyConfigurationResponseObject, error) {
-	// Applies wait for each other in the database. Here they wait without taking all of the API's connections.
-	select {
-	case s.applies <- struct{}{}:
-		defer func() { <-s.applies }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
 	applied, err := s.apply(ctx, request.Body)
 	if err == nil && !or(request.Body.DryRun, false) {
 		s.reload(ctx)
@@ -45,10 +38,11 @@ func (s *server) ApplyConfiguration(
 // everything. The audit log shows the actor's name.
 func Apply(ctx context.Context, c Config, actor string, in *ApplyRequest) (Applied, *Problem) {
 	token := &inbox.OperatorToken{Name: actor, Role: inbox.RoleAdmin, Scope: inbox.Everything()}
+	s := &server{cfg: c, applies: make(chan struct{}, 1)}
 	var applied Applied
 	err := validateStruct(in)
 	if err == nil {
-		applied, err = (&server{cfg: c}).apply(context.WithValue(ctx, tokenKey{}, token), in)
+		applied, err = s.apply(context.WithValue(ctx, tokenKey{}, token), in)
 	}
 	if err == nil {
 		return applied, nil
@@ -82,7 +76,7 @@ func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 	probes := &brokerProbes{ping: s.cfg.Ping, results: make(map[brokerProbe]inbox.Result)}
 	for {
 		var a *applier
-		err := s.cfg.Transact(ctx, func(store ApplyStore) error {
+		err := s.transact(ctx, func(store ApplyStore) error {
 			a = newApplier(s.cfg, store, in, probes)
 			if err := a.run(ctx); err != nil {
 				return err
@@ -98,6 +92,18 @@ func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 		if !probes.send(ctx) {
 			return a.result, nil
 		}
+	}
+}
+
+// transact runs one transaction of an apply. Applies would wait for each other in the database anyway. Here they wait
+// without taking all of the API's connections.
+func (s *server) transact(ctx context.Context, work func(ApplyStore) error) error {
+	select {
+	case s.applies <- struct{}{}:
+		defer func() { <-s.applies }()
+		return s.cfg.Transact(ctx, work)
+	case <-ctx.Done():
+		return ctx.Err()
 	}
 }
 

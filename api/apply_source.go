@@ -86,7 +86,11 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 	if in.Enabled == nil && !stored.Enabled {
 		a.note(path, "The source %s stays disabled. Write enabled: true to enable it.", in.Name)
 	}
-	if or(in.Mock, false) { // these were generated with the mock
+	if or(in.Mock, false) {
+		if len(in.Secrets) > 0 { // the same file would fail on an empty installation
+			return nil, mockWithSecrets()
+		}
+		// These were generated with the mock.
 		wanted.Settings, wanted.PublicURL = stored.Settings, stored.PublicURL
 	}
 	applySettings(inbox.SourceSettings(wanted), in)

@@ -36,11 +36,15 @@ func (s *server) GetProvider(_ context.Context, request GetProviderRequestObject
 	return shown, json.Unmarshal(text, &shown)
 }
 
+func mockWithSecrets() error {
+	return invalid("mock", "generates the secrets, so secrets must be omitted")
+}
+
 // generateMock generates secrets and settings for a mock source, so that inboxd can sign test events for it.
 func (s *server) generateMock(source *inbox.Source, given *NewSource) error {
 	switch {
 	case len(given.Secrets) > 0:
-		return invalid("mock", "generates the secrets, so secrets must be omitted")
+		return mockWithSecrets()
 	case !source.TakesRequests():
 		return invalid("mock", "is allowed only for sources that accept HTTP requests")
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -239,6 +240,13 @@ func TestApplyChangesAndPrunes(t *testing.T) {
 	onlyShop, onlyBooks, _ := strings.Cut(shopAndBooksFile, "handlers:")
 	i.apply(t, exitUsage, "handlers:"+onlyBooks, "--prune", "inboxd.yaml:4: handler books: sources[0]: is the source shop")
 	i.apply(t, exitUsage, "", "--prune", "the file is empty")
+	i.apply(t, exitUsage, "sources: [{name: other, provider: none, mock: true, secrets: ['***']}]", "",
+		"secrets must be omitted")
+	piped := exec.CommandContext(t.Context(), os.Args[0], "apply", "-", "--prune", "--api", i.admin, "--token", i.token)
+	piped.Env, piped.Stdin = append(os.Environ(), asInboxd+"=1"), strings.NewReader(onlyShop)
+	if out, err := piped.CombinedOutput(); err == nil || !strings.Contains(string(out), "give --owner") {
+		t.Errorf("apply - --prune without an owner: %v\n%s", err, out)
+	}
 	i.apply(t, 0, onlyShop, "", "no differences", "The handler books was applied before and is no longer listed")
 	i.apply(t, exitDifferences, onlyShop, "--prune --dry-run", "- handler books (discards 3 unfinished deliveries)")
 	status, output := runInTerminal(t, "n\n",

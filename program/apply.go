@@ -41,6 +41,11 @@ func (cmd *applyCommand) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
+	if cmd.Prune && file.request.Owner == stdinOwner {
+		fmt.Fprintln(c.err, "inboxd: --prune needs an owner for standard input, or it would delete the entries of "+
+			"other piped files: give --owner NAME")
+		return exitError(exitUsage)
+	}
 	file.request.DryRun, file.request.Prune, file.request.Reason = &cmd.DryRun, &cmd.Prune, cmd.Reason
 	if err := cmd.confirmDiscards(ctx, c, api, *file); err != nil {
 		return err

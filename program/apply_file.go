@@ -90,10 +90,13 @@ func readConfiguration(path, owner string) (*configuration, error) {
 	return f, nil
 }
 
+// stdinOwner is shared by all files that are piped without an owner, so it can't be pruned.
+const stdinOwner = "stdin"
+
 // defaultOwner is the same wherever a repository is checked out or a file is mounted.
 func defaultOwner(path string) string {
 	if path == "-" {
-		return "stdin"
+		return stdinOwner
 	}
 	if absolute, err := filepath.Abs(path); err == nil {
 		path = absolute
