@@ -526,7 +526,7 @@ paths:
       - {$ref: "#/components/parameters/Name"}
     post:
       operationId: PullDeliveries
-      x-role: operate
+      x-role: admin
       x-scoped: true
       tags: [workers]
       summary: Wait for deliveries of a pull handler and claim them
@@ -550,7 +550,7 @@ paths:
       - {$ref: "#/components/parameters/Name"}
     post:
       operationId: ReportResults
-      x-role: operate
+      x-role: admin
       x-scoped: true
       tags: [workers]
       summary: Report the results of pulled deliveries
@@ -570,7 +570,7 @@ paths:
       - {$ref: "#/components/parameters/Name"}
     post:
       operationId: ExtendLeases
-      x-role: operate
+      x-role: admin
       x-scoped: true
       tags: [workers]
       summary: Extend the leases of pulled deliveries

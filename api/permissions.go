@@ -53,9 +53,9 @@ var permissions = map[string]permission{
 	"ResumeHandler": {role: inbox.RoleOperate, scoped: true},
 	"PingHandler":   {role: inbox.RoleOperate, scoped: true},
 
-	"PullDeliveries": {role: inbox.RoleOperate, scoped: true, pull: true},
-	"ReportResults":  {role: inbox.RoleOperate, scoped: true, pull: true},
-	"ExtendLeases":   {role: inbox.RoleOperate, scoped: true, pull: true},
+	"PullDeliveries": {role: inbox.RoleAdmin, scoped: true, pull: true},
+	"ReportResults":  {role: inbox.RoleAdmin, scoped: true, pull: true},
+	"ExtendLeases":   {role: inbox.RoleAdmin, scoped: true, pull: true},
 
 	"ListListeners":  {role: inbox.RoleRead, scoped: true},
 	"CreateListener": {role: inbox.RoleOperate, scoped: true},

@@ -62,10 +62,15 @@ func (s *server) pullHandler(ctx context.Context, name string) (*inbox.Handler, 
 			s.reload(ctx)
 		}
 	}
-	if token, _ := ctx.Value(tokenKey{}).(*inbox.OperatorToken); token.Role == inbox.RolePull {
+	if isPullToken(ctx) {
 		return h, nil
 	}
 	return h, checkSubscriptions(scope(ctx), h.Sources)
+}
+
+func isPullToken(ctx context.Context) bool {
+	token, _ := ctx.Value(tokenKey{}).(*inbox.OperatorToken)
+	return token.Role == inbox.RolePull
 }
 
 // PullDeliveries implements the operation.
@@ -99,6 +104,12 @@ func (s *server) PullDeliveries(
 		h = current
 	}
 	answer := &pullAnswer{handler: h, pulled: pulled, abandoned: ctx.Err, release: func() { s.release(ctx, h, pulled) }}
+	// The handler may have gained a source while the poll waited.
+	outOfScope := func(d inbox.Pulled) bool { return !scope(ctx).Source(d.Source) }
+	if !isPullToken(ctx) && slices.ContainsFunc(pulled, outOfScope) {
+		answer.release()
+		return nil, forbidden("The handler has deliveries from sources outside the token's scope.")
+	}
 	if len(pulled) > 0 && time.Since(started) > recheckAfter {
 		if _, err := requestCredential(ctx).token(ctx); err != nil {
 			answer.release()

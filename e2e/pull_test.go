@@ -300,6 +300,32 @@ func TestPullTokens(t *testing.T) {
 	if status, err := limited.call(t.Context(), http.MethodPost, "/handlers/worker/results", results, nil); status != 422 {
 		t.Errorf("a result for another handler's delivery = %d, %v; want 422", status, err)
 	}
+
+	operator := operators{w.admin, create(0, "operator", "--role", "operate")}
+	if status, err := operator.call(t.Context(), http.MethodPost, "/handlers/worker/pull", nil, nil); status != 403 {
+		t.Errorf("a poll with the role operate = %d, %v; want 403", status, err)
+	}
+
+	// A source is added to the handler while a team's poll waits.
+	w.command(t, 0, "sources", "create", "team-a", "--provider", "none")
+	w.command(t, 0, "handlers", "create", "growing", "--pull", "--source", "team-a")
+	polled := make(chan int)
+	go func() {
+		status, _ := team.call(t.Context(), http.MethodPost, "/handlers/growing/pull", map[string]any{"wait": "1m"}, nil)
+		polled <- status
+	}()
+	eventually(t, "the poll waits", func() bool { return w.metric(t, `inboxd_polls_waiting{handler="growing"}`) == 1 })
+	w.command(t, 0, "handlers", "change", "growing", "--source", "team-a,shop")
+	postToShop(t, w.instance, "{}", "m2")
+	if status := <-polled; status != 403 {
+		t.Errorf("a poll that got another team's message = %d, want 403", status)
+	}
+
+	w.command(t, 0, "handlers", "delete", "worker")
+	w.command(t, 0, "handlers", "create", "worker", "--pull", "--source", "shop")
+	if status, err := limited.call(t.Context(), http.MethodPost, "/handlers/worker/pull", nil, nil); status != 401 {
+		t.Errorf("a poll with the token of a deleted handler = %d, %v; want 401", status, err)
+	}
 }
 
 // TestPullPolicies covers the rate limit, the breaker and the size of a response. The worker polls one instance and

@@ -181,6 +181,10 @@ UPDATE handler SET deleted_at = now(), secrets = '{deleted}', secret_info = '[]'
     url = @url, sealed_url = NULL, updated_at = now()
 WHERE id = @id`
 
+// revokePullTokens keeps a deleted handler's tokens from pulling for a later handler with the same name.
+const revokePullTokens = `
+UPDATE token SET revoked_at = now() WHERE role = 'pull' AND @name::text = ANY (handlers) AND revoked_at IS NULL`
+
 // DeleteHandler marks a handler as deleted, which frees its name. The leader then discards its deliveries. The secrets
 // are erased. A placeholder replaces them, because the table's CHECK requires at least one.
 func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) error {
@@ -196,6 +200,9 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 		}
 		args := pgx.StrictNamedArgs{"id": handler.ID, "url": handler.URL} // already masked
 		if _, err := tx.Exec(ctx, deleteHandler, args); err != nil {
+			return err
+		}
+		if _, err := tx.Exec(ctx, revokePullTokens, pgx.StrictNamedArgs{"name": name}); err != nil {
 			return err
 		}
 		return audit(ctx, tx, by, change{
