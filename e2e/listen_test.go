@@ -17,7 +17,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/program"
 	"github.com/inboxd/inboxd/receiver"
@@ -375,7 +374,7 @@ func TestListenInTerminal(t *testing.T) {
 	}
 	term.await(t, "Disconnected")
 	postEvent(t, w.start(t), "while the gateway restarts")
-	i = w.start(t, onAdmin)
+	w.start(t, onAdmin)
 	term.await(t, "Connected to")
 	local.start(t)
 	local.awaitIDs(t, "first", "first", "lost", "cut", "while the service restarts", "while the gateway restarts")
@@ -385,9 +384,5 @@ func TestListenInTerminal(t *testing.T) {
 	if screen := term.await(t, "exit 0"); strings.Contains(screen, "resend") {
 		t.Errorf("the screen wasn't restored:\n%s", screen)
 	}
-	eventually(t, "the listener is deleted", func() bool {
-		var left client.ListenerList
-		i.call(t, http.MethodGet, "/listeners", nil, &left)
-		return len(left.Items) == 0
-	})
+	eventually(t, "the listener is deleted", func() bool { return w.count(t, `SELECT count(*) FROM listener`) == 0 })
 }

@@ -81,7 +81,11 @@ func (p *listenPoller) register(ctx context.Context) (client.CreatedListener, er
 
 // stop deletes the listener. If that fails, the listener expires by itself.
 func (p *listenPoller) stop(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
+	timeout := listenConnectTimeout
+	if !p.lostAt.IsZero() {
+		timeout = 2 * time.Second // don't keep the user waiting for a server that is probably down
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
 	_, _ = client.Read[struct{}](p.api.DeleteListener(ctx, p.request.Name))
 }

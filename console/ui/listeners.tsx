@@ -14,9 +14,6 @@ export function Listeners({ describe }: { describe: (l: Schemas['Listener']) => 
   return (
     <section>
       <h2>Listeners</h2>
-      <p class="hint">
-        Each is a running <code>inboxd listen</code>. It receives copies of messages and doesn’t affect handlers.
-      </p>
       <ErrorBox error={list.error} retry={list.reload} />
       <Table words={['Listener', 'Token', 'State', 'Started']} numbers={[]}>
         {listeners.map(l => (
@@ -44,6 +41,10 @@ export function Listeners({ describe }: { describe: (l: Schemas['Listener']) => 
           </tr>
         ))}
       </Table>
+      <p class="hint">
+        Each listener is a running <code>inboxd listen</code>. It receives copies of messages and doesn’t affect
+        handlers.
+      </p>
     </section>
   )
 }
