@@ -74,6 +74,7 @@ func TestLogin(t *testing.T) {
 	d.expect(t, exitRefused, "inboxd handlers pause books --profile viewer", "Using profile viewer")
 	d.with("INBOXD_PROFILE=viewer").expect(t, exitRefused, "inboxd handlers pause books")
 	d.with("INBOXD_TOKEN="+reader).expect(t, exitRefused, "inboxd handlers pause books")
+	d.with("INBOXD_TOKEN="+reader).expect(t, 0, "inboxd sources list", "Using profile prod")
 	d.expect(t, exitUsage, "inboxd sources list --profile nope", "the profiles are prod, viewer")
 	d.expect(t, 0, "inboxd complete -- sources get s", "shop")
 

@@ -13,6 +13,7 @@
 //   - sources, handlers, settings, audit: what operators register, and the audit log of their changes
 //   - secrets, credentials, access_keys, tokens, signin, url_secret: encrypted and hashed values
 //   - snapshot, snapshot_rows, subscribers: each instance's in-memory copy of the sources and handlers
+//   - apply: change many sources and handlers in one transaction
 //   - handler_scope: check a token's access to a handler's unfinished deliveries
 //
 // What operators see and do:
@@ -21,6 +22,7 @@
 //   - browse_message, browse_lookup: read a message with its deliveries, by id or by key
 //   - browse_search, parked_causes: search by content, and parked deliveries grouped by cause
 //   - browse_timeline, browse_ledger, tail, tail_read: history and live events
+//   - listen, listen_read: the listeners of inboxd listen, and the messages that they read
 //   - delivery_actions, jobs, jobs_run: retry, replay or discard one delivery or many
 //   - jobs_missed, jobs_outcome: the messages that a handler has missed, and the results of a job's deliveries
 //   - quarantine, quarantine_accept, unregistered: refused requests, and requests to unknown paths

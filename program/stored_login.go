@@ -221,6 +221,8 @@ func (c *commandIO) useStoredLogin(k *kong.Context) error {
 		c.login, flags.login, flags.API = login, login, login.URL
 		if !hasToken {
 			token.Target.SetString(login.Token)
+		} else {
+			login.announce() // the user may expect this token to go to the default URL
 		}
 	case !hasToken && token.Tag.Has("needed"):
 		return missingToken()
