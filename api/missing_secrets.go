@@ -24,7 +24,7 @@ func checkEnteredParts(checker Checker, source *inbox.Source) error {
 		entered.SecretQueue = ""
 	}
 	all := []error{checker.CheckSource(&entered)}
-	if joined, ok := all[0].(interface{ Unwrap() []error }); ok { //nolint:errorlint // only the outermost is split
+	if joined, ok := all[0].(interface{ Unwrap() []error }); ok { // only the outermost is split
 		all = slices.Clone(joined.Unwrap())
 	}
 	return errors.Join(slices.DeleteFunc(all, func(err error) bool {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -24,7 +25,7 @@ func newDeveloper(t *testing.T) developer {
 
 // with returns the same developer with additional variables.
 func (d developer) with(variables ...string) developer {
-	d.env = append(d.env[:len(d.env):len(d.env)], variables...)
+	d.env = append(slices.Clip(d.env), variables...)
 	return d
 }
 

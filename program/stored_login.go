@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -201,7 +202,7 @@ func lacksToken(node *kong.Node, flag *kong.Flag) bool {
 // useStoredLogin completes the URL and the token of a command that uses the API.
 func (c *commandIO) useStoredLogin(k *kong.Context) error {
 	node := selected(k)
-	command, ok := node.Target.Addr().Interface().(interface{ connection() *apiFlags })
+	command, ok := reflect.TypeAssert[interface{ connection() *apiFlags }](node.Target.Addr())
 	if !ok {
 		return nil
 	}

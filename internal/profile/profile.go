@@ -149,7 +149,7 @@ func (s Store) write(path string, content []byte) error {
 	}
 	file, err := writeTemporary(filepath.Dir(path), content)
 	if err == nil {
-		defer os.Remove(file.Name())
+		defer func() { _ = os.Remove(file.Name()) }()
 		err = cmp.Or(file.Close(), os.Rename(file.Name(), path))
 	}
 	if err != nil {
