@@ -101,9 +101,9 @@ func EnterSecretsCommand(kind, name, fault string) string {
 	if !ok {
 		return ""
 	}
-	command := "inboxd " + kind + "s change " + name
+	words := []string{"inboxd", kind + "s", "change", name}
 	for field := range strings.SplitSeq(fields, ", ") {
-		command += " " + enteringFlags[field]
+		words = append(words, enteringFlags[field])
 	}
-	return command
+	return strings.Join(words, " ")
 }

@@ -87,8 +87,9 @@ func (cmd *listenCommand) Run(ctx context.Context, c *commandIO) error {
 	if since, waiting := sender.queue.oldest(); waiting {
 		fmt.Fprintf(c.err, "Some events were not delivered. To get them, start again with --since %s\n",
 			since.UTC().Format(time.RFC3339Nano))
-	} else if lost := poller.lostAt; !lost.IsZero() {
-		fmt.Fprintln(c.err, "The connection was down. To get the missed events, start again with --since", stamp(lost))
+	} else if poller.lost {
+		fmt.Fprintf(c.err, "The connection was down. To get the missed events, start again with --since %s\n",
+			poller.resumeAt.UTC().Format(time.RFC3339Nano))
 	}
 	return err
 }

@@ -43,8 +43,8 @@ type listenPoller struct {
 	api        *client.Client
 	registered bool // the server has a listener named request.Name, as far as the poller knows
 	cursor     string
-	answeredAt time.Time
-	lostAt     time.Time // the time of the last response before the connection failed; zero while connected
+	resumeAt   time.Time // a new listener that starts at this time misses no message after the cursor
+	lost       bool      // the latest poll has failed
 }
 
 // start creates the listener. Unlike run, it doesn't retry, so that a wrong URL or token fails immediately.
@@ -52,11 +52,13 @@ func (p *listenPoller) start(ctx context.Context) (created client.CreatedListene
 	if p.api, err = p.flags.connect(); err != nil {
 		return created, err
 	}
+	if p.resumeAt = time.Now(); p.request.Since != nil {
+		p.resumeAt = *p.request.Since
+	}
 	created, err = p.register(ctx)
 	if hasStatus(err, http.StatusNotFound) {
 		err = fmt.Errorf("the inboxd at %s doesn't support listeners; upgrade it", p.flags.API)
 	}
-	p.answeredAt = time.Now()
 	return created, err
 }
 
@@ -82,7 +84,7 @@ func (p *listenPoller) register(ctx context.Context) (client.CreatedListener, er
 // stop deletes the listener. If that fails, the listener expires by itself.
 func (p *listenPoller) stop(ctx context.Context) {
 	timeout := listenConnectTimeout
-	if !p.lostAt.IsZero() {
+	if p.lost {
 		timeout = 2 * time.Second // don't keep the user waiting for a server that is probably down
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
@@ -98,13 +100,13 @@ func (p *listenPoller) run(ctx context.Context) error {
 			return nil
 		}
 		if err == nil {
-			if !p.lostAt.IsZero() {
+			if p.lost {
 				p.output.connected(p.flags.API)
 			}
-			p.answeredAt, p.lostAt, delay, reported = time.Now(), time.Time{}, 0, ""
+			p.lost, delay, reported = false, 0, ""
 			continue
 		}
-		p.lostAt = p.answeredAt
+		p.lost = true
 		if !p.prepareRetry(err) {
 			return err
 		}
@@ -124,7 +126,7 @@ func (p *listenPoller) run(ctx context.Context) error {
 // poll makes one request. While the queue is full, it asks for no messages, and only checks the connection.
 func (p *listenPoller) poll(ctx context.Context) error {
 	limit, wait, silence := listenBatch, listenWait, listenSilence
-	if !p.lostAt.IsZero() {
+	if p.lost {
 		wait, silence = 0, listenConnectTimeout
 	}
 	if !p.queue.awaitRoom(ctx, wait) {
@@ -145,7 +147,9 @@ func (p *listenPoller) poll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.cursor = page.Cursor
+	if p.cursor = page.Cursor; len(page.Items) > 0 {
+		p.resumeAt = page.Items[len(page.Items)-1].ReceivedAt
+	}
 	p.queue.add(page.Items)
 	return nil
 }
@@ -174,7 +178,7 @@ func (p *listenPoller) prepareRetry(err error) bool {
 		p.registered = false
 	case hasStatus(err, http.StatusUnprocessableEntity) && p.registered:
 		p.output.notice("The server's database was restored or replaced, so events may be missing or repeated.")
-		p.registered, p.cursor, p.request.Since = false, "", new(p.answeredAt)
+		p.registered, p.cursor, p.request.Since = false, "", new(p.resumeAt)
 	case hasStatus(err, http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden,
 		http.StatusUnprocessableEntity):
 		return false
@@ -215,7 +219,7 @@ func readWatched[T any](
 			}
 		}
 	}()
-	response, err := call(ctx)
+	response, err := call(ctx) //nolint:bodyclose // client.Read closes it
 	if err == nil {
 		body.ReadCloser, response.Body = response.Body, body
 	}
