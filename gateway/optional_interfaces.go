@@ -1,6 +1,8 @@
 package gateway
 
 import (
+	"github.com/inboxd/inboxd/api"
+	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/ingest"
 	"github.com/inboxd/inboxd/outbox/tasks"
 	"github.com/inboxd/inboxd/postgres"
@@ -11,6 +13,11 @@ import (
 // The parts find these optional interfaces by type assertion. Without the checks below, a changed method signature
 // would still compile and silently turn the feature off.
 var (
+	_ api.RetryStore              = (*postgres.DB)(nil)
+	_ api.VariantNamer            = checker{}
+	_ doctor.VitalsStore          = (*postgres.DB)(nil)
+	_ doctor.ExposureStore        = (*postgres.DB)(nil)
+	_ doctor.ExposureStore        = instanceView{}
 	_ ingest.DifferentStore       = (*postgres.DB)(nil)
 	_ ingest.ChangeHolder         = (*postgres.Snapshots)(nil)
 	_ processor.TrialRequestStore = (*postgres.DB)(nil)
