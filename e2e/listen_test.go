@@ -185,6 +185,29 @@ func TestListenBesideProduction(t *testing.T) {
 	w.checkClean(t)
 }
 
+// TestListenAdvisesWhereToResume: the advice is the time of the last fetched message, not that of the last response. A
+// later time would skip a backlog that listen hasn't fetched yet.
+func TestListenAdvisesWhereToResume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	i := w.start(t)
+	registerShop(t, i)
+	postEvent(t, i, "earlier")
+	listens := startListen(t, i, i.token, newLocalService(t).address, "--since", "1h")
+	listens.await(t, "  shop  paid  200  ")
+	if err := i.stop(); err != nil {
+		t.Fatal(err)
+	}
+	listens.await(t, "Disconnected")
+	listens.cancel()
+	listens.wait()
+	_, since, _ := strings.Cut(listens.output.String(), "start again with --since ")
+	const skipped = `SELECT count(*) FROM inbox_message WHERE received_at <> $1::text::timestamptz`
+	if w.count(t, skipped, strings.TrimSpace(since)) != 0 {
+		t.Errorf("listen advises --since %s, want the time of its last message", since)
+	}
+}
+
 func TestListenRefusals(t *testing.T) {
 	t.Parallel()
 	_, i := shopAndBooks(t)
