@@ -52,7 +52,7 @@ func TestEvaluate(t *testing.T) {
 		`string(body.id) == "9007199254740993"`:    yes,
 		`body.unsigned == 18446744073709551615u`:   yes,
 		`body.huge > 1`:                            "a number in the body is too large",
-		`body.twice == 2`:                          "a value in the body is ambiguous: its name occurs twice",
+		`body.twice == 2`:                          "a value in the body is ambiguous: its name is there twice",
 		`body.twice == 2 || message_id == "evt_1"`: yes,
 
 		`"gift" in body.tags`: yes,
@@ -102,7 +102,7 @@ func TestEvaluateBodies(t *testing.T) {
 		"a=b":                      "the body isn't JSON",
 		`{"a": 1} {"a": 2}`:        "the body isn't JSON",
 		`{"a": 1,}`:                "the body isn't JSON",
-		"{\"a\": \"\xff\"}":        "a value in the body is ambiguous: it is not valid Unicode",
+		"{\"a\": \"\xff\"}":        "a value in the body is ambiguous: it is no valid text",
 		strings.Repeat("[", 1<<20): "the body isn't JSON",
 		`[1]`:                      "a value has the wrong type",
 		`{"a": 1}`:                 "",

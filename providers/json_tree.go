@@ -8,8 +8,8 @@ type Unclear string
 
 // The values of Unclear.
 const (
-	Twice  Unclear = "its name occurs twice"   // in one object
-	NoText Unclear = "it is not valid Unicode" // not UTF-8, or an unpaired surrogate
+	Twice  Unclear = "its name is there twice" // in one object
+	NoText Unclear = "it is no valid text"     // not UTF-8, or an unpaired surrogate
 )
 
 // ReadJSON parses a document into map[string]any, []any, string, bool, nil, Number and Unclear values. It reports
