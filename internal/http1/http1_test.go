@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -189,6 +190,11 @@ func TestStopped(t *testing.T) {
 	}
 }
 
+// socketPipe makes the transport keep a pipe as if it were a socket. It can't be reused, since that reads the socket.
+type socketPipe struct{ net.Conn }
+
+func (socketPipe) SyscallConn() (syscall.RawConn, error) { return struct{ syscall.RawConn }{}, nil }
+
 // TestIdle: idle connections beyond MaxIdle are closed immediately, and the others after IdleTime.
 func TestIdle(t *testing.T) {
 	t.Parallel()
@@ -208,7 +214,7 @@ func TestIdle(t *testing.T) {
 				_, _ = io.WriteString(server, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
 				_, _ = io.Copy(io.Discard, server) // until the client closes
 			}()
-			return client, nil
+			return socketPipe{client}, nil
 		}
 		send := func() {
 			if status, _, err := post(t.Context(), t, transport, "http://127.0.0.1:1", "{}"); status != http.StatusOK {
