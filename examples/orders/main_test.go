@@ -31,6 +31,9 @@ CREATE CONSTRAINT TRIGGER trouble AFTER INSERT ON outbox_task DEFERRABLE INITIAL
 
 // Each process is killed while orders are paid, and transactions end late or not at all. The books balance.
 func TestKilledInTurn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("-short skips system tests")
+	}
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*patience) // with the race detector, on a busy machine
 	defer cancel()
