@@ -37,6 +37,7 @@ func TestMain(m *testing.M) {
 // addresses from this test.
 func TestPages(t *testing.T) {
 	if testing.Short() {
+		// The quick loop omits slow tests. CI runs without -short.
 		t.Skip("-short starts no browser")
 	}
 	t.Parallel()

@@ -89,6 +89,7 @@ cd /; complete -C 'inboxd sources create x --secret-file et'`,
 			t.Parallel()
 			path, err := exec.LookPath(shell)
 			if errors.Is(err, exec.ErrNotFound) && os.Getenv("CI") == "" {
+				// Developers need not install every shell. In CI a missing one fails the test.
 				t.Skip("there is no " + shell)
 			}
 			dir := t.TempDir()

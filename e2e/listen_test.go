@@ -305,6 +305,7 @@ type tmux struct {
 func startTmux(t *testing.T, d developer, command string) tmux {
 	t.Helper()
 	if _, err := exec.LookPath("tmux"); err != nil && os.Getenv("CI") == "" {
+		// Developers need not install tmux. In CI a missing one fails the test.
 		t.Skip("tmux isn't installed")
 	}
 	dir, err := os.MkdirTemp("", "tmux") //nolint:usetesting // a socket's path must be short

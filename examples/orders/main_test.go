@@ -32,6 +32,7 @@ CREATE CONSTRAINT TRIGGER trouble AFTER INSERT ON outbox_task DEFERRABLE INITIAL
 // Each process is killed while orders are paid, and transactions end late or not at all. The books balance.
 func TestKilledInTurn(t *testing.T) {
 	if testing.Short() {
+		// The quick loop omits slow tests. CI runs without -short.
 		t.Skip("-short skips system tests")
 	}
 	t.Parallel()

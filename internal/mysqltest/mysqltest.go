@@ -56,6 +56,7 @@ type DB struct {
 func (s Server) New(t testing.TB) *DB {
 	t.Helper()
 	if testing.Short() {
+		// The quick loop omits slow tests. CI runs without -short.
 		t.Skip("-short starts no " + s.Name)
 	}
 	server, err := s.start()
