@@ -2430,6 +2430,12 @@ components:
         retries: {type: string, description: The vendor's retry schedule.}
         pitfalls: {type: array, items: {type: string}}
         sources: {type: array, items: {type: string}, description: The references on which these notes are based.}
+        checked:
+          type: string
+          description: |
+            The day, as YYYY-MM-DD, on which the sheet was read against all notifications that the vendor documents.
+            Absent if it has never been checked in this way.
+        checked_against: {type: array, items: {type: string}, description: The documents and libraries that were read.}
     UnregisteredPath:
       type: object
       required: [path, reason, requests, first_at, last_at, likely, method, client, user_agent]
@@ -4232,6 +4238,9 @@ components:
           description: |
             The number of an earlier message with the same provider id but a different body. If this is set,
             `message_id` has a suffix.
+        query:
+          type: string
+          description: The request's query, without its credentials and signatures. Absent if the request had none.
         headers:
           type: array
           description: |
@@ -4253,6 +4262,7 @@ components:
         id_derived: {type: boolean}
         fetched_from: {type: string}
         different_from: {type: string}
+        query: {type: string}
         headers: {type: array, items: {$ref: "#/components/schemas/Header"}}
         deliveries: {type: array, items: {$ref: "#/components/schemas/Delivery"}}
     Header:

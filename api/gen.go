@@ -2579,6 +2579,9 @@ type MessageDetail struct {
 	// sheet specifies.
 	IDDerived bool    `json:"id_derived"`
 	Message   Message `json:"message"`
+
+	// Query The request's query, without its credentials and signatures. Absent if the request had none.
+	Query *string `json:"query,omitempty"`
 }
 
 // MessageHead The fields of `MessageDetail`, without the body.
@@ -2589,6 +2592,7 @@ type MessageHead struct {
 	Headers       []Header   `json:"headers"`
 	IDDerived     bool       `json:"id_derived"`
 	Message       Message    `json:"message"`
+	Query         *string    `json:"query,omitempty"`
 }
 
 // MessageList defines model for MessageList.
@@ -3376,8 +3380,15 @@ type ProviderEvents struct {
 
 // ProviderFacts Notes on the vendor.
 type ProviderFacts struct {
-	Category string   `json:"category"`
-	Pitfalls []string `json:"pitfalls,omitempty"`
+	Category string `json:"category"`
+
+	// Checked The day, as YYYY-MM-DD, on which the sheet was read against all notifications that the vendor documents.
+	// Absent if it has never been checked in this way.
+	Checked *string `json:"checked,omitempty"`
+
+	// CheckedAgainst The documents and libraries that were read.
+	CheckedAgainst []string `json:"checked_against,omitempty"`
+	Pitfalls       []string `json:"pitfalls,omitempty"`
 
 	// Retries The vendor's retry schedule.
 	Retries *string `json:"retries,omitempty"`

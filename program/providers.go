@@ -121,6 +121,7 @@ func (cmd *providersShow) Run(c *commandIO) error {
 		fmt.Fprintln(w)
 		for _, fact := range [][2]string{
 			{"Timeout", p.Facts.Timeout}, {"Retries", p.Facts.Retries}, {"Checked against vendor", p.Facts.Sure},
+			{"All notifications checked", checkedText(p.Facts)},
 		} {
 			if fact[1] != "" {
 				fmt.Fprintf(w, "%s\t%s\n", fact[0], fact[1])
@@ -131,6 +132,14 @@ func (cmd *providersShow) Run(c *commandIO) error {
 		}
 		showEventList(w, p.Events)
 	})
+}
+
+// checkedText says when the sheet was read against all of the vendor's notifications, or "" if it never was.
+func checkedText(facts providers.Facts) string {
+	if facts.Checked == "" {
+		return ""
+	}
+	return "on " + facts.Checked + ", against " + strings.Join(facts.CheckedAgainst, "; ")
 }
 
 type providersCheck struct {

@@ -116,8 +116,8 @@ func Load(folder string) (*Catalog, error) {
 	return c, nil
 }
 
-// Check returns all mistakes in a sheet file. If the sheet has a sample, Check signs and verifies it with each
-// variant.
+// Check returns all mistakes in a sheet file. If the sheet has a sample, Check signs and verifies it and the ping with
+// each variant.
 func Check(file string) error {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -138,8 +138,14 @@ func Check(file string) error {
 			return err
 		}
 		v, err := c.Configure(source)
+		draft := Draft{Path: "/in/mock", URL: "https://mock.example/in/mock", Now: time.Now()}
 		if err == nil {
-			_, err = v.Sign(Draft{Path: "/in/mock", URL: "https://mock.example/in/mock", Now: time.Now()})
+			_, err = v.Sign(draft)
+		}
+		if err == nil && variant.ping.body != "" {
+			if _, err = v.signDraft(&v.spec.ping, draft); err != nil {
+				err = fmt.Errorf("ping: %w", err)
+			}
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: a mock of variant %q: %w", file, name, err))
@@ -196,7 +202,9 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 	}
 	s := &sheet{variants: map[string]spec{}}
 	common := spec{
-		answer: Answer{Status: 200}, payload: payloadSpec{encoding: "plain", format: "json"}, sample: sampleSpec{contentType: "application/json"},
+		answer: Answer{Status: 200}, payload: payloadSpec{encoding: "plain", format: "json"},
+		sample: sampleSpec{contentType: "application/json"},
+		ping:   sampleSpec{contentType: "application/json", messageType: "inboxd.ping"},
 	}
 	var variants node
 	r := &reader{}

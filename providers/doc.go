@@ -79,7 +79,9 @@
 //
 //	name, about       the provider's name, and one or two lines on how an operator sets it up
 //	facts             shown in docs/providers.md: vendor, timeout, retries, pitfalls, sources,
-//	                  category (payment, subscription, logistics, platform, generic), sure (verified, partly, unverified)
+//	                  category (payment, subscription, logistics, platform, generic), sure (verified, partly, unverified),
+//	                  checked (date and against: when the sheet was read against all of the vendor's notifications, and
+//	                  the documents and libraries that were read)
 //	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
 //	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced
 //	default           the variant of a source that names none. A source has exactly one variant; no other is tried
@@ -155,6 +157,9 @@
 //	                  $id, $type, $time (RFC 3339), $beijing, $unix, $unix_ms, $path, $config.name; $payload,
 //	                  $signature and $sealed in a body; the body's $sha256 in query and opened. objects is a list of
 //	                  types (globs) and object; the first match replaces $object in a body
+//	ping              the request that tests a handler with as_provider, with the keys of sample. It is signed, so it
+//	                  must be the vendor's own test event, or report nothing that an app could act on. Its
+//	                  message_type is inboxd.ping by default
 //	events            the vendor's list of past events, which Catalog.EventList reads. docs/sheets.md lists its keys
 //	                  and places. Neither a variant nor a source's settings can change it
 //

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Provider describes a sheet for operators.
@@ -57,6 +58,11 @@ type Facts struct {
 	Retries  string   `json:"retries,omitempty"` // when the vendor retries, and when it gives up
 	Pitfalls []string `json:"pitfalls,omitempty"`
 	Sources  []string `json:"sources,omitempty"` // where the facts come from
+
+	// Checked is the day, as YYYY-MM-DD, on which the sheet was read against all notifications that the vendor
+	// documents, and CheckedAgainst is what was read. Both are empty if the sheet has never been checked in this way.
+	Checked        string   `json:"checked,omitempty"`
+	CheckedAgainst []string `json:"checked_against,omitempty"`
 }
 
 func (f *Facts) members(r *reader) map[string]func(node) {
@@ -68,6 +74,12 @@ func (f *Facts) members(r *reader) map[string]func(node) {
 		"retries":  r.text(&f.Retries),
 		"pitfalls": r.texts(&f.Pitfalls),
 		"sources":  r.texts(&f.Sources),
+		"checked": func(n node) {
+			r.object(n, map[string]func(node){"date": r.text(&f.Checked), "against": r.texts(&f.CheckedAgainst)})
+			if _, err := time.Parse(time.DateOnly, f.Checked); err != nil || len(f.CheckedAgainst) == 0 {
+				r.fail(n, "needs a date as YYYY-MM-DD, and under against a list of what was read")
+			}
+		},
 	}
 }
 

@@ -35,7 +35,7 @@ type Draft struct {
 // Sign creates a request as the provider would send it, signed with the source's first secret. Verify accepts the
 // request unless d.Forge is set.
 func (v *Verifier) Sign(d Draft) (*Request, error) {
-	r, err := v.signDraft(d)
+	r, err := v.signDraft(&v.spec.sample, d)
 	if err != nil && d.Body != nil && strings.Contains(v.spec.sample.contentType, "json") {
 		// Invalid JSON would otherwise be reported as a missing field.
 		text := saved.Text(d.Body)
@@ -47,8 +47,8 @@ func (v *Verifier) Sign(d Draft) (*Request, error) {
 	return r, err
 }
 
-func (v *Verifier) signDraft(d Draft) (*Request, error) {
-	r, opened := v.fillSample(d)
+func (v *Verifier) signDraft(sample *sampleSpec, d Draft) (*Request, error) {
+	r, opened := v.fillSample(sample, d)
 	if v.scheme == nil {
 		if d.Forge {
 			return nil, errors.New("the source verifies nothing: there is nothing to forge")
@@ -69,8 +69,7 @@ func (v *Verifier) signDraft(d Draft) (*Request, error) {
 const signatureMark = "$signature"
 
 // fillSample fills in the sample. opened is the document that the scheme must sign or encrypt.
-func (v *Verifier) fillSample(d Draft) (r *Request, opened []byte) {
-	sample := &v.spec.sample
+func (v *Verifier) fillSample(sample *sampleSpec, d Draft) (r *Request, opened []byte) {
 	id, kind := d.MessageID, d.MessageType
 	if id == "" {
 		id = rand.Text()

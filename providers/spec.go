@@ -27,6 +27,7 @@ type spec struct {
 	refused   *Answer
 	bodyLimit int // bytes; 0 if the vendor's bodies aren't large
 	sample    sampleSpec
+	ping      sampleSpec // an event that no app acts on; its body is "" if the sheet has none
 
 	warnings       []string // how messages can be forged or missed, and how to prevent it
 	unsignedPlaces []string // declared unsigned places that ids, types or keys depend on
@@ -69,6 +70,7 @@ func (s *spec) members(r *reader) map[string]func(node) {
 		"answer":     func(n node) { r.object(n, s.answerMembers(r)) },
 		"body_limit": r.number(&s.bodyLimit, 1, maxBodyLimit),
 		"sample":     func(n node) { r.object(n, s.sample.members(r)) },
+		"ping":       func(n node) { r.object(n, s.ping.members(r)) },
 	}
 	members["warnings"] = r.texts(&s.warnings)
 	members["unsigned_places"] = r.placeNames(&s.unsignedPlaces, declarablePlaces)
