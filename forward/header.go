@@ -28,6 +28,7 @@ const (
 	headerReplay           = "Inbox-Replay"
 	headerLate             = "Inbox-Late"
 	headerFetched          = "Inbox-Fetched"
+	headerQuery            = "Inbox-Query"
 	headerTest             = "Inbox-Test"
 	headerTombstone        = "Inbox-Tombstone"
 	headerTraceparent      = "Traceparent"
@@ -36,7 +37,7 @@ const (
 	ownPrefix      = "Inbox-"
 	originalPrefix = "Inbox-Original-"
 
-	maxOwnHeaders = 17 // the maximum number of inboxd's own headers in a request
+	maxOwnHeaders = 18 // the maximum number of inboxd's own headers in a request
 )
 
 // renamedHeaders maps the name of a provider's header to the name under which it is forwarded. An empty name drops the
@@ -188,6 +189,7 @@ func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracest
 			f.add(name, value)
 		}
 	}
+	f.addNonEmpty(headerQuery, headers.Query())
 	if headers.IsTombstone() {
 		f.add(headerTombstone, "1")
 	}

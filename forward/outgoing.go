@@ -76,6 +76,9 @@ func (f *Forwarder) withBody(m *inbox.Message, source *inbox.Source, body []byte
 	}
 	out := *m
 	out.Body, out.ContentType, out.Headers = body, "application/json", nil
+	if query := m.Headers.Query(); query != "" {
+		out.Headers = inbox.NewHeaders(inbox.Notes{Query: query}, nil, nil)
+	}
 	for name, value := range m.Headers.All() {
 		if !drop(name) {
 			out.Headers = out.Headers.Append(name, value)

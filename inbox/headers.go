@@ -22,6 +22,7 @@ const (
 	noteDifferent   = ":different"    // the stored message that had this message's id and a different body
 	noteContentType = ":content-type" // the original Content-Type, if it isn't valid UTF-8 for a text column
 	noteDerived     = ":derived"      // "message_id", if the provider sent no usable id
+	noteQuery       = ":query"        // the request's query, still escaped, without its credentials
 	noteSecret      = ":secret"       // the id of the secret that verified the message
 	noteTombstone   = ":tombstone"    // "1" if the body is null
 	noteOriginal    = ":original"     // a queue message as its producer wrote it; see QueueOriginal
@@ -34,6 +35,7 @@ type Notes struct {
 	ContentType string // as received; stored as a note only if it isn't valid UTF-8
 	Derived     bool   // the message's id was derived from the request
 	SecretID    string // the id of the secret that verified the request; "" if none did
+	Query       string // see Headers.Query
 }
 
 // NewHeaders encodes the notes, followed by the request headers for which isKept returns true, sorted by name.
@@ -66,6 +68,9 @@ func (n Notes) appendTo(h Headers) Headers {
 	}
 	if n.Derived {
 		h = h.Append(noteDerived, "message_id")
+	}
+	if n.Query != "" {
+		h = h.Append(noteQuery, n.Query)
 	}
 	if n.SecretID != "" {
 		h = h.Append(noteSecret, n.SecretID)
@@ -128,6 +133,10 @@ func (h Headers) shownNotes() Headers {
 
 // SecretID returns the id of the secret that verified the message, or "" if it is unknown.
 func (h Headers) SecretID() string { return h.note(noteSecret) }
+
+// Query returns the query of the message's request as it was sent, without its credentials and signatures. It has no
+// leading "?".
+func (h Headers) Query() string { return h.note(noteQuery) }
 
 // IsDerived reports whether inboxd derived the message's id from the request.
 func (h Headers) IsDerived() bool { return h.note(noteDerived) != "" }
