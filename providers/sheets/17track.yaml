@@ -35,3 +35,7 @@ sample:
     {"event": "$type", "data": {"number": "RR$idCN", "carrier": 3011, "tag": "order-1001", "track_info": {
       "latest_status": {"status": "Delivered", "sub_status": "Delivered_Other"},
       "latest_event": {"time_utc": "$time", "description": "Delivered", "location": "BERLIN"}}}}
+
+ping:
+  body: |-
+    {"event": "$type", "data": {}}

@@ -54,3 +54,7 @@ sample:
   body: |-
     {"ts": $unix, "event": "$type", "event_id": "$id", "is_tracking_first_tag": true, "msg": {"id": "sample", "slug": "fedex",
      "tracking_number": "111111111111", "tag": "Delivered", "subtag": "Delivered_001", "updated_at": "$time"}}
+
+ping:
+  body: |-
+    {"ts": $unix, "event": "$type", "event_type": "$type", "event_id": "$id", "msg": {}, "data": {}}

@@ -33,3 +33,8 @@ sample:
   payload: |-
     {"mailNo": "LP$id", "status": "SIGN", "time": "$beijing"}
   body: msg_type=$type&logistic_provider_id=SAMPLE&data_digest=$signature&logistics_interface=$payload
+
+ping:
+  content_type: application/x-www-form-urlencoded
+  payload: "{}"
+  body: msg_type=$type&msg_id=$id&data_digest=$signature&logistics_interface=$payload

@@ -24,6 +24,8 @@ variants:
       - {value: "{header:X-Path}", equals: "{path}"}
     sample:
       headers: {X-Path: $path}
+    ping:
+      headers: {X-Path: $path}
 default: v1
 
 signature:
@@ -78,3 +80,8 @@ sample:
      "previous_attributes": {"status": "in_transit"},
      "result": {"id": "trk_$id", "object": "Tracker", "mode": "test", "carrier": "USPS",
       "tracking_code": "EZ4000000004", "status": "delivered", "weight": 16.0, "updated_at": "$time"}}
+
+ping:
+  body: |-
+    {"id": "evt_$id", "object": "Event", "mode": "test", "description": "$type", "created_at": "$time",
+     "updated_at": "$time", "status": "pending", "previous_attributes": {}, "result": {}}

@@ -53,6 +53,7 @@ biz_key:
     {json:output.completeTrackResults[0].trackResults[0].scanEvents[0].date}"
 event_time: {from: "{json:output.completeTrackResults[0].trackResults[0].scanEvents[0].date}", unit: date}
 
+# There is no ping: a body has no type, so an app reads every request as a tracking update.
 sample:
   body: |-
     {"transactionId": "$id", "output": {"completeTrackResults": [{"trackingNumber": "$id", "trackResults": [{

@@ -27,6 +27,10 @@ variants:
     signed: "{form:param}{secret}"
     sample:
       body: sign=$signature&param=$payload
+    ping:
+      content_type: application/x-www-form-urlencoded
+      payload: '{"status": "$type", "message": "", "lastResult": {"data": []}}'
+      body: sign=$signature&param=$payload
   url-token:
     secrets:
       url_token: a long random token that you choose and append to the URL as ?token=…

@@ -43,3 +43,9 @@ sample:
   body: |-
     {"taskId": "$id", "workerId": "sample", "actionContext": null, "triggerId": 3, "triggerName": "$type", "time": $unix_ms,
      "data": {"task": {"id": "$id", "state": 3, "notes": "Sample"}}}
+
+# An app may read a missing triggerId as 0, which is taskStarted.
+ping:
+  body: |-
+    {"triggerId": -1, "triggerName": "$type", "time": $unix_ms, "taskId": null, "workerId": null, "adminId": null,
+     "actionContext": null, "data": {}}

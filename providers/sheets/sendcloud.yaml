@@ -38,3 +38,7 @@ sample:
   body: |-
     {"action": "$type", "timestamp": $unix_ms, "carrier_status_change_timestamp": $unix_ms, "parcel": {"id": "$id",
      "tracking_number": "3SYZXG132912330", "order_number": "1001", "status": {"id": 11, "message": "Delivered"}}}
+
+ping:
+  body: |-
+    {"action": "$type", "timestamp": $unix_ms}

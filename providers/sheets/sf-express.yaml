@@ -54,6 +54,10 @@ variants:
       payload: |-
         {"WaybillRoute": [{"id": "$id", "mailno": "SF1011603494291", "acceptTime": "$beijing", "opCode": "80"}]}
       body: partnerID=SAMPLE&serviceCode=$type&timestamp=$unix_ms&msgDigest=$signature&msgData=$payload
+    ping:
+      content_type: application/x-www-form-urlencoded
+      payload: '{"WaybillRoute": []}'
+      body: serviceCode=$type&requestID=$id&timestamp=$unix_ms&msgDigest=$signature&msgData=$payload
 default: url-token
 
 secrets:

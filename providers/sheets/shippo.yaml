@@ -29,6 +29,8 @@ variants:
       encoding: hex
     signed: "{pair:t}.{body}"
     timestamp: {in: "pair:t", unit: s, tolerance: 5m}
+    ping:
+      body: '{"event": "$type", "test": true, "metadata": "$id", "data": {}}'
   url-token:
     secrets:
       url_token: a long random token that you choose and append to the URL as ?token=…

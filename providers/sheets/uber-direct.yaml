@@ -43,3 +43,7 @@ sample:
   body: |-
     {"id": "evt_$id", "kind": "$type", "delivery_id": "del_sample", "status": "delivered", "created": "$time", "updated": "$time",
      "live_mode": false, "data": {"id": "del_sample", "external_id": "1001", "status": "delivered"}}
+
+ping:
+  body: |-
+    {"id": "evt_$id", "kind": "$type", "created": "$time", "live_mode": false, "data": {}}

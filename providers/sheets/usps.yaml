@@ -52,3 +52,8 @@ sample:
        "eventCity": "DETROIT", "eventState": "MI", "eventZIPCode": "48201"}]}
   body: |-
     {"subscriptionId": "sample", "subscriptionType": "TRACKING", "timestamp": "$time", "payload": "$payload"}
+
+ping:
+  payload: "{}"
+  body: |-
+    {"subscriptionId": "$id", "subscriptionType": "$type", "timestamp": "$time", "payload": "$payload"}
