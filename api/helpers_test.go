@@ -91,6 +91,12 @@ func newKeys(t *testing.T) *seal.Keyring {
 
 func newGateway(t *testing.T) *gateway {
 	t.Helper()
+	return newGatewayWithSheets(t, "")
+}
+
+// newGatewayWithSheets also loads the sheets in a folder.
+func newGatewayWithSheets(t *testing.T, folder string) *gateway {
+	t.Helper()
 	database := pgtest.New(t).URL
 	db, err := postgres.Open(t.Context(), database, 4, postgres.WithSecrets(postgres.Secrets{Keys: newKeys(t)}))
 	if err != nil {
@@ -102,7 +108,7 @@ func newGateway(t *testing.T) *gateway {
 		t.Fatal(err)
 	}
 	t.Cleanup(pool.Close)
-	catalog, err := providers.Embedded()
+	catalog, err := providers.Load(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,6 +121,9 @@ func newGateway(t *testing.T) *gateway {
 	g.handler = api.New(api.Config{
 		Store: db, Checker: checker{catalog}, Changed: func(context.Context) { g.changed++ }, Ready: func() { g.ready++ },
 		Listeners: &api.ListenerConfig{Store: db}, Gaps: &api.GapConfig{Store: db},
+		Transact: func(ctx context.Context, work func(api.ApplyStore) error) error {
+			return db.Apply(ctx, func(tx postgres.ApplyTx) error { return work(tx) })
+		},
 		Examine: func(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 			return doctor.Examine(ctx, db, nil, within)
 		},

@@ -45,7 +45,7 @@ func (s *server) variantOf(source *inbox.Source) providers.Variant {
 func (s *server) changeVariant(source, before *inbox.Source, chosen bool) {
 	switch {
 	case source.Provider != before.Provider:
-		if !chosen && before.Variant == s.defaultVariant(before.Provider) {
+		if !chosen && s.hasStoredDefault(before) {
 			source.Variant = ""
 		}
 		s.setDefaultVariant(source)
@@ -57,10 +57,28 @@ func (s *server) changeVariant(source, before *inbox.Source, chosen bool) {
 	}
 }
 
-// isFormerDefault reports whether a source uses the same variant as stored sources that have no variant, while the
-// default for new sources is a different variant.
+// isFormerDefault reports whether a source may have got its variant by naming none, now or when the default was
+// another one, in a sheet whose default has changed.
 func (s *server) isFormerDefault(source *inbox.Source) bool {
+	return s.hasStoredDefault(source) || s.defaultVariant(source.Provider) != "" && s.hasUnnamedVariant(source)
+}
+
+// hasUnnamedVariant reports whether a source uses the same variant as stored sources that have no variant.
+func (s *server) hasUnnamedVariant(source *inbox.Source) bool {
 	name := s.variantOf(source).Name
-	return name != "" && name == s.variantOf(&inbox.Source{Provider: source.Provider}).Name &&
-		s.defaultVariant(source.Provider) != ""
+	return name != "" && name == s.variantOf(&inbox.Source{Provider: source.Provider}).Name
+}
+
+// hasStoredDefault reports whether a source's variant is one that setDefaultVariant stores or used to store: the
+// default, or a variant that the default replaces, directly or through others.
+func (s *server) hasStoredDefault(source *inbox.Source) bool {
+	current := s.defaultVariant(source.Provider)
+	if current == "" || source.Variant != current && s.hasUnnamedVariant(source) {
+		return false
+	}
+	name := source.Variant
+	for name != "" && name != current {
+		name = s.variantOf(&inbox.Source{Provider: source.Provider, Variant: name}).ReplacedBy
+	}
+	return name == current
 }

@@ -1,6 +1,9 @@
 package api_test
 
 import (
+	"cmp"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -70,5 +73,64 @@ func TestNamedVariantStays(t *testing.T) {
 		check(tt.old, g.must(t, 200, "PATCH", path, `{"provider": "`+tt.provider+`", "variant": ""}`))
 		check(tt.safe, g.must(t, 200, "PATCH", path, `{"variant": "`+tt.safe+`"}`))
 		check(tt.old, g.must(t, 200, "PATCH", path, `{"variant": "`+tt.old+`"}`))
+	}
+}
+
+// tillSheet had no variants at first. Its default has changed three times since.
+const tillSheet = `
+name: till
+about: Enter the key.
+secrets: {key: the key}
+signature: {scheme: hmac, algorithm: sha256, key: utf8, in: "header:X-Signature", encoding: hex}
+signed: "{body}"
+message_id: "{json:id}"
+variants:
+  first: {}
+  second: {replaces: first, message_id: "{json:second}"}
+  third: {replaces: second, message_id: "{json:third}"}
+  fourth: {replaces: third, message_id: "{json:fourth}"}
+  other: {signature: {in: "header:X-Other"}}
+default: fourth
+unnamed: first
+`
+
+// A source keeps the variant that it got as a default, however often the default has changed since.
+func TestFormerDefaultStays(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "till.yaml"), []byte(tillSheet), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	g := newGatewayWithSheets(t, folder)
+	for _, tt := range []struct{ stored, want string }{
+		{"", ""}, {"first", "first"}, {"second", "second"}, {"third", "third"}, {"fourth", "fourth"},
+		{"other", "fourth"},
+	} {
+		for _, way := range []string{"update", "apply", "move"} {
+			name, want := way+"-"+cmp.Or(tt.stored, "unnamed"), tt.want
+			if err := g.DB.CreateSource(t.Context(), operator, &inbox.Source{
+				Name: name, Provider: "till", Variant: tt.stored, Settings: []byte("{}"),
+				Secrets: []inbox.Secret{"s"}, Enabled: true, Retention: inbox.DefaultRetention,
+			}); err != nil {
+				t.Fatal(err)
+			}
+			path := "/api/v1/sources/" + name
+			switch {
+			case way == "update":
+				g.must(t, 200, "PATCH", path, `{"variant": ""}`)
+			case way == "apply":
+				g.must(t, 200, "POST", "/api/v1/apply",
+					`{"owner": "test", "sources": [{"name": "`+name+`", "provider": "till"}]}`)
+			case tt.stored == "first" || tt.stored == "other": // an operator chose these, and Slack lacks them
+				g.must(t, 422, "PATCH", path, `{"provider": "slack"}`)
+				want = tt.stored
+			default:
+				g.must(t, 200, "PATCH", path, `{"provider": "slack"}`)
+				want = ""
+			}
+			if got := into[api.Source](t, g.must(t, 200, "GET", path, "")); got.Variant != want {
+				t.Errorf("%s has the variant %q, want %q", name, got.Variant, want)
+			}
+		}
 	}
 }

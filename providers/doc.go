@@ -83,7 +83,8 @@
 //	                  checked (date and against: when the sheet was read against all of the vendor's notifications, and
 //	                  the documents and libraries that were read)
 //	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
-//	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced
+//	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced.
+//	                  A new default must replace the former one, so that an update without a variant keeps that one
 //	default           the variant of a source that names none. A source has exactly one variant; no other is tried
 //	unnamed           the variant of sources that were stored without one while the default was different. It keeps
 //	                  the ids and types that their handlers know
