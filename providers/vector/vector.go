@@ -42,6 +42,8 @@ type Vector struct {
 	Items   []Item            `json:"expect_items"`
 	Time    *time.Time        `json:"expect_event_time"` // for a single message; nil is not checked
 	Answer  *ExpectedResponse `json:"expect_response"`
+	// OrderingKey is that of the first message; nil is not checked.
+	OrderingKey *string `json:"expect_ordering_key"`
 }
 
 // Item is a message that a request contains.
@@ -93,9 +95,15 @@ func (v *Vector) Check(catalog *providers.Catalog) error {
 	}
 	// The keys in the config determine the variant.
 	err := v.check(catalog, provider, append([]string{provider.Default}, provider.VariantNames()...))
-	if err != nil && provider.Unnamed != "" && v.Expect == "accept" {
-		// The vector may have been written when the sheet had a different default variant.
-		return v.check(catalog, provider, []string{provider.Unnamed})
+	if err == nil || v.Expect != "accept" {
+		return err
+	}
+	// The vector may have been written when the sheet had a different default variant.
+	for _, former := range provider.Variants {
+		if (former.ReplacedBy != "" || former.Name != "" && former.Name == provider.Unnamed) &&
+			v.check(catalog, provider, []string{former.Name}) == nil {
+			return nil
+		}
 	}
 	return err
 }
@@ -176,6 +184,9 @@ func (v *Vector) checkItems(items []providers.Item) error {
 	}
 	if v.Time != nil && !items[0].EventTime.Equal(*v.Time) {
 		return fmt.Errorf("the event time is %v, want %v", items[0].EventTime, *v.Time)
+	}
+	if v.OrderingKey != nil && items[0].OrderingKey != *v.OrderingKey {
+		return fmt.Errorf("the ordering key is %q, want %q", items[0].OrderingKey, *v.OrderingKey)
 	}
 	return nil
 }
