@@ -77,6 +77,13 @@ variants:
           "amount": {"currency": "EUR", "value": 4200}, "eventCode": "$type", "eventDate": "$time",
           "merchantAccountCode": "SampleShop", "merchantReference": "order-1001", "paymentMethod": "visa",
           "pspReference": "$id", "reason": "", "success": "true"}}]}
+    # Adyen's libraries need an amount to compute the signature.
+    ping:
+      body: |-
+        {"live": "false", "notificationItems": [{"NotificationRequestItem": {
+          "additionalData": {"hmacSignature": "$signature"},
+          "amount": {"currency": "EUR", "value": 0}, "eventCode": "$type", "eventDate": "$time",
+          "merchantAccountCode": "inboxd", "merchantReference": "", "pspReference": "$id", "success": "false"}}]}
   platform:
     signature:
       in: header:HmacSignature
@@ -89,6 +96,9 @@ variants:
       message_type: balancePlatform.accountHolder.updated
       body: |-
         {"type": "$type", "environment": "test", "timestamp": "$time", "data": {"id": "$id", "balancePlatform": "Sample"}}
+    ping:
+      body: |-
+        {"type": "$type", "environment": "test", "timestamp": "$time", "data": {}}
 default: standard
 
 secrets:

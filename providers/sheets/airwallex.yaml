@@ -43,3 +43,7 @@ sample:
     {"id": "evt_$id", "name": "$type", "account_id": "acct_sample", "version": "2024-02-22", "created_at": "$time",
      "data": {"object": {"id": "int_sample", "merchant_order_id": "1001", "amount": 42.00, "currency": "EUR",
       "status": "SUCCEEDED"}}}
+
+ping:
+  body: |-
+    {"id": "evt_$id", "name": "$type", "created_at": "$time", "data": {"object": {}}}

@@ -42,3 +42,7 @@ sample:
      "webhookId": "849eb87e-078a-4169-a34b-c0bded5019a8",
      "payload": {"responseCode": 1, "authCode": "SAMPLE", "avsResponse": "Y", "authAmount": 42.00,
       "invoiceNumber": "1001", "entityName": "transaction", "id": "$unix"}}
+
+ping:
+  body: |-
+    {"notificationId": "$id", "eventType": "$type", "eventDate": "$time", "payload": {}}

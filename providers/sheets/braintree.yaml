@@ -60,3 +60,15 @@ sample:
       <subject><subscription><id>$id</id><status>Active</status><price>42.00</price><plan-id>monthly</plan-id></subscription></subject>
     </notification>
   body: bt_signature=$signature&bt_payload=$payload
+
+# The Control Panel's "Check URL" sends this notification.
+ping:
+  message_type: check
+  content_type: application/x-www-form-urlencoded
+  payload: |
+    <notification>
+      <timestamp type="datetime">$time</timestamp>
+      <kind>$type</kind>
+      <subject><check type="boolean">true</check></subject>
+    </notification>
+  body: bt_signature=$signature&bt_payload=$payload

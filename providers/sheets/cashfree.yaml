@@ -58,3 +58,8 @@ sample:
       "customer_details": {"customer_id": "sample", "customer_email": "buyer@example.com",
        "customer_phone": "9999999999"}},
      "event_time": "$time", "type": "$type"}
+
+ping:
+  headers: {x-webhook-version: "2025-01-01", x-webhook-attempt: "1"}
+  body: |-
+    {"data": {}, "event_time": "$time", "type": "$type"}

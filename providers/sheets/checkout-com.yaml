@@ -24,6 +24,9 @@ variants:
       in: header:Cko-Signature
       encoding: hex
     signed: "{body}"
+    ping:
+      body: |-
+        {"id": "evt_$id", "type": "$type", "version": "1.0.0", "created_on": "$time", "data": {}}
   authorization:
     secrets:
       authorization_value: the whole value of the Authorization header, as it was entered for the webhook

@@ -46,6 +46,9 @@ variants:
       body: |-
         {"webhook_id": "wbk_$id", "timestamp": $unix_ms, "type": "$type", "data": {"id": "chg_$id", "reference": "order-1001",
          "amount": 4200, "currency": "NGN", "status": "succeeded", "customer": {"id": "cus_sample", "email": "buyer@example.com"}}}
+    ping:
+      body: |-
+        {"webhook_id": "wbk_$id", "timestamp": $unix_ms, "type": "$type", "data": {}}
 
 secrets:
   secret: the secret hash of the webhook settings

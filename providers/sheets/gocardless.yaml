@@ -68,3 +68,9 @@ sample:
       "links": {"payment": "PM$id"}, "metadata": {"order": "1001"},
       "details": {"origin": "gocardless", "cause": "payment_confirmed", "description": "A sample."}}],
      "meta": {"webhook_id": "WB$id"}}
+
+ping:
+  body: |-
+    {"events": [{"id": "EV$id", "created_at": "$time", "resource_type": "inboxd", "action": "ping",
+      "links": {}, "metadata": {}, "details": {}}],
+     "meta": {"webhook_id": "WB$id"}}

@@ -37,3 +37,9 @@ sample:
     {"metadata": {"event_id": "$id", "event_type": "$type", "event_version": "v2", "occurred_at": "$time",
       "webhook_id": "krn:partner:global:notification:webhook:sample", "live": false},
      "payload": {"payment_request_id": "krn:payment:sample:$id", "payment_request_reference": "order-1001", "state": "COMPLETED"}}
+
+ping:
+  body: |-
+    {"metadata": {"event_id": "$id", "event_type": "$type", "event_version": "v2", "occurred_at": "$time",
+      "live": false},
+     "payload": {}}

@@ -62,6 +62,7 @@ variants:
          "status_message": "midtrans payment notification", "status_code": "200", "signature_key": "$signature",
          "payment_type": "bank_transfer", "order_id": "order-1001", "merchant_id": "G000000001",
          "gross_amount": "42000.00", "currency": "IDR", "fraud_status": "accept"}
+    # There is no ping, because the signature needs an order, a status code and an amount.
   payout:
     secrets:
       merchant_key: the Iris Merchant Key
@@ -76,6 +77,9 @@ variants:
       message_type: completed
       body: |-
         {"reference_no": "$id", "amount": "42000.0", "status": "$type", "updated_at": "$time"}
+    ping:
+      body: |-
+        {"status": "$type", "updated_at": "$time"}
 default: payment
 
 # Not an HMAC: the key is appended to the hashed text.

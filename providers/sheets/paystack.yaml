@@ -49,3 +49,7 @@ sample:
     {"event": "$type", "data": {"id": "$id", "domain": "test", "status": "success", "reference": "order-1001-$id", "amount": 420000,
      "currency": "NGN", "gateway_response": "Successful", "paid_at": "$time", "created_at": "$time", "channel": "card",
      "metadata": {"order": "1001"}, "customer": {"id": 1, "customer_code": "CUS_sample", "email": "buyer@example.com"}}}
+
+ping:
+  body: |-
+    {"event": "$type", "data": {}}

@@ -74,6 +74,7 @@ variants:
         mihpayid=$unix&mode=UPI&status=$type&unmappedstatus=captured&key=$config.merchant_key&txnid=$id&amount=42.00&\
         productinfo=Order+1001&firstname=Ada&email=buyer%40example.com&udf1=&udf2=&udf3=&udf4=&udf5=1001&error=E000&\
         error_Message=No+Error&net_amount_debit=42&hash=$signature"
+    # There is no ping, because the signature needs a transaction, a status and an amount.
   india-txnid:
     replaces: india
     message_id:
@@ -91,11 +92,17 @@ variants:
       algorithm: md5
       in: header:OpenPayu-Signature|X-OpenPayU-Signature
       pairs: {between: ";", within: "=", name: signature}
+    ping:
+      body: |-
+        {"order": {"status": "$type"}}
   europe-sha256:
     signature:
       algorithm: sha256
       in: header:OpenPayu-Signature|X-OpenPayU-Signature
       pairs: {between: ";", within: "=", name: signature}
+    ping:
+      body: |-
+        {"order": {"status": "$type"}}
 default: india-txnid
 unnamed: india
 

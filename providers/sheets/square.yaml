@@ -77,3 +77,7 @@ sample:
         {"type": "payment", "id": "pay-$id",
          "object": {"payment": {"id": "pay-$id", "status": "COMPLETED", "amount_money": {"amount": 4200, "currency": "EUR"},
           "order_id": "order-1001", "version": 2, "created_at": "$time", "updated_at": "$time"}}}
+
+ping:
+  body: |-
+    {"merchant_id": "inboxd", "event_id": "$id", "type": "$type", "created_at": "$time", "data": {"object": {}}}

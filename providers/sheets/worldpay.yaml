@@ -67,6 +67,10 @@ variants:
         {"eventId": "$id", "eventTimestamp": "$time", "eventDetails": {"classification": "payment", "type": "$type",
          "transactionReference": "order-1001", "downstreamReference": "3378792436", "date": "2026-11-30",
          "amount": {"value": 4200, "currencyCode": "EUR"}}}
+    ping:
+      content_type: application/vnd.worldpay.events-v1.hal+json
+      body: |-
+        {"eventId": "$id", "eventTimestamp": "$time", "eventDetails": {"type": "$type"}}
   wpg:
     signature:
       scheme: none

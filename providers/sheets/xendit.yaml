@@ -41,6 +41,10 @@ variants:
     sample:
       message_type: bill_payment.succeeded
       headers: {X-Callback-Timestamp: $unix}
+    ping:
+      headers: {Webhook-Id: $id, X-Callback-Timestamp: $unix}
+      body: |-
+        {"event": "$type", "created": "$time", "data": {}}
 default: token
 
 settings: [signed]
