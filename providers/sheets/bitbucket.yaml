@@ -41,3 +41,9 @@ sample:
   body: |-
     {"actor": {"display_name": "Ada"}, "repository": {"uuid": "{sample}", "full_name": "shop/sample"}, "push": {"changes":
       [{"new": {"type": "branch", "name": "main", "target": {"hash": "da1560886d4f094c3e6c9ef40349f7d38b5d27d7", "date": "$time"}}}]}}
+
+# The connection test of Bitbucket Data Center. Bitbucket Cloud has none.
+ping:
+  message_type: diagnostics:ping
+  headers: {X-Event-Key: $type, X-Request-UUID: $id, X-Request-Id: $id}
+  body: '{"test":true}'

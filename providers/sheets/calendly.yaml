@@ -40,3 +40,6 @@ sample:
     {"event": "$type", "created_at": "$time", "created_by": "https://api.calendly.com/users/SAMPLE", "payload":
       {"uri": "https://api.calendly.com/scheduled_events/SAMPLE/invitees/$id", "name": "Ada", "email": "ada@example.com",
        "status": "active", "rescheduled": false, "timezone": "Europe/Vienna"}}
+
+ping:
+  body: '{"event":"$type","created_at":"$time","payload":{}}'

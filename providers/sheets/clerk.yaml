@@ -47,3 +47,7 @@ sample:
     {"object": "event", "type": "$type", "timestamp": $unix_ms, "instance_id": "ins_sample", "data":
       {"id": "user_$id", "object": "user", "first_name": "Ada", "updated_at": $unix_ms,
        "email_addresses": [{"id": "idn_sample", "email_address": "ada@example.com"}]}}
+
+ping:
+  headers: {svix-id: msg_$id}
+  body: '{"object":"event","type":"$type","timestamp":$unix_ms,"data":{}}'

@@ -47,3 +47,7 @@ sample:
     {"id": "$id", "url": "https://payments.coinbase.com/payment-links/sample", "amount": "42.00", "currency": "USDC",
      "network": "base", "status": "COMPLETED", "eventType": "$type", "metadata": {"order": "1001"},
      "createdAt": "$time", "updatedAt": "$time"}
+
+ping:
+  headers: {X-Event-Id: $id}
+  body: '{"eventId":"$id","eventType":"$type","timestamp":"$time"}'

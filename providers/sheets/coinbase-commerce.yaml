@@ -36,3 +36,6 @@ sample:
      {"id": "$id", "resource": "event", "type": "$type", "api_version": "2018-03-22", "created_at": "$time", "data":
       {"id": "charge-$id", "code": "SAMPLE42", "name": "Order 1001", "pricing_type": "fixed_price",
        "pricing": {"local": {"amount": "42.00", "currency": "EUR"}}, "metadata": {"order": "1001"}}}}
+
+ping:
+  body: '{"id":"$id","event":{"id":"$id","resource":"event","type":"$type","created_at":"$time","data":{}}}'

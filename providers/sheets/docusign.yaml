@@ -42,3 +42,6 @@ sample:
   body: |-
     {"event": "$type", "apiVersion": "v2.1", "uri": "/restapi/v2.1/accounts/sample/envelopes/$id", "retryCount": 0, "configurationId": 1,
      "generatedDateTime": "$time", "data": {"accountId": "sample", "userId": "sample", "envelopeId": "$id"}}
+
+ping:
+  body: '{"event":"$type","apiVersion":"v2.1","retryCount":0,"generatedDateTime":"$time","data":{}}'

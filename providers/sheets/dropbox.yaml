@@ -40,3 +40,7 @@ sample:
     {"list_folder": {"accounts": ["dbid:$id"]}, "delta": {"users": [12345678]}}
 
 answer: {deadline: 9s}
+
+# Dropbox's notifications have no type, so an app won't read it. The lists are empty.
+ping:
+  body: '{"type":"$type","list_folder":{"accounts":[]},"delta":{"users":[]}}'

@@ -107,3 +107,9 @@ sample:
       object: |-
         {"action": "opened", "issue": {"id": 1, "number": 1001, "title": "The till is open", "state": "open", "updated_at": "$time"},
          "repository": {"id": 1296269, "full_name": "shop/sample", "private": true}, "sender": {"id": 1, "login": "ada"}}
+
+# GitHub's own test event.
+ping:
+  message_type: ping
+  headers: {X-GitHub-Event: $type, X-GitHub-Delivery: $id}
+  body: '{"zen":"Design for failure.","hook_id":0,"hook":{"type":"Repository","id":0,"events":[],"config":{}}}'

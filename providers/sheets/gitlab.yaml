@@ -39,6 +39,9 @@ variants:
     message_id: "{header:webhook-id}"
     sample:
       headers: {X-Gitlab-Event: $type, webhook-id: $id}
+    ping:
+      headers: {X-Gitlab-Event: $type, webhook-id: $id, Idempotency-Key: $id}
+      body: '{"object_kind":"$type","event_name":"$type"}'
   secret-token:
     secrets:
       token: the webhook's Secret token

@@ -37,3 +37,6 @@ sample:
   message_type: sample.created
   body: |-
     {"id": "$id", "type": "$type", "created": "$time"}
+
+ping:
+  body: '{"id":"$id","type":"$type","created":"$time"}'

@@ -97,3 +97,6 @@ sample:
   body: |-
     [{"eventId": "$id", "subscriptionId": 12345, "portalId": 62515, "appId": 54321, "occurredAt": $unix_ms,
       "subscriptionType": "$type", "attemptNumber": 0, "objectId": 123, "changeSource": "CRM", "changeFlag": "NEW"}]
+
+ping:
+  body: '[{"eventId":0,"subscriptionId":0,"portalId":0,"occurredAt":$unix_ms,"subscriptionType":"$type"}]'

@@ -44,3 +44,10 @@ sample:
   body: |-
     {"type": "notification_event", "app_id": "sample", "id": "notif_$id", "topic": "$type", "created_at": $unix, "delivery_attempts": 1,
      "data": {"type": "notification_event_data", "item": {"type": "conversation", "id": "1001", "updated_at": $unix, "state": "open"}}}
+
+# Intercom's own test event.
+ping:
+  message_type: ping
+  body: "\
+    {\"type\":\"notification_event\",\"id\":\"notif_$id\",\"topic\":\"$type\",\"created_at\":$unix,\
+    \"data\":{\"type\":\"notification_event_data\",\"item\":{\"type\":\"ping\"}}}"

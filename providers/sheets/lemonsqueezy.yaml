@@ -36,3 +36,7 @@ sample:
     {"meta": {"event_name": "$type", "test_mode": true, "webhook_id": "$id", "custom_data": {"user": "1001"}},
      "data": {"type": "orders", "id": "1", "attributes": {"store_id": 1, "identifier": "$id", "order_number": 1001, "status": "paid",
       "currency": "EUR", "total": 4200, "user_email": "buyer@example.com", "created_at": "$time", "updated_at": "$time"}}}
+
+ping:
+  headers: {X-Event-Name: $type}
+  body: '{"meta":{"event_name":"$type","test_mode":true,"webhook_id":"$id"},"data":{}}'

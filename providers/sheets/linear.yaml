@@ -52,3 +52,7 @@ sample:
   body: |-
     {"action": "update", "type": "$type", "createdAt": "$time", "organizationId": "sample", "webhookTimestamp": $unix_ms,
      "data": {"id": "$id", "identifier": "SHOP-1001", "title": "The till is open", "updatedAt": "$time"}}
+
+ping:
+  headers: {Linear-Delivery: $id, Linear-Event: $type}
+  body: '{"type":"$type","createdAt":"$time","webhookTimestamp":$unix_ms,"data":{}}'

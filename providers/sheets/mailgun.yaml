@@ -38,6 +38,9 @@ variants:
       message_type: opened
       content_type: application/x-www-form-urlencoded
       body: event=$type&recipient=ada%40example.com&domain=shop.example.com&Message-Id=%3C1001%40shop.example.com%3E&timestamp=$unix&token=$id&signature=$signature
+    ping:
+      content_type: application/x-www-form-urlencoded
+      body: event=$type&timestamp=$unix&token=$id&signature=$signature
 default: json
 
 secrets:
@@ -64,3 +67,8 @@ sample:
     {"signature": {"timestamp": "$unix", "token": "$id", "signature": "$signature"},
      "event-data": {"id": "$id", "event": "$type", "timestamp": $unix.25, "recipient": "ada@example.com",
       "log-level": "info", "message": {"headers": {"message-id": "1001@shop.example.com", "subject": "Your order"}}}}
+
+ping:
+  body: "\
+    {\"signature\":{\"timestamp\":\"$unix\",\"token\":\"$id\",\"signature\":\"$signature\"},\
+    \"event-data\":{\"id\":\"$id\",\"event\":\"$type\",\"timestamp\":$unix}}"

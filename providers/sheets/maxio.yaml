@@ -45,3 +45,10 @@ sample:
     payload[subscription][customer][email]=buyer%40example.com&payload[transaction][id]=$unix&\
     payload[transaction][type]=Payment&payload[transaction][success]=true&payload[transaction][amount_in_cents]=4200&\
     payload[event_id]=$unix_ms"
+
+# Maxio's own test event.
+ping:
+  message_type: test
+  content_type: application/x-www-form-urlencoded
+  headers: {X-Chargify-Webhook-Id: $unix_ms}
+  body: id=$unix_ms&event=$type&payload[chargify]=testing

@@ -103,3 +103,6 @@ sample:
     {"object": "$type", "entry": [{"id": "1001", "changes": [{"field": "messages", "value": {"messaging_product": "whatsapp",
       "metadata": {"phone_number_id": "1"}, "messages": [{"id": "wamid.$id", "from": "4366012345", "timestamp": "$unix", "type": "text",
        "text": {"body": "Where is my order?"}}]}}]}]}
+
+ping:
+  body: '{"object":"$type","entry":[]}'

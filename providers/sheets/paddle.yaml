@@ -90,3 +90,6 @@ sample:
     {"notification_id": "ntf_$id", "event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time",
      "data": {"id": "txn_$id", "status": "completed", "customer_id": "ctm_sample", "subscription_id": "sub_sample", "currency_code": "EUR",
       "details": {"totals": {"total": "4200", "currency_code": "EUR"}}, "custom_data": {"order": "1001"}}}
+
+ping:
+  body: '{"event_id":"evt_$id","event_type":"$type","occurred_at":"$time","notification_id":"ntf_$id","data":{}}'

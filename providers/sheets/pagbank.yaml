@@ -42,6 +42,9 @@ variants:
       # A digest that begins with the secret allows a length extension attack. The appended text starts with padding,
       # which contains NULs.
       - {value: "{trim:body}", without: "\0"}
+    # A notification's type is its status. The ping names no order or charge.
+    ping:
+      body: '{"status":"$type","charges":[]}'
 default: payload-signature
 
 # A charge may change without changing its status, such as after a partial refund.

@@ -51,3 +51,11 @@ sample:
   body: |-
     {"event": {"id": "$id", "event_type": "$type", "resource_type": "incident", "occurred_at": "$time", "agent": {"id": "P1", "type":
       "user_reference"}, "data": {"id": "Q1001", "type": "incident", "number": 1001, "status": "triggered", "title": "The till is open"}}}
+
+# PagerDuty's own test event.
+ping:
+  message_type: pagey.ping
+  headers: {X-Webhook-Id: $id}
+  body: "\
+    {\"event\":{\"id\":\"$id\",\"event_type\":\"$type\",\"resource_type\":\"pagey\",\"occurred_at\":\"$time\",\
+    \"agent\":null,\"client\":null,\"data\":{\"type\":\"ping\"}}}"

@@ -49,3 +49,6 @@ sample:
   body: |-
     [{"specversion": "1.0", "id": "$id", "source": "intuit.sample", "type": "$type", "datacontenttype": "application/json", "time": "$time",
       "intuitentityid": "1001", "intuitaccountid": "sample", "data": {}}]
+
+ping:
+  body: '[{"specversion":"1.0","id":"$id","source":"inboxd","type":"$type","time":"$time","data":{}}]'

@@ -35,6 +35,10 @@ variants:
       headers: {Recurly-Notification-Id: $id}
       body: |-
         {"id": "$id", "object_type": "account", "site_id": "sample", "event_type": "created", "event_time": "$time", "account_code": "1001"}
+    # The type is made of object_type and event_type.
+    ping:
+      headers: {Recurly-Notification-Id: $id}
+      body: '{"id":"$id","object_type":"inboxd","event_type":"ping","event_time":"$time"}'
   xml:
     secrets:
       basic_auth: the user and the password of the endpoint, as user:password

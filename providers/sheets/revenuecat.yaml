@@ -37,6 +37,10 @@ variants:
       encoding: hex
     signed: "{pair:t}.{body}"
     timestamp: {in: "pair:t", unit: s, tolerance: 5m}
+    # RevenueCat's own test event, without a user or a product.
+    ping:
+      message_type: TEST
+      body: '{"api_version":"1.0","event":{"id":"$id","type":"$type","event_timestamp_ms":$unix_ms}}'
 default: authorization
 
 message_id: "{json:event.id}"

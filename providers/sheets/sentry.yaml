@@ -49,3 +49,7 @@ sample:
   body: |-
     {"action": "created", "installation": {"uuid": "sample"}, "actor": {"type": "application", "id": "sentry", "name": "Sentry"},
      "data": {"issue": {"id": "1001", "shortId": "SHOP-1", "title": "The till is open", "status": "unresolved", "firstSeen": "$time"}}}
+
+ping:
+  headers: {Sentry-Hook-Resource: $type, Sentry-Hook-Timestamp: $unix, Request-ID: $id}
+  body: '{"data":{}}'

@@ -54,3 +54,8 @@ sample:
   body: |-
     {"type": "event_callback", "team_id": "T0001", "api_app_id": "A0001", "event_id": "Ev$id", "event_time": $unix, "event":
       {"type": "$type", "user": "U0001", "channel": "C0001", "text": "<@U0002> where is order 1001?", "ts": "$unix.000100", "event_ts": "$unix.000100"}}
+
+# Slack's own test of a URL. Bolt answers it without looking for a workspace or a listener.
+ping:
+  message_type: url_verification
+  body: '{"type":"$type","token":"","challenge":"$id"}'

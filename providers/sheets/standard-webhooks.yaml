@@ -17,6 +17,9 @@ variants:
       algorithm: sha256
       key: whsec-base64
       pairs: {name: v1}
+    ping:
+      headers: {webhook-id: msg_$id}
+      body: '{"type":"$type","timestamp":"$time","data":{}}'
   v1a:
     secrets:
       public_key: the sender's public key, whpk_…

@@ -55,6 +55,9 @@ variants:
       body: |-
         {"metadata": {"uuid": "$id", "time": "$time", "name": "$type", "ip_address": "192.0.2.1"},
          "user": {"id": "$id", "aud": "authenticated", "email": "ada@example.com"}}
+    ping:
+      headers: {webhook-id: $id}
+      body: '{"metadata":{"uuid":"$id","time":"$time","name":"$type"}}'
 
 settings: [message_type]
 

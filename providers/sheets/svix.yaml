@@ -43,3 +43,8 @@ sample:
   headers: {svix-id: msg_$id}
   body: |-
     {"type": "$type", "timestamp": "$time", "data": {"id": "$id", "total": "42.00"}}
+
+# Each sender chooses the name of the member that has the type.
+ping:
+  headers: {svix-id: msg_$id}
+  body: '{"type":"$type","event_type":"$type","eventType":"$type","timestamp":"$time","data":{}}'

@@ -62,6 +62,11 @@ variants:
       body: |-
         [{"specversion": "1.0", "type": "$type", "source": "/2010-04-01/Accounts/ACsample/Messages/SMsample.json", "id": "EZ$id",
           "time": "$time", "datacontenttype": "application/json", "data": {"accountSid": "ACsample", "messageSid": "SM$id"}}]
+    ping:
+      content_type: application/json
+      headers: {}
+      query: {bodySHA256: $sha256}
+      body: '[{"specversion":"1.0","type":"$type","source":"inboxd","id":"$id","time":"$time","data":{}}]'
 default: form
 
 secrets:
@@ -108,3 +113,9 @@ sample:
   body: "\
     AccountSid=ACsample&ApiVersion=2010-04-01&From=%2B15005550006&MessageSid=SM$id&MessageStatus=$type&\
     To=%2B4366012345"
+
+# It names no account, message, call or number.
+ping:
+  content_type: application/x-www-form-urlencoded
+  headers: {I-Twilio-Idempotency-Token: $id}
+  body: EventType=$type

@@ -48,3 +48,10 @@ sample:
   body: |-
     {"subscription": {"id": "sample", "status": "enabled", "type": "$type", "version": "2", "condition": {"broadcaster_user_id": "1"}},
      "event": {"user_id": "1001", "user_login": "ada", "broadcaster_user_id": "1", "followed_at": "$time"}}
+
+ping:
+  headers:
+    Twitch-Eventsub-Message-Id: $id
+    Twitch-Eventsub-Message-Type: notification
+    Twitch-Eventsub-Subscription-Type: $type
+  body: '{"subscription":{"id":"$id","type":"$type","version":"1","condition":{}},"event":{}}'

@@ -35,3 +35,6 @@ sample:
   body: |-
     {"event_id": "$id", "event_type": "$type", "form_response": {"form_id": "sample", "token": "$id", "landed_at": "$time", "submitted_at":
       "$time", "answers": [{"type": "number", "number": 5, "field": {"id": "1", "type": "rating", "ref": "service"}}]}}
+
+ping:
+  body: '{"event_id":"$id","event_type":"$type"}'

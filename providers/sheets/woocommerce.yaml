@@ -65,3 +65,9 @@ sample:
   body: |-
     {"id": 1001, "status": "completed", "currency": "EUR", "total": "42.00", "date_modified_gmt": "$time",
      "billing": {"email": "buyer@example.com"}, "line_items": [{"id": 1, "name": "Notebook", "quantity": 2, "total": "42.00"}]}
+
+# WooCommerce's own ping is unsigned, so it wouldn't test the secret. This body has the format of an action's
+# topic.
+ping:
+  headers: {X-WC-Webhook-Topic: $type, X-WC-Webhook-Delivery-ID: $id}
+  body: '{"action":"$type","arg":null}'

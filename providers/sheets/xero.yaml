@@ -71,3 +71,8 @@ sample:
     {"events": [{"resourceUrl": "https://api.xero.com/api.xro/2.0/Invoices/sample", "resourceId": "sample", "eventDateUtc": "$time",
       "eventType": "CREATE", "eventCategory": "$type", "tenantId": "sample", "tenantType": "ORGANISATION"}],
      "firstEventSequence": 1, "lastEventSequence": 1, "entropy": "$id"}
+
+# Xero's own test of a URL.
+ping:
+  message_type: intent-to-receive
+  body: '{"events":[],"firstEventSequence":0,"lastEventSequence":0,"entropy":"$id"}'

@@ -73,3 +73,7 @@ sample:
   body: |-
     {"id": "$id", "type": "$type", "time": "$time", "account_id": 1, "subject": "zen:ticket:1001", "zendesk_event_version": "2022-11-06",
      "detail": {"id": "1001", "subject": "The till is open", "status": "NEW", "updated_at": "$time"}, "event": {}}
+
+ping:
+  headers: {X-Zendesk-Webhook-Invocation-Id: $id}
+  body: '{"id":"$id","type":"$type","time":"$time","detail":{},"event":{}}'

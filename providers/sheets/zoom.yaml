@@ -49,3 +49,7 @@ sample:
   body: |-
     {"event": "$type", "event_ts": $unix_ms, "payload": {"account_id": "sample", "object":
       {"uuid": "$id", "id": "123456789", "topic": "Sample", "type": 2, "host_id": "sample", "start_time": "$time"}}}
+
+# Not endpoint.url_validation: the app's response to it contains an HMAC with the secret.
+ping:
+  body: '{"event":"$type","event_ts":$unix_ms,"payload":{}}'
