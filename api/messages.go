@@ -60,7 +60,7 @@ func (s *server) GetMessage(ctx context.Context, request GetMessageRequestObject
 	return GetMessage200JSONResponse{
 		Message: head.Message, IDDerived: head.IDDerived, DifferentFrom: head.DifferentFrom, Headers: head.Headers,
 		Body: append([]byte{}, m.Body...), DecodedBody: showDecoded(&m.Message), Deliveries: head.Deliveries,
-		FetchedFrom: head.FetchedFrom,
+		FetchedFrom: head.FetchedFrom, Query: head.Query,
 	}, nil
 }
 
@@ -101,7 +101,7 @@ func (s *server) message(
 	return m, MessageHead{
 		Message: showMessage(m), IDDerived: m.Headers.IsDerived(), FetchedFrom: orNil(fetchedFrom),
 		DifferentFrom: someMessage(m.Headers.DifferentFrom()), Headers: showHeaders(m.Headers, signature),
-		Deliveries: showDeliveries(m.Deliveries),
+		Deliveries: showDeliveries(m.Deliveries), Query: orNil(m.Headers.Query()),
 	}, nil
 }
 

@@ -50,6 +50,7 @@ func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestOb
 	source.Secrets, source.Credentials = toSecrets(in.Secrets), toCredentials(in.Credentials)
 	applySettings(inbox.SourceSettings(source), in)
 	s.setDefaultVariant(source)
+	source.QueryInID = true
 	var err error
 	if source.Retention, err = inbox.DefaultRetention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
 		return nil, orInvalid(err)

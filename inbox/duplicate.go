@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// DifferentBody is the quarantine reason for a request that has the id of a stored message but a different body.
-// Unlike other quarantined requests, it was answered with 2xx.
+// DifferentBody is the quarantine reason for a request that has the id of a stored message but a different body or
+// query. Unlike other quarantined requests, it was answered with 2xx.
 const DifferentBody = "different_body"
 
 // Difference describes a message that has the id of a stored message but a different body.
@@ -52,6 +52,15 @@ func (m *Message) SameAs(body []byte) bool {
 	return bytes.Equal(m.comparedPart(body), m.comparedPart(own))
 }
 
+// HasBlankBody reports whether the body says nothing, so that only the query can distinguish the message from others.
+func (m *Message) HasBlankBody() bool {
+	switch string(bytes.TrimSpace(m.Body)) {
+	case "", "{}", "[]", "null":
+		return true
+	}
+	return false
+}
+
 func (m *Message) comparedPart(body []byte) []byte {
 	if m.Compared == nil {
 		return body
@@ -65,13 +74,19 @@ func (m *Message) Differs(from int64) Difference {
 }
 
 // OwnID returns the id to use for this message if a message with a different body already has its MessageID. The id
-// depends only on MessageID and the body, so a redelivery gets the same one.
+// depends only on MessageID, the body and the query, so a redelivery gets the same one.
 func (m *Message) OwnID() string { return m.withBodySuffix(m.MessageID) }
 
-// withBodySuffix appends a hash of the message's body to text.
+// withBodySuffix appends a hash of the message's body and query to text. With OwnMessage it omits the query, because
+// no operator approves such a message, and a replay with another unsigned query must not create one.
 func (m *Message) withBodySuffix(text string) string {
 	body, _ := m.DecodedBody()
-	return withHashSuffix(text, m.comparedPart(body))
+	body = m.comparedPart(body)
+	if query := m.Headers.QueryHash(); len(query) > 0 && !m.OwnMessage {
+		sum := sha256.Sum256(body)
+		body = append(sum[:], query...)
+	}
+	return withHashSuffix(text, body)
 }
 
 func withHashSuffix(text string, body []byte) string {
@@ -99,6 +114,8 @@ func (m *Message) Apart(from int64) Message {
 	if m.BizKey != "" {
 		own.BizKey = m.withBodySuffix(m.BizKey)
 	}
-	own.Headers = m.Headers.withDifferentFrom(from)
+	if m.Headers.DifferentFrom() == 0 { // otherwise m is itself a copy, and the note names the first message
+		own.Headers = m.Headers.withDifferentFrom(from)
+	}
 	return own
 }

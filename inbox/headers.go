@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"bytes"
+	"encoding/hex"
 	"iter"
 	"slices"
 	"strconv"
@@ -23,6 +24,7 @@ const (
 	noteContentType = ":content-type" // the original Content-Type, if it isn't valid UTF-8 for a text column
 	noteDerived     = ":derived"      // "message_id", if the provider sent no usable id
 	noteQuery       = ":query"        // the request's query, still escaped, without its credentials
+	noteQueryHash   = ":query-hash"   // the hash of the query's parameters that are compared
 	noteSecret      = ":secret"       // the id of the secret that verified the message
 	noteTombstone   = ":tombstone"    // "1" if the body is null
 	noteOriginal    = ":original"     // a queue message as its producer wrote it; see QueueOriginal
@@ -36,6 +38,7 @@ type Notes struct {
 	Derived     bool   // the message's id was derived from the request
 	SecretID    string // the id of the secret that verified the request; "" if none did
 	Query       string // see Headers.Query
+	QueryHash   string // see Headers.QueryHash; in hexadecimal
 }
 
 // NewHeaders encodes the notes, followed by the request headers for which isKept returns true, sorted by name.
@@ -71,6 +74,9 @@ func (n Notes) appendTo(h Headers) Headers {
 	}
 	if n.Query != "" {
 		h = h.Append(noteQuery, n.Query)
+	}
+	if n.QueryHash != "" {
+		h = h.Append(noteQueryHash, n.QueryHash)
 	}
 	if n.SecretID != "" {
 		h = h.Append(noteSecret, n.SecretID)
@@ -137,6 +143,13 @@ func (h Headers) SecretID() string { return h.note(noteSecret) }
 // Query returns the query of the message's request as it was sent, without its credentials and signatures. It has no
 // leading "?".
 func (h Headers) Query() string { return h.note(noteQuery) }
+
+// QueryHash returns the hash of the query's parameters that are compared when two messages have the same id. It is
+// empty if there are none.
+func (h Headers) QueryHash() []byte {
+	hash, _ := hex.DecodeString(h.note(noteQueryHash)) // inboxd wrote it
+	return hash
+}
 
 // IsDerived reports whether inboxd derived the message's id from the request.
 func (h Headers) IsDerived() bool { return h.note(noteDerived) != "" }

@@ -72,6 +72,9 @@ type Stored struct {
 	// DifferentBody means that the message is a duplicate whose body differs from the original's. That body was not
 	// stored.
 	DifferentBody bool
+	// DifferentQuery means that the bodies are equal, but the queries differ. DifferentBody is set too, because the
+	// request is treated in the same way, except that Message.OwnMessage doesn't apply.
+	DifferentQuery bool
 }
 
 // FormatMessage returns a message's public id, which is its number in decimal.

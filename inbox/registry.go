@@ -22,6 +22,10 @@ type Source struct {
 	Enabled   bool            // a disabled source answers 404
 	CreatedAt time.Time
 
+	// QueryInID means that the ids that inboxd derives include the request's query. It is fixed when the source is
+	// created, and false for the sources of earlier releases.
+	QueryInID bool
+
 	PublicURL      string        // the URL that the provider calls; "" means the server's public URL + /in/{Name}
 	AnswerDeadline time.Duration // respond with 503 if the commit takes longer; 0 uses the sheet's deadline
 	SilentAfter    time.Duration // report the source as silent after this long without a request; 0: never

@@ -59,7 +59,9 @@ func (s *Server) keepDifferentBodies(
 		}
 		for ; i < end; i++ {
 			if row := &submitted.stored[i]; row.DifferentBody {
-				kept.Differences = append(kept.Differences, submitted.messages[i].Differs(row.ID))
+				m := submitted.messages[i]
+				m.OwnMessage = m.OwnMessage && !row.DifferentQuery
+				kept.Differences = append(kept.Differences, m.Differs(row.ID))
 			}
 		}
 		if err := s.quarantineDifferent(ctx, submitted.source, &kept); err != nil {
@@ -83,12 +85,12 @@ func (s *submission) hasDifferentBody() (found bool, err error) {
 }
 
 // storeApart commits messages with a different body again, under new ids. It does so only if the provider's sheet says
-// that a different body is a different message.
+// that a different body is a different message, and never for a different query alone.
 func (s *Server) storeApart(submitted *submission, traffic *counter, timeout <-chan time.Time) error {
 	apart := &submission{source: submitted.source}
 	var places []int
 	for i, row := range submitted.stored {
-		if m := &submitted.messages[i]; row.DifferentBody && m.OwnMessage {
+		if m := &submitted.messages[i]; row.DifferentBody && !row.DifferentQuery && m.OwnMessage {
 			apart.messages, places = append(apart.messages, m.Apart(row.ID)), append(places, i)
 			apart.bytes += len(m.Body)
 		}

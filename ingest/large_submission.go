@@ -98,7 +98,7 @@ func (l *largeSubmissions) join(s *submission) (first *submission, again bool) {
 	hash := sha256.New()
 	for i := range s.messages {
 		m := &s.messages[i]
-		_, _ = fmt.Fprintf(hash, "%d %q ", m.SourceID, m.MessageID)
+		_, _ = fmt.Fprintf(hash, "%d %q %x ", m.SourceID, m.MessageID, m.Headers.QueryHash())
 		hash.Write(m.BodyHash[:])
 	}
 	key := [sha256.Size]byte(hash.Sum(nil))

@@ -251,16 +251,20 @@ func parseHead(head []byte) (path, rawQuery string, header http.Header) {
 }
 
 // maskQuery replaces the values in a query with *** and keeps the parameter names. Any value may be a token, and so
-// may a part without a name.
-func maskQuery(query string) string {
+// may a part without a name. stored are the parameters that a verified request has kept, in order. They are not masked.
+func maskQuery(query string, stored ...string) string {
 	if query == "" {
 		return ""
 	}
-	parts := strings.Split(query, "&")
-	for i, part := range parts {
-		name, _, named := strings.Cut(part, "=")
-		if parts[i] = "***"; named {
-			parts[i] = name + "=***"
+	var parts []string
+	for _, p := range inbox.ParseQuery(query) {
+		switch name, _, named := strings.Cut(p.Raw, "="); {
+		case len(stored) > 0 && stored[0] == p.Raw:
+			parts, stored = append(parts, p.Raw), stored[1:]
+		case named:
+			parts = append(parts, name+"=***")
+		default:
+			parts = append(parts, "***")
 		}
 	}
 	return strings.Join(parts, "&")

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"net/http"
 	"net/netip"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -311,6 +312,7 @@ func (s *Server) store(
 	if err == nil {
 		describeRequest := func(int) (inbox.Quarantined, int, error) {
 			kept := describe(a.in, a.request, clientAddress(r, s.cfg.TrustedProxies), inbox.DifferentBody)
+			kept.Query = maskQuery(a.request.RawQuery, strings.Split(items[0].Query, "&")...)
 			kept.Waited = s.cfg.Clock().Sub(a.request.Now)
 			return kept, len(submitted.messages), nil
 		}

@@ -74,9 +74,9 @@ const (
 	// archivedRows converts the archived messages in the arguments to rows. It omits those that were erased.
 	archivedRows = `
 WITH archived AS (
-    SELECT r.*, a.source, a.outcomes
-    FROM unnest(@rows::jsonb[], @headers::bytea[], @bodies::bytea[], @sources::text[], @outcomes::jsonb[])
-         AS a (row, headers, body, source, outcomes)
+    SELECT r.*, a.source, a.outcomes, a.query_hash
+    FROM unnest(@rows::jsonb[], @headers::bytea[], @bodies::bytea[], @sources::text[], @outcomes::jsonb[],
+                @query_hashes::bytea[]) AS a (row, headers, body, source, outcomes, query_hash)
     CROSS JOIN LATERAL jsonb_populate_record(NULL::inbox_message, a.row || jsonb_build_object('headers', a.headers, 'body', a.body)) AS r
     WHERE NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = r.id)
 )`
@@ -98,9 +98,11 @@ SELECT parent || to_char(day, '_YYYYMMDD'), source_id, now() + @keep::interval F
 ORDER BY 1, 2
 ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
 
+	// restoreKeys leaves the hash of a missing query unknown, because an earlier release may have stored the message.
 	restoreKeys = archivedRows + `, key AS (
-    INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash)
-    SELECT source_id, message_id, id, received_at, substring(sha256(body) FOR 16) FROM archived ORDER BY source_id, message_id
+    INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash, query_hash)
+    SELECT source_id, message_id, id, received_at, substring(sha256(body) FOR 16), nullif(query_hash, '')
+    FROM archived ORDER BY source_id, message_id
     ON CONFLICT DO NOTHING
 )
 SELECT`
@@ -141,6 +143,9 @@ func (db *DB) Restore(ctx context.Context, messages []*inbox.ArchivedMessage, ke
 		"bodies":   column(messages, func(m **inbox.ArchivedMessage) []byte { return orEmpty((*m).Body) }),
 		"sources":  column(messages, func(m **inbox.ArchivedMessage) string { return (*m).Source }),
 		"outcomes": column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Outcomes }),
+		"query_hashes": column(messages, func(m **inbox.ArchivedMessage) []byte {
+			return inbox.Headers((*m).Headers).QueryHash()
+		}),
 	}
 	var foreign string
 	err = db.pool.QueryRow(ctx, foreignRow, planned, args).Scan(&foreign)

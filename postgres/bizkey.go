@@ -28,7 +28,7 @@ import (
 // then deadlock.
 const insertKeyed = takeKeys + `, taken AS (
     INSERT INTO inbox_biz_key (scope, message_type, biz_key, id, received_at)
-    SELECT coalesce(($19::text[])[no], source_id::text), ($6::text[])[no], ($8::text[])[no], id, now()
+    SELECT coalesce(($20::text[])[no], source_id::text), ($6::text[])[no], ($8::text[])[no], id, now()
     FROM key JOIN incoming USING (id)
     WHERE routed AND ($8::text[])[no] IS NOT NULL AND (SELECT count(*) FROM key) > 0
     ORDER BY 1, 2, 3, no
@@ -39,13 +39,13 @@ const insertKeyed = takeKeys + `, taken AS (
     WHERE routed AND ($8::text[])[no] IS NOT NULL AND id NOT IN (SELECT id FROM taken)
 ), message AS (
     INSERT INTO inbox_message (` + messageFields + `, biz_scope)
-    SELECT ` + messageValues + `, ($19::text[])[no]
+    SELECT ` + messageValues + `, ($20::text[])[no]
     FROM key JOIN incoming USING (id)
 ), route AS MATERIALIZED (
     SELECT i.id, i.source_id, r.handler_id, r.max_retry_count, r.lease,
            CASE WHEN in_order THEN ($9::text[])[no] END AS ordering_key
     FROM unnest((SELECT $13::bigint[]), (SELECT $14::bigint[]), (SELECT $15::integer[]), (SELECT $16::interval[]),
-                (SELECT $20::boolean[])) AS r (no, handler_id, max_retry_count, lease, in_order)
+                (SELECT $21::boolean[])) AS r (no, handler_id, max_retry_count, lease, in_order)
     JOIN incoming AS i USING (no) JOIN key USING (id)
     WHERE id NOT IN (SELECT id FROM loser)
 ), started AS (

@@ -22,10 +22,11 @@ WHERE current_setting('synchronous_standby_names') <> ''`
 
 const (
 	readKeys = `
-SELECT d.no, k.id, k.received_at, k.body_hash
+SELECT d.no, k.id, k.received_at, k.body_hash, k.query_hash
 FROM unnest(@nos::bigint[], @source_ids::bigint[], @message_ids::text[]) AS d (no, source_id, message_id)
 CROSS JOIN LATERAL (
-    SELECT id, received_at, body_hash FROM inbox_key WHERE source_id = d.source_id AND message_id = d.message_id LIMIT 1
+    SELECT id, received_at, body_hash, query_hash FROM inbox_key
+    WHERE source_id = d.source_id AND message_id = d.message_id LIMIT 1
 ) AS k`
 
 	readFirstBodies = `
@@ -39,11 +40,25 @@ type originalKey struct {
 	no, id   int64 // no is the duplicate's index in its batch
 	received time.Time
 	hash     []byte
+	query    []byte // the query's hash; nil if an earlier release stored the message
 }
 
-// compareDuplicates sets each duplicate's ID to that of the original, and checks whether their bodies differ. It is a
-// separate statement because the insert's snapshot doesn't include keys that were committed while it waited. If the
-// comparison fails, the messages are still duplicates, but their ID is 0.
+// isZeroHash reports whether a body hash is that of a fetched message. It has none, because the provider's list has
+// other bytes than its webhook, and no query.
+func isZeroHash(hash []byte) bool { return bytes.Equal(hash, make([]byte, len(hash))) }
+
+// hasOtherQuery reports whether the duplicate m has another query than its original.
+func (f *originalKey) hasOtherQuery(m *inbox.Message) bool {
+	// If the original's query is unknown, m is taken for a retry. A blank body is no evidence of that.
+	if isZeroHash(f.hash) || isZeroHash(m.BodyHash[:]) || f.query == nil && !m.HasBlankBody() {
+		return false
+	}
+	return !bytes.Equal(f.query, m.Headers.QueryHash())
+}
+
+// compareDuplicates sets each duplicate's ID to that of the original, and checks whether their bodies or queries differ.
+// It is a separate statement because the insert's snapshot doesn't include keys that were committed while it waited. If
+// the comparison fails, the messages are still duplicates, but their ID is 0.
 func compareDuplicates(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored []inbox.Stored) {
 	if compare(ctx, conn, batch, stored) != nil {
 		clearDuplicateIDs(stored)
@@ -54,7 +69,7 @@ func compareDuplicates(ctx context.Context, conn *pgx.Conn, batch []inbox.Messag
 func clearDuplicateIDs(stored []inbox.Stored) {
 	for i := range stored {
 		if stored[i].Duplicate {
-			stored[i].ID, stored[i].DifferentBody = 0, false
+			stored[i] = inbox.Stored{Duplicate: true}
 		}
 	}
 }
@@ -79,17 +94,29 @@ func compare(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored 
 		"nos": nos, "source_ids": sourceIDs, "message_ids": messageIDs,
 	})
 	firsts, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (f originalKey, err error) {
-		return f, row.Scan(&f.no, &f.id, &f.received, &f.hash)
+		return f, row.Scan(&f.no, &f.id, &f.received, &f.hash, &f.query)
 	})
 	if err != nil {
 		return err
 	}
+	if err := compareBodies(ctx, conn, batch, stored, firsts); err != nil {
+		return err
+	}
+	for _, f := range firsts {
+		if s := &stored[f.no]; !s.DifferentBody && f.hasOtherQuery(&batch[f.no]) {
+			s.DifferentBody, s.DifferentQuery = true, true
+		}
+	}
+	return nil
+}
+
+func compareBodies(
+	ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored []inbox.Stored, firsts []originalKey,
+) error {
 	var toCompare []originalKey // their hashes differ, but the decoded or compared parts may be equal
 	for _, f := range firsts {
 		m := &batch[f.no]
-		// A fetched message has a zero hash, because the provider's list has other bytes than its webhook.
-		fetched := bytes.Equal(f.hash, make([]byte, len(m.BodyHash)))
-		stored[f.no].ID, stored[f.no].DifferentBody = f.id, !fetched && !bytes.Equal(f.hash, m.BodyHash[:])
+		stored[f.no].ID, stored[f.no].DifferentBody = f.id, !isZeroHash(f.hash) && !bytes.Equal(f.hash, m.BodyHash[:])
 		if stored[f.no].DifferentBody {
 			toCompare = append(toCompare, f)
 		}
@@ -97,7 +124,7 @@ func compare(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored 
 	if len(toCompare) == 0 {
 		return nil
 	}
-	rows, _ = conn.Query(ctx, readFirstBodies, planned, pgx.StrictNamedArgs{
+	rows, _ := conn.Query(ctx, readFirstBodies, planned, pgx.StrictNamedArgs{
 		"nos":      column(toCompare, func(f *originalKey) int64 { return f.no }),
 		"ids":      column(toCompare, func(f *originalKey) int64 { return f.id }),
 		"received": column(toCompare, func(f *originalKey) time.Time { return f.received }),
@@ -106,7 +133,7 @@ func compare(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored 
 		no   int64
 		body []byte
 	)
-	_, err = pgx.ForEachRow(rows, []any{&no, &body}, func() error {
+	_, err := pgx.ForEachRow(rows, []any{&no, &body}, func() error {
 		stored[no].DifferentBody = !batch[no].SameAs(body)
 		return nil
 	})

@@ -33,12 +33,12 @@ WITH version AS MATERIALIZED (
 ), incoming AS MATERIALIZED (
     SELECT nextval('inbox_message_id') AS id, i.*
     FROM unnest((SELECT $2::bigint[]), (SELECT $3::text[]), (SELECT $4::bytea[]),
-                (SELECT $5::boolean[]))
-         WITH ORDINALITY AS i (source_id, message_id, body_hash, routed, no)
+                (SELECT $5::boolean[]), (SELECT $19::bytea[]))
+         WITH ORDINALITY AS i (source_id, message_id, body_hash, routed, query_hash, no)
     WHERE (SELECT ok FROM version)
 ), key AS (
-    INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash)
-    SELECT source_id, message_id, id, now(), body_hash FROM incoming
+    INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash, query_hash)
+    SELECT source_id, message_id, id, now(), body_hash, query_hash FROM incoming
     ORDER BY source_id, message_id, no
     ON CONFLICT DO NOTHING
     RETURNING id
@@ -181,6 +181,7 @@ func insertParams(version int64, batch []inbox.Message) *params {
 	p.end()
 	p.buf = append(p.buf, hold.Owner...)
 	p.end()
+	each(p, pgtype.ByteaOID, batch, func(m *inbox.Message) { p.bytes(m.Headers.QueryHash()) })
 	if needsTransaction(batch) {
 		each(p, pgtype.TextOID, batch, func(m *inbox.Message) { p.textOrNull(m.BizScope) })
 		eachRoute(pgtype.BoolOID, func(_ int, r *inbox.Route) { p.bool(r.InOrder) })

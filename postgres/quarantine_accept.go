@@ -197,7 +197,8 @@ func (a *acceptance) storeApart(
 		if !stored[i].DifferentBody {
 			continue
 		}
-		m := &a.messages[i]
+		m := a.messages[i]
+		m.OwnMessage = m.OwnMessage && !stored[i].DifferentQuery
 		if d := counted[m.MessageID]; !a.wantsDifferent() { // otherwise it was counted on arrival
 			counted[m.MessageID] = inbox.DifferentBodies{Count: d.Count + 1}
 		}
@@ -216,8 +217,19 @@ func (a *acceptance) storeApart(
 			return nil, err
 		}
 		for i, at := range places {
+			if own[i].DifferentQuery { // the body is stored already, and the id of an OwnMessage omits the query
+				apart[i].OwnMessage = false
+			}
+			if own[i].DifferentQuery && a.wantsDifferent() {
+				apart[i] = apart[i].Apart(own[i].ID)
+				again, err := a.insert(ctx, tx, apart[i:i+1], numbers[min(i, len(numbers)):])
+				if err != nil {
+					return nil, err
+				}
+				own[i] = again[0]
+			}
 			stored[at] = own[i]
-			if own[i].DifferentBody { // the provider itself has used the generated id
+			if own[i].DifferentBody { // the generated id is taken
 				rest = append(rest, apart[i].Differs(own[i].ID))
 			} else if !own[i].Duplicate {
 				id := a.messages[at].MessageID

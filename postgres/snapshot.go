@@ -169,7 +169,7 @@ func (db *DB) scanSource(row pgx.CollectableRow) (*inbox.Source, error) {
 	)
 	to := []any{
 		&s.ID, &s.Name, &s.CreatedAt, &s.UpdatedAt, &stored.now, &stored.texts, &stored.info, &keys, &access, &s.Networks,
-		&credentials, &sealedURL, &apiKey, &s.APIKeyFor, nullable(&s.ComparableFrom), &s.ComparableWhy,
+		&credentials, &sealedURL, &apiKey, &s.APIKeyFor, nullable(&s.ComparableFrom), &s.ComparableWhy, &s.QueryInID,
 	}
 	err := row.Scan(append(to, fields(inbox.SourceSettings(&s))...)...)
 	s.Secrets, s.SecretInfo = db.openSecrets(sourceSecret, s.Name, stored, s.UpdatedAt)

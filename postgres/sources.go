@@ -26,7 +26,8 @@ func (db *DB) Sources(ctx context.Context) ([]*inbox.Source, error) {
 
 // sourceColumns is the select list for scanSource.
 var sourceColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, access_keys, access_info, networks,
-    credentials, sealed_url, api_key, api_key_for, comparable_from, comparable_why, ` + sourceSettings.names
+    credentials, sealed_url, api_key, api_key_for, comparable_from, comparable_why, query_in_id,
+    ` + sourceSettings.names
 
 var readSource = `SELECT ` + sourceColumns + `
 FROM source WHERE name = @name AND deleted_at IS NULL`
@@ -60,9 +61,9 @@ func (db *DB) sourceByID(ctx context.Context, conn execer, id int64) (*inbox.Sou
 
 var insertSource = `
 INSERT INTO source (name, secrets, secret_info, access_keys, access_info, networks, credentials, sealed_url,
-    api_key, api_key_for, ` + sourceSettings.names + `)
+    api_key, api_key_for, query_in_id, ` + sourceSettings.names + `)
 VALUES (@name, @secrets, @secret_info, @access_keys, @access_info, @networks, @credentials, @sealed_url,
-    @api_key, @api_key_for, ` + sourceSettings.values + `)
+    @api_key, @api_key_for, @query_in_id, ` + sourceSettings.values + `)
 RETURNING id, created_at, updated_at`
 
 // CreateSource stores a new source and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
@@ -96,6 +97,7 @@ func (db *DB) CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source)
 		args := sourceArgs(s, secrets)
 		args["name"], args["access_keys"], args["access_info"] = s.Name, keys, access
 		args["credentials"], args["sealed_url"], args["api_key"] = credentials, queue.sealed, apiKey
+		args["query_in_id"] = s.QueryInID
 		s.SecretInfo, args["secret_info"] = storeInfo(s.Secrets, nil, secrets, now)
 		if err := tx.QueryRow(ctx, insertSource, args).Scan(&s.ID, &s.CreatedAt, &s.UpdatedAt); err != nil {
 			return err

@@ -134,8 +134,11 @@ func (cmd *messagesGet) Run(ctx context.Context, c *commandIO) error {
 	return cmd.show(c, found, func(w io.Writer) {
 		messageTable(w, []client.Message{found.Message})
 		if found.DifferentFrom != nil {
-			fmt.Fprintf(w, "\nIts id has a suffix, because message %s has the same id and a different body.\n",
+			fmt.Fprintf(w, "\nIts id has a suffix, because message %s has the same id and a different body or query.\n",
 				*found.DifferentFrom)
+		}
+		if found.Query != nil {
+			fmt.Fprintf(w, "\nQuery: %s\n", untrusted(*found.Query))
 		}
 		fmt.Fprintln(w)
 		deliveryTable(w, found.Deliveries)

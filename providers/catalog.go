@@ -307,6 +307,9 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	if len(r.errs) > 0 {
 		return nil, errors.Join(r.errs...)
 	}
+	// An event that is fetched from the provider's list has no query, and must get the same id as its webhook.
+	sheet, _ := c.sheet(src.Provider)
+	v.query = v.queryRules(src, src.QueryInID && sheet.events == nil)
 	return v, nil
 }
 

@@ -11,7 +11,7 @@ import (
 type duplicateSpec struct {
 	own     bool          // it is a separate message
 	ownWhen []requirement // conditions for own; nil means always
-	without []place       // places that are ignored when two bodies are compared
+	without []place       // places that are ignored when two requests are compared
 }
 
 func (s *duplicateSpec) read(r *reader, n node) {
@@ -31,7 +31,7 @@ func (s *duplicateSpec) read(r *reader, n node) {
 			s.without = nil
 			for _, element := range n.list {
 				var p *place
-				if r.place(&p, []placeKind{inJSON, inForm})(element); p == nil {
+				if r.place(&p, []placeKind{inJSON, inForm, inQuery})(element); p == nil {
 					continue
 				}
 				if p.kind == inJSON && len(p.path) == 0 {
@@ -73,15 +73,16 @@ func (s duplicateSpec) String() string {
 func (s *duplicateSpec) compile(b *compiler) (own func(*requestState) bool, compared func(body []byte) []byte) {
 	conditions := compileAll(b, s.ownWhen)
 	own = func(c *requestState) bool { return s.own && all(conditions, c) }
-	if len(s.without) == 0 {
+	without := slices.DeleteFunc(slices.Clone(s.without), func(p place) bool { return !p.isOfBody() })
+	if len(without) == 0 {
 		return own, nil
 	}
-	plans := make([]scanPlan, len(s.without))
-	for i, p := range s.without {
+	plans := make([]scanPlan, len(without))
+	for i, p := range without {
 		plans[i].add(p.path)
 	}
 	return own, func(body []byte) []byte {
-		for i, p := range s.without {
+		for i, p := range without {
 			if p.kind == inForm {
 				body = cutField(body, p.name)
 				continue

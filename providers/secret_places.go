@@ -219,6 +219,7 @@ func (v *Verifier) StandIn() (*Verifier, error) {
 	if len(r.errs) > 0 {
 		return nil, errors.Join(r.errs...)
 	}
+	standIn.query = v.query
 	for i := range standIn.keys.at {
 		standIn.keys.at[i] = v.keys.at[0]
 	}

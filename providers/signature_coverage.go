@@ -21,7 +21,7 @@ type unsignedUse struct {
 // signs no part of a request. It omits places in the body if the sheet sets body_unsigned. Both cases are reported as
 // a whole.
 func (s *spec) unsignedUses() []unsignedUse {
-	if scheme := s.signature.scheme; scheme == "none" || s.signature.isBearer() && !s.isSigned(place{kind: inBody}) {
+	if s.signsNothing() {
 		return nil
 	}
 	var uses []unsignedUse
@@ -60,6 +60,11 @@ func (s *spec) unsignedUses() []unsignedUse {
 		addAll("biz_key", identity.bizKey.from)
 	}
 	return uses
+}
+
+// signsNothing reports whether the scheme covers no part of a request.
+func (s *spec) signsNothing() bool {
+	return s.signature.scheme == "none" || s.signature.isBearer() && !s.isSigned(place{kind: inBody})
 }
 
 // operand returns the place in the request from which p's text is derived.

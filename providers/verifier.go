@@ -55,6 +55,9 @@ type Item struct {
 	Part, Decoded bool
 	// LeftPacked is set if Body is compressed and too large to decompress.
 	LeftPacked bool
+	// Query is the request's query without its credentials and signatures. QueryHash identifies the parameters that are
+	// compared when two messages have the same id. It is "" if there are none.
+	Query, QueryHash string
 }
 
 // Answer is the response that a provider expects for a stored request, a duplicate or a handshake.
@@ -137,6 +140,7 @@ type Verifier struct {
 	arrayAt int       // the array's slot
 	whole   *identity
 	each    *identity // for the items of a split request
+	query   queryRules
 }
 
 // Verify returns the messages of a genuine request, one or more. Every refusal is a *RejectError.
@@ -148,6 +152,9 @@ func (v *Verifier) Verify(r *Request) ([]Item, error) {
 	items, reason := v.verify(c)
 	if reason != "" {
 		return nil, &RejectError{Reason: reason, Detail: c.detail}
+	}
+	if r.RawQuery != "" {
+		v.query.addTo(items, c)
 	}
 	return items, nil
 }

@@ -1,0 +1,101 @@
+package inbox
+
+import (
+	"fmt"
+	"net/textproto"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// QueryParameter is one parameter of a request's query.
+type QueryParameter struct {
+	Raw         string // name=value as it was sent; only bytes that no URL may contain are escaped
+	Name, Value string // decoded
+}
+
+// ParseQuery splits a query into its parameters, in their order. Unlike url.ParseQuery, it loses nothing: a semicolon
+// or a malformed escape is ordinary text.
+func ParseQuery(query string) []QueryParameter {
+	var parameters []QueryParameter
+	for part := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(part, "=")
+		parameters = append(parameters, QueryParameter{escapeUnprintable(part), formDecode(name), formDecode(value)})
+	}
+	return parameters
+}
+
+// escapeUnprintable makes a part of a query safe for a header, a URL and JSON. Go's server accepts bytes beyond ASCII
+// in a URL, even if they are not UTF-8.
+func escapeUnprintable(text string) string {
+	var b strings.Builder
+	for _, c := range []byte(text) {
+		if c <= ' ' || c > '~' || c == '#' {
+			fmt.Fprintf(&b, "%%%02X", c)
+		} else {
+			b.WriteByte(c)
+		}
+	}
+	return b.String()
+}
+
+// formDecode decodes plus signs and valid percent escapes.
+func formDecode(text string) string {
+	raw := []byte(text)
+	decoded := raw[:0]
+	for i := 0; i < len(raw); i++ {
+		c := raw[i]
+		if escaped, ok := hexDigits(raw[i:], "%", 2); ok {
+			c, i = byte(escaped), i+2
+		} else if c == '+' {
+			c = ' '
+		}
+		decoded = append(decoded, c)
+	}
+	return string(decoded)
+}
+
+// credentialParameter matches the names of credentials and signatures, in lower case and without punctuation. It is
+// narrower than secretParameter, which only masks: a parameter that isn't stored is lost. So order_key, payment_token
+// and auth_code don't match.
+var credentialParameter = regexp.MustCompile(`(secret|password|passwd|passphrase|pwd|signature|hmac|jwt|credentials?|` +
+	`authorization|(api|access|auth|private|secret|subscription|functions|webhook)key|` +
+	`(api|access|auth|bearer|refresh|security|secret|verify|verification|hook)token)$|^(sig|sign|auth|pass|idtoken)$`)
+
+// IsCredential reports whether the parameter's name is that of a credential or a signature.
+func (p QueryParameter) IsCredential() bool {
+	letters := strings.Join(alphanumerics.FindAllString(strings.ToLower(p.Name), -1), "")
+	return p.Value != "" &&
+		(credentialParameter.MatchString(letters) || IsCredentialHeader(textproto.CanonicalMIMEHeaderKey(p.Name)))
+}
+
+// minKeyInCode is the length from which a parameter named code is taken for a key, as in Azure Functions.
+const minKeyInCode = 40
+
+// MayBeCredential reports whether the parameter's name usually means a credential, although some providers identify a
+// payment with it.
+func (p QueryParameter) MayBeCredential() bool {
+	switch strings.ToLower(p.Name) {
+	case "token", "key":
+		return p.Value != ""
+	case "code":
+		return len(p.Value) >= minKeyInCode
+	}
+	return false
+}
+
+// minSecretPart is the length from which a secret is also recognized inside a longer value. A shorter one could be
+// there by chance.
+const minSecretPart = 12
+
+// HasSecret reports whether the parameter contains one of the secrets.
+func (p QueryParameter) HasSecret(secrets []Secret) bool {
+	_, sent, _ := strings.Cut(p.Raw, "=") // senders often don't escape the plus signs of base64
+	return slices.ContainsFunc(secrets, func(s Secret) bool {
+		secret := s.Reveal()
+		if len(secret) < minSecretPart {
+			return secret != "" && (secret == p.Value || secret == sent || secret == p.Raw)
+		}
+		return strings.Contains(p.Raw, secret) || strings.Contains(p.Name+"="+p.Value, secret)
+	})
+}

@@ -1,0 +1,191 @@
+package providers
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/providers/saved"
+)
+
+// queryRules say which parameters of a request's query are stored, compared and put into a derived id.
+type queryRules struct {
+	secrets    []inbox.Secret // a parameter that contains one is not stored
+	signatures []string       // the parameters with the sheet's token or signature, which are not stored
+	data       []string       // the parameters that the sheet reads or signs, which are stored whatever their names
+	ignored    []string       // the parameters that are stored but not compared, because a retry may change them
+
+	// A derived id includes the whole query, or else the parameters in signed. Anyone who has seen a signed request can
+	// resend it with other unsigned parameters, and that must not create a message.
+	wholeInID bool
+	signed    []string
+}
+
+// queryRules returns the rules for a source. With inID, its derived ids include the query.
+func (v *Verifier) queryRules(src *inbox.Source, inID bool) queryRules {
+	s, sig := &v.spec, &v.spec.signature
+	var q queryRules
+	for _, secret := range src.Secrets {
+		_, text, _ := s.purposeOf(secret)
+		q.secrets = append(q.secrets, inbox.Secret(text))
+	}
+	for _, text := range v.keys.texts {
+		q.secrets = append(q.secrets, inbox.Secret(text))
+	}
+	for _, key := range src.AccessKeys {
+		q.secrets = append(q.secrets, inbox.Secret(saved.Unquoted(key.Secret.Reveal())))
+	}
+	for _, p := range sig.places() {
+		q.signatures = appendParameters(q.signatures, *p)
+	}
+	for _, t := range s.signed {
+		q.data = appendParameters(q.data, t.places()...)
+	}
+	for _, p := range []*place{s.timestamp.in, sig.keyID} {
+		if p != nil {
+			q.ignored = appendParameters(q.ignored, *p)
+		}
+	}
+	if s.payload.in != nil {
+		q.data = appendParameters(q.data, *s.payload.in)
+	}
+	for _, identity := range []identitySpec{s.identity, s.items.identity} {
+		for _, setting := range identity.templates() {
+			for _, t := range *setting.templates {
+				q.data = appendParameters(q.data, t.places()...)
+			}
+		}
+		if identity.duplicate != nil {
+			q.ignored = appendParameters(q.ignored, identity.duplicate.without...)
+		}
+	}
+	for _, r := range s.require {
+		// A parameter with the body's hash changes if a message is resent in another batch.
+		places := slices.Concat(r.value.places(), r.equals.places())
+		if slices.ContainsFunc(places, func(p place) bool { return p.kind == ofSHA256 && p.of.kind == inBody }) {
+			q.ignored = appendParameters(q.ignored, places...)
+		}
+	}
+	if inID {
+		q.wholeInID = s.signsNothing() || s.isSigned(place{kind: inQuery}) // without a name, only a signed URL covers it
+		for _, name := range q.data {
+			if !q.wholeInID && !slices.Contains(q.ignored, name) && s.isSigned(place{kind: inQuery, name: name}) {
+				q.signed = append(q.signed, name)
+			}
+		}
+	}
+	return q
+}
+
+// appendParameters appends the names of the query parameters that the places read, unless names has them.
+func appendParameters(names []string, places ...place) []string {
+	for _, p := range places {
+		for _, f := range p.fields {
+			names = appendParameters(names, f.place)
+		}
+		if p = p.operand(); p.kind == inQuery && !slices.Contains(names, p.name) {
+			names = append(names, p.name)
+		}
+	}
+	return names
+}
+
+// addTo gives the request's query to its messages.
+func (q *queryRules) addTo(items []Item, c *requestState) {
+	var (
+		stored, dropped    []string
+		compared, doubtful []inbox.QueryParameter
+	)
+	for _, p := range inbox.ParseQuery(c.req.RawQuery) {
+		isData, isCompared := slices.Contains(q.data, p.Name), p.Raw != "" && !slices.Contains(q.ignored, p.Name)
+		switch {
+		case slices.Contains(q.signatures, p.Name):
+		case p.HasSecret(q.secrets):
+			if p.Value == "" || (inbox.QueryParameter{Raw: p.Name}).HasSecret(q.secrets) {
+				p.Name = "a parameter"
+			}
+			dropped = append(dropped, p.Name)
+		case !isData && p.IsCredential():
+			dropped = append(dropped, p.Name)
+		case !isData && p.MayBeCredential():
+			if dropped = append(dropped, p.Name); isCompared {
+				doubtful = append(doubtful, p)
+			}
+		default:
+			if stored = append(stored, p.Raw); isCompared {
+				compared = append(compared, p)
+			}
+		}
+	}
+	query, remarks, inID := strings.Join(stored, "&"), droppedRemarks(dropped), q.hashForID(compared, c)
+	if (&inbox.Message{Body: c.req.Body}).HasBlankBody() {
+		// A token may be all that distinguishes two payments. Then the second must be quarantined, not forgotten.
+		compared = append(compared, doubtful...)
+	}
+	hash := hashParameters(compared)
+	for i := range items {
+		item := &items[i]
+		item.Query, item.QueryHash, item.Remarks = query, hash, append(item.Remarks, remarks...)
+		if item.Derived && inID != "" {
+			item.extendID("~q" + inID)
+		}
+	}
+}
+
+// hashForID returns the hash of the parameters that belong in a derived id, or "" if there are none.
+func (q *queryRules) hashForID(compared []inbox.QueryParameter, c *requestState) string {
+	if q.wholeInID {
+		return hashParameters(compared)
+	}
+	var signed []inbox.QueryParameter
+	for _, name := range q.signed {
+		// Read it as the signature does, for which a repeated parameter is missing.
+		value, ok := c.parameter(name)
+		if ok && slices.ContainsFunc(compared, func(p inbox.QueryParameter) bool { return p.Name == name }) {
+			signed = append(signed, inbox.QueryParameter{Name: name, Value: value})
+		}
+	}
+	return hashParameters(signed)
+}
+
+// hashParameters returns 32 hexadecimal digits, or "" if there are no parameters. The hash doesn't depend on escaping
+// or on the order of different names, which senders and proxies change. It is stored, so it must never change.
+func hashParameters(parameters []inbox.QueryParameter) string {
+	if len(parameters) == 0 {
+		return ""
+	}
+	byName := func(a, b inbox.QueryParameter) int { return cmp.Compare(a.Name, b.Name) }
+	h := sha256.New()
+	for _, p := range slices.SortedStableFunc(slices.Values(parameters), byName) {
+		_, _ = fmt.Fprintf(h, "%d:%s%d:%s", len(p.Name), p.Name, len(p.Value), p.Value)
+	}
+	return hex.EncodeToString(h.Sum(nil)[:16])
+}
+
+// extendID appends a suffix to the item's id.
+func (item *Item) extendID(suffix string) {
+	if len(item.MessageID)+len(suffix) > inbox.MaxKey {
+		h := sha256.New()
+		h.Write([]byte(item.MessageID))
+		item.MessageID, item.Apart = rawID(h), ""
+	}
+	item.MessageID, item.Apart = item.MessageID+suffix, item.Apart+suffix
+	item.FormerID, item.FormerIDIsSecret = "", false // earlier releases stored nothing for such a source
+}
+
+// maxRemarkedParameters limits the remarks about one query.
+const maxRemarkedParameters = 10
+
+func droppedRemarks(names []string) (remarks []string) {
+	for _, name := range names {
+		remark := fmt.Sprintf("query: %.64s looks like a credential, so it was not stored", name)
+		if len(remarks) < maxRemarkedParameters && !slices.Contains(remarks, remark) {
+			remarks = append(remarks, remark)
+		}
+	}
+	return remarks
+}
