@@ -72,6 +72,7 @@ linters:
           allow:
             - $gostd
             - github.com/inboxd/inboxd/inbox$
+            - github.com/inboxd/inboxd/internal/document$
             - github.com/inboxd/inboxd/providers # the packages below it
             - github.com/goccy/go-yaml
             - golang.org/x/text
@@ -142,7 +143,16 @@ linters:
             - cel.dev/cel-go
             - github.com/inboxd/inboxd/expression$ # its tests, from outside
             - github.com/inboxd/inboxd/inbox$
+            - github.com/inboxd/inboxd/internal/document$
             - github.com/inboxd/inboxd/providers$
+            - github.com/inboxd/inboxd/providers/vector$ # its tests read every vector
+
+        document: # reads formats, and knows no provider
+          list-mode: strict
+          files: ["${base-path}/internal/document/**", "!$test"]
+          allow:
+            - $gostd
+            - golang.org/x/text
 
         # The parts know neither each other nor the database: only gateway brings them together.
         only-gateway-imports-ingest:
