@@ -19,6 +19,10 @@ var hostile = []struct{ name, text, body string }{
 	{"contains", `body.l.all(a, !body.s.contains("` + strings.Repeat("a", 60) + `b"))`, long(strings.Repeat("a", 1<<19))},
 	{"matches", `body.l.all(a, !body.s.matches("(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)[^a]"))`, long(strings.Repeat("a", 1<<12))},
 	{"matches many", `body.l.all(a, !body.s.matches("(a?){24}[^a]"))`, long(strings.Repeat("a", 1<<12))},
+	{"compare optional values", `body.l.all(a, body.?s == body.?s)`, long(strings.Repeat("a", 1<<19))},
+	{"parse JSON", `body.l.all(a, size(parseJSON(body.s)) > 0)`, long("[" + strings.Repeat("{},", 1<<15) + "0]")},
+	{"parse XML", `body.l.all(a, size(parseXML(body.s)) > 0)`, long("<a>" + strings.Repeat("<b/>", 1<<14) + "</a>")},
+	{"money", `body.l.all(a, toMinor(body.s, "EUR") > 0)`, long("19.99")},
 	{"convert", `body.l.all(a, double(string(double(body.s))) < 1.0)`, long("1.2345678912e-300")},
 }
 

@@ -23,9 +23,9 @@ const MaxSize = 1000
 
 // Evaluator compiles, caches and evaluates expressions. It is safe for concurrent use.
 type Evaluator struct {
-	programs  *cache[cel.Program]
-	signature func(*inbox.Source) string
-	slots     chan struct{} // semaphore, one per CPU; more concurrency would only use more memory
+	programs *cache[cel.Program]
+	sheets   sheets
+	slots    chan struct{} // semaphore, one per CPU; more concurrency would only use more memory
 }
 
 // New returns an Evaluator. signature returns the name of a source's signature header, or "" if it has none. That
@@ -35,10 +35,20 @@ func New(signature func(*inbox.Source) string) (*Evaluator, error) {
 	if err != nil {
 		return nil, fmt.Errorf("set up expressions: %w", err)
 	}
+	builtin, err := builtinSheets(signature)
+	if err != nil {
+		return nil, fmt.Errorf("set up expressions: %w", err)
+	}
 	return &Evaluator{
-		programs:  newCache(func(text string) (cel.Program, error) { return compileText(env, text) }),
-		signature: signature, slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		programs: newCache(func(text string) (cel.Program, error) { return compileText(env, text) }),
+		sheets:   builtin, slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}, nil
+}
+
+// ReadEventsWith sets the function that provides the variable event. The default is providers.Catalog.ReadEvent with
+// the built-in sheets. Its errors must contain no part of the message. Call ReadEventsWith before the first evaluation.
+func (e *Evaluator) ReadEventsWith(read func(source *inbox.Source, contentType string, body []byte) (any, error)) {
+	e.sheets.readEvent = read
 }
 
 // Check validates an expression. Its error contains the position of the mistake.
@@ -51,7 +61,7 @@ func (e *Evaluator) Check(text string) error {
 func (e *Evaluator) Evaluate(m *inbox.Message, source *inbox.Source, texts []string) []inbox.Answer {
 	e.slots <- struct{}{}
 	defer func() { <-e.slots }()
-	variables := &message{Message: m, source: source, signature: e.signature}
+	variables := &message{Message: m, sheets: &e.sheets, source: source, adapter: bodyAdapter}
 	answers := make([]inbox.Answer, len(texts))
 	for i, text := range texts {
 		program, err := e.programs.program(text)
@@ -89,6 +99,7 @@ func explain(err error, text string) string {
 		{"no such overload", "a value has the wrong type"},
 		{"unsupported index type", "a value has the wrong type"},
 		{"actual cost limit exceeded", "the evaluation takes too long on this message"},
+		{"optional.none() dereference", "value() was called on a missing field"},
 		{"division by zero", "division by zero"},
 		{"modulus by zero", "division by zero"},
 		{"overflow", "a number is out of range"},

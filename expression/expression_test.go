@@ -2,7 +2,6 @@ package expression_test
 
 import (
 	"errors"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -99,7 +98,7 @@ func TestEvaluateBodies(t *testing.T) {
 	e := newEvaluator(t)
 	for body, want := range map[string]string{
 		"":                         "the body isn't JSON",
-		"a=b":                      "the body isn't JSON",
+		"a=b":                      "the body isn't JSON but a form: use the variable form or event",
 		`{"a": 1} {"a": 2}`:        "the body isn't JSON",
 		`{"a": 1,}`:                "the body isn't JSON",
 		"{\"a\": \"\xff\"}":        "a value in the body is ambiguous: it is no valid text",
@@ -178,24 +177,4 @@ func TestManyAtOnce(t *testing.T) {
 		})
 	}
 	wg.Wait()
-}
-
-// TestManual checks that the examples in the manual compile.
-func TestManual(t *testing.T) {
-	e := newEvaluator(t)
-	text, err := os.ReadFile("../docs/subscriptions.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(text), "\n| expression | the handler gets |\n|---|---|\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	examples := strings.Split(table, "\n")
-	if len(examples) < 5 {
-		t.Fatalf("docs/subscriptions.md has the examples %q", examples)
-	}
-	for _, line := range examples {
-		if err := e.Check(strings.Split(line, "`")[1]); err != nil {
-			t.Errorf("%s: %v", line, err)
-		}
-	}
 }

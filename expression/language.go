@@ -26,6 +26,7 @@ const (
 	maxNesting      = 50
 	maxRegexProgram = 100     // instructions
 	maxRegexText    = 1 << 12 // bytes
+	maxDecodeText   = 1 << 17 // bytes
 )
 
 // functions lists the parts of CEL's standard library that expressions can use. Time functions are omitted, because
@@ -38,13 +39,17 @@ var functions = []string{
 }
 
 // commonOptions returns what expressions and transforms share. more names further functions of the standard library.
-func commonOptions(more ...string) []cel.EnvOption {
-	library := &env.LibrarySubset{IncludeMacros: []string{"has", "all", "exists", "exists_one"}}
+func commonOptions(adapter types.Adapter, maxDecoded int, more ...string) []cel.EnvOption {
+	library := &env.LibrarySubset{}
 	for _, name := range slices.Concat(functions, more) {
 		library.IncludeFunctions = append(library.IncludeFunctions, &env.Function{Name: name})
 	}
-	return []cel.EnvOption{
+	return slices.Concat([]cel.EnvOption{
 		cel.StdLib(cel.StdLibSubset(library)),
+		cel.CustomTypeAdapter(adapter),
+		cel.OptionalTypes(cel.OptionalTypesVersion(1)),
+		// The macros of optional values are omitted. Their variables have static types, which can double with each use.
+		cel.ClearMacros(), cel.Macros(cel.HasMacro, cel.AllMacro, cel.ExistsMacro, cel.ExistsOneMacro),
 		cel.CrossTypeNumericComparisons(true),
 		cel.ParserRecursionLimit(maxNesting),
 		cel.RegexProgramSizeLimit(maxRegexProgram),
@@ -55,18 +60,21 @@ func commonOptions(more ...string) []cel.EnvOption {
 		cel.Variable("biz_key", cel.StringType),
 		cel.Variable("ordering_key", cel.StringType),
 		cel.Variable("headers", cel.MapType(cel.StringType, cel.StringType)),
+		cel.Variable("query", cel.MapType(cel.StringType, cel.DynType)),
 		cel.Variable("body", cel.DynType),
+		cel.Variable("form", cel.MapType(cel.StringType, cel.DynType)),
+		cel.Variable("xml", cel.MapType(cel.StringType, cel.DynType)),
+		cel.Variable("event", cel.DynType),
 
 		cel.Function("matches",
 			cel.MemberOverload("matches_string", []*cel.Type{cel.StringType, cel.StringType}, cel.BoolType),
 			// Never called: a validator requires a literal pattern, and regex handles literal patterns.
 			cel.SingletonBinaryBinding(func(ref.Val, ref.Val) ref.Val { return fail("a pattern must be a string literal") })),
-	}
+	}, decodeFunctions(adapter, maxDecoded), moneyFunctions())
 }
 
 func newEnv() (*cel.Env, error) {
-	return cel.NewCustomEnv(append(commonOptions(),
-		cel.CustomTypeAdapter(bodyAdapter),
+	return cel.NewCustomEnv(append(commonOptions(bodyAdapter, maxDecodeText),
 		cel.ParserExpressionSizeLimit(MaxSize),
 		cel.ASTValidators(constants{}, cel.ValidateRegexLiterals()),
 
@@ -160,8 +168,9 @@ func (constants) Validate(_ *cel.Env, _ cel.ValidatorConfig, a *ast.AST, issues 
 type costs struct{}
 
 func (costs) CallCost(function, _ string, args []ref.Val, _ ref.Val) *uint64 {
-	cost := uint64(1)
+	cost := 1 + conversionCost(function, args)
 	for _, arg := range args {
+		arg, _ = present(arg) // comparing two optional values compares their contents
 		switch arg := arg.(type) {
 		case types.String:
 			if function == "matches" {
@@ -170,10 +179,22 @@ func (costs) CallCost(function, _ string, args []ref.Val, _ ref.Val) *uint64 {
 				cost += uint64(len(arg)) / 10
 			}
 		case traits.Lister:
-			if size, ok := arg.Size().(types.Int); ok && function != operators.Index {
+			if size, ok := arg.Size().(types.Int); ok && function != operators.Index && function != asWritten {
 				cost += uint64(size)
 			}
 		}
 	}
 	return &cost
+}
+
+// conversionCost returns the additional cost of a function that is slower than other work on its arguments.
+func conversionCost(function string, args []ref.Val) uint64 {
+	switch {
+	case decoders[function] != nil:
+		text, _ := args[0].(types.String)
+		return 10 + uint64(len(text))/2
+	case function == "toMinor" || function == "fromMinor":
+		return 20
+	}
+	return 0
 }

@@ -1,6 +1,9 @@
 package expression
 
 import (
+	"encoding/json"
+	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -10,16 +13,34 @@ import (
 	"cel.dev/cel-go/common/types/traits"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/document"
 	"github.com/inboxd/inboxd/providers"
 )
 
-// message provides the variables of an expression. The body and the headers are parsed once, on first use.
+// sheets is what expressions need to know about a source's provider.
+type sheets struct {
+	signature func(*inbox.Source) string
+	readEvent func(source *inbox.Source, contentType string, body []byte) (any, error)
+}
+
+// builtinSheets reads events as the built-in sheets describe them.
+func builtinSheets(signature func(*inbox.Source) string) (sheets, error) {
+	catalog, err := providers.Embedded()
+	if err != nil {
+		return sheets{}, err
+	}
+	return sheets{signature, catalog.ReadEvent}, nil
+}
+
+// message provides the variables of an expression or a transform.
 type message struct {
 	*inbox.Message
-	source    *inbox.Source // nil if the source no longer exists
-	signature func(*inbox.Source) string
-	body      any
-	headers   any
+	*sheets
+	source  *inbox.Source // nil if the source no longer exists
+	adapter types.Adapter
+	maxBody int // the largest decoded body that is read; 0 for no limit
+
+	headers, query, body, form, xml, event any // each is parsed on first use
 }
 
 // Parent implements cel.Activation.
@@ -46,11 +67,19 @@ func (m *message) ResolveName(name string) (any, bool) {
 			m.headers = m.readHeaders()
 		}
 		return m.headers, true
-	case "body":
-		if m.body == nil {
-			m.body = readBody(m.Message)
+	case "query":
+		if m.query == nil {
+			m.query = m.value(document.Form([]byte(m.Headers.Query()), "", providers.NoText))
 		}
-		return m.body, true
+		return m.query, true
+	case "body":
+		return m.parse(&m.body, readJSON), true
+	case "form":
+		return m.parse(&m.form, readForm), true
+	case "xml":
+		return m.parse(&m.xml, readXML), true
+	case "event":
+		return m.parse(&m.event, m.unwrap), true
 	}
 	return nil, false
 }
@@ -90,17 +119,82 @@ func (h headers) Find(name ref.Val) (ref.Val, bool) { return h.Mapper.Find(lower
 func (h headers) Get(name ref.Val) ref.Val          { return h.Mapper.Get(lower(name)) }
 func (h headers) Contains(name ref.Val) ref.Val     { return h.Mapper.Contains(lower(name)) }
 
-// readBody parses the body as strict JSON. An ambiguous value makes an expression fail only if the expression reads
-// that value.
-func readBody(m *inbox.Message) any {
-	body, err := m.DecodedBody()
+// parse returns a variable that is read from the decoded body. The errors of read must contain no part of the body.
+func (m *message) parse(variable *any, read func(body []byte, contentType string) (any, error)) any {
+	if *variable != nil {
+		return *variable
+	}
+	switch body, err := m.DecodedBody(); {
+	case err != nil:
+		*variable = fail(err.Error())
+	case m.maxBody > 0 && len(body) > m.maxBody:
+		*variable = fail(fmt.Sprintf("the body is larger than the %d bytes that a transform can read", m.maxBody))
+	default:
+		*variable = m.value(read(body, m.contentType()))
+	}
+	return *variable
+}
+
+func (m *message) value(parsed any, err error) ref.Val {
 	if err != nil {
 		return fail(err.Error())
 	}
-	if value, ok := providers.ReadJSON(body); ok {
-		return bodyAdapter.NativeToValue(value)
+	return m.adapter.NativeToValue(parsed)
+}
+
+// contentType also covers a quarantined request, which has its content type among its headers.
+func (m *message) contentType() string {
+	if m.ContentType == "" {
+		for name, value := range m.Headers.All() {
+			if strings.EqualFold(name, "Content-Type") {
+				return value
+			}
+		}
 	}
-	return fail("the body isn't JSON")
+	return m.ContentType
+}
+
+// readJSON parses strict JSON. An ambiguous value makes an expression fail only if the expression reads that value.
+func readJSON(body []byte, contentType string) (any, error) {
+	if value, ok := providers.ReadJSON(body); ok {
+		return value, nil
+	}
+	return nil, wrongFormat("JSON", body, contentType)
+}
+
+func readForm(body []byte, contentType string) (any, error) {
+	if !document.IsForm(body, contentType) {
+		return nil, wrongFormat("a form", body, contentType)
+	}
+	return document.Form(body, contentType, providers.NoText)
+}
+
+func readXML(body []byte, contentType string) (any, error) {
+	if !document.IsXML(body) {
+		return nil, wrongFormat("XML", body, contentType)
+	}
+	return document.XML(body, contentType)
+}
+
+func (m *message) unwrap(body []byte, contentType string) (any, error) {
+	if m.source == nil {
+		return nil, errors.New("the message's source no longer exists, so its event can't be unwrapped")
+	}
+	return m.readEvent(m.source, contentType, body)
+}
+
+// wrongFormat returns the error for a body that doesn't have the wanted format. It names the variable that fits.
+func wrongFormat(wanted string, body []byte, contentType string) error {
+	advice := ""
+	switch {
+	case document.IsXML(body):
+		advice = " but XML: use the variable xml or event"
+	case document.IsForm(body, contentType) && len(body) > 0:
+		advice = " but a form: use the variable form or event"
+	case wanted != "JSON" && json.Valid(body):
+		advice = " but JSON: use the variable body or event"
+	}
+	return fmt.Errorf("the body isn't %s%s", wanted, advice)
 }
 
 // readNumber keeps integers exact. As doubles, two different ids above 2^53 could compare as equal.

@@ -11,7 +11,6 @@ import (
 	"cel.dev/cel-go/common/types"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/providers"
 )
 
 // The limits of a transform. None depends on a clock, so a transform has the same result on every instance.
@@ -30,8 +29,8 @@ const largeBody = 64 << 10
 // Transformer compiles, caches and evaluates transforms. It is safe for concurrent use. It shares no limit with an
 // Evaluator, so a transform never delays the routing of new messages.
 type Transformer struct {
-	programs  *cache[*transform]
-	signature func(*inbox.Source) string
+	programs *cache[*transform]
+	sheets   sheets
 
 	// turns has a semaphore of size 1 for each handler id. A handler's transform therefore uses at most one CPU, whatever
 	// the handler's concurrency is.
@@ -45,10 +44,19 @@ func NewTransformer(signature func(*inbox.Source) string) (*Transformer, error) 
 	if err != nil {
 		return nil, fmt.Errorf("set up transforms: %w", err)
 	}
+	builtin, err := builtinSheets(signature)
+	if err != nil {
+		return nil, fmt.Errorf("set up transforms: %w", err)
+	}
 	return &Transformer{
-		programs:  newCache(func(text string) (*transform, error) { return compileTransform(env, text) }),
-		signature: signature, large: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		programs: newCache(func(text string) (*transform, error) { return compileTransform(env, text) }),
+		sheets:   builtin, large: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}, nil
+}
+
+// ReadEventsWith is like Evaluator.ReadEventsWith.
+func (t *Transformer) ReadEventsWith(read func(source *inbox.Source, contentType string, body []byte) (any, error)) {
+	t.sheets.readEvent = read
 }
 
 // Check validates a transform. Its InvalidError contains the position of the mistake.
@@ -78,7 +86,8 @@ func (t *Transformer) Transform(
 			return nil, ctx.Err()
 		}
 	}
-	body, err := program.run(&transformInput{message{Message: m, source: source, signature: t.signature}})
+	input := &message{Message: m, sheets: &t.sheets, source: source, adapter: exactAdapter{}, maxBody: maxInput}
+	body, err := program.run(input)
 	if err != nil {
 		return nil, fmt.Errorf("the transform failed: %w", err)
 	}
@@ -100,7 +109,7 @@ type transform struct {
 	program cel.Program
 }
 
-func (t *transform) run(input *transformInput) ([]byte, error) {
+func (t *transform) run(input *message) ([]byte, error) {
 	result, _, err := t.program.Eval(input)
 	if err == nil {
 		return encode(result)
@@ -112,29 +121,4 @@ func (t *transform) run(input *transformInput) ([]byte, error) {
 		}
 	}
 	return nil, errors.New(reason)
-}
-
-// transformInput provides the variables of a transform. They differ from an expression's only in the body's numbers.
-type transformInput struct{ message }
-
-// ResolveName implements cel.Activation.
-func (in *transformInput) ResolveName(name string) (any, bool) {
-	if name == "body" && in.body == nil {
-		in.body = in.readBody()
-	}
-	return in.message.ResolveName(name)
-}
-
-func (in *transformInput) readBody() any {
-	body, err := in.DecodedBody()
-	if err != nil {
-		return fail(err.Error())
-	}
-	if len(body) > maxInput {
-		return fail(fmt.Sprintf("the body is larger than the %d bytes that a transform can read", maxInput))
-	}
-	if value, ok := providers.ReadJSON(body); ok {
-		return exactAdapter{}.NativeToValue(value)
-	}
-	return fail("the body isn't JSON")
 }

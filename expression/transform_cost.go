@@ -112,7 +112,7 @@ func codeSize(e ast.Expr) (size int) {
 type transformCosts struct{}
 
 func (transformCosts) CallCost(function, _ string, args []ref.Val, result ref.Val) *uint64 {
-	cost := uint64(1)
+	cost := 1 + conversionCost(function, args)
 	switch function {
 	case guardRead:
 		cost += readCost(result, maxTransformCost)

@@ -25,13 +25,11 @@ func newTransformEnv() (*cel.Env, error) {
 		id := fmt.Sprintf("%s_%d", name, len(args))
 		return cel.Function(name, cel.MemberOverload(id, args, result, cel.FunctionBinding(call)))
 	}
-	return cel.NewCustomEnv(slices.Concat(commonOptions("dyn"), guardFunctions(), []cel.EnvOption{
-		cel.CustomTypeAdapter(exactAdapter{}),
+	common := commonOptions(exactAdapter{}, maxOutput, "dyn")
+	return cel.NewCustomEnv(slices.Concat(common, guardFunctions(), []cel.EnvOption{
 		cel.ParserExpressionSizeLimit(maxTransformSize),
 		cel.ASTValidators(literalPatterns{}, cel.ValidateRegexLiterals()),
-		cel.OptionalTypes(cel.OptionalTypesVersion(1)),
-		// The macros of optional values are omitted. Their variables have static types, which can double with each use.
-		cel.ClearMacros(), cel.Macros(cel.StandardMacros...),
+		cel.Macros(cel.StandardMacros...),
 
 		cel.Function(operators.Add,
 			cel.Overload("add_int64", []*cel.Type{cel.IntType, cel.IntType}, cel.IntType),

@@ -152,9 +152,10 @@ var hostileBody = func() string {
 	for i := range 5000 {
 		object = append(object, fmt.Sprintf(`"k%d":0`, i))
 	}
-	return fmt.Sprintf(`{"text":"%sa","other":"%[1]sb","list":[%s0],"object":{%s},"number":%s,"deep":%s1%s}`,
+	return fmt.Sprintf(`{"text":"%sa","other":"%[1]sb","list":[%s0],"object":{%s},"number":%s,"deep":%s1%s,
+		"json":"[%s0]","xml":"<a>%s</a>"}`,
 		repeat("x", 200_000), repeat("0,", 9999), strings.Join(object, ","), repeat("9", 200_000),
-		repeat("[", 500), repeat("]", 500))
+		repeat("[", 500), repeat("]", 500), repeat("{},", 10_000), repeat("<b c=''/>", 3000))
 }()
 
 // doubled returns a list with one element, which is seed after step has been applied to it 40 times.
@@ -187,6 +188,9 @@ var hostileTransforms = []struct{ name, transform, want string }{
 	{"comparing long texts", `[body.list.all(i, body.text != body.other)]`, tooCostly},
 	{"failing joins", `[body.list.all(i, [body.text, 1].join("") == "")]`, tooCostly},
 	{"patterns", `[body.list.all(i, !"` + repeat("x", 3000) + `".matches("(x|y)*z"))]`, tooCostly},
+	{"parsing JSON", `body.list.map(i, parseJSON(body.json))`, tooCostly},
+	{"parsing XML", `body.list.map(i, parseXML(body.xml))`, tooCostly},
+	{"failing to parse", `[body.list.all(i, parseJSON(body.text) == 1)]`, tooCostly},
 	{"a deep body", `body.deep`, "nested more than"},
 	{"a deep result", doubled("1", "[[[a]]]"), "nested more than"},
 }
@@ -215,6 +219,7 @@ func TestTransformSizes(t *testing.T) {
 	transformer := newTransformer(t)
 	text := func(size int) string { return `["` + repeat("x", size-len(`[""]`)) + `"]` }
 	nested := func(depth int) string { return repeat("[", depth) + repeat("]", depth) }
+	objects := func(depth int) string { return repeat(`{"a":`, depth) + "1" + repeat("}", depth) }
 	for _, test := range []struct {
 		name, transform, body string
 		ok                    bool
@@ -226,6 +231,12 @@ func TestTransformSizes(t *testing.T) {
 		{"a larger body that isn't read", `[message_id]`, text(maxInput + 1), true},
 		{"the deepest result", `body`, nested(maxOutputDepth), true},
 		{"a deeper result", `body`, nested(maxOutputDepth + 1), false},
+		{"the deepest objects", `body`, objects(maxOutputDepth), true},
+		{"deeper objects", `body`, objects(maxOutputDepth + 1), false},
+		{"deeper objects, one of them built", `{"a": body}`, objects(maxOutputDepth), false},
+		{"the largest form", `[size(form)]`, "a=" + repeat("x", maxInput-2), true},
+		{"a larger form", `[size(form)]`, "a=" + repeat("x", maxInput-1), false},
+		{"a larger event", `[size(event)]`, text(maxInput + 1), false},
 		{
 			"10,000 lines", `body.map(l, {"sku": l.sku, "count": l.n})`,
 			"[" + repeat(`{"sku":"A","n":1},`, 9999) + `{"sku":"A","n":1}]`, true,

@@ -3,6 +3,7 @@ package gateway
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -45,6 +46,8 @@ func (g *Gateway) openCatalog(context.Context) (err error) {
 	if g.transformer, err = expression.NewTransformer(g.catalog.SignatureHeader); err != nil {
 		return err
 	}
+	g.evaluator.ReadEventsWith(g.readEvent)
+	g.transformer.ReadEventsWith(g.readEvent)
 	policy, err := g.cfg.Settings.egress()
 	if err != nil {
 		return err
@@ -60,6 +63,17 @@ func (g *Gateway) openCatalog(context.Context) (err error) {
 	g.closers = append(g.closers, published.Close)
 	g.catalog.Fetch(published)
 	return nil
+}
+
+// readEvent unwraps an event with the secrets that routing and deliveries use. Searches, tests and erasures read their
+// sources from the database, where a secret may be an unresolved reference.
+func (g *Gateway) readEvent(source *inbox.Source, contentType string, body []byte) (any, error) {
+	if current := g.snapshots.Current().SourceByID(source.ID); current != nil {
+		resolved := *source
+		resolved.Secrets = slices.Concat(current.Secrets, source.Secrets) // the snapshot may lack a new secret
+		source = &resolved
+	}
+	return g.catalog.ReadEvent(source, contentType, body)
 }
 
 // connect opens a separate connection pool.
