@@ -80,6 +80,28 @@ func TestSameID(t *testing.T) {
 			"", `{"type": "SIGNATURE_PROOF_OF_DELIVERY"}`, true,
 		},
 		{
+			"ups-track-alert credential-updates", "a photo after the delivery",
+			`{"trackingNumber": "1Z1", "activityStatus": {"type": "D", "code": "FS"}, "gmtActivityDate": "20261130",
+			  "gmtActivityTime": "120000", "deliveryPhoto": "$"}`,
+			"", "cGhvdG8=", true,
+		},
+		{
+			"ups-track-alert bearer-updates", "another delivery window",
+			`{"trackingNumber": "1Z1", "activityStatus": {"type": "I", "code": "OT"}, "gmtActivityDate": "20261130",
+			  "gmtActivityTime": "120000", "deliveryEndTime": "$"}`,
+			"150000", "170000", true,
+		},
+		{
+			"easyship every-change", "a status that a shipment has had before",
+			`{"event_type": "shipment.tracking.status.changed", "resource_id": "ESUS1", "data": {"status": "$"}}`,
+			"Out for Delivery", "Out for Delivery", true,
+		},
+		{
+			"easyship every-change", "a retry",
+			`{"event_type": "shipment.label.created", "resource_id": "ESUS1", "data": {"status": "$"}}`,
+			"success", "success", false,
+		},
+		{
 			"paddle", "a replay", `{"notification_id": "$", "event_id": "evt_1", "data": {}}`, "ntf_1", "ntf_2", false,
 		},
 	} {

@@ -9,6 +9,9 @@ facts:
   pitfalls:
     - The access key also gives access to the API, so it is more sensitive than a webhook secret.
     - Each push contains the whole history of a parcel.
+    - >-
+      TRACKING_STOPPED has no time. If a parcel is tracked again and stops again, the second push counts as a
+      duplicate.
   sources: [17TRACK's help centre, godely/aio17track]
 
 secrets:

@@ -1,8 +1,8 @@
 name: aftership
 about: >-
   Add the source's URL to the webhooks in the settings of the AfterShip product, and enter the webhook secret shown
-  there. Each product signs in a different header, so choose the variant for your product: tracking, returns-warranty,
-  shipping-am-bare, or legacy-am-prefixed for Returns in an organisation created before October 2022.
+  there. Each product signs in a different header, so choose the variant for your product: tracking, shipping-am-bare,
+  returns for Returns and Warranty, or returns-legacy for Returns in an organisation created before October 2022.
 facts:
   vendor: AfterShip
   category: logistics
@@ -11,7 +11,15 @@ facts:
   pitfalls:
     - The URL's port must be 80, 443 or 8080.
     - A source with the wrong variant refuses all requests.
+    - >-
+      In Shipping, the ordering key is the id of the API call's result, so a label and its cancellation have different
+      keys.
   sources: [www.aftership.com/docs/tracking/webhook, www.aftership.com/docs/shipping]
+  checked:
+    date: 2026-12-26
+    against:
+      - AfterShip's webhook references for Tracking, Returns (legacy and 2024-10) and Warranty
+      - the lists of all four products' events in hookdeck/webhook-skills at 61763545
 
 variants:
   tracking:
@@ -29,6 +37,26 @@ variants:
     signature:
       in: header:am-webhook-signature
       prefix: [hmac-sha256=, ""]
+  returns:
+    replaces: returns-warranty
+    message_id: ["{json:id}", "body:{sha256:body}"]
+    ordering_key: ["{json:data.warranty.id}", "{json:data.id}"]
+    biz_key: {from: ["{json:data.warranty.id}", "{json:data.id}"]}
+    event_time: {from: "{json:created_at}", unit: date}
+    sample:
+      message_type: return.approved
+      body: |-
+        {"id": "$id", "event": "$type", "created_at": "$time", "data": {"id": "sample", "rma_number": "1001"}}
+  returns-legacy:
+    replaces: legacy-am-prefixed
+    message_id: ["{json:id}", "body:{sha256:body}"]
+    ordering_key: "{json:data.id}"
+    biz_key: {from: "{json:data.id}"}
+    event_time: {from: "{json:created_at}", unit: date}
+    sample:
+      message_type: return.approved
+      body: |-
+        {"id": "$id", "event": "$type", "created_at": "$time", "data": {"id": "sample", "rma_number": "1001"}}
 default: tracking
 
 secrets:
@@ -57,4 +85,5 @@ sample:
 
 ping:
   body: |-
-    {"ts": $unix, "event": "$type", "event_type": "$type", "event_id": "$id", "msg": {}, "data": {}}
+    {"ts": $unix, "event": "$type", "event_type": "$type", "event_id": "$id", "id": "$id", "created_at": "$time",
+     "msg": {}, "data": {}}

@@ -8,6 +8,7 @@ facts:
   pitfalls:
     - An app that is set to GBK signs different bytes than a UTF-8 form contains, so its requests are refused.
     - Only the content is signed, not the message's type.
+    - The content differs for each msg_type, so messages have no ordering key and no event time.
   sources: [Alibaba's help on LINK's error S02]
 
 secrets:

@@ -12,7 +12,13 @@ facts:
   retries: after 1 h and once more after 6 h (eCommerce Americas)
   pitfalls:
     - The body differs from one DHL division to the next.
-    - Some subscriptions must be activated through DHL's API before they send anything.
+    - >-
+      A new subscription reportedly first sends a message whose scope is subscription.validate; its type here is
+      dhl-push. A handler must send the header DHL-API-Hook-Secret of that message to DHL's API to activate the
+      subscription. Operators can't see that header.
+    - >-
+      The type, the keys and the event time are those of the first element of shipments. A body without shipments has
+      no keys and no event time.
   sources: [developer.dhl.com]
 
 variants:

@@ -2,7 +2,8 @@ name: doordash-drive
 about: >-
   Add the source's URL to the webhooks in DoorDash's developer portal. Variant basic: choose a user and a long password
   there and enter both here. Variant bearer: enter the token that DoorDash sends. Variant as-typed: enter the text
-  exactly as it is in the portal; use this if the Authorization header contains that text without base64.
+  exactly as it is in the portal; use this if the Authorization header contains that text without base64. Variant
+  classic is for the API Drive (classic): enter the whole value of the Authorization header.
 facts:
   vendor: DoorDash Drive
   category: logistics
@@ -14,6 +15,9 @@ facts:
       use as-typed.
     - An event is dropped after three attempts. After an outage of a few minutes, check the API for missed events.
     - The password doesn't protect the body. Fetch the delivery from the API before you move money.
+    - >-
+      Events of Drive (classic) get a type, keys and an event time only with the variant classic. Its fields are those
+      that existing integrations read.
   sources: [api-evangelist/doordash]
 
 variants:
@@ -32,6 +36,20 @@ variants:
   as-typed:
     secrets:
       authorization_value: the whole value of the Authorization header, as it was typed in the portal
+  classic:
+    secrets:
+      authorization_value: the whole value of the Authorization header, including Basic or Bearer
+    message_id: "body:{sha256:body}"
+    message_type: "{json:event_category}"
+    ordering_key: ["{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    biz_key:
+      from: ["{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    event_time: {from: "{json:delivery.updated_at}", unit: date}
+    sample:
+      message_type: dasher_dropped_off
+      body: |-
+        {"event_category": "$type",
+         "delivery": {"id": 1001, "external_delivery_id": "D-$id", "status": "delivered", "updated_at": "$time"}}
 default: basic
 
 signature:

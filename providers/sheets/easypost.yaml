@@ -7,6 +7,16 @@ facts:
   category: logistics
   sure: partly
   timeout: 7s
+  pitfalls:
+    - The ordering key is the event's object, so the tracker, refund and insurance of one shipment have different keys.
+    - Event times are whole seconds. Of two events in the same second, neither is marked as late.
+  checked:
+    date: 2026-12-26
+    against:
+      - docs.easypost.com/docs/events
+      - the events in EasyPost/examples at 112a6d19
+      - easypost-go 5.8.1
+      - easypost-node 8.8.0
 
 variants:
   v1:

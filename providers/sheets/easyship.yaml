@@ -11,7 +11,11 @@ facts:
     - >-
       The body isn't signed. Anyone who has seen one request can send any other, so fetch the shipment from the API
       before you move money.
-    - Events have no id, so two identical events become one message.
+    - >-
+      Events have no id, so a retry looks like a second event with the same content. Variant every-change delivers both
+      if they report a shipment's tracking status, warehouse state, cancellation or failed label. Other identical
+      events become one message.
+    - Messages have no event time, so none is marked as late.
   sources: [developers.easyship.com]
 
 secrets:
@@ -25,10 +29,38 @@ signature:
 require:
   - {value: "{opened:easyship_company_id}", equals: "{config:easyship_company_id}"}
 
-message_id: "body:{sha256:body}"
-message_type: "{json:event_type}"
-ordering_key: "{json:resource_id}"
-biz_key: {from: "{json:resource_id}/{json:event_type}/{json:label.status}"}
+variants:
+  by-body:
+    message_id: "body:{sha256:body}"
+    message_type: "{json:event_type}"
+    ordering_key: "{json:resource_id}"
+    biz_key: {from: "{json:resource_id}/{json:event_type}/{json:label.status}"}
+  every-change:
+    replaces: by-body
+    message_id:
+      # A shipment that returns to an earlier state sends the same body again, such as a second Out for Delivery.
+      - text: "{fresh}"
+        when:
+          - value: "{json:event_type}"
+            among:
+              - shipment.cancelled
+              - shipment.label.failed
+              - shipment.tracking.status.changed
+              - shipment.warehouse.state.updated
+      - body:{sha256:body}
+    message_type:
+      - "{json:event_type}"
+      # The documented body of this event has no event_type.
+      - {text: external.shipment.insured, when: [{value: "{json:shipment.easyship_insurance_id}", present: true}]}
+    ordering_key: ["{json:data.batch_id}", "{json:resource_id}"]
+    # The current webhook version has data where version 1 has label.
+    biz_key:
+      from:
+        - "{json:resource_id}/{json:event_type}/{json:label.status}"
+        - text: "{json:resource_id}/{json:event_type}/{json:data.status}"
+          when: [{value: "{json:event_type}", matches: 'shipment\.label\..+'}]
+default: every-change
+unnamed: by-body
 
 sample:
   message_type: shipment.label.created

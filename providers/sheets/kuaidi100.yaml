@@ -12,6 +12,11 @@ facts:
     - Without a salt nothing is signed, and with an empty one the signature proves nothing.
     - The status abort ends a subscription; some parcels have to be subscribed to again.
     - Each push contains the whole history of a parcel.
+    - If Kuaidi100 corrects a parcel's carrier (autoCheck is 1), the ordering key changes with it.
+    - >-
+      For an international parcel, the keys and the event time come from the country of origin (lastResult), not from
+      destResult.
+    - Subscribe with the schema json, which is the default. A push in XML gets no type, keys or event time.
   sources: [kuaidi100-api/java-demo, Kuaidi100's API documents]
 
 variants:

@@ -9,7 +9,16 @@ facts:
   pitfalls:
     - An organisation has one secret for all its webhooks.
     - Each webhook is for one kind of event.
+    - Events without a task, a route plan or a worker, such as finished jobs, have no ordering key.
+    - >-
+      Trigger 30 is documented as predictedTaskDelay, but its example reportedly has the type taskPredictedDelay.
+      Subscribe to both.
   sources: [docs.onfleet.com]
+  checked:
+    date: 2026-12-26
+    against:
+      - the list of Onfleet's 30 triggers and their fields in hookdeck/webhook-skills at bb409e51
+      - the example payload in onfleet/developer at f70551a
 
 secrets:
   secret: the organisation's webhook secret, hex as the dashboard shows it
@@ -31,12 +40,20 @@ message_id:
   - fields: [json:triggerId, json:taskId?, json:workerId?, json:adminId?, json:time]
   - body:{sha256:body}
 message_type: ["{json:triggerName}", "{json:triggerId}"]
-ordering_key: ["{json:taskId}", "{json:routePlanId}"]
 biz_key:
   from: "{json:taskId}"
 event_time: {from: "{json:time}", unit: ms}
 # Route plans and jobs have their own ids, and several may begin in one millisecond.
 duplicate: {own_message: true}
+
+variants:
+  tasks:
+    ordering_key: ["{json:taskId}", "{json:routePlanId}"]
+  tasks-and-workers:
+    replaces: tasks
+    ordering_key: ["{json:taskId}", "{json:routePlanId}", "{json:workerId}", "{json:data.worker.id}"]
+default: tasks-and-workers
+unnamed: tasks
 
 sample:
   message_type: taskCompleted

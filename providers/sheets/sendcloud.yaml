@@ -1,7 +1,9 @@
 name: sendcloud
 about: >-
-  In Sendcloud's panel, open the integration under Settings, Integrations, enable its webhook with the source's URL, and enter the
-  integration's secret key, or its webhook signature key if it shows one.
+  In Sendcloud's panel, open the integration under Settings, Integrations, enable its webhook with the source's URL,
+  and enter the integration's secret key, or its webhook signature key if it shows one. Variant event-subscription is
+  for the Event Subscriptions API: create a connection with the source's URL, the auth_type bearer and a long random
+  token, and enter the token here.
 facts:
   vendor: Sendcloud
   category: logistics
@@ -10,35 +12,74 @@ facts:
   pitfalls:
     - Each integration has its own key, and reports only the parcels that were created through it.
     - Updates can arrive out of order.
+    - return_created doesn't contain a parcel's id, so it has no ordering key.
+    - Event subscriptions aren't signed. They need a source of their own, with the variant event-subscription.
   sources: [sendcloud.dev]
+  checked:
+    date: 2026-12-26
+    against:
+      - Sendcloud's OpenAPI document Webhooks 3.0.0
+      - Sendcloud's OpenAPI document Event Subscriptions API 3.0.0 (beta)
 
-secrets:
-  secret: the integration's secret key or webhook signature key
-
-signature:
-  scheme: hmac
-  algorithm: sha256
-  key: utf8
-  in: header:Sendcloud-Signature
-  encoding: hex
-signed: "{body}"
-
-message_id:
-  - fields: [json:action, json:parcel.id, json:parcel.status.id, json:timestamp, "json:carrier_status_change_timestamp?"]
-  # Messages without these fields are distinguished by their bodies.
-  - {fields: ["json:action?", "json:parcel.id?", "json:parcel.status.id?", "json:timestamp?", "json:carrier_status_change_timestamp?"], apart: "{sha256:body}"}
-message_type: "{json:action}"
-ordering_key: "{json:parcel.id}"
-biz_key:
-  from: "{json:parcel.id}/{json:parcel.status.id}/{json:carrier_status_change_timestamp}"
-event_time: {from: ["{json:carrier_status_change_timestamp}", "{json:timestamp}"], unit: ms}
-
-sample:
-  message_type: parcel_status_changed
-  body: |-
-    {"action": "$type", "timestamp": $unix_ms, "carrier_status_change_timestamp": $unix_ms, "parcel": {"id": "$id",
-     "tracking_number": "3SYZXG132912330", "order_number": "1001", "status": {"id": 11, "message": "Delivered"}}}
-
-ping:
-  body: |-
-    {"action": "$type", "timestamp": $unix_ms}
+variants:
+  carrier-time:
+    secrets:
+      secret: the integration's secret key or webhook signature key
+    signature:
+      scheme: hmac
+      algorithm: sha256
+      key: utf8
+      in: header:Sendcloud-Signature
+      encoding: hex
+    signed: "{body}"
+    message_id:
+      - fields:
+          - json:action
+          - json:parcel.id
+          - json:parcel.status.id
+          - json:timestamp
+          - json:carrier_status_change_timestamp?
+      # Messages without these fields are distinguished by their bodies.
+      - fields:
+          - json:action?
+          - json:parcel.id?
+          - json:parcel.status.id?
+          - json:timestamp?
+          - json:carrier_status_change_timestamp?
+        apart: "{sha256:body}"
+    message_type: "{json:action}"
+    ordering_key: "{json:parcel.id}"
+    biz_key:
+      from: "{json:parcel.id}/{json:parcel.status.id}/{json:carrier_status_change_timestamp}"
+    event_time: {from: ["{json:carrier_status_change_timestamp}", "{json:timestamp}"], unit: ms}
+    sample:
+      message_type: parcel_status_changed
+      body: |-
+        {"action": "$type", "timestamp": $unix_ms, "carrier_status_change_timestamp": $unix_ms, "parcel": {"id": "$id",
+         "tracking_number": "3SYZXG132912330", "order_number": "1001", "status": {"id": 11, "message": "Delivered"}}}
+    ping:
+      body: |-
+        {"action": "$type", "timestamp": $unix_ms}
+  integration:
+    replaces: carrier-time
+    ordering_key: ["{json:parcel.id}", "integration/{json:integration.id}"]
+    # Only some statuses have a carrier's time, and it can be earlier than Sendcloud's time for the previous status.
+    event_time: {from: "{json:timestamp}", unit: s-or-ms}
+  event-subscription:
+    secrets:
+      token: the bearer token that you gave the connection
+    signature:
+      scheme: token
+      in: header:Authorization
+      prefix: "Bearer "
+    message_id: "body:{sha256:body}"
+    message_type: "{json:event_type}"
+    ordering_key: "{json:data.parcel.parcel_id}"
+    event_time: {from: "{json:data.event.timestamp}", unit: date}
+    sample:
+      message_type: parcels.event.created
+      body: |-
+        {"event_type": "$type", "data": {"parcel": {"parcel_id": 1001, "tracking_number": "3S$id"},
+         "event": {"event_type": "carrier", "timestamp": "$time", "phase": "delivered"}}}
+default: integration
+unnamed: carrier-time

@@ -12,6 +12,10 @@ facts:
     - A push contains up to 10 route nodes; with items.split each of them is a message.
     - Only new nodes are pushed, so the next push doesn't replace a lost one.
     - Third parties have seen a msgDigest, but no known documentation describes it.
+    - Only the variant url-token with items.split gives messages an ordering key and an event time.
+    - >-
+      This sheet is for route pushes only. Pushes of order states and fees would get the type and the response of a
+      route push, and items.split refuses them.
   sources: [SF's document RoutePushService]
 
 variants:

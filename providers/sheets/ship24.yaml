@@ -1,17 +1,24 @@
 name: ship24
 about: >-
   Set the source's URL as the webhook in Ship24's dashboard, and enter the webhook secret shown there. Proofs of
-  delivery have a separate URL setting, which may be the same URL. Variant topic gives the two kinds different message
-  types.
+  delivery have a separate URL setting, which may be the same URL. Variant topic-by-tracker gives the two kinds
+  different message types.
 facts:
   vendor: Ship24
   category: logistics
   sure: verified
   retries: up to 20, from a few seconds to a few hours apart (reported)
   pitfalls:
-    - If grouping is on, a request contains several parcels; with items.split each of them is a message.
+    - >-
+      If grouping is on, a request contains several parcels and has no ordering key. With items.split, each parcel is a
+      message with its own key.
     - The secret is the same for the whole account, and is sent in plain form.
   sources: [docs.ship24.com]
+  checked:
+    date: 2026-12-26
+    against:
+      - the OpenAPI document in ship24-node 1.0.0
+      - docs.ship24.com/webhooks (overview, delivery and proof-of-delivery)
 
 variants:
   topic:
@@ -27,7 +34,21 @@ variants:
           "statusMilestone": "delivered"}]}]}
   one-type:
     message_type: tracking-update
-default: one-type
+  # Unless grouping is on, a request has one parcel, so it can be ordered without items.split.
+  by-tracker:
+    replaces: one-type
+    ordering_key:
+      - text: "{json:trackings[0].tracker.trackerId}"
+        when: [{value: "{json:trackings[1].tracker.trackerId}", present: false}]
+    event_time: {from: "{json:trackings[0].metadata.generatedAt}", unit: date}
+  topic-by-tracker:
+    replaces: topic
+    ordering_key:
+      - text: "{json:trackings[0].tracker.trackerId}"
+        when: [{value: "{json:trackings[1].tracker.trackerId}", present: false}]
+    event_time: {from: "{json:trackings[0].metadata.generatedAt}", unit: date}
+default: by-tracker
+unnamed: one-type
 
 secrets:
   secret: the account's webhook secret

@@ -10,6 +10,7 @@ facts:
   pitfalls:
     - Events have no id, so two identical events become one message.
     - Older ShipStation events contain only a URL for the data. Fetch it only if it is on one of ShipStation's hosts.
+    - Only tracking events have an ordering key and an event time.
   sources: [docs.shipstation.com]
 warnings:
   - >-

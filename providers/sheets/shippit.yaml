@@ -5,9 +5,13 @@ about: >-
 facts:
   vendor: Shippit
   category: logistics
-  sure: unverified
+  sure: partly
   pitfalls:
     - The token doesn't protect the body. Fetch the order from the API before you move money.
+    - >-
+      The type and the event time are read from the mapped data webhook. The raw data webhook has the carrier's own
+      fields.
+  sources: [developer.shippit.com/api_guide/webhook.html]
 
 secrets:
   url_token: a long random token that you choose and append to the URL as ?token=…
@@ -19,6 +23,15 @@ signature:
 message_id: "body:{sha256:body}"
 message_type: ["{json:current_state}", shippit-event]
 ordering_key: "{json:tracking_number}"
+
+variants:
+  untimed: {}
+  timed:
+    replaces: untimed
+    # The newest status is first.
+    event_time: {from: "{json:status_history[0].time}", unit: date}
+default: timed
+unnamed: untimed
 
 sample:
   message_type: completed

@@ -13,7 +13,18 @@ facts:
     - >-
       Events are lost while the secret here is wrong, because Shippo doesn't retry after a 401. Fetch the trackers from
       the API afterwards.
+    - >-
+      The ordering key of track_updated is the carrier and the tracking number, and that of a transaction is its id. So
+      a label's events aren't ordered with its tracking updates.
+    - >-
+      batch_created and batch_purchased contain only a sentence with the batch's id, so they have no ordering key and
+      no event time.
   sources: [docs.goshippo.com]
+  checked:
+    date: 2026-12-26
+    against:
+      - docs.goshippo.com/docs/tracking/webhooks
+      - shippo-python-sdk 4.0.0, for API version 2018-02-08
 
 variants:
   hmac:

@@ -16,6 +16,9 @@ facts:
       it is on one of ShipStation's hosts.
     - Webhooks of API version 1 are reportedly signed too, but its reference doesn't mention that.
     - Events have no id, so two identical events become one message.
+    - >-
+      Only tracking events have an event time, and only they are ordered by parcel. The ordering key of other events is
+      their URL.
   sources:
     - docs.shipstation.com/apis/docs/guides/webhooks-validation
     - docs.shipstation.com/apis/shipstation-v1/docs/models/webhook

@@ -10,6 +10,9 @@ facts:
   pitfalls:
     - Each webhook has its own signing key; test and live have different values.
     - Updates arrive out of order and more than once.
+    - >-
+      Reportedly only delivery statuses and courier updates have X-Postmates-Signature, so the variant
+      x-postmates-signature refuses refund requests.
   sources: [developer.uber.com]
 
 variants:
@@ -19,7 +22,14 @@ variants:
   x-postmates-signature:
     signature:
       in: header:X-Postmates-Signature
-default: x-uber-signature
+  by-order:
+    replaces: x-uber-signature
+    # Events of the older Direct API (dapi.…) have an order instead of a delivery.
+    ordering_key: ["{json:delivery_id}", "{json:meta.order_id}"]
+    biz_key:
+      from: ["{json:delivery_id}/{json:status}", "{json:meta.order_id}/{json:meta.status}"]
+default: by-order
+unnamed: x-uber-signature
 
 secrets:
   secret: the webhook's signing key

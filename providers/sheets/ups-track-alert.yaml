@@ -1,20 +1,24 @@
 name: ups-track-alert
 about: >-
-  Variant credential is for version 1 of the Track Alert API. Generate a long random token, enter it here, and pass it
-  as destination.credential when you subscribe with the source's URL. UPS sends it with each request. If it arrives in
-  a header other than credential, set signature.in. Variant bearer is for version 2, in which UPS fetches a token from
-  you. Generate a long random token, and an id and a secret for UPS. Enter them here as TOKEN and client=ID:SECRET. At
-  UPS, under Manage Webhook Credentials, enter the id, the secret, and the source's URL as both URL and token URL. You
-  can also use your own token endpoint, if it always returns the token that you entered here.
+  Variant credential-updates is for version 1 of the Track Alert API. Generate a long random token, enter it here, and
+  pass it as destination.credential when you subscribe with the source's URL. UPS sends it with each request. If it
+  arrives in a header other than credential, set signature.in. Variant bearer-updates is for version 2, in which UPS
+  fetches a token from you. Generate a long random token, and an id and a secret for UPS. Enter them here as TOKEN and
+  client=ID:SECRET. At UPS, under Manage Webhook Credentials, enter the id, the secret, and the source's URL as both
+  URL and token URL. You can also use your own token endpoint, if it always returns the token that you entered here.
 facts:
   vendor: UPS Track Alert
   category: logistics
   sure: partly
   pitfalls:
     - A subscription expires after 14 days, and doesn't report events from before its creation.
-    - Version 2 has no destination.credential, so a source with the variant credential refuses all its requests.
+    - Version 2 has no destination.credential, so a source for version 1 refuses all its requests.
     - The credential doesn't protect the body. Check the Track API before you move money.
   sources: [UPS-API/api-documentation UPSTrackAlert.yaml]
+  checked:
+    date: 2026-12-26
+    against:
+      - UPSTrackAlert.yaml and UPSTrackAlertEnhanced.yaml in UPS-API/api-documentation at e6f36df
 
 variants:
   credential:
@@ -32,7 +36,15 @@ variants:
     handshake:
       - when: [{value: "{form:grant_type}", equals: client_credentials}]
         grants: client
-default: credential
+  # The id covers neither the delivery photo, which UPS adds when it is available, nor the delivery window.
+  credential-updates:
+    replaces: credential
+    duplicate: {own_message: true}
+  bearer-updates:
+    replaces: bearer
+    duplicate: {own_message: true}
+default: credential-updates
+unnamed: credential
 
 settings: [signature.in]
 

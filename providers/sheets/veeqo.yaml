@@ -8,6 +8,9 @@ facts:
   sure: unverified
   pitfalls:
     - The token doesn't protect the body. Fetch the order from the API before you move money.
+    - >-
+      Veeqo's API reference describes no webhooks, so the header X-Veeqo-Topic and the fields of this sheet are
+      unconfirmed.
 
 secrets:
   url_token: a long random token that you choose and append to the URL as ?token=…
