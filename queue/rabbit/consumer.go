@@ -36,7 +36,7 @@ func (r *reader) newConsumer(ctx context.Context) (*consumer, error) {
 		freed: make(chan struct{}, 1), closing: make(chan struct{}),
 	}
 	var err error
-	if c.connection, err = r.connect(ctx, readerHeartbeat, c.received); err != nil {
+	if c.connection, err = r.connect(ctx, readerHeartbeat, listener{message: c.received}); err != nil {
 		return nil, err
 	}
 	return c, nil

@@ -13,13 +13,25 @@ const (
 	protocolHeaderSize = 8 // precedes the client's first frame
 	frameHeaderSize    = 7 // type, channel and size
 	frameEnd           = 0xce
+	frameMethod        = 1
 	frameContentHeader = 2
 	contentPrefixSize  = 12 // class, weight and body size; the properties follow
 
 	maxContentHeader = 16 << 20 // far above RabbitMQ's default frame limit of 128 KiB
+	maxShortMethod   = 512      // more than the size of a confirm or of a notice about blocking
 )
 
 var errNoAMQP = errors.New("the server sends something that isn't AMQP 0-9-1")
+
+// listener gets frames from the server in their order, before the library sees them. Nothing more is read until a call
+// returns. Either function may be nil.
+type listener struct {
+	// message is called with the properties of each message. closed is closed when the socket is. An error ends the
+	// connection.
+	message func(closed <-chan struct{}, properties []byte, bodySize uint64) error
+	// method is called with each method of at most maxShortMethod bytes. id is its class, followed by its number.
+	method func(id uint32, arguments []byte)
+}
 
 // frames sits between amqp091-go and the connection, and passes message properties around the library.
 //
@@ -29,12 +41,11 @@ var errNoAMQP = errors.New("the server sends something that isn't AMQP 0-9-1")
 type frames struct {
 	io.WriteCloser
 
-	in *bufio.Reader
-	// received is called with the properties of each message, before the library sees the message. Nothing more is
-	// read until it returns.
-	received func(properties []byte, bodySize uint64) error
-	pending  []byte // the rest of a rewritten frame
-	unread   int64  // the remaining bytes of the current frame, which are passed on unchanged
+	in       *bufio.Reader
+	listener listener
+	closed   <-chan struct{} // closed when the socket is
+	pending  []byte          // the rest of a rewritten frame
+	unread   int64           // the remaining bytes of the current frame, which are passed on unchanged
 
 	// outgoing replaces the properties of the next message that is published. Only the publisher sets it.
 	outgoing  []byte
@@ -44,8 +55,10 @@ type frames struct {
 	out       []byte
 }
 
-func newFrames(conn io.ReadWriteCloser, received func([]byte, uint64) error) *frames {
-	return &frames{WriteCloser: conn, in: bufio.NewReader(conn), received: received, unwritten: protocolHeaderSize}
+func newFrames(conn io.ReadWriteCloser, closed <-chan struct{}, to listener) *frames {
+	return &frames{
+		WriteCloser: conn, in: bufio.NewReader(conn), listener: to, closed: closed, unwritten: protocolHeaderSize,
+	}
 }
 
 func (f *frames) Read(p []byte) (int, error) {
@@ -72,6 +85,9 @@ func (f *frames) nextFrame() error {
 	size := int64(binary.BigEndian.Uint32(header[3:]))
 	if header[0] != frameContentHeader {
 		f.unread = frameHeaderSize + size + 1
+		if header[0] == frameMethod && size <= maxShortMethod && f.listener.method != nil {
+			return f.peekMethod(int(f.unread))
+		}
 		return nil
 	}
 	if size < contentPrefixSize || size > maxContentHeader {
@@ -87,7 +103,24 @@ func (f *frames) nextFrame() error {
 	content := frame[frameHeaderSize : len(frame)-1]
 	const stripped = contentPrefixSize + 2 // plus flags that announce no properties
 	f.pending = slices.Concat(frame[:3], []byte{0, 0, 0, stripped}, content[:contentPrefixSize], []byte{0, 0, frameEnd})
-	return f.received(content[contentPrefixSize:], binary.BigEndian.Uint64(content[4:]))
+	if f.listener.message == nil {
+		return nil
+	}
+	return f.listener.message(f.closed, content[contentPrefixSize:], binary.BigEndian.Uint64(content[4:]))
+}
+
+// peekMethod passes the next frame, which has size bytes, to the listener and leaves it unread.
+func (f *frames) peekMethod(size int) error {
+	frame, err := f.in.Peek(size)
+	if err != nil {
+		return err
+	}
+	method := frame[frameHeaderSize : size-1]
+	if len(method) < 4 || frame[size-1] != frameEnd {
+		return errNoAMQP
+	}
+	f.listener.method(binary.BigEndian.Uint32(method), method[4:])
+	return nil
 }
 
 // Write expects messages without properties, and inserts those in f.outgoing. The library serializes its calls.

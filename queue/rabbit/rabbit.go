@@ -133,13 +133,8 @@ type connection struct {
 	running sync.WaitGroup // goroutines that end with the connection
 }
 
-// receiver is called with the properties of each incoming message. closed is closed when the socket is.
-type receiver func(closed <-chan struct{}, properties []byte, bodySize uint64) error
-
-func ignoreMessages(<-chan struct{}, []byte, uint64) error { return nil }
-
 // connect opens a connection and completes its handshake.
-func (l *link) connect(ctx context.Context, heartbeat time.Duration, received receiver) (*connection, error) {
+func (l *link) connect(ctx context.Context, heartbeat time.Duration, to listener) (*connection, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTime)
 	defer cancel()
 	auth, err := l.auth(ctx)
@@ -168,9 +163,7 @@ func (l *link) connect(ctx context.Context, heartbeat time.Duration, received re
 		}
 		name := amqp.NewConnectionProperties()
 		name["connection_name"] = "inboxd " + l.Instance
-		c.frames = newFrames(conn, func(properties []byte, bodySize uint64) error {
-			return received(open.Done(), properties, bodySize)
-		})
+		c.frames = newFrames(conn, open.Done(), to)
 		c.Connection, opened = amqp.Open(c.frames, amqp.Config{
 			SASL: []amqp.Authentication{auth}, Vhost: l.vhost, Heartbeat: heartbeat, Properties: name, Locale: "en_US",
 		})

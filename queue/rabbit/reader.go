@@ -264,7 +264,7 @@ func (r *reader) connected(ctx context.Context) (err error) {
 	}
 	if r.conn == nil || r.conn.IsClosed() {
 		r.conn, err = r.dialing.get(ctx, r.address, func(ctx context.Context) (*connection, error) {
-			return r.connect(ctx, readerHeartbeat, ignoreMessages)
+			return r.connect(ctx, readerHeartbeat, listener{})
 		})
 	}
 	return err

@@ -51,7 +51,9 @@ func (r *reader) takeOver(ctx context.Context) error {
 		r.Logger.Warn().Str("queue", r.queue).Msg("the consumer was lost, and the server requeues its messages")
 		r.drop()
 	}
-	if !r.consumer.subscribed() {
+	// A consumer subscribes only once, even if its channel has closed just now. Otherwise it would pair new messages
+	// with the properties of undelivered ones.
+	if r.consumer == nil || r.consumer.channel == nil {
 		if err := r.subscribe(ctx); err != nil {
 			return err
 		}

@@ -1,11 +1,9 @@
 package rabbit
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"strconv"
 	"strings"
 	"sync"
@@ -72,6 +70,7 @@ type attempt struct {
 	properties []byte // encoded
 	body       []byte
 	key        string
+	ids        [2]string  // what a return is matched by
 	returned   bool       // the server returned it as unroutable
 	result     chan error // buffered, with a capacity of one
 }
@@ -83,10 +82,9 @@ type session struct {
 	err    error         // the reason; set before done is closed
 	cancel context.CancelFunc
 
-	mu       sync.Mutex          // guards the fields below
-	waiting  map[uint64]*attempt // attempts that await their confirms, by sequence number
-	returned [][]byte            // the properties of returned messages, until markReturned reads them
-	blocked  chan struct{}       // closed while the server blocks publishers
+	mu      sync.Mutex          // guards the fields below
+	waiting map[uint64]*attempt // attempts that await their confirms, by sequence number
+	blocked chan struct{}       // closed while the server blocks publishers
 }
 
 func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
@@ -131,6 +129,7 @@ func (w *writer) attempt(m *queue.Outgoing) (*attempt, error) {
 	}
 	p := outgoingProperties(m, w.keepsID)
 	a.properties, a.body = p.encode(), m.Body
+	a.ids = identify(a.properties)
 	return a, nil
 }
 
@@ -177,12 +176,7 @@ func (w *writer) run(ctx context.Context, s *session, pause time.Duration) error
 	case <-ctx.Done():
 		return errWriterClosed
 	}
-	conn, err := w.connect(ctx, writerHeartbeat, func(_ <-chan struct{}, properties []byte, _ uint64) error {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.returned = append(s.returned, properties)
-		return nil
-	})
+	conn, err := w.connect(ctx, writerHeartbeat, listener{message: s.markReturned, method: s.handleMethod})
 	if err != nil {
 		return err
 	}
@@ -199,40 +193,18 @@ func (w *writer) run(ctx context.Context, s *session, pause time.Duration) error
 	}
 	w.learnRelease(conn.Properties)
 
-	closed := channel.NotifyClose(make(chan *amqp.Error, 1))
-	// Unbuffered channels ensure that a return is handled before the confirm that follows it.
-	returns := channel.NotifyReturn(make(chan amqp.Return))
-	confirms := channel.NotifyPublish(make(chan amqp.Confirmation))
-	blocking := conn.NotifyBlocked(make(chan amqp.Blocking))
+	closed := channel.NotifyClose(make(chan *amqp.Error, 1)) // with room for the only error, it can't be dropped
 	publishing, stop := context.WithCancel(ctx)
 	var publisher sync.WaitGroup
 	publisher.Go(func() { w.publish(publishing, conn, channel, s) })
 	defer publisher.Wait()
 	defer stop()
-	ended := ctx.Done()
-	for {
-		select {
-		case r, ok := <-returns:
-			if ok {
-				s.markReturned(&r)
-			} else {
-				returns = nil
-			}
-		case c, ok := <-confirms:
-			if !ok {
-				return w.ended(<-closed)
-			}
-			s.confirmed(c)
-		case b, ok := <-blocking:
-			if ok {
-				s.setBlocked(b.Active)
-			} else {
-				blocking = nil
-			}
-		case <-ended:
-			ended = nil
-			go conn.close() // this closes confirms, which must be drained until then
-		}
+	select {
+	case serverErr := <-closed:
+		return w.ended(serverErr)
+	case <-ctx.Done():
+		conn.close() // unblocks the publisher
+		return errWriterClosed
 	}
 }
 
@@ -247,7 +219,6 @@ func (w *writer) publish(ctx context.Context, conn *connection, channel *amqp.Ch
 				a.result <- err
 				continue
 			}
-			// Don't hold s.mu here. This call waits while the library delivers confirms, and handling those needs s.mu.
 			number := channel.GetNextPublishSeqNo()
 			s.mu.Lock()
 			s.waiting[number] = a
@@ -335,7 +306,7 @@ func (w *writer) Check(ctx context.Context) error {
 		default:
 		}
 	}
-	conn, err := w.connect(ctx, writerHeartbeat, ignoreMessages)
+	conn, err := w.connect(ctx, writerHeartbeat, listener{})
 	if err != nil {
 		return fmt.Errorf("%w: %w", queue.ErrNotSent, err)
 	}
@@ -382,68 +353,4 @@ func (s *session) end(err error) {
 		a.result <- fmt.Errorf("the connection ended before the server confirmed it: %w", err)
 	}
 	s.waiting = nil
-}
-
-// markReturned records that a message was unroutable. The server still sends a positive confirm for it afterwards.
-func (s *session) markReturned(r *amqp.Return) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	identity := identify(s.returned[0])
-	s.returned = s.returned[1:]
-	// If two copies are in flight, the first one is returned first.
-	first := uint64(math.MaxUint64)
-	for number, a := range s.waiting {
-		if !a.returned && a.key == r.RoutingKey && bytes.Equal(a.body, r.Body) &&
-			identify(a.properties) == identity {
-			first = min(first, number)
-		}
-	}
-	if a := s.waiting[first]; a != nil {
-		a.returned = true
-	}
-}
-
-// identify returns the message-id and the webhook-id from encoded properties. The message-id alone isn't enough,
-// because a producer's may be missing or repeated.
-func identify(encoded []byte) (ids [2]string) {
-	p := parseProperties(encoded)
-	ids[0] = string(p[propMessageID])
-	for name, f := range tableFields(p[propHeaders]) {
-		if name == "webhook-id" {
-			ids[1] = string(f.value)
-		}
-	}
-	return ids
-}
-
-func (s *session) confirmed(c amqp.Confirmation) {
-	s.mu.Lock()
-	a := s.waiting[c.DeliveryTag]
-	delete(s.waiting, c.DeliveryTag)
-	s.mu.Unlock()
-	switch {
-	case a == nil:
-	case a.returned:
-		a.result <- fmt.Errorf("%w with the routing key %q", queue.ErrUnroutable, a.key)
-	case !c.Ack:
-		a.result <- errors.New("the server refuses it now, as a full queue does")
-	default:
-		a.result <- nil
-	}
-}
-
-func (s *session) isBlocked() <-chan struct{} {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.blocked
-}
-
-func (s *session) setBlocked(blocked bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if blocked {
-		close(s.blocked)
-	} else {
-		s.blocked = make(chan struct{})
-	}
 }
