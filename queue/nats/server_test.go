@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	client "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -125,4 +126,22 @@ func TestTokenIsRenewed(t *testing.T) {
 		continue
 	}
 	wantOrder(t, r, 0, 1)
+}
+
+// A cluster of nats-server 2.10 gives this answer to the retry of a message that a full stream has refused; see
+// processClusteredInboundMsg in its version 2.10.22.
+func TestConfirmWithoutSequence(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	conn := b.JS.Conn()
+	_, err := conn.Subscribe("orders.0", func(m *client.Msg) {
+		_ = m.Respond([]byte(`{"stream":"orders","seq":0,"duplicate": true}`))
+	})
+	if err := errors.Join(err, conn.Flush()); err != nil {
+		t.Fatal(err)
+	}
+	err = b.writer(t, "subject=orders.0", nil).Write(t.Context(), &queue.Outgoing{Delivery: "msg_1/1"})
+	if err == nil || !strings.Contains(err.Error(), "hasn't stored") {
+		t.Errorf("Write = %v, want an error that says that the message isn't stored", err)
+	}
 }

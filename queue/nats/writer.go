@@ -83,6 +83,10 @@ func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 	case err == nil && w.domain != "" && confirmed.Domain != w.domain:
 		return fmt.Errorf("%w: it was stored by the stream %s, which isn't in the domain %s",
 			queue.ErrUnroutable, confirmed.Stream, w.domain)
+	case err == nil && confirmed.Sequence == 0:
+		// A cluster of nats-server 2.10 remembers an id before it stores the message, and even if it then refuses it.
+		return fmt.Errorf("the stream %s knows the message's id, but hasn't stored the message. A retry can succeed "+
+			"after the stream's duplicate window", confirmed.Stream)
 	case err == nil:
 		return nil
 	case errors.Is(err, client.ErrMaxPayload):
