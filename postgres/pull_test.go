@@ -1,0 +1,40 @@
+package postgres_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// A worker that has lost its claim must not keep the next worker's claim from expiring.
+func TestExtendLeasesWithStaleToken(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.insert(t, f.message("pulled"))
+	stale := f.claim(t, 1)[0]
+	f.expire(t, stale)
+	f.reclaim(t)
+	f.exec(t, `UPDATE delivery SET next_retry_time = now()`)
+	current := f.claim(t, 1)[0]
+
+	for _, test := range []struct {
+		name     string
+		claim    inbox.Claim
+		lost     []inbox.DeliveryID
+		extended int64
+	}{
+		{"stale token", stale, []inbox.DeliveryID{stale.DeliveryID}, 0},
+		{"current token", current, nil, 1},
+	} {
+		refs := []inbox.ClaimRef{{DeliveryID: test.claim.DeliveryID, Token: test.claim.Token}}
+		lost, err := f.ExtendLeases(t.Context(), refs, 48*time.Hour)
+		if err != nil || !slices.Equal(lost, test.lost) {
+			t.Errorf("%s: ExtendLeases = %v, %v, want %v", test.name, lost, err, test.lost)
+		}
+		if n := f.value(t, `SELECT count(*) FROM delivery WHERE lease_until > now() + '24 hours'`); n != test.extended {
+			t.Errorf("%s: %d leases were extended, want %d", test.name, n, test.extended)
+		}
+	}
+}
