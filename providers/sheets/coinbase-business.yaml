@@ -9,11 +9,19 @@ facts:
   pitfalls:
     - A checkout's id is the same in all its events. A refund is a separate event.
     - A subscription's secret is shown once, when it is created.
+    - >-
+      The sheet is for checkouts and payment sessions. Disbursements and transfers get no ordering key. Events without
+      an eventType, such as onchain activity, are refused.
   sources:
     - docs.cdp.coinbase.com/webhooks/verify-signatures
     - docs.cdp.coinbase.com/coinbase-business/checkout-apis/webhooks
     - hook0/hook0
     - api-evangelist/commerce-coinbase
+  checked:
+    date: 2026-12-26
+    against:
+      - the 5 event types in docs.cdp.coinbase.com/coinbase-business/checkout-apis/webhooks
+      - the payment session events in the OpenAPI file of coinbase/cdp-sdk, 2026-08-20
 
 secrets:
   secret: the secret of the webhook subscription
@@ -22,7 +30,8 @@ signature:
   scheme: hmac
   algorithm: sha256
   key: utf8
-  in: header:X-Hook0-Signature
+  # Both headers have the same value. Coinbase has announced that it will remove the first.
+  in: header:X-Hook0-Signature|X-Webhook-Signature
   # v0 signs only the body, and is ignored if v1 is sent.
   pairs: {between: ",", within: "=", name: v1}
   encoding: hex
