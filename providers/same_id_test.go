@@ -131,6 +131,32 @@ func TestSameID(t *testing.T) {
 	}
 }
 
+// Recurly's XML for a new card contains only the account, so a second new card has the same body.
+func TestRecurlyXMLWithoutID(t *testing.T) {
+	source, err := embedded(t).Mock("recurly", "xml-keys")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := configure(t, source)
+	body := `<billing_info_updated_notification><account/></billing_info_updated_notification>`
+	r, err := v.Sign(providers.Draft{Now: now, Body: []byte(body)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Header.Del("Recurly-Notification-Id")
+	var ids [2]string
+	for i := range ids {
+		items, err := v.Verify(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ids[i] = items[0].MessageID
+	}
+	if ids[0] == ids[1] {
+		t.Errorf("both notifications have the id %q, want two ids", ids[0])
+	}
+}
+
 // itemOf returns the message of a genuine request with the body.
 func itemOf(t *testing.T, v *providers.Verifier, body string) providers.Item {
 	t.Helper()

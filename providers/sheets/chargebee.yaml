@@ -1,7 +1,8 @@
 name: chargebee
 about: >-
-  Add a webhook with the source's URL under Settings, Configure Chargebee, API Keys and Webhooks, protect it with basic authentication,
-  and enter its user and a long random password as user:password.
+  Add a webhook with the source's URL under Settings, Configure Chargebee, API Keys and Webhooks, protect it with basic
+  authentication, and enter its user and a long random password as user:password. Variant objects also gives an
+  ordering key to the events of invoices, credit notes, transactions, orders and the catalog.
 facts:
   vendor: Chargebee
   category: subscription
@@ -12,7 +13,52 @@ facts:
     - Chargebee signs nothing. Only the password authenticates the sender, so use https and don't reuse the password.
     - The body's format depends on the webhook's API version.
     - Events may arrive in any order. Compare the resource_version of the object.
+    - Some events have no ordering key, such as those of unbilled charges, entitlements, tokens and ledgers.
+    - >-
+      A payment and a change of its subscription are often moments apart, and either may be late. Use --late mark
+      rather than hold, which would park such a payment.
   sources: [chargebee-node]
+  checked:
+    date: 2026-12-26
+    against:
+      - the 228 event types of chargebee-node 3.33.0
+
+variants:
+  subscriptions:
+    ordering_key: ["{json:content.subscription.id}", "{json:content.customer.id}"]
+  # The content of many events has only the object that changed.
+  objects:
+    replaces: subscriptions
+    ordering_key:
+      - "{json:content.subscription.id}"
+      - "{json:content.invoice.subscription_id}"
+      - "{json:content.credit_note.subscription_id}"
+      - "{json:content.transaction.subscription_id}"
+      - "{json:content.contract_term.subscription_id}"
+      - "{json:content.ramp.subscription_id}"
+      - "{json:content.customer.id}"
+      - "{json:content.invoice.customer_id}"
+      - "{json:content.credit_note.customer_id}"
+      - "{json:content.transaction.customer_id}"
+      - "{json:content.payment_source.customer_id}"
+      - "{json:content.payment_voucher.customer_id}"
+      - "{json:content.omnichannel_subscription.customer_id}"
+      - order/{json:content.order.id}
+      - quote/{json:content.quote.id}
+      - gift/{json:content.gift.id}
+      - payment_intent/{json:content.payment_intent.id}
+      - item/{json:content.item.id}
+      - item_price/{json:content.item_price.id}
+      - item_family/{json:content.item_family.id}
+      - attached_item/{json:content.attached_item.id}
+      - differential_price/{json:content.differential_price.id}
+      - price_variant/{json:content.price_variant.id}
+      - plan/{json:content.plan.id}
+      - addon/{json:content.addon.id}
+      - coupon/{json:content.coupon.id}
+      - feature/{json:content.feature.id}
+default: objects
+unnamed: subscriptions
 
 secrets:
   basic_auth: the user and the password of the webhook, as user:password
@@ -27,7 +73,6 @@ signature:
 # The body can't serve as an id: its webhook_status changes with each attempt.
 message_id: "{json:id}"
 message_type: "{json:event_type}"
-ordering_key: ["{json:content.subscription.id}", "{json:content.customer.id}"]
 # The order matters, because payment events also contain the invoice.
 biz_key: {from: ["{json:content.transaction.id}", "{json:content.credit_note.id}", "{json:content.invoice.id}"]}
 event_time: {from: "{json:occurred_at}", unit: s}

@@ -1,7 +1,7 @@
 name: lemonsqueezy
 about: >-
   Add a webhook with the source's URL under Settings, Webhooks, at Lemon Squeezy, with a signing secret of your choice,
-  and enter the same secret here.
+  and enter the same secret here. Variant subscriptions orders a subscription's payments with its other events.
 facts:
   vendor: Lemon Squeezy
   category: subscription
@@ -10,7 +10,26 @@ facts:
   pitfalls:
     - After an outage of more than 3 minutes, compare with the API or resend events from the dashboard.
     - The buyer controls meta.custom_data.
+    - An order isn't ordered with the subscription or the license key that it creates.
+    - >-
+      A payment and a change of its subscription are often moments apart, and either may be late. Use --late mark
+      rather than hold, which would park such a payment.
   sources: [lmsqueezy/laravel, docs.lemonsqueezy.com/help/webhooks]
+  checked:
+    date: 2026-12-26
+    against:
+      - the event types in docs.lemonsqueezy.com/help/webhooks/event-types
+      - the event types and objects of @lemonsqueezy/lemonsqueezy.js 4.0.0
+
+variants:
+  objects:
+    ordering_key: "{json:data.type}/{json:data.id}"
+  # The object of a subscription's payment is an invoice.
+  subscriptions:
+    replaces: objects
+    ordering_key: ["subscriptions/{json:data.attributes.subscription_id}", "{json:data.type}/{json:data.id}"]
+default: subscriptions
+unnamed: objects
 
 secrets:
   secret: the signing secret that you gave the webhook, 6 to 40 characters
@@ -26,7 +45,6 @@ signed: "{body}"
 # Events have no id. The body has the object's updated_at, so two changes have different bodies.
 message_id: "sha256:{sha256:body}"
 message_type: "{json:meta.event_name}"
-ordering_key: "{json:data.type}/{json:data.id}"
 biz_key: {from: "{json:data.id}"}
 event_time: {from: ["{json:data.attributes.updated_at}", "{json:data.attributes.created_at}"], unit: date}
 

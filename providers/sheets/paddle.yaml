@@ -2,7 +2,8 @@ name: paddle
 about: >-
   At Paddle, under Developer Tools, Notifications, add a destination with the source's URL, and enter its complete
   secret key (pdl_ntfset_…). This sheet is for Paddle Billing; Paddle Classic signs differently and is refused. Variant
-  notifications treats every notification as a separate message, including replays.
+  notifications treats every notification as a separate message, including replays. Variant subscriptions orders
+  renewals and adjustments with their subscription; the others order each object by itself.
 facts:
   vendor: Paddle
   category: subscription
@@ -14,7 +15,16 @@ facts:
       A replay from the dashboard is a duplicate if inboxd already has its event. To process a message again, replay it
       in inboxd.
     - Events may arrive in any order. Compare occurred_at.
+    - The transaction of a checkout isn't ordered with the subscription that it creates.
+    - >-
+      A payment and a change of its subscription are often moments apart, and either may be late. Use --late mark
+      rather than hold, which would park such a payment.
   sources: [paddle-go-sdk, paddle-node-sdk, developer.paddle.com/webhooks]
+  checked:
+    date: 2026-12-26
+    against:
+      - the 56 event types of @paddle/paddle-node-sdk 3.10.0
+      - the 16 requests in hookdeck/webhook-samples, 2025-04-04
 
 variants:
   # An event has one notification for each destination and each replay.
@@ -23,7 +33,17 @@ variants:
     duplicate: {without: ["json:notification_id"]}
   notifications:
     message_id: "{json:notification_id}"
-default: events
+  subscriptions:
+    replaces: events
+    ordering_key:
+      # A checkout's transaction names its subscription only in its last events, so it keeps its own key.
+      - {text: "{json:data.subscription_id}", when: [{value: "{json:data.origin}", matches: "subscription_.+"}]}
+      - text: "{json:data.subscription_id}"
+        when: [{value: "{json:event_type}", matches: 'adjustment\..+'}]
+      - text: "{json:data.transaction_id}"
+        when: [{value: "{json:event_type}", matches: 'adjustment\..+'}]
+      - "{json:data.id}"
+default: subscriptions
 unnamed: notifications
 
 secrets:

@@ -1,7 +1,8 @@
 name: recurly
 about: >-
-  Add an endpoint with the source's URL under Integrations, Webhooks, at Recurly, choose JSON, and enter its secret key.
-  Variant xml is for endpoints that send XML: Recurly doesn't sign it, so set a user and a long random password there.
+  Add an endpoint with the source's URL under Integrations, Webhooks, at Recurly, choose JSON, and enter its secret
+  key. Variant xml-keys is for endpoints that send XML: Recurly doesn't sign it, so set a user and a long random
+  password there. It orders an account's notifications; variant xml orders none.
 facts:
   vendor: Recurly
   category: subscription
@@ -14,7 +15,17 @@ facts:
     - >-
       The notification's id is not signed. Anyone who has seen a request could resend it within 5 minutes under another
       id.
+    - In JSON, invoices and payments don't name their subscription. Each object has its own ordering key.
+    - >-
+      XML notifications have no event time. Those of gift cards, items and external subscriptions have no ordering key.
+    - >-
+      If an XML notification lacks the header Recurly-Notification-Id, variant xml-keys delivers each retry. Variant
+      xml treats it as a duplicate of any earlier notification with the same body.
   sources: [recurly-client-go, docs.recurly.com]
+  checked:
+    date: 2026-12-26
+    against:
+      - the JSON and XML notifications in recurly/recurly-docs, 2026-07-01
 
 variants:
   json:
@@ -56,6 +67,56 @@ variants:
         <?xml version="1.0" encoding="UTF-8"?>
         <$type><account><account_code>1001</account_code><email>buyer@example.com</email></account>
         <subscription><uuid>$id</uuid><state>active</state><activated_at type="datetime">$time</activated_at></subscription></$type>
+  xml-keys:
+    replaces: xml
+    payload: {in: body, format: xml}
+    # Recurly documents the header only for JSON. Some bodies contain only the account, so a hash alone would make a
+    # customer's second new card a duplicate of the first.
+    message_id: ["{header:Recurly-Notification-Id}", {text: "sha256:{sha256:body}", apart: "{fresh}"}]
+    biz_key: {from: []}
+    # A place begins with the root, which is the notification's name.
+    ordering_key:
+      - account/{payload:new_account_notification.account.account_code}
+      - account/{payload:updated_account_notification.account.account_code}
+      - account/{payload:canceled_account_notification.account.account_code}
+      - account/{payload:billing_info_updated_notification.account.account_code}
+      - account/{payload:new_shipping_address_notification.account.account_code}
+      - account/{payload:updated_shipping_address_notification.account.account_code}
+      - account/{payload:deleted_shipping_address_notification.account.account_code}
+      - account/{payload:new_subscription_notification.account.account_code}
+      - account/{payload:updated_subscription_notification.account.account_code}
+      - account/{payload:canceled_subscription_notification.account.account_code}
+      - account/{payload:expired_subscription_notification.account.account_code}
+      - account/{payload:renewed_subscription_notification.account.account_code}
+      - account/{payload:reactivated_account_notification.account.account_code}
+      - account/{payload:subscription_paused_notification.account.account_code}
+      - account/{payload:subscription_resumed_notification.account.account_code}
+      - account/{payload:scheduled_subscription_pause_notification.account.account_code}
+      - account/{payload:scheduled_subscription_update_notification.account.account_code}
+      - account/{payload:subscription_pause_modified_notification.account.account_code}
+      - account/{payload:paused_subscription_renewal_notification.account.account_code}
+      - account/{payload:subscription_pause_canceled_notification.account.account_code}
+      - account/{payload:low_balance_gift_card_notification.account.account_code}
+      - account/{payload:prerenewal_notification.account.account_code}
+      - account/{payload:scheduled_payment_notification.account.account_code}
+      - account/{payload:processing_payment_notification.account.account_code}
+      - account/{payload:successful_payment_notification.account.account_code}
+      - account/{payload:failed_payment_notification.account.account_code}
+      - account/{payload:successful_refund_notification.account.account_code}
+      - account/{payload:void_payment_notification.account.account_code}
+      - account/{payload:fraud_info_updated_notification.account.account_code}
+      - account/{payload:transaction_status_updated_notification.account.account_code}
+      - account/{payload:transaction_authorized_notification.account.account_code}
+      - account/{payload:new_invoice_notification.account.account_code}
+      - account/{payload:pending_invoice_notification.account.account_code}
+      - account/{payload:processing_invoice_notification.account.account_code}
+      - account/{payload:closed_invoice_notification.account.account_code}
+      - account/{payload:past_due_invoice_notification.account.account_code}
+      - account/{payload:new_charge_invoice_notification.account.account_code}
+      - account/{payload:new_credit_invoice_notification.account.account_code}
+      - account/{payload:new_credit_payment_notification.account.account_code}
+      - account/{payload:new_dunning_event_notification.account.account_code}
+      - account/{payload:new_usage_notification.account.account_code}
 default: json
 
 # The header is the same in each retry. Without it, two equal changes of an account would have the same body.
