@@ -1,7 +1,8 @@
 name: maxio
 about: >-
   Add an endpoint with the source's URL to your site's webhooks in Maxio Advanced Billing, and enter the shared key
-  from the site's settings.
+  from the site's settings. Variant event-times gives payments, refunds, usage and changes of a subscription an event
+  time.
 facts:
   vendor: Maxio Advanced Billing (formerly Chargify)
   category: subscription
@@ -14,7 +15,44 @@ facts:
     - Events arrive late and in any order. Check with the API before you act on a subscription's state.
     - After an outage of more than 20 minutes, replay the failed webhooks from the site's webhook list.
     - The scheme was checked against a Maxio example that third parties quote, not against Maxio's code.
+    - Reminders, statements and invoices have no event time, so they are never marked late.
+    - >-
+      A payment and a change of its subscription are often moments apart, and either may be late. Use --late mark
+      rather than hold, which would park such a payment.
   sources: [maxio-com/ab-ruby-sdk, chargify/docs.chargify.com, docs.maxio.com]
+
+variants:
+  no-times:
+    ordering_key: ["{form:payload[subscription][id]}", "{form:payload[customer][id]}"]
+  event-times:
+    replaces: no-times
+    ordering_key:
+      - "{form:payload[subscription][id]}"
+      # For refunds on sites that were created before 2023-05-18.
+      - "{form:payload[subscription_id]}"
+      - "{form:payload[customer][id]}"
+    # Few events have a time of their own. An object's updated_at counts only if the event changed the object.
+    event_time:
+      from:
+        - "{form:payload[timestamp]}"
+        - text: "{form:payload[transaction][created_at]}"
+          when: [{value: "{form:event}", among: [payment_success, payment_failure]}]
+        - text: "{form:payload[subscription][updated_at]}"
+          when:
+            - value: "{form:event}"
+              among:
+                - signup_success
+                - renewal_success
+                - subscription_state_change
+                - subscription_product_change
+                - upgrade_downgrade_success
+                - billing_date_change
+                - expiration_date_change
+        - text: "{form:payload[customer][updated_at]}"
+          when: [{value: "{form:event}", among: [customer_create, customer_update]}]
+      unit: date
+default: event-times
+unnamed: no-times
 
 secrets:
   secret: the shared key of the site
@@ -30,7 +68,6 @@ signed: "{body}"
 # The same on a retry and on a replay, and unique across all sites.
 message_id: ["{form:id}", "sha256:{sha256:body}"]
 message_type: "{form:event}"
-ordering_key: ["{form:payload[subscription][id]}", "{form:payload[customer][id]}"]
 biz_key: {types: [payment_success], from: "{form:payload[transaction][id]}"}
 
 answer: {deadline: 14s}

@@ -1,9 +1,10 @@
 name: mpesa
 about: >-
-  Safaricom doesn't sign callbacks. Variant url-token: generate a long random token and enter it here. Append ?token=
-  and the token to the source's URL wherever you give it to Daraja: as CallBackURL, ResultURL, QueueTimeOutURL and
-  ConfirmationURL. Variant unsigned accepts requests from anyone. Use it only for a source that has a path token
-  (--new-path-token) or allows only Safaricom's published addresses (--from).
+  Safaricom doesn't sign callbacks. Variant url-token-products: generate a long random token and enter it here. Append
+  ?token= and the token to the source's URL wherever you give it to Daraja: as CallBackURL, ResultURL, QueueTimeOutURL
+  and ConfirmationURL. Variant unsigned accepts requests from anyone. Use it only for a source that has a path token
+  (--new-path-token) or allows only Safaricom's published addresses (--from). Variants url-token and unsigned give no
+  type to the callbacks of B2B Express Checkout, Ratiba and Bill Manager.
 facts:
   vendor: M-Pesa (Safaricom Daraja)
   category: payment
@@ -17,6 +18,8 @@ facts:
       Don't use the source's URL as the ValidationURL. The response to that URL decides whether a payment is accepted,
       and inboxd would accept every payment.
     - Retries of callbacks aren't documented. If a request gets no callback, query its result.
+    - A confirmation with an empty OrgAccountBalance looks like a validation request, and gets that type.
+    - Only confirmations and validation requests have an event time.
   sources:
     - safaricom/mpesa-php-sdk
     - safaricom/mpesa_c2b_php_confirmation_validation
@@ -32,7 +35,26 @@ variants:
   unsigned:
     signature:
       scheme: none
-default: url-token
+  # B2B Express Checkout, Ratiba and Bill Manager each have a format of their own.
+  url-token-products:
+    replaces: url-token
+    message_type:
+      - "stkCallback:{json:Body.stkCallback.ResultCode}"
+      - "Result:{json:Result.ResultCode}"
+      - {text: "Confirmation[[:{json:TransactionType}]]", when: [{value: "{json:OrgAccountBalance}", present: true}]}
+      - {text: "Validation[[:{json:TransactionType}]]", when: [{value: "{json:TransID}", present: true}]}
+      - "ExpressCheckout:{json:resultCode}"
+      - "Ratiba:{json:responseHeader.responseCode}"
+      - {text: BillManager, when: [{value: "{json:paidAmount}", present: true}]}
+    ordering_key:
+      - "{json:Body.stkCallback.CheckoutRequestID}"
+      - "{json:Result.OriginatorConversationID}"
+      - "{json:TransID}"
+      - "{json:requestId}"
+      - "{json:responseHeader.requestRefID}"
+      - "{json:transactionId}"
+default: url-token-products
+unnamed: url-token
 
 message_id:
   - fields: [json:Body.stkCallback.CheckoutRequestID, json:Body.stkCallback.ResultCode]

@@ -1,8 +1,9 @@
 name: pagbank
 about: >-
-  Add the source's URL to the notification_urls of each order, checkout or charge. Variant payload-signature: request
-  /public-keys?type=webhook from PagBank's API, and enter the public_key from the response. Variant authenticity-token
-  is for notifications that have the header x-authenticity-token instead: enter your account's token.
+  Add the source's URL to the notification_urls of each order, checkout or charge. Variant payload-signature-times:
+  request /public-keys?type=webhook from PagBank's API, and enter the public_key from the response. Variant
+  authenticity-token-times is for notifications that have the header x-authenticity-token instead: enter your account's
+  token. The variants without -times give only paid charges an event time.
 facts:
   vendor: PagBank (formerly PagSeguro)
   category: payment
@@ -15,6 +16,10 @@ facts:
       A notification has no event name. It contains the current state of the order, and its type is the status of the
       first charge. If an order had several payment attempts, check all its charges.
     - The XML notifications of older products aren't signed, and are refused.
+    - A refund has no time of its own, so a PAID that arrives after it isn't marked late.
+    - >-
+      The sheet is for orders, charges and checkouts. Notifications of subscriptions have another format, and get no
+      type, ordering key or event time.
   sources: [developer.pagbank.com.br/reference/validacao-de-autenticidade, developer.pagbank.com.br/reference/webhooks]
 
 variants:
@@ -45,7 +50,27 @@ variants:
     # A notification's type is its status. The ping names no order or charge.
     ping:
       body: '{"status":"$type","charges":[]}'
-default: payload-signature
+  # A charge that is still open has the time of its creation, so it is late if it arrives after PAID.
+  payload-signature-times:
+    replaces: payload-signature
+    event_time:
+      from:
+        - "{json:charges[0].paid_at}"
+        - "{json:paid_at}"
+        - text: "{json:charges[0].created_at}"
+          when: [{value: "{json:charges[0].status}", among: [WAITING, IN_ANALYSIS]}]
+        - {text: "{json:created_at}", when: [{value: "{json:status}", among: [WAITING, IN_ANALYSIS]}]}
+  authenticity-token-times:
+    replaces: authenticity-token
+    event_time:
+      from:
+        - "{json:charges[0].paid_at}"
+        - "{json:paid_at}"
+        - text: "{json:charges[0].created_at}"
+          when: [{value: "{json:charges[0].status}", among: [WAITING, IN_ANALYSIS]}]
+        - {text: "{json:created_at}", when: [{value: "{json:status}", among: [WAITING, IN_ANALYSIS]}]}
+default: payload-signature-times
+unnamed: payload-signature
 
 # A charge may change without changing its status, such as after a partial refund.
 message_id: "sha256:{sha256:body}"
