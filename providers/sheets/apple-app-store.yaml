@@ -12,7 +12,15 @@ facts:
   pitfalls:
     - Transactions inside a notification are signed separately. A handler that extracts them must verify them.
     - You can request a test notification from Apple.
+    - >-
+      Notifications have no ordering key, because the id of the subscription is inside the separately signed
+      transaction. None is marked late, so compare signedDate in the handler.
+    - Version 1 notifications aren't signed, and are refused.
   sources: [apple/app-store-server-library-node, apple/app-store-server-library-python, developer.apple.com]
+  checked:
+    date: 2026-12-26
+    against:
+      - the 23 notification types and 4 kinds of payload of @apple/app-store-server-library 3.1.0
 
 secrets:
   root_certificates_der_base64: usually not needed; for tests, a root certificate to trust instead of Apple's

@@ -10,6 +10,11 @@ facts:
   pitfalls:
     - Coinbase Business is replacing Coinbase Commerce. Its webhooks use the sheet coinbase-business.
   sources: [coinbase-commerce-node, docs.cdp.coinbase.com/commerce]
+  checked:
+    date: 2026-12-26
+    against:
+      - the 4 event types in docs.cdp.coinbase.com/commerce/api-arcitecture/webhooks-fields
+      - coinbase-commerce-node 1.0.4
 
 secrets:
   secret: the shared secret of the account's webhooks

@@ -14,7 +14,13 @@ facts:
     - A pendingRefundReviewNotification has to be answered within a day.
     - The token authenticates the sender, but not the body.
     - The same event may be published twice with different ids. Use a business key to deliver it once.
+    - An upgrade or a downgrade has a new purchase token, so it isn't ordered with the subscription that it replaces.
+    - A pendingRefundReviewNotification has no purchase token. Its ordering key is the order's id.
   sources: [google-auth-library for Node.js, developer.android.com/google/play/billing/rtdn-reference]
+  checked:
+    date: 2026-12-26
+    against:
+      - the 5 kinds of notification in developer.android.com/google/play/billing/rtdn-reference
 
 secrets:
   jwks: usually not needed; Google's key set, if inboxd can't reach www.googleapis.com

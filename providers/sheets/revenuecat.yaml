@@ -16,7 +16,14 @@ facts:
     - Without an Authorization value in the dashboard the header is missing, and the variant authorization refuses the
       request.
     - Cancellations may come 2 h late.
+    - >-
+      A TRANSFER has no ordering key. Events without an original transaction, such as INVOICE_ISSUANCE and
+      TEMPORARY_ENTITLEMENT_GRANT, have the user as their key, so they aren't ordered with the subscription.
   sources: [RevenueCat/revenuecat-docs, www.revenuecat.com/docs/integrations/webhooks]
+  checked:
+    date: 2026-12-26
+    against:
+      - the event types and the 20 sample events in RevenueCat/docs, 2026-02-20
 
 variants:
   authorization:

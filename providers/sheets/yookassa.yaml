@@ -14,6 +14,9 @@ facts:
     - >-
       YooKassa sends from 185.71.76.0/27, 185.71.77.0/27, 77.75.153.0/25, 77.75.154.128/25, 77.75.156.11, 77.75.156.35
       and 2a02:5180::/32. Allow these networks with the flag --from of inboxd sources.
+    - >-
+      A notification has no time of its own. payment.waiting_for_capture and payment.canceled both get the time of the
+      payment's creation, so neither is marked late after the other.
   sources: [yoomoney/yookassa-sdk-php, yookassa.ru/developers/using-api/webhooks]
 
 variants:

@@ -8,7 +8,8 @@ facts:
   vendor: Zuora
   category: subscription
   sure: partly
-  retries: up to 3, in the configured
+  timeout: 15s, and another 10s to connect
+  retries: as often as the callout settings say, but only after a network error or the status 403, 408, 429 or 5xx
   pitfalls:
     - >-
       Unless preemptive authentication is enabled, the first request has no credentials. inboxd responds with a
@@ -16,6 +17,8 @@ facts:
     - Without the header Zuora-Notification-Id, two callouts with the same body become one message.
     - Zuora signs nothing. Check with the API before you act on a callout.
     - Callouts can get lost. Compare with the API regularly.
+    - A callout that is refused for a wrong password or token isn't retried.
+    - Callouts have no ordering key, because the template determines their fields. Set ordering_key in the settings.
   sources:
     - docs.zuora.com/zuora-platform/extensibility/events-and-notifications/notifications/callout-notification-overview
 
@@ -44,6 +47,8 @@ settings: [message_id, message_type, event_time, sample]
 message_id: ["{header:Zuora-Notification-Id}", "sha256:{sha256:body}"]
 message_type: "{json:EventType}"
 event_time: {from: "{json:EventDate}", unit: date}
+
+answer: {deadline: 14s}
 
 sample:
   message_type: PaymentProcessed
