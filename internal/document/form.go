@@ -138,9 +138,10 @@ func multipartFields(body []byte, boundary string) (fields []field, _ error) {
 		if filename := part.FileName(); filename != "" {
 			var size int64
 			size, err = io.Copy(io.Discard, part)
+			// RFC 7578, section 4.4, has the default type.
 			f.file = map[string]any{
 				"filename":     strings.ToValidUTF8(filename, "\ufffd"),
-				"content_type": strings.ToValidUTF8(cmp.Or(contentType, "text/plain"), "\ufffd"), // RFC 7578, section 4.4
+				"content_type": strings.ToValidUTF8(cmp.Or(contentType, "text/plain"), "\ufffd"),
 				"size":         size,
 			}
 		} else {
