@@ -181,7 +181,9 @@ func TestKeysOfSamples(t *testing.T) {
 	}
 	without := map[string]string{
 		"recurly xml": "the older format names no id at a place of its own",
-		"braintree ":  "a subscription is paid again and again",
+
+		"braintree original":    "a subscription is paid again and again",
+		"braintree by-resource": "a subscription is paid again and again",
 	}
 	for name := range catalog.sheets {
 		p, _ := catalog.Provider(name)

@@ -1,8 +1,8 @@
 name: adyen
 about: >-
   Variant standard is for payment webhooks: create one in the Customer Area with JSON as its method, generate an HMAC
-  key there, save, and enter the key. Variant platform is for the newer webhooks of balance platforms, transfers and
-  disputes.
+  key there, save, and enter the key. Variant platform-by-resource is for webhooks with the header HmacSignature:
+  those of platforms, transfers, tokens and the Management API.
 facts:
   vendor: Adyen
   category: payment
@@ -19,6 +19,18 @@ facts:
     - >-
       Adyen may correct a notification by sending a second one with the same eventCode and pspReference. inboxd stores
       it as a separate message. The later notification is the valid one.
+    - >-
+      Relayed authorisation and authentication webhooks expect your decision in the response. Don't send them to
+      inboxd.
+    - >-
+      Variant platform gives account holders, balance accounts, payment instruments and tokens no ordering key, and the
+      notifications of classic platforms no type.
+    - The dispute webhooks of balance platforms have no event time. The classic platforms' fund transfers have no key.
+  checked:
+    date: 2026-12-26
+    against:
+      - Adyen/adyen-openapi of 2026-07-01, all webhook definitions and their examples
+      - "@adyen/api-library 32.3.0"
   sources:
     - Adyen/adyen-go-api-library
     - Adyen/adyen-java-api-library
@@ -99,6 +111,33 @@ variants:
     ping:
       body: |-
         {"type": "$type", "environment": "test", "timestamp": "$time", "data": {}}
+  platform-by-resource:
+    replaces: platform
+    # Classic platforms send eventType, eventDate and content.
+    message_type: ["{json:type}", "{json:eventType}"]
+    # The order matters, because a resource also names its owners.
+    ordering_key:
+      - "{json:data.cardOrderItemId}"
+      - "{json:data.webhookTopUpConfiguration.id}"
+      - "{json:data.id}"
+      - "{json:data.sweep.id}"
+      - "{json:data.mandate.id}"
+      - "{json:data.paymentInstrument.id}"
+      - "{json:data.balanceAccount.id}"
+      - "{json:data.accountHolder.id}"
+      - "{json:data.balanceAccountPayoutScheduleId}"
+      - "{json:data.balancePlatformPayoutScheduleId}"
+      - "{json:data.balanceAccountId}"
+      - "{json:data.storedPaymentMethodId}"
+      - "{json:data.uniqueTerminalId}"
+      - "{json:data.terminalId}"
+      - "{json:data.merchantId}"
+      - text: "{json:content.accountCode}"
+        when: [{value: "{json:eventType}", among: [ACCOUNT_CREATED, ACCOUNT_UPDATED]}]
+      - "{json:content.accountHolderCode}"
+    event_time:
+      from: ["{json:timestamp}", "{json:createdAt}", "{json:data.updatedAt}", "{json:eventDate}"]
+      unit: date
 default: standard
 
 secrets:

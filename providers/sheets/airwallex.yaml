@@ -16,7 +16,35 @@ facts:
       Airwallex doesn't document whether a retry has a new x-timestamp. So the age of a request is not checked unless
       you set timestamp.tolerance.
     - Events may arrive in any order. Compare their created_at.
+    - Some documented events, such as those of balances and accounts, have no created_at. They may have no event time.
+    - >-
+      Variant original doesn't order payment attempts with their intent or invoices with their subscription. It gives
+      wallet transfers, conversions and Issuing no ordering key.
   sources: [airwallex.com/docs/developer-tools/webhooks]
+
+variants:
+  original:
+    ordering_key: ["{json:data.object.id}", "{json:data.id}"]
+    event_time: {from: "{json:created_at}", unit: date}
+  by-resource:
+    replaces: original
+    ordering_key:
+      - text: "{json:data.object.payment_intent_id}"
+        when: [{value: "{json:name}", matches: 'payment_attempt\..*'}]
+      - text: "{json:data.subscription_id}"
+        when: [{value: "{json:name}", matches: 'invoice\..*'}]
+      # API versions before 2025-06-16.
+      - text: "{json:data.object.subscription_id}"
+        when: [{value: "{json:name}", matches: 'invoice\..*'}]
+      - "{json:data.object.id}"
+      - "{json:data.id}"
+      - "{json:data.wallet_transfer_id}"
+      - "{json:data.conversion_id}"
+      - "{json:data.transaction_id}"
+      - "{json:data.card_id}"
+    event_time: {from: ["{json:created_at}", "{json:data.object.updated_at}", "{json:data.updated_at}"], unit: date}
+default: by-resource
+unnamed: original
 
 secrets:
   secret: the secret key of the webhook; each webhook has its own
@@ -33,9 +61,7 @@ timestamp: {in: "header:x-timestamp", unit: ms, tolerance: off}
 # No fallback id: if a digit of the timestamp is moved into the body, the body isn't JSON and has no id.
 message_id: "{json:id}"
 message_type: "{json:name}"
-ordering_key: ["{json:data.object.id}", "{json:data.id}"]
 biz_key: {from: ["{json:data.object.id}", "{json:data.id}"]}
-event_time: {from: "{json:created_at}", unit: date}
 
 sample:
   message_type: payment_intent.succeeded

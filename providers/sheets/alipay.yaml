@@ -11,7 +11,34 @@ facts:
     - Don't enter your application's public key. It can't verify Alipay's requests.
     - One payment may produce both TRADE_SUCCESS and TRADE_FINISHED.
     - Antom, Alipay's international service, uses a different scheme.
+    - >-
+      Variant original gives agreements no ordering key or event time, and messages to the application gateway
+      (msg_method) no type. These messages have no event time in either variant.
   sources: [alipay-sdk for Node.js, opendocs.alipay.com]
+
+variants:
+  original:
+    message_type: ["{form:notify_type}:{form:trade_status}", "{form:notify_type}"]
+    ordering_key: "{form:trade_no}"
+    event_time:
+      from: ["{form:gmt_refund}", "{form:gmt_close}", "{form:gmt_payment}", "{form:gmt_create}"]
+      unit: utc+8
+  by-resource:
+    replaces: original
+    payload: {in: "form:biz_content", format: json}
+    message_type: ["{form:notify_type}:{form:trade_status}", "{form:notify_type}", "{form:msg_method}"]
+    ordering_key: ["{form:trade_no}", "{form:agreement_no}", "{payload:trade_no}", "{payload:order_id}"]
+    event_time:
+      from:
+        - "{form:gmt_refund}"
+        - "{form:gmt_close}"
+        - "{form:gmt_payment}"
+        - "{form:gmt_create}"
+        - "{form:unsign_time}"
+        - "{form:sign_time}"
+      unit: utc+8
+default: by-resource
+unnamed: original
 
 secrets:
   alipay_public_key_pem: Alipay's public key, PEM or base64, or the file alipayCertPublicKey
@@ -35,13 +62,16 @@ require:
     present: false
   - {value: "{form:sign_type}", equals: RSA2}
   - {value: "{form:app_id}", equals: "{config:app_id}"}
-  - {value: "{form:seller_id}", among: "config:seller_id"}
+  # Agreements and messages to the application gateway name no seller. A trade always does.
+  - when: [{value: "{form:seller_id}", present: true}]
+    value: "{form:seller_id}"
+    among: "config:seller_id"
+  - when: [{value: "{form:notify_type}", equals: trade_status_sync}]
+    value: "{form:seller_id}"
+    among: "config:seller_id"
 
 message_id: "{form:notify_id}"
-message_type: ["{form:notify_type}:{form:trade_status}", "{form:notify_type}"]
-ordering_key: "{form:trade_no}"
 biz_key: {types: ["trade_status_sync:*"], from: ["{form:trade_no}/{form:trade_status}/{form:out_biz_no}", "{form:trade_no}/{form:trade_status}"]}
-event_time: {from: ["{form:gmt_refund}", "{form:gmt_close}", "{form:gmt_payment}", "{form:gmt_create}"], unit: utc+8}
 
 # Exactly these seven bytes.
 answer: {content_type: text/plain, body: success}

@@ -12,7 +12,42 @@ facts:
   pitfalls:
     - To change the API key, create a new pair, enter both of its keys here, and only then delete the old pair.
     - Notifications may arrive in any order. Compare their timestamps.
+    - Variant original gives only subscriptions, transactions and disputes an ordering key.
+  checked:
+    date: 2026-12-26
+    against:
+      - braintree 3.40.0 for Node.js, the sample notifications of all 41 kinds
   sources: [braintree_node, developer.paypal.com/braintree/docs/guides/webhooks]
+
+variants:
+  original:
+    ordering_key:
+      - "{payload:notification.subject.subscription.id}"
+      - "{payload:notification.subject.transaction.id}"
+      - "{payload:notification.subject.dispute.id}"
+  by-resource:
+    replaces: original
+    ordering_key:
+      - "{payload:notification.subject.subscription.id}"
+      - "{payload:notification.subject.transaction.id}"
+      - "{payload:notification.subject.transaction-review.transaction-id}"
+      - "{payload:notification.subject.dispute.id}"
+      - "{payload:notification.subject.disbursement.id}"
+      - "{payload:notification.subject.local-payment.payment-id}"
+      - "{payload:notification.subject.local-payment-funded.payment-id}"
+      - "{payload:notification.subject.local-payment-expired.payment-id}"
+      - "{payload:notification.subject.local-payment-reversed.payment-id}"
+      - "{payload:notification.subject.credit-card.token}"
+      - "{payload:notification.subject.paypal-account.token}"
+      - "{payload:notification.subject.venmo-account.token}"
+      - "{payload:notification.subject.granted-payment-instrument-update.token}"
+      - "{payload:notification.subject.payment-method-customer-data-updated-metadata.token}"
+      - "{payload:notification.subject.partner-merchant.partner-merchant-id}"
+      - "{payload:notification.subject.connected-merchant-status-transitioned.merchant-public-id}"
+      - "{payload:notification.subject.connected-merchant-paypal-status-changed.merchant-public-id}"
+      - "{payload:notification.subject.oauth-application-revocation.merchant-id}"
+default: by-resource
+unnamed: original
 
 secrets:
   private_key: the private key of an API key pair
@@ -43,10 +78,6 @@ handshake:
 # A notification has no id, but has its creation time.
 message_id: "sha256:{sha256:trim:form:bt_payload}"
 message_type: "{payload:notification.kind}"
-ordering_key:
-  - "{payload:notification.subject.subscription.id}"
-  - "{payload:notification.subject.transaction.id}"
-  - "{payload:notification.subject.dispute.id}"
 biz_key: {from: ["{payload:notification.subject.transaction.id}", "{payload:notification.subject.dispute.id}"]}
 event_time: {from: "{payload:notification.timestamp}", unit: date}
 

@@ -17,7 +17,29 @@ facts:
       timestamp.tolerance to refuse old requests.
     - A customer may try to pay several times. Each attempt has its own cf_payment_id, with the same order_id.
     - Webhooks of version 1 of Payouts and of Cashgram are forms with another signature, and are refused.
+    - Legacy webhooks of partners have the header x-cashfree-signature, and are refused. Choose version 2025-01-01.
+    - >-
+      Variant original gives only payments and refunds an ordering key. Variant by-resource adds disputes,
+      subscriptions, settlements and payouts. A subscription's refund doesn't name the subscription, and has no key.
   sources: [cashfree-pg-sdk-nodejs, cashfree.com/docs/api-reference/webhooks]
+
+variants:
+  original:
+    ordering_key: ["{json:data.order.order_id}", "{json:data.refund.order_id}"]
+  by-resource:
+    replaces: original
+    ordering_key:
+      - "{json:data.order.order_id}"
+      - "{json:data.refund.order_id}"
+      - "{json:data.auto_refund.order_id}"
+      - "{json:data.order_details.order_id}"
+      - "{json:data.subscription_id}"
+      - "{json:data.subscription_details.subscription_id}"
+      - "{json:data.subscription_status_webhook.subscription_details.subscription_id}"
+      - "{json:data.settlement.settlement_id}"
+      - "{json:data.transfer_id}"
+default: by-resource
+unnamed: original
 
 secrets:
   secret: the client secret of the API key
@@ -37,7 +59,6 @@ require:
 # Events have no id. X-Idempotency-Key, which newer versions send, is a hash of the body too, but isn't signed.
 message_id: "sha256:{sha256:body}"
 message_type: ["{json:type}", "{json:event_type}"]
-ordering_key: ["{json:data.order.order_id}", "{json:data.refund.order_id}"]
 # The order matters, because a refund also contains its payment.
 biz_key:
   types: [PAYMENT_SUCCESS_WEBHOOK]

@@ -1,8 +1,8 @@
 name: checkout-com
 about: >-
   Create a workflow in the Dashboard's developer settings whose action calls the source's URL, and enter the webhook's
-  signature key. Variant authorization is only for webhooks that have a value for the Authorization header and no
-  signature key.
+  signature key. Variant authorization-by-resource is only for webhooks that have a value for the Authorization header
+  and no signature key.
 facts:
   vendor: Checkout.com
   category: payment
@@ -11,6 +11,9 @@ facts:
   pitfalls:
     - Events for a failed authentication have been seen with invalid JSON. Their id is the hash of the body.
     - A payment can be captured and refunded several times; each has its own action_id.
+    - >-
+      Variants cko and authorization give authentications and Issuing disputes no ordering key. Other events without
+      data.id have none in any variant.
   sources: [checkout.com/docs/workflows, checkout-sdk-node]
 
 variants:
@@ -33,7 +36,14 @@ variants:
     signature:
       scheme: token
       in: header:Authorization
-default: cko
+  cko-by-resource:
+    replaces: cko
+    ordering_key: ["{json:data.id}", "{json:data.session_id}", "{json:event_data.dispute_id}"]
+  authorization-by-resource:
+    replaces: authorization
+    ordering_key: ["{json:data.id}", "{json:data.session_id}", "{json:event_data.dispute_id}"]
+default: cko-by-resource
+unnamed: cko
 
 message_id: ["{json:id}", "sha256:{sha256:body}"]
 message_type: "{json:type}"

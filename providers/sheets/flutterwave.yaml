@@ -11,6 +11,10 @@ facts:
   pitfalls:
     - v3 authenticates the sender, but not the body. Fetch the transaction from the API before you fulfil an order.
     - Without a secret hash Flutterwave sends no header, and inboxd refuses the request.
+    - >-
+      In v3, the event time is the time at which the transaction was created, so an old status is never detected as
+      late.
+    - Events without data.id, such as those of the older flat format, have no ordering key.
   sources: [developer.flutterwave.com/docs]
 
 variants:

@@ -12,7 +12,57 @@ facts:
     - A request contains up to 250 events. inboxd stores each as a message, in one transaction.
     - Events are dropped after the ninth attempt. After a long outage, find the missed events with a gap check.
     - An event contains only ids. Fetch the details from the API.
+    - >-
+      Variant original orders subscriptions.payment_created with the payment instead of the subscription, and gives
+      billing requests and instalment schedules no ordering key.
+  checked:
+    date: 2026-12-26
+    against:
+      - gocardless-nodejs 10.1.2, all 15 resource types of an event and their links
   sources: [gocardless-pro-go, gocardless-nodejs]
+
+variants:
+  original:
+    ordering_key:
+      - "{json:links.refund}"
+      - "{json:links.payment}"
+      - "{json:links.payout}"
+      - "{json:links.subscription}"
+      - "{json:links.mandate}"
+  by-resource:
+    replaces: original
+    # An event also links related resources, so its resource_type selects the link.
+    ordering_key:
+      - text: "{json:links.payment}"
+        when: [{value: "{json:resource_type}", equals: payments}]
+      - text: "{json:links.refund}"
+        when: [{value: "{json:resource_type}", equals: refunds}]
+      - text: "{json:links.payout}"
+        when: [{value: "{json:resource_type}", equals: payouts}]
+      - text: "{json:links.subscription}"
+        when: [{value: "{json:resource_type}", equals: subscriptions}]
+      - text: "{json:links.mandate}"
+        when: [{value: "{json:resource_type}", equals: mandates}]
+      - text: "{json:links.billing_request}"
+        when: [{value: "{json:resource_type}", equals: billing_requests}]
+      - text: "{json:links.instalment_schedule}"
+        when: [{value: "{json:resource_type}", equals: instalment_schedules}]
+      - text: "{json:links.payer_authorisation}"
+        when: [{value: "{json:resource_type}", equals: payer_authorisations}]
+      - text: "{json:links.outbound_payment}"
+        when: [{value: "{json:resource_type}", equals: outbound_payments}]
+      - text: "{json:links.payment_account_transaction}"
+        when: [{value: "{json:resource_type}", equals: payment_account_transactions}]
+      - text: "{json:links.scheme_identifier}"
+        when: [{value: "{json:resource_type}", equals: scheme_identifiers}]
+      - text: "{json:links.customer}"
+        when: [{value: "{json:resource_type}", equals: customers}]
+      - text: "{json:links.creditor}"
+        when: [{value: "{json:resource_type}", equals: creditors}]
+      - text: "{json:links.organisation}"
+        when: [{value: "{json:resource_type}", equals: organisations}]
+default: by-resource
+unnamed: original
 
 secrets:
   secret: the secret of the webhook endpoint
@@ -31,7 +81,6 @@ items:
 # The hash is for a batch without events.
 message_id: ["{json:id}", "sha256:{sha256:body}"]
 message_type: "{json:resource_type}.{json:action}"
-ordering_key: ["{json:links.refund}", "{json:links.payment}", "{json:links.payout}", "{json:links.subscription}", "{json:links.mandate}"]
 # The order matters, because a refund also links its payment, and a payment its payout.
 biz_key: {from: ["{json:links.refund}", "{json:links.payment}", "{json:links.payout}", "{json:links.mandate}"]}
 event_time: {from: "{json:created_at}", unit: date}

@@ -10,7 +10,24 @@ facts:
   pitfalls:
     - The URL has to be on port 443 or 8443.
     - A signing key is shown once, when it is created.
+    - >-
+      Variant original gives only payment requests an ordering key. Variant by-resource adds transactions and disputes.
   sources: [docs.klarna.com/klarna-network-distribution, klarna/SAP-Commerce-klarna-payments]
+
+variants:
+  original:
+    ordering_key: "{json:payload.payment_request_id}"
+  by-resource:
+    replaces: original
+    # A dispute also names its transaction, and so may a completed request.
+    ordering_key:
+      - "{json:payload.payment_dispute_id}"
+      - text: "{json:payload.payment_request_id}"
+        when: [{value: "{json:metadata.event_type}", matches: 'payment\.request\..*'}]
+      - "{json:payload.payment_transaction_id}"
+      - "{json:payload.payment_request_id}"
+default: by-resource
+unnamed: original
 
 secrets:
   secret: the signing key's id, a space, and the key
@@ -27,7 +44,6 @@ signed: "{body}"
 
 message_id: "{json:metadata.event_id}"
 message_type: "{json:metadata.event_type}"
-ordering_key: "{json:payload.payment_request_id}"
 biz_key: {from: "{json:payload.payment_request_id}"}
 event_time: {from: "{json:metadata.occurred_at}", unit: date}
 

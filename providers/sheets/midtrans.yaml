@@ -11,6 +11,11 @@ facts:
     - The Server Key also gives access to the API, so it is more sensitive than a webhook secret.
     - Notifications have no id, so two identical notifications become one message.
     - Notifications of linked GoPay accounts and SNAP notifications use other signatures, and are refused.
+    - Notifications for the Recurring Notification URL have no signature_key, and are refused.
+    - >-
+      The event time is the time of the settlement or of the transaction, not of the change. A notification that
+      doesn't repeat settlement_time may be marked late.
+    - Partial refunds of one order have the same business key. Don't list partial_refund under biz_key.types.
   sources:
     - docs.midtrans.com/reference/handle-notifications
     - docs.midtrans.com/reference/best-practices-to-handle-notification

@@ -11,12 +11,65 @@ facts:
     - >-
       There is no separate webhook secret. Signatures change immediately when the API key is renewed, so enter the new
       key first.
+    - >-
+      Refunds, preauthorizations, subscription.disable and subscription.not_renew don't say when they happened, so they
+      are never detected as late.
+    - A subscription's charge.success doesn't name the subscription. Use its invoice events if the order matters.
+    - >-
+      Variant original doesn't order invoices with their subscription, and gives refunds and payment requests no
+      ordering key. It quarantines a second failure of one preauthorization's capture or release.
+  checked:
+    date: 2026-12-26
+    against:
+      - PaystackOSS/doc-code-snippets of 2026-02-23, all 63 event samples of the documentation
   sources: [paystack.com/docs/payments/webhooks]
 warnings:
   - >-
     Refund events may have no id and no time. Two partial refunds of one payment with the same amount can then have
     the same body, and the second is dropped as a duplicate. Don't add up refund events: ask the List Refunds API
     for the transaction's refunds, and compare with it regularly.
+
+variants:
+  original:
+    # Events have no id. Only objects with a reference (charges and transfers) get each event once: a dispute gets
+    # several reminders, and a subscription can be stopped repeatedly.
+    message_id:
+      - text: "{json:event}:{json:data.id}"
+        when: [{value: "{json:data.reference}", present: true}]
+      - sha256:{sha256:body}
+    ordering_key: ["{json:data.reference}", "{json:data.transaction.reference}", "{json:data.subscription_code}"]
+    event_time: {from: ["{json:data.paid_at}", "{json:data.updated_at}", "{json:data.created_at}"], unit: date}
+  by-resource:
+    replaces: original
+    # The capture or release of a preauthorization can fail several times under one id.
+    message_id:
+      - text: "{json:event}:{json:data.id}"
+        when: [{value: "{json:event}", matches: 'charge\.success|transfer\..*'}]
+      - sha256:{sha256:body}
+    # The order matters, because an invoice also contains its transaction.
+    ordering_key:
+      - "{json:data.subscription_code}"
+      - "{json:data.subscription.subscription_code}"
+      - "{json:data.authorization_code}"
+      - "{json:data.reference}"
+      - "{json:data.transaction.reference}"
+      - "{json:data.transaction_reference}"
+      - "{json:data.request_code}"
+      - "{json:data.invoice_code}"
+      - "{json:data.customer_code}"
+      - text: "{json:data.customer.customer_code}"
+        when: [{value: "{json:event}", matches: 'dedicatedaccount\..*'}]
+    event_time:
+      from:
+        - "{json:data.paid_at}"
+        - "{json:data.updated_at}"
+        - "{json:data.updatedAt}"
+        # A subscription's created_at would make its end look older than its invoices.
+        - text: "{json:data.created_at}"
+          when: [{value: "{json:event}", not_among: [subscription.disable, subscription.not_renew]}]
+      unit: date
+default: by-resource
+unnamed: original
 
 secrets:
   secret:
@@ -32,16 +85,8 @@ signature:
   encoding: hex-lower
 signed: "{body}"
 
-# Events have no id. Only objects with a reference (charges and transfers) get each event once: a dispute gets several
-# reminders, and a subscription can be stopped repeatedly.
-message_id:
-  - text: "{json:event}:{json:data.id}"
-    when: [{value: "{json:data.reference}", present: true}]
-  - sha256:{sha256:body}
 message_type: "{json:event}"
-ordering_key: ["{json:data.reference}", "{json:data.transaction.reference}", "{json:data.subscription_code}"]
 biz_key: {types: [charge.success], from: "{json:data.reference}"}
-event_time: {from: ["{json:data.paid_at}", "{json:data.updated_at}", "{json:data.created_at}"], unit: date}
 
 sample:
   message_type: charge.success

@@ -9,7 +9,7 @@ facts:
   vendor: PayU
   category: payment
   sure: verified
-  retries: in Europe, until the response is 200; in India, not documented
+  retries: in Europe, for 72 h, until the response is 200; in India, not documented
   pitfalls:
     - >-
       In India, only status, amount, txnid, product, customer and udf1 to udf5 are signed. The customer's browser gets
@@ -17,6 +17,10 @@ facts:
     - In India, webhooks for refunds, disputes and mandates are signed differently or not at all, and are refused.
     - PayU in Latin America signs an amount that it reformats. This sheet doesn't cover it.
     - Europe repeats notifications of the same status.
+    - >-
+      Only notifications with localReceiptDateTime have an event time. Refunds and all notifications in India have
+      none.
+    - PayU's library for Europe also accepts SHA-1, SHA-384 and SHA-512. This sheet has no variants for them.
   sources: [payu-india/payu-sdk-node, docs.payu.in/docs/webhooks, PayU-EMEA/openpayu_php]
 
 variants:

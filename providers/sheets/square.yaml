@@ -11,7 +11,25 @@ facts:
   pitfalls:
     - The URL is signed too. A trailing slash, or http instead of https, makes every signature invalid.
     - Each subscription has its own signature key. An access token is not a signature key.
+    - Variant original gives each event of a booking or a vendor a different ordering key.
+    - A refund or a dispute has its own ordering key, not that of its payment.
+    - Square's examples of payout events are dated 1970. Such events have no event time.
+  checked:
+    date: 2026-12-26
+    against:
+      - square/connect-api-specification of 2025-08-19, all event examples
+      - square 46.0.0 for Node.js
   sources: [square-nodejs-sdk, developer.squareup.com/docs/webhooks]
+
+variants:
+  original:
+    ordering_key: "{json:data.id}"
+  by-resource:
+    replaces: original
+    # The data.id of a booking ends in its version, and that of a vendor differs in each event.
+    ordering_key: ["{json:data.object.booking.id}", "{json:data.object.vendor.id}", "{json:data.id}"]
+default: by-resource
+unnamed: original
 
 secrets:
   signature_key: the signature key of the webhook subscription
@@ -27,7 +45,6 @@ signed: "{url}{body}"
 
 message_id: "{json:event_id}"
 message_type: "{json:type}"
-ordering_key: "{json:data.id}"
 biz_key: {from: "{json:data.id}"}
 event_time: {from: "{json:created_at}", unit: date}
 

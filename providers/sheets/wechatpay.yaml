@@ -16,7 +16,32 @@ facts:
     - WeChat Pay occasionally sends a request with a wrong signature as a test. A valid request follows.
     - The handler receives the message encrypted, as it arrived.
     - A notify_url can't have a query.
+    - >-
+      Variant original gives only payments, refunds and profit sharing an ordering key. All ordering keys need the
+      APIv3 key.
+    - Notifications of API v2 are XML with another signature, and are refused.
   sources: [wechatpay-apiv3/wechatpay-go, pay.weixin.qq.com]
+
+variants:
+  original:
+    ordering_key: ["{opened:transaction_id}", "{opened:out_trade_no}"]
+  by-resource:
+    replaces: original
+    ordering_key:
+      - "{opened:complaint_id}"
+      - "{opened:transaction_id}"
+      - "{opened:out_trade_no}"
+      - "{opened:combine_out_trade_no}"
+      - "{opened:out_order_no}"
+      - "{opened:out_bill_no}"
+      - "{opened:out_batch_no}"
+      - "{opened:authorization_code}"
+      - "{opened:parking_id}"
+      - "{opened:fapiao_apply_id}"
+      - "{opened:coupon_id}"
+      - "{opened:coupon_code}"
+default: by-resource
+unnamed: original
 
 secrets:
   public_keys_pem: WeChat Pay's public key, "PUB_KEY_ID_…" and its PEM, or a platform certificate
@@ -35,7 +60,6 @@ require:
 
 message_id: "{json:id}"
 message_type: "{json:event_type}"
-ordering_key: ["{opened:transaction_id}", "{opened:out_trade_no}"]
 biz_key: {types: [TRANSACTION.SUCCESS, REFUND.SUCCESS], from: ["{opened:out_refund_no}/{opened:refund_status}", "{opened:out_trade_no}/{opened:trade_state}"]}
 event_time: {from: "{json:create_time}", unit: date}
 

@@ -10,12 +10,28 @@ facts:
   retries: after 1 min, doubling up to 24 h, at most 25 times in two weeks; only 3 attempts after responses such as 400
   pitfalls:
     - Each subscription sends its own copy of an event, with its own id. Use a business key to deliver the event once.
+    - >-
+      Variant original gives payout failures, card transactions and card orders no ordering key. Other events without
+      data.resource.id have none in either variant.
   sources: [transferwise/digital-signatures-examples, docs.wise.com]
 warnings:
   - >-
     Wise signs the webhooks of all customers with the same key. Any other customer can point a webhook at this URL,
     and it is accepted. Give the source a path token (--new-path-token), and let handlers compare
     data.resource.profile_id with your profile.
+
+variants:
+  original:
+    ordering_key: "{json:data.resource.id}"
+  by-resource:
+    replaces: original
+    ordering_key:
+      - "{json:data.resource.id}"
+      - "{json:data.transfer_id}"
+      - "{json:data.transaction_id}"
+      - "{json:data.order_id}"
+default: by-resource
+unnamed: original
 
 secrets:
   public_key_pem: the public key of the environment, as PEM
@@ -29,7 +45,6 @@ unsigned_places: [header:X-Delivery-Id]
 
 message_id: ["{header:X-Delivery-Id}", "body:{sha256:body}"]
 message_type: "{json:event_type}"
-ordering_key: "{json:data.resource.id}"
 biz_key: {from: "{json:data.resource.id}/{json:data.current_state}/{json:data.occurred_at}"}
 event_time: {from: ["{json:data.occurred_at}", "{json:sent_at}"], unit: date}
 

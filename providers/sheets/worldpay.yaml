@@ -19,6 +19,7 @@ facts:
     - >-
       Order notifications (wpg) have no id, so two identical notifications become one message. Give each capture and
       refund its own reference.
+    - Order notifications (wpg) have no event time, so they are never detected as late.
   sources:
     - docs.worldpay.com/access/products/events
     - docs.worldpay.com/access/products/account-payouts/hmac-signature

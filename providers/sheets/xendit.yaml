@@ -16,6 +16,9 @@ facts:
     - >-
       Xendit documents the headers of Bill Payments, but not the signed text. If the variant refuses all requests, ask
       Xendit's support and change the setting signed.
+    - >-
+      Variant token gives payments of version 3, payment sessions and payment tokens no keys, and doesn't order cycles
+      with their plan. Its event time of an invoice is the invoice's creation time.
   sources: [docs.xendit.co/webhook, docs.xendit.co/apidocs/payment-status-callback-webhook]
 
 variants:
@@ -45,7 +48,23 @@ variants:
       headers: {Webhook-Id: $id, X-Callback-Timestamp: $unix}
       body: |-
         {"event": "$type", "created": "$time", "data": {}}
-default: token
+  token-by-resource:
+    replaces: token
+    # The order matters, because a session names its payment, and a payment its request and token.
+    ordering_key:
+      - "{json:data.plan_id}"
+      - text: "{json:data.payment_session_id}"
+        when: [{value: "{json:event}", matches: 'payment_session\..*'}]
+      - "{json:data.id}"
+      - "{json:data.payment_id}"
+      - "{json:data.payment_request_id}"
+      - "{json:data.payment_token_id}"
+      - "{json:id}"
+    biz_key: {from: ["{json:data.id}", "{json:data.payment_id}", "{json:id}"]}
+    # Older products send the resource itself, whose created never changes.
+    event_time: {from: ["{json:updated}", "{json:created}"], unit: date}
+default: token-by-resource
+unnamed: token
 
 settings: [signed]
 
