@@ -25,7 +25,7 @@ func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) 
 	}
 	var err error
 	if p.Message != nil {
-		if f.Message, err = messageNumber(*p.Message); err != nil {
+		if f.Message, err = s.messageReference(*p.Message); err != nil {
 			return nil, invalid("message", "must be a message number")
 		}
 	}

@@ -45,7 +45,7 @@ func (s *server) EraseMessage(
 	if err != nil {
 		return nil, err
 	}
-	id, err := messageNumber(request.ID)
+	id, err := s.messageReference(request.ID)
 	if err != nil {
 		return nil, orNotFound(err, "message", request.ID)
 	}
@@ -134,7 +134,7 @@ func (s *server) erasureFilter(ctx context.Context, in ErasureFilter) (f inbox.E
 		}
 	}
 	for i, text := range in.Messages {
-		id, err := messageNumber(text)
+		id, err := s.messageReference(text)
 		if err != nil {
 			return f, invalid(fmt.Sprintf("messages[%d]", i), "must be a message number")
 		}

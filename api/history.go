@@ -83,7 +83,7 @@ func (s *server) ledgerFilter(ctx context.Context, message *string, p filterPara
 	}
 	filter := inbox.LedgerFilter{SourceID: f.SourceID, HandlerID: f.HandlerID, From: f.From, To: f.To, Within: f.Within}
 	if message != nil {
-		if filter.Message, err = messageNumber(*message); err != nil {
+		if filter.Message, err = s.messageReference(*message); err != nil {
 			return filter, invalid("message", "must be a message number")
 		}
 	}
@@ -111,7 +111,7 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 
 // GetTimeline handles GET /messages/{id}/timeline.
 func (s *server) GetTimeline(ctx context.Context, request GetTimelineRequestObject) (GetTimelineResponseObject, error) {
-	id, err := messageNumber(request.ID)
+	id, err := s.messageReference(request.ID)
 	if err != nil {
 		return nil, orNotFound(err, "message", request.ID)
 	}

@@ -58,7 +58,7 @@ func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 	filter.LastClass = inbox.Class(or(f.LastErrorClass, ""))
 	filter.LastResponseStatus = responseStatusFilter(f.LastResponseStatus)
 	for i, text := range f.Messages {
-		id, err := messageNumber(text)
+		id, err := s.messageReference(text)
 		if err != nil {
 			return nil, invalid(fmt.Sprintf("filter.messages[%d]", i), "must be a message number")
 		}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/webhookid"
 )
 
 // ListMessages handles GET /messages.
@@ -84,7 +85,7 @@ func (s *server) GetMessageHead(
 func (s *server) message(
 	ctx context.Context, text string, read func(context.Context, int64) (*inbox.MessageState, error),
 ) (*inbox.MessageState, MessageHead, error) {
-	id, err := messageNumber(text)
+	id, err := s.messageReference(text)
 	if err != nil {
 		return nil, MessageHead{}, orNotFound(err, "message", text)
 	}
@@ -122,7 +123,7 @@ func (s *server) signatureHeader(ctx context.Context, source int64) (string, err
 func (s *server) GetMessageBody(
 	ctx context.Context, request GetMessageBodyRequestObject,
 ) (GetMessageBodyResponseObject, error) {
-	id, err := messageNumber(request.ID)
+	id, err := s.messageReference(request.ID)
 	if err != nil {
 		return nil, orNotFound(err, "message", request.ID)
 	}
@@ -153,7 +154,7 @@ func bodyFile(m *inbox.MessageState) string {
 func (s *server) ReplayMessage(
 	ctx context.Context, request ReplayMessageRequestObject,
 ) (ReplayMessageResponseObject, error) {
-	id, err := messageNumber(request.ID)
+	id, err := s.messageReference(request.ID)
 	if err != nil {
 		return nil, orNotFound(err, "message", request.ID)
 	}
@@ -181,6 +182,16 @@ func (s *server) ReplayMessage(
 	}
 	s.wake()
 	return ReplayMessage200JSONResponse{Deliveries: showDeliveries(deliveries)}, nil
+}
+
+// messageReference parses a message's number or its webhook-id. An id with another installation's name names no message
+// here, even if the number exists.
+func (s *server) messageReference(text string) (int64, error) {
+	name, number, ok := webhookid.Parse(text)
+	if !ok || name != "" && (s.cfg.Installation == nil || name != s.cfg.Installation()) {
+		return 0, inbox.ErrNotFound
+	}
+	return messageNumber(inbox.FormatMessage(number))
 }
 
 // messageNumber and deliveryID parse the ids that the API shows. They refuse math.MaxInt64, because the store adds 1

@@ -60,7 +60,7 @@ func (s *server) applyScope(ctx context.Context, r *http.Request, request any) (
 		}
 	case "messages":
 		if text := pathParameter(request, "ID"); text != "" {
-			id, err := messageNumber(text)
+			id, err := s.messageReference(text)
 			if err == nil {
 				err = s.checkMessageReach(ctx, id)
 			}

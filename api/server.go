@@ -69,6 +69,8 @@ type Config struct {
 	//
 	// Deprecated: Use Guesses.
 	Tries *GuessLimit
+	// Installation returns the name in the installation's webhook-ids. Nil means that there is no name.
+	Installation func() string
 	// Instance is the name of this instance, as it appears in claims and in the leader's lease.
 	Instance string
 	// Draining is closed when the instance stops, which ends all streams. It can be nil.

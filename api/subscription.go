@@ -114,7 +114,7 @@ func (s *server) TrySubscription(ctx context.Context, request TrySubscriptionReq
 // messagesToTry returns the numbers of the messages to test: the one that the request names, or the latest in reach.
 func (s *server) messagesToTry(ctx context.Context, in *Subscription, reach *inbox.Reach) (ids []int64, err error) {
 	if in.Message != nil {
-		id, err := messageNumber(*in.Message)
+		id, err := s.messageReference(*in.Message)
 		if err == nil {
 			err = s.checkMessageReach(ctx, id)
 		}

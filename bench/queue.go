@@ -109,7 +109,8 @@ INSERT INTO source (name, provider, queue, created_at) VALUES ('bench-queue', 'q
 		return 0, fmt.Errorf("register the queue: %w", err)
 	}
 	var before int
-	if err := conn.QueryRow(ctx, `SELECT last_value FROM inbox_message_id`).Scan(&before); err != nil {
+	const latest = `SELECT last_value FROM inbox_message_id WHERE (SELECT guard_sequences())`
+	if err := conn.QueryRow(ctx, latest).Scan(&before); err != nil {
 		return 0, fmt.Errorf("read the latest message number: %w", err)
 	}
 	// Count the rows only after the sequence has advanced far enough, because each count costs milliseconds.

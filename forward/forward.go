@@ -51,6 +51,10 @@ type Config struct {
 	// SignatureHeader returns the name of the header that has the signature of a source's requests, or "". It may be nil.
 	SignatureHeader func(*inbox.Source) string
 
+	// Installation returns the installation's name for Request and ListenerHeader, which have no stored claim to take it
+	// from. Nil means that there is no name.
+	Installation func() string
+
 	// ConsoleURL returns the URL of the console for the links in alerts, or "" if it is unknown. It may be nil.
 	ConsoleURL func() string
 	// Notices keeps reordered notices from reopening or resolving a PagerDuty incident. It may be nil.
@@ -79,6 +83,9 @@ func New(cfg Config) *Forwarder {
 	}
 	if cfg.Clock == nil {
 		cfg.Clock = time.Now
+	}
+	if cfg.Installation == nil {
+		cfg.Installation = func() string { return "" }
 	}
 	overHTTP := newHTTPTarget(cfg)
 	f := &Forwarder{http: overHTTP, targets: map[string]target{

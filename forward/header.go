@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/webhookid"
 )
 
 // The headers that inboxd sets itself, in the canonical form of http.Header.
@@ -102,7 +103,7 @@ func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Mess
 
 	// All generated values are slices of one string, to save allocations.
 	buf := make([]byte, 0, 192+64*len(p.signers))
-	buf = strconv.AppendInt(append(buf, "msg_"...), c.Message, 10)
+	buf = webhookid.Append(buf, c.Installation, c.Message)
 	id := len(buf)
 	buf = strconv.AppendInt(append(buf, '.'), now.Unix(), 10)
 	timestamp := len(buf)
@@ -135,7 +136,7 @@ func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Mess
 		f.add(headerTest, "1")
 	}
 	if c.LateAfter != 0 {
-		f.add(headerLate, "msg_"+strconv.FormatInt(c.LateAfter, 10))
+		f.add(headerLate, webhookid.Format(c.Installation, c.LateAfter))
 	}
 	fetchedFrom, _ := m.Headers.Fetched()
 	f.addNonEmpty(headerFetched, fetchedFrom)

@@ -11,6 +11,7 @@ import (
 // listener's client signs them each time it sends the request.
 func (f *Forwarder) ListenerHeader(source string, m *inbox.Message) http.Header {
 	first := inbox.Claim{DeliveryID: inbox.DeliveryID{Message: m.ID}, ClaimSeq: 1}
+	first.Installation = f.http.cfg.Installation()
 	header := (&prepared{}).header(f.http.userAgent, source, first, m, time.Time{})
 	if m.ContentType == "" {
 		setContentType(header, &inbox.Handler{}, m.Body)

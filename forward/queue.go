@@ -13,6 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/egress"
+	"github.com/inboxd/inboxd/internal/webhookid"
 	"github.com/inboxd/inboxd/queue"
 )
 
@@ -240,7 +241,7 @@ func deliveryName(source string, c inbox.Claim, m *inbox.Message) string {
 	of := sha256.Sum256(fmt.Appendf(
 		nil, "%d %d %d %s %s", c.Handler, c.ReplayNo, m.ReceivedAt.UnixMicro(), source, m.MessageID,
 	))
-	return fmt.Sprintf("msg_%d/%x", c.Message, of[:8])
+	return fmt.Sprintf("%s/%x", webhookid.Format(c.Installation, c.Message), of[:8])
 }
 
 // failedWrite converts an error from a queue into the result of the attempt.

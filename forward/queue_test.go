@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -88,6 +89,20 @@ func TestQueueVerdicts(t *testing.T) {
 			t.Errorf("%d connections stay, to a handler that gets nothing", n)
 		}
 	})
+}
+
+func TestQueueGetsInstallationName(t *testing.T) {
+	t.Parallel()
+	broker := &fakeBroker{}
+	broker.says(nil)
+	f := New(Config{Queues: map[string]queue.Driver{"nats": broker}})
+	defer f.Close()
+	h := &inbox.Handler{URL: "nats://host/?subject=bus", Secrets: []inbox.Secret{secretOf("key")}, Timeout: time.Minute}
+	c := inbox.Claim{DeliveryID: inbox.DeliveryID{Message: 17}, Installation: "eu"}
+	f.Forward(t.Context(), h, "erp", c, &inbox.Message{ID: 17})
+	if sent := broker.sent.Load(); sent.ID != "msg_eu_17" || !strings.HasPrefix(sent.Delivery, "msg_eu_17/") {
+		t.Errorf("the queue got %+v, want the id msg_eu_17", sent)
+	}
 }
 
 // TestDeliveryNames: a queue that deduplicates must be able to distinguish a repeated attempt from other deliveries

@@ -17,6 +17,10 @@ func (g *Gateway) Apply(ctx context.Context, actor string, request client.ApplyR
 	if g.cfg.Settings.ReadOnly {
 		return client.Applied{}, errors.New("--apply can't be used with --read-only")
 	}
+	// Don't change the database of another installation. The apply reports all other errors of the database.
+	if err := g.snapshots.Refresh(ctx); isWrongName(err) {
+		return client.Applied{}, err
+	}
 	in := api.ApplyRequest(request)
 	applied, problem := api.Apply(ctx, g.apiConfig(nil, nil), actor, &in)
 	if problem != nil {

@@ -95,7 +95,11 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 		return err
 	}
 	options := []postgres.Option{postgres.WithSecrets(secrets), postgres.WithExpressions(g.evaluator)}
-	if g.db, err = g.connect(ctx, g.cfg.Settings.Connections, options...); err != nil {
+	own := []postgres.Option{postgres.WithInstallation(g.cfg.Settings.InstallationName)}
+	if g.cfg.Settings.ReadOnly {
+		own = append(own, postgres.ToRead())
+	}
+	if g.db, err = g.connect(ctx, g.cfg.Settings.Connections, append(own, options...)...); err != nil {
 		return err
 	}
 	g.snapshots, g.hints = g.db.Snapshots(), g.db.Hints()
@@ -119,6 +123,9 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 	}, func() float64 { return float64(g.db.LostNotices() + g.leaderDB.LostNotices()) }))
 	return nil
 }
+
+// installation returns the name in the installation's webhook-ids, or "".
+func (g *Gateway) installation() string { return g.snapshots.Current().Installation }
 
 // openHealth gives the health check its own connection. The instance still accepts messages while slow lists occupy
 // the API's pool, so it must still report that it is ready.
@@ -151,7 +158,7 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 		return err
 	}
 	g.forwarder = forward.New(forward.Config{
-		ConsoleURL: g.consoleURL, Notices: g.db,
+		Installation: g.installation, ConsoleURL: g.consoleURL, Notices: g.db,
 		Dial: g.dialer.DialContext, Version: g.cfg.Version, Clock: g.snapshots.Now,
 		NetHTTP: g.cfg.Settings.NetHTTP, Functions: functions, Queues: queues, Instance: g.owner, Logger: g.cfg.Log,
 		Transformer: g.transformer, SignatureHeader: g.catalog.SignatureHeader,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/forward"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/webhookid"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/receiver"
 )
@@ -30,13 +31,13 @@ func (g *Gateway) functions(ctx context.Context) (map[string]forward.Function, e
 		functions[name] = func(ctx context.Context, source string, done inbox.Result, m *inbox.Message) error {
 			return db.FinishWith(ctx, done, func(tx pgx.Tx) error {
 				d := &receiver.Delivery{
-					ID: "msg_" + inbox.FormatMessage(m.ID), Fence: done.ClaimSeq, Attempt: done.RetryCount + 1,
+					ID: webhookid.Format(done.Installation, m.ID), Fence: done.ClaimSeq, Attempt: done.RetryCount + 1,
 					Replay: done.ReplayNo, Source: source, MessageID: m.MessageID, MessageType: m.MessageType,
 					BizKey: m.BizKey, Header: forward.FunctionHeader(done.Claim, m), Body: m.Body,
 				}
 				d.Fetched, _ = m.Headers.Fetched()
 				if done.LateAfter != 0 {
-					d.Late = "msg_" + inbox.FormatMessage(done.LateAfter)
+					d.Late = webhookid.Format(done.Installation, done.LateAfter)
 				}
 				if d.Replay > 0 {
 					d.ID += "#" + strconv.Itoa(d.Replay)

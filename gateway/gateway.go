@@ -16,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/expression"
 	"github.com/inboxd/inboxd/forward"
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/ingest"
 	"github.com/inboxd/inboxd/internal/egress"
 	"github.com/inboxd/inboxd/postgres"
@@ -119,7 +120,9 @@ func (g *Gateway) Close() {
 // commits their messages, finishes and records attempts in flight, and closes the connections.
 func (g *Gateway) Run(ctx context.Context) error {
 	defer g.Close()
-	if err := g.snapshots.Refresh(ctx); err != nil {
+	if err := g.snapshots.Refresh(ctx); isWrongName(err) {
+		return err
+	} else if err != nil {
 		g.cfg.Log.Warn().Err(err).Msg("the database can't be read yet")
 	}
 	g.logSecretWarnings(ctx)
@@ -134,6 +137,12 @@ func (g *Gateway) Run(ctx context.Context) error {
 	err := group.Wait()
 	g.cfg.Log.Info().Msg("stopped")
 	return err
+}
+
+// isWrongName reports whether a snapshot wasn't loaded because --installation-name doesn't fit the database.
+func isWrongName(err error) bool {
+	_, wrong := errors.AsType[*inbox.InvalidError](err)
+	return wrong
 }
 
 // runIngest runs ingest and the components that pass messages to it. They wait for its commits, so ingest stops last.

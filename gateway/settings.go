@@ -23,6 +23,7 @@ import (
 	"github.com/inboxd/inboxd/internal/jsontext"
 	"github.com/inboxd/inboxd/internal/network"
 	"github.com/inboxd/inboxd/internal/seal"
+	"github.com/inboxd/inboxd/internal/webhookid"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/saved"
@@ -147,6 +148,8 @@ type Settings struct {
 	LogLevel string   `default:"info" enum:"debug,info,warn,error" placeholder:"LEVEL" help:"Minimum level of log messages: debug, info, warn or error."`
 	Pprof    bool     `help:"Serve Go's runtime profiles at /debug/pprof/ on the operators' listener. They require a token with the role admin for all sources and handlers."`
 
+	InstallationName string `placeholder:"NAME" help:"Name to put into each webhook-id, as in msg_NAME_123, so that parallel installations never share an id. Up to 32 lowercase letters, digits and hyphens. It is stored in the database, and can be set only once, before the first message. If empty, the stored name is used."`
+
 	Listen       string `group:"Listeners" default:"127.0.0.1:8080" placeholder:"HOST:PORT" help:"Address of the public listener, which receives webhooks at /in/{source} and serves /healthz and /readyz."`
 	AdminListen  string `group:"Listeners" default:"127.0.0.1:8081" placeholder:"HOST:PORT" help:"Address of the operators' listener, which serves the web console, /api/v1, /docs, /openapi.yaml, /metrics and health checks. /metrics requires a token unless the address is loopback and the request doesn't come through a proxy."`
 	PublicURL    string `type:"url" group:"Listeners" placeholder:"URL" help:"Base URL that providers call, such as https://hooks.example.com/base. A source's URL is this URL followed by /in/{source}. Some providers sign it. inboxd never derives it from the Host or X-Forwarded-* headers."`
@@ -206,6 +209,11 @@ func (f *Settings) Check() error {
 	for flag, address := range map[string]string{"listen": f.Listen, "admin-listen": f.AdminListen} {
 		if _, _, err := net.SplitHostPort(address); err != nil {
 			wrong("--%s: %q is not host:port", flag, address)
+		}
+	}
+	if f.InstallationName != "" {
+		if err := webhookid.CheckName(f.InstallationName); err != nil {
+			wrong("--installation-name: %q is not a valid name: %w", f.InstallationName, err)
 		}
 	}
 	if f.PublicURL != "" {

@@ -39,6 +39,9 @@ type Claim struct {
 	// Traceparent identifies the attempt's span, in the format of the W3C header. The processor sets it while tracing is
 	// on. Otherwise it is "".
 	Traceparent string
+
+	// Installation is the installation's name, which is a part of the webhook-id. It is "" if there is none.
+	Installation string
 }
 
 // Place is a position in a handler's deliveries, which are ordered by due time and then by message id.

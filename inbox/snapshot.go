@@ -11,6 +11,8 @@ type Snapshot struct {
 	Sources  []*Source
 	Handlers []*Handler // includes paused handlers, but not deleted ones
 
+	Installation string // the name in the installation's webhook-ids; "" if it has none
+
 	Expressions Expressions // evaluates the handlers' expressions
 
 	directory *directory // built by Follow; if nil, lookups scan the lists

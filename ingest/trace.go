@@ -30,7 +30,7 @@ func (s *Server) startCommit(receipt trace.Span, messages []inbox.Message) trace
 }
 
 // endCommit ends the span that startCommit returned. stored is ignored after an error.
-func endCommit(receipt, commit trace.Span, stored []inbox.Stored, err error) {
+func (s *Server) endCommit(receipt, commit trace.Span, stored []inbox.Stored, err error) {
 	switch {
 	case err != nil:
 		spans.Fail(commit, commitFailure(err))
@@ -41,7 +41,7 @@ func endCommit(receipt, commit trace.Span, stored []inbox.Stored, err error) {
 		}
 		commit.SetAttributes(attribute.Int("inboxd.messages", len(stored)), attribute.Int("inboxd.duplicates", duplicates))
 		if len(stored) == 1 {
-			receipt.SetAttributes(spans.MessageID(stored[0].ID))
+			receipt.SetAttributes(spans.MessageID(s.cfg.Snapshots.Current().Installation, stored[0].ID))
 		}
 	}
 	commit.End()
@@ -59,6 +59,7 @@ func commitFailure(err error) string {
 type fetchTrace []fetchSpans
 
 type fetchSpans struct {
+	server          *Server
 	receipt, commit trace.Span
 	messages        int // a sheet may find several messages in one queue message
 }
@@ -71,7 +72,7 @@ func (s *Server) traceEvents(source *inbox.Source, events []inbox.Message) (all 
 	from := destinationOf(source)
 	for i := range events {
 		receipt := s.startFetched(source, from, spans.Sender(events[i].Headers.All()), len(events[i].Body))
-		all = append(all, fetchSpans{receipt, s.startCommit(receipt, events[i:i+1]), 1})
+		all = append(all, fetchSpans{s, receipt, s.startCommit(receipt, events[i:i+1]), 1})
 	}
 	return all
 }
@@ -85,7 +86,7 @@ func (s *Server) traceQueued(source *inbox.Source, batch []queued, messages []in
 	for _, q := range batch {
 		n := len(q.messages)
 		receipt := s.startFetched(source, from, senderOf(q.request.Header), len(q.request.Body))
-		all, messages = append(all, fetchSpans{receipt, s.startCommit(receipt, messages[:n]), n}), messages[n:]
+		all, messages = append(all, fetchSpans{s, receipt, s.startCommit(receipt, messages[:n]), n}), messages[n:]
 	}
 	return all
 }
@@ -127,10 +128,10 @@ func destinationOf(source *inbox.Source) spans.Destination {
 func (all fetchTrace) end(stored []inbox.Stored, err error) {
 	for _, one := range all {
 		if err != nil {
-			endCommit(one.receipt, one.commit, nil, err)
+			one.server.endCommit(one.receipt, one.commit, nil, err)
 			spans.Fail(one.receipt, commitFailure(err))
 		} else {
-			endCommit(one.receipt, one.commit, stored[:one.messages], nil)
+			one.server.endCommit(one.receipt, one.commit, stored[:one.messages], nil)
 			stored = stored[one.messages:]
 		}
 		one.receipt.End()

@@ -178,6 +178,6 @@ func (t *requestTrace) startCommit(messages []inbox.Message) {
 
 func (t *requestTrace) endCommit(stored []inbox.Stored, err error) {
 	if t != nil {
-		endCommit(t.receipt, t.commit, stored, err)
+		t.server.endCommit(t.receipt, t.commit, stored, err)
 	}
 }

@@ -15,7 +15,8 @@ import (
 // claimReady claims the oldest ready deliveries of each handler that has free slots, starting at the handler's lower
 // bound. Without the bound, the scan would start among the dead index entries of all earlier deliveries. SKIP LOCKED
 // lets processors claim concurrently. LIMIT inside LATERAL locks exactly the rows that are returned. The statement
-// returns a row with now() even if nothing is ready.
+// returns a row with now() even if nothing is ready. It reads the installation's name, because the instance's snapshot
+// may be older than the name and the first message.
 const claimReady = `
 WITH ready AS (
     SELECT d.id, d.handler_id, h.lease
@@ -37,7 +38,7 @@ WITH ready AS (
               d.max_retry_count, d.replay_no, d.claim_seq, d.ordering_key
 )
 SELECT now(), id, handler_id, source_id, received_at, next_retry_time, retry_count, max_retry_count, replay_no,
-       claim_seq, ordering_key
+       claim_seq, ordering_key, (SELECT installation FROM snapshot_version WHERE one)
 FROM (SELECT) AS one LEFT JOIN claimed ON true
 ORDER BY next_retry_time, id`
 
@@ -83,6 +84,7 @@ func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants 
 		received, due                      *time.Time
 		retryCount, maxRetryCount, replays *int
 		orderingKey                        *string
+		installation                       string
 	)
 	claim := func() error {
 		if id == nil {
@@ -91,6 +93,7 @@ func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants 
 		c := inbox.Claim{
 			DeliveryID: inbox.DeliveryID{Message: *id, Handler: *handler}, SourceID: *source, Token: token, ClaimSeq: *seq,
 			ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount, MaxRetryCount: *maxRetryCount, ReplayNo: *replays,
+			Installation: installation,
 		}
 		if orderingKey != nil {
 			c.OrderingKey = *orderingKey
@@ -108,7 +111,10 @@ func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants 
 		"handlers": handlers, "free": free, "bounds": bounds, "leases": leases, "token": pgtype.UUID{Bytes: token, Valid: true},
 		"owner": owner,
 	}).Query(func(rows pgx.Rows) error {
-		_, err := pgx.ForEachRow(rows, []any{&now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey}, claim)
+		_, err := pgx.ForEachRow(rows, []any{
+			&now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
+			&installation,
+		}, claim)
 		return err
 	})
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {

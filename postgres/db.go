@@ -35,6 +35,8 @@ type DB struct {
 	readOnlyOK  bool                      // a read-only database is acceptable
 	secrets     Secrets
 	expressions inbox.Expressions
+
+	installation string // the name that the database must have; "" accepts any
 }
 
 // connectTimeout limits one connection attempt, so that a host that drops packets can't block a flusher. A

@@ -14,6 +14,7 @@
 //   - sources, handlers, settings, audit: what operators register, and the audit log of their changes
 //   - secrets, credentials, access_keys, tokens, signin, url_secret, url_alert: encrypted and hashed values
 //   - snapshot, snapshot_rows, subscribers: each instance's in-memory copy of the sources and handlers
+//   - installation: the name in the installation's webhook-ids
 //   - apply: change many sources and handlers in one transaction
 //   - handler_scope: check a token's access to a handler's unfinished deliveries
 //
@@ -39,7 +40,7 @@
 // Maintenance:
 //   - leader_lease, reclaim, orphans, partitions, retention, archive, vacuum: the leader's work
 //   - migrate, listeners: the schema, and finding running instances
-//   - sequence_jump: report the jump of the sequences after a failover, a crash or a restore
+//   - sequence_jump: the jumps of the sequences, which keep a number from being used twice
 //   - future_times, clamp_codecs: times that are in the future or can't be represented
 //
 // Connections:

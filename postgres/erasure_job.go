@@ -35,6 +35,7 @@ func personalConditions(f *inbox.ErasureFilter) map[string]*string {
 const insertErasure = `
 INSERT INTO erasure (filter, search, searched_by, discard, actor, token_id, reason, note, top)
 SELECT @filter, @search, @searched_by, @discard, @actor, @token, @reason, @note, last_value + 1 FROM inbox_message_id
+WHERE (SELECT guard_sequences()) -- in a logical copy, the sequence is behind the messages until it jumps
 RETURNING id, created_at`
 
 // CreateErasure stores an erasure for the leader to run. It moves the personal conditions out of e.Filter. They are

@@ -51,7 +51,8 @@ SELECT now(), fence.last, message.last + 1,
            WHERE @handler::bigint = 0 OR h.id = @handler
        ) ELSE (SELECT min(id) FROM inbox_message) END, message.last + 1)))
 FROM (SELECT CASE WHEN is_called THEN last_value ELSE 0 END AS last FROM claim_fence) AS fence,
-     (SELECT CASE WHEN is_called THEN last_value ELSE 0 END AS last FROM inbox_message_id) AS message`
+     (SELECT CASE WHEN is_called THEN last_value ELSE 0 END AS last FROM inbox_message_id) AS message
+WHERE (SELECT guard_sequences()) -- in a logical copy, the sequences are behind the tables until they jump`
 
 	countRunningJobs = `
 SELECT count(*), count(*) FILTER (WHERE token_id = @token)

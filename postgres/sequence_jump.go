@@ -11,9 +11,29 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// After a failover, a crash or a restore, the sequences jump past all ids that the database may have lost. The SQL
-// function guard_sequences (migration 36) does this inside the first statement that draws an id. So it also works in
-// sessions that survive a promotion, and behind a pooler that hides one. This file reports the jumps.
+// In a new database, and whenever a failover, a crash or a restore is possible, the sequences jump past all ids that
+// handlers may have seen. The SQL function guard_sequences does this inside the first statement that draws an id. So it
+// also works in sessions that survive a promotion, and behind a pooler that hides one. It stores a jump that is only a
+// precaution as already reported. This file reports the others.
+
+// keepNumbers leaves an invalid guard invalid.
+const keepNumbers = `
+UPDATE sequence_guard SET keep_numbers = true, writer = xid(pg_current_xact_id()) WHERE writer = xmin`
+
+// KeepNumbers lets the migrated database at url skip its next jump, unless that follows a recovery. So the messages of
+// a new database are numbered from 1. It is for development and tests only, because another database may have used the
+// same webhook-ids.
+func KeepNumbers(ctx context.Context, url string) error {
+	db, err := Open(ctx, url, 1)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	if _, err := db.pool.Exec(ctx, keepNumbers); err != nil {
+		return fmt.Errorf("keep small message numbers: %w", mapError(err))
+	}
+	return nil
+}
 
 const (
 	anyUnreportedJump = `SELECT EXISTS (SELECT FROM sequence_jump WHERE NOT reported)`

@@ -52,18 +52,26 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 	s.loading.Lock()
 	defer s.loading.Unlock()
 	before := s.Current()
-	version, now, err := s.db.readVersion(ctx)
+	version, installation, now, err := s.db.readVersion(ctx)
+	for err == nil && s.db.installation != "" && installation != s.db.installation {
+		if err = s.db.nameInstallation(ctx, installation); isWrongName(err) {
+			return err
+		}
+		if err == nil {
+			version, installation, now, err = s.db.readVersion(ctx)
+		}
+	}
 	if err == nil && (version != before.Version || s.wasUnreachable) {
-		version, now, err = s.load(ctx, before.Version)
+		version, installation, now, err = s.load(ctx, before.Version)
 	}
 	if s.wasUnreachable = err != nil; s.wasUnreachable {
 		return fmt.Errorf("load sources and handlers: %w", mapError(err))
 	}
-	next := &inbox.Snapshot{Version: version, Expressions: s.db.expressions}
+	next := &inbox.Snapshot{Version: version, Installation: installation, Expressions: s.db.expressions}
 	var sources, handlers bool
 	next.Sources, sources = s.sources.list(before.Sources, now)
 	next.Handlers, handlers = s.handlers.list(before.Handlers, now)
-	if version != before.Version || sources || handlers {
+	if version != before.Version || installation != before.Installation || sources || handlers {
 		s.current.Store(next.Follow(before))
 	}
 	return nil
@@ -100,15 +108,18 @@ func (s *Snapshots) Run(ctx context.Context) error {
 			return nil
 		case <-ticker.C:
 			timeout, cancel := context.WithTimeout(ctx, connectTimeout)
-			_ = s.Refresh(timeout) // the readiness check already reports database errors
+			err := s.Refresh(timeout)
 			cancel()
+			if isWrongName(err) { // the readiness check reports all other errors
+				return err
+			}
 		}
 	}
 }
 
 const (
-	readVersion = `SELECT version, now() FROM snapshot_version`
-	readRemoved = `SELECT version, removed, now() FROM snapshot_version`
+	readVersion = `SELECT version, installation, now() FROM snapshot_version`
+	readRemoved = `SELECT version, installation, removed, now() FROM snapshot_version`
 	holdVersion = `SELECT FROM snapshot_version FOR SHARE`
 )
 
@@ -119,22 +130,24 @@ FROM source WHERE deleted_at IS NULL ORDER BY name`
 	readHandlers = `SELECT ` + handlerColumns + ` WHERE deleted_at IS NULL ORDER BY name`
 )
 
-func (db *DB) readVersion(ctx context.Context) (version int64, now time.Time, err error) {
+func (db *DB) readVersion(ctx context.Context) (version int64, installation string, now time.Time, err error) {
 	asked := time.Now()
-	if err := db.pool.QueryRow(ctx, readVersion).Scan(&version, &now); err != nil {
-		return 0, now, err
+	if err := db.pool.QueryRow(ctx, readVersion).Scan(&version, &installation, &now); err != nil {
+		return 0, "", now, err
 	}
 	db.clockOffset.Store(int64(now.Sub(asked) - time.Since(asked)/2))
-	return version, now, nil
+	return version, installation, now, nil
 }
 
 // load reads the rows that have changed since a version. It uses one REPEATABLE READ transaction, so that the returned
 // version matches the rows. It reads all rows if any were removed, or if the server may have another history.
-func (s *Snapshots) load(ctx context.Context, known int64) (version int64, now time.Time, err error) {
+func (s *Snapshots) load(
+	ctx context.Context, known int64,
+) (version int64, installation string, now time.Time, err error) {
 	options := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
 	err = pgx.BeginTxFunc(ctx, s.db.pool, options, func(tx pgx.Tx) error {
 		var removed int64
-		if err := tx.QueryRow(ctx, readRemoved).Scan(&version, &removed, &now); err != nil {
+		if err := tx.QueryRow(ctx, readRemoved).Scan(&version, &installation, &removed, &now); err != nil {
 			return err
 		}
 		if known == 0 || s.wasUnreachable || version < known || removed > known {
@@ -145,7 +158,7 @@ func (s *Snapshots) load(ctx context.Context, known int64) (version int64, now t
 		s.handlers.queue(batch, known)
 		return tx.SendBatch(ctx, batch).Close()
 	})
-	return version, now, err
+	return version, installation, now, err
 }
 
 // registered reads all sources and handlers, with their references unresolved.

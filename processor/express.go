@@ -98,7 +98,7 @@ func (b *batch) addStored(
 			b.now, claimed[m.ID] = m.ReceivedAt, &m
 			claim := inbox.Claim{
 				DeliveryID: inbox.DeliveryID{Message: m.ID, Handler: r.HandlerID}, SourceID: m.SourceID,
-				Token: token, ClaimSeq: r.ClaimSeq,
+				Token: token, ClaimSeq: r.ClaimSeq, Installation: b.snapshot.Installation,
 				ReceivedAt: m.ReceivedAt, NextRetryTime: m.ReceivedAt, MaxRetryCount: r.MaxRetryCount,
 			}
 			if r.InOrder {

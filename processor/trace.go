@@ -95,7 +95,8 @@ func spanKind(h *inbox.Handler) trace.SpanKind {
 }
 
 func describeClaim(span trace.Span, h *inbox.Handler, source string, c *inbox.Claim) {
-	span.SetAttributes(spans.Source.String(source), spans.MessageID(c.Message), attribute.String("inboxd.handler", h.Name),
+	span.SetAttributes(spans.Source.String(source), spans.MessageID(c.Installation, c.Message),
+		attribute.String("inboxd.handler", h.Name),
 		attribute.Int("inboxd.attempt", c.RetryCount+1), attribute.Int("inboxd.replay", c.ReplayNo))
 }
 

@@ -24,6 +24,7 @@ import (
 	"github.com/inboxd/inboxd/internal/dsn"
 	"github.com/inboxd/inboxd/internal/profile"
 	"github.com/inboxd/inboxd/internal/shell"
+	"github.com/inboxd/inboxd/internal/webhookid"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -77,6 +78,11 @@ func (cmd *devCommand) Run(ctx context.Context, c *commandIO) (err error) {
 	}
 	if err := postgres.Migrate(ctx, databaseURL); err != nil {
 		return err
+	}
+	if cmd.DatabaseURL == "" { // the user's own database may become a real installation
+		if err := postgres.KeepNumbers(ctx, databaseURL); err != nil {
+			return err
+		}
 	}
 	d.log("PostgreSQL is ready, the schema is up to date")
 	token, err := cmd.token(ctx, databaseURL)
@@ -330,10 +336,11 @@ func (d *dev) demonstrate(ctx context.Context, cfg *gateway.Config) error {
 
 	step, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	if err := echo.await(step, "msg_"+first.message); err != nil {
+	id, err := echo.await(step, first.message)
+	if err != nil {
 		return err
 	}
-	d.log("at the handler    POST " + echo.url + " with webhook-id msg_" + first.message + ", answered 200")
+	d.log("at the handler    POST " + echo.url + " with webhook-id " + id + ", answered 200")
 	if err := d.awaitDone(step, first.message); err != nil {
 		return err
 	}
@@ -473,16 +480,16 @@ func startEcho() (*echo, error) {
 	return e, nil
 }
 
-// await waits until the message with this ID arrives, and skips other messages.
-func (e *echo) await(ctx context.Context, id string) error {
+// await waits until the message with this number arrives, and returns its webhook-id. It skips other messages.
+func (e *echo) await(ctx context.Context, message string) (string, error) {
 	for {
 		select {
-		case got := <-e.ids:
-			if got == id {
-				return nil
+		case id := <-e.ids:
+			if _, number, _ := webhookid.Parse(id); inbox.FormatMessage(number) == message {
+				return id, nil
 			}
 		case <-ctx.Done():
-			return fmt.Errorf("the message did not arrive at the handler: %w", ctx.Err())
+			return "", fmt.Errorf("the message did not arrive at the handler: %w", ctx.Err())
 		}
 	}
 }

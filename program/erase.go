@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/webhookid"
 )
 
 // messagesErase erases one message, or creates an erasure for all messages that match its filter.
@@ -117,21 +119,22 @@ func (cmd *messagesErase) eraseOne(ctx context.Context, api *client.Client, dry 
 // checkUnambiguous refuses a name that is the number of one message and the provider's ID of another. Other commands
 // prefer the number, but a wrong guess here would erase the wrong message.
 func checkUnambiguous(ctx context.Context, api *client.Client, name string) error {
-	number, _, _ := strings.Cut(strings.TrimPrefix(name, "msg_"), "#")
-	if strings.Trim(number, "0123456789") != "" {
+	reference, number := messageReference(name)
+	if number == 0 {
 		return nil
 	}
 	sameID, err := client.Read[client.MessageList](api.ListMessages(ctx, &client.ListMessagesParams{MessageID: &name}))
-	other := slices.IndexFunc(sameID.Items, func(m client.Message) bool { return m.ID != number })
+	other := slices.IndexFunc(sameID.Items, func(m client.Message) bool { return m.ID != inbox.FormatMessage(number) })
 	if err != nil || other < 0 {
 		return err
 	}
-	_, err = client.Read[client.MessageHead](api.GetMessageHead(ctx, number))
+	_, err = client.Read[client.MessageHead](api.GetMessageHead(ctx, reference))
 	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
 		return nil
 	}
+	_, otherNumber := messageReference(sameID.Items[other].ID)
 	return cmp.Or(err, error(usageError{fmt.Errorf("%s is the number of one message and the provider's ID of another; "+
-		"write msg_%s or msg_%s", untrusted(name), number, sameID.Items[other].ID)}))
+		"write %s or %s", untrusted(name), webhookid.Format("", number), webhookid.Format("", otherNumber))}))
 }
 
 // plan returns the result of a dry run, with all pages combined.

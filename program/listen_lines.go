@@ -137,6 +137,16 @@ func (l *listenLines) attempted(a *listenAttempt) {
 	l.encode(line)
 }
 
+// webhookID returns the id that inboxd has given the message.
+func (e *listenEvent) webhookID() string {
+	for _, h := range e.Headers {
+		if h.Name == "Webhook-Id" {
+			return h.Value
+		}
+	}
+	return e.ID
+}
+
 // line returns an attempt's time, source, type, status and duration. It pads the source and the type to the widths.
 func (a *listenAttempt) line(sourceWidth, typeWidth int) string {
 	e, layout := a.event, time.TimeOnly
@@ -150,8 +160,9 @@ func (a *listenAttempt) line(sourceWidth, typeWidth int) string {
 	if a.connected {
 		took = a.duration.Round(100 * time.Microsecond).String()
 	}
-	line := fmt.Sprintf("%s  %-*s  %-*s  %s  %7s  msg_%s", e.ReceivedAt.Local().Format(layout),
-		sourceWidth, untrusted(e.Source), typeWidth, untrusted(e.MessageType), status, took, untrusted(e.ID))
+	line := fmt.Sprintf("%s  %-*s  %-*s  %s  %7s  %s", e.ReceivedAt.Local().Format(layout),
+		sourceWidth, untrusted(e.Source), typeWidth, untrusted(e.MessageType), status, took,
+		untrusted(e.webhookID()))
 	if a.replay > 0 {
 		line += "  resent"
 	}

@@ -8,18 +8,34 @@ import (
 	"text/tabwriter"
 
 	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/webhookid"
 )
 
 // maxSameID limits how many messages with the same provider ID are listed.
 const maxSameID = 20
+
+// messageReference returns what the API takes for name, and the message's number if name is a number or a webhook-id.
+// Only the server knows whether an installation's name is its own. An id without a name becomes a number, which older
+// servers need.
+func messageReference(name string) (reference string, number int64) {
+	installation, number, ok := webhookid.Parse(name)
+	switch {
+	case !ok:
+		return name, 0
+	case installation == "":
+		return inbox.FormatMessage(number), number
+	}
+	return webhookid.Format(installation, number), number
+}
 
 // withMessage resolves name to a message number, and passes the number to call. name can be the number itself, the
 // webhook-id that handlers receive, or the provider's ID, which is what users usually know.
 func withMessage[T any](
 	ctx context.Context, api *client.Client, name string, call func(number string) (*http.Response, error),
 ) (T, error) {
-	number, _, _ := strings.Cut(strings.TrimPrefix(name, "msg_"), "#")
-	answer, err := client.Read[T](call(number))
+	reference, _ := messageReference(name)
+	answer, err := client.Read[T](call(reference))
 	if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Status != http.StatusNotFound {
 		return answer, err
 	}

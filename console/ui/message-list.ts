@@ -39,11 +39,11 @@ export function remember(m: Message): void {
   if (last !== undefined) last.items = last.items.map(old => (old.id === m.id ? m : old))
 }
 
-// lookUp finds the messages that have a key. A key of digits can be inboxd's number, a provider's id, or both.
+// lookUp finds the messages that have a key. A number or a webhook-id can also be a provider's id.
 async function lookUp(key: string, cursor: string | undefined, signal: AbortSignal): Promise<Schemas['MessageList']> {
   const { items, next } = await call('get', '/lookup', { query: { key, cursor, limit: 50 }, signal })
   const numbered =
-    cursor === undefined && /^[1-9]\d{0,17}$/.test(key)
+    cursor === undefined && /^(msg_[\w#-]+|[1-9]\d{0,17})$/.test(key)
       ? await call('get', '/messages/{id}/head', { path: { id: key }, signal }).catch((e: unknown) => {
           if (!(e instanceof ApiError) || e.problem.status !== 404) throw e
         })

@@ -179,6 +179,9 @@ func TestSeveralInstallations(t *testing.T) {
 			!strings.Contains(pulled, base64.StdEncoding.EncodeToString([]byte(want.body))) {
 			t.Errorf("%s delivers %s, want only %s", p.name, pulled, want.body)
 		}
+		if id := "msg_" + strings.TrimPrefix(p.name, "inboxd-") + "_"; !strings.Contains(pulled, id) {
+			t.Errorf("%s delivers %s, want a webhook-id that begins with %s", p.name, pulled, id)
+		}
 		c.secrets[p.name+"-prometheus"] = map[string]string{"token": token}
 		if scraped := slices.Collect(maps.Keys(c.scrape(t, p.name))); !slices.Equal(scraped, []string{p.name}) {
 			t.Errorf("the ServiceMonitor %s scrapes %v", p.name, scraped)

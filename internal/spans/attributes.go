@@ -10,6 +10,8 @@ import (
 	"go.opentelemetry.io/otel/codes"
 	semconv "go.opentelemetry.io/otel/semconv/v1.44.0"
 	"go.opentelemetry.io/otel/trace"
+
+	"github.com/inboxd/inboxd/internal/webhookid"
 )
 
 // Source is the attribute with the name of a message's source.
@@ -20,8 +22,8 @@ const Redacted = "REDACTED"
 
 // MessageID returns the attribute for a message's number, in the form of the header webhook-id. The provider's id is
 // not recorded, because it may be a part of the payload.
-func MessageID(number int64) attribute.KeyValue {
-	return semconv.MessagingMessageID("msg_" + strconv.FormatInt(number, 10))
+func MessageID(installation string, number int64) attribute.KeyValue {
+	return semconv.MessagingMessageID(webhookid.Format(installation, number))
 }
 
 // Fail marks the span as failed. errorType must be one of a fixed set of words: an error's text may hold secrets.

@@ -40,7 +40,7 @@ type DB struct {
 const cleanupTimeout = 5 * time.Minute
 
 // New returns a fresh database with inboxd's schema. It is dropped when the test ends, even if connections
-// to it are open. Tests that call it can run in parallel.
+// to it are open. Its messages are numbered from 1. Tests that call it can run in parallel.
 func New(t testing.TB) *DB {
 	t.Helper()
 	s, err := server()
@@ -257,7 +257,7 @@ func makeTemplateLocked(ctx context.Context, conn *pgx.Conn, url string) error {
 	if err != nil {
 		return err
 	}
-	if err := postgres.Migrate(ctx, target); err != nil {
+	if err := migrate(ctx, target); err != nil {
 		return err
 	}
 	// Forbid connections, because CREATE DATABASE rejects a template that is in use.
@@ -268,6 +268,14 @@ func makeTemplateLocked(ctx context.Context, conn *pgx.Conn, url string) error {
 		return fmt.Errorf("finish the template database: %w", err)
 	}
 	return nil
+}
+
+// migrate creates inboxd's schema. Each copy of the database numbers its messages from 1.
+func migrate(ctx context.Context, url string) error {
+	if err := postgres.Migrate(ctx, url); err != nil {
+		return err
+	}
+	return postgres.KeepNumbers(ctx, url)
 }
 
 // dropStale drops the templates from before yesterday. A run that started before midnight may still use yesterday's.

@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/internal/devpg"
-	"github.com/inboxd/inboxd/postgres"
 )
 
 // settings apply to every test server. The data is disposable, so nothing waits for the disk. synchronous_commit stays
@@ -120,7 +119,7 @@ func pristineCluster(ctx context.Context, f folder) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	err = postgres.Migrate(ctx, c.URL(""))
+	err = migrate(ctx, c.URL(""))
 	if err := errors.Join(err, c.Stop(ctx)); err != nil {
 		return "", err
 	}

@@ -3,6 +3,7 @@ databaseURL: {secret: inboxd-main}
 secretKeys: {secret: inboxd-main}
 secretFiles: [inboxd-main-webhooks]
 settings:
+  installation-name: main # only for a new database; omit it if the installation already has messages
   public-url: https://hooks.example.com
   trusted-proxies: [10.0.0.0/8]
 ingress: {enabled: true, tlsSecret: hooks-tls}

@@ -3,6 +3,7 @@ databaseURL: {secret: inboxd-payments}
 secretKeys: {secret: inboxd-payments}
 secretFiles: [inboxd-payments-webhooks]
 settings:
+  installation-name: payments # only for a new database; omit it if the installation already has messages
   public-url: https://hooks.example.com
   trusted-proxies: [10.0.0.0/8]
 ingress:

@@ -1,0 +1,111 @@
+package e2e
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/tracing/otlptest"
+	"github.com/inboxd/inboxd/receiver"
+)
+
+func named(name string) func(*gateway.Config) {
+	return func(cfg *gateway.Config) { cfg.Settings.InstallationName = name }
+}
+
+// TestInstallationName: every kind of handler gets the name in its ids, also from an instance without the setting. The
+// commands accept these ids, but not those of another installation.
+func TestInstallationName(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	var got sync.Map // the id and the late mark, by handler and the provider's id
+	book := func(_ context.Context, _ pgx.Tx, d *receiver.Delivery) error {
+		got.Store("function "+d.MessageID, d.ID+" "+d.Late)
+		return nil
+	}
+	books := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
+		got.Store("http "+r.Header.Get("Inbox-Message-Id"), r.Header.Get("Webhook-Id")+" "+r.Header.Get("Inbox-Late"))
+	})
+	w.start(t, named("eu"), onlyAdmin)
+	i := w.start(t, func(cfg *gateway.Config) { cfg.Functions = map[string]gateway.Function{"book": book} })
+	registerTimedOrders(t, i)
+	registerHandler(t, i, "books", books.URL, map[string]any{"late": "mark"})
+	registerHandler(t, i, "function", "func:book", map[string]any{"late": "mark"})
+	worker := registerWorker(t, i, nil)
+	service := newLocalService(t)
+	listener := startListen(t, i, i.token, "http://"+service.address)
+
+	postOrderAt(t, i, "newer", 10)
+	outcomes := func() int { return w.count(t, `SELECT count(*) FROM outcome`) }
+	eventually(t, "the newer message is delivered", func() bool { return outcomes() == 2 })
+	pulled := worker.pull(t, 1)[0]
+	got.Store("pull", headerOf(pulled).Get("Webhook-Id"))
+	got.Store("listen", service.await(t, 1)[0].header.Get("Webhook-Id"))
+	postOrderAt(t, i, "older", 0)
+	eventually(t, "the older message is delivered", func() bool { return outcomes() == 4 })
+	for what, want := range map[string]string{
+		"http newer": "msg_eu_1 ", "http older": "msg_eu_2 msg_eu_1", "pull": "msg_eu_1", "listen": "msg_eu_1",
+		"function newer": "msg_eu_1 ", "function older": "msg_eu_2 msg_eu_1",
+	} {
+		if id, _ := got.Load(what); id != want {
+			t.Errorf("%s: %q, want %q", what, id, want)
+		}
+	}
+	listener.await(t, "  msg_eu_1\n")
+	i.expect(t, 0, "deliveries request "+pulled.ID+" --to http://127.0.0.1:1", "msg_eu_1")
+
+	for _, id := range []string{"msg_eu_1", "msg_eu_1#2", "msg_1", "1"} {
+		i.expect(t, 0, "messages get "+id, "newer")
+	}
+	i.expect(t, 0, "messages timeline msg_eu_1", "received")
+	for _, command := range []string{
+		"messages get", "messages timeline", "replay", "messages erase --yes --reason asked",
+	} {
+		i.expect(t, exitNotFound, command+" msg_us_1", `There is no message "msg_us_1"`)
+	}
+}
+
+// TestInstallationNameInSpans sets variables of the process, so it can't run in parallel.
+func TestInstallationNameInSpans(t *testing.T) {
+	collector := otlptest.New(t)
+	i := newWorld(t).start(t, named("eu"), func(cfg *gateway.Config) { cfg.TraceFromEnvironment = true })
+	books := newDownstream(t, nil)
+	registerShop(t, i)
+	registerHandler(t, i, "books", books.URL, nil)
+	postEvent(t, i, "evt_1")
+	eventually(t, "the message is delivered", func() bool { return books.distinct() == 1 })
+	if err := i.stop(); err != nil {
+		t.Fatal(err)
+	}
+	ids := make(map[string]string)
+	for _, span := range collector.Spans() {
+		ids[strings.ToLower(span.Kind)] += span.Attributes["messaging.message.id"]
+	}
+	if ids["server"] != "msg_eu_1" || ids["client"] != "msg_eu_1" {
+		t.Errorf("the ids by kind of span are %q, want msg_eu_1 for the receipt and the attempt", ids)
+	}
+}
+
+func TestWrongInstallationName(t *testing.T) {
+	t.Parallel()
+	withName := newWorld(t)
+	withName.start(t, named("eu"))
+	withMessage, i := shopAndBooks(t)
+	postEvent(t, i, "evt_1")
+	for _, test := range []struct{ url, name, want string }{
+		{withName.url, "us", `is "us", but the database belongs to the installation "eu"`},
+		{withMessage.url, "eu", "only before the first message"},
+		{withName.url, "eu.1", `--installation-name: "eu.1" is not a valid name`},
+	} {
+		status, _, refused := run(t, "serve", "--database-url", test.url, "--installation-name", test.name,
+			"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0")
+		if status == 0 || !strings.Contains(refused, test.want) {
+			t.Errorf("the name %s gives status %d, want an error with %q:\n%s", test.name, status, test.want, refused)
+		}
+	}
+}
