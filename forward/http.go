@@ -162,6 +162,7 @@ func (t *httpTarget) exchange(
 	x := &progress{}
 	req := p.request.WithContext(httptrace.WithClientTrace(limited, x.trace(p.request.URL.Scheme)))
 	req.Header = p.header(t.userAgent, source, r.Claim, m, t.cfg.Clock())
+	omitLongQuery(req.Header)
 	if m.ContentType == "" {
 		setContentType(req.Header, h, m.Body)
 	}

@@ -18,5 +18,6 @@ func (f *Forwarder) ListenerHeader(source string, m *inbox.Message) http.Header 
 	}
 	header.Del(headerWebhookTimestamp)
 	header.Del(headerWebhookSignature)
+	omitLongQuery(header)
 	return header
 }
