@@ -109,14 +109,15 @@ func (e *eraser) plan(ctx context.Context, conn execer, messages, requests []int
 }
 
 // readCopies finds the quarantined requests that have a message's id and a different body, or the message's own body.
-// A provider sends the same body again after a refusal.
+// A provider sends the same body again after a refusal. A request whose content is in its query is no copy; see
+// isOnlyQuery.
 const readCopies = `
 SELECT unnest(@requests::bigint[])
 UNION
-SELECT id FROM quarantine WHERE different_from && @ids::bigint[]
+SELECT id FROM quarantine WHERE different_from && @ids::bigint[] AND (query = '' OR octet_length(body) > @blank)
 UNION
 SELECT q.id FROM inbox_message AS m JOIN quarantine AS q ON q.source_id = m.source_id AND q.body = m.body
-WHERE m.id = ANY (@ids) AND octet_length(m.body) > 0
+WHERE m.id = ANY (@ids) AND octet_length(m.body) > 0 AND (q.query = '' OR octet_length(q.body) > @blank)
 ORDER BY 1`
 
 // decide divides the targets into those that are erased and those that are left, and fills in the report.
@@ -138,7 +139,7 @@ func (e *eraser) decide(
 			e.report.Messages = append(e.report.Messages, item)
 		}
 	}
-	args := pgx.StrictNamedArgs{"ids": numbersOf(e.erasable), "requests": requests}
+	args := pgx.StrictNamedArgs{"ids": numbersOf(e.erasable), "requests": requests, "blank": maxBlankBody}
 	rows, _ := conn.Query(ctx, readCopies, planned, args)
 	e.report.Quarantined, err = pgx.CollectRows(rows, pgx.RowTo[int64])
 	return err
@@ -308,7 +309,7 @@ func lockUnfinishedOf(ctx context.Context, tx pgx.Tx, messages []*inbox.MessageS
 
 const (
 	readTargets = `
-SELECT m.id, m.received_at, m.source_id, s.name, m.message_id, m.message_type, m.headers
+SELECT m.id, m.received_at, m.source_id, s.name, m.message_id, m.message_type, m.headers, octet_length(m.body)
 FROM inbox_message AS m JOIN source AS s ON s.id = m.source_id
 WHERE m.id = ANY (@ids) ORDER BY m.id`
 
@@ -344,15 +345,25 @@ func withRelatives(ctx context.Context, conn execer, ids []int64) ([]*inbox.Mess
 	all, err := readTargetsOf(ctx, conn, slices.Concat(ids, firsts, apart))
 	// A provider's own id can look like one that inboxd has generated.
 	return slices.DeleteFunc(all, func(m *inbox.MessageState) bool {
-		return !slices.Contains(firsts, firstWithID(&m))
+		return !slices.Contains(firsts, firstWithID(&m)) || isOnlyQuery(m) && !slices.Contains(ids, m.ID)
 	}), err
+}
+
+// maxBlankBody is the size up to which a body such as {} or null says nothing.
+const maxBlankBody = len("null")
+
+// isOnlyQuery reports whether a message's content is in its query. If the id is derived from the body, all such
+// messages of a source share it, although they are about different customers.
+func isOnlyQuery(m *inbox.MessageState) bool {
+	return m.BodySize <= maxBlankBody && m.Headers.Query() != ""
 }
 
 func readTargetsOf(ctx context.Context, conn execer, ids []int64) ([]*inbox.MessageState, error) {
 	rows, _ := conn.Query(ctx, readTargets, planned, pgx.StrictNamedArgs{"ids": ids})
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (*inbox.MessageState, error) {
 		var m inbox.MessageState
-		err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.Source, &m.MessageID, &m.MessageType, (*[]byte)(&m.Headers))
+		err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.Source, &m.MessageID, &m.MessageType,
+			(*[]byte)(&m.Headers), &m.BodySize)
 		return &m, err
 	})
 }

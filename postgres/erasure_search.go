@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -74,10 +77,10 @@ func (db *DB) searchForErasure(
 
 // readRequestsToSearch limits a page by size too.
 const readRequestsToSearch = `
-SELECT id, source_id, received_at, headers, body
+SELECT id, source_id, received_at, headers, body, query, coalesce(sealed, '')
 FROM (
     SELECT *, sum(octet_length(body)) OVER (ORDER BY id) - octet_length(body) AS bytes_before
-    FROM (SELECT id, source_id, received_at, headers, body FROM quarantine
+    FROM (SELECT id, source_id, received_at, headers, body, query, sealed FROM quarantine
           WHERE id > @after AND id < @top AND (@source::bigint = 0 OR source_id = @source)
             AND received_at >= @from AND received_at < @to
           ORDER BY id LIMIT @page) AS page
@@ -94,16 +97,19 @@ func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, afte
 		"after": after, "top": top, "source": f.SourceID, "page": erasurePageSize, "bytes": searchPiece,
 		"from": orInfinity(f.From, pgtype.NegativeInfinity), "to": orInfinity(f.To, pgtype.Infinity),
 	})
-	requests, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (m inbox.Message, err error) {
-		err = row.Scan(&m.ID, &m.SourceID, &m.ReceivedAt, (*[]byte)(&m.Headers), &m.Body)
-		return m, err
+	requests, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r searchedRequest, err error) {
+		err = row.Scan(&r.ID, &r.SourceID, &r.ReceivedAt, (*[]byte)(&r.Headers), &r.Body, &r.query, &r.sealed)
+		return r, err
 	})
 	if err != nil {
 		return err
 	}
 	started := time.Now()
 	for i := 0; i < len(requests) && (i == 0 || time.Since(started) < searchTime); i++ {
-		found, err := p.matches(ctx, &requests[i])
+		if err := p.addQuery(ctx, &requests[i]); err != nil {
+			return err
+		}
+		found, err := p.matches(ctx, &requests[i].Message)
 		if err != nil {
 			return err
 		}
@@ -113,6 +119,54 @@ func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, afte
 		p.searched, p.next = p.searched+1, &inbox.ErasureCursor{After: requests[i].ID}
 	}
 	return nil
+}
+
+// searchedRequest is a row of readRequestsToSearch.
+type searchedRequest struct {
+	inbox.Message
+	query  string // masked
+	sealed string // the encrypted head; "" if there was no key
+}
+
+// addQuery adds a request's query to its headers, where a message has it. It omits the credentials, which a series of
+// searches would reveal one character at a time.
+func (p *erasurePage) addQuery(ctx context.Context, r *searchedRequest) error {
+	if r.query == "" {
+		return nil
+	}
+	source, err := p.source(ctx, r.SourceID)
+	if err != nil {
+		return err
+	}
+	source = p.db.ResolveSource(source)
+	head, err := p.db.secrets.Keys.Open(r.sealed, quarantinedHead+strconv.FormatInt(r.SourceID, 10))
+	if err == nil && source.SecretFault == "" {
+		line, _, _ := strings.Cut(head, "\r\n")
+		_, r.query, _ = strings.Cut(line, "?")
+	}
+	secrets := slices.Clone(source.Secrets)
+	for _, key := range source.AccessKeys {
+		secrets = append(secrets, key.Secret)
+	}
+	var kept []string
+	for _, parameter := range inbox.ParseQuery(r.query) {
+		if !parameter.IsCredential() && !parameter.MayBeCredential() && !parameter.HasSecret(secrets) {
+			kept = append(kept, parameter.Raw)
+		}
+	}
+	r.Headers = append(inbox.NewHeaders(inbox.Notes{Query: strings.Join(kept, "&")}, nil, nil), r.Headers...)
+	return nil
+}
+
+func (p *erasurePage) source(ctx context.Context, id int64) (*inbox.Source, error) {
+	if p.sources[id] == nil {
+		source, err := p.db.sourceByID(ctx, p.db.pool, id)
+		if err != nil {
+			return nil, err
+		}
+		p.sources[id] = source
+	}
+	return p.sources[id], nil
 }
 
 func (p *erasurePage) searchMessages(ctx context.Context, f inbox.Filter, after, top int64) (err error) {
@@ -153,14 +207,11 @@ func (p *erasurePage) matches(ctx context.Context, m *inbox.Message) (bool, erro
 	if p.expression == "" {
 		return true, nil
 	}
-	if p.sources[m.SourceID] == nil {
-		source, err := p.db.sourceByID(ctx, p.db.pool, m.SourceID)
-		if err != nil {
-			return false, err
-		}
-		p.sources[m.SourceID] = source
+	source, err := p.source(ctx, m.SourceID)
+	if err != nil {
+		return false, err
 	}
-	answer := p.db.expressions.Evaluate(m, p.sources[m.SourceID], []string{p.expression})[0]
+	answer := p.db.expressions.Evaluate(m, source, []string{p.expression})[0]
 	if answer.Failure != "" {
 		p.undecided, p.failure = p.undecided+1, cmp.Or(p.failure, answer.Failure)
 	}
