@@ -138,7 +138,7 @@
 //	event_time        from (templates), unit (or a list; the first that can parse the text is used). A time before
 //	                  1971 or more than a day after the request is ignored
 //	duplicate         the rule for a known id with a different body: own_message (true, or conditions: it is a separate
-//	                  message), without (json places or URL-encoded fields that the comparison ignores)
+//	                  message), without (json places, URL-encoded fields or query parameters that the comparison ignores)
 //	items             in (the json place of an array; json:$ if the body is the array), split (true: each element is a
 //	                  message, and places in the body refer to the element), and any of the six keys above that differ
 //	                  for an element. A request with an empty array is one message

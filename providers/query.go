@@ -105,8 +105,9 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 		switch {
 		case slices.Contains(q.signatures, p.Name):
 		case p.HasSecret(q.secrets):
-			if p.Value == "" || (inbox.QueryParameter{Raw: p.Name}).HasSecret(q.secrets) {
-				p.Name = "a parameter"
+			name, _, _ := strings.Cut(p.Raw, "=")
+			if strings.Trim(p.Value, "=") == "" || inbox.ParseQuery(name)[0].HasSecret(q.secrets) {
+				p.Name = "a parameter" // the name is the secret
 			}
 			dropped = append(dropped, p.Name)
 		case !isData && p.IsCredential():
@@ -143,7 +144,7 @@ func (q *queryRules) hashForID(compared []inbox.QueryParameter, c *requestState)
 	}
 	var signed []inbox.QueryParameter
 	for _, name := range q.signed {
-		// Read it as the signature does, for which a repeated parameter is missing.
+		// Read it as the signature does, which skips a malformed repetition of the parameter.
 		value, ok := c.parameter(name)
 		if ok && slices.ContainsFunc(compared, func(p inbox.QueryParameter) bool { return p.Name == name }) {
 			signed = append(signed, inbox.QueryParameter{Name: name, Value: value})
