@@ -83,7 +83,7 @@ func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEnt
 		if reason := act.acceptedFrom(); reason != "" {
 			detail := "the request was refused for " + reason
 			if reason == DifferentBody {
-				detail = fmt.Sprintf("message %d had the same id and a different body", m.Headers.DifferentFrom())
+				detail = fmt.Sprintf("message %d had the same id and a different body or query", m.Headers.DifferentFrom())
 			}
 			t.add(Event{At: at, Kind: EventQuarantined, Detail: detail})
 			at = act.At
@@ -104,7 +104,8 @@ func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEnt
 		stored += "; the provider sent no id, so the id was derived from the request"
 	}
 	if from := m.Headers.DifferentFrom(); from != 0 {
-		stored += fmt.Sprintf("; its id has a suffix, because message %d had the same id and a different body", from)
+		stored += fmt.Sprintf("; its id has a suffix, because message %d had the same id and a different body or query",
+			from)
 	}
 	if remarks := m.Headers.Remarks(); len(remarks) > 0 {
 		stored += "; " + strings.Join(remarks, "; ")
@@ -199,14 +200,15 @@ func (t *Timeline) sort() {
 func (t *Timeline) AddDifferent(all DifferentBodies, kept []Quarantined) {
 	for _, q := range kept {
 		t.add(Event{At: q.ReceivedAt, Kind: EventDifferent, Detail: fmt.Sprintf(
-			"a request with this id had a different body of %d bytes; to deliver it, run `inboxd quarantine verify %d`",
+			"a request of %d bytes had this id and a different body or query; "+
+				"to deliver it, run `inboxd quarantine verify %d`",
 			q.BodySize, q.ID,
 		)})
 	}
 	if others := all.Count - len(kept); others > 0 {
-		detail := "a request with this id had a different body"
+		detail := "a request with this id had a different body or query"
 		if others > 1 {
-			detail = fmt.Sprintf("%d requests with this id had different bodies; this was the latest", others)
+			detail = fmt.Sprintf("%d requests with this id had different bodies or queries; this was the latest", others)
 		}
 		if all.Stored != 0 {
 			detail += fmt.Sprintf("; it was stored as message %d", all.Stored)

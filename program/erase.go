@@ -24,7 +24,7 @@ type messagesErase struct {
 	filterFlags
 	Status     *client.Status `placeholder:"S" help:"Filter by status. Separate several with commas."`
 	Expression *string        `aliases:"where" placeholder:"CEL" help:"Select messages that match this CEL expression, such as 'body.customer.id == 191167'."`
-	Text       *string        `placeholder:"TEXT" help:"Select messages that contain this text in the body or a header, ignoring case."`
+	Text       *string        `placeholder:"TEXT" help:"Select messages that contain this text in the body, the query or a header, ignoring case."`
 
 	DiscardUnfinished bool    `help:"Discard unfinished deliveries. Without this flag, their messages are reported and left."`
 	DryRun            bool    `help:"Show what would be erased and left, but change nothing."`

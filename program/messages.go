@@ -36,7 +36,7 @@ type messagesList struct {
 	filterFlags
 	Status     *client.Status `placeholder:"S" help:"Filter by status. Separate several with commas, such as FAILED,parked; parked means MANUAL_REQUIRED."`
 	Expression *string        `aliases:"where" placeholder:"CEL" help:"Select messages that match this CEL expression, such as 'body.data.object.amount > 1000'."`
-	Text       *string        `placeholder:"TEXT" help:"Select messages that contain this text in the body or a header, ignoring case."`
+	Text       *string        `placeholder:"TEXT" help:"Select messages that contain this text in the body, the query or a header, ignoring case."`
 
 	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
 }
