@@ -66,6 +66,12 @@ func parseEventTime(unit, text string) (time.Time, bool) {
 	if t, ok := units[unit](text); ok {
 		return t, true
 	}
+	if usual := withUsualSeparators(text); usual != text {
+		text = usual
+		if t, ok := units[unit](text); ok {
+			return t, true
+		}
+	}
 	if t, ok := parseDotNet(text); ok { // accepted for both numeric and date units
 		return t, true
 	}
@@ -96,6 +102,17 @@ func parseEventTime(unit, text string) (time.Time, bool) {
 		"Mon Jan 02 2006 15:04:05 GMT-0700",                            // JavaScript
 		"Mon Jan _2 15:04:05 UTC 2006", "Mon Jan _2 15:04:05 GMT 2006", // Java and date(1)
 	)
+}
+
+var (
+	slashedDate   = regexp.MustCompile(`^(\d{4})/(\d\d)/(\d\d)`)
+	colonFraction = regexp.MustCompile(`(\d\d:\d\d:\d\d):(\d{3})`)
+)
+
+// withUsualSeparators rewrites 2026/09/21 and 14:13:20:123456 as ISO 8601 has them. A date that ends in the year is
+// left alone, because the order of its day and month is unknown.
+func withUsualSeparators(text string) string {
+	return colonFraction.ReplaceAllString(slashedDate.ReplaceAllString(text, "$1-$2-$3"), "$1.$2")
 }
 
 // isDigits distinguishes a number, which the next unit may parse, from a date without separators.
