@@ -177,6 +177,8 @@ func (v *Vector) checkItems(items []providers.Item) error {
 		}
 		if v.Type != nil {
 			want[0].Type = *v.Type
+		} else if len(got) == 1 {
+			want[0].Type = got[0].Type
 		}
 	}
 	if !slices.Equal(got, want) {
