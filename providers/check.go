@@ -79,6 +79,9 @@ func (s *spec) checkSignature(r *reader) {
 	if sig.scheme == "hmac" && sig.key == "" {
 		r.missing("signature.key", "is missing: specify how a secret is converted to the key, such as utf8")
 	}
+	if slices.ContainsFunc(sig.otherKeys, func(key string) bool { return sig.scheme != "hmac" || hmacKeys[key] == nil }) {
+		r.missing("signature.key", "may be a list only for the scheme hmac, and only of its key formats")
+	}
 	if signs && sig.encoding == "" {
 		r.missing("signature.encoding", "is missing")
 	}

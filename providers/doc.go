@@ -100,7 +100,8 @@
 //	signature           scheme       see below
 //	                    algorithm    for hmac and digest
 //	                    key          how a secret of hmac, digest or token becomes the key: utf8, hex, whsec-base64,
-//	                                 userpass, md5, …
+//	                                 userpass, md5, … For hmac, a list: every secret must fit the first format, which
+//	                                 signs samples, and is also tried in each other format that it fits
 //	                    in           the signature's place, or a list of possible places
 //	                    prefix       the text before the signature, or a list of possible prefixes
 //	                    encoding     hex, hex-lower, hex-upper, base64, base64url

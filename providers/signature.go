@@ -196,7 +196,7 @@ type scheme interface {
 var schemes = map[string]func(k *keyring) scheme{
 	"hmac": func(k *keyring) scheme {
 		s := &hmacScheme{hash: hashes[k.spec.signature.algorithm], signed: k.signed()}
-		for _, key := range parseKeys(k, hmacKeys, "an HMAC") {
+		for _, key := range append(parseKeys(k, hmacKeys, "an HMAC"), k.addOtherKeys()...) {
 			s.keys = append(s.keys, &sync.Pool{New: func() any { return hmac.New(s.hash, key) }})
 		}
 		return s
@@ -281,11 +281,25 @@ func parseKeys[K any](k *keyring, parsers map[string]func(string) (K, error), wh
 	return parsed
 }
 
+// addOtherKeys returns the HMAC keys that the texts give in the sheet's further formats. A text that doesn't fit a
+// format is skipped. Each key gets an entry of its own in k, so requestState.key identifies the format too.
+func (k *keyring) addOtherKeys() (added [][]byte) {
+	for i, text := range k.texts {
+		for _, format := range k.spec.signature.otherKeys {
+			if key, err := hmacKeys[format](text); err == nil {
+				added = append(added, key)
+				k.texts, k.ids, k.at = append(k.texts, text), append(k.ids, k.ids[i]), append(k.at, k.at[i])
+			}
+		}
+	}
+	return added
+}
+
 // hmacScheme is an HMAC over the signed bytes.
 type hmacScheme struct {
 	hash   func() hash.Hash
 	signed []signedWriter
-	keys   []*sync.Pool // a pool of keyed hash states for each secret
+	keys   []*sync.Pool // a pool of keyed hash states for each text of the keyring
 }
 
 func (s *hmacScheme) matches(c *requestState) Reason {

@@ -11,6 +11,7 @@ type signatureSpec struct {
 	scheme    string
 	algorithm string // of an HMAC or a digest
 	key       string
+	otherKeys []string // further formats of an HMAC key, for vendors that use a secret in several ways
 	keyID     *place
 	jwks      string // the URL of the vendor's keys, for sources without keys
 	in        *place
@@ -44,8 +45,15 @@ func (s *signatureSpec) members(r *reader) map[string]func(node) {
 	return map[string]func(node){
 		"scheme":    r.word(&s.scheme, slices.Sorted(maps.Keys(schemes))...),
 		"algorithm": r.word(&s.algorithm, slices.Sorted(maps.Keys(hashes))...),
-		"key":       r.word(&s.key, keyNames()...),
-		"key_id":    r.place(&s.keyID, fieldPlaces),
+		"key": func(n node) {
+			var formats []string
+			if r.words(&formats, keyNames()...)(n); len(formats) == 0 {
+				r.fail(n, "must not be empty")
+				return
+			}
+			s.key, s.otherKeys = formats[0], formats[1:]
+		},
+		"key_id": r.place(&s.keyID, fieldPlaces),
 		"jwks": func(n node) {
 			if r.text(&s.jwks)(n); n.kind == kindScalar && !strings.HasPrefix(s.jwks, "https://") {
 				r.fail(n, "must be an https URL")

@@ -16,6 +16,11 @@ facts:
     - A classic request has no id, so every request is a new message, including retries.
     - Mollie's addresses change, so don't filter by them.
   sources: [mollie-api-php, docs.mollie.com/reference/webhooks]
+  checked:
+    date: 2026-12-26
+    against:
+      - mollie/openapi at cfbba47 (all event types, the event's required fields, and the patterns of all ids)
+      - mollie/mollie-api-php at 53e49e71 (src/Webhooks)
 
 variants:
   next_gen:
@@ -46,6 +51,10 @@ variants:
         {"resource": "event", "id": "event_$id", "type": "$type", "entityId": "tr_sample", "createdAt": "$time", "_embedded":
          {"entity": {"resource": "payment", "id": "tr_sample", "mode": "test", "status": "paid",
           "amount": {"currency": "EUR", "value": "42.00"}, "metadata": {"order": "1001"}}}, "_links": {}}
+    ping:
+      message_type: hook.ping
+      body: |-
+        {"resource": "event", "id": "event_$id", "type": "$type", "entityId": "hook_inboxd", "createdAt": "$time", "_links": {}}
   classic-token:
     secrets:
       url_token: a long random token that you choose and append to each webhookUrl as ?token=…
@@ -57,9 +66,10 @@ variants:
       scheme: none
 default: next_gen
 
-# Handlers put the id into the path of an API call.
+# Handlers put the id into the path of an API call. Mollie's OpenAPI file allows any text after the prefix, and some
+# orders have ids such as ord_1.abc123.
 require:
-  - {value: "{form:id}", matches: "[a-z]{2,}_[A-Za-z0-9]{4,40}"}
+  - {value: "{form:id}", matches: "[a-z]{2,}(-[a-z]+)?_[A-Za-z0-9]{1,40}([._-][A-Za-z0-9]{1,40}){0,4}"}
 # The same id comes for every change of a payment, its refunds and its chargebacks.
 message_id: "{fresh}"
 message_type: "{query:type}"

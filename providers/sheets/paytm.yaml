@@ -11,7 +11,7 @@ facts:
   pitfalls:
     - >-
       The type is the STATUS of a payment, a link payment or a subscription, SUCCESS or FAILURE for the pre-notify
-      callback, and CARD_EXPIRY for a card that expires.
+      callback, CARD_EXPIRY for a card that expires, and PAYMENT_ARN or REFUND_ARN for an acquirer's reference number.
     - All reminders about one expiring card have the same fields, so they become one message.
     - A notification with a vertical bar (|) in a value is refused, because its signed text is ambiguous.
     - The same notification also passes through the customer's browser, so the customer can resend it.
@@ -22,14 +22,16 @@ facts:
     - developer.paytm.com/docs/subscription-prenotify-callback-webhook
     - business.paytm.com/docs/subscription-status-webhook
     - business.paytm.com/docs/card-expiry-notification-webhook
+    - paytmpayments.com/docs/payment-arn-notification
+    - paytmpayments.com/docs/refund-arn-notification
 warnings:
   - >-
     Paytm signs the values of a notification, but not the names of its fields. Compare the amount with the order, or
     query the API for the transaction's status.
   - >-
-    Only forms are accepted: payment status, link payment, subscription status, pre-notify and card expiry. All JSON
-    webhooks with a signature in their head, such as those of refunds, are refused. Send them elsewhere, or ask
-    the API.
+    Only forms are accepted: payment status, link payment, subscription status, pre-notify, card expiry, payment ARN and
+    refund ARN. All JSON webhooks with a signature in their head, such as Accept Refund and Success Refund, are
+    refused. Send them elsewhere, or ask the API.
 
 secrets:
   merchant_key: the merchant key, 16 characters
@@ -52,8 +54,13 @@ require:
   - when: [{value: "{form:MID}", present: false}]
     value: "{form:NOTIFICATIONSTATUS} {form:NOTIFICATIONDATE}"
     matches: '(SUCCESS|FAILURE) \d\d/\d\d/\d{4} \d\d:\d\d(:\d\d)?'
-  # Only the notice of an expiring card has no status.
-  - when: [{value: "[[{form:STATUS}]][[{form:NOTIFICATIONSTATUS}]]", present: false}]
+  # Only the ARN notifications and the notice of an expiring card have no status.
+  - when:
+      - {value: "[[{form:STATUS}]][[{form:NOTIFICATIONSTATUS}]]", present: false}
+      - {value: "{form:ARN}", present: true}
+    value: "{form:ARN} {form:TXNID} {form:TXNDATETIME} {form:ORDERID}"
+    matches: '\d{23} \S+ \d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)? .+'
+  - when: [{value: "[[{form:STATUS}]][[{form:NOTIFICATIONSTATUS}]][[{form:ARN}]]", present: false}]
     value: "{form:SUBS_ID} {form:CARDEXPIRYDATE} {form:MASKEDCARDNUMBER}"
     matches: '\S+ \d{6} \d*[*Xx]+\d+'
   - {value: "[[{form:TXNID}]][[{form:SUBS_ID}]][[{form:REFERENCEID}]]", present: true}
@@ -66,6 +73,7 @@ message_id:
   - fields: [form:TXNID, form:STATUS, "form:REFUNDID?", "form:ORDERID?"]
   - fields: [form:SUBS_ID, form:STATUS, "form:UPDATEDDATE?"]
   - fields: [form:REFERENCEID, form:NOTIFICATIONSTATUS, "form:NOTIFICATIONDATE?"]
+  - fields: [form:ARN, form:TXNID, "form:REFUNDID?"]
   - fields: [form:SUBS_ID, form:CARDEXPIRYDATE, form:MASKEDCARDNUMBER]
   - sha256:{sha256:body}
 unsigned_places: [body]
@@ -73,6 +81,8 @@ duplicate: {without: ["form:CHECKSUMHASH"]}
 message_type:
   - "{form:STATUS}"
   - "{form:NOTIFICATIONSTATUS}"
+  - {text: REFUND_ARN, when: [{value: "{form:ARN}{form:REFUNDID}", present: true}]}
+  - {text: PAYMENT_ARN, when: [{value: "{form:ARN}", present: true}]}
   - {text: CARD_EXPIRY, when: [{value: "{form:CARDEXPIRYDATE}", present: true}]}
 ordering_key: ["{form:ORDERID}", "{form:SUBS_ID}"]
 biz_key: {types: [TXN_SUCCESS], from: ["{form:REFUNDID}", "{form:TXNID}"]}
@@ -86,3 +96,7 @@ sample:
     BANKNAME=HDFC&BANKTXNID=777001087423130&CURRENCY=INR&GATEWAYNAME=HDFC&MID=$config.mid&ORDERID=order-1001&\
     PAYMENTMODE=CC&RESPCODE=01&RESPMSG=Txn+Success&STATUS=$type&TXNAMOUNT=42.00&TXNDATE=2026-11-30+15%3A13%3A02.0&\
     TXNID=$id&CHECKSUMHASH=$signature"
+
+ping:
+  content_type: application/x-www-form-urlencoded
+  body: MID=$config.mid&REFERENCEID=$id&STATUS=$type&CHECKSUMHASH=$signature

@@ -11,16 +11,25 @@ facts:
   pitfalls:
     - A redirect counts as a failure, such as one from example.com to www.example.com.
     - Cloudflare's Bot Fight Mode refuses Polar's requests.
+    - >-
+      Polar decodes a secret that it generated on 2026-09-08 or later, as Standard Webhooks does, and uses any other
+      secret as text. Both kinds begin with whsec_, so inboxd tries both keys.
   sources: [polarsource/polar, polar-sh/sdk]
+  checked:
+    date: 2026-12-26
+    against:
+      - "@polar-sh/sdk 1.0.1 (the payloads of its 42 event types, and validateWebhook)"
+      - polarsource/polar at c6c3645e63 (server/polar/webhook), and its pull requests 14102, 14117 and 14400
 
 secrets:
   secret: {about: "the secret of the endpoint, including whsec_", begins: [whsec_, polar_whs_]}
 
-# Like Standard Webhooks, except that the secret is used as the key without base64 decoding.
+# Standard Webhooks, except for the key of older secrets. There is no ping: Polar has no test event, and its libraries
+# refuse a type that they don't know.
 signature:
   scheme: hmac
   algorithm: sha256
-  key: utf8
+  key: [utf8, whsec-base64]
   in: header:webhook-signature
   pairs: {between: " ", within: ",", name: v1}
   encoding: base64
