@@ -22,7 +22,7 @@ func TestConfigureMistakes(t *testing.T) {
 		{
 			"an unknown variant",
 			inbox.Source{Provider: "stripe", Variant: "v0", Secrets: secrets{"x"}},
-			[]string{`variant "v0" is not a variant of stripe; its variants are: v1`},
+			[]string{`variant "v0" is not a variant of stripe; its variants are: objects, thin, v1`},
 		},
 		{"no variant where there are two", inbox.Source{Provider: "shippo", Secrets: secrets{"x"}}, []string{"variant ", "hmac, url-token"}},
 		{"no secret", inbox.Source{Provider: "stripe"}, []string{"secrets are missing"}},
@@ -71,6 +71,11 @@ func TestConfigureMistakes(t *testing.T) {
 		},
 		{"two settings", inbox.Source{Provider: "none", Settings: []byte(`{} {}`)}, []string{"settings more than one JSON value"}},
 		{"settings without end", inbox.Source{Provider: "none", Settings: []byte(strings.Repeat("[", 100_000))}, []string{"nested too deeply"}},
+		{
+			"a second key format that isn't one of an HMAC",
+			inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"key": ["utf8", "userpass"]}}`)},
+			[]string{"settings.signature.key may be a list only for the scheme hmac"},
+		},
 		{"nothing configured", inbox.Source{Provider: "hmac"}, []string{
 			"settings.signature.in is missing", "settings.message_id is missing", "secrets are missing",
 		}},

@@ -308,3 +308,66 @@ func TestTwitchRevocation(t *testing.T) {
 		}
 	}
 }
+
+// The keys of notifications that name their object in an unusual place.
+func TestKeysOfOtherShapes(t *testing.T) {
+	for _, tt := range []struct{ provider, body, orderingKey, bizKey string }{
+		{"stripe", `"type":"v1.payment_intent.succeeded","related_object":{"id":"pi_1"}`, "pi_1", "pi_1"},
+		{"paypal", `"event_type":"T","resource":{"dispute_id":"PP-D-1"}`, "PP-D-1", "PP-D-1/T"},
+		{"paypal", `"event_type":"T","resource":{"payout_item_id":"I1","payout_batch_id":"B1"}`, "I1", "I1/T"},
+		{"paypal", `"event_type":"T","resource":{"batch_header":{"payout_batch_id":"B1"}}`, "B1", "B1/T"},
+		{"paypal", `"event_type":"T","resource":{"invoice":{"id":"INV2-1"}}`, "INV2-1", "INV2-1/T"},
+		{
+			"paypal", `"event_type":"T","resource_type":"sale","resource":{"id":"S1","billing_agreement_id":"I-1"}`,
+			"I-1", "S1/T",
+		},
+		{
+			"razorpay", `"event":"subscription.charged",` +
+				`"payload":{"subscription":{"entity":{"id":"sub_1"}},"payment":{"entity":{"id":"pay_1"}}}`,
+			"sub_1", "pay_1",
+		},
+	} {
+		source, err := embedded(t).Mock(tt.provider, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		settings := map[string]any{"biz_key": map[string]any{"types": []string{"*"}}}
+		if source.Settings != nil {
+			if err := json.Unmarshal(source.Settings, &settings); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if source.Settings, err = json.Marshal(settings); err != nil {
+			t.Fatal(err)
+		}
+		v := configure(t, source)
+		r, err := v.Sign(providers.Draft{Now: now, Body: []byte(`{"id":"1",` + tt.body + `}`)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		items, err := v.Verify(r)
+		if err != nil || items[0].OrderingKey != tt.orderingKey || items[0].BizKey != tt.bizKey {
+			t.Errorf("%s %s: Verify = %+v, %v, want the keys %s and %s",
+				tt.provider, tt.body, items, err, tt.orderingKey, tt.bizKey)
+		}
+	}
+}
+
+// A secret that gives two keys is still one secret of the source.
+func TestSecondKeyFormat(t *testing.T) {
+	secrets := []inbox.Secret{"polar_whs_NotBase64Secret01", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}
+	polar := configure(t, &inbox.Source{Provider: "polar", Secrets: secrets})
+	for _, tt := range []struct {
+		signer string
+		secret int
+	}{{"polar", 0}, {"polar", 1}, {"standard-webhooks", 1}} {
+		signer := configure(t, &inbox.Source{Provider: tt.signer, Secrets: secrets[tt.secret:][:1]})
+		r, err := signer.Sign(providers.Draft{Now: now})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if items, err := polar.Verify(r); err != nil || items[0].Secret != tt.secret {
+			t.Errorf("signed as %s: Verify = %+v, %v, want secret %d", tt.signer, items, err, tt.secret)
+		}
+	}
+}

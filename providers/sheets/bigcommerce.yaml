@@ -1,8 +1,8 @@
 name: bigcommerce
 about: >-
-  Create the webhook through BigCommerce's API with the source's URL as its destination. Variant standard-webhooks: enter the client secret
-  of the API account that creates it. Variant custom-header: give the webhook a header X-Custom-Auth with a long random token, and enter
-  the token; for another header set signature.in.
+  Create the webhook through BigCommerce's API with the source's URL as its destination. Variant signed: enter the
+  client secret of the API account that creates it. Variant token: give the webhook a header X-Custom-Auth with a long
+  random token, and enter the token; for another header set signature.in.
 facts:
   vendor: BigCommerce
   category: platform
@@ -12,7 +12,13 @@ facts:
     - If many requests to a domain fail, BigCommerce pauses requests to all URLs of the domain for 3 min.
     - A message contains only ids, so a handler must fetch the changed object.
     - Webhooks are deleted with the API account that created them.
+    - An event about several price lists or records has no ordering key.
   sources: [bigcommerce/docs]
+  checked:
+    date: 2026-12-26
+    against:
+      - bigcommerce/docs at 24f580ca (the 86 example payloads of its webhook pages, including channels and B2B Edition)
+      - hookdeck/webhook-samples at 84a3957 (57 requests)
 
 variants:
   standard-webhooks:
@@ -33,6 +39,9 @@ variants:
       - {value: "{header:webhook-id}", without: "."}
     sample:
       headers: {webhook-id: $id}
+    ping:
+      headers: {webhook-id: $id}
+      body: '{"scope": "$type", "data": {}, "hash": "$id", "created_at": $unix}'
   custom-header:
     secrets:
       token: the token that you gave the webhook as a header
@@ -41,7 +50,66 @@ variants:
       in: header:X-Custom-Auth
     # The time is in whole seconds, and an object may change twice in one second.
     duplicate: {own_message: true}
-default: standard-webhooks
+  # Newer scopes have no data.type and data.id. Their keys have the same form, so that a channel's event about an order
+  # is ordered with the store's. Both variants have the same list.
+  signed:
+    replaces: standard-webhooks
+    ordering_key:
+      - "{json:producer}:{json:data.type}:{json:data.id}"
+      - "{json:producer}:metafield:{json:data.metafield_id}:{json:data.resource_id}"
+      - "{json:producer}:transaction:{json:data.transaction_id}"
+      - "{json:producer}:cart_line_item:{json:data.cart_item_id}"
+      - "{json:producer}:cart:{json:data.cart_id}"
+      - "{json:producer}:order:{json:data.order_id}"
+      - "{json:producer}:customer:{json:data.customer_id}"
+      - "{json:producer}:stock:{json:data.variant_id}:{json:data.location_id}"
+      - "{json:producer}:price_list:{json:data.price_list_id}:{json:data.variant_id}:{json:data.currency}"
+      - "{json:producer}:price_list:{json:data.price_list_id}"
+      - "{json:producer}:product:{json:data.product_id}"
+      - "{json:producer}:category:{json:data.category_id}"
+      - "{json:producer}:tree:{json:data.tree_id}"
+      - "{json:producer}:location:{json:data.location_id}"
+      - "{json:producer}:page:{json:data.page_id}"
+      - "{json:producer}:site:{json:data.site_id}"
+      - "{json:producer}:theme:{json:data.theme_id}"
+      - "{json:producer}:script:{json:data.uuid}"
+      - "{json:producer}:quote:{json:data.quote_id}"
+      - "{json:producer}:user:{json:data.user_id}"
+      - "{json:producer}:address:{json:data.address_id}"
+      - "{json:producer}:company:{json:data.company_id}"
+      - "{json:producer}:{json:scope}:{json:data.template_kind}"
+      - text: "{json:producer}:{json:scope}"
+        when: [{value: "{json:scope}", matches: 'store/(.+/)?(information|settings|notifications|socialMediaLinks)/.+'}]
+  token:
+    replaces: custom-header
+    ordering_key:
+      - "{json:producer}:{json:data.type}:{json:data.id}"
+      - "{json:producer}:metafield:{json:data.metafield_id}:{json:data.resource_id}"
+      - "{json:producer}:transaction:{json:data.transaction_id}"
+      - "{json:producer}:cart_line_item:{json:data.cart_item_id}"
+      - "{json:producer}:cart:{json:data.cart_id}"
+      - "{json:producer}:order:{json:data.order_id}"
+      - "{json:producer}:customer:{json:data.customer_id}"
+      - "{json:producer}:stock:{json:data.variant_id}:{json:data.location_id}"
+      - "{json:producer}:price_list:{json:data.price_list_id}:{json:data.variant_id}:{json:data.currency}"
+      - "{json:producer}:price_list:{json:data.price_list_id}"
+      - "{json:producer}:product:{json:data.product_id}"
+      - "{json:producer}:category:{json:data.category_id}"
+      - "{json:producer}:tree:{json:data.tree_id}"
+      - "{json:producer}:location:{json:data.location_id}"
+      - "{json:producer}:page:{json:data.page_id}"
+      - "{json:producer}:site:{json:data.site_id}"
+      - "{json:producer}:theme:{json:data.theme_id}"
+      - "{json:producer}:script:{json:data.uuid}"
+      - "{json:producer}:quote:{json:data.quote_id}"
+      - "{json:producer}:user:{json:data.user_id}"
+      - "{json:producer}:address:{json:data.address_id}"
+      - "{json:producer}:company:{json:data.company_id}"
+      - "{json:producer}:{json:scope}:{json:data.template_kind}"
+      - text: "{json:producer}:{json:scope}"
+        when: [{value: "{json:scope}", matches: 'store/(.+/)?(information|settings|notifications|socialMediaLinks)/.+'}]
+default: signed
+unnamed: standard-webhooks
 
 settings: [signature.in]
 

@@ -9,7 +9,37 @@ facts:
   pitfalls:
     - The body is not signed. Fetch the data from the API before you rely on it.
     - Notifications of QR codes and the older IPN are not signed at all, and are refused.
-  sources: [mercadopago/sdk-nodejs, mercadopago/sdk-go, "mercadopago.com/developers, Orders notifications"]
+    - >-
+      Many topics have an action such as "update" or "created". Variant topics puts the topic in front of it, as in
+      topic_merchant_order_wh.update. Variant actions uses the action alone.
+    - Mercado Pago sends a fraud alert (stop_delivery_op_wh) only once, without retries.
+  sources:
+    - mercadopago/sdk-nodejs
+    - mercadopago/sdk-go
+    - mercadopago/openapi
+    - mercadopago.com/developers, Orders notifications
+    - mercadopago.com/developers, Additional information about notifications
+
+variants:
+  actions: {}
+  topics:
+    replaces: actions
+    message_id:
+      - text: "{json:id}"
+        when:
+          - {value: "{json:data.id}", present: true}
+          - {value: ["{json:type}", none], not_among: [topic_merchant_order_wh]}
+      - {text: "{json:id}", when: [{value: "{json:type}", equals: automatic-payments}]}
+      - "{json:_id}"
+      - body:{sha256:body}
+    message_type:
+      - {text: "{json:type}.{json:action}", when: [{value: "{json:action}", without: "."}]}
+      - "{json:action}"
+      - "{json:type}"
+      - "{json:topic}"
+    event_time: {from: ["{json:date_created}", "{json:date}"], unit: date}
+default: topics
+unnamed: actions
 
 secrets:
   secret: the secret signature that the dashboard shows for the application
@@ -29,12 +59,29 @@ signed:
 body_unsigned: true
 timestamp: {in: "pair:ts", unit: s-or-ms, tolerance: off}
 require:
-  - {value: "{query:data.id}", equals: "{json:data.id}"}
+  # The body must name the object that the signed query names. Card updates, fraud alerts and deliveries have no data.id.
+  - {when: [{value: "{json:data.id}", present: true}], value: "{query:data.id}", equals: "{json:data.id}"}
+  - when: [{value: "{json:data.id}", present: false}, {value: "{json:type}", equals: topic_merchant_order_wh}]
+    value: "{query:data.id}"
+    equals: "{json:id}"
+  - {when: [{value: "{json:data.id}", present: false}], value: ["{json:type}", "{json:topic}"], present: true}
 
-# Notifications of the Orders API have no id.
-message_id: ["{json:id}", "body:{sha256:body}"]
-message_type: ["{json:action}", "{json:type}"]
-ordering_key: "{json:type}/{json:data.id}"
+# The id of a merchant order's notification is the order, and that of a fraud alert is the payment. Notifications of the
+# Orders API have no id.
+message_id:
+  - {text: "{json:id}", when: [{value: "{json:data.id}", present: true}]}
+  - {text: "{json:id}", when: [{value: "{json:type}", equals: automatic-payments}]}
+  - {text: "{json:_id}", when: [{value: "{json:data.id}", present: false}]}
+  - body:{sha256:body}
+message_type:
+  - "{json:action}"
+  - "{json:type}"
+  - {text: "{json:topic}", when: [{value: "{json:data.id}", present: false}]}
+ordering_key:
+  - "{json:type}/{json:data.id}"
+  - "{json:type}/{json:data.customer_id}"
+  - "{json:type}/{json:id}"
+  - "{json:topic}/{json:resource}"
 event_time: {from: "{json:date_created}", unit: date}
 
 sample:
@@ -44,3 +91,9 @@ sample:
   body: |-
     {"id": "$id", "live_mode": false, "type": "payment", "action": "$type", "date_created": "$time", "user_id": "1",
      "api_version": "v1", "data": {"id": "123456"}}
+
+ping:
+  headers: {X-Request-Id: $id}
+  query: {type: $type}
+  body: |-
+    {"id": "$id", "live_mode": false, "type": "$type", "action": "$type", "date_created": "$time", "data": {}}

@@ -15,6 +15,31 @@ facts:
     - PayPal connects only to port 443.
   sources: [paypal/PayPal-Java-SDK, paypal/PayPal-Python-SDK, developer.paypal.com]
 
+variants:
+  ids: {}
+  resources:
+    replaces: ids
+    ordering_key:
+      # A subscription's payment is a sale, and is ordered with the subscription's other events.
+      - {text: "{json:resource.billing_agreement_id}", when: [{value: "{json:resource_type}", equals: sale}]}
+      - "{json:resource.id}"
+      - "{json:resource.dispute_id}"
+      - "{json:resource.payout_item_id}"
+      - "{json:resource.batch_header.payout_batch_id}"
+      - "{json:resource.invoice.id}"
+      - "{json:resource.order_id}"
+      - "{json:resource.merchant_id}"
+      - "{json:resource.payer_id}"
+    biz_key:
+      from:
+        - "{json:resource.id}/{json:event_type}"
+        - "{json:resource.dispute_id}/{json:event_type}"
+        - "{json:resource.payout_item_id}/{json:event_type}"
+        - "{json:resource.batch_header.payout_batch_id}/{json:event_type}"
+        - "{json:resource.invoice.id}/{json:event_type}"
+default: resources
+unnamed: ids
+
 secrets:
   cert_by_url: >-
     usually not needed; if inboxd can't reach PayPal, the Paypal-Cert-Url of the requests, a space, and the certificate

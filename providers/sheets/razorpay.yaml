@@ -13,7 +13,56 @@ facts:
     - >-
       The event's id is not signed. Anyone who has seen a request could resend it under another id, so handlers should
       be idempotent too.
+    - An event's time has whole seconds, so events of the same second are never marked late.
   sources: [razorpay-node, razorpay.com/docs/webhooks]
+  checked:
+    date: 2026-12-26
+    against:
+      - razorpay/markdown-docs at ab3bda5 (207 example events of Payments, Route, RazorpayX and Partners)
+      - razorpay (npm) 2.9.8 (validateWebhookSignature)
+
+variants:
+  payments: {}
+  entities:
+    replaces: payments
+    ordering_key:
+      # The events of these entities may also contain a payment, as subscription.charged does.
+      - "{json:payload.subscription.entity.id}"
+      - "{json:payload.payment_link.entity.id}"
+      - "{json:payload.invoice.entity.id}"
+      - {text: "{json:payload.token.entity.id}", when: [{value: "{json:event}", matches: 'token\..+'}]}
+      # Refunds and disputes are ordered with their payment. The payments to a QR code or a virtual account are
+      # independent of each other.
+      - "{json:payload.payment.entity.id}"
+      - "{json:payload.refund.entity.payment_id}"
+      - "{json:payload.dispute.entity.payment_id}"
+      - "{json:payload.order.entity.id}"
+      - "{json:payload.qr_code.entity.id}"
+      - "{json:payload.virtual_account.entity.id}"
+      - "{json:payload.notification.entity.id}"
+      - "{json:payload.transfer.entity.id}"
+      - "{json:payload.settlement.entity.id}"
+      - "{json:payload.payout.entity.id}"
+      - "{json:payload.payout_link.entity.id}"
+      - "{json:payload.transaction.entity.id}"
+      - "{json:payload.merchant_product.entity.id}"
+      - "{json:payload.account.entity.id}"
+      - '{json:payload.fund_account\.validation.entity.id}'
+      - '{json:payload.payment\.downtime.entity.id}'
+      - '{json:payload.payout\.downtime.entity.id}'
+    biz_key:
+      from:
+        - "{json:payload.refund.entity.id}"
+        - "{json:payload.dispute.entity.id}"
+        - "{json:payload.payment.entity.id}"
+        - "{json:payload.subscription.entity.id}"
+        - "{json:payload.transfer.entity.id}"
+        - "{json:payload.settlement.entity.id}"
+        - "{json:payload.payout.entity.id}"
+    # Some of Razorpay's examples have the time inside the payload.
+    event_time: {from: ["{json:created_at}", "{json:payload.created_at}"]}
+default: entities
+unnamed: payments
 
 secrets:
   secret: the secret that you gave the webhook
@@ -35,6 +84,11 @@ biz_key: {types: [payment.captured], from: ["{json:payload.refund.entity.id}", "
 event_time: {from: "{json:created_at}", unit: s}
 
 answer: {deadline: 4500ms}
+
+ping:
+  headers: {X-Razorpay-Event-Id: $id}
+  body: |-
+    {"entity": "event", "event": "$type", "contains": [], "payload": {}, "created_at": $unix}
 
 sample:
   message_type: payment.captured

@@ -1,9 +1,9 @@
 name: shopify
 about: >-
   For an app's webhooks, enter the app's client secret. For webhooks that you create in a shop's admin under Settings,
-  Notifications, Webhooks, enter the signing secret shown below their list. Variant events is for requests whose
-  headers begin with Shopify- instead of X-Shopify-. Variant webhooks treats every delivery as a separate message, even
-  if two subscriptions report the same event.
+  Notifications, Webhooks, enter the signing secret shown below their list. Variant events-by-resource is for requests
+  whose headers begin with Shopify- instead of X-Shopify-. Variant webhooks treats every delivery as a separate message,
+  even if two subscriptions report the same event.
 facts:
   vendor: Shopify
   category: platform
@@ -17,7 +17,16 @@ facts:
     - >-
       With two subscriptions to one topic, each event arrives twice with the same X-Shopify-Event-Id. inboxd keeps the
       first.
-  sources: [Shopify/shopify-app-js, Shopify/shopify-api-ruby, shopify.dev/apps/build/webhooks/ignore-duplicates]
+    - >-
+      The variants that end in -by-resource take the event time from the header Triggered-At, which isn't signed
+      either. The others read the body's id and updated_at, which most topics lack.
+    - Variant events-by-resource has ordering keys for the topics Product, Customer, Collection and Order.
+  sources:
+    - Shopify/shopify-app-js
+    - Shopify/shopify-api-ruby
+    - shopify.dev/apps/build/webhooks/ignore-duplicates
+    - shopify.dev/docs/apps/build/events/delivery-structure
+    - hookdeck/webhook-samples (181 topics of API version 2024-10)
 
 variants:
   webhooks-by-event:
@@ -34,6 +43,39 @@ variants:
         X-Shopify-Event-Id: $id
         X-Shopify-Webhook-Id: delivery-$id
         X-Shopify-Shop-Domain: sample.myshopify.com
+        X-Shopify-Api-Version: 2026-10
+        X-Shopify-Triggered-At: $time
+  webhooks-by-resource:
+    replaces: webhooks-by-event
+    ordering_key:
+      # returns/update has only this id.
+      - text: "{json:admin_graphql_api_id}"
+        when: [{value: "{json:admin_graphql_api_id}", matches: "gid://shopify/Return/.+"}]
+      - "{json:id}"
+      # inventory_levels/disconnect has no admin_graphql_api_id.
+      - "inventory_level/{json:inventory_item_id}/{json:location_id}"
+      - "{json:admin_graphql_api_id}"
+      - "{json:token}"
+      - "{json:fulfillment_order.id}"
+      - "{json:original_fulfillment_order.id}"
+      - "{json:fulfillment_order_merges.fulfillment_order.id}"
+      - "{json:app_subscription.admin_graphql_api_id}"
+      - "{json:app_purchase_one_time.admin_graphql_api_id}"
+      - "{json:company_contact.admin_graphql_api_id}+{json:company_location.admin_graphql_api_id}"
+      - "{json:admin_graphql_api_customer_kept_id}"
+      - "product_listing/{json:product_listing.product_id}"
+      - "scheduled_product_listing/{json:scheduled_product_listing.product_id}"
+      - "collection_listing/{json:collection_listing.collection_id}"
+      - "{json:productFeed.id}+{json:product.id}"
+      - "{json:productFeed.id}"
+      - "subscription_contract/{json:subscription_contract_id}/{json:cycle_index}"
+      - "subscription_contract/{json:subscription_contract_id}"
+      - "order_edit/{json:order_edit.order_id}"
+      # These topics report one aspect of an object. A later update of the whole object must not make them late.
+      - "{header:X-Shopify-Topic}:{json:order_id}"
+      - "{header:X-Shopify-Topic}:{json:customer_id}"
+    # A deletion has no updated_at, so only the header can be compared with the time of an update.
+    event_time: {from: ["{header:X-Shopify-Triggered-At}", "{json:updated_at}"]}
   webhooks:
     signature:
       in: header:X-Shopify-Hmac-Sha256
@@ -49,7 +91,37 @@ variants:
     sample:
       message_type: Order
       headers: {Shopify-Topic: $type, Shopify-Webhook-Id: $id, Shopify-Shop-Domain: sample.myshopify.com}
-default: webhooks-by-event
+    ping:
+      headers:
+        Shopify-Topic: $type
+        Shopify-Webhook-Id: $id
+        Shopify-Event-Id: $id
+        Shopify-Shop-Domain: inboxd-ping.myshopify.com
+        Shopify-Api-Version: 2026-10
+  events-by-resource:
+    replaces: events
+    # Shopify no longer sends the header Shopify-Resource-Id. The variables may also name related objects.
+    ordering_key:
+      - {text: "{json:query_variables.productId}", when: [{value: "{json:topic}", equals: Product}]}
+      - {text: "{json:query_variables.customerId}", when: [{value: "{json:topic}", equals: Customer}]}
+      - {text: "{json:query_variables.collectionId}", when: [{value: "{json:topic}", equals: Collection}]}
+      - {text: "{json:query_variables.orderId}", when: [{value: "{json:topic}", equals: Order}]}
+    biz_key: {from: []}
+    event_time: {from: "{header:Shopify-Triggered-At}"}
+    sample:
+      message_type: Product
+      headers:
+        Shopify-Topic: $type
+        Shopify-Action: update
+        Shopify-Webhook-Id: $id
+        Shopify-Shop-Domain: sample.myshopify.com
+        Shopify-Api-Version: 2026-10
+        Shopify-Triggered-At: $time
+      body: |-
+        {"topic": "$type", "action": "update", "handle": "sample",
+         "fields_changed": {"added": [], "updated": ["product[id: 'gid://shopify/Product/1001'].title"], "removed": []},
+         "query_variables": {"productId": "gid://shopify/Product/1001"}}
+default: webhooks-by-resource
 unnamed: webhooks
 
 secrets:
@@ -76,6 +148,16 @@ biz_key:
 event_time: {from: "{json:updated_at}", unit: date}
 
 answer: {deadline: 4500ms}
+
+# The topic isn't signed, so the body must mean nothing under any topic. Shopify's libraries demand these headers.
+ping:
+  headers:
+    X-Shopify-Topic: $type
+    X-Shopify-Webhook-Id: $id
+    X-Shopify-Shop-Domain: inboxd-ping.myshopify.com
+    X-Shopify-Api-Version: 2026-10
+    X-Shopify-Test: "true"
+  body: '{"ping": "$id"}'
 
 sample:
   message_type: orders/paid

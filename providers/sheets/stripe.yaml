@@ -1,7 +1,8 @@
 name: stripe
 about: >-
   Add an endpoint with the source's URL at Stripe, reveal its signing secret (whsec_…), and enter the complete secret.
-  Each endpoint, live and test mode, and Stripe's CLI have separate secrets.
+  Each endpoint, live and test mode, and Stripe's CLI have separate secrets. Variant thin is for a destination with
+  thin events. It differs from the default only in its test events.
 facts:
   vendor: Stripe
   category: payment
@@ -11,22 +12,59 @@ facts:
     - A secret that was copied with white space around it would never match, so inboxd trims it.
     - The endpoints of an account and of Connect have different secrets, even at the same URL.
     - Two events can report the same change, so handlers should also be idempotent on the object's id and the type.
+    - >-
+      A snapshot event's time has whole seconds, and Stripe often creates several events of one object in a second.
+      These are never marked late, in whatever order they arrive. Fetch the object if you need its latest state.
   sources: [stripe-go webhook package, docs.stripe.com/webhooks]
+  checked:
+    date: 2026-12-26
+    against:
+      - stripe (npm) 23.4.0 (the types of all snapshot events and thin events, constructEvent and parseEventNotification)
+      - hookdeck/webhook-samples at 84a3957 (13 requests)
 
 variants:
-  v1:
-    # stripe-go, package webhook: the secret is used as text. Every v1 is tried, because there is one for each secret
-    # during a rotation. v0 marks test events and proves nothing. The library doesn't limit future timestamps; this
-    # sheet does, so that no signature is valid forever.
-    signature:
-      scheme: hmac
-      algorithm: sha256
-      key: utf8
-      in: header:Stripe-Signature
-      pairs: {between: ",", within: "=", name: v1, strict: true}
-      encoding: hex
-    signed: "{pair:t}.{body}"
-    timestamp: {in: "pair:t", unit: s, tolerance: 5m}
+  v1: {}
+  objects:
+    replaces: v1
+    ordering_key:
+      # Every account has a capability with the id card_payments.
+      - text: "{json:data.object.account}/{json:data.object.id}"
+        when: [{value: "{json:data.object.object}", equals: capability}]
+      - text: "{json:related_object.url}"
+        when: [{value: "{json:related_object.type}", equals: capability}]
+      - "{json:data.object.id}"
+      - "{json:related_object.id}"
+      # These objects have no id, because a customer or an account has only one of each.
+      - text: "{json:data.object.object}/{json:data.object.customer}"
+        when: [{value: "{json:data.object.object}", among: [cash_balance, entitlements.active_entitlement_summary]}]
+      - text: "{json:data.object.object}/{json:account}"
+        when: [{value: "{json:data.object.object}", among: [balance, balance_settings, tax.settings]}]
+      - text: "{json:data.object.object}"
+        when: [{value: "{json:data.object.object}", among: [balance, balance_settings, tax.settings]}]
+    biz_key:
+      types:
+        - payment_intent.succeeded
+        - checkout.session.completed
+        - v1.payment_intent.succeeded
+        - v1.checkout.session.completed
+      from: ["{json:data.object.id}", "{json:related_object.id}"]
+  # Stripe's libraries read snapshot events and thin events with different functions, and each refuses the other kind.
+  thin:
+    ordering_key:
+      - text: "{json:related_object.url}"
+        when: [{value: "{json:related_object.type}", equals: capability}]
+      - "{json:related_object.id}"
+    biz_key: {types: [v1.payment_intent.succeeded, v1.checkout.session.completed], from: "{json:related_object.id}"}
+    sample:
+      message_type: v1.payment_intent.succeeded
+      body: |-
+        {"id": "evt_$id", "object": "v2.core.event", "type": "$type", "created": "$time", "livemode": false,
+         "related_object": {"id": "pi_$id", "type": "payment_intent", "url": "/v1/payment_intents/pi_$id"}}
+    ping:
+      body: |-
+        {"id": "evt_$id", "object": "v2.core.event", "type": "$type", "created": "$time", "livemode": false}
+default: objects
+unnamed: v1
 
 secrets:
   secret:
@@ -37,6 +75,23 @@ secrets:
       a restricted key of the API (rk_…): 'rk_(live|test)_\w+'
       a publishable key of the API (pk_…): 'pk_(live|test)_\w+'
       the id of the endpoint (we_…): 'we_[0-9A-Za-z]{14,}'
+config:
+  api_version:
+    about: the endpoint's API version. Only pings use it, because stripe-go refuses an event of another major version
+    default: 2026-12-16.endive
+
+# stripe-go, package webhook: the secret is used as text. Every v1 is tried, because there is one for each secret
+# during a rotation. v0 marks test events and proves nothing. The library doesn't limit future timestamps; this
+# sheet does, so that no signature is valid forever.
+signature:
+  scheme: hmac
+  algorithm: sha256
+  key: utf8
+  in: header:Stripe-Signature
+  pairs: {between: ",", within: "=", name: v1, strict: true}
+  encoding: hex
+signed: "{pair:t}.{body}"
+timestamp: {in: "pair:t", unit: s, tolerance: 5m}
 
 # evt_… stays the same over the retries of three days; time and signature change with each.
 message_id: "{json:id}"
@@ -70,6 +125,13 @@ events:
   version:
     - {text: "{json:api_version} (live mode)", when: [{value: "{json:livemode}", equals: "true"}]}
     - "{json:api_version}"
+
+ping:
+  content_type: application/json; charset=utf-8
+  body: |-
+    {"id": "evt_$id", "object": "event", "api_version": "$config.api_version", "created": $unix, "livemode": false,
+     "pending_webhooks": 1, "type": "$type", "request": {"id": null, "idempotency_key": null},
+     "data": {"object": {"object": "inboxd.ping"}}}
 
 sample:
   message_type: payment_intent.succeeded
