@@ -1,79 +1,83 @@
-// Compat prints the changes between two copies of a module that break programs that import it, one in each line:
+// Compat compares a module with a copy of a release. It prints each difference that isn't allowed, and then exits with
+// status 1:
 //
-//	compat OLD_FOLDER NEW_FOLDER [PACKAGE…]
+//	compat [-allowed FILE] [-names] OLD_FOLDER NEW_FOLDER [PACKAGE…]
 //
-// It also prints packages that have become importable, since a release promises to keep them. It compares by
-// golang.org/x/exp/apidiff, whose own command takes one package at a time and type-checks all libraries for each.
+// A difference is a change that breaks programs, or a package that has become importable, since a release promises to
+// keep it. With -names, a new exported name is a difference too.
+//
+// It finds breaking changes with golang.org/x/exp/apidiff, whose own command takes one package at a time and
+// type-checks all libraries for each.
 package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
-	"go/types"
 	"log"
-	"maps"
-	"os"
 	"slices"
-	"strings"
 
 	"golang.org/x/exp/apidiff"
-	"golang.org/x/tools/go/packages"
 )
 
 func main() {
 	log.SetFlags(0)
-	if len(os.Args) < 3 {
-		log.Fatal("usage: compat OLD_FOLDER NEW_FOLDER [PACKAGE…]")
+	file := flag.String("allowed", "", "the `file` that lists the exceptions")
+	names := flag.Bool("names", false, "report new exported names too")
+	flag.Parse()
+	if flag.NArg() < 2 {
+		log.Fatal("usage: compat [-allowed FILE] [-names] OLD_FOLDER NEW_FOLDER [PACKAGE…]")
 	}
-	patterns := os.Args[3:]
-	if len(patterns) == 0 {
-		patterns = []string{"./..."}
-	}
-	before, errBefore := load(os.Args[1], patterns)
-	after, errAfter := load(os.Args[2], patterns)
-	if err := errors.Join(errBefore, errAfter); err != nil {
+	exceptions, err := readExceptions(*file)
+	if err != nil {
 		log.Fatal(err)
 	}
-	for _, path := range slices.Sorted(maps.Keys(before)) {
-		if after[path] == nil {
-			fmt.Printf("%s: package removed\n", path)
-			continue
-		}
-		for _, change := range apidiff.Changes(before[path], after[path]).Changes {
-			if !change.Compatible {
-				fmt.Printf("%s: %s\n", path, change.Message)
-			}
-		}
+	differences, err := compare(flag.Arg(0), flag.Arg(1), flag.Args()[2:], *names)
+	if err == nil {
+		err = check(differences, exceptions)
 	}
-	for _, path := range slices.Sorted(maps.Keys(after)) {
-		if before[path] == nil {
-			fmt.Printf("%s: new importable package; move it below internal unless it is meant for programs\n", path)
-		}
+	if err != nil {
+		log.Fatal(err)
 	}
 }
 
-// load returns the importable packages of the module in a folder, by their paths within it.
-func load(folder string, patterns []string) (map[string]*types.Package, error) {
-	mode := packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedModule
-	loaded, err := packages.Load(&packages.Config{Dir: folder, Mode: mode}, patterns...)
-	if err != nil {
-		return nil, fmt.Errorf("load %s: %w", folder, err)
+// compare returns the differences between the modules in two folders, sorted. Without patterns, it compares all
+// packages.
+func compare(oldFolder, newFolder string, patterns []string, names bool) ([]string, error) {
+	if len(patterns) == 0 {
+		patterns = []string{"./..."}
 	}
-	importable := make(map[string]*types.Package)
-	for _, p := range loaded {
-		if len(p.GoFiles) == 0 && len(p.Errors) == 0 {
-			continue // it has only tests
+	before, errBefore := load(oldFolder, patterns)
+	after, errAfter := load(newFolder, patterns)
+	if err := errors.Join(errBefore, errAfter); err != nil {
+		return nil, err
+	}
+	before.adoptAliased(func(string, string) bool { return true })
+	after.adoptAliased(before.declares)
+
+	var differences []string
+	for path, old := range before.packages {
+		if after.packages[path] == nil {
+			differences = append(differences, path+": package removed")
+			continue
 		}
-		if len(p.Errors) > 0 {
-			return nil, fmt.Errorf("load %s: %w", folder, p.Errors[0])
+		for _, change := range apidiff.Changes(old, after.packages[path]).Changes {
+			if !change.Compatible {
+				differences = append(differences, path+": "+change.Message)
+			}
 		}
-		path := "." + strings.TrimPrefix(p.PkgPath, p.Module.Path)
-		if p.Name != "main" && !slices.Contains(strings.Split(path, "/"), "internal") {
-			importable[path] = p.Types
+		if names {
+			for _, name := range addedNames(before, after, path) {
+				differences = append(differences, fmt.Sprintf("%s: %s: new exported name", path, name))
+			}
 		}
 	}
-	if len(importable) == 0 {
-		return nil, fmt.Errorf("load %s: it has no importable package", folder)
+	for path := range after.packages {
+		if before.packages[path] == nil {
+			differences = append(differences,
+				path+": new importable package; move it below internal unless it is meant for programs")
+		}
 	}
-	return importable, nil
+	slices.Sort(differences)
+	return differences, nil
 }
