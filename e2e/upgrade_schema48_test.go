@@ -80,8 +80,8 @@ func TestUpgradeSchema48(t *testing.T) {
 	i := w.start(t, withSheet, onlyAdmin)
 	w.checkClean(t)
 	for _, path := range []string{
-		"/messages", "/deliveries", "/attempts", "/outcomes", "/quarantine", "/audit", "/sources", "/handlers", "/tokens",
-		"/stats", "/system", "/findings", "/gaps",
+		"/messages", "/deliveries", "/attempts", "/outcomes", "/quarantine", "/audit", "/sources", "/handlers",
+		"/tokens", "/stats", "/system", "/findings", "/gaps",
 	} {
 		var answer any
 		i.call(t, http.MethodGet, path, nil, &answer)

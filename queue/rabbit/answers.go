@@ -11,7 +11,7 @@ import (
 // A session reads the server's answers from the connection's frames, so it gets each one, in the server's order. The
 // notifications of amqp091-go can't be relied on:
 //
-//   - It drops a return, a confirm or a notice about blocking that isn't received within 5 s. A frozen process is enough.
+//   - It drops a return, a confirm or a notice about blocking that isn't received within 5 s, as after a freeze.
 //   - It reports a refused message as confirmed if a later ack for several messages spans its number.
 
 // The methods that a session handles: the class, followed by the method's number.
