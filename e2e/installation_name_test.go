@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -77,17 +78,22 @@ func TestInstallationNameInSpans(t *testing.T) {
 	books := newDownstream(t, nil)
 	registerShop(t, i)
 	registerHandler(t, i, "books", books.URL, nil)
+	worker := registerWorker(t, i, nil)
 	postEvent(t, i, "evt_1")
+	worker.report(t, "retry", worker.pull(t, 1)...)
 	eventually(t, "the message is delivered", func() bool { return books.distinct() == 1 })
 	if err := i.stop(); err != nil {
 		t.Fatal(err)
 	}
-	ids := make(map[string]string)
+	var ids []string
 	for _, span := range collector.Spans() {
-		ids[strings.ToLower(span.Kind)] += span.Attributes["messaging.message.id"]
+		if id := span.Attributes["messaging.message.id"]; id != "" {
+			ids = append(ids, id)
+		}
 	}
-	if ids["server"] != "msg_eu_1" || ids["client"] != "msg_eu_1" {
-		t.Errorf("the ids by kind of span are %q, want msg_eu_1 for the receipt and the attempt", ids)
+	// The spans are the receipt, the attempt, the worker's pull and its result.
+	if want := slices.Repeat([]string{"msg_eu_1"}, 4); !slices.Equal(ids, want) {
+		t.Errorf("the spans have the ids %q, want %q", ids, want)
 	}
 }
 

@@ -216,7 +216,7 @@ func (p *Processor) traceReports(
 		}
 		_, span := p.cfg.Tracer.Start(withReceipt(ctx, m), to.SpanName(spans.Settle),
 			trace.WithAttributes(to.Attributes(spans.Settle)...))
-		r.Traceparent = spans.Traceparent(span)
+		r.Traceparent, r.Installation = spans.Traceparent(span), b.snapshot.Installation
 		describeClaim(span, h, b.sourceName(r.Claim), &r.Claim)
 		endAttempt(span, r)
 	}
