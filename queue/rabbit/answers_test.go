@@ -130,7 +130,7 @@ func TestReturnOfARetry(t *testing.T) {
 		}
 		return slices.Concat(held, frame)
 	})
-	first := startWrite(t, w, "msg_1", t.Name())
+	startWrite(t, w, "msg_1", t.Name())
 	<-stored
 	as(t, s, func(c *amqp.Channel) error {
 		_, err := c.QueueDelete(t.Name(), false, false, false)
@@ -139,7 +139,6 @@ func TestReturnOfARetry(t *testing.T) {
 	if err := <-startWrite(t, w, "msg_1", t.Name()); !errors.Is(err, queue.ErrUnroutable) {
 		t.Errorf("Write of the retry = %v, want ErrUnroutable", err)
 	}
-	<-first
 }
 
 // The server may refuse message 2 and then confirm 1 and 3 with one ack "up to 3". The client library reports all three
