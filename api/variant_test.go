@@ -103,7 +103,11 @@ func TestFormerDefaultStays(t *testing.T) {
 	}
 	g := newGatewayWithSheets(t, folder)
 	for _, tt := range []struct{ stored, want string }{
-		{"", ""}, {"first", "first"}, {"second", "second"}, {"third", "third"}, {"fourth", "fourth"},
+		{"", ""},
+		{"first", "first"},
+		{"second", "second"},
+		{"third", "third"},
+		{"fourth", "fourth"},
 		{"other", "fourth"},
 	} {
 		for _, way := range []string{"update", "apply", "move"} {

@@ -98,9 +98,9 @@ func TestProvidersVerify(t *testing.T) {
 	if err := json.Unmarshal([]byte(local(t, 1, "providers", "verify", wrong, "--json")), &result); err != nil {
 		t.Fatal(err)
 	}
-	if result.Vectors != 13 || len(result.Differences) != 1 ||
+	if result.Vectors != 17 || len(result.Differences) != 1 ||
 		!strings.Contains(result.Differences[0].Difference, "refused") {
-		t.Errorf("providers verify = %+v, want one difference in 13", result)
+		t.Errorf("providers verify = %+v, want one difference in 17", result)
 	}
 	local(t, 1, "providers", "verify", t.TempDir()) // nothing was verified
 }

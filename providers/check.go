@@ -79,7 +79,8 @@ func (s *spec) checkSignature(r *reader) {
 	if sig.scheme == "hmac" && sig.key == "" {
 		r.missing("signature.key", "is missing: specify how a secret is converted to the key, such as utf8")
 	}
-	if slices.ContainsFunc(sig.otherKeys, func(key string) bool { return sig.scheme != "hmac" || hmacKeys[key] == nil }) {
+	notOfHMAC := func(key string) bool { return sig.scheme != "hmac" || hmacKeys[key] == nil }
+	if slices.ContainsFunc(sig.otherKeys, notOfHMAC) {
 		r.missing("signature.key", "may be a list only for the scheme hmac, and only of its key formats")
 	}
 	if signs && sig.encoding == "" {
