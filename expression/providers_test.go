@@ -50,7 +50,6 @@ func sample(t *testing.T, provider, variant string) (*inbox.Source, *inbox.Messa
 func TestEverySample(t *testing.T) {
 	t.Parallel()
 	wrapped := regexp.MustCompile(`:"(eyJ|PG|PD|\{\\"|<\?xml|<\w+[ >])|"ciphertext"`)
-	byFunction := []string{"cainiao", "google-pubsub", "sf-express"} // see TestManualProviders
 	catalog := builtinCatalog(t)
 	for _, name := range catalog.Names() {
 		if name == "hmac" || name == inbox.ProviderQueue {
@@ -63,7 +62,7 @@ func TestEverySample(t *testing.T) {
 				t.Errorf("%s %s: the event has no fields: %+v", name, variant, got)
 			}
 			event, err := transform(t, source, m, `event`)
-			if err != nil || wrapped.MatchString(event) && !slices.Contains(byFunction, name) {
+			if err != nil || wrapped.MatchString(event) {
 				t.Errorf("%s %s: the event is %s, %v", name, variant, event, err)
 			}
 		}

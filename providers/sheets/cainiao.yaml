@@ -22,6 +22,7 @@ signature:
 signed: "{form:logistics_interface}{secret}"
 unsigned_places: [form:msg_id, form:msg_type]
 
+payload: {in: "form:logistics_interface"}
 # msg_id isn't signed. The content's hash is appended, so that a replay can't take the id of a future message.
 message_id: ["{form:msg_id}:{sha256:form:logistics_interface}", "body:{sha256:form:logistics_interface}"]
 message_type: "{form:msg_type}"

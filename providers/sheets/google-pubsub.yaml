@@ -39,6 +39,7 @@ require:
   - {value: "{opened:email}", equals: "{config:email}"}
   - {value: "{opened:email_verified}", equals: "true"}
 
+payload: {in: "json:message.data", encoding: base64}
 message_id:
   - "{json:message.messageId}"
   - "{json:message.message_id}"

@@ -32,6 +32,7 @@ variants:
         {"Body": {"WaybillRoute": [{"id": "$id", "mailno": "SF1011603494291", "orderid": "1001", "acceptTime": "$beijing",
           "acceptAddress": "深圳市", "remark": "已签收", "opCode": "80"}]}}
   url-token-xml:
+    payload: {in: "form:content", format: xml}
     signature: {scheme: token, in: "query:token"}
     answer:
       content_type: application/xml
@@ -43,6 +44,7 @@ variants:
          acceptTime="$beijing" acceptAddress="深圳市" remark="已签收" opCode="80"/></Body></Request>
       body: content=$payload
   msg-digest:
+    payload: {in: "form:msgData"}
     secrets:
       secret: the checkword of the account
     # The same scheme that SF's API requires for its own requests.
