@@ -23,6 +23,7 @@ const (
 	noteDifferent   = ":different"    // the stored message that had this message's id and a different body
 	noteContentType = ":content-type" // the original Content-Type, if it isn't valid UTF-8 for a text column
 	noteDerived     = ":derived"      // "message_id", if the provider sent no usable id
+	noteEnvelope    = ":envelope"     // the request's body around an item of a batch
 	noteQuery       = ":query"        // the request's query, still escaped, without its credentials
 	noteQueryHash   = ":query-hash"   // the hash of the query's parameters that are compared
 	noteSecret      = ":secret"       // the id of the secret that verified the message
@@ -37,6 +38,7 @@ type Notes struct {
 	ContentType string // as received; stored as a note only if it isn't valid UTF-8
 	Derived     bool   // the message's id was derived from the request
 	SecretID    string // the id of the secret that verified the request; "" if none did
+	Envelope    string // see Headers.Envelope
 	Query       string // see Headers.Query
 	QueryHash   string // see Headers.QueryHash; in hexadecimal
 }
@@ -71,6 +73,9 @@ func (n Notes) appendTo(h Headers) Headers {
 	}
 	if n.Derived {
 		h = h.Append(noteDerived, "message_id")
+	}
+	if n.Envelope != "" {
+		h = h.Append(noteEnvelope, n.Envelope)
 	}
 	if n.Query != "" {
 		h = h.Append(noteQuery, n.Query)
@@ -150,6 +155,10 @@ func (h Headers) QueryHash() []byte {
 	hash, _ := hex.DecodeString(h.note(noteQueryHash)) // inboxd wrote it
 	return hash
 }
+
+// Envelope returns the JSON of the batch in which the message arrived, on one line, with a tab in place of its items.
+// It returns "" for a whole request, and for an item whose envelope wasn't stored.
+func (h Headers) Envelope() string { return h.note(noteEnvelope) }
 
 // IsDerived reports whether inboxd derived the message's id from the request.
 func (h Headers) IsDerived() bool { return h.note(noteDerived) != "" }

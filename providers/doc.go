@@ -108,6 +108,8 @@
 //	                    pairs        between and within (separators), name (of the signatures; * for all), strict
 //	                    list         between (separator), from (the index of the first signature)
 //	                    repeated     several lines of the header are accepted
+//	                    several      the vendor's libraries accept several pairs or list elements, of which one matches.
+//	                                 During a rotation, handlers with as_provider then get a signature for each secret
 //	                    query_order  any: the vendor may sign a query of up to 5 parameters in a different order
 //	                    each         the json place of an array whose elements are signed individually; json places
 //	                                 then refer to the element

@@ -38,6 +38,8 @@ type Variant struct {
 	Answer      string   `json:"answer"`                  // the status and body for a stored request
 	// Warnings explain how messages can be forged or missed, and how to prevent it.
 	Warnings []string `json:"warnings,omitempty"`
+	// AsProvider says what a handler with as_provider gets, and whether the provider's own signature expires.
+	AsProvider string `json:"as_provider"`
 	// ReplacedBy is the variant that new sources should use instead. This variant still works.
 	ReplacedBy string `json:"replaced_by,omitempty"`
 }
@@ -104,7 +106,7 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			BizKey: alternatives(identity.bizKey.from), BizKeyTypes: identity.bizKey.types, BodyLimit: int64(spec.bodyLimit),
 			Tolerance: spec.timestamp.String(),
 			Answer:    strings.TrimSpace(fmt.Sprintf("%d %s", spec.answer.Status, spec.answer.Body)),
-			Warnings:  spec.allWarnings(), ReplacedBy: spec.replacedBy,
+			Warnings:  spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
 		}
 		if identity.duplicate != nil {
 			v.Duplicate = identity.duplicate.String()

@@ -19,6 +19,7 @@ type signatureSpec struct {
 	each      *place
 	unsigned  []requirement // identifies elements that the vendor never signs
 	repeated  bool
+	several   bool // during a rotation the vendor sends one signature for each secret, and its libraries try all
 	anyOrder  bool // the vendor may sign the query parameters in a different order
 	prefix    string
 	prefixes  []string // alternative prefixes
@@ -63,6 +64,7 @@ func (s *signatureSpec) members(r *reader) map[string]func(node) {
 		"each":     r.place(&s.each, itemsPlaces),
 		"unsigned": r.requirements(&s.unsigned),
 		"repeated": r.flag(&s.repeated),
+		"several":  r.flag(&s.several),
 		"query_order": func(n node) {
 			var word string
 			r.word(&word, "any", "sent")(n)

@@ -53,6 +53,8 @@ type Item struct {
 	// Part is set if Body is one item of the request's body. Decoded is set if that request body was compressed or in
 	// UTF-16. The item itself is always decoded.
 	Part, Decoded bool
+	// Envelope is the request's body around the items, if Part is set; see inbox.Headers.Envelope.
+	Envelope string
 	// LeftPacked is set if Body is compressed and too large to decompress.
 	LeftPacked bool
 	// Query is the request's query without its credentials and signatures. QueryHash identifies the parameters that are
@@ -235,6 +237,7 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 		return v.single(c)
 	}
 	items, decoded := make([]Item, len(bodies)), c.isDecoded()
+	envelope := envelopeOf(c.document(), found[v.arrayAt])
 	for i, body := range bodies {
 		if decoded {
 			body = bytes.Clone(body) // otherwise the item keeps the whole decoded body in memory
@@ -245,7 +248,7 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 			c.detail = v.whichItems(c, bodies, i)
 			return nil, reason
 		}
-		items[i].Part, items[i].Decoded = true, decoded
+		items[i].Part, items[i].Decoded, items[i].Envelope = true, decoded, envelope
 	}
 	return items, ""
 }

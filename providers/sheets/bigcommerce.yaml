@@ -31,6 +31,7 @@ variants:
       key: utf8
       in: header:webhook-signature
       pairs: {between: " ", within: ",", name: v1}
+      several: true
       encoding: base64
     signed: "{header:webhook-id}.{header:webhook-timestamp}.{body}"
     timestamp: {in: "header:webhook-timestamp", unit: s, tolerance: 5m}

@@ -25,6 +25,7 @@ signature:
   key: whsec-base64
   in: header:svix-signature
   pairs: {between: " ", within: ",", name: v1}
+  several: true
   encoding: base64
 signed: "{header:svix-id}.{header:svix-timestamp}.{body}"
 timestamp: {in: "header:svix-timestamp", unit: s, tolerance: 5m}

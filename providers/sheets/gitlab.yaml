@@ -29,6 +29,7 @@ variants:
       key: whsec-base64
       in: header:webhook-signature
       pairs: {between: " ", within: ",", name: v1}
+      several: true
       encoding: base64
     signed: "{header:webhook-id}.{header:webhook-timestamp}.{body}"
     unsigned_places: [header:X-Gitlab-Event]

@@ -34,6 +34,7 @@ signature:
   key: utf8
   in: header:X-PagerDuty-Signature
   pairs: {between: ",", within: "=", name: v1}
+  several: true
   encoding: hex
 signed: "{body}"
 unsigned_places: [header:X-Webhook-Id]

@@ -32,6 +32,7 @@ signature:
   key: [utf8, whsec-base64]
   in: header:webhook-signature
   pairs: {between: " ", within: ",", name: v1}
+  several: true
   encoding: base64
 signed: "{header:webhook-id}.{header:webhook-timestamp}.{body}"
 timestamp: {in: "header:webhook-timestamp", unit: s, tolerance: 5m}

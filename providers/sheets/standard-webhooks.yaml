@@ -33,6 +33,7 @@ default: v1
 signature:
   in: header:webhook-signature
   pairs: {between: " ", within: ","}
+  several: true
   encoding: base64
 signed: "{header:webhook-id}.{header:webhook-timestamp}.{body}"
 timestamp: {in: "header:webhook-timestamp", unit: s, tolerance: 5m}

@@ -89,6 +89,7 @@ signature:
   key: utf8
   in: header:Stripe-Signature
   pairs: {between: ",", within: "=", name: v1, strict: true}
+  several: true
   encoding: hex
 signed: "{pair:t}.{body}"
 timestamp: {in: "pair:t", unit: s, tolerance: 5m}

@@ -25,6 +25,7 @@ signature:
   key: whsec-base64
   in: header:svix-signature|webhook-signature
   pairs: {between: " ", within: ",", name: v1}
+  several: true
   encoding: base64
 signed: "{header:svix-id|webhook-id}.{header:svix-timestamp|webhook-timestamp}.{body}"
 timestamp: {in: "header:svix-timestamp|webhook-timestamp", unit: s, tolerance: 5m}

@@ -1,0 +1,42 @@
+// Package resign describes how a stored request gets a new signature in its provider's scheme. The package providers
+// implements it from the sheets, and internal/asprovider uses it.
+package resign
+
+import (
+	"errors"
+	"net/http"
+	"time"
+)
+
+// Request is a webhook. Its method is POST.
+type Request struct {
+	URL    string // without the query; "" if it is unknown
+	Query  string // escaped, without "?"
+	Header http.Header
+	Body   []byte // never changed in place
+}
+
+// Original says how a request was received.
+type Original struct {
+	URL      string // the URL that the provider called, with its query; "" if it is unknown
+	SecretID string // the secret that verified the request; "" if none did, or if it is unknown
+	Trusted  bool   // the request has no signature, because inboxd has fetched it from the provider or made it itself
+}
+
+// ErrUnverified means that no secret has verified the request. A signature would make it look authentic.
+var ErrUnverified = errors.New("the provider didn't sign this message")
+
+// Signer signs the requests of one source. It is safe for concurrent use.
+type Signer interface {
+	// Scheme describes the source's scheme.
+	Scheme() Scheme
+	// Headers returns the canonical names of the headers that the source's sheet reads in the request.
+	Headers(r *Request) []string
+	// Batch returns the body of a request with only this message. envelope is that of inbox.Headers.Envelope.
+	Batch(body []byte, envelope string) []byte
+	// Ping returns the sheet's ping, which still needs its signature. The scheme must have a ping.
+	Ping(url string, now time.Time) *Request
+	// Sign gives the request the time now and a matching signature, and returns the signatures that it made. The scheme
+	// must use a shared secret. retry is the number of failed attempts, which selects the secret during a rotation.
+	Sign(r *Request, original Original, retry int, now time.Time) (signatures []string, err error)
+}

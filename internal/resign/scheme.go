@@ -1,0 +1,73 @@
+package resign
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Kind says what a provider's requests are authenticated with.
+type Kind int
+
+// The kinds of scheme.
+const (
+	Nothing      Kind = iota
+	SharedSecret      // a signature that everybody with the source's secret can make
+	PrivateKey        // a signature that only the provider can make
+	Token             // a token that only the provider can make; it isn't stored
+	PlainSecret       // the source's secret itself; it isn't stored
+)
+
+// Scheme has the facts that decide whether an app's own check of a provider's signature works behind inboxd.
+type Scheme struct {
+	Kind Kind
+	// Lifetime is how long a signature is usually accepted. It is 0 if the sheet sets no limit.
+	Lifetime time.Duration
+	HasTime  bool // the signature covers a time, which an app may check even without a Lifetime
+	SignsURL bool
+	Splits   bool // the signature covers a batch, of which each item is a message
+	HasPing  bool
+}
+
+// String says what a handler with as_provider gets, and whether the provider's own signature expires.
+func (s Scheme) String() string {
+	switch s.Kind {
+	case SharedSecret:
+		text := "inboxd signs each attempt again. " + s.expiry()
+		if s.SignsURL {
+			text += " The signature covers the URL, so set signed_url if the app expects another URL than the handler's."
+		}
+		if s.Splits {
+			text += " Each item of a batch arrives as a batch of one."
+		}
+		return text
+	case PrivateKey:
+		text := "inboxd can't sign, because only the provider has the private key. "
+		if s.Splits {
+			return text + "The original signature doesn't match an item of a batch, so the app's check fails."
+		}
+		return text + "The app gets the original signature. " + s.expiry()
+	case Token:
+		return "inboxd can't sign, because only the provider can issue its tokens. The original token expires and isn't " +
+			"passed on, so the app's check fails."
+	case PlainSecret:
+		return "It is refused, because the provider sends the secret itself. " +
+			"Give the handler that secret as its credentials or in its URL instead."
+	}
+	return "The provider signs nothing, so the app gets no signature."
+}
+
+func (s Scheme) expiry() string {
+	switch {
+	case s.Lifetime > 0:
+		return fmt.Sprintf("The provider's own signature expires after about %s.", Short(s.Lifetime))
+	case s.HasTime:
+		return "The provider's own signature expires if the app checks its time."
+	}
+	return "The provider's own signature doesn't expire."
+}
+
+// Short formats a lifetime without zero seconds: 5m instead of 5m0s.
+func Short(lifetime time.Duration) string {
+	return strings.Replace(lifetime.String(), "m0s", "m", 1)
+}

@@ -1,0 +1,147 @@
+package providers
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/resign"
+)
+
+// ResignScheme describes a source's scheme for handlers with as_provider. It needs no secret.
+func (c *Catalog) ResignScheme(src *inbox.Source) (resign.Scheme, error) {
+	if !src.TakesRequests() {
+		return resign.Scheme{}, nil
+	}
+	configured, _, err := c.configured(src)
+	return configured.resignScheme(), err
+}
+
+func (s *spec) resignScheme() resign.Scheme {
+	scheme := resign.Scheme{
+		Kind: resign.PrivateKey, HasTime: s.timestamp.in != nil, Splits: s.items.split,
+		SignsURL: slices.ContainsFunc(s.signedPlaces(), func(p place) bool { return p.kind == inURL }),
+	}
+	if scheme.HasTime {
+		scheme.Lifetime = s.timestamp.tolerance // it is kept if a source turns its own check off
+	}
+	switch sig := &s.signature; {
+	case sig.scheme == "none", sig.scheme == "":
+		scheme.Kind = resign.Nothing
+	case sig.scheme == "token":
+		scheme.Kind = resign.PlainSecret
+	case sig.scheme == "hmac", sig.scheme == "digest", sig.scheme == "paytm",
+		sig.scheme == "jwt-hs256" && s.sample.opened != "": // the claims come from the sample
+		scheme.Kind, scheme.HasPing = resign.SharedSecret, s.ping.body != ""
+	case sig.isBearer():
+		scheme.Kind = resign.Token
+	}
+	return scheme
+}
+
+func (s *spec) signedPlaces() (places []place) {
+	for _, t := range s.signed {
+		places = append(places, t.places()...)
+	}
+	return places
+}
+
+// Resigner returns the signer for a source's handlers with as_provider. It fails like Configure.
+func (c *Catalog) Resigner(src *inbox.Source) (resign.Signer, error) {
+	v, err := c.Configure(src) // a Verifier of its own, because compiling more readers changes it
+	if err != nil {
+		return nil, err
+	}
+	s := &resigner{v: v, secrets: src.SecretInfo, scheme: v.spec.resignScheme(), headers: v.spec.headerNames()}
+	if v.spec.signature.in != nil {
+		s.candidates = v.spec.signature.compile(v.build)
+	}
+	if s.scheme.Kind == resign.SharedSecret {
+		s.compileKeys()
+		s.compileDependents()
+	}
+	return s, nil
+}
+
+// resigner implements resign.Signer.
+type resigner struct {
+	v       *Verifier
+	secrets []inbox.SecretInfo
+	scheme  resign.Scheme
+	headers []string
+
+	candidates func(*requestState) Reason // parses the signature's place; nil if the sheet has none
+	keys       []signingKey
+	timestamp  textReader // nil if the sheet has no timestamp
+	dependents []dependent
+}
+
+func (s *resigner) Scheme() resign.Scheme { return s.scheme }
+
+// headerNames returns the headers that the sheet reads.
+func (s *spec) headerNames() (names []string) {
+	places := slices.Concat(s.signedPlaces(), placesOf(s.require))
+	for _, p := range append([]*place{s.signature.in, s.signature.keyID, s.timestamp.in}, s.signature.also...) {
+		if p != nil {
+			places = append(places, *p)
+		}
+	}
+	for _, as := range []identitySpec{s.identity, s.items.identity} {
+		for _, t := range slices.Concat(as.messageID, as.messageType, as.orderingKey) {
+			places = append(places, t.places()...)
+		}
+	}
+	for _, p := range places {
+		if p = p.operand(); p.kind == inHeader {
+			names = append(append(names, p.name), p.others...)
+		}
+	}
+	return names
+}
+
+func (s *resigner) Headers(r *resign.Request) []string {
+	names := slices.Clip(s.headers)
+	for _, p := range s.v.spec.signedPlaces() {
+		if p.kind == ofHeaders {
+			s.read(r, func(c *requestState) {
+				s.candidates(c)
+				listed, _ := c.pair(p.name)
+				for name := range strings.FieldsSeq(listed) {
+					names = append(names, http.CanonicalHeaderKey(name))
+				}
+			})
+		}
+	}
+	return names
+}
+
+func (s *resigner) Ping(url string, now time.Time) *resign.Request {
+	r, _ := s.v.fillSample(&s.v.spec.ping, Draft{Path: pathOf(url), Now: now})
+	return &resign.Request{URL: url, Query: r.RawQuery, Header: r.Header, Body: r.Body}
+}
+
+// read calls do with the state in which the sheet's places read the request.
+func (s *resigner) read(r *resign.Request, do func(*requestState)) {
+	request := &Request{
+		Method: http.MethodPost, Path: pathOf(r.URL), RawQuery: r.Query, URL: r.URL, Header: r.Header, Body: r.Body,
+	}
+	if r.URL != "" && r.Query != "" {
+		request.URL += "?" + r.Query
+	}
+	c := s.v.calls.Get().(*requestState)
+	defer s.v.release(c)
+	c.begin(request)
+	c.decoding.allowed = inbox.IsEncoded(r.Body)
+	do(c)
+}
+
+func pathOf(text string) string {
+	u, err := url.Parse(text)
+	if err != nil {
+		return ""
+	}
+	return u.EscapedPath()
+}

@@ -1,0 +1,121 @@
+package providers
+
+import (
+	"slices"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/resign"
+)
+
+// signingKey is one way to sign: one reading of a secret, with one of the sheet's templates.
+type signingKey struct {
+	scheme
+	secret   int    // the index among the source's secrets
+	text     string // the secret as the keyring has it
+	reading  int    // identifies the text and its format
+	template int    // the index under signed
+	id       string // the id by which requests name the key; "" if it has none
+}
+
+func (s *resigner) compileKeys() {
+	ring, sig := s.v.keys, s.v.spec.signature
+	reading := 0
+	for i, text := range ring.texts {
+		if slices.ContainsFunc(s.keys, func(k signingKey) bool { return k.secret == ring.at[i] && k.text == text }) {
+			continue // addOtherKeys has repeated the text
+		}
+		for n, format := range append([]string{sig.key}, sig.otherKeys...) {
+			if n > 0 {
+				if _, err := hmacKeys[format](text); err != nil {
+					continue
+				}
+			}
+			for template := range max(len(ring.spec.signed), 1) { // a token has no template
+				one, spec := *ring, *ring.spec
+				one.spec, one.texts, one.ids, one.at = &spec, []string{text}, []string{ring.ids[i]}, []int{ring.at[i]}
+				spec.signature.key, spec.signature.otherKeys = format, nil
+				spec.signed = spec.signed[template:min(template+1, len(spec.signed))]
+				s.keys = append(s.keys, signingKey{
+					scheme: schemes[sig.scheme](&one), text: text, id: ring.ids[i],
+					secret: ring.at[i], reading: reading, template: template,
+				})
+			}
+			reading++
+		}
+	}
+}
+
+// signedBy returns the key whose signature the request has, or nil. It ignores the signature's age.
+func (s *resigner) signedBy(r *resign.Request, keys []signingKey) *signingKey {
+	for i, key := range keys {
+		signed := false
+		s.readParts(r, func(c *requestState, _ []byte) bool {
+			signed = s.candidates(c) == "" && key.matches(c) == ""
+			return signed
+		})
+		if signed {
+			return &keys[i]
+		}
+	}
+	return nil
+}
+
+// chooseSecrets returns the secrets that the app may have. That is the secret that verified the message, because a
+// source's other secrets may belong to other endpoints, such as that of a test mode. If it has been removed, it is the
+// source's first secret. During a rotation the other side of the rotation follows, since the app may have either.
+func (s *resigner) chooseSecrets(verified int) []int {
+	hasKey := func(secret int) bool {
+		return slices.ContainsFunc(s.keys, func(k signingKey) bool { return k.secret == secret })
+	}
+	expires := func(secret int) bool { return secret < len(s.secrets) && !s.secrets[secret].NotAfter.IsZero() }
+	first := s.keys[0].secret
+	if !hasKey(verified) {
+		verified = first
+	}
+	chosen := []int{verified}
+	for secret := range s.secrets {
+		if secret != verified && hasKey(secret) &&
+			(verified == first && expires(secret) || secret == first && expires(verified)) {
+			chosen = append(chosen, secret)
+		}
+	}
+	return chosen
+}
+
+// chooseKeys returns the keys for an attempt. Each element makes one signature, with the first of its keys whose
+// template has a value.
+func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry int) ([][]signingKey, error) {
+	verified := slices.IndexFunc(s.secrets, func(info inbox.SecretInfo) bool { return info.ID == original.SecretID })
+	trusted := original.Trusted || original.SecretID != ""
+	used := &signingKey{reading: -1}
+	if !trusted || len(s.keys) > 1 {
+		// The original signature shows how the provider reads the secret, and which template it signs.
+		received := *r
+		received.URL, received.Query = cutQuery(original.URL, r.Query)
+		if key := s.signedBy(&received, s.keys); key != nil {
+			used, trusted = key, true
+			if verified < 0 {
+				verified = key.secret
+			}
+		}
+	}
+	if !trusted {
+		return nil, resign.ErrUnverified
+	}
+	secrets := s.chooseSecrets(verified)
+	if !s.v.spec.signature.several {
+		secrets = secrets[retry%len(secrets):][:1]
+	}
+	var chosen [][]signingKey
+	for _, secret := range secrets {
+		for keys := range slices.Chunk(s.keys, max(len(s.v.spec.signed), 1)) { // the keys of one reading
+			if keys[0].secret == secret && (secret != used.secret || used.reading < 0 || keys[0].reading == used.reading) {
+				chosen = append(chosen, slices.Concat(keys[used.template:], keys[:used.template]))
+			}
+		}
+	}
+	if !s.v.spec.signature.several {
+		chosen = chosen[:1]
+	}
+	return chosen, nil
+}

@@ -1,0 +1,226 @@
+package providers
+
+import (
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/inboxd/inboxd/internal/resign"
+)
+
+// dependent is a header or parameter that a requirement ties to the body or the path, such as Twilio's bodySHA256.
+type dependent struct {
+	place place
+	value textReader
+}
+
+func (s *resigner) compileDependents() {
+	spec := &s.v.spec
+	if in := spec.timestamp.in; in != nil {
+		s.timestamp = in.compile(s.v.build)
+	}
+	isComputed := func(p place) bool { return p.kind == ofSHA256 || p.kind == inPath || p.kind == inURL }
+	for _, req := range spec.require {
+		for _, sides := range [][2]template{{req.value, req.equals}, {req.equals, req.value}} {
+			to, from := sides[0], sides[1]
+			if req.when == nil && len(to) == 1 && (to[0].place.kind == inHeader || to[0].place.kind == inQuery) &&
+				from.has(isComputed) {
+				s.dependents = append(s.dependents, dependent{to[0].place, from.compile(s.v.build)})
+			}
+		}
+	}
+}
+
+func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, now time.Time) ([]string, error) {
+	keys, err := s.chooseKeys(r, original, retry)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range s.dependents {
+		var text string
+		s.read(r, func(c *requestState) { text, _ = d.value(c) })
+		d.place.set(r, text)
+	}
+	field := s.readField(r)
+	if !s.setTime(r, field, now) && len(keys) == 1 && s.signedBy(r, keys[0]) != nil {
+		return nil, nil // the provider would send the same signature again
+	}
+	sig := &s.v.spec.signature
+	if id := keys[0][0].id; sig.keyID != nil && id != "" {
+		field.set(r, *sig.keyID, id)
+	}
+	var opened []byte
+	if sig.isBearer() {
+		_, opened = s.v.fillSample(&s.v.spec.sample, Draft{Path: pathOf(r.URL), Body: r.Body, Now: now})
+	}
+
+	var (
+		made         []string
+		parts, texts = [][]byte{}, []string{}
+	)
+	s.readParts(r, func(c *requestState, part []byte) bool {
+		c.pairs, c.list = append(c.pairs[:0], field.pairs...), field.list
+		c.open(opened)
+		var signatures []string
+		if signatures, err = s.signatures(c, keys); err == nil {
+			made, parts, texts = append(made, signatures...), append(parts, part), append(texts, field.text(sig, signatures))
+		}
+		return err == nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	// Begin at the end, so that the earlier parts keep their positions.
+	body := r.Body
+	for i, part := range slices.Backward(parts) {
+		if sig.each != nil && sig.in.kind == inJSON {
+			r.Body = replaceAt(r.Body, offsetIn(body, part), len(part), setJSON(part, sig.in.path, texts[i]))
+		} else {
+			sig.in.set(r, texts[i])
+		}
+	}
+	return made, nil
+}
+
+var errResignedPart = errors.New("the message lacks a value that its provider signs")
+
+// signatures returns one encoded signature for each element of keys.
+func (s *resigner) signatures(c *requestState, keys [][]signingKey) ([]string, error) {
+	var texts []string
+	for i, alternatives := range keys {
+		for _, key := range alternatives {
+			if sum, err := key.sign(c, false); err == nil {
+				texts = append(texts, encodings[s.v.spec.signature.encoding].encode(sum))
+				break
+			}
+		}
+		if len(texts) == i {
+			return nil, errResignedPart
+		}
+	}
+	return texts, nil
+}
+
+// readParts calls do for each part of the request that has a signature of its own, until do returns false. Usually the
+// only part is the whole request.
+func (s *resigner) readParts(r *resign.Request, do func(c *requestState, part []byte) bool) {
+	s.read(r, func(c *requestState) {
+		each := s.v.spec.signature.each
+		if each == nil {
+			do(c, r.Body)
+			return
+		}
+		array := valueAt(r.Body, each.path)
+		if array.kind != valueArray {
+			return
+		}
+		for _, part := range elements(array.raw) {
+			if c.setBody(part); !s.v.build.isUnsigned(c) && !do(c, part) {
+				return
+			}
+		}
+	})
+}
+
+// setTime replaces the signed time, and reports whether it has. A time in the body stays unless it expires, because
+// it may also say when the event happened.
+func (s *resigner) setTime(r *resign.Request, field *signatureField, now time.Time) bool {
+	ts := s.v.spec.timestamp
+	if ts.in == nil || ts.in.isOfBody() && ts.tolerance == 0 {
+		return false
+	}
+	var old string
+	s.read(r, func(c *requestState) {
+		s.candidates(c)
+		old, _ = s.timestamp(c)
+	})
+	if old == "" && ts.in.isOfBody() {
+		return false
+	}
+	field.set(r, *ts.in, formatTimeLike(old, now, ts.unit))
+	return true
+}
+
+// formatTimeLike is like formatTime, but keeps the notation of the time that it replaces.
+func formatTimeLike(old string, t time.Time, unit string) string {
+	if unit == "s-or-ms" && len(old) >= 13 {
+		unit = "ms"
+	}
+	if unit == "date" {
+		for _, layout := range []string{
+			time.RFC1123Z, "Mon, 02 Jan 2006 15:04:05 GMT", "2006-01-02T15:04:05.000Z",
+			"2006-01-02T15:04:05.000000Z", "2006-01-02T15:04:05.000000000Z", "2006-01-02T15:04:05", "20060102150405",
+		} {
+			if was, err := time.Parse(layout, old); err == nil && len(was.Format(layout)) == len(old) {
+				return t.UTC().Format(layout)
+			}
+		}
+	}
+	return formatTime(t, unit)
+}
+
+// signatureField is what the signature's place contains besides the signatures, such as a timestamp.
+type signatureField struct {
+	pairs []pair
+	list  []string
+	name  string // of the pairs that are signatures
+}
+
+// versionedPair matches the names of signatures in other versions of a scheme, which cover the old time.
+var versionedPair = regexp.MustCompile(`^v\d`)
+
+func (s *resigner) readField(r *resign.Request) *signatureField {
+	sig := &s.v.spec.signature
+	f := &signatureField{name: sig.pairName(s.v.build), list: make([]string, sig.list.from)}
+	s.read(r, func(c *requestState) {
+		c.list = nil
+		s.candidates(c)
+		copy(f.list, c.list)
+		f.pairs = slices.Clone(c.pairs)
+	})
+	if f.name == anyPair {
+		f.name, f.pairs = append(f.pairs, pair{name: "1"})[0].name, nil
+	}
+	f.pairs = slices.DeleteFunc(f.pairs, func(p pair) bool { return p.name == f.name || versionedPair.MatchString(p.name) })
+	for _, p := range s.v.spec.signedPlaces() {
+		if p.kind == ofHeaders && f.pair(p.name) < 0 {
+			f.pairs = append(f.pairs, pair{p.name, "content-type"})
+		}
+	}
+	return f
+}
+
+func (f *signatureField) pair(name string) int {
+	return slices.IndexFunc(f.pairs, func(p pair) bool { return p.name == name })
+}
+
+// set writes a text to a place, which may be within the field.
+func (f *signatureField) set(r *resign.Request, p place, text string) {
+	switch {
+	case p.kind == inItem && p.index < len(f.list):
+		f.list[p.index] = text
+	case p.kind != inPair:
+		p.set(r, text)
+	case f.pair(p.name) >= 0:
+		f.pairs[f.pair(p.name)].value = text
+	default:
+		f.pairs = slices.Insert(f.pairs, 0, pair{p.name, text})
+	}
+}
+
+// text returns the content of the signature's place.
+func (f *signatureField) text(sig *signatureSpec, signatures []string) string {
+	items, between, before := slices.Clone(f.list), sig.list.between, sig.prefix
+	if sig.pairs.name != "" {
+		items, between, before = nil, sig.pairs.between, f.name+sig.pairs.within+sig.prefix
+		for _, p := range f.pairs {
+			items = append(items, p.name+sig.pairs.within+p.value)
+		}
+	}
+	for _, signature := range signatures {
+		items = append(items, before+signature)
+	}
+	return strings.Join(items, between)
+}
