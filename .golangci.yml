@@ -73,6 +73,7 @@ linters:
             - $gostd
             - github.com/inboxd/inboxd/inbox$
             - github.com/inboxd/inboxd/internal/document$
+            - github.com/inboxd/inboxd/internal/resign$
             - github.com/inboxd/inboxd/providers # the packages below it
             - github.com/goccy/go-yaml
             - golang.org/x/text
@@ -127,6 +128,7 @@ linters:
           list-mode: lax
           files:
             - "${base-path}/internal/**"
+            - "!${base-path}/internal/asprovider/**" # a feature; it knows messages and handlers
             - "!${base-path}/internal/gapcheck/**" # a part like those above; it is internal because no program needs it
             - "!${base-path}/internal/eventstest/**" # signs its webhooks with the sheets
           allow:

@@ -934,6 +934,27 @@ paths:
       responses:
         "200": {description: The timeline., content: {application/json: {schema: {$ref: "#/components/schemas/Timeline"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /messages/{id}/as-provider:
+    parameters:
+      - {$ref: "#/components/parameters/MessageNumber"}
+    post:
+      operationId: SignAsProvider
+      x-role: admin
+      x-scoped: true
+      tags: [messages]
+      summary: Get the request that the message's provider would send now
+      description: |
+        Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+        source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ProviderTarget"}}}
+      responses:
+        "200":
+          description: The request.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ProviderRequest"}}}
+        default: {$ref: "#/components/responses/Problem"}
+
   /messages/{id}/replay:
     parameters:
       - {$ref: "#/components/parameters/MessageNumber"}
@@ -2126,6 +2147,11 @@ components:
           description: The URL of the message queue that the source reads. Empty if the source accepts HTTP requests.
         credentials: {$ref: "#/components/schemas/ShownCredentials"}
         settings: {type: object, additionalProperties: true, x-go-type: json.RawMessage}
+        signature_lifetime:
+          type: string
+          description: |
+            About how long the provider's signature is valid. An app that verifies it refuses later attempts, unless
+            its handler has `as_provider`. Absent if the signature doesn't expire, or if inboxd can't replace it.
         secret_count:
           type: integer
           description: The number of secrets that the source has. Their values are never shown.
@@ -2401,6 +2427,9 @@ components:
           type: array
           items: {type: string}
           description: Ways in which messages can be forged or missed, and how to prevent that.
+        as_provider:
+          type: string
+          description: What a handler with `as_provider` gets, and whether the provider's own signature expires.
         replaced_by:
           type: string
           description: |
@@ -3309,6 +3338,14 @@ components:
         message_types: {type: array, items: {type: string}}
         expression: {type: string, description: "An additional filter on messages, in CEL."}
         transform: {type: string, description: "The CEL expression that builds the body that the handler receives."}
+        as_provider: {type: boolean, description: Present if each attempt is the request that the provider would send.}
+        signed_url: {type: string, description: The URL that the handler expects in the provider's signature.}
+        warnings:
+          type: array
+          items: {type: string}
+          description: |
+            The sources for which `as_provider` can't make a new signature. For a new handler, the advice to set
+            `as_provider` if a source's signature expires. Lists of handlers omit this field.
         secret_count:
           type: integer
           description: The number of secrets that sign the handler's deliveries. Their values are never shown.
@@ -3424,6 +3461,11 @@ components:
           maxLength: 2048
           description: Where the client forwards the requests. inboxd only shows this text to operators.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,message_type"}
+        as_provider:
+          type: boolean
+          description: |
+            True if the client will get each request from `POST /messages/{id}/as-provider`. It needs the role admin,
+            and is refused for a source whose provider sends the secret itself.
     Listener:
       type: object
       required: [name, owner, sources, message_types, to, connected, created_at, polled_at, expires_at]
@@ -3452,6 +3494,10 @@ components:
           type: boolean
           description: |
             Whether messages include the provider's signature and other secret headers. They need the role admin.
+        warnings:
+          type: array
+          items: {type: string}
+          description: With `as_provider`, the sources for which inboxd can't make a new signature.
     ListenerPoll:
       type: object
       examples: [{cursor: eyJ2Ijp7InMiOiI3NTE6NzUxOiJ9fQ, max: 100, wait: 5s}]
@@ -3491,6 +3537,39 @@ components:
         received_at: {type: string, format: date-time}
         headers: {type: array, items: {$ref: "#/components/schemas/PulledHeader"}}
         body_base64: {type: string, format: byte, x-go-name: Body, description: "The exact body, in base64."}
+    ProviderTarget:
+      type: object
+      examples: [{url: "http://localhost:3000/hooks"}]
+      required: [url]
+      additionalProperties: false
+      properties:
+        url:
+          type: string
+          maxLength: 2048
+          description: Where the request will be sent. inboxd doesn't connect to it.
+          x-oapi-codegen-extra-tags: {validate: "required,max=2048"}
+        signed_url:
+          type: string
+          maxLength: 2048
+          description: The URL that the app expects in the signature, without a query. By default it is `url`.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048"}
+        retry:
+          type: integer
+          minimum: 0
+          description: The number of failed attempts. During a rotation it selects the secret. By default 0.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=0"}
+    ProviderRequest:
+      type: object
+      required: [url, headers, body_base64]
+      properties:
+        url: {type: string, description: The URL with the provider's query.}
+        headers:
+          type: array
+          description: |
+            The headers. They have `webhook-timestamp` and `webhook-signature` only if these are the provider's own.
+          items: {$ref: "#/components/schemas/PulledHeader"}
+        body_base64: {type: string, format: byte, x-go-name: Body, description: "The exact body, in base64."}
+        unsigned: {type: string, description: Why inboxd didn't sign the request. Absent if there is no need or it did.}
     PulledHeader:
       type: object
       required: [name, value]
@@ -3703,9 +3782,9 @@ components:
           maxLength: 1000
           description: |
             An additional filter on messages, in CEL, such as `body.amount >= 10000`. The expression can use `source`,
-            `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers` and the JSON in `body`. Headers that the
-            API shows as `***` are not available. If the expression fails on a message, the handler doesn't receive
-            that message, and the message's timeline shows the error.
+            `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers`, `query`, the body as `body` (JSON),
+            `form` or `xml`, and the unwrapped `event`. Headers that the API shows as `***` are not available. If the
+            expression fails on a message, the handler doesn't receive that message, and its timeline shows the error.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=1000"}
         transform:
           type: string
@@ -3715,6 +3794,19 @@ components:
             has the variables of `expression`. If it fails on a message, the delivery is parked. By default the handler
             receives the message's own body.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=4000"}
+        as_provider:
+          type: boolean
+          description: |
+            If true, each attempt is the request that the message's provider would send at that moment: it has the
+            provider's query, and a new signature that is made with the source's secret. It needs an http or https
+            `url`. It is refused with `transform`, and for a source whose provider sends the secret itself.
+        signed_url:
+          type: string
+          maxLength: 2048
+          description: |
+            With `as_provider`, the URL that the handler expects in the signature of a provider that signs its URL. It
+            has no query. By default it is `url`.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,message_type"}
         format:
           type: string
           maxLength: 63
@@ -3890,6 +3982,14 @@ components:
             A CEL expression that builds the JSON body. An empty string removes it. The change also applies to the
             later attempts of existing deliveries.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=4000"}
+        as_provider:
+          type: boolean
+          description: The change also applies to the later attempts of existing deliveries. False removes `signed_url`.
+        signed_url:
+          type: string
+          maxLength: 2048
+          description: An empty string removes it.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,message_type"}
         format:
           type: string
           maxLength: 63
@@ -5735,6 +5835,9 @@ components:
         response_body:
           type: string
           description: The first KB of the handler's response. Bytes that are not valid UTF-8 are replaced.
+        note:
+          type: string
+          description: For a handler with `as_provider`, whether the ping had the provider's signature.
     Reason:
       type: object
       examples: [{reason: the handler is fixed}]

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/shell"
 )
 
@@ -127,7 +129,10 @@ func (s *server) GetDeliveryRequest(
 	if err != nil {
 		return nil, err
 	}
-	m.Headers = m.Headers.Shown(signature)
+	asProvider := handlers[i].AsProvider && s.cfg.AsProvider != nil && isAdmin(ctx)
+	if !asProvider {
+		m.Headers = m.Headers.Shown(signature)
+	}
 	out, err := s.outgoing(ctx, handlers[i], &m.Message)
 	if err != nil {
 		return nil, err
@@ -144,6 +149,17 @@ func (s *server) GetDeliveryRequest(
 			to += u.EscapedPath()
 		}
 	}
+	body := out.Body
+	if asProvider {
+		var signed *asprovider.Request
+		to, signed, err = s.providerRequest("to", to, out, asprovider.Attempt{
+			SignedURL: handlers[i].SignedURL, Header: withoutOwnSignature(header),
+		})
+		if err != nil {
+			return nil, err
+		}
+		body = signed.Body
+	}
 	answer := GetDeliveryRequest200JSONResponse{URL: to, Headers: []Header{}}
 	var sent []Header // the exact bytes, even if they aren't valid UTF-8
 	for _, name := range slices.Sorted(maps.Keys(header)) {
@@ -152,9 +168,9 @@ func (s *server) GetDeliveryRequest(
 			answer.Headers = append(answer.Headers, Header{Name: name, Value: strings.ToValidUTF8(value, "\uFFFD")})
 		}
 	}
-	if len(out.Body) > maxInlineBody && !handlers[i].BuildsBody() { // only the message's own body can be downloaded
+	if len(body) > maxInlineBody && bytes.Equal(body, m.Body) { // only the message's own body can be downloaded
 		answer.BodyFile = new(bodyFile(m))
 	}
-	answer.Curl = curlCommand(to, sent, out.Body, or(answer.BodyFile, ""))
+	answer.Curl = curlCommand(to, sent, body, or(answer.BodyFile, ""))
 	return answer, nil
 }

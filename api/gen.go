@@ -1399,6 +1399,9 @@ type CreatedListener struct {
 
 	// SecretHeaders Whether messages include the provider's signature and other secret headers. They need the role admin.
 	SecretHeaders bool `json:"secret_headers"`
+
+	// Warnings With `as_provider`, the sources for which inboxd can't make a new signature.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // CreatedToken defines model for CreatedToken.
@@ -1932,6 +1935,8 @@ type GapsList struct {
 
 // HandlerView defines model for Handler.
 type HandlerView struct {
+	// AsProvider Present if each attempt is the request that the provider would send.
+	AsProvider    *bool   `json:"as_provider,omitempty"`
 	BackoffBase   string  `json:"backoff_base"`
 	BackoffCap    string  `json:"backoff_cap"`
 	BackoffFactor float64 `json:"backoff_factor"`
@@ -1988,16 +1993,23 @@ type HandlerView struct {
 
 	// SecretError Why the instance that served this request can't use the handler's secrets or credentials. Until this is
 	// fixed, nothing is sent to the handler.
-	SecretError *string  `json:"secret_error,omitempty"`
-	Sources     []string `json:"sources"`
-	Timeout     string   `json:"timeout"`
+	SecretError *string `json:"secret_error,omitempty"`
+
+	// SignedURL The URL that the handler expects in the provider's signature.
+	SignedURL *string  `json:"signed_url,omitempty"`
+	Sources   []string `json:"sources"`
+	Timeout   string   `json:"timeout"`
 
 	// Transform The CEL expression that builds the body that the handler receives.
 	Transform *string   `json:"transform,omitempty"`
 	UpdatedAt time.Time `json:"updated_at"`
 
 	// URL Empty for a pull handler.
-	URL        string            `json:"url"`
+	URL string `json:"url"`
+
+	// Warnings The sources for which `as_provider` can't make a new signature. For a new handler, the advice to set
+	// `as_provider` if a source's signature expires. Lists of handlers omit this field.
+	Warnings   []string          `json:"warnings,omitempty"`
 	WhenParked HandlerWhenParked `json:"when_parked"`
 }
 
@@ -2012,6 +2024,8 @@ type HandlerWhenParked string
 
 // HandlerChange Examples: {"concurrency":20,"timeout":"10s"}
 type HandlerChange struct {
+	// AsProvider The change also applies to the later attempts of existing deliveries. False removes `signed_url`.
+	AsProvider      *bool    `json:"as_provider,omitempty"`
 	BackoffBase     *string  `json:"backoff_base,omitempty" validate:"omitnil,duration=1ms 24h"`
 	BackoffCap      *string  `json:"backoff_cap,omitempty" validate:"omitnil,duration=1ms 168h"`
 	BackoffFactor   *float64 `json:"backoff_factor,omitempty" validate:"omitnil,min=1,max=10"`
@@ -2045,6 +2059,9 @@ type HandlerChange struct {
 	// Pull True makes it a pull handler and removes its URL. Setting `url` makes inboxd send again.
 	Pull      *bool    `json:"pull,omitempty"`
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
+
+	// SignedURL An empty string removes it.
+	SignedURL *string  `json:"signed_url,omitempty" validate:"omitnil,max=2048,message_type"`
 	Sources   []string `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
 	Timeout   *string  `json:"timeout,omitempty" validate:"omitnil,duration=1s 10m"`
 
@@ -2670,6 +2687,11 @@ type NewGapCheck struct {
 
 // NewHandler Examples: {"message_types":["payment_intent.*"],"name":"books","sources":["shop"],"url":"https://books.example/events"}
 type NewHandler struct {
+	// AsProvider If true, each attempt is the request that the message's provider would send at that moment: it has the
+	// provider's query, and a new signature that is made with the source's secret. It needs an http or https
+	// `url`. It is refused with `transform`, and for a source whose provider sends the secret itself.
+	AsProvider *bool `json:"as_provider,omitempty"`
+
 	// BackoffBase The delay after the first failure, from 1ms to 24h. By default 5s.
 	BackoffBase *string `json:"backoff_base,omitempty" validate:"omitnil,duration=1ms 24h"`
 
@@ -2714,9 +2736,9 @@ type NewHandler struct {
 	DefaultContentType *string `json:"default_content_type,omitempty" validate:"omitnil,max=255,content_type"`
 
 	// Expression An additional filter on messages, in CEL, such as `body.amount >= 10000`. The expression can use `source`,
-	// `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers` and the JSON in `body`. Headers that the
-	// API shows as `***` are not available. If the expression fails on a message, the handler doesn't receive
-	// that message, and the message's timeline shows the error.
+	// `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers`, `query`, the body as `body` (JSON),
+	// `form` or `xml`, and the unwrapped `event`. Headers that the API shows as `***` are not available. If the
+	// expression fails on a message, the handler doesn't receive that message, and its timeline shows the error.
 	Expression *string `json:"expression,omitempty" validate:"omitnil,max=1000"`
 
 	// Format Makes it an alert handler, which sends inboxd's notices in a service's format: `slack`, `teams`, `discord`
@@ -2767,6 +2789,10 @@ type NewHandler struct {
 	// Secrets The secrets that sign its requests: `whsec_` and a key in base64, or env:NAME or file:/path. If omitted,
 	// one is generated.
 	Secrets []string `json:"secrets,omitempty" validate:"omitnil,min=1,max=20,dive,max=16384"`
+
+	// SignedURL With `as_provider`, the URL that the handler expects in the signature of a provider that signs its URL. It
+	// has no query. By default it is `url`.
+	SignedURL *string `json:"signed_url,omitempty" validate:"omitnil,max=2048,message_type"`
 
 	// Sources The names of the sources that the handler subscribes to. `*` matches every registered source. The built-in
 	// source `inboxd` carries inboxd's own notices, for example when a delivery is parked. A notice is JSON with
@@ -2849,6 +2875,10 @@ type NewJobAction string
 
 // NewListener Examples: {"name":"anns-laptop","sources":["shop"],"to":"http://localhost:3000/hooks"}
 type NewListener struct {
+	// AsProvider True if the client will get each request from `POST /messages/{id}/as-provider`. It needs the role admin,
+	// and is refused for a source whose provider sends the secret itself.
+	AsProvider *bool `json:"as_provider,omitempty"`
+
 	// MessageTypes Message types or globs, as for a handler. The default is `*`.
 	MessageTypes []string `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
 	Name         string   `json:"name" validate:"required,name"`
@@ -3275,6 +3305,9 @@ type Ping struct {
 	Duration string `json:"duration"`
 	Error    string `json:"error"`
 
+	// Note For a handler with `as_provider`, whether the ping had the provider's signature.
+	Note *string `json:"note,omitempty"`
+
 	// OK True if the handler responded with 2xx.
 	OK bool `json:"ok"`
 
@@ -3422,11 +3455,41 @@ type ProviderList struct {
 	URLPrefix *string `json:"url_prefix,omitempty"`
 }
 
+// ProviderRequest defines model for ProviderRequest.
+type ProviderRequest struct {
+	// Body The exact body, in base64.
+	Body []byte `json:"body_base64"`
+
+	// Headers The headers. They have `webhook-timestamp` and `webhook-signature` only if these are the provider's own.
+	Headers []PulledHeader `json:"headers"`
+
+	// Unsigned Why inboxd didn't sign the request. Absent if there is no need or it did.
+	Unsigned *string `json:"unsigned,omitempty"`
+
+	// URL The URL with the provider's query.
+	URL string `json:"url"`
+}
+
+// ProviderTarget Examples: {"url":"http://localhost:3000/hooks"}
+type ProviderTarget struct {
+	// Retry The number of failed attempts. During a rotation it selects the secret. By default 0.
+	Retry *int `json:"retry,omitempty" validate:"omitnil,min=0"`
+
+	// SignedURL The URL that the app expects in the signature, without a query. By default it is `url`.
+	SignedURL *string `json:"signed_url,omitempty" validate:"omitnil,max=2048"`
+
+	// URL Where the request will be sent. inboxd doesn't connect to it.
+	URL string `json:"url" validate:"required,max=2048"`
+}
+
 // ProviderVariant One of the ways in which a vendor signs its webhooks. The fields for ids and keys are templates that locate the
 // value in a request, in the syntax of sheets.
 type ProviderVariant struct {
 	// Answer The status and body of the response to a request that was stored.
 	Answer string `json:"answer"`
+
+	// AsProvider What a handler with `as_provider` gets, and whether the provider's own signature expires.
+	AsProvider *string `json:"as_provider,omitempty"`
 
 	// BizKey The business key that the sheet suggests.
 	BizKey *string `json:"biz_key,omitempty"`
@@ -4007,6 +4070,10 @@ type Source struct {
 	// verification.
 	SecretWarning *string         `json:"secret_warning,omitempty"`
 	Settings      json.RawMessage `json:"settings"`
+
+	// SignatureLifetime About how long the provider's signature is valid. An app that verifies it refuses later attempts, unless
+	// its handler has `as_provider`. Absent if the signature doesn't expire, or if inboxd can't replace it.
+	SignatureLifetime *string `json:"signature_lifetime,omitempty"`
 
 	// SilentAfter The source is reported as silent if it accepts no request for this long. 0s disables the check.
 	SilentAfter string    `json:"silent_after"`
@@ -4969,6 +5036,9 @@ type CreateListenerJSONRequestBody = NewListener
 // PullMessagesJSONRequestBody defines body for PullMessages for application/json ContentType.
 type PullMessagesJSONRequestBody = ListenerPoll
 
+// SignAsProviderJSONRequestBody defines body for SignAsProvider for application/json ContentType.
+type SignAsProviderJSONRequestBody = ProviderTarget
+
 // EraseMessageJSONRequestBody defines body for EraseMessage for application/json ContentType.
 type EraseMessageJSONRequestBody = Erase
 
@@ -5145,6 +5215,9 @@ type ServerInterface interface {
 	// GetMessage Get a message with its headers, body and deliveries
 	// (GET /messages/{id})
 	GetMessage(w http.ResponseWriter, r *http.Request, id MessageNumber)
+	// SignAsProvider Get the request that the message's provider would send now
+	// (POST /messages/{id}/as-provider)
+	SignAsProvider(w http.ResponseWriter, r *http.Request, id MessageNumber)
 	// GetMessageBody Download a message's body, exactly as it was received
 	// (GET /messages/{id}/body)
 	GetMessageBody(w http.ResponseWriter, r *http.Request, id MessageNumber)
@@ -5544,6 +5617,12 @@ func (_ Unimplemented) ListMessages(w http.ResponseWriter, r *http.Request, para
 // GetMessage Get a message with its headers, body and deliveries
 // (GET /messages/{id})
 func (_ Unimplemented) GetMessage(w http.ResponseWriter, r *http.Request, id MessageNumber) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// SignAsProvider Get the request that the message's provider would send now
+// (POST /messages/{id}/as-provider)
+func (_ Unimplemented) SignAsProvider(w http.ResponseWriter, r *http.Request, id MessageNumber) {
 	w.WriteHeader(http.StatusNotImplemented)
 }
 
@@ -7601,6 +7680,32 @@ func (siw *ServerInterfaceWrapper) GetMessage(w http.ResponseWriter, r *http.Req
 	handler.ServeHTTP(w, r)
 }
 
+// SignAsProvider operation middleware
+func (siw *ServerInterfaceWrapper) SignAsProvider(w http.ResponseWriter, r *http.Request) {
+
+	var err error
+	_ = err
+
+	// ------------- Path parameter "id" -------------
+	var id MessageNumber
+
+	err = runtime.BindStyledParameterWithOptions("simple", "id", chi.URLParam(r, "id"), &id, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationPath, Explode: false, Required: true, Type: "string", Format: "", ValueIsUnescaped: r.URL.RawPath == ""})
+	if err != nil {
+		siw.ErrorHandlerFunc(w, r, &InvalidParamFormatError{ParamName: "id", Err: err})
+		return
+	}
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.SignAsProvider(w, r, id)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
 // GetMessageBody operation middleware
 func (siw *ServerInterfaceWrapper) GetMessageBody(w http.ResponseWriter, r *http.Request) {
 
@@ -9360,6 +9465,9 @@ func HandlerWithOptions(si ServerInterface, options ChiServerOptions) http.Handl
 	})
 	r.Group(func(r chi.Router) {
 		r.Get(options.BaseURL+"/messages/{id}/timeline", wrapper.GetTimeline)
+	})
+	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/messages/{id}/as-provider", wrapper.SignAsProvider)
 	})
 	r.Group(func(r chi.Router) {
 		r.Post(options.BaseURL+"/messages/{id}/replay", wrapper.ReplayMessage)
@@ -11530,6 +11638,53 @@ type GetMessagedefaultApplicationProblemPlusJSONResponse struct {
 }
 
 func (response GetMessagedefaultApplicationProblemPlusJSONResponse) VisitGetMessageResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type SignAsProviderRequestObject struct {
+	ID   MessageNumber `json:"id"`
+	Body *SignAsProviderJSONRequestBody
+}
+
+type SignAsProviderResponseObject interface {
+	VisitSignAsProviderResponse(w http.ResponseWriter) error
+}
+
+type SignAsProvider200JSONResponse ProviderRequest
+
+func (response SignAsProvider200JSONResponse) VisitSignAsProviderResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type SignAsProviderdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response SignAsProviderdefaultApplicationProblemPlusJSONResponse) VisitSignAsProviderResponse(w http.ResponseWriter) error {
 
 	var buf bytes.Buffer
 	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
@@ -13732,6 +13887,9 @@ type StrictServerInterface interface {
 	// GetMessage Get a message with its headers, body and deliveries
 	// (GET /messages/{id})
 	GetMessage(ctx context.Context, request GetMessageRequestObject) (GetMessageResponseObject, error)
+	// SignAsProvider Get the request that the message's provider would send now
+	// (POST /messages/{id}/as-provider)
+	SignAsProvider(ctx context.Context, request SignAsProviderRequestObject) (SignAsProviderResponseObject, error)
 	// GetMessageBody Download a message's body, exactly as it was received
 	// (GET /messages/{id}/body)
 	GetMessageBody(ctx context.Context, request GetMessageBodyRequestObject) (GetMessageBodyResponseObject, error)
@@ -15175,6 +15333,39 @@ func (sh *strictHandler) GetMessage(w http.ResponseWriter, r *http.Request, id M
 		sh.options.ResponseErrorHandlerFunc(w, r, err)
 	} else if validResponse, ok := response.(GetMessageResponseObject); ok {
 		if err := validResponse.VisitGetMessageResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// SignAsProvider operation middleware
+func (sh *strictHandler) SignAsProvider(w http.ResponseWriter, r *http.Request, id MessageNumber) {
+	var request SignAsProviderRequestObject
+
+	request.ID = id
+
+	var body SignAsProviderJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.SignAsProvider(ctx, request.(SignAsProviderRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "SignAsProvider")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(SignAsProviderResponseObject); ok {
+		if err := validResponse.VisitSignAsProviderResponse(w); err != nil {
 			sh.options.ResponseErrorHandlerFunc(w, r, err)
 		}
 	} else if response != nil {

@@ -71,6 +71,13 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	if err := s.checkTransform(h.Transform); err != nil {
 		return nil, err
 	}
+	sources, err := s.sourcesFor(ctx, h.AsProvider)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkAsProvider(h, sources); err != nil {
+		return nil, err
+	}
 	if err := checkBackoff(h); err != nil {
 		return nil, err
 	}
@@ -92,7 +99,7 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 		return nil, orNameTaken(err, "handler", in.Name)
 	}
 	s.reload(ctx)
-	return CreateHandler201JSONResponse{Handler: s.handlersWithHealth(ctx, h)[0], Secret: secret}, nil
+	return CreateHandler201JSONResponse{Handler: s.showOneHandler(ctx, h, true), Secret: secret}, nil
 }
 
 // GetHandler handles GET /handlers/{name}.
@@ -101,7 +108,7 @@ func (s *server) GetHandler(ctx context.Context, request GetHandlerRequestObject
 	if err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
 	}
-	return GetHandler200JSONResponse(s.handlersWithHealth(ctx, h)[0]), nil
+	return GetHandler200JSONResponse(s.showOneHandler(ctx, h, false)), nil
 }
 
 // ChangeHandler handles PATCH /handlers/{name}.
@@ -125,6 +132,11 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		}
 	}
 	if err := s.checkChangedTarget(ctx, request.Name, in); err != nil {
+		return nil, err
+	}
+	// A source that was added or changed later doesn't keep the handler's other settings from being changed.
+	sources, err := s.sourcesFor(ctx, or(in.AsProvider, false) || in.Sources != nil)
+	if err != nil {
 		return nil, err
 	}
 	h, err := s.cfg.Store.ChangeHandler(ctx, actor(ctx), request.Name, func(h *inbox.Handler) error {
@@ -154,6 +166,12 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		if err := checkFormat(h); err != nil {
 			return err
 		}
+		if !h.AsProvider && in.SignedURL == nil {
+			h.SignedURL = ""
+		}
+		if err := s.checkAsProvider(h, sources); err != nil {
+			return err
+		}
 		if in.Credentials != nil && !h.Credentials.Empty() || in.URL != nil && inbox.IsQueueURL(h.URL) ||
 			h.Format != "" && (in.URL != nil || in.Format != nil) {
 			if err := s.checkHandler(h); err != nil {
@@ -166,7 +184,7 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		return nil, orNotFound(err, "handler", request.Name)
 	}
 	s.reload(ctx)
-	return ChangeHandler200JSONResponse(s.handlersWithHealth(ctx, h)[0]), nil
+	return ChangeHandler200JSONResponse(s.showOneHandler(ctx, h, false)), nil
 }
 
 // DeleteHandler handles DELETE /handlers/{name}.
@@ -218,8 +236,13 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 	}
 	h.Timeout = min(h.Timeout, pingTimeout)
 	r := s.cfg.Ping(ctx, h)
+	var note *string
+	if h.AsProvider && s.cfg.AsProvider != nil {
+		note = new(s.cfg.AsProvider.DescribePing(h))
+	}
 	return PingHandler200JSONResponse{
-		OK: r.Verdict == inbox.VerdictDone, ResponseStatus: some(r.ResponseStatus), Duration: r.Duration.String(),
+		Note: note,
+		OK:   r.Verdict == inbox.VerdictDone, ResponseStatus: some(r.ResponseStatus), Duration: r.Duration.String(),
 		Class: string(r.Class), Error: r.Error, ResponseBody: strings.ToValidUTF8(string(r.ResponseBody), "\uFFFD"),
 	}, nil
 }

@@ -84,6 +84,15 @@ func (s *server) CreateListener(
 			return nil, err
 		}
 	}
+	var (
+		warnings []string
+		err      error
+	)
+	if or(in.AsProvider, false) {
+		if warnings, err = s.checkListenerAsProvider(ctx, l); err != nil {
+			return nil, err
+		}
+	}
 	since := or(in.Since, Time{}).Time
 	position, err := s.cfg.Store.TailFrom(ctx, since)
 	if err != nil {
@@ -94,7 +103,7 @@ func (s *server) CreateListener(
 	}
 	return CreateListener201JSONResponse{
 		Listener: showListener(l), Cursor: *encodeCursor(listenerList, nil, position),
-		SecretHeaders: isAdmin(ctx),
+		SecretHeaders: isAdmin(ctx), Warnings: warnings,
 	}, nil
 }
 

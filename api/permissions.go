@@ -88,6 +88,7 @@ var permissions = map[string]permission{
 	"GetTimeline":    {role: inbox.RoleRead, scoped: true},
 	"LookUp":         {role: inbox.RoleRead, scoped: true},
 	"ReplayMessage":  {role: inbox.RoleOperate, scoped: true},
+	"SignAsProvider": {role: inbox.RoleAdmin, scoped: true, readOnly: true},
 
 	"ListParkedCauses": {role: inbox.RoleRead, scoped: true},
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -83,6 +84,8 @@ type Config struct {
 	Gaps *GapConfig
 	// Transforms supports handlers with a transform. If it is nil, transforms are refused.
 	Transforms *TransformConfig
+	// AsProvider supports handlers and listeners with as_provider. If it is nil, that setting is refused.
+	AsProvider *asprovider.Builder
 }
 
 // Checker validates sources and handlers. Its errors are shown to operators, so they must not contain secrets.

@@ -356,6 +356,7 @@ func (s *server) showSource(source *inbox.Source) Source {
 	shown := showSource(source)
 	shown.SecretWarning = joinWarnings(s.secretWarnings(source))
 	shown.Credentials = s.showCredentials(&inbox.Handler{Credentials: source.Credentials})
+	shown.SignatureLifetime = s.signatureLifetime(source)
 	if s.cfg.Catalog != nil {
 		shown.Warnings = s.cfg.Catalog.Warnings(source)
 	}

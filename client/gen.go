@@ -1399,6 +1399,9 @@ type CreatedListener struct {
 
 	// SecretHeaders Whether messages include the provider's signature and other secret headers. They need the role admin.
 	SecretHeaders bool `json:"secret_headers"`
+
+	// Warnings With `as_provider`, the sources for which inboxd can't make a new signature.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // CreatedToken defines model for CreatedToken.
@@ -1932,6 +1935,8 @@ type GapsList struct {
 
 // HandlerView defines model for Handler.
 type HandlerView struct {
+	// AsProvider Present if each attempt is the request that the provider would send.
+	AsProvider    *bool   `json:"as_provider,omitempty"`
 	BackoffBase   string  `json:"backoff_base"`
 	BackoffCap    string  `json:"backoff_cap"`
 	BackoffFactor float64 `json:"backoff_factor"`
@@ -1988,16 +1993,23 @@ type HandlerView struct {
 
 	// SecretError Why the instance that served this request can't use the handler's secrets or credentials. Until this is
 	// fixed, nothing is sent to the handler.
-	SecretError *string  `json:"secret_error,omitempty"`
-	Sources     []string `json:"sources"`
-	Timeout     string   `json:"timeout"`
+	SecretError *string `json:"secret_error,omitempty"`
+
+	// SignedURL The URL that the handler expects in the provider's signature.
+	SignedURL *string  `json:"signed_url,omitempty"`
+	Sources   []string `json:"sources"`
+	Timeout   string   `json:"timeout"`
 
 	// Transform The CEL expression that builds the body that the handler receives.
 	Transform *string   `json:"transform,omitempty"`
 	UpdatedAt time.Time `json:"updated_at"`
 
 	// URL Empty for a pull handler.
-	URL        string            `json:"url"`
+	URL string `json:"url"`
+
+	// Warnings The sources for which `as_provider` can't make a new signature. For a new handler, the advice to set
+	// `as_provider` if a source's signature expires. Lists of handlers omit this field.
+	Warnings   []string          `json:"warnings,omitempty"`
 	WhenParked HandlerWhenParked `json:"when_parked"`
 }
 
@@ -2012,6 +2024,8 @@ type HandlerWhenParked string
 
 // HandlerChange Examples: {"concurrency":20,"timeout":"10s"}
 type HandlerChange struct {
+	// AsProvider The change also applies to the later attempts of existing deliveries. False removes `signed_url`.
+	AsProvider      *bool    `json:"as_provider,omitempty"`
 	BackoffBase     *string  `json:"backoff_base,omitempty" validate:"omitnil,duration=1ms 24h"`
 	BackoffCap      *string  `json:"backoff_cap,omitempty" validate:"omitnil,duration=1ms 168h"`
 	BackoffFactor   *float64 `json:"backoff_factor,omitempty" validate:"omitnil,min=1,max=10"`
@@ -2045,6 +2059,9 @@ type HandlerChange struct {
 	// Pull True makes it a pull handler and removes its URL. Setting `url` makes inboxd send again.
 	Pull      *bool    `json:"pull,omitempty"`
 	RateLimit *float64 `json:"rate_limit,omitempty" validate:"omitnil,min=0,max=100000"`
+
+	// SignedURL An empty string removes it.
+	SignedURL *string  `json:"signed_url,omitempty" validate:"omitnil,max=2048,message_type"`
 	Sources   []string `json:"sources,omitempty" validate:"omitnil,min=1,max=100,dive,required,max=63"`
 	Timeout   *string  `json:"timeout,omitempty" validate:"omitnil,duration=1s 10m"`
 
@@ -2670,6 +2687,11 @@ type NewGapCheck struct {
 
 // NewHandler Examples: {"message_types":["payment_intent.*"],"name":"books","sources":["shop"],"url":"https://books.example/events"}
 type NewHandler struct {
+	// AsProvider If true, each attempt is the request that the message's provider would send at that moment: it has the
+	// provider's query, and a new signature that is made with the source's secret. It needs an http or https
+	// `url`. It is refused with `transform`, and for a source whose provider sends the secret itself.
+	AsProvider *bool `json:"as_provider,omitempty"`
+
 	// BackoffBase The delay after the first failure, from 1ms to 24h. By default 5s.
 	BackoffBase *string `json:"backoff_base,omitempty" validate:"omitnil,duration=1ms 24h"`
 
@@ -2714,9 +2736,9 @@ type NewHandler struct {
 	DefaultContentType *string `json:"default_content_type,omitempty" validate:"omitnil,max=255,content_type"`
 
 	// Expression An additional filter on messages, in CEL, such as `body.amount >= 10000`. The expression can use `source`,
-	// `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers` and the JSON in `body`. Headers that the
-	// API shows as `***` are not available. If the expression fails on a message, the handler doesn't receive
-	// that message, and the message's timeline shows the error.
+	// `message_type`, `message_id`, `biz_key`, `ordering_key`, `headers`, `query`, the body as `body` (JSON),
+	// `form` or `xml`, and the unwrapped `event`. Headers that the API shows as `***` are not available. If the
+	// expression fails on a message, the handler doesn't receive that message, and its timeline shows the error.
 	Expression *string `json:"expression,omitempty" validate:"omitnil,max=1000"`
 
 	// Format Makes it an alert handler, which sends inboxd's notices in a service's format: `slack`, `teams`, `discord`
@@ -2767,6 +2789,10 @@ type NewHandler struct {
 	// Secrets The secrets that sign its requests: `whsec_` and a key in base64, or env:NAME or file:/path. If omitted,
 	// one is generated.
 	Secrets []string `json:"secrets,omitempty" validate:"omitnil,min=1,max=20,dive,max=16384"`
+
+	// SignedURL With `as_provider`, the URL that the handler expects in the signature of a provider that signs its URL. It
+	// has no query. By default it is `url`.
+	SignedURL *string `json:"signed_url,omitempty" validate:"omitnil,max=2048,message_type"`
 
 	// Sources The names of the sources that the handler subscribes to. `*` matches every registered source. The built-in
 	// source `inboxd` carries inboxd's own notices, for example when a delivery is parked. A notice is JSON with
@@ -2849,6 +2875,10 @@ type NewJobAction string
 
 // NewListener Examples: {"name":"anns-laptop","sources":["shop"],"to":"http://localhost:3000/hooks"}
 type NewListener struct {
+	// AsProvider True if the client will get each request from `POST /messages/{id}/as-provider`. It needs the role admin,
+	// and is refused for a source whose provider sends the secret itself.
+	AsProvider *bool `json:"as_provider,omitempty"`
+
 	// MessageTypes Message types or globs, as for a handler. The default is `*`.
 	MessageTypes []string `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
 	Name         string   `json:"name" validate:"required,name"`
@@ -3275,6 +3305,9 @@ type Ping struct {
 	Duration string `json:"duration"`
 	Error    string `json:"error"`
 
+	// Note For a handler with `as_provider`, whether the ping had the provider's signature.
+	Note *string `json:"note,omitempty"`
+
 	// OK True if the handler responded with 2xx.
 	OK bool `json:"ok"`
 
@@ -3422,11 +3455,41 @@ type ProviderList struct {
 	URLPrefix *string `json:"url_prefix,omitempty"`
 }
 
+// ProviderRequest defines model for ProviderRequest.
+type ProviderRequest struct {
+	// Body The exact body, in base64.
+	Body []byte `json:"body_base64"`
+
+	// Headers The headers. They have `webhook-timestamp` and `webhook-signature` only if these are the provider's own.
+	Headers []PulledHeader `json:"headers"`
+
+	// Unsigned Why inboxd didn't sign the request. Absent if there is no need or it did.
+	Unsigned *string `json:"unsigned,omitempty"`
+
+	// URL The URL with the provider's query.
+	URL string `json:"url"`
+}
+
+// ProviderTarget Examples: {"url":"http://localhost:3000/hooks"}
+type ProviderTarget struct {
+	// Retry The number of failed attempts. During a rotation it selects the secret. By default 0.
+	Retry *int `json:"retry,omitempty" validate:"omitnil,min=0"`
+
+	// SignedURL The URL that the app expects in the signature, without a query. By default it is `url`.
+	SignedURL *string `json:"signed_url,omitempty" validate:"omitnil,max=2048"`
+
+	// URL Where the request will be sent. inboxd doesn't connect to it.
+	URL string `json:"url" validate:"required,max=2048"`
+}
+
 // ProviderVariant One of the ways in which a vendor signs its webhooks. The fields for ids and keys are templates that locate the
 // value in a request, in the syntax of sheets.
 type ProviderVariant struct {
 	// Answer The status and body of the response to a request that was stored.
 	Answer string `json:"answer"`
+
+	// AsProvider What a handler with `as_provider` gets, and whether the provider's own signature expires.
+	AsProvider *string `json:"as_provider,omitempty"`
 
 	// BizKey The business key that the sheet suggests.
 	BizKey *string `json:"biz_key,omitempty"`
@@ -4007,6 +4070,10 @@ type Source struct {
 	// verification.
 	SecretWarning *string         `json:"secret_warning,omitempty"`
 	Settings      json.RawMessage `json:"settings"`
+
+	// SignatureLifetime About how long the provider's signature is valid. An app that verifies it refuses later attempts, unless
+	// its handler has `as_provider`. Absent if the signature doesn't expire, or if inboxd can't replace it.
+	SignatureLifetime *string `json:"signature_lifetime,omitempty"`
 
 	// SilentAfter The source is reported as silent if it accepts no request for this long. 0s disables the check.
 	SilentAfter string    `json:"silent_after"`
@@ -4969,6 +5036,9 @@ type CreateListenerJSONRequestBody = NewListener
 // PullMessagesJSONRequestBody defines body for PullMessages for application/json ContentType.
 type PullMessagesJSONRequestBody = ListenerPoll
 
+// SignAsProviderJSONRequestBody defines body for SignAsProvider for application/json ContentType.
+type SignAsProviderJSONRequestBody = ProviderTarget
+
 // EraseMessageJSONRequestBody defines body for EraseMessage for application/json ContentType.
 type EraseMessageJSONRequestBody = Erase
 
@@ -5701,6 +5771,26 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /messages/{id} (the `GetMessage` operationId).
 	GetMessage(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SignAsProviderWithBody Get the request that the message's provider would send now
+	//
+	// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+	// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+	SignAsProviderWithBody(ctx context.Context, id MessageNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SignAsProvider Get the request that the message's provider would send now
+	//
+	// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+	// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+	SignAsProvider(ctx context.Context, id MessageNumber, body SignAsProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetMessageBody Download a message's body, exactly as it was received
 	//
@@ -7506,6 +7596,46 @@ func (c *Client) ListMessages(ctx context.Context, params *ListMessagesParams, r
 // Corresponds with GET /messages/{id} (the `GetMessage` operationId).
 func (c *Client) GetMessage(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetMessageRequest(c.Server, id)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SignAsProviderWithBody Get the request that the message's provider would send now
+//
+// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+func (c *Client) SignAsProviderWithBody(ctx context.Context, id MessageNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSignAsProviderRequestWithBody(c.Server, id, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SignAsProvider Get the request that the message's provider would send now
+//
+// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+func (c *Client) SignAsProvider(ctx context.Context, id MessageNumber, body SignAsProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSignAsProviderRequest(c.Server, id, body)
 	if err != nil {
 		return nil, err
 	}
@@ -11164,6 +11294,53 @@ func NewGetMessageRequest(server string, id MessageNumber) (*http.Request, error
 	return req, nil
 }
 
+// NewSignAsProviderRequest calls the generic SignAsProvider builder with application/json body
+func NewSignAsProviderRequest(server string, id MessageNumber, body SignAsProviderJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewSignAsProviderRequestWithBody(server, id, "application/json", bodyReader)
+}
+
+// NewSignAsProviderRequestWithBody constructs an http.Request for the SignAsProvider method, with any body, and a specified content type
+func NewSignAsProviderRequestWithBody(server string, id MessageNumber, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/messages/%s/as-provider", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewGetMessageBodyRequest constructs an http.Request for the GetMessageBody method
 func NewGetMessageBodyRequest(server string, id MessageNumber) (*http.Request, error) {
 	var err error
@@ -14031,6 +14208,26 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /messages/{id} (the `GetMessage` operationId).
 	GetMessageWithResponse(ctx context.Context, id MessageNumber, reqEditors ...RequestEditorFn) (*GetMessageResponse, error)
+
+	// SignAsProviderWithBodyWithResponse Get the request that the message's provider would send now
+	//
+	// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+	// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+	SignAsProviderWithBodyWithResponse(ctx context.Context, id MessageNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SignAsProviderResponse, error)
+
+	// SignAsProviderWithResponse Get the request that the message's provider would send now
+	//
+	// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+	// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+	SignAsProviderWithResponse(ctx context.Context, id MessageNumber, body SignAsProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*SignAsProviderResponse, error)
 
 	// GetMessageBodyWithResponse Download a message's body, exactly as it was received
 	//
@@ -17110,6 +17307,62 @@ func (r GetMessageResponse) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r GetMessageResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SignAsProviderResponseDefaultHeaders the declared response headers of an HTTP default response for SignAsProvider
+type SignAsProviderResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type SignAsProviderResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ProviderRequest
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *SignAsProviderResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SignAsProviderResponse) GetJSON200() *ProviderRequest {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r SignAsProviderResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r SignAsProviderResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SignAsProviderResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SignAsProviderResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SignAsProviderResponse) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -20583,6 +20836,38 @@ func (c *ClientWithResponses) GetMessageWithResponse(ctx context.Context, id Mes
 	return ParseGetMessageResponse(rsp)
 }
 
+// SignAsProviderWithBodyWithResponse Get the request that the message's provider would send now
+//
+// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+func (c *ClientWithResponses) SignAsProviderWithBodyWithResponse(ctx context.Context, id MessageNumber, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SignAsProviderResponse, error) {
+	rsp, err := c.SignAsProviderWithBody(ctx, id, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSignAsProviderResponse(rsp)
+}
+
+// SignAsProviderWithResponse Get the request that the message's provider would send now
+//
+// Returns the request that a handler with `as_provider` would get, with a new signature that is made with the
+// source's secret. Nothing is sent or stored. `inboxd listen --as-provider` calls this before each attempt.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /messages/{id}/as-provider (the `SignAsProvider` operationId).
+func (c *ClientWithResponses) SignAsProviderWithResponse(ctx context.Context, id MessageNumber, body SignAsProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*SignAsProviderResponse, error) {
+	rsp, err := c.SignAsProvider(ctx, id, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSignAsProviderResponse(rsp)
+}
+
 // GetMessageBodyWithResponse Download a message's body, exactly as it was received
 //
 // The body is always served as a download, regardless of the provider's content type, so that a browser doesn't
@@ -23874,6 +24159,59 @@ func ParseGetMessageResponse(rsp *http.Response) (*GetMessageResponse, error) {
 	switch {
 	case true:
 		var headers GetMessageResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSignAsProviderResponse parses an HTTP response from a SignAsProviderWithResponse call
+func ParseSignAsProviderResponse(rsp *http.Response) (*SignAsProviderResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SignAsProviderResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ProviderRequest
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers SignAsProviderResponseDefaultHeaders
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -45,7 +45,9 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 	for _, h := range j.Handlers {
 		if within.Handler(h.ID) {
 			v := j.begin(inbox.Subject{HandlerID: h.ID}, h.Name)
-			v.handler(h, handlers.of(h))
+			measured := handlers.of(h)
+			v.handler(h, measured)
+			v.expiredSignatures(h, measured, j.Secrets)
 			all = append(all, v.end())
 		}
 	}

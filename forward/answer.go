@@ -13,8 +13,17 @@ import (
 )
 
 // judge reads the handler's response and sets the verdict, error and retry delay in r. token is the OAuth 2 token that
-// was sent with the request, or "".
-func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *http.Response, r *inbox.Result) {
+// was sent with the request, or "". signatures are those that inboxd made as the provider. An error page may repeat
+// either, so they are masked.
+func (t *httpTarget) judge(
+	h *inbox.Handler, p *prepared, token string, signatures []string, resp *http.Response, r *inbox.Result,
+) {
+	mask := func(text []byte) []byte {
+		for _, signature := range signatures {
+			text = maskSecret(text, signature)
+		}
+		return p.auth.mask(text, token)
+	}
 	r.ResponseStatus = resp.StatusCode
 	newToken := p.auth.tokens.answered(token, resp.StatusCode)
 	resultHeader := resp.Header.Get("Inbox-Result")
@@ -23,7 +32,7 @@ func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *ht
 	if done && r.Message != pingMessage {
 		keep = 0
 	}
-	r.ResponseBody = p.auth.mask(drain(resp, keep), token)
+	r.ResponseBody = mask(drain(resp, keep))
 	if done {
 		r.Verdict = inbox.VerdictDone
 		return
@@ -31,14 +40,14 @@ func (t *httpTarget) judge(h *inbox.Handler, p *prepared, token string, resp *ht
 	now := t.cfg.Clock()
 	judgeFailure(h, resultHeader, resp, now, r)
 	if to := redirectTarget(resp); to != "" {
-		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(p.auth.mask([]byte(to), token)))
+		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(mask([]byte(to))))
 	}
 	at, err := time.Parse(time.RFC3339, resp.Header.Get("Inbox-Retry-At"))
 	if err == nil && r.Verdict == inbox.VerdictRetry && at.After(now) {
 		r.Delay = min(at.Sub(now), inbox.MaxRetryAfter)
 	}
 	if reason := resp.Header.Get("Inbox-Reason"); reason != "" {
-		r.Error = inbox.ErrorText(r.Error + ": " + string(p.auth.mask([]byte(reason), token)))
+		r.Error = inbox.ErrorText(r.Error + ": " + string(mask([]byte(reason))))
 	}
 	if newToken {
 		r.Verdict = inbox.VerdictRetry // even if 401 is a permanent status: the token may be the only problem

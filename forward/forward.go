@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/egress"
 	"github.com/inboxd/inboxd/queue"
 )
@@ -54,6 +55,9 @@ type Config struct {
 	// Installation returns the installation's name for Request and ListenerHeader, which have no stored claim to take it
 	// from. Nil means that there is no name.
 	Installation func() string
+
+	// AsProvider is required if any handler has as_provider.
+	AsProvider *asprovider.Builder
 
 	// ConsoleURL returns the URL of the console for the links in alerts, or "" if it is unknown. It may be nil.
 	ConsoleURL func() string

@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/http1"
+	"github.com/inboxd/inboxd/internal/resign"
 )
 
 // Limits of an attempt.
@@ -121,7 +123,7 @@ func (t *httpTarget) check(h *inbox.Handler) error { return newPrepared(h).err }
 // A header value with a control character can't be sent and is omitted. This includes inboxd's own headers, such as a
 // biz_key with a line feed. Values are sent as raw bytes, and text is UTF-8. A provider's header with a name that
 // inboxd uses itself (webhook-id, webhook-timestamp, webhook-signature, user-agent, inbox-*) is sent as
-// inbox-original-{name}.
+// inbox-original-{name}. With h.AsProvider, asProvider changes the request.
 func (t *httpTarget) forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
@@ -166,8 +168,15 @@ func (t *httpTarget) exchange(
 	if m.ContentType == "" {
 		setContentType(req.Header, h, m.Body)
 	}
+	out := &asprovider.Request{Request: resign.Request{Body: m.Body}}
+	if h.AsProvider {
+		if out, err = t.asProvider(req, h, p, r.Claim, m); err != nil {
+			r.Class, r.Error = inbox.ClassRequest, inbox.ErrorText("not sent: "+err.Error())
+			return
+		}
+	}
 	p.auth.apply(req.Header, authorization)
-	setBody(req, m.Body)
+	setBody(req, out.Body)
 
 	resp, err := p.transport.RoundTrip(req)
 	if err != nil {
@@ -176,7 +185,8 @@ func (t *httpTarget) exchange(
 	}
 	defer resp.Body.Close()
 	timer.Reset(min(bodyTimeout, h.Timeout-time.Since(started)))
-	t.judge(h, p, token, resp, r)
+	t.judge(h, p, token, out.Signatures, resp, r)
+	explainUnsigned(r, out.Unsigned)
 }
 
 // setBody sets the request's body. It uses a reader type that net/http recognizes as in-memory. For other types

@@ -12,6 +12,7 @@ import (
 	"github.com/inboxd/inboxd/forward"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/ingest"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/egress"
 	"github.com/inboxd/inboxd/leader"
 	"github.com/inboxd/inboxd/outbox/tasks"
@@ -157,8 +158,11 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	g.asProvider = &asprovider.Builder{
+		Sheets: g.catalog, Snapshot: g.snapshots.Current, Clock: g.snapshots.Now, PublicURL: g.cfg.Settings.PublicURL,
+	}
 	g.forwarder = forward.New(forward.Config{
-		Installation: g.installation, ConsoleURL: g.consoleURL, Notices: g.db,
+		Installation: g.installation, ConsoleURL: g.consoleURL, Notices: g.db, AsProvider: g.asProvider,
 		Dial: g.dialer.DialContext, Version: g.cfg.Version, Clock: g.snapshots.Now,
 		NetHTTP: g.cfg.Settings.NetHTTP, Functions: functions, Queues: queues, Instance: g.owner, Logger: g.cfg.Log,
 		Transformer: g.transformer, SignatureHeader: g.catalog.SignatureHeader,

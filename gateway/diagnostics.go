@@ -3,9 +3,11 @@ package gateway
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -18,7 +20,7 @@ func (g *Gateway) findings(ctx context.Context, within *inbox.Reach) []inbox.Fin
 		Sealing:      settings.hasKeys(),
 		Hidden:       !known && g.public != nil && g.public.local(),
 		RefusedRatio: settings.RefusedRatio,
-		Secrets:      g.checker(),
+		Secrets:      advisor{g.checker(), g},
 	}, within)
 }
 
@@ -36,6 +38,21 @@ func (c instanceView) Sources(ctx context.Context) ([]*inbox.Source, error) {
 }
 
 func (g *Gateway) checker() checker { return checker{g.catalog, g.adminDB, g.dialer, g.forwarder} }
+
+// advisor answers the questions of the package doctor that need the sheets.
+type advisor struct {
+	checker
+	gateway *Gateway
+}
+
+// SignatureLifetime returns how long a source's own signature is valid, if as_provider would help the handler.
+func (a advisor) SignatureLifetime(h *inbox.Handler, sourceID int64) time.Duration {
+	source := a.gateway.snapshots.Current().SourceByID(sourceID)
+	if source == nil || h.AsProvider || !asprovider.Fits(h) {
+		return 0
+	}
+	return asprovider.Lifetime(a.catalog, source)
+}
 
 // Handlers returns the handlers in the snapshot, which the leader also uses. Reading thousands of handlers and
 // decrypting their secrets would take longer than all other checks together.
@@ -65,7 +82,7 @@ func (g *Gateway) markUnverifiable(sources []*inbox.Source) []*inbox.Source {
 func (g *Gateway) judge(sources []*inbox.Source, handlers []*inbox.Handler, vitals *inbox.Vitals) *doctor.Judge {
 	return &doctor.Judge{
 		Sources: g.markUnverifiable(sources), Handlers: handlers, Vitals: vitals, RefusedRatio: g.cfg.Settings.RefusedRatio,
-		Secrets: g.checker(),
+		Secrets: advisor{g.checker(), g},
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/inboxd/inboxd/forward"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/ingest"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/egress"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/processor"
@@ -61,6 +62,7 @@ type Gateway struct {
 	transformer *expression.Transformer
 	dialer      *egress.Dialer // to handlers
 	forwarder   *forward.Forwarder
+	asProvider  *asprovider.Builder
 	failures    *ingest.Failures
 
 	listTransport http.RoundTripper // to providers' event lists

@@ -116,7 +116,7 @@ func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) a
 	return api.Config{
 		Store: g.adminDB, Checker: checker{g.catalog, g.adminDB, g.dialer, g.forwarder}, Changed: g.applyChange,
 		Ready: g.wakeProcessors, Ping: g.ping, Request: g.request,
-		Recheck: recheck.Run, Examine: g.findings, Expressions: g.evaluator,
+		AsProvider: g.asProvider, Recheck: recheck.Run, Examine: g.findings, Expressions: g.evaluator,
 		SourceHealth: g.sourceHealth, HandlerHealth: g.handlerHealth,
 		Tasks: func(ctx context.Context, s *inbox.Source) (api.Tasks, error) {
 			return tasks.Open(ctx, g.adminDB.ResolveSource(s))

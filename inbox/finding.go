@@ -84,4 +84,8 @@ type LatestFailure struct {
 	Status    Status // FAILED or MANUAL_REQUIRED
 	Error     string
 	Next      time.Time // the time of the next attempt; far in the future if there is none
+	SourceID  int64
+	// RefusedAfter is the message's age when the handler first gave this answer, if the answer is one that apps give to
+	// a wrong signature. Otherwise it is 0.
+	RefusedAfter time.Duration
 }

@@ -166,6 +166,11 @@ type Handler struct {
 	// the message's own body.
 	Transform string
 
+	// AsProvider makes each attempt the request that the message's provider would send at that moment. SignedURL is the
+	// URL that the handler expects in the provider's signature, without a query. "" means URL.
+	AsProvider bool
+	SignedURL  string
+
 	OpenBreaker *OpenBreaker // set if the breaker was open on any instance when read; outdated in a snapshot
 }
 

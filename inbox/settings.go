@@ -47,6 +47,8 @@ func HandlerSettings(h *Handler) []Setting {
 		{"expression", &h.Expression},
 		{"transform", &h.Transform},
 		{"format", &h.Format},
+		{"as_provider", &h.AsProvider},
+		{"signed_url", &h.SignedURL},
 		{"concurrency", &h.Concurrency},
 		{"rate_limit", &h.RateLimit},
 		{"timeout", &h.Timeout},

@@ -45,17 +45,20 @@ ORDER BY slot_name`
 	// readLatestFailures checks a few deliveries of each handler. Those that are due last have usually failed most
 	// recently.
 	readLatestFailures = `
-SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time
+SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_id,
+       coalesce((SELECT min(a.finished_at) - f.received_at FROM attempt AS a
+                 WHERE (a.id, a.handler_id) = (f.id, h.id) AND a.finished_at >= f.received_at
+                   AND a.response_status IN (400, 401, 403, 500) AND strpos(f.last_error, a.error) > 0), '0')
 FROM handler AS h
 CROSS JOIN LATERAL (
-    (SELECT status, last_error, next_retry_time
-     FROM (SELECT status, last_error, next_retry_time, source_id FROM delivery
+    (SELECT *
+     FROM (SELECT id, status, last_error, next_retry_time, source_id, received_at FROM delivery
            WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
            ORDER BY next_retry_time DESC, id DESC LIMIT @look) AS d
      WHERE status = 'FAILED' AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources)) LIMIT 1)
     UNION ALL
-    (SELECT status, last_error, next_retry_time
-     FROM (SELECT status, last_error, next_retry_time, source_id FROM delivery
+    (SELECT *
+     FROM (SELECT id, status, last_error, next_retry_time, source_id, received_at FROM delivery
            WHERE handler_id = ANY (ARRAY [h.id]) AND status = 'MANUAL_REQUIRED' -- as in readWaiting
            ORDER BY handler_id DESC, id DESC LIMIT @look) AS d
      WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources) LIMIT 1)

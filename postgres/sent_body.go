@@ -11,11 +11,14 @@ import (
 )
 
 // hiddenPrefix precedes the stored URL of a handler whose bodies inboxd builds. Earlier releases would send the
-// message's own body, and the prefix keeps them from claiming for the handler. The trigger hide_handler adds it.
+// message's own body, and the prefix keeps them from claiming for the handler. The trigger hide_handler adds it, and
+// adds it twice for a handler with as_provider.
 const hiddenPrefix = "func:(upgrade)"
 
 // withoutHiddenPrefix returns the URL in a value of handler.url.
-func withoutHiddenPrefix(stored string) string { return strings.TrimPrefix(stored, hiddenPrefix) }
+func withoutHiddenPrefix(stored string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(stored, hiddenPrefix), hiddenPrefix)
+}
 
 // storeSent stores the bodies of current claims. The row lock keeps a body from being stored after its message was
 // removed. A row that is already locked belongs to a claim that is about to end, and waiting for it could deadlock.

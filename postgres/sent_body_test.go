@@ -124,6 +124,12 @@ func TestTransformHidesHandler(t *testing.T) {
 	change(func(h *inbox.Handler) { h.Transform = "{}" })
 	f.exec(t, `UPDATE handler SET url = 'https://other.example'`)
 	want("a change by an earlier release", "func:(upgrade)https://other.example", "https://other.example")
+	change(func(h *inbox.Handler) { h.URL, h.Transform, h.AsProvider = url, "", true })
+	want("setting as_provider", "func:(upgrade)func:(upgrade)"+masked, url)
+	f.exec(t, `UPDATE handler SET url = $1`, "func:(upgrade)"+masked) // as the release with transforms writes it back
+	want("a change by the release with transforms", "func:(upgrade)func:(upgrade)"+masked, url)
+	change(func(h *inbox.Handler) { h.AsProvider = false })
+	want("removing as_provider", masked, url)
 	change(func(h *inbox.Handler) { h.URL, h.Pull = "", true })
 	want("making it a pull handler", "func:(pull)", "")
 }

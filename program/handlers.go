@@ -72,10 +72,17 @@ func (cmd *handlerCommand) run(c *commandIO, call func(api *client.Client) (*htt
 	if err != nil {
 		return err
 	}
+	defer printHandlerWarnings(c, now)
 	return cmd.show(c, now, func(w io.Writer) {
 		handlerTable(w, []client.HandlerView{now})
 		printHealth(w, now.Health)
 	})
+}
+
+func printHandlerWarnings(c *commandIO, h client.HandlerView) {
+	for _, warning := range h.Warnings {
+		fmt.Fprintf(c.err, "Warning: %s\n", untrusted(warning))
+	}
 }
 
 type handlersGet struct{ handlerCommand }
@@ -109,6 +116,8 @@ type handlerFlags struct {
 	CredentialsFile   string   `placeholder:"F" help:"JSON file with the credentials that inboxd presents to the handler (headers, bearer, basic, oauth2, tls); - reads standard input. The content {} removes them."`
 
 	Transform          *string `placeholder:"CEL" help:"CEL expression that builds the JSON body to send, such as '{\"id\": body.id}'. An empty value removes it. Test it with inboxd handlers try --transform."`
+	AsProvider         *bool   `help:"Send each attempt as the provider would send it now: with its query, and signed again with the source's secret. Use it for an app that verifies the provider's signature itself."`
+	SignedURL          *string `placeholder:"URL" help:"With --as-provider, the URL that the app expects in the signature of a provider that signs its URL, such as Twilio or Square. The default is the handler's URL. An empty value removes it."`
 	Pull               *bool   `help:"Let workers fetch its deliveries through the API, instead of --to."`
 	DefaultContentType *string `placeholder:"TYPE" help:"Content-Type to send to the handler for messages that arrived without one."`
 }
@@ -170,6 +179,7 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
+	printHandlerWarnings(c, created.Handler)
 	if cmd.Since != nil {
 		return cmd.deliverMissed(ctx, c, api, cmd.Name, cmd.waitFlags)
 	}
@@ -215,7 +225,7 @@ func (cmd *handlersChange) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
-	if cmd.HandlerTo != nil || cmd.Transform != nil || cmd.Retry {
+	if cmd.HandlerTo != nil || cmd.Transform != nil || cmd.AsProvider != nil || cmd.SignedURL != nil || cmd.Retry {
 		err = cmd.retryFailed(ctx, c, cmd.retryFlag, nil)
 	}
 	if cmd.Since != nil {
@@ -328,6 +338,9 @@ func (cmd *handlersPing) Run(ctx context.Context, c *commandIO) error {
 		}
 		if ping.ResponseBody != "" {
 			fmt.Fprintf(w, "%s\n", untrusted(ping.ResponseBody))
+		}
+		if ping.Note != nil {
+			fmt.Fprintf(w, "%s\n", untrusted(*ping.Note))
 		}
 	})
 	if err == nil && !ping.OK {

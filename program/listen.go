@@ -35,6 +35,8 @@ type listenCommand struct {
 	Since       *time.Time    `span:"" placeholder:"TIME" help:"Begin with the stored messages since this time, or since this long ago, such as 1h. The default is now."`
 	Timeout     time.Duration `default:"30s" help:"How long to wait for the local service's response. Increase it to use a debugger."`
 	Header      []string      `sep:"none" placeholder:"'NAME: VALUE'" help:"Add a header to each request, such as the credentials of the production handler. The flag can be repeated."`
+	AsProvider  bool          `help:"Send each request as the provider would send it now: with its query, and signed again with the source's secret. It needs the role admin."`
+	SignedURL   string        `placeholder:"URL" help:"With --as-provider, the URL that the service expects in the signature of a provider that signs its URL. The default is the service's URL."`
 	SkipVerify  bool          `help:"Accept any TLS certificate from the local service."`
 	SecretFile  string        `placeholder:"F" help:"File with the signing secret to use instead of the stored one."`
 	PrintSecret bool          `help:"Print the signing secret and exit."`
@@ -57,6 +59,10 @@ func (cmd *listenCommand) Run(ctx context.Context, c *commandIO) error {
 	poller := &listenPoller{flags: cmd.remoteFlags, queue: sender.queue, request: client.NewListener{
 		Sources: cmd.Source, MessageTypes: cmd.Type, Since: cmd.Since, To: new(displayURL(sender.url)),
 	}}
+	if cmd.AsProvider {
+		poller.request.AsProvider = &cmd.AsProvider
+		sender.provider = &listenProvider{signedURL: cmd.SignedURL, api: poller.api.Load}
+	}
 	created, err := poller.start(ctx)
 	if err != nil {
 		return err
@@ -65,6 +71,7 @@ func (cmd *listenCommand) Run(ctx context.Context, c *commandIO) error {
 
 	summary := listenSummary{
 		Listener: created.Listener, API: cmd.API, Secret: secret, SecretHeaders: created.SecretHeaders,
+		Warnings: created.Warnings,
 	}
 	var output listenOutput
 	if !cmd.JSON && !cmd.Plain && keyboard(c.out, c.err) != nil && os.Getenv("TERM") != "dumb" {
@@ -123,6 +130,12 @@ func (cmd *listenCommand) newSender(key []byte) (*listenSender, error) {
 	if cmd.Since != nil && cmd.Since.After(time.Now()) {
 		return nil, errors.New("--since must be in the past")
 	}
+	if cmd.SignedURL != "" && !cmd.AsProvider {
+		return nil, errors.New("--signed-url needs --as-provider")
+	}
+	if err := inbox.CheckPublicURL(cmd.SignedURL); cmd.SignedURL != "" && err != nil {
+		return nil, fmt.Errorf("--signed-url %w", err)
+	}
 	target, err := parseLocalURL(cmp.Or(cmd.To, cmd.Port))
 	if err != nil {
 		return nil, err
@@ -167,9 +180,10 @@ func displayURL(u *url.URL) string {
 // listenSummary describes a listener that has just started.
 type listenSummary struct {
 	client.Listener
-	API           string `json:"api"`
-	Secret        string `json:"secret"`
-	SecretHeaders bool   `json:"secret_headers"`
+	API           string   `json:"api"`
+	Secret        string   `json:"secret"`
+	SecretHeaders bool     `json:"secret_headers"`
+	Warnings      []string `json:"warnings,omitempty"`
 }
 
 // lines returns the summary as text.
@@ -180,6 +194,9 @@ func (s *listenSummary) lines() []string {
 	}
 	if !s.SecretHeaders {
 		lines = append(lines, "The provider's own signature and other secret headers need the role admin.")
+	}
+	for _, warning := range s.Warnings {
+		lines = append(lines, "Warning: "+untrusted(warning).String())
 	}
 	return lines
 }

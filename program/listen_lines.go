@@ -104,10 +104,11 @@ func (l *listenLines) notice(text string) {
 func (l *listenLines) attempted(a *listenAttempt) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !a.connected && !l.unreachable {
+	waits := !a.connected && a.retry
+	if waits && !l.unreachable {
 		l.status("unreachable", "Events wait until the local service is reachable: "+a.err.Error())
 	}
-	if l.unreachable = !a.connected; !a.connected || a.retry && a.number > 1 {
+	if l.unreachable = waits; waits || a.retry && a.number > 1 {
 		return
 	}
 	if !l.json {

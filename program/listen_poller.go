@@ -40,8 +40,8 @@ type listenPoller struct {
 	queue   *listenQueue
 	output  listenOutput
 
-	api        *client.Client
-	registered bool // the server has a listener named request.Name, as far as the poller knows
+	api        atomic.Pointer[client.Client] // the sender reads it too
+	registered bool                          // the server has a listener named request.Name, as far as the poller knows
 	cursor     string
 	resumeAt   time.Time // a new listener that starts at this time misses no message after the cursor
 	lost       bool      // the latest poll has failed
@@ -49,9 +49,11 @@ type listenPoller struct {
 
 // start creates the listener. Unlike run, it doesn't retry, so that a wrong URL or token fails immediately.
 func (p *listenPoller) start(ctx context.Context) (created client.CreatedListener, err error) {
-	if p.api, err = p.flags.connect(); err != nil {
+	api, err := p.flags.connect()
+	if err != nil {
 		return created, err
 	}
+	p.api.Store(api)
 	if p.resumeAt = time.Now(); p.request.Since != nil {
 		p.resumeAt = *p.request.Since
 	}
@@ -71,7 +73,7 @@ func (p *listenPoller) register(ctx context.Context) (client.CreatedListener, er
 	host = notInListenerName.ReplaceAllString(host[:min(len(host), 40)], "-")
 	p.request.Name = strings.TrimLeft(host+"-"+strings.ToLower(rand.Text()[:6]), "-")
 	created, err := readWatched[client.CreatedListener](ctx, listenConnectTimeout,
-		func(ctx context.Context) (*http.Response, error) { return p.api.CreateListener(ctx, p.request) })
+		func(ctx context.Context) (*http.Response, error) { return p.api.Load().CreateListener(ctx, p.request) })
 	if err != nil {
 		return created, err
 	}
@@ -89,7 +91,7 @@ func (p *listenPoller) stop(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
-	_, _ = client.Read[struct{}](p.api.DeleteListener(ctx, p.request.Name))
+	_, _ = client.Read[struct{}](p.api.Load().DeleteListener(ctx, p.request.Name))
 }
 
 // run polls until ctx is done. It returns an error only if retrying can't help, such as for a revoked token.
@@ -139,7 +141,7 @@ func (p *listenPoller) poll(ctx context.Context) error {
 	}
 	request := client.ListenerPoll{Cursor: p.cursor, Max: &limit, Wait: new(wait.String())}
 	page, err := readWatched[client.PulledMessages](ctx, silence, func(ctx context.Context) (*http.Response, error) {
-		return p.api.PullMessages(ctx, p.request.Name, request)
+		return p.api.Load().PullMessages(ctx, p.request.Name, request)
 	})
 	if err == nil && page.Cursor == "" {
 		err = errors.New("the response has no cursor, so it isn't from inboxd")
@@ -165,7 +167,7 @@ func (p *listenPoller) prepareRetry(err error) bool {
 			p.flags.API, p.flags.Token, p.registered = dev.URL, dev.Token, false
 			api, err := p.flags.connect()
 			if err == nil {
-				p.api = api
+				p.api.Store(api)
 			}
 			return err == nil
 		}

@@ -289,6 +289,6 @@ func (a *listenAttempt) details(width int) (lines []string) {
 	// The response comes first, because it is short and usually explains a failure.
 	section("Response: "+a.outcome(), a.responseHeader, a.responseBody)
 	add(strings.Repeat("─", width))
-	section("Request: POST "+a.url.Redacted(), a.header, a.event.Body)
+	section("Request: POST "+a.url.Redacted(), a.header, a.body)
 	return lines
 }

@@ -16,6 +16,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -43,6 +44,8 @@ type listenSender struct {
 	client  *http.Client
 	queue   *listenQueue
 	output  listenOutput
+
+	provider *listenProvider // nil without --as-provider
 }
 
 // localClient returns a client that behaves as inboxd does towards handlers: it follows no redirects, asks for no
@@ -63,6 +66,7 @@ type listenAttempt struct {
 	replay, number int
 	url            *url.URL
 	header         http.Header
+	body           []byte
 
 	status         int // 0 if there was no response
 	responseHeader http.Header
@@ -123,7 +127,19 @@ func (s *listenSender) schedule(d *listenDelivery, a *listenAttempt) {
 func (s *listenSender) send(ctx context.Context, d *listenDelivery) (*listenAttempt, error) {
 	e := d.event
 	a := &listenAttempt{event: e, replay: d.replay, number: d.attempts + 1, url: s.url, header: http.Header{}}
-	for _, h := range e.Headers {
+	headers, body := e.Headers, e.Body
+	if s.provider != nil {
+		signed, err := s.provider.request(ctx, s.url, e.ID, d.attempts+d.replay)
+		if err != nil {
+			a.err, a.retry = err, !isFinal(err)
+			return a, nil
+		}
+		to := *s.url
+		_, to.RawQuery, _ = strings.Cut(signed.URL, "?")
+		a.url, headers, body = &to, signed.Headers, signed.Body
+	}
+	a.body = body
+	for _, h := range headers {
 		if h.ValueBase64 != nil {
 			h.Value = string(h.ValueBase64)
 		}
@@ -132,7 +148,9 @@ func (s *listenSender) send(ctx context.Context, d *listenDelivery) (*listenAtte
 	a.header.Set("Inbox-Attempt", strconv.Itoa(a.number))
 	a.header.Set("Inbox-Replay", strconv.Itoa(d.replay))
 	a.header.Set("Inbox-Fence", strconv.FormatInt(e.fence.Load()+1, 10))
-	s.sign(a.header, e.Body)
+	if a.header.Get("Webhook-Id") != "" && a.header.Get("Webhook-Signature") == "" { // unless they are the provider's
+		s.sign(a.header, body)
+	}
 	maps.Copy(a.header, s.header)
 
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
@@ -140,11 +158,11 @@ func (s *listenSender) send(ctx context.Context, d *listenDelivery) (*listenAtte
 	var connected atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
 	request, err := http.NewRequestWithContext(
-		httptrace.WithClientTrace(ctx, trace), http.MethodPost, s.url.String(), bytes.NewReader(e.Body))
+		httptrace.WithClientTrace(ctx, trace), http.MethodPost, s.url.String(), bytes.NewReader(body))
 	if err != nil {
 		return a, fmt.Errorf("create the request: %w", err)
 	}
-	request.Header, request.Host = a.header.Clone(), s.header.Get("Host")
+	request.URL, request.Header, request.Host = a.url, a.header.Clone(), s.header.Get("Host")
 
 	started := time.Now()
 	response, err := s.client.Do(request)

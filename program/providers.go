@@ -109,6 +109,7 @@ func (cmd *providersShow) Run(c *commandIO) error {
 				{"ordering_key", v.OrderingKey},
 				{"biz_key", bizKey},
 				{"same id, different body", v.Duplicate},
+				{"--as-provider", v.AsProvider},
 			} {
 				if part[1] != "" {
 					fmt.Fprintf(w, "  %s\t%s\n", part[0], part[1])
@@ -120,7 +121,9 @@ func (cmd *providersShow) Run(c *commandIO) error {
 		}
 		fmt.Fprintln(w)
 		for _, fact := range [][2]string{
-			{"Timeout", p.Facts.Timeout}, {"Retries", p.Facts.Retries}, {"Checked against vendor", p.Facts.Sure},
+			{"Timeout", p.Facts.Timeout},
+			{"Retries", p.Facts.Retries},
+			{"Checked against vendor", p.Facts.Sure},
 			{"All notifications checked", checkedText(p.Facts)},
 		} {
 			if fact[1] != "" {

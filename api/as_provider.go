@@ -1,0 +1,143 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
+)
+
+var errNoAsProvider = &apiError{kind: ProblemConflict, detail: "This instance can't sign as a provider."}
+
+// sourcesFor returns the sources that checkAsProvider needs for a new or changed handler.
+func (s *server) sourcesFor(ctx context.Context, needed bool) ([]*inbox.Source, error) {
+	if !needed || s.cfg.AsProvider == nil {
+		return nil, nil
+	}
+	return s.cfg.Store.Sources(ctx)
+}
+
+// checkAsProvider refuses the settings that contradict as_provider. The caller has checked that the token is an admin
+// of all the handler's sources; see checkSubscriptions.
+func (s *server) checkAsProvider(h *inbox.Handler, sources []*inbox.Source) error {
+	if s.cfg.AsProvider != nil {
+		return orInvalid(asprovider.Check(s.cfg.AsProvider.Sheets, h, sources))
+	}
+	if h.AsProvider || h.SignedURL != "" {
+		return invalid("as_provider", "is not supported by this program")
+	}
+	return nil
+}
+
+// showOneHandler is like handlersWithHealth, and adds the warnings about as_provider. A new handler that may need the
+// setting gets a suggestion.
+func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew bool) HandlerView {
+	shown := s.handlersWithHealth(ctx, h)[0]
+	if s.cfg.AsProvider == nil {
+		return shown
+	}
+	sheets := s.cfg.AsProvider.Sheets
+	if h.AsProvider {
+		shown.Warnings = asprovider.Limits(sheets, h.SubscribesTo, s.visibleSources(ctx))
+	} else if isNew && applying(ctx) == nil {
+		if advice, ok := asprovider.Suggest(sheets, h, s.visibleSources(ctx)); ok {
+			shown.Warnings = []string{advice}
+		}
+	}
+	return shown
+}
+
+// visibleSources returns the sources in the token's scope, as this instance last loaded them.
+func (s *server) visibleSources(ctx context.Context) []*inbox.Source {
+	return slices.DeleteFunc(slices.Clone(s.cfg.AsProvider.Snapshot().Sources), func(source *inbox.Source) bool {
+		return !scope(ctx).Source(source.Name)
+	})
+}
+
+// signatureLifetime returns how long a source's signature is valid, if as_provider would replace it.
+func (s *server) signatureLifetime(source *inbox.Source) *string {
+	if s.cfg.AsProvider == nil {
+		return nil
+	}
+	if lifetime := asprovider.Lifetime(s.cfg.AsProvider.Sheets, source); lifetime > 0 {
+		return new(formatDuration(lifetime))
+	}
+	return nil
+}
+
+// checkListenerAsProvider refuses a listener that can't get signed requests, and returns its warnings.
+func (s *server) checkListenerAsProvider(ctx context.Context, l *inbox.Listener) ([]string, error) {
+	if s.cfg.AsProvider == nil {
+		return nil, errNoAsProvider
+	}
+	if !isAdmin(ctx) {
+		return nil, forbidden("as_provider needs a token with the role admin, because the requests are signed with the " +
+			"sources' secrets.")
+	}
+	like := &inbox.Handler{URL: defaultCurlTarget, Sources: l.Sources, AsProvider: true}
+	sources := s.visibleSources(ctx)
+	return asprovider.Limits(s.cfg.AsProvider.Sheets, like.SubscribesTo, sources), s.checkAsProvider(like, sources)
+}
+
+// SignAsProvider handles POST /messages/{id}/as-provider.
+func (s *server) SignAsProvider(
+	ctx context.Context, request SignAsProviderRequestObject,
+) (SignAsProviderResponseObject, error) {
+	if s.cfg.AsProvider == nil || s.cfg.Listeners == nil {
+		return nil, errNoAsProvider
+	}
+	in := request.Body
+	attempt := asprovider.Attempt{SignedURL: or(in.SignedURL, ""), Retry: or(in.Retry, 0)}
+	if attempt.SignedURL != "" {
+		if err := inbox.CheckPublicURL(attempt.SignedURL); err != nil {
+			return nil, invalid("signed_url", err.Error())
+		}
+	}
+	id, err := messageNumber(request.ID)
+	if err != nil {
+		return nil, orNotFound(err, "message", request.ID)
+	}
+	m, err := s.cfg.Store.Message(ctx, id)
+	if err != nil {
+		return nil, orNotFound(err, "message", request.ID)
+	}
+	if m.Erased() {
+		return nil, inbox.ErasedError(m.ID)
+	}
+	attempt.Header = s.cfg.Listeners.Header(m.Source, &m.Message)
+	to, out, err := s.providerRequest("url", in.URL, &m.Message, attempt)
+	if err != nil {
+		return nil, err
+	}
+	return SignAsProvider200JSONResponse{
+		URL: to, Headers: showPulledHeaders(out.Header), Body: append([]byte{}, out.Body...), Unsigned: some(out.Unsigned),
+	}, nil
+}
+
+// providerRequest returns the request that a message's provider would send to a URL now, and that URL with the
+// provider's query. field names the URL in errors. Only an admin of the message's source may see the result.
+func (s *server) providerRequest(
+	field, to string, m *inbox.Message, attempt asprovider.Attempt,
+) (string, *asprovider.Request, error) {
+	u, err := url.Parse(to)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+		return "", nil, invalid(field, "must be an http or https URL")
+	}
+	attempt.URL = u
+	out, err := s.cfg.AsProvider.Build(m.SourceID, m, attempt)
+	if err != nil {
+		return "", nil, conflict("The request can't be signed: %v.", err)
+	}
+	u.RawQuery = out.Query
+	return u.String(), out, nil
+}
+
+// withoutOwnSignature removes inboxd's signature, which would be wrong if the provider's request has another body.
+func withoutOwnSignature(header http.Header) http.Header {
+	header.Del("Webhook-Timestamp")
+	header.Del("Webhook-Signature")
+	return header
+}

@@ -1,0 +1,42 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// signatureAdvisor is an optional interface of a SecretAdvisor.
+type signatureAdvisor interface {
+	// SignatureLifetime returns how long the signature of a source's provider is valid. It returns 0 if as_provider
+	// can't help the handler with this source.
+	SignatureLifetime(h *inbox.Handler, sourceID int64) time.Duration
+}
+
+// refusalKinds are the findings that report a handler's refusals.
+var refusalKinds = []string{"handler_failing", "breaker_open", "deliveries_failed", "retry_late", "deliveries_parked"}
+
+// expiredSignatures suggests as_provider in a handler's findings, if the handler began to refuse a message only after
+// its provider's signature had expired.
+func (v *verdict) expiredSignatures(h *inbox.Handler, m *handlerVitals, advisor SecretAdvisor) {
+	signatures, ok := advisor.(signatureAdvisor)
+	if !ok {
+		return
+	}
+	for i := range v.Findings {
+		f, failure := &v.Findings[i], m.failed
+		if f.Kind == "deliveries_parked" || failure.HandlerID == 0 {
+			failure = m.parked
+		}
+		if !slices.Contains(refusalKinds, f.Kind) || failure.RefusedAfter == 0 {
+			continue
+		}
+		if lifetime := signatures.SignatureLifetime(h, failure.SourceID); lifetime > 0 && failure.RefusedAfter > lifetime {
+			f.Effect += fmt.Sprintf(" The handler refused the message only when it was old, and the provider's signature "+
+				"expires after %s. If the app verifies that signature, let inboxd sign each attempt again.", lifetime)
+			f.Commands = slices.Insert(f.Commands, 0, "inboxd handlers change "+h.Name+" --as-provider --retry")
+		}
+	}
+}

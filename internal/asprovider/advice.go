@@ -1,0 +1,86 @@
+package asprovider
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/resign"
+)
+
+// Fits reports whether as_provider could be set for the handler: it is called over HTTP with the message's own body.
+func Fits(h *inbox.Handler) bool {
+	overHTTP := strings.HasPrefix(h.URL, "http://") || strings.HasPrefix(h.URL, "https://")
+	return overHTTP && !h.Pull && h.Format == "" && h.Transform == ""
+}
+
+// Check refuses the settings that contradict as_provider. sources are the sources that exist.
+func Check(sheets Sheets, h *inbox.Handler, sources []*inbox.Source) error {
+	refuse := func(field, detail string) error { return &inbox.InvalidError{Field: field, Detail: detail} }
+	if h.SignedURL != "" {
+		if err := inbox.CheckPublicURL(h.SignedURL); err != nil {
+			return refuse("signed_url", err.Error())
+		}
+	}
+	switch {
+	case !h.AsProvider && h.SignedURL != "":
+		return refuse("signed_url", "needs as_provider; without it, inboxd signs no URL")
+	case !h.AsProvider:
+		return nil
+	case h.Transform != "":
+		return refuse("as_provider", "can't be combined with a transform, because the provider never sent that body")
+	case !Fits(h):
+		return refuse("as_provider", "needs a handler with an http or https URL and without a format")
+	}
+	for _, source := range sources {
+		if !h.SubscribesTo(source.Name) {
+			continue
+		}
+		if scheme, _ := sheets.ResignScheme(source); scheme.Kind == resign.PlainSecret {
+			return refuse("as_provider", fmt.Sprintf("can't be used with the source %s, because its provider sends the "+
+				"secret itself. Give the handler that secret as its credentials or in its URL instead", source.Name))
+		}
+	}
+	return nil
+}
+
+// Limits returns a warning for each source whose messages a handler with as_provider gets without a new signature.
+func Limits(sheets Sheets, subscribes func(source string) bool, sources []*inbox.Source) (warnings []string) {
+	for _, source := range sources {
+		if !subscribes(source.Name) {
+			continue
+		}
+		if scheme, _ := sheets.ResignScheme(source); whyUnsigned[scheme.Kind] != "" {
+			warnings = append(warnings, fmt.Sprintf("as_provider and the source %s: %s", source.Name, scheme))
+		}
+	}
+	return warnings
+}
+
+// Lifetime returns how long the signature of a source's provider is valid. It returns 0 if the signature doesn't
+// expire, or if as_provider can't replace it.
+func Lifetime(sheets Sheets, source *inbox.Source) time.Duration {
+	if scheme, err := sheets.ResignScheme(source); err == nil && scheme.Kind == resign.SharedSecret {
+		return scheme.Lifetime
+	}
+	return 0
+}
+
+// Suggest returns advice to set as_provider, if the handler lacks it and the signature of one of its sources expires.
+func Suggest(sheets Sheets, h *inbox.Handler, sources []*inbox.Source) (advice string, ok bool) {
+	if h.AsProvider || !Fits(h) {
+		return "", false
+	}
+	for _, source := range sources {
+		if !h.SubscribesTo(source.Name) {
+			continue
+		}
+		if lifetime := Lifetime(sheets, source); lifetime > 0 {
+			return fmt.Sprintf("The signature of the provider %s expires after about %s. If your app verifies it, the app "+
+				"will refuse later retries and replays. To have each attempt signed again, run: "+
+				"inboxd handlers change %s --as-provider", source.Provider, resign.Short(lifetime), h.Name), true
+		}
+	}
+	return "", false
+}

@@ -1,0 +1,144 @@
+// Package asprovider turns a stored message into the request that its provider would send now. An app that verifies
+// the provider's signature itself then accepts retries and replays, and needs no change to run behind inboxd.
+package asprovider
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/resign"
+)
+
+// Sheets is what the package needs of the providers' sheets.
+type Sheets interface {
+	ResignScheme(*inbox.Source) (resign.Scheme, error)
+	Resigner(*inbox.Source) (resign.Signer, error)
+}
+
+// Builder builds providers' requests. It is safe for concurrent use.
+type Builder struct {
+	Sheets    Sheets
+	Snapshot  func() *inbox.Snapshot
+	Clock     func() time.Time
+	PublicURL string // the server's; "" if it is unknown
+
+	mu       sync.Mutex
+	snapshot *inbox.Snapshot         // to which signers belong; guarded by mu
+	signers  map[int64]resign.Signer // by source id; guarded by mu
+}
+
+// Attempt is one request to an app.
+type Attempt struct {
+	// Handler is nil if an admin of the message's source asks for the request.
+	Handler   *inbox.Handler
+	URL       *url.URL // where the request goes
+	SignedURL string   // the URL that the app expects in the signature, without a query; "" means URL
+	// Header has the headers that a handler without as_provider would get. They are changed in place.
+	Header http.Header
+	Retry  int // the number of failed attempts
+}
+
+// Request is what the provider would send.
+type Request struct {
+	resign.Request
+	// Signatures are the signatures that inboxd has made. Only the app and admins of the source may see them.
+	Signatures []string
+	// Unsigned says why the request has no new signature although the app may need one, or is "".
+	Unsigned string
+}
+
+// Build returns the request for a message. Its error contains no secret and no part of the message.
+func (b *Builder) Build(sourceID int64, m *inbox.Message, a Attempt) (*Request, error) {
+	snapshot := b.Snapshot()
+	source := snapshot.SourceByID(sourceID)
+	signer, err := b.signer(snapshot, source)
+	if err != nil {
+		return nil, err
+	}
+	r := &Request{Request: resign.Request{
+		URL: a.signedURL(), Query: appendQuery(a.URL.RawQuery, m.Headers.Query()), Header: a.Header, Body: m.Body,
+	}}
+	if signer == nil {
+		restoreHeaders(r.Header, nil)
+		if source == nil && m.Headers.SecretID() != "" {
+			r.Unsigned = "its source was deleted"
+		}
+		return r, nil
+	}
+	restoreHeaders(r.Header, signer.Headers(&r.Request))
+	r.Body = signer.Batch(r.Body, m.Headers.Envelope())
+
+	host, _ := m.Headers.Fetched()
+	switch kind := signer.Scheme().Kind; {
+	case kind != resign.SharedSecret:
+		r.Unsigned = whyUnsigned[kind]
+	case a.Handler != nil && !a.Handler.SubscribesTo(source.Name):
+		// The handler's URL may have been set by somebody who is no admin of this source.
+		r.Unsigned = "the handler doesn't subscribe to the source " + source.Name
+	default:
+		r.Signatures, err = signer.Sign(&r.Request, resign.Original{
+			URL:      source.URL(b.PublicURL, inbox.SourcePath(source.Name), m.Headers.Query()),
+			SecretID: m.Headers.SecretID(), Trusted: host != "",
+		}, a.Retry, b.Clock())
+	}
+	if errors.Is(err, resign.ErrUnverified) {
+		r.Unsigned, err = err.Error(), nil
+	}
+	return r, err
+}
+
+var whyUnsigned = map[resign.Kind]string{
+	resign.PrivateKey:  "only the provider has the private key",
+	resign.Token:       "only the provider can issue its tokens",
+	resign.PlainSecret: "the provider sends the secret itself, which inboxd never passes on",
+}
+
+// signer returns the signer of a source, or nil if the source is nil or gets no webhooks.
+func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign.Signer, error) {
+	if source == nil || !source.TakesRequests() {
+		return nil, nil
+	}
+	if source.SecretFault != "" {
+		return nil, fmt.Errorf("this instance can't use the secrets of the source %s: %s", source.Name, source.SecretFault)
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.snapshot != snapshot {
+		b.snapshot, b.signers = snapshot, make(map[int64]resign.Signer)
+	}
+	if b.signers[source.ID] == nil {
+		signer, err := b.Sheets.Resigner(source)
+		if err != nil {
+			return nil, fmt.Errorf("this instance can't use the source %s: %w", source.Name, err)
+		}
+		b.signers[source.ID] = signer
+	}
+	return b.signers[source.ID], nil
+}
+
+func (a *Attempt) signedURL() string {
+	return cmp.Or(a.SignedURL, a.URL.Scheme+"://"+a.URL.Host+cmp.Or(a.URL.EscapedPath(), "/"))
+}
+
+// appendQuery appends the provider's parameters to those of the handler's URL. It omits the names that this URL has,
+// because a query is rarely signed, and must not replace a value such as the app's own token.
+func appendQuery(own, providers string) string {
+	if own == "" || providers == "" {
+		return own + providers
+	}
+	taken, _ := url.ParseQuery(own) // it returns the parameters that it can read
+	added := slices.DeleteFunc(strings.Split(providers, "&"), func(parameter string) bool {
+		name, _, _ := strings.Cut(parameter, "=")
+		name, _ = url.QueryUnescape(name)
+		return taken.Has(name)
+	})
+	return strings.Join(append([]string{own}, added...), "&")
+}

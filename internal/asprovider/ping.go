@@ -1,0 +1,49 @@
+package asprovider
+
+import (
+	"fmt"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/resign"
+)
+
+// pingSource returns the first of the handler's sources whose sheet has a ping, or nil.
+func (b *Builder) pingSource(snapshot *inbox.Snapshot, h *inbox.Handler) *inbox.Source {
+	for _, source := range snapshot.Sources {
+		if !h.SubscribesTo(source.Name) {
+			continue
+		}
+		if scheme, err := b.Sheets.ResignScheme(source); err == nil && scheme.HasPing {
+			return source
+		}
+	}
+	return nil
+}
+
+// Ping returns the signed ping of one of the sources of a.Handler. It returns nil if none has a ping. A sheet's sample
+// is never used, because a signed sample would be a forged payment.
+func (b *Builder) Ping(a Attempt) (*Request, error) {
+	snapshot := b.Snapshot()
+	signer, err := b.signer(snapshot, b.pingSource(snapshot, a.Handler))
+	if signer == nil {
+		return nil, err
+	}
+	r := &Request{Request: *signer.Ping(a.signedURL(), b.Clock())}
+	restoreHeaders(a.Header, signer.Headers(&r.Request))
+	for name, values := range r.Header {
+		a.Header[name] = values
+	}
+	r.Header, r.Query = a.Header, appendQuery(a.URL.RawQuery, r.Query)
+	r.Signatures, err = signer.Sign(&r.Request, resign.Original{Trusted: true}, 0, b.Clock())
+	return r, err
+}
+
+// DescribePing says how the handler's ping is signed.
+func (b *Builder) DescribePing(h *inbox.Handler) string {
+	if source := b.pingSource(b.Snapshot(), h); source != nil {
+		return fmt.Sprintf("The ping is a test event of the provider %s, signed with the secret of the source %s.",
+			source.Provider, source.Name)
+	}
+	return "The ping lacks the provider's signature, because no source of the handler has a harmless event that inboxd " +
+		"can sign. An app that checks the signature refuses it."
+}
