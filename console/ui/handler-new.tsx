@@ -1,16 +1,16 @@
 // Creating a handler.
 import { type JSX, useState } from 'view'
 import { type ApiError, call, type Schemas } from './api'
+import { AsProviderField } from './as-provider'
 import { CredentialFields, credentialsOf } from './credentials'
 import { Missed } from './handler-missed'
+import { TransformEditor } from './handler-transform'
 import { Command, OneTimeSecret } from './lib/copy'
-import { lazy } from './lib/lazy'
 import { Crumbs, ErrorBox } from './lib/page'
 import { link } from './lib/router'
 import { Ping } from './ping'
+import { Warnings } from './provider'
 import { Subscribe, type Subscription } from './subscription'
-
-const TransformEditor = lazy(async () => (await import('./on-demand')).TransformEditor)
 
 // NewHandler creates a handler and shows its secret once.
 export function NewHandler({ source }: { source: string }): JSX.Element {
@@ -31,6 +31,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
           <p>Your service uses this secret to verify that a message comes from inboxd:</p>
           <OneTimeSecret text={made.secret} label="Copy the secret" />
           <p class="hint">The handler receives the messages that arrive from now on.</p>
+          {made.handler.as_provider ? <Warnings items={made.handler.warnings} /> : null}
           {pull ? (
             <>
               <p>Its workers need a token. This command creates one that can only pull these deliveries:</p>
@@ -65,6 +66,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
             ...(pull ? { pull } : { url: form.get('url') as string }),
             ...draft,
             transform: transform?.trim(),
+            as_provider: form.has('as_provider'),
             ...(Object.keys(credentials).length === 0 ? {} : { credentials })
           }
           call('post', '/handlers', { body }).then(setMade, setError)
@@ -95,6 +97,7 @@ export function NewHandler({ source }: { source: string }): JSX.Element {
           </details>
         )}
         <Subscribe value={draft} onChange={setDraft} />
+        {pull || transform !== undefined ? null : <AsProviderField sources={draft.sources} />}
         {transform === undefined ? (
           <p>
             <button type="button" onClick={() => setTransform('')}>

@@ -58,6 +58,19 @@ const advanced = (h: Handler): HandlerSetting[] => [
     off: 'JSON is detected'
   },
   {
+    field: 'as_provider',
+    label: 'Sign as the provider',
+    hint: 'for an app that verifies the provider’s signature',
+    choices: { '': 'no', true: 'yes' }
+  },
+  {
+    field: 'signed_url',
+    label: 'Signed URL',
+    hint: 'that the app expects in the signature',
+    off: 'the handler’s',
+    irrelevant: !h.as_provider
+  },
+  {
     field: 'when_parked',
     label: 'When a delivery is parked',
     hint: 'whether later messages of its ordering key wait',
@@ -93,7 +106,7 @@ function forPull(s: HandlerSetting): HandlerSetting[] {
   if (s.field === 'url')
     return [{ ...s, hint: 'if you enter one, inboxd sends the deliveries to it', off: 'none: workers pull' }]
   if (s.field === 'timeout') return [{ ...s, hint: 'for a worker to report a result or extend its lease' }]
-  return s.field === 'concurrency' || s.field === 'permanent_statuses' ? [] : [s]
+  return ['concurrency', 'permanent_statuses', 'as_provider', 'signed_url'].includes(s.field) ? [] : [s]
 }
 
 // forAlerts adapts a setting to a handler with a format.
@@ -112,6 +125,7 @@ export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me
     for (const [{ field, label }, text] of changes) {
       const current = h[field as keyof Handler]
       if (Array.isArray(current)) body[field] = splitList(text).map(n => parseNumber(label, n))
+      else if (field === 'as_provider') body[field] = text !== ''
       else body[field] = typeof current === 'number' ? parseNumber(label, text) : text
     }
     await call('patch', '/handlers/{name}', { path: { name: h.name }, body: body as Schemas['HandlerChange'] })

@@ -21,6 +21,7 @@ import { Time } from './lib/time'
 import { BlockedKeys, Causes } from './parked'
 import { Compare } from './payload'
 import { Ping } from './ping'
+import { Warnings } from './provider'
 import type { Me } from './signin'
 
 const HandlerTransform = lazy(async () => (await import('./on-demand')).HandlerTransform)
@@ -71,6 +72,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
         ) : null}
       </header>
       <ErrorBox error={handler.error} />
+      <Warnings items={h.warnings} />
       <Findings
         items={h.health?.findings ?? []}
         me={me}

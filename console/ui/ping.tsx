@@ -18,6 +18,7 @@ export function Ping({ name }: { name: string }): JSX.Element {
         ) : (
           <span class="bad">{p.error}</span>
         )}
+        {typeof p === 'object' && p.note ? <small> {p.note}</small> : null}
       </span>
       <button
         type="button"

@@ -2,7 +2,6 @@
 import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { HandlerPage } from './handler'
-import { NewHandler } from './handler-new'
 import { Handlers } from './handlers'
 import { JobPage } from './job'
 import { Jobs } from './jobs'
@@ -20,6 +19,7 @@ import { System } from './system'
 
 const Audit = lazy(async () => (await import('./on-demand')).Audit)
 const NewAlertHandler = lazy(async () => (await import('./on-demand')).NewAlertHandler)
+const NewHandler = lazy(async () => (await import('./on-demand')).NewHandler)
 const Tokens = lazy(async () => (await import('./on-demand')).Tokens)
 
 // The properties of every page. rest is the path below the page's own, such as a handler's name.

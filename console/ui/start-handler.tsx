@@ -2,8 +2,11 @@
 import type { JSX } from 'view'
 import { call, type Schemas } from './api'
 import { useSubmit } from './lib/form'
+import { lazy } from './lib/lazy'
 import { useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
+
+const AsProviderField = lazy(async () => (await import('./on-demand')).AsProviderField)
 
 export function HandlerStep({
   source,
@@ -15,9 +18,10 @@ export function HandlerStep({
   const all = useGet('/handlers')
   const takers = all.data?.items.filter(h => h.sources.includes('*') || h.sources.includes(source.name)) ?? []
   const names = takers.map(h => h.name).join(', ')
-  const { submit, error, busy } = useSubmit(async d =>
-    ready(await call('post', '/handlers', { body: { name: d['name']!, url: d['url']!, sources: [source.name] } }))
-  )
+  const { submit, error, busy } = useSubmit(async d => {
+    const body = { name: d['name']!, url: d['url']!, sources: [source.name], as_provider: 'as_provider' in d }
+    ready(await call('post', '/handlers', { body }))
+  })
   return (
     <form onSubmit={submit}>
       {takers.length === 0 ? null : (
@@ -42,6 +46,7 @@ export function HandlerStep({
           spellcheck={false}
         />
       </label>
+      <AsProviderField sources={[source.name]} />
       <ErrorBox error={error} />
       <button class="primary" disabled={busy}>
         Create the handler

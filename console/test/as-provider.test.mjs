@@ -1,0 +1,34 @@
+// Signing as the provider: the suggestion for a signature that expires, the setting, and the ping's note.
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import { close, handler, look, open, start } from './inboxd.mjs'
+
+after(close)
+
+test('an admin is told that a signature expires, and lets inboxd sign again', async t => {
+  const inboxd = await start(t)
+  const service = await handler(t)
+  await inboxd.call('POST', '/sources', { name: 'payments', provider: 'stripe', mock: true })
+  await inboxd.call('POST', '/sources', { name: 'chat', provider: 'discord', mock: true })
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers' })
+
+  await page.getByRole('link', { name: 'Create a handler' }).click()
+  await page.getByLabel('Name').fill('app')
+  await page.getByLabel('URL').fill(service.url)
+  await page.getByText('The signature of stripe expires after about 5').waitFor()
+  await page.getByLabel('Sign as the provider').check()
+  await look(page, 'as-provider')
+  await page.getByRole('button', { name: 'Create' }).click()
+  await page.getByText('only the provider has the private key').waitFor()
+  await page.getByRole('button', { name: 'Ping' }).click()
+  await page.getByText('signed with the secret of the source payments').waitFor()
+
+  await page.getByRole('link', { name: 'Open app' }).click()
+  await page.getByText('only the provider has the private key').waitFor()
+  await page.getByRole('button', { name: 'Edit' }).click()
+  await page.getByText('Advanced: backoff').click()
+  await page.getByLabel('Sign as the provider').selectOption('no')
+  await page.getByRole('button', { name: /^Save/ }).click()
+  await page.getByText('only the provider has the private key').waitFor({ state: 'detached' })
+  assert.equal((await inboxd.call('GET', '/handlers/app')).as_provider, undefined)
+})
