@@ -7,6 +7,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/periodic"
 )
 
 // ErasureStore is the database interface that Erasures uses.
@@ -31,13 +32,8 @@ type Erasures struct {
 
 // Run runs erasures until ctx is done.
 func (e *Erasures) Run(ctx context.Context) error {
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(e.turn(ctx)):
-		}
-	}
+	periodic.Run(ctx, 0, e.turn)
+	return nil
 }
 
 // turn runs one step of each erasure, and returns how long to pause.

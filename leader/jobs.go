@@ -10,6 +10,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/periodic"
 )
 
 // JobStore is the database interface that Jobs uses.
@@ -79,15 +80,8 @@ func NewJobs(cfg JobsConfig) *Jobs {
 
 // Run runs jobs until ctx is done.
 func (j *Jobs) Run(ctx context.Context) error {
-	for {
-		timer := time.NewTimer(j.turn(ctx))
-		select {
-		case <-ctx.Done():
-			timer.Stop()
-			return nil
-		case <-timer.C:
-		}
-	}
+	periodic.Run(ctx, 0, j.turn)
+	return nil
 }
 
 // turn processes one page of each job, and returns how long to pause.

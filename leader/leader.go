@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/periodic"
 )
 
 // Snapshots provides the current sources and handlers.
@@ -111,26 +112,21 @@ func (l *Leader) Leading() bool { return l.leads.Load() }
 
 // Run competes for the lease and does the leader's work until ctx is done. Then it releases the lease.
 func (l *Leader) Run(ctx context.Context) error {
-	ticker := time.NewTicker(leaderTurn)
-	defer ticker.Stop()
-	for {
-		l.turn(ctx)
-		select {
-		case <-ctx.Done():
-			l.lease.Yield(ctx)
-			return nil
-		case <-ticker.C:
-		}
-	}
+	periodic.Run(ctx, 0, l.turn)
+	l.lease.Yield(ctx)
+	return nil
 }
 
-// turn renews the lease if necessary, and runs the tasks that are due.
-func (l *Leader) turn(ctx context.Context) {
+// turn renews the lease if necessary, and runs the tasks that are due. It returns how long to pause. The turn's own
+// time is part of the interval, so that slow tasks don't delay the next renewal further.
+func (l *Leader) turn(ctx context.Context) time.Duration {
+	started := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, turnTimeout)
 	defer cancel()
 	if err := l.work(ctx); err != nil && ctx.Err() != context.Canceled {
 		l.cfg.Logger.Warn().Err(err).Int64("term", l.lease.term).Msg("the leader's periodic work failed")
 	}
+	return leaderTurn - time.Since(started)
 }
 
 // work releases expired claims first, because the other tasks may be slow or wait for a lock.

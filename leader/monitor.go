@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/periodic"
 )
 
 // MonitorStore is the database interface that Monitor uses.
@@ -57,17 +58,17 @@ func NewMonitor(cfg MonitorConfig) *Monitor {
 
 // Run monitors until ctx is done.
 func (m *Monitor) Run(ctx context.Context) error {
-	for pause := leaderTurn; rest(ctx, pause); {
-		if pause = leaderTurn; !m.cfg.Leading() {
+	periodic.Run(ctx, leaderTurn, func(ctx context.Context) time.Duration {
+		if !m.cfg.Leading() {
 			m.metrics.latest.Store(nil)
-			continue
+			return leaderTurn
 		}
 		started := time.Now()
 		if err := m.turn(ctx); err != nil && ctx.Err() == nil {
 			m.cfg.Logger.Warn().Err(err).Msg("health can't be assessed")
 		}
-		pause = min(max(assessEvery, 500*time.Since(started)), assessAtLeast) // use about 0.2% of the time
-	}
+		return min(max(assessEvery, 500*time.Since(started)), assessAtLeast) // use about 0.2% of the time
+	})
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/periodic"
 )
 
 // RetentionStore deletes data that is past its retention period.
@@ -93,24 +94,11 @@ func NewRetention(cfg RetentionConfig) *Retention {
 
 // Run deletes expired data until ctx is done.
 func (r *Retention) Run(ctx context.Context) error {
-	for {
+	periodic.Run(ctx, 0, func(ctx context.Context) time.Duration {
 		r.turn(ctx)
-		if !rest(ctx, retentionPoll) {
-			return nil
-		}
-	}
-}
-
-// rest waits for d. It returns false if ctx is done first.
-func rest(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C:
-		return true
-	}
+		return retentionPoll
+	})
+	return nil
 }
 
 func (r *Retention) turn(ctx context.Context) {
@@ -150,7 +138,7 @@ func (r *Retention) page(ctx context.Context, work func(context.Context) error) 
 	if err := work(limited); err != nil {
 		return err
 	}
-	if !rest(ctx, time.Since(started)) {
+	if !periodic.Sleep(ctx, time.Since(started)) {
 		return ctx.Err()
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/periodic"
 )
 
 // VacuumStore is the database interface that Vacuum uses.
@@ -72,16 +73,15 @@ func NewVacuum(cfg VacuumConfig) *Vacuum {
 
 // Run vacuums until ctx is done.
 func (v *Vacuum) Run(ctx context.Context) error {
-	for rest(ctx, vacuumEvery) {
+	periodic.Run(ctx, vacuumEvery, func(ctx context.Context) time.Duration {
 		if !v.cfg.Leading() {
 			v.samples = nil
 			v.held.Set(0)
-			continue
-		}
-		if err := v.turn(ctx); err != nil && ctx.Err() == nil {
+		} else if err := v.turn(ctx); err != nil && ctx.Err() == nil {
 			v.cfg.Logger.Warn().Err(err).Msg("can't vacuum the frequently updated tables")
 		}
-	}
+		return vacuumEvery
+	})
 	return nil
 }
 
