@@ -74,6 +74,7 @@ func (h *history) restoreFiles(t *testing.T) {
 	t.Helper()
 	must(t, h.server.Stop(t.Context()))
 	must(t, os.RemoveAll(filepath.Join(h.server.Dir(), "data", "postmaster.pid")))
+	//nolint:usetesting // under root, the server runs as another user, who can't enter t.TempDir
 	dir, err := os.MkdirTemp(filepath.Dir(h.server.Dir()), "own-")
 	must(t, err)
 	restored, err := devpg.Start(t.Context(), devpg.Options{
