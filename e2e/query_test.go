@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -153,8 +154,8 @@ func TestUnsignedQueryCreatesNoMessage(t *testing.T) {
 	}, nil)
 	postAll := func() {
 		t.Helper()
-		for _, r := range [][2]string{{"new", "a=1"}, {"new", "a=2"}, {"paid", "a=3"}, {"paid", "a=4"}, {"paid", "a=5"}} {
-			w.send(t, shopRequest(t.Context(), w.public, "m1", []byte(r[0])), r[1], http.StatusOK)
+		for n, body := range []string{"new", "new", "paid", "paid", "paid"} {
+			w.send(t, shopRequest(t.Context(), w.public, "m1", []byte(body)), "a="+strconv.Itoa(n+1), http.StatusOK)
 		}
 	}
 	postAll()

@@ -83,7 +83,8 @@ func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEnt
 		if reason := act.acceptedFrom(); reason != "" {
 			detail := "the request was refused for " + reason
 			if reason == DifferentBody {
-				detail = fmt.Sprintf("message %d had the same id and a different body or query", m.Headers.DifferentFrom())
+				detail = fmt.Sprintf("message %d had the same id and a different body or query",
+					m.Headers.DifferentFrom())
 			}
 			t.add(Event{At: at, Kind: EventQuarantined, Detail: detail})
 			at = act.At

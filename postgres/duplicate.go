@@ -56,7 +56,7 @@ func (f *originalKey) hasOtherQuery(m *inbox.Message) bool {
 	return !bytes.Equal(f.query, m.Headers.QueryHash())
 }
 
-// compareDuplicates sets each duplicate's ID to that of the original, and checks whether their bodies or queries differ.
+// compareDuplicates sets each duplicate's ID to that of the original, and compares their bodies and queries.
 // It is a separate statement because the insert's snapshot doesn't include keys that were committed while it waited. If
 // the comparison fails, the messages are still duplicates, but their ID is 0.
 func compareDuplicates(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored []inbox.Stored) {
