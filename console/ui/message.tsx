@@ -81,7 +81,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
     Escape: () => history.back()
   })
   if (message.data === undefined) return <LoadingPage title={'Message ' + id} of={message} />
-  const { message: m, headers, deliveries, id_derived: derived, different_from: first } = message.data
+  const { message: m, headers, deliveries, query: sent, id_derived: derived, different_from: first } = message.data
   const facts: Array<[string, JSX.Element] | undefined> = [
     ['Source', <a href={link('/messages', { source: m.source })}>{m.source}</a>],
     [
@@ -99,6 +99,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
         {m.message_id} <Copy text={m.message_id} label="Copy the provider’s id" />
       </span>
     ],
+    sent === undefined ? undefined : ['Query', <span class="mono">{sent}</span>],
     m.ordering_key === undefined ? undefined : ['Ordering key', <Key name="ordering_key" value={m.ordering_key} />],
     m.biz_key === undefined ? undefined : ['Business key', <Key name="biz_key" value={m.biz_key} />],
     m.duplicate_of === undefined
@@ -106,7 +107,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
       : ['Duplicate of', <a href={link('/messages/' + m.duplicate_of)}>{m.duplicate_of}</a>],
     first === undefined
       ? undefined
-      : ['Body differs from', <a href={link('/messages/' + first)}>{first}, the first message with this id</a>]
+      : ['Differs from', <a href={link('/messages/' + first)}>{first}, the first message with this id</a>]
   ]
   return (
     <>

@@ -56,7 +56,7 @@ const words: Partial<Record<Event['kind'], string>> = {
   due: 'Next attempt',
   lease_ends: 'Lease expires',
   unrouted: 'Unrouted',
-  different: 'Different body',
+  different: 'Different body or query',
   duplicate: 'Duplicate',
   quarantined: 'Quarantined',
   stale: 'Reported too late',
