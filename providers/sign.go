@@ -307,6 +307,8 @@ func mockText(key string) []string {
 		secret = base64.StdEncoding.EncodeToString([]byte(secret))
 	case "whsec-base64":
 		secret = "whsec_" + base64.StdEncoding.EncodeToString([]byte(secret))
+	case "whsec-base64-32":
+		secret = "whsec_" + base64.StdEncoding.EncodeToString([]byte((secret + rand.Text())[:32]))
 	case "userpass":
 		secret = "trial:" + secret // existing mock sources have this user
 	}

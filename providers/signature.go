@@ -131,6 +131,14 @@ var hmacKeys = map[string]func(secret string) ([]byte, error){
 		sum := sha1.Sum([]byte(secret))
 		return sum[:], nil
 	},
+	// Polar decodes only the secrets that it generates, which have 32 bytes.
+	"whsec-base64-32": func(secret string) ([]byte, error) {
+		encoded, prefixed := strings.CutPrefix(secret, "whsec_")
+		if key, err := base64Key(encoded); prefixed && err == nil && len(key) == 32 {
+			return key, nil
+		}
+		return nil, errors.New("is not whsec_ followed by 32 bytes in base64")
+	},
 	// Standard Webhooks 1.0.0: base64 with the optional prefix whsec_. Supabase puts the version in front.
 	"whsec-base64": func(secret string) ([]byte, error) {
 		key, err := base64Key(strings.TrimPrefix(strings.TrimPrefix(secret, "v1,"), "whsec_"))

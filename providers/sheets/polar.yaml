@@ -29,7 +29,7 @@ secrets:
 signature:
   scheme: hmac
   algorithm: sha256
-  key: [utf8, whsec-base64]
+  key: [utf8, whsec-base64-32]
   in: header:webhook-signature
   pairs: {between: " ", within: ",", name: v1}
   several: true
