@@ -1849,7 +1849,7 @@ components:
       name: id
       in: path
       required: true
-      description: The message's number, which inboxd assigned (the message's `id`).
+      description: The message's number, which inboxd assigned (the message's `id`), or its `webhook-id`.
       schema: {type: string, examples: ["1042"]}
     DeliveryID:
       name: id
@@ -4336,7 +4336,7 @@ components:
         different_from:
           type: string
           description: |
-            The number of an earlier message with the same provider id but a different body. If this is set,
+            The number of an earlier message with the same provider id but a different body or query. If this is set,
             `message_id` has a suffix.
         query:
           type: string

@@ -77,7 +77,6 @@ func (p *mockProvider) send(t *testing.T, i *instance, at time.Time) string {
 		signed.Header.Set("X-Forwarded-Proto", "https")
 	}
 	signed.Header.Set("User-Agent", "Provider/1.0")
-	signed.Header.Set("X-Shopify-Api-Version", "2026-10") // Shopify's library requires it
 	url := strings.TrimSuffix(i.public+signed.Path+"?"+signed.RawQuery+p.query, "?")
 	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, url, bytes.NewReader(signed.Body))
 	request.Header = signed.Header

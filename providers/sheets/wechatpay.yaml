@@ -14,7 +14,7 @@ facts:
       Platform certificates expire and are replaced, so enter the new certificate in advance. The public key doesn't
       expire.
     - WeChat Pay occasionally sends a request with a wrong signature as a test. A valid request follows.
-    - The handler receives the message encrypted, as it arrived.
+    - The handler receives the message encrypted, as it arrived. A transform can send it decrypted, as event.
     - A notify_url can't have a query.
     - >-
       Variant original gives only payments, refunds and profit sharing an ordering key. All ordering keys need the
