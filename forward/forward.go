@@ -1,6 +1,5 @@
-// Package forward makes delivery attempts: it sends a claimed message to its handler and returns the result. The
-// scheme of the handler's URL selects the kind of handler: an HTTP server, a Go function or a message queue. A handler
-// with a format is a further kind. Each kind implements target and is registered in New.
+// Package forward makes delivery attempts: it sends a claimed message to its handler and returns the result. Each kind
+// of handler implements target and is registered in New.
 package forward
 
 import (
@@ -15,6 +14,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/egress"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 	"github.com/inboxd/inboxd/queue"
 )
 
@@ -73,8 +73,8 @@ type Config struct {
 // Forwarder makes attempts for handlers of all kinds. It is safe for concurrent use.
 type Forwarder struct {
 	http    *httpTarget
-	alerts  *alertTarget
-	targets map[string]target // by the scheme of a handler's URL
+	targets [handlerkind.Count]target
+	queues  map[string]*queueTarget // by the scheme of a handler's URL
 }
 
 // New returns a Forwarder.
@@ -92,34 +92,31 @@ func New(cfg Config) *Forwarder {
 		cfg.Installation = func() string { return "" }
 	}
 	overHTTP := newHTTPTarget(cfg)
-	f := &Forwarder{http: overHTTP, targets: map[string]target{
-		"http":  overHTTP,
-		"https": overHTTP,
-		"func":  &functionTarget{cfg},
+	f := &Forwarder{http: overHTTP, queues: make(map[string]*queueTarget), targets: [handlerkind.Count]target{
+		handlerkind.HTTP:     overHTTP,
+		handlerkind.Queue:    overHTTP, // for a scheme without a driver; it reports the URL as invalid
+		handlerkind.Function: &functionTarget{cfg},
+		handlerkind.Pull:     pullTarget{},
+		handlerkind.Alert:    &alertTarget{cfg: cfg, http: overHTTP, holds: make(map[int64]hold)},
 	}}
-	f.alerts = &alertTarget{cfg: cfg, http: overHTTP, holds: make(map[int64]hold)}
 	for scheme, driver := range cfg.Queues {
-		f.targets[scheme] = &queueTarget{
+		f.queues[scheme] = &queueTarget{
 			cfg: cfg, driver: driver, http: overHTTP, writers: make(map[int64]*queueWriter),
 		}
 	}
 	return f
 }
 
-// target returns the target for the handler's URL scheme. An unknown scheme goes to the HTTP target, which reports the
-// URL as invalid.
+// target returns the target for the handler's kind.
 func (f *Forwarder) target(h *inbox.Handler) target {
-	if h.Pull {
-		return pullTarget{}
+	t := f.targets[handlerkind.Of(h)]
+	if t == f.http { // Config.Queues may have drivers for any scheme, not only for inbox.QueueSchemes
+		scheme, _, _ := strings.Cut(h.URL, ":")
+		if queues, ok := f.queues[scheme]; ok {
+			return queues
+		}
 	}
-	if h.Format != "" {
-		return f.alerts
-	}
-	scheme, _, _ := strings.Cut(h.URL, ":")
-	if t, ok := f.targets[scheme]; ok {
-		return t
-	}
-	return f.http
+	return t
 }
 
 // Forward makes one attempt to deliver m, which takes at most h.Timeout. source is the name of the message's source.
@@ -151,10 +148,8 @@ func (f *Forwarder) Serves(h *inbox.Handler) bool { return f.target(h).serves(h)
 // Problems returns one line for each handler whose deliveries wait because its queue accepts no messages. The line
 // names the handler and the cause.
 func (f *Forwarder) Problems() (lines []string) {
-	for _, t := range f.targets {
-		if queues, ok := t.(*queueTarget); ok {
-			lines = append(lines, queues.problems()...)
-		}
+	for _, t := range f.queues {
+		lines = append(lines, t.problems()...)
 	}
 	return lines
 }
@@ -168,9 +163,7 @@ func (f *Forwarder) QueueToken(c *inbox.Credentials) (func(context.Context) (str
 // Close closes idle HTTP connections and all connections to queues. The Forwarder remains usable.
 func (f *Forwarder) Close() {
 	f.http.close()
-	for _, t := range f.targets {
-		if queues, ok := t.(*queueTarget); ok {
-			queues.close()
-		}
+	for _, t := range f.queues {
+		t.close()
 	}
 }
