@@ -63,7 +63,7 @@ func (p *Processor) release(b *batch, err error) {
 	}
 }
 
-// dispatch queues each delivery for a slot of its handler, and starts attempts in the free slots.
+// dispatch finds the late deliveries of a batch, and passes all deliveries to the modes of their handlers.
 func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int64]*inbox.Message) {
 	ctx, cancel := context.WithTimeout(workCtx, ClaimTimeout)
 	err := p.findLate(ctx, b, messages)
@@ -73,24 +73,11 @@ func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int
 		return
 	}
 	for _, c := range b.claims {
-		if !b.snapshot.Handler(c.Handler).Pull {
-			b.states[c.Handler].slotQueue.enqueue(queuedDelivery{b, c, messages[c.Message]})
-		}
+		p.mode(b.snapshot.Handler(c.Handler)).enqueue(queuedDelivery{b, c, messages[c.Message]})
 	}
-	for id, state := range b.states {
+	for id := range b.states {
 		h := b.snapshot.Handler(id)
-		if h.Pull && h.BuildsBody() { // building must not delay the batch's other handlers
-			p.attempts.Go(func() { p.handOut(workCtx, b, h, messages) })
-			continue
-		}
-		if h.Pull {
-			p.handOut(workCtx, b, h, messages)
-			continue
-		}
-		slots := h.Concurrency
-		for t, ok := state.slotQueue.acquireSlot(slots); ok; t, ok = state.slotQueue.acquireSlot(slots) {
-			p.attempts.Go(func() { p.serve(workCtx, state, t) })
-		}
+		p.mode(h).start(workCtx, b, h, messages)
 	}
 }
 
@@ -149,6 +136,19 @@ func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m 
 	if result.Verdict != inbox.VerdictRelease {
 		p.countAttempt(b, handler, &result)
 	}
+	return result
+}
+
+// forward passes a delivery to the Carrier, in a span if tracing is on.
+func (p *Processor) forward(
+	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
+) inbox.Result {
+	if p.cfg.Tracer == nil {
+		return p.cfg.Carrier.Forward(ctx, h, source, c, m)
+	}
+	ctx, span := p.startAttempt(ctx, h, source, &c, m)
+	result := p.cfg.Carrier.Forward(ctx, h, source, c, m)
+	spanFor(h).end(span, result)
 	return result
 }
 

@@ -108,20 +108,13 @@ func (p *Processor) wants(
 	in := p.round.part(len(snapshot.Handlers))
 	more = p.round.left > 0
 	for i, h := range snapshot.Handlers {
-		state := p.state(h.ID)
-		if h.Paused || !p.serves(h) || state.goneDetector.isGone(h) || !in(i) && state.idle() {
+		state, mode := p.state(h.ID), p.mode(h)
+		if h.Paused || !mode.serves(h) || state.goneDetector.isGone(h) || !in(i) && state.idle() {
 			continue
 		}
-		var free int
-		if h.Pull {
-			free = p.pullRoom(h, state)
-		} else {
-			free = state.slotQueue.capacity(state.slots(h), now)
-		}
+		free, soon := mode.room(h, state, now)
 		if free <= 0 {
-			if !h.Pull && state.slotQueue.full() {
-				more = true
-			}
+			more = more || soon
 			continue
 		}
 		if h.Breaker.Failures > 0 {

@@ -43,7 +43,7 @@ func (p *Processor) skipRound(ctx context.Context) bool {
 	due, err := p.cfg.Due.DueHandlers(ctx) // on an error the round runs, and its claim logs the problem
 	return err == nil && !slices.ContainsFunc(due, func(id int64) bool {
 		h := snapshot.Handler(id)
-		return h != nil && !h.Paused && (!h.Pull || p.serves(h))
+		return h != nil && !h.Paused && p.mode(h).needsRound(h)
 	})
 }
 

@@ -65,27 +65,6 @@ func (p *Processor) Pull(ctx context.Context, h *inbox.Handler, limit int, wait 
 	}
 }
 
-// serves reports whether this instance can claim deliveries for the handler now.
-func (p *Processor) serves(h *inbox.Handler) bool {
-	if h.Pull {
-		return p.polls.demand(h.ID) > 0
-	}
-	return p.cfg.Serves(h)
-}
-
-// pullRoom returns how many deliveries to claim for a pull handler. It is 0 while an earlier claim is being read,
-// because that claim may answer all waiting polls.
-func (p *Processor) pullRoom(h *inbox.Handler, state *handlerState) int {
-	if state.slotQueue.outstanding.Load() > 0 {
-		return 0
-	}
-	room := p.polls.demand(h.ID)
-	if readLimit := int(state.readLimit.Load()); readLimit > 0 {
-		return min(room, readLimit)
-	}
-	return room
-}
-
 // handOut gives the batch's claims of a pull handler to the waiting polls, and releases the remaining claims.
 func (p *Processor) handOut(workCtx context.Context, b *batch, h *inbox.Handler, messages map[int64]*inbox.Message) {
 	var deliveries []inbox.Pulled

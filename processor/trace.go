@@ -13,6 +13,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 	"github.com/inboxd/inboxd/internal/spans"
 )
 
@@ -24,22 +25,23 @@ var resultNames = map[inbox.Verdict]string{
 	inbox.VerdictRelease: "release",
 }
 
-// forward passes a delivery to the Carrier, in a span if tracing is on.
-func (p *Processor) forward(
-	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
-) inbox.Result {
-	if p.cfg.Tracer == nil {
-		return p.cfg.Carrier.Forward(ctx, h, source, c, m)
-	}
-	ctx, span := p.startAttempt(ctx, h, source, &c, m)
-	result := p.cfg.Carrier.Forward(ctx, h, source, c, m)
-	if inbox.IsWebURL(h.URL) {
-		endRequest(span, &result)
-	} else {
-		endAttempt(span, &result)
-	}
-	return result
+// attemptSpan is what differs between the kinds of handler in the span of an attempt. The functions take claims and
+// results by value, because a pointer would move them to the heap even while tracing is off.
+type attemptSpan struct {
+	kind     trace.SpanKind
+	describe func(trace.Span, *inbox.Handler, inbox.Claim)
+	end      func(trace.Span, inbox.Result)
 }
+
+var attemptSpans = [handlerkind.Count]attemptSpan{
+	handlerkind.HTTP:     {trace.SpanKindClient, describeRequest, endRequest},
+	handlerkind.Queue:    {trace.SpanKindProducer, describeQueueWrite, endAttempt},
+	handlerkind.Function: {trace.SpanKindConsumer, describeCall, endAttempt},
+	handlerkind.Pull:     {trace.SpanKindProducer, describeHandOut, endAttempt},
+	handlerkind.Alert:    {trace.SpanKindClient, describeRequest, endRequest},
+}
+
+func spanFor(h *inbox.Handler) *attemptSpan { return &attemptSpans[handlerkind.Of(h)] }
 
 // withReceipt returns a context whose next span is a child of the message's receipt. A message that was stored without
 // tracing has no receipt, and nobody has decided yet whether to sample it.
@@ -61,37 +63,14 @@ func (p *Processor) keepReceipt(built, stored *inbox.Message) {
 func (p *Processor) startAttempt(
 	ctx context.Context, h *inbox.Handler, source string, c *inbox.Claim, m *inbox.Message,
 ) (context.Context, trace.Span) {
-	ctx, span := p.cfg.Tracer.Start(withReceipt(ctx, m), http.MethodPost, trace.WithSpanKind(spanKind(h)))
+	attempt := spanFor(h)
+	ctx, span := p.cfg.Tracer.Start(withReceipt(ctx, m), http.MethodPost, trace.WithSpanKind(attempt.kind))
 	c.Traceparent = spans.Traceparent(span)
-	if !span.IsRecording() {
-		return ctx, span
+	if span.IsRecording() {
+		describeClaim(span, h, source, c)
+		attempt.describe(span, h, *c)
 	}
-	describeClaim(span, h, source, c)
-	if inbox.IsWebURL(h.URL) {
-		describeRequest(span, h, c)
-		return ctx, span
-	}
-	to, operation := spans.Destination{System: "inboxd", Name: h.Name}, spans.Send
-	if _, isFunction := h.Function(); isFunction && !h.Pull {
-		operation = spans.Process
-	} else if u, err := inbox.ParseQueueURL(h.URL); err == nil {
-		to = spans.Queue(u.Scheme, u.Hosts, u.Query)
-	}
-	span.SetName(to.SpanName(operation))
-	span.SetAttributes(to.Attributes(operation)...)
 	return ctx, span
-}
-
-func spanKind(h *inbox.Handler) trace.SpanKind {
-	switch _, isFunction := h.Function(); {
-	case h.Pull:
-		return trace.SpanKindProducer
-	case isFunction:
-		return trace.SpanKindConsumer
-	case inbox.IsWebURL(h.URL):
-		return trace.SpanKindClient
-	}
-	return trace.SpanKindProducer
 }
 
 func describeClaim(span trace.Span, h *inbox.Handler, source string, c *inbox.Claim) {
@@ -100,9 +79,36 @@ func describeClaim(span trace.Span, h *inbox.Handler, source string, c *inbox.Cl
 		attribute.Int("inboxd.attempt", c.RetryCount+1), attribute.Int("inboxd.replay", c.ReplayNo))
 }
 
+func describeQueueWrite(span trace.Span, h *inbox.Handler, _ inbox.Claim) {
+	to := ownDestination(h)
+	if u, err := inbox.ParseQueueURL(h.URL); err == nil {
+		to = spans.Queue(u.Scheme, u.Hosts, u.Query)
+	}
+	describeOperation(span, to, spans.Send)
+}
+
+func describeCall(span trace.Span, h *inbox.Handler, _ inbox.Claim) {
+	describeOperation(span, ownDestination(h), spans.Process)
+}
+
+func describeHandOut(span trace.Span, h *inbox.Handler, _ inbox.Claim) {
+	describeOperation(span, ownDestination(h), spans.Send)
+}
+
+// describeOperation sets the name and the attributes of a messaging span.
+func describeOperation(span trace.Span, to spans.Destination, operation string) {
+	span.SetName(to.SpanName(operation))
+	span.SetAttributes(to.Attributes(operation)...)
+}
+
+// ownDestination describes a handler for which inboxd itself is the messaging system.
+func ownDestination(h *inbox.Handler) spans.Destination {
+	return spans.Destination{System: "inboxd", Name: h.Name}
+}
+
 // describeRequest sets the attributes of an HTTP client's span. It omits the URL's path and query, because any part of
 // them can be a secret.
-func describeRequest(span trace.Span, h *inbox.Handler, c *inbox.Claim) {
+func describeRequest(span trace.Span, h *inbox.Handler, c inbox.Claim) {
 	u, err := url.Parse(h.URL)
 	if err != nil {
 		return
@@ -121,21 +127,20 @@ func describeRequest(span trace.Span, h *inbox.Handler, c *inbox.Claim) {
 }
 
 // endRequest is endAttempt for an HTTP request. The conventions use an error status as the type of the error.
-func endRequest(span trace.Span, r *inbox.Result) {
+func endRequest(span trace.Span, r inbox.Result) {
 	if r.ResponseStatus != 0 {
 		span.SetAttributes(semconv.HTTPResponseStatusCode(r.ResponseStatus))
 	}
-	described := *r
 	if r.Class == inbox.ClassStatus {
-		described.Class = inbox.Class(strconv.Itoa(r.ResponseStatus))
+		r.Class = inbox.Class(strconv.Itoa(r.ResponseStatus))
 	}
-	endAttempt(span, &described)
+	endAttempt(span, r)
 }
 
 // endAttempt ends a span with an attempt's result. It omits the error's text, which may come from the handler.
-func endAttempt(span trace.Span, r *inbox.Result) {
+func endAttempt(span trace.Span, r inbox.Result) {
 	span.SetAttributes(resultKey.String(resultNames[r.Verdict]))
-	if isFailure(r) {
+	if isFailure(&r) {
 		spans.Fail(span, cmp.Or(string(r.Class), "_OTHER"))
 	}
 	span.End()
@@ -150,7 +155,7 @@ func isFailure(r *inbox.Result) bool {
 func (p *Processor) traceUnsent(b *batch, r *inbox.Result, m *inbox.Message) {
 	if p.cfg.Tracer != nil && r.Traceparent == "" && isFailure(r) && m != nil {
 		_, span := p.startAttempt(context.Background(), b.snapshot.Handler(r.Handler), b.sourceName(r.Claim), &r.Claim, m)
-		endAttempt(span, r)
+		endAttempt(span, *r)
 	}
 }
 
@@ -176,7 +181,7 @@ func (all handOutTrace) end(taken int, unsent inbox.Result) {
 		if i < taken {
 			span.End()
 		} else {
-			endAttempt(span, &unsent)
+			endAttempt(span, unsent)
 		}
 	}
 }
@@ -208,7 +213,7 @@ func (p *Processor) traceReports(
 		p.cfg.Logger.Warn().Err(err).Str("handler", h.Name).Msg("can't read the traces of a worker's failed deliveries")
 		return
 	}
-	to := spans.Destination{System: "inboxd", Name: h.Name}
+	to := ownDestination(h)
 	for _, r := range failed {
 		m := messages[r.Message]
 		if m == nil {
@@ -218,7 +223,7 @@ func (p *Processor) traceReports(
 			trace.WithAttributes(to.Attributes(spans.Settle)...))
 		r.Traceparent, r.Installation = spans.Traceparent(span), b.snapshot.Installation
 		describeClaim(span, h, b.sourceName(r.Claim), &r.Claim)
-		endAttempt(span, r)
+		endAttempt(span, *r)
 	}
 }
 
