@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 )
 
 const (
@@ -90,7 +91,7 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 	}
 	about := "The handler " + h.Name + " "
 	enter := inbox.EnterSecretsCommand(inbox.KindHandler, h.Name, h.SecretFault)
-	if h.Format != "" { // the URL is a secret
+	if handlerkind.TraitsOf(h).SecretURL {
 		enter = strings.Replace(enter, "--to URL", "--to-file FILE", 1)
 	}
 	switch {
@@ -120,21 +121,21 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 		v.report(inbox.HealthDegraded, severityError, "deliveries_parked", fmt.Sprintf("%s parked at the handler %s: %s",
 			formatCount(parked, "delivery is", "deliveries are"), h.Name, m.parked.Error), effect).addActions(retryAll(h.Name))
 	}
-	if h.Format != "" && v.State == inbox.HealthFailing {
-		v.Findings[0].Effect = "Nobody gets its alerts. " + v.Findings[0].Effect
+	if v.State == inbox.HealthFailing {
+		v.Findings[0].Effect = rulesFor(h).whileFailing + v.Findings[0].Effect
 	}
 }
 
 // deliveries assesses a handler that isn't paused and whose secrets can be used.
 func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 	about, failed := "The handler "+h.Name+" ", m.Backlog[inbox.Failed]
-	stalledFor := v.timeWithoutProgress(h, m)
+	rules, stalledFor := rulesFor(h), v.timeWithoutProgress(h, m)
 	lastError := ""
 	if failed.N > 0 {
 		lastError = " The latest failure was: " + sentence(m.failed.Error)
 	}
 	switch {
-	case v.notPolled(h, m):
+	case rules.workers && v.notPolled(m):
 		v.handlerNotPolled(h, m, stalledFor)
 	case m.OpenBreaker != nil:
 		v.report(inbox.HealthFailing, severityError, "breaker_open", fmt.Sprintf(
@@ -144,10 +145,10 @@ func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 		).addPing(h).addActions(retryAll(h.Name))
 	case v.attemptsFail(m):
 		v.handlerFailing(h, m)
-	case stalledFor > stallTimeout(h, m) && !v.extendsLeases(h, m):
+	case stalledFor > stallTimeout(h, m) && (!rules.workers || !v.extendsLeases(h, m)):
 		v.report(inbox.HealthFailing, severityError, "handler_stalled",
 			fmt.Sprintf("%sis stalled: deliveries are due, and no attempt has ended for %s", about, rounded(stalledFor)),
-			m.waiting()+lastError+" "+stalledAdvice(h)).addPing(h)
+			m.waiting()+lastError+" "+rules.stalled).addPing(h)
 	case !m.OldestDue.IsZero() && !v.recent(m.OldestDue, behindAfter):
 		v.handlerBehind(h, m, stalledFor, m.waiting()+lastError)
 	case failed.N > 0:
@@ -166,26 +167,11 @@ func (v *verdict) deliveries(h *inbox.Handler, m *handlerVitals) {
 func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals, stalledFor time.Duration, effect string) {
 	f := v.report(inbox.HealthDegraded, severityWarning, "handler_behind", fmt.Sprintf(
 		"The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))), effect)
-	if h.Pull && h.RateLimit == 0 {
-		f.Effect += " Start more workers, or let each worker pull more deliveries."
-		return
+	var unanswered time.Duration
+	if m.Backlog[inbox.Processing].N > 0 {
+		unanswered = stalledFor
 	}
-	if !h.Pull && stalledFor > stalledAfter && m.Backlog[inbox.Processing].N > 0 {
-		f.Effect += fmt.Sprintf(" The handler hasn't responded to any request for %s; its timeout is %s.",
-			rounded(stalledFor), h.Timeout)
-		f.addActions(ping(h.Name))
-		return
-	}
-	if h.Format != "" && h.Rate() != h.RateLimit {
-		f.Effect += " Its service accepts no more. To send fewer notices, select them with --type."
-		return
-	}
-	change := fmt.Sprintf("--concurrency %d", min(2*h.Concurrency, 1000))
-	if h.RateLimit > 0 {
-		change = fmt.Sprintf("--rate-limit %g", 2*h.RateLimit)
-	}
-	f.Effect += " If the handler can take more load, raise its limit."
-	f.addCommand("inboxd handlers change " + h.Name + " " + change)
+	rulesFor(h).behind(f, h, unanswered)
 }
 
 func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
@@ -196,9 +182,8 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	}
 	f := v.report(inbox.HealthFailing, severityError, "handler_failing",
 		"The handler "+h.Name+" is failing: "+m.lastError(), effect)
-	if inbox.IsQueueURL(h.URL) && h.Credentials.Empty() {
-		f.Effect += " inboxd has no credentials for the handler's queue."
-		f.addCommand("inboxd handlers change " + h.Name + " --credentials-file -")
+	if advise := rulesFor(h).failing; advise != nil {
+		advise(f, h)
 	}
 	f.addPing(h).addActions(retryAll(h.Name))
 }

@@ -11,8 +11,8 @@ import (
 const polledWithin = 30 * time.Second
 
 // notPolled reports whether a pull handler has due deliveries and no worker.
-func (v *verdict) notPolled(h *inbox.Handler, m *handlerVitals) bool {
-	return h.Pull && !m.OldestDue.IsZero() && m.Backlog[inbox.Processing].N == 0 && !v.recent(m.PolledAt, polledWithin)
+func (v *verdict) notPolled(m *handlerVitals) bool {
+	return !m.OldestDue.IsZero() && m.Backlog[inbox.Processing].N == 0 && !v.recent(m.PolledAt, polledWithin)
 }
 
 // handlerNotPolled adds the finding for notPolled. The handler is degraded at first, because a worker may be starting.
@@ -32,23 +32,6 @@ func (v *verdict) handlerNotPolled(h *inbox.Handler, m *handlerVitals, stalledFo
 // extendsLeases reports whether a pull handler's workers are active and still own all deliveries that they have
 // pulled. Such deliveries may take longer than the handler's timeout.
 func (v *verdict) extendsLeases(h *inbox.Handler, m *handlerVitals) bool {
-	return h.Pull && v.recent(m.PolledAt, max(polledWithin, h.Lease())) &&
+	return v.recent(m.PolledAt, max(polledWithin, h.Lease())) &&
 		m.Backlog[inbox.Processing].N > 0 && m.Backlog[inbox.Failed].N == 0
-}
-
-// stalledAdvice says what to check if no attempt of a handler ends.
-func stalledAdvice(h *inbox.Handler) string {
-	if h.Pull {
-		return "Check that the handler's workers report a result for each delivery before its lease expires."
-	}
-	return "Check that the handler is reachable, and that an instance with the role processor is running and " +
-		"supports the handler's URL. That instance's log may show the cause."
-}
-
-// addPing adds the step that pings a handler, unless it is a pull handler, which has no URL.
-func (f finding) addPing(h *inbox.Handler) finding {
-	if h.Pull {
-		return f
-	}
-	return f.addActions(ping(h.Name))
 }

@@ -1,0 +1,89 @@
+package doctor
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/handlerkind"
+)
+
+// kindRules is what differs between the kinds of handler in their assessment and advice.
+type kindRules struct {
+	workers      bool   // workers fetch the deliveries, so their polls show progress, and there is no URL to ping
+	whileFailing string // precedes the effect of a failing handler's first finding
+	stalled      string // what to check if no attempt ends
+
+	// behind adds advice for a handler that is behind. unanswered is how long its attempts in flight have gone without
+	// a result, or 0 if there are none.
+	behind func(f finding, h *inbox.Handler, unanswered time.Duration)
+	// failing adds advice for a handler whose attempts fail. It may be nil.
+	failing func(f finding, h *inbox.Handler)
+}
+
+var handlerKinds = [handlerkind.Count]kindRules{
+	handlerkind.HTTP:     {stalled: checkReachable, behind: pushBehind},
+	handlerkind.Queue:    {stalled: checkReachable, behind: pushBehind, failing: queueFailing},
+	handlerkind.Function: {stalled: checkReachable, behind: pushBehind},
+	handlerkind.Pull:     {stalled: checkWorkers, behind: pullBehind, workers: true},
+	handlerkind.Alert:    {stalled: checkReachable, behind: alertBehind, whileFailing: "Nobody gets its alerts. "},
+}
+
+func rulesFor(h *inbox.Handler) *kindRules { return &handlerKinds[handlerkind.Of(h)] }
+
+const (
+	checkReachable = "Check that the handler is reachable, and that an instance with the role processor is running " +
+		"and supports the handler's URL. That instance's log may show the cause."
+	checkWorkers = "Check that the handler's workers report a result for each delivery before its lease expires."
+)
+
+func pushBehind(f finding, h *inbox.Handler, unanswered time.Duration) {
+	if unanswered <= stalledAfter {
+		raiseLimit(f, h)
+		return
+	}
+	f.Effect += fmt.Sprintf(" The handler hasn't responded to any request for %s; its timeout is %s.",
+		rounded(unanswered), h.Timeout)
+	f.addActions(ping(h.Name))
+}
+
+func pullBehind(f finding, h *inbox.Handler, _ time.Duration) {
+	if h.RateLimit != 0 {
+		raiseLimit(f, h)
+		return
+	}
+	f.Effect += " Start more workers, or let each worker pull more deliveries."
+}
+
+func alertBehind(f finding, h *inbox.Handler, unanswered time.Duration) {
+	if unanswered > stalledAfter || h.Rate() == h.RateLimit {
+		pushBehind(f, h, unanswered)
+		return
+	}
+	f.Effect += " Its service accepts no more. To send fewer notices, select them with --type."
+}
+
+// raiseLimit suggests doubling the handler's rate limit, or its concurrency if it has none.
+func raiseLimit(f finding, h *inbox.Handler) {
+	change := fmt.Sprintf("--concurrency %d", min(2*h.Concurrency, 1000))
+	if h.RateLimit > 0 {
+		change = fmt.Sprintf("--rate-limit %g", 2*h.RateLimit)
+	}
+	f.Effect += " If the handler can take more load, raise its limit."
+	f.addCommand("inboxd handlers change " + h.Name + " " + change)
+}
+
+func queueFailing(f finding, h *inbox.Handler) {
+	if h.Credentials.Empty() {
+		f.Effect += " inboxd has no credentials for the handler's queue."
+		f.addCommand("inboxd handlers change " + h.Name + " --credentials-file -")
+	}
+}
+
+// addPing adds the step that pings a handler, if it has a URL.
+func (f finding) addPing(h *inbox.Handler) finding {
+	if rulesFor(h).workers {
+		return f
+	}
+	return f.addActions(ping(h.Name))
+}
