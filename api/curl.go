@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 	"github.com/inboxd/inboxd/internal/shell"
 )
 
@@ -121,7 +122,7 @@ func (s *server) GetDeliveryRequest(
 			detail: "The request can't be signed, because the handler and its secret were deleted.",
 		}
 	}
-	if handlers[i].Format != "" {
+	if handlerkind.TraitsOf(handlers[i]).SecretURL {
 		return nil, conflict("The request can't be shown, because the URL or key of an alert handler is a secret. " +
 			"Retry or replay the delivery to send it again.")
 	}
@@ -145,7 +146,7 @@ func (s *server) GetDeliveryRequest(
 	to := or(request.Params.To, "")
 	if to == "" {
 		to = defaultCurlTarget
-		if u, err := url.Parse(handlers[i].URL); err == nil && strings.HasPrefix(u.Scheme, "http") {
+		if u, err := url.Parse(handlers[i].URL); err == nil && handlerkind.Of(handlers[i]) == handlerkind.HTTP {
 			to += u.EscapedPath()
 		}
 	}

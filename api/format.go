@@ -1,31 +1,14 @@
 package api
 
 import (
-	"slices"
-
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 )
-
-// checkFormat refuses the settings that contradict a handler's format.
-func checkFormat(h *inbox.Handler) error {
-	switch {
-	case h.Format == "":
-		return nil
-	case h.Transform != "":
-		return invalid("format", "can't be combined with a transform, because each of them builds the body")
-	case h.Pull:
-		return invalid("format", "must be empty for a pull handler, because inboxd doesn't call it")
-	case slices.ContainsFunc(h.Sources, func(name string) bool { return name != inbox.OwnSource }):
-		return invalid("sources", "must be only "+inbox.OwnSource+" for a handler with a format, which is for notices. "+
-			"Use a transform to send other messages to a chat")
-	}
-	return nil
-}
 
 // keepsAlertURL reports whether an entry for an alert handler refers to the stored URL. Only the host is compared,
 // because the file may have been written when less of the URL was masked.
 func keepsAlertURL(wanted, stored *inbox.Handler) bool {
-	return wanted.Format != "" && stored.SecretURL != "" && inbox.IsMaskedURL(wanted.URL) &&
+	return handlerkind.TraitsOf(wanted).SecretURL && stored.SecretURL != "" && inbox.IsMaskedURL(wanted.URL) &&
 		inbox.MaskAlertURL(wanted.URL) == inbox.MaskAlertURL(stored.URL)
 }
 

@@ -15,7 +15,8 @@ const needsFullScope = " That needs a token for all sources and handlers, but th
 const probeTimeout = 3 * time.Second
 
 // checkInstanceAccess prevents a limited token from using a target that inboxd would reach with the instance's own
-// privileges. It is called when a handler gets a new URL or new credentials.
+// privileges. It is called when a handler gets a new URL or new credentials. It looks at the URL and not at the
+// handler's kind, because during a change the handler still has its previous pull and format.
 func checkInstanceAccess(ctx context.Context, h *inbox.Handler) error {
 	if scope(ctx).Everything() {
 		return nil
@@ -23,7 +24,7 @@ func checkInstanceAccess(ctx context.Context, h *inbox.Handler) error {
 	if _, ok := h.Function(); ok {
 		return forbidden("A function runs with the instance's own access to the database." + needsFullScope)
 	}
-	if u, _ := inbox.ParseQueueURL(h.URL); inbox.IsQueueURL(h.URL) && !identifiesUser(u, h.Credentials) {
+	if u := queueURL(h.URL); u != nil && !identifiesUser(u, h.Credentials) {
 		return forbidden("Without credentials, or as RabbitMQ's guest user, inboxd would write to the queue with the " +
 			"instance's own access." + needsFullScope)
 	}
@@ -33,10 +34,10 @@ func checkInstanceAccess(ctx context.Context, h *inbox.Handler) error {
 // checkTarget runs checkInstanceAccess and also probes the broker. The probe can be slow, so don't call it in a
 // transaction.
 func (s *server) checkTarget(ctx context.Context, h *inbox.Handler) error {
-	if err := checkInstanceAccess(ctx, h); err != nil || scope(ctx).Everything() || !inbox.IsQueueURL(h.URL) {
+	if err := checkInstanceAccess(ctx, h); err != nil || scope(ctx).Everything() {
 		return err
 	}
-	if u, _ := inbox.ParseQueueURL(h.URL); s.ignoresCredentials(ctx, u, h) {
+	if u := queueURL(h.URL); u != nil && s.ignoresCredentials(ctx, u, h) {
 		return forbidden("The broker accepts connections without checking the credentials, so inboxd would write to the " +
 			"queue with the instance's own access." + needsFullScope)
 	}

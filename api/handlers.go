@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 )
 
 // newHandler returns a handler with the default settings, which openapi.yaml also lists. With these defaults the last
@@ -41,10 +42,7 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	h := newHandler(in.Name)
 	applySettings(inbox.HandlerSettings(h), in)
 	h.Secrets, h.Credentials = []inbox.Secret{inbox.Secret(secret)}, toCredentials(in.Credentials)
-	if err := checkPull(h); err != nil {
-		return nil, err
-	}
-	if err := checkFormat(h); err != nil {
+	if err := checkKind(h); err != nil {
 		return nil, err
 	}
 	if err := checkNewName(scope(ctx).Handler, in.Name, scope(ctx).Handlers); err != nil {
@@ -87,7 +85,7 @@ func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequest
 	if err := checkUnmasked(ctx, "url", h.URL); err != nil {
 		return nil, err
 	}
-	if in.Secrets != nil || !h.Credentials.Empty() || inbox.IsQueueURL(h.URL) || h.Format != "" {
+	if in.Secrets != nil || !h.Credentials.Empty() || handlerkind.TraitsOf(h).OwnURLRules {
 		if err := s.checkHandler(h); err != nil {
 			return nil, err
 		}
@@ -160,10 +158,7 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		case in.URL == nil && h.Pull:
 			h.URL = ""
 		}
-		if err := checkPull(h); err != nil {
-			return err
-		}
-		if err := checkFormat(h); err != nil {
+		if err := checkKind(h); err != nil {
 			return err
 		}
 		if !h.AsProvider && in.SignedURL == nil {
@@ -172,8 +167,8 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 		if err := s.checkAsProvider(h, sources); err != nil {
 			return err
 		}
-		if in.Credentials != nil && !h.Credentials.Empty() || in.URL != nil && inbox.IsQueueURL(h.URL) ||
-			h.Format != "" && (in.URL != nil || in.Format != nil) {
+		newTarget := in.URL != nil || or(in.Format, "") != ""
+		if in.Credentials != nil && !h.Credentials.Empty() || newTarget && handlerkind.TraitsOf(h).OwnURLRules {
 			if err := s.checkHandler(h); err != nil {
 				return err
 			}
@@ -287,7 +282,7 @@ func (s *server) checkURL(field, text string) error {
 
 // hostsOf returns the hosts in a URL. A function URL has no host, and a queue URL can have several.
 func hostsOf(text string) (hosts []string) {
-	if q, err := inbox.ParseQueueURL(text); err == nil && inbox.IsQueueURL(text) {
+	if q := queueURL(text); q != nil {
 		for _, host := range q.Hosts {
 			hosts = append(hosts, (&url.URL{Host: host}).Hostname())
 		}
@@ -295,6 +290,15 @@ func hostsOf(text string) (hosts []string) {
 		hosts = []string{u.Hostname()}
 	}
 	return hosts
+}
+
+// queueURL returns the parsed URL of a queue, or nil if text is any other URL.
+func queueURL(text string) *inbox.QueueURL {
+	if !inbox.IsQueueURL(text) {
+		return nil
+	}
+	u, _ := inbox.ParseQueueURL(text) // IsQueueURL has parsed it without an error
+	return u
 }
 
 func checkBackoff(h *inbox.Handler) error {

@@ -318,19 +318,6 @@ func authorizePull(token *inbox.OperatorToken, needed permission, request any) e
 	return forbidden(fmt.Sprintf("This token can only pull the deliveries of the handler %s.", token.PullHandler()))
 }
 
-// checkPull refuses a handler that has both a URL and pull, or neither, and a pull handler with credentials.
-func checkPull(h *inbox.Handler) error {
-	switch {
-	case !h.Pull && h.URL == "":
-		return invalid("url", "is required, unless pull is true")
-	case h.Pull && h.URL != "":
-		return invalid("url", "must be omitted for a pull handler")
-	case h.Pull && !h.Credentials.Empty():
-		return invalid("credentials", "must be omitted or {} for a pull handler, because inboxd doesn't call it")
-	}
-	return nil
-}
-
 // limitToPull makes a new token one that can only pull for the handler that the request names.
 func (s *server) limitToPull(ctx context.Context, t *inbox.OperatorToken, in *NewToken) error {
 	if in.Role != "" || in.Sources != nil || in.Handlers != nil {

@@ -45,6 +45,17 @@ func TestTeamIsNeverGuest(t *testing.T) {
 	}
 }
 
+// TestTeamChangesPullHandler: the new URL is restricted, although the handler is still a pull handler at the check.
+func TestTeamChangesPullHandler(t *testing.T) {
+	t.Parallel()
+	team := newGateway(t).asTeam(t)
+	team.must(t, 201, "POST", "/api/v1/sources", `{"name": "pay-in", "provider": "none"}`)
+	team.must(t, 201, "POST", "/api/v1/handlers", `{"name": "pay-books", "sources": ["pay-in"], "pull": true}`)
+	team.must(t, 403, "PATCH", "/api/v1/handlers/pay-books", `{"url": "func:books"}`)
+	team.must(t, 403, "PATCH", "/api/v1/handlers/pay-books", `{"url": "amqp://broker.example/?routing_key=other"}`)
+	team.must(t, 200, "PATCH", "/api/v1/handlers/pay-books", `{"url": "https://books.example/hook"}`)
+}
+
 func TestTeamSignsNoTextWithReference(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)

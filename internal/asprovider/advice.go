@@ -2,17 +2,16 @@ package asprovider
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 	"github.com/inboxd/inboxd/internal/resign"
 )
 
 // Fits reports whether as_provider could be set for the handler: it is called over HTTP with the message's own body.
 func Fits(h *inbox.Handler) bool {
-	overHTTP := strings.HasPrefix(h.URL, "http://") || strings.HasPrefix(h.URL, "https://")
-	return overHTTP && !h.Pull && h.Format == "" && h.Transform == ""
+	return handlerkind.TraitsOf(h).AsProvider && h.Transform == ""
 }
 
 // Check refuses the settings that contradict as_provider. sources are the sources that exist.
