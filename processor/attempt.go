@@ -13,25 +13,25 @@ import (
 
 // batch is a set of claims that one statement created: a claim statement, or the insert of the messages (see Express).
 type batch struct {
-	claims    []inbox.Claim
-	snapshot  *inbox.Snapshot
-	states    map[int64]*handlerState // by id, for the handlers that have claims in the batch
-	claimedAt time.Time               // local time just before the claim; no lease started earlier
-	now       time.Time               // the database's time of the claim
-	express   bool                    // the insert created the claims
-	late      map[inbox.DeliveryID]inbox.Overtaken
-	epochs    map[int64]int // each handler's breaker epoch at the claim; nil if no handler has a breaker
-	refresh   sync.Once     // see handlerChanged
+	claims      []inbox.Claim
+	snapshot    *inbox.Snapshot
+	states      map[int64]*handlerState // by id, for the handlers that have claims in the batch
+	claimedAt   time.Time               // local time just before the claim; no lease started earlier
+	now         time.Time               // the database's time of the claim
+	express     bool                    // the insert created the claims
+	late        map[inbox.DeliveryID]inbox.Overtaken
+	generations map[int64]int // each handler's breaker generation at the claim; nil if no handler has a breaker
+	refresh     sync.Once     // see handlerChanged
 }
 
 // add notes that the batch contains claims for the handler.
 func (b *batch) add(handler int64, state *handlerState) {
 	b.states[handler] = state
 	if b.snapshot.Handler(handler).Breaker.Failures > 0 {
-		if b.epochs == nil {
-			b.epochs = make(map[int64]int)
+		if b.generations == nil {
+			b.generations = make(map[int64]int)
 		}
-		b.epochs[handler] = state.breaker.claimed()
+		b.generations[handler] = state.breaker.claimed()
 	}
 }
 
@@ -216,8 +216,8 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 	if h != nil && (h.Paused || b.states[handler].goneDetector.isGone(h)) {
 		return true
 	}
-	epoch, has := b.epochs[handler]
-	return has && b.states[handler].breaker.opened(epoch)
+	generation, has := b.generations[handler]
+	return has && b.states[handler].breaker.opened(generation)
 }
 
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
@@ -230,7 +230,7 @@ func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
 // finish passes a result to the recorder. It wakes the claim loop if the handler has capacity for more claims.
 func (p *Processor) finish(b *batch, r inbox.Result) {
 	state := b.states[r.Handler]
-	if epoch, ok := b.epochs[r.Handler]; ok && state.breaker.finished(epoch, &r) {
+	if generation, ok := b.generations[r.Handler]; ok && state.breaker.finished(generation, &r) {
 		p.logBreaker(b.snapshot.Handler(r.Handler).Name, &r)
 	}
 	p.detectGone(b.snapshot.Handler(r.Handler), &state.goneDetector, &r)

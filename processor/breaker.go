@@ -53,9 +53,9 @@ type breaker struct {
 	requested     time.Time // time of the latest trial request from an operator that was accepted
 	requestFailed bool      // the requested trial has failed
 
-	// epoch increases with each state change and each trial. An attempt from an earlier epoch may have started minutes
-	// ago, so its result doesn't affect the breaker.
-	epoch int
+	// generation increases with each state change and each trial. An attempt from an earlier generation may have
+	// started minutes ago, so its result doesn't affect the breaker.
+	generation int
 }
 
 // slots returns how many of the handler's free slots the breaker allows to be used.
@@ -90,29 +90,29 @@ func (b *breaker) allow() {
 	b.tryUntil = time.Now().Add(b.settings.Pause)
 }
 
-// claimed notes that deliveries were claimed. It returns the epoch to pass to finished with their results.
+// claimed notes that deliveries were claimed. It returns the generation to pass to finished with their results.
 func (b *breaker) claimed() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.open && !time.Now().Before(b.tryUntil) {
-		return b.epoch - 1 // the breaker opened during the claim, so these deliveries are not trials
+		return b.generation - 1 // the breaker opened during the claim, so these deliveries are not trials
 	}
 	b.trying, b.trial = b.open, inbox.ClaimRef{}
-	return b.epoch
+	return b.generation
 }
 
-// opened reports whether the breaker has opened since the given epoch.
-func (b *breaker) opened(epoch int) bool {
+// opened reports whether the breaker has opened since the given generation.
+func (b *breaker) opened(generation int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.open && epoch != b.epoch
+	return b.open && generation != b.generation
 }
 
-// reset starts a new epoch and clears the history of attempts.
+// reset starts a new generation and clears the history of attempts.
 func (b *breaker) reset(open bool) {
 	b.open, b.trying, b.tryUntil = open, false, time.Time{}
 	b.recent, b.next, b.failures = make([]bool, max(b.settings.Failures, b.settings.Attempts)), 0, 0
-	b.epoch++
+	b.generation++
 }
 
 func (b *breaker) close() {
@@ -121,14 +121,14 @@ func (b *breaker) close() {
 	b.reset(false)
 }
 
-// finished updates the breaker with the result of a claim from the given epoch. If the result is a failed trial, it is
-// marked so that it doesn't count as a retry. finished reports whether the breaker opened or closed.
-func (b *breaker) finished(epoch int, r *inbox.Result) (changed bool) {
+// finished updates the breaker with the result of a claim from the given generation. If the result is a failed trial,
+// it is marked so that it doesn't count as a retry. finished reports whether the breaker opened or closed.
+func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	failed, known := blamesHandler(r)
 	switch {
-	case epoch != b.epoch:
+	case generation != b.generation:
 		if failed && !b.open { // the handler has recovered since the attempt began, so retry immediately
 			r.Delay = 0
 		}

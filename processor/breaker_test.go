@@ -345,13 +345,13 @@ func TestWhatOpensABreaker(t *testing.T) {
 		var b breaker
 		h := books(tc.settings)
 		b.slots(10, tc.settings)
-		epoch := b.claimed()
+		generation := b.claimed()
 		for _, status := range tc.answers {
 			r := answer(status, h, inbox.Claim{})
 			if status == 0 {
 				r.Verdict = inbox.VerdictRelease
 			}
-			b.finished(epoch, &r)
+			b.finished(generation, &r)
 		}
 		if _, open := b.isOpen(); open != tc.open {
 			t.Errorf("%s: open is %t, want %t", tc.name, open, tc.open)
@@ -365,9 +365,9 @@ func TestOldAttemptsDontCloseABreaker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var b breaker
 		h := books(inbox.Breaker{Failures: 1, Pause: time.Minute})
-		finish := func(epoch, status int) bool {
+		finish := func(generation, status int) bool {
 			r := answer(status, h, inbox.Claim{})
-			b.finished(epoch, &r)
+			b.finished(generation, &r)
 			return r.Uncounted
 		}
 		b.slots(10, h.Breaker)

@@ -8,33 +8,33 @@ import (
 
 // Time limits of a cursor.
 const (
-	// commitGrace is how long a transaction may take to commit and still be seen by the next scan from the floor. The
-	// margin is needed because a row's due time is the start time of its transaction.
-	commitGrace  = 10 * time.Second
-	floorEvery   = 500 * time.Millisecond
-	fullPassEach = 30 * time.Second // a full scan finds slower commits, replays, and rows of a new primary's clock
+	// commitGrace is how long a transaction may take to commit and still be seen by the next scan from the earliest
+	// due time. The margin is needed because a row's due time is the start time of its transaction.
+	commitGrace   = 10 * time.Second
+	earliestEvery = 500 * time.Millisecond
+	fullPassEach  = 30 * time.Second // a full scan finds slower commits, replays, and rows of a new primary's clock
 )
 
 // cursor chooses the due time at which the scan for a handler's ready deliveries starts. The index of ready deliveries
 // keeps a dead entry for each claimed delivery until VACUUM removes it, and a scan from the start of the index has to
 // skip all dead entries. So while there is a backlog, a scan starts at the last claimed delivery. Otherwise it starts
-// at the floor, a time before which an earlier scan found nothing ready.
+// at the earliest due time, before which a previous scan found nothing ready.
 //
 // The zero cursor starts with a full scan.
 type cursor struct {
-	floor time.Time // nothing is ready before this database time; zero means no lower bound
-	last  time.Time // due time of the last delivery claimed; zero while there is no backlog
+	earliest time.Time // nothing is ready before this database time; zero means no lower bound
+	last     time.Time // due time of the last delivery claimed; zero while there is no backlog
 
-	floorAt time.Time // local time of the last scan that updated the floor
-	fullAt  time.Time // local time of the last full scan
-	pass    pass      // the kind of scan in progress
+	earliestAt time.Time // local time of the last scan that updated earliest
+	fullAt     time.Time // local time of the last full scan
+	pass       pass      // the kind of scan in progress
 }
 
 type pass int
 
 const (
 	passCursor pass = iota
-	passFloor
+	passEarliest
 	passFull
 )
 
@@ -44,9 +44,9 @@ func (c *cursor) next(now time.Time) time.Time {
 	case c.fullAt.IsZero() || now.Sub(c.fullAt) >= fullPassEach:
 		c.pass = passFull
 		return time.Time{}
-	case c.last.IsZero() || now.Sub(c.floorAt) >= floorEvery:
-		c.pass = passFloor
-		return c.floor
+	case c.last.IsZero() || now.Sub(c.earliestAt) >= earliestEvery:
+		c.pass = passEarliest
+		return c.earliest
 	}
 	c.pass = passCursor
 	return c.last
@@ -57,11 +57,11 @@ func (c *cursor) next(now time.Time) time.Time {
 // may be ready.
 func (c *cursor) claimed(found []inbox.Claim, free int, dbNow, at time.Time) (more bool) {
 	if c.pass != passCursor {
-		c.floor = dbNow.Add(-commitGrace)
-		if len(found) > 0 && found[0].NextRetryTime.Before(c.floor) {
-			c.floor = found[0].NextRetryTime
+		c.earliest = dbNow.Add(-commitGrace)
+		if len(found) > 0 && found[0].NextRetryTime.Before(c.earliest) {
+			c.earliest = found[0].NextRetryTime
 		}
-		c.floorAt = at
+		c.earliestAt = at
 		if c.pass == passFull {
 			c.fullAt = at
 		}

@@ -34,12 +34,12 @@ func TestCursor(t *testing.T) {
 	}
 	c.claimed(claimsDue(old.Add(2*time.Second), old.Add(3*time.Second)), 2, db, at)
 
-	// After half a second, the query starts from the floor, because an older delivery may have been released.
-	at, db = at.Add(floorEvery), db.Add(floorEvery)
+	// After half a second, the query starts at the earliest due time: an older delivery may have been released.
+	at, db = at.Add(earliestEvery), db.Add(earliestEvery)
 	if bound := c.next(at); !bound.Equal(old) {
-		t.Errorf("next look from %v, want the floor: nothing older than %v was ready", bound, old)
+		t.Errorf("next look from %v, want the earliest due time: nothing older than %v was ready", bound, old)
 	}
-	// A short page ends the backlog, and the floor advances to now minus the grace period.
+	// A short page ends the backlog, and the earliest due time advances to now minus the grace period.
 	if more := c.claimed(claimsDue(old.Add(4*time.Second)), 2, db, at); more {
 		t.Errorf("a short page, and there is more?")
 	}

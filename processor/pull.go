@@ -96,8 +96,8 @@ func (p *Processor) handOut(workCtx context.Context, b *batch, h *inbox.Handler,
 		deliveries, traced = nil, nil
 	}
 	state := b.states[h.ID]
-	if epoch, ok := b.epochs[h.ID]; ok && len(deliveries) > 0 {
-		state.breaker.handedOut(epoch, deliveries[0].Claim)
+	if generation, ok := b.generations[h.ID]; ok && len(deliveries) > 0 {
+		state.breaker.handedOut(generation, deliveries[0].Claim)
 	}
 	rest := p.polls.answer(h.ID, deliveries)
 	traced.end(len(deliveries)-len(rest), inbox.Result{Verdict: inbox.VerdictRelease})

@@ -21,32 +21,32 @@ func (p *Processor) breakerOf(handler int64) *breaker {
 }
 
 // handedOut remembers the claim if it is a trial.
-func (b *breaker) handedOut(epoch int, c inbox.Claim) {
+func (b *breaker) handedOut(generation int, c inbox.Claim) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.trying && epoch == b.epoch {
+	if b.trying && generation == b.generation {
 		b.trial = inbox.ClaimRef{DeliveryID: c.DeliveryID, Token: c.Token}
 	}
 }
 
-// pulledTrial returns the trial that a worker has, if there is one, and the current epoch.
-func (b *breaker) pulledTrial() (trial inbox.ClaimRef, epoch int, ok bool) {
+// pulledTrial returns the trial that a worker has, if there is one, and the current generation.
+func (b *breaker) pulledTrial() (trial inbox.ClaimRef, generation int, ok bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.trial, b.epoch, b.trying && b.trial != inbox.ClaimRef{}
+	return b.trial, b.generation, b.trying && b.trial != inbox.ClaimRef{}
 }
 
-// reported is finished for a worker's result, whose epoch is unknown. An open breaker considers only its own trial, and
-// the success of a delivery that was claimed after the latest failure.
+// reported is finished for a worker's result, whose generation is unknown. An open breaker considers only its own
+// trial, and the success of a delivery that was claimed after the latest failure.
 func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed bool) {
 	b.slots(1, settings) // applies changed settings
 	b.mu.Lock()
-	epoch := b.epoch
+	generation := b.generation
 	isTrial := b.trying && b.trial == inbox.ClaimRef{DeliveryID: r.DeliveryID, Token: r.Token}
 	claimedSinceFailure := time.Now().Add(-r.Duration).After(b.trialAt.Add(-settings.Pause))
 	counts := !b.open || isTrial || claimedSinceFailure && r.Verdict == inbox.VerdictDone
 	b.mu.Unlock()
-	return counts && b.finished(epoch, r)
+	return counts && b.finished(generation, r)
 }
 
 // followTrials ends the trials whose claim has ended without a report to this instance.
@@ -56,7 +56,7 @@ func (p *Processor) followTrials(ctx context.Context, handlers []int64) error {
 		if h == nil || breaker == nil {
 			continue
 		}
-		trial, epoch, ok := breaker.pulledTrial()
+		trial, generation, ok := breaker.pulledTrial()
 		if !ok {
 			continue
 		}
@@ -73,7 +73,7 @@ func (p *Processor) followTrials(ctx context.Context, handlers []int64) error {
 		case inbox.Failed:
 			r.Verdict, r.Error = inbox.VerdictRetry, "the latest trial failed, or its lease expired"
 		}
-		if breaker.finished(epoch, &r) {
+		if breaker.finished(generation, &r) {
 			p.logBreaker(h.Name, &r)
 		}
 		p.Wake()
