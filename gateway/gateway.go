@@ -71,12 +71,12 @@ type Gateway struct {
 	processor *processor.Processor // nil without the role processor
 	ingest    *ingest.Server       // nil without the role ingest
 	relays    *relay.Relays        // for outboxes and queues; nil without the role ingest
-	public    *listener            // nil without the role ingest
-	admin     *listener
+	public    *port                // nil without the role ingest
+	admin     *port
 	signIn    *api.People // nil without an OpenID provider
 }
 
-// New opens the listeners and creates the components. It doesn't wait for the database. While the database is
+// New opens the ports and creates the components. It doesn't wait for the database. While the database is
 // unreachable, the gateway responds with 503 and reports that it is not ready.
 func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 	if err := cfg.Settings.Check(); err != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/internal/httpserver"
 )
 
-// listener accepts connections. It uses TLS if it has a certificate.
-type listener struct {
+// port accepts connections. It uses TLS if it has a certificate.
+type port struct {
 	net.Listener
 	certificate *tls.Config
 }
@@ -24,7 +24,7 @@ func (g *Gateway) openPublic(context.Context) (err error) {
 		return nil
 	}
 	settings := &g.cfg.Settings
-	if g.public, err = g.listen("--listen", settings.Listen, settings.TLSCert, settings.TLSKey); err != nil {
+	if g.public, err = g.openPort("--listen", settings.Listen, settings.TLSCert, settings.TLSKey); err != nil {
 		return err
 	}
 	g.health.db.Announce(g.PublicURL(), Hostname())
@@ -39,7 +39,7 @@ func (g *Gateway) openAdmin(context.Context) (err error) {
 	if g.signIn, err = settings.signIn(); err != nil {
 		return err
 	}
-	g.admin, err = g.listen("--admin-listen", settings.AdminListen, settings.AdminTLSCert, settings.AdminTLSKey)
+	g.admin, err = g.openPort("--admin-listen", settings.AdminListen, settings.AdminTLSCert, settings.AdminTLSKey)
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (g *Gateway) openAdmin(context.Context) (err error) {
 	return nil
 }
 
-func (g *Gateway) listen(flag, address, cert, key string) (*listener, error) {
+func (g *Gateway) openPort(flag, address, cert, key string) (*port, error) {
 	certificate, err := loadTLS(cert, key)
 	if err != nil {
 		return nil, err
@@ -62,16 +62,16 @@ func (g *Gateway) listen(flag, address, cert, key string) (*listener, error) {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
 	g.closers = append(g.closers, func() { _ = opened.Close() })
-	return &listener{opened, certificate}, nil
+	return &port{opened, certificate}, nil
 }
 
-func (g *Gateway) serve(ctx context.Context, l *listener, handler http.Handler) error {
+func (g *Gateway) serve(ctx context.Context, p *port, handler http.Handler) error {
 	return httpserver.Serve(ctx, httpserver.Config{
-		Listener: l.Listener, Handler: handler, TLS: l.certificate, DrainDelay: g.cfg.Settings.DrainDelay,
+		Listener: p.Listener, Handler: handler, TLS: p.certificate, DrainDelay: g.cfg.Settings.DrainDelay,
 	})
 }
 
-// PublicURL returns the local URL of the public listener, or "" if the instance has none.
+// PublicURL returns the local URL of the public port, or "" if the instance has none.
 func (g *Gateway) PublicURL() string {
 	if g.public == nil {
 		return ""
@@ -79,23 +79,23 @@ func (g *Gateway) PublicURL() string {
 	return g.public.url()
 }
 
-// AdminURL returns the local URL of the operators' listener.
+// AdminURL returns the local URL of the operators' port.
 func (g *Gateway) AdminURL() string { return g.admin.url() }
 
-// url returns the URL at which a program on this machine reaches the listener.
-func (l *listener) url() string {
-	scheme, address := "http", l.Addr().String()
-	if l.certificate != nil {
+// url returns the URL at which a program on this machine reaches the port.
+func (p *port) url() string {
+	scheme, address := "http", p.Addr().String()
+	if p.certificate != nil {
 		scheme = "https"
 	}
-	if tcp, ok := l.Addr().(*net.TCPAddr); ok && tcp.IP.IsUnspecified() {
+	if tcp, ok := p.Addr().(*net.TCPAddr); ok && tcp.IP.IsUnspecified() {
 		address = net.JoinHostPort("127.0.0.1", strconv.Itoa(tcp.Port))
 	}
 	return scheme + "://" + address
 }
 
-// local reports whether the listener is bound to a loopback address.
-func (l *listener) local() bool {
-	tcp, ok := l.Addr().(*net.TCPAddr)
+// local reports whether the port is bound to a loopback address.
+func (p *port) local() bool {
+	tcp, ok := p.Addr().(*net.TCPAddr)
 	return ok && tcp.IP.IsLoopback()
 }
