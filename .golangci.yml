@@ -52,7 +52,7 @@ linters:
       #
       #   cmd/inboxd ──▶ program ──▶ gateway ──▶ ingest  forward  processor  leader  relay  outbox  api
       #                                 │         └──▶ inbox, providers ──▶ standard library
-      #                                 └──▶ postgres ──▶ inbox, migrations
+      #                                 └──▶ postgres ──▶ features ──▶ internal/pg ──▶ inbox, small libraries
       #
       # relay alone imports other parts: processor and leader.
       #
@@ -115,27 +115,78 @@ linters:
           files: ["${base-path}/postgres/*.go", "!$test"]
           allow:
             - github.com/inboxd/inboxd/inbox$
-            - github.com/inboxd/inboxd/internal/dberr$
-            - github.com/inboxd/inboxd/internal/dsn$
-            - github.com/inboxd/inboxd/internal/grants$
-            - github.com/inboxd/inboxd/internal/seal$
+            - github.com/inboxd/inboxd/internal/ # the features whose stores it embeds, pg and small libraries
             - github.com/inboxd/inboxd/migrations$
           deny:
             - pkg: github.com/inboxd/inboxd
-              desc: postgres imports inbox, migrations and four internal packages only
+              desc: postgres imports only inbox, migrations and internal packages
 
-        internal: # small parts with no knowledge of webhooks
+        # A folder under internal is a small library unless it is listed as a feature. Add a new feature to each list
+        # that has gapcheck.
+        features: # their tests may use postgres, from an external test package
+          list-mode: lax
+          files:
+            - "${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
+            - "!$test"
+          allow:
+            - github.com/inboxd/inboxd/inbox$
+            - github.com/inboxd/inboxd/internal/ # pg and small libraries
+            - github.com/inboxd/inboxd/providers$
+          deny:
+            - pkg: github.com/inboxd/inboxd
+              desc: say in a small interface what the feature needs of the rest of inboxd
+        internal-imports-no-feature: # neither another feature nor a small library does
+          list-mode: lax
+          files: ["${base-path}/internal/**", "!$test"]
+          deny:
+            - pkg: github.com/inboxd/inboxd/internal/asprovider
+              desc: &independent only postgres, gateway and the parts import a feature
+            - pkg: github.com/inboxd/inboxd/internal/erasure
+              desc: *independent
+            - pkg: github.com/inboxd/inboxd/internal/gapcheck
+              desc: *independent
+            - pkg: github.com/inboxd/inboxd/internal/jobs
+              desc: *independent
+            - pkg: github.com/inboxd/inboxd/internal/quarantine
+              desc: *independent
+            - pkg: github.com/inboxd/inboxd/internal/relaystate
+              desc: *independent
+            - pkg: github.com/inboxd/inboxd/internal/signin
+              desc: *independent
+            - pkg: github.com/inboxd/inboxd/internal/tail
+              desc: *independent
+
+        pg: # below postgres and all features
+          list-mode: lax
+          files: ["${base-path}/internal/pg/**", "!$test"]
+          allow:
+            - github.com/inboxd/inboxd/inbox$
+            - github.com/inboxd/inboxd/internal/dberr$
+          deny:
+            - pkg: github.com/inboxd/inboxd
+              desc: pg imports only inbox and small libraries
+
+        libraries: # small packages with no knowledge of webhooks
           list-mode: lax
           files:
             - "${base-path}/internal/**"
-            - "!${base-path}/internal/asprovider/**" # a feature; it knows messages and handlers
-            - "!${base-path}/internal/gapcheck/**" # a part like those above; it is internal because no program needs it
+            - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
+            - "!${base-path}/internal/pg/**"
             - "!${base-path}/internal/eventstest/**" # signs its webhooks with the sheets
           allow:
-            - github.com/inboxd/inboxd/internal
+            - github.com/inboxd/inboxd/internal/
           deny:
             - pkg: github.com/inboxd/inboxd
-              desc: internal packages know nothing of inboxd
+              desc: a small library knows nothing of inboxd
+        libraries-import-no-pg:
+          list-mode: lax
+          files:
+            - "${base-path}/internal/**"
+            - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
+            - "!$test"
+          deny:
+            - pkg: github.com/inboxd/inboxd/internal/pg$
+              desc: a small library knows nothing of inboxd
 
         expression:
           list-mode: strict
@@ -241,6 +292,8 @@ linters:
             - "$all"
             - "!$test" # tests look at rows, and take locks to see what waits for them
             - "!${base-path}/postgres/**"
+            - "!${base-path}/internal/pg/**"
+            - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
             - "!${base-path}/gateway/function.go" # gives a transaction to handlers inside the program
             - "!${base-path}/program/function.go"
             - "!${base-path}/receiver/**" # records in the caller's transaction
@@ -255,10 +308,10 @@ linters:
           deny:
             - &pgx
               pkg: github.com/jackc/pgx
-              desc: SQL is postgres's job
+              desc: SQL is the job of postgres and the features
             - &sql
               pkg: database/sql
-              desc: SQL is postgres's job
+              desc: SQL is the job of postgres and the features
         queue: # a driver knows messages and its own system
           list-mode: lax
           files: ["${base-path}/queue/**"]

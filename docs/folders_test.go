@@ -147,7 +147,8 @@ func (r *importRule) covers(file string) bool {
 // filePattern translates a pattern of the linter's for paths.
 func filePattern(pattern string) *regexp.Regexp {
 	pattern = strings.NewReplacer("$all", "**", "$test", "**_test.go", "${base-path}/", "").Replace(pattern)
-	pattern = strings.NewReplacer(`\*\*`, ".*", `\*`, "[^/]*").Replace(regexp.QuoteMeta(pattern))
+	pattern = strings.NewReplacer(`\*\*`, ".*", `\*`, "[^/]*", `\{`, "(", ",", "|", `\}`, ")").
+		Replace(regexp.QuoteMeta(pattern))
 	return regexp.MustCompile("^" + pattern + "$")
 }
 

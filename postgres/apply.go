@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // ApplyTx is the database within the transaction of an apply. Each method of DB that would be a transaction is a
@@ -48,7 +49,7 @@ func (db *DB) Apply(ctx context.Context, work func(ApplyTx) error) error {
 	if err == nil || failed != nil {
 		return failed
 	}
-	return fmt.Errorf("apply sources and handlers: %w", mapError(err))
+	return fmt.Errorf("apply sources and handlers: %w", pg.MapError(err))
 }
 
 const readOwners = `
@@ -69,7 +70,7 @@ func (tx ApplyTx) Owners(ctx context.Context) (map[inbox.Object]string, error) {
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read owners: %w", mapError(err))
+		return nil, fmt.Errorf("read owners: %w", pg.MapError(err))
 	}
 	return owners, nil
 }
@@ -94,10 +95,10 @@ func (tx ApplyTx) SetOwner(ctx context.Context, by inbox.Actor, owner string, ob
 			return err
 		}
 		after := map[string][]string{"sources": sources, "handlers": handlers}
-		return audit(ctx, tx, by, change{action: inbox.OwnerSet, object: owner, after: after})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.OwnerSet, Object: owner, After: after})
 	})
 	if err != nil {
-		return fmt.Errorf("set the owner: %w", mapError(err))
+		return fmt.Errorf("set the owner: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -112,8 +113,8 @@ SELECT (SELECT count(*) FROM delivery WHERE handler_id = @handler AND status IN 
 // UnfinishedDeliveries counts the deliveries that would be discarded if the handler were deleted.
 func (tx ApplyTx) UnfinishedDeliveries(ctx context.Context, handler int64) (n int64, err error) {
 	args := pgx.StrictNamedArgs{"handler": handler}
-	if err := tx.pool.QueryRow(ctx, countUnfinishedOf, planned, args).Scan(&n); err != nil {
-		return 0, fmt.Errorf("count unfinished deliveries: %w", mapError(err))
+	if err := tx.pool.QueryRow(ctx, countUnfinishedOf, pg.Planned, args).Scan(&n); err != nil {
+		return 0, fmt.Errorf("count unfinished deliveries: %w", pg.MapError(err))
 	}
 	return n, nil
 }

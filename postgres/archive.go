@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // exportPage is the number of messages per query. It is small, so that no query holds a snapshot for long.
@@ -35,13 +36,13 @@ ORDER BY m.id LIMIT @page`
 func (db *DB) ExportDay(
 	ctx context.Context, day *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (more bool, err error),
 ) (next int64, unfinished []int64, err error) {
-	args := pgx.StrictNamedArgs{"after": after, "page": exportPage, "since": day.Day.Add(-ledgerSlack), "sources": day.Sources}
+	args := pgx.StrictNamedArgs{"after": after, "page": exportPage, "since": day.Day.Add(-pg.LedgerSlack), "sources": day.Sources}
 	if day.Whole {
 		args["sources"] = nil
 	}
-	rows, err := db.pool.Query(ctx, fmt.Sprintf(exportDay, quoteName(day.Partition)), planned, args)
+	rows, err := db.pool.Query(ctx, fmt.Sprintf(exportDay, quoteName(day.Partition)), pg.Planned, args)
 	if err != nil {
-		return 0, nil, fmt.Errorf("export %s: %w", day.Partition, mapError(err))
+		return 0, nil, fmt.Errorf("export %s: %w", day.Partition, pg.MapError(err))
 	}
 	defer rows.Close()
 	read, more := 0, true
@@ -51,7 +52,7 @@ func (db *DB) ExportDay(
 			live bool
 		)
 		if err := rows.Scan(&next, &m.Source, &live, &m.Row, &m.Headers, &m.Body, &m.Outcomes); err != nil {
-			return 0, nil, fmt.Errorf("export %s: %w", day.Partition, mapError(err))
+			return 0, nil, fmt.Errorf("export %s: %w", day.Partition, pg.MapError(err))
 		}
 		read++
 		if live {
@@ -62,7 +63,7 @@ func (db *DB) ExportDay(
 	}
 	rows.Close()
 	if err := rows.Err(); err != nil {
-		return 0, nil, fmt.Errorf("export %s: %w", day.Partition, mapError(err))
+		return 0, nil, fmt.Errorf("export %s: %w", day.Partition, pg.MapError(err))
 	}
 	if more && read < exportPage {
 		next = 0
@@ -138,37 +139,37 @@ SELECT id FROM wanted ORDER BY id`
 // their key expired. It returns ErrConflict if the archive comes from another database.
 func (db *DB) Restore(ctx context.Context, messages []*inbox.ArchivedMessage, keep time.Duration) (restored []int64, err error) {
 	args := pgx.StrictNamedArgs{
-		"rows":     column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Row }),
-		"headers":  column(messages, func(m **inbox.ArchivedMessage) []byte { return orEmpty((*m).Headers) }),
-		"bodies":   column(messages, func(m **inbox.ArchivedMessage) []byte { return orEmpty((*m).Body) }),
-		"sources":  column(messages, func(m **inbox.ArchivedMessage) string { return (*m).Source }),
-		"outcomes": column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Outcomes }),
-		"query_hashes": column(messages, func(m **inbox.ArchivedMessage) []byte {
+		"rows":     pg.Column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Row }),
+		"headers":  pg.Column(messages, func(m **inbox.ArchivedMessage) []byte { return pg.OrEmpty((*m).Headers) }),
+		"bodies":   pg.Column(messages, func(m **inbox.ArchivedMessage) []byte { return pg.OrEmpty((*m).Body) }),
+		"sources":  pg.Column(messages, func(m **inbox.ArchivedMessage) string { return (*m).Source }),
+		"outcomes": pg.Column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Outcomes }),
+		"query_hashes": pg.Column(messages, func(m **inbox.ArchivedMessage) []byte {
 			return inbox.Headers((*m).Headers).QueryHash()
 		}),
 	}
 	var foreign string
-	err = db.pool.QueryRow(ctx, foreignRow, planned, args).Scan(&foreign)
+	err = db.pool.QueryRow(ctx, foreignRow, pg.Planned, args).Scan(&foreign)
 	if err == nil {
 		return nil, &inbox.ConflictError{Detail: fmt.Sprintf("The archive's source %q doesn't match any source of this "+
 			"database.", foreign)}
 	}
 	if !errors.Is(err, pgx.ErrNoRows) {
-		return nil, fmt.Errorf("restore %d messages: %w", len(messages), mapError(err))
+		return nil, fmt.Errorf("restore %d messages: %w", len(messages), pg.MapError(err))
 	}
-	err = db.persist(ctx, func(conn *pgx.Conn) error {
-		return pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
+	err = db.pool.Persist(ctx, func(conn pg.Session) error {
+		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 			args["keep"] = keep
-			if _, err := tx.Exec(ctx, restoreDays, planned, args); err != nil {
+			if _, err := tx.Exec(ctx, restoreDays, pg.Planned, args); err != nil {
 				return err
 			}
 			delete(args, "keep")
 			for _, statement := range []string{restoreKeys, restoreBizKeys} {
-				if _, err := tx.Exec(ctx, statement, planned, args); err != nil {
+				if _, err := tx.Exec(ctx, statement, pg.Planned, args); err != nil {
 					return err
 				}
 			}
-			rows, _ := tx.Query(ctx, restoreRows, planned, args)
+			rows, _ := tx.Query(ctx, restoreRows, pg.Planned, args)
 			restored, err = pgx.CollectRows(rows, pgx.RowTo[int64])
 			return err
 		})

@@ -12,53 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
-
-const insertAudit = `
-INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, job_id, reason, note, before, after)
-VALUES (@actor, @token, @action, @object, @source, @handler, @job, @reason, @note, @before, @after)`
-
-// change is an entry for the audit log. Nil values are stored as NULL.
-type change struct {
-	action          inbox.Action
-	object          string
-	source, handler int64
-	job             int64
-	before, after   any
-}
-
-// audit writes an audit entry in the transaction that makes the change.
-func audit(ctx context.Context, tx pgx.Tx, by inbox.Actor, c change) error {
-	args := withActor(by, pgx.StrictNamedArgs{
-		"action": string(c.action), "object": c.object, "source": orNull(c.source), "handler": orNull(c.handler),
-		"job": orNull(c.job), "before": c.before, "after": c.after,
-	})
-	_, err := tx.Exec(ctx, insertAudit, args)
-	return err
-}
-
-// auditAlone writes an audit entry in its own transaction, for a change that is made elsewhere or in several steps.
-func (db *DB) auditAlone(ctx context.Context, by inbox.Actor, c change) error {
-	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error { return audit(ctx, tx, by, c) })
-	if err != nil {
-		return fmt.Errorf("write the audit log: %w", mapError(err))
-	}
-	return nil
-}
-
-// withActor adds the arguments that every statement that writes to the audit log needs.
-func withActor(by inbox.Actor, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	args["actor"], args["token"] = inbox.ValidText(by.Name), orNull(by.TokenID)
-	args["reason"], args["note"] = inbox.ValidText(by.Reason), inbox.ValidText(by.Note)
-	return args
-}
-
-func orNull(id int64) *int64 {
-	if id == 0 {
-		return nil
-	}
-	return &id
-}
 
 // auditSource returns a source as the audit log shows it. Secrets are masked, and marked if they are new.
 func auditSource(s, before *inbox.Source) map[string]any {
@@ -158,26 +113,26 @@ func (db *DB) ListAudit(ctx context.Context, f inbox.AuditFilter, after int64, l
 	if after == 0 {
 		after = math.MaxInt64
 	}
-	args := withReach(f.Within, pgx.StrictNamedArgs{
+	args := pg.WithReach(f.Within, pgx.StrictNamedArgs{
 		"before": after, "message": f.Message, "object": f.Object, "job": f.Job, "actor": f.Actor,
 		"action": string(f.Action),
-		"from":   orInfinity(f.From, pgtype.NegativeInfinity), "to": orInfinity(f.To, pgtype.Infinity),
+		"from":   pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 		"step": auditStep, "limit": limit + 1, "some": f.Within != nil,
 	})
-	rows, _ := db.pool.Query(ctx, listAudit, planned, args)
+	rows, _ := db.pool.Query(ctx, listAudit, pg.Planned, args)
 	entries, err := pgx.CollectRows(rows, scanAudit)
 	if err != nil {
-		return inbox.AuditPage{}, fmt.Errorf("list the audit log: %w", mapError(err))
+		return inbox.AuditPage{}, fmt.Errorf("list the audit log: %w", pg.MapError(err))
 	}
 	if len(entries) > limit {
 		return inbox.AuditPage{Items: entries[:limit], Next: entries[limit-1].ID}, nil
 	}
 	page := inbox.AuditPage{Items: entries}
-	err = db.pool.QueryRow(ctx, auditEnd, planned, pgx.StrictNamedArgs{
+	err = db.pool.QueryRow(ctx, auditEnd, pg.Planned, pgx.StrictNamedArgs{
 		"before": after, "message": f.Message, "object": f.Object, "job": f.Job, "step": auditStep - 1,
 	}).Scan(&page.Next)
 	if err != nil {
-		return page, fmt.Errorf("list the audit log: %w", mapError(err))
+		return page, fmt.Errorf("list the audit log: %w", pg.MapError(err))
 	}
 	return page, nil
 }

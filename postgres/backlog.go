@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // readBacklogs counts by handler through the partial indexes, and stops at @cap.
@@ -27,10 +28,10 @@ WHERE h.deleted_at IS NULL`
 
 // Backlogs counts each handler's waiting deliveries, up to limit.
 func (db *DB) Backlogs(ctx context.Context, limit int) ([]inbox.Backlog, error) {
-	rows, _ := db.pool.Query(ctx, readBacklogs, planned, pgx.StrictNamedArgs{"cap": limit})
+	rows, _ := db.pool.Query(ctx, readBacklogs, pg.Planned, pgx.StrictNamedArgs{"cap": limit})
 	backlogs, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Backlog])
 	if err != nil {
-		return nil, fmt.Errorf("count backlogs: %w", mapError(err))
+		return nil, fmt.Errorf("count backlogs: %w", pg.MapError(err))
 	}
 	return backlogs, nil
 }

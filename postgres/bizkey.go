@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // A business key is owned by the one message with that key that is delivered to handlers. inbox_biz_key has a row for
@@ -114,7 +115,7 @@ func insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.Message) 
 	if err != nil || len(ids) == 0 {
 		return stored, err
 	}
-	rows, _ := tx.Query(ctx, insertDuplicates, planned, pgx.StrictNamedArgs{"ids": ids})
+	rows, _ := tx.Query(ctx, insertDuplicates, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
 	var id, dupOf int64
 	tag, err := pgx.ForEachRow(rows, []any{&id, &dupOf}, func() error {
 		losers[id].DupOf = dupOf
@@ -143,9 +144,9 @@ WHERE id = ANY (@ids)
 
 // releaseBizKeys releases the business keys of the messages whose last delivery this transaction has discarded.
 func releaseBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error {
-	tag, err := tx.Exec(ctx, lockKeysOf, planned, pgx.StrictNamedArgs{"ids": messages})
+	tag, err := tx.Exec(ctx, lockKeysOf, pg.Planned, pgx.StrictNamedArgs{"ids": messages})
 	if err == nil && tag.RowsAffected() > 0 {
-		_, err = tx.Exec(ctx, releaseKeys, planned, pgx.StrictNamedArgs{"ids": messages, "slack": ledgerSlack})
+		_, err = tx.Exec(ctx, releaseKeys, pg.Planned, pgx.StrictNamedArgs{"ids": messages, "slack": pg.LedgerSlack})
 	}
 	return err
 }
@@ -171,9 +172,9 @@ WHERE h.id <> r.id
                   WHERE o.id = r.id AND o.result = 'DUPLICATE' AND o.finished_at >= r.received_at - @slack::interval)`
 
 // takeBizKeysAgain returns, for each message that could not get its business key, the message that owns the key.
-func takeBizKeysAgain(ctx context.Context, tx pgx.Tx, messages idSpan) (map[int64]int64, error) {
-	rows, _ := tx.Query(ctx, takeKeysAgain, planned, pgx.StrictNamedArgs{
-		"ids": messages.ids, "first": messages.first, "last": messages.last, "slack": ledgerSlack,
+func takeBizKeysAgain(ctx context.Context, tx pgx.Tx, messages pg.IDSpan) (map[int64]int64, error) {
+	rows, _ := tx.Query(ctx, takeKeysAgain, pg.Planned, pgx.StrictNamedArgs{
+		"ids": messages.IDs, "first": messages.First, "last": messages.Last, "slack": pg.LedgerSlack,
 	})
 	taken := make(map[int64]int64)
 	var id, holder int64

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -68,7 +69,7 @@ INSERT INTO handler_pace AS p (handler_id, given_until, trial_at)
 SELECT handler_id, '-infinity', now() + pause FROM unnest(@handlers::bigint[], @pauses::interval[]) AS t (handler_id, pause)
 ORDER BY handler_id
 ON CONFLICT (handler_id) DO UPDATE SET trial_at = excluded.trial_at
-WHERE p.trial_at <= now() OR p.trial_at > excluded.trial_at + ` + clockSlack + `
+WHERE p.trial_at <= now() OR p.trial_at > excluded.trial_at + ` + pg.ClockSlack + `
 RETURNING handler_id`
 )
 
@@ -106,7 +107,7 @@ func (db *DB) ReportBreakers(ctx context.Context, owner string, open []inbox.Ope
 		})
 	}
 	if err != nil {
-		return nil, fmt.Errorf("report open breakers: %w", mapError(err))
+		return nil, fmt.Errorf("report open breakers: %w", pg.MapError(err))
 	}
 	return closed, nil
 }
@@ -120,11 +121,11 @@ func (db *DB) reportBreakers(ctx context.Context, tx pgx.Tx, owner string, open 
 	if err != nil {
 		return nil, err
 	}
-	handlers := column(open, func(b *inbox.OpenBreaker) int64 { return b.HandlerID })
+	handlers := pg.Column(open, func(b *inbox.OpenBreaker) int64 { return b.HandlerID })
 	rows, _ := tx.Query(ctx, openBreakers, pgx.StrictNamedArgs{
 		"owner": owner, "handlers": handlers,
-		"reasons": column(open, func(b *inbox.OpenBreaker) string { return inbox.ErrorText(b.Reason) }),
-		"told":    column(open, func(b *inbox.OpenBreaker) bool { return b.Told }),
+		"reasons": pg.Column(open, func(b *inbox.OpenBreaker) string { return inbox.ErrorText(b.Reason) }),
+		"told":    pg.Column(open, func(b *inbox.OpenBreaker) bool { return b.Told }),
 	})
 	stay, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil {
@@ -160,11 +161,11 @@ func (db *DB) reportBreakers(ctx context.Context, tx pgx.Tx, owner string, open 
 func (db *DB) AllowTrials(ctx context.Context, pauses map[int64]time.Duration) ([]int64, error) {
 	handlers := slices.Sorted(maps.Keys(pauses))
 	rows, _ := db.pool.Query(ctx, allowTrials, pgx.StrictNamedArgs{
-		"handlers": handlers, "pauses": column(handlers, func(id *int64) time.Duration { return pauses[*id] }),
+		"handlers": handlers, "pauses": pg.Column(handlers, func(id *int64) time.Duration { return pauses[*id] }),
 	})
 	allowed, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil {
-		return nil, fmt.Errorf("request trial attempts: %w", mapError(err))
+		return nil, fmt.Errorf("request trial attempts: %w", pg.MapError(err))
 	}
 	return allowed, nil
 }
@@ -178,12 +179,12 @@ const hastenPage = 100
 func (db *DB) Hasten(
 	ctx context.Context, handler int64, after inbox.Place, messages []int, most int,
 ) (next inbox.Place, err error) {
-	err = db.pool.QueryRow(ctx, hasten, planned, pgx.StrictNamedArgs{
-		"handler": handler, "due": after.Due, "message": after.Message, "messages": messages, "slack": ledgerSlack,
+	err = db.pool.QueryRow(ctx, hasten, pg.Planned, pgx.StrictNamedArgs{
+		"handler": handler, "due": after.Due, "message": after.Message, "messages": messages, "slack": pg.LedgerSlack,
 		"page": max(most, hastenPage), "most": most,
 	}).Scan(&next.Due, &next.Message)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return next, fmt.Errorf("reschedule failed deliveries: %w", mapError(err))
+		return next, fmt.Errorf("reschedule failed deliveries: %w", pg.MapError(err))
 	}
 	return next, nil
 }

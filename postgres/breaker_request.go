@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -28,7 +30,7 @@ SELECT handler_id, trial_requested_at FROM breaker WHERE owner = @owner AND tria
 // handlers. It runs after an operator's retry or replay is committed, so a failure only leaves the trial at its normal
 // time.
 func (db *DB) requestTrials(ctx context.Context, handlers []int64) {
-	_, _ = db.pool.Exec(ctx, requestTrials, planned, pgx.StrictNamedArgs{"handlers": handlers})
+	_, _ = db.pool.Exec(ctx, requestTrials, pg.Planned, pgx.StrictNamedArgs{"handlers": handlers})
 }
 
 // TrialRequests returns, by handler, when an operator requested a trial of one of the instance's open breakers. It
@@ -39,10 +41,10 @@ func (db *DB) TrialRequests(
 	if len(failed) > 0 {
 		handlers := slices.Collect(maps.Keys(failed))
 		args := pgx.StrictNamedArgs{
-			"handlers": handlers, "times": column(handlers, func(id *int64) time.Time { return failed[*id] }),
+			"handlers": handlers, "times": pg.Column(handlers, func(id *int64) time.Time { return failed[*id] }),
 		}
-		if _, err := db.pool.Exec(ctx, clearTrialRequests, planned, args); err != nil {
-			return nil, fmt.Errorf("clear trial requests: %w", mapError(err))
+		if _, err := db.pool.Exec(ctx, clearTrialRequests, pg.Planned, args); err != nil {
+			return nil, fmt.Errorf("clear trial requests: %w", pg.MapError(err))
 		}
 	}
 	var (
@@ -50,13 +52,13 @@ func (db *DB) TrialRequests(
 		at      time.Time
 	)
 	requests := make(map[int64]time.Time)
-	rows, _ := db.pool.Query(ctx, readTrialRequests, planned, pgx.StrictNamedArgs{"owner": owner})
+	rows, _ := db.pool.Query(ctx, readTrialRequests, pg.Planned, pgx.StrictNamedArgs{"owner": owner})
 	_, err := pgx.ForEachRow(rows, []any{&handler, &at}, func() error {
 		requests[handler] = at
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read trial requests: %w", mapError(err))
+		return nil, fmt.Errorf("read trial requests: %w", pg.MapError(err))
 	}
 	return requests, nil
 }

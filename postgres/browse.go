@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // ListMessages returns the page of messages that follows the cursor after, in the order that the filter specifies.
@@ -21,7 +22,7 @@ func (db *DB) ListMessages(
 		return len(page.Items) > limit
 	})
 	if err != nil {
-		return page, fmt.Errorf("list messages: %w", mapError(err))
+		return page, fmt.Errorf("list messages: %w", pg.MapError(err))
 	}
 	if len(page.Items) > limit {
 		page.Items = page.Items[:limit]
@@ -62,7 +63,7 @@ func (db *DB) ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.De
 		return len(page.Items) > limit
 	})
 	if err != nil {
-		return page, fmt.Errorf("list deliveries: %w", mapError(err))
+		return page, fmt.Errorf("list deliveries: %w", pg.MapError(err))
 	}
 	page.Next = inbox.DeliveryID{Message: next}
 	if len(page.Items) > limit {

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // failedOnly reports whether the filter matches only deliveries that have a failed attempt.
@@ -46,10 +47,10 @@ func (db *DB) stepFailed(
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
 	since := pgtype.Timestamptz{InfinityModifier: pgtype.NegativeInfinity, Valid: true}
 	if !f.From.IsZero() {
-		since = orInfinity(f.From.Add(-ledgerSlack), pgtype.NegativeInfinity)
+		since = pg.OrInfinity(f.From.Add(-pg.LedgerSlack), pgtype.NegativeInfinity)
 	}
 	w.step = liveStep
-	return db.stepByLaterEvent(ctx, w, walkFailed, failedMatch(f, withReach(w.within, pgx.StrictNamedArgs{
+	return db.stepByLaterEvent(ctx, w, walkFailed, failedMatch(f, pg.WithReach(w.within, pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "handler": w.handler, "since": since, "step": w.step,
 	})))
 }
@@ -71,7 +72,7 @@ func (db *DB) stepByLaterEvent(
 		}
 	}
 	// A message is received before any of its events, so this prunes the partitions of later days.
-	if last = last.Add(ledgerSlack); w.to.IsZero() || w.to.After(last) {
+	if last = last.Add(pg.LedgerSlack); w.to.IsZero() || w.to.After(last) {
 		w.to = last
 	}
 	w.step = len(w.ids)
@@ -97,7 +98,7 @@ func (db *DB) keepFailed(ctx context.Context, f inbox.Filter, messages []*inbox.
 			since = m.ReceivedAt
 		}
 	}
-	rows, _ := db.pool.Query(ctx, readFailed, planned, failedMatch(f, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-ledgerSlack)}))
+	rows, _ := db.pool.Query(ctx, readFailed, pg.Planned, failedMatch(f, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-pg.LedgerSlack)}))
 	failed, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // walkChosen scans the deliveries that a job has changed or skipped, by message id. readChosen reads them for given
@@ -36,7 +37,7 @@ SELECT id, handler_id FROM job_skipped WHERE job_id = @job AND @skipped AND id =
 func (db *DB) stepChosen(
 	ctx context.Context, w walkArgs, f inbox.Filter,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
-	args := withReach(w.within, pgx.StrictNamedArgs{
+	args := pg.WithReach(w.within, pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "handler": w.handler, "job": f.Job, "skipped": f.Skipped, "step": w.step,
 	})
 	delete(args, "sources")
@@ -45,9 +46,9 @@ func (db *DB) stepChosen(
 
 // keepChosen removes the deliveries that the filter's job has not changed or, with f.Skipped, has not skipped.
 func (db *DB) keepChosen(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
-	ids := column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
+	ids := pg.Column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
 	args := pgx.StrictNamedArgs{"job": f.Job, "skipped": f.Skipped, "ids": ids}
-	rows, _ := db.pool.Query(ctx, readChosen, planned, args)
+	rows, _ := db.pool.Query(ctx, readChosen, pg.Planned, args)
 	chosen, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Lists of attempts and outcomes scan backwards from the newest row, in steps. A statement returns the step's matching
@@ -35,7 +36,7 @@ func walkLedger[T any](ctx context.Context, db *DB, statement string, f inbox.Le
 		step = limit + 1 // every row matches
 	}
 	for walked := 0; walked < ledgerWalked; walked += step {
-		rows, _ := db.pool.Query(ctx, statement, planned, ledgerArgs(f, after, step))
+		rows, _ := db.pool.Query(ctx, statement, pg.Planned, ledgerArgs(f, after, step))
 		entries, err := pgx.CollectRows(rows, scan)
 		if err != nil {
 			return page, err
@@ -64,9 +65,9 @@ func ledgerArgs(f inbox.LedgerFilter, after inbox.LedgerPosition, step int) pgx.
 		// Otherwise PostgreSQL may start its scan at the cursor instead of at @to, and read all rows in between.
 		after.FinishedAt = f.To
 	}
-	return withReach(f.Within, pgx.StrictNamedArgs{
-		"at": orInfinity(after.FinishedAt, pgtype.Infinity), "id": after.Message, "delivery_handler": after.DeliveryID.Handler,
-		"claim_seq": after.ClaimSeq, "from": orInfinity(f.From, pgtype.NegativeInfinity), "to": orInfinity(f.To, pgtype.Infinity),
+	return pg.WithReach(f.Within, pgx.StrictNamedArgs{
+		"at": pg.OrInfinity(after.FinishedAt, pgtype.Infinity), "id": after.Message, "delivery_handler": after.DeliveryID.Handler,
+		"claim_seq": after.ClaimSeq, "from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 		"message": f.Message, "source": f.SourceID, "handler": f.HandlerID, "response_status": f.ResponseStatus,
 		"kind": string(f.Class) + string(f.Result), "step": step,
 	})
@@ -96,7 +97,7 @@ ORDER BY l.n`
 func (db *DB) ListAttempts(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.AttemptEntry], error) {
 	page, err := walkLedger(ctx, db, listAttempts, f, after, limit, scanAttemptEntry)
 	if err != nil {
-		return page, fmt.Errorf("list attempts: %w", mapError(err))
+		return page, fmt.Errorf("list attempts: %w", pg.MapError(err))
 	}
 	return page, nil
 }
@@ -109,7 +110,7 @@ func scanAttemptEntry(row pgx.CollectableRow) (e entry[inbox.AttemptEntry], err 
 	)
 	err = row.Scan(&a.Message, &a.DeliveryID.Handler, &a.Handler, &a.Source, &a.FinishedAt, &a.ClaimSeq, &a.ReplayNo, &a.RetryCount,
 		&a.Stale, &a.ResponseStatus, &duration, &class, &a.Error, &a.Owner, &a.ResponseBody, &e.number, &e.wanted)
-	a.Duration, a.Class = orZero(duration), inbox.Class(class)
+	a.Duration, a.Class = pg.OrZero(duration), inbox.Class(class)
 	e.at = inbox.LedgerPosition{FinishedAt: a.FinishedAt, DeliveryID: a.DeliveryID, ClaimSeq: a.ClaimSeq}
 	return e, err
 }
@@ -139,7 +140,7 @@ ORDER BY l.n`
 func (db *DB) ListOutcomes(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.OutcomeEntry], error) {
 	page, err := walkLedger(ctx, db, listOutcomes, f, after, limit, scanOutcomeEntry)
 	if err != nil {
-		return page, fmt.Errorf("list outcomes: %w", mapError(err))
+		return page, fmt.Errorf("list outcomes: %w", pg.MapError(err))
 	}
 	return page, nil
 }
@@ -154,7 +155,7 @@ func scanOutcomeEntry(row pgx.CollectableRow) (e entry[inbox.OutcomeEntry], err 
 	err = row.Scan(&o.Message, &o.DeliveryID.Handler, &o.Handler, &o.Source, &o.ReceivedAt, &claimedAt, &o.DupOf, &o.FinishedAt,
 		&result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus, &duration, &o.LastError, &o.LateAfter,
 		&e.number, &e.wanted)
-	o.ClaimedAt, o.Duration, o.Result = orZero(claimedAt), orZero(duration), inbox.Status(result)
+	o.ClaimedAt, o.Duration, o.Result = pg.OrZero(claimedAt), pg.OrZero(duration), inbox.Status(result)
 	e.at = inbox.LedgerPosition{FinishedAt: o.FinishedAt, DeliveryID: o.DeliveryID, ClaimSeq: o.ClaimSeq}
 	return e, err
 }

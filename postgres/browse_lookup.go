@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // lookUp finds the newest messages whose business key, ordering key or message id equals @key. Each has an index.
@@ -32,7 +33,7 @@ func (db *DB) LookUp(ctx context.Context, within *inbox.Reach, key string, after
 	for range lookUpQueries {
 		messages, next, err := db.lookUp(ctx, key, page.Next.Message, limit-len(page.Items))
 		if err != nil {
-			return page, fmt.Errorf("look up a key: %w", mapError(err))
+			return page, fmt.Errorf("look up a key: %w", pg.MapError(err))
 		}
 		for _, m := range messages {
 			if within.Source(m.SourceID) {
@@ -53,7 +54,7 @@ func (db *DB) lookUp(ctx context.Context, key string, before int64, limit int) (
 		before = math.MaxInt64
 	}
 	args := pgx.StrictNamedArgs{"key": key, "before": before, "step": limit + 1}
-	rows, _ := db.pool.Query(ctx, lookUp, planned, args)
+	rows, _ := db.pool.Query(ctx, lookUp, pg.Planned, args)
 	ids, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err == nil && len(ids) > limit {
 		ids = ids[:limit]

@@ -9,10 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
-
-// ledgerSlack is how much earlier than received_at a finished_at may be. After a failover, the clock may differ.
-const ledgerSlack = time.Hour
 
 const (
 	readHeaders = `SELECT headers FROM inbox_message WHERE id = @id AND received_at = @received_at`
@@ -27,7 +25,7 @@ func (db *DB) Message(ctx context.Context, id int64) (*inbox.MessageState, error
 		err = addPayload(ctx, db.pool, m)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read message %d: %w", id, mapError(err))
+		return nil, fmt.Errorf("read message %d: %w", id, pg.MapError(err))
 	}
 	return m, nil
 }
@@ -37,21 +35,21 @@ func (db *DB) MessageHead(ctx context.Context, id int64) (*inbox.MessageState, e
 	m, err := messageState(ctx, db.pool, id)
 	if err == nil {
 		args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt}
-		err = db.pool.QueryRow(ctx, readHeaders, planned, args).Scan((*[]byte)(&m.Headers))
+		err = db.pool.QueryRow(ctx, readHeaders, pg.Planned, args).Scan((*[]byte)(&m.Headers))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read message %d: %w", id, mapError(err))
+		return nil, fmt.Errorf("read message %d: %w", id, pg.MapError(err))
 	}
 	return m, nil
 }
 
-func addPayload(ctx context.Context, conn execer, m *inbox.MessageState) error {
+func addPayload(ctx context.Context, conn pg.Conn, m *inbox.MessageState) error {
 	args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt}
-	return conn.QueryRow(ctx, readPayload, planned, args).Scan((*[]byte)(&m.Headers), &m.Body)
+	return conn.QueryRow(ctx, readPayload, pg.Planned, args).Scan((*[]byte)(&m.Headers), &m.Body)
 }
 
 // messageState reads one message and its deliveries.
-func messageState(ctx context.Context, conn execer, id int64) (*inbox.MessageState, error) {
+func messageState(ctx context.Context, conn pg.Conn, id int64) (*inbox.MessageState, error) {
 	messages, _, _, err := stepMessages(ctx, conn, walkArgs{before: id + 1, first: id, step: 1})
 	if err != nil {
 		return nil, err
@@ -95,11 +93,11 @@ ORDER BY replay_no`
 func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.DeliveryDetail, error) {
 	d, err := db.delivery(ctx, id)
 	if err != nil {
-		return nil, fmt.Errorf("read delivery %s: %w", id, mapError(err))
+		return nil, fmt.Errorf("read delivery %s: %w", id, pg.MapError(err))
 	}
 	detail := &inbox.DeliveryDetail{DeliveryState: d}
-	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler, "since": d.ReceivedAt.Add(-ledgerSlack)}
-	rows, _ := db.pool.Query(ctx, readAttempts, planned, args)
+	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler, "since": d.ReceivedAt.Add(-pg.LedgerSlack)}
+	rows, _ := db.pool.Query(ctx, readAttempts, pg.Planned, args)
 	detail.Attempts, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (a inbox.Attempt, err error) {
 		var (
 			duration *time.Duration
@@ -107,14 +105,14 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 		)
 		err = row.Scan(&a.FinishedAt, &a.ClaimSeq, &a.ReplayNo, &a.RetryCount, &a.Stale, &a.ResponseStatus, &duration,
 			&class, &a.Error, &a.Owner, &a.ResponseBody)
-		a.Duration, a.Class = orZero(duration), inbox.Class(class)
+		a.Duration, a.Class = pg.OrZero(duration), inbox.Class(class)
 		return a, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read attempts of %s: %w", id, mapError(err))
+		return nil, fmt.Errorf("read attempts of %s: %w", id, pg.MapError(err))
 	}
 	slices.Reverse(detail.Attempts)
-	rows, _ = db.pool.Query(ctx, readOutcomes, planned, args)
+	rows, _ = db.pool.Query(ctx, readOutcomes, pg.Planned, args)
 	detail.Outcomes, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (o inbox.Outcome, err error) {
 		var (
 			duration *time.Duration
@@ -122,11 +120,11 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 		)
 		err = row.Scan(&o.FinishedAt, &result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus,
 			&duration, &o.LastError, &o.LateAfter)
-		o.Duration, o.Result = orZero(duration), inbox.Status(result)
+		o.Duration, o.Result = pg.OrZero(duration), inbox.Status(result)
 		return o, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read outcomes of %s: %w", id, mapError(err))
+		return nil, fmt.Errorf("read outcomes of %s: %w", id, pg.MapError(err))
 	}
 	return detail, nil
 }
@@ -154,7 +152,7 @@ FROM (
 ORDER BY d.id DESC, d.handler_id DESC, d.finished_at DESC NULLS FIRST`
 
 // addDeliveries sets each message's status and its deliveries, in descending order of handler id.
-func addDeliveries(ctx context.Context, conn execer, messages []*inbox.MessageState) error {
+func addDeliveries(ctx context.Context, conn pg.Conn, messages []*inbox.MessageState) error {
 	if len(messages) == 0 {
 		return nil
 	}
@@ -167,7 +165,7 @@ func addDeliveries(ctx context.Context, conn execer, messages []*inbox.MessageSt
 			since = m.ReceivedAt
 		}
 	}
-	rows, _ := conn.Query(ctx, readDeliveries, planned, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-ledgerSlack)})
+	rows, _ := conn.Query(ctx, readDeliveries, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-pg.LedgerSlack)})
 	deliveries, err := pgx.CollectRows(rows, scanDelivery)
 	if err != nil {
 		return err
@@ -212,8 +210,8 @@ func scanDelivery(row pgx.CollectableRow) (inbox.DeliveryState, error) {
 		&claimedAt, &leaseUntil, &d.Owner, &d.ReplayNo, &d.OrderingKey, &d.LastError, &finished, &d.ResponseStatus,
 		&duration, &d.DupOf, &d.LastClass, &d.LastResponseStatus, &d.Handler)
 	d.Status = inbox.Status(status)
-	d.NextRetryTime, d.ClaimedAt = orZero(nextRetry), orZero(claimedAt)
-	d.LeaseUntil, d.FinishedAt = orZero(leaseUntil), orZero(finished)
-	d.Duration = orZero(duration)
+	d.NextRetryTime, d.ClaimedAt = pg.OrZero(nextRetry), pg.OrZero(claimedAt)
+	d.LeaseUntil, d.FinishedAt = pg.OrZero(leaseUntil), pg.OrZero(finished)
+	d.Duration = pg.OrZero(duration)
 	return d, err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // The limits for one page of a search. Payloads have no index, so each must be read. The connection is released before
@@ -65,13 +66,13 @@ func (db *DB) SearchMessages(
 		if f.OldestFirst {
 			statement = timeAtUpwards
 		}
-		err = db.pool.QueryRow(ctx, statement, planned, pgx.StrictNamedArgs{"id": s.next}).Scan(&s.Until)
+		err = db.pool.QueryRow(ctx, statement, pg.Planned, pgx.StrictNamedArgs{"id": s.next}).Scan(&s.Until)
 		if errors.Is(err, pgx.ErrNoRows) { // all remaining messages were deleted
 			s.next, err = 0, nil
 		}
 	}
 	if err != nil {
-		return page, searched, fmt.Errorf("search messages: %w", mapError(err))
+		return page, searched, fmt.Errorf("search messages: %w", pg.MapError(err))
 	}
 	page.Items, page.Next = s.found, inbox.DeliveryID{Message: s.next}
 	return page, s.Searched, nil
@@ -159,17 +160,17 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 
 // addPayloads reads the headers and bodies of messages. A message that was deleted in the meantime gets none.
 func (db *DB) addPayloads(ctx context.Context, messages []*inbox.MessageState) error {
-	var ids idSpan
+	var ids pg.IDSpan
 	byID := make(map[int64]*inbox.MessageState, len(messages))
 	for _, m := range messages {
-		ids.add(m.ID, m.ReceivedAt)
+		ids.Add(m.ID, m.ReceivedAt)
 		byID[m.ID] = m
 	}
-	statement, args := readPayloads, pgx.StrictNamedArgs{"ids": ids.ids, "from": ids.first, "to": ids.last}
-	if first, last := slices.Min(ids.ids), slices.Max(ids.ids); last-first < 2*int64(len(ids.ids)) {
+	statement, args := readPayloads, pgx.StrictNamedArgs{"ids": ids.IDs, "from": ids.First, "to": ids.Last}
+	if first, last := slices.Min(ids.IDs), slices.Max(ids.IDs); last-first < 2*int64(len(ids.IDs)) {
 		statement, args["first"], args["last"] = readPayloadsNear, first, last
 	}
-	rows, _ := db.pool.Query(ctx, statement, planned, args)
+	rows, _ := db.pool.Query(ctx, statement, pg.Planned, args)
 	var (
 		id            int64
 		headers, body []byte

@@ -5,6 +5,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // These statements find the newest candidate messages by delivery status, by the outcomes UNROUTED and DUPLICATE, or
@@ -70,7 +71,7 @@ ORDER BY m.id DESC LIMIT @step`
 
 // statusStatement returns the statement that finds messages by status. It also sets w.step for that statement.
 func statusStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
-	args := withReach(w.within, pgx.StrictNamedArgs{
+	args := pg.WithReach(w.within, pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "step": w.step, "handler": w.handler,
 	})
 	switch {
@@ -96,6 +97,6 @@ func statusStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 func sourceStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 	return walkSources, pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "step": w.step, "sources": w.within.Sources,
-		"from": orInfinity(w.from, pgtype.NegativeInfinity), "to": orInfinity(w.to, pgtype.Infinity),
+		"from": pg.OrInfinity(w.from, pgtype.NegativeInfinity), "to": pg.OrInfinity(w.to, pgtype.Infinity),
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // timelineEntries is the maximum number of attempts, outcomes and audit entries in a timeline. The newest are shown.
@@ -17,7 +18,7 @@ func (db *DB) Timeline(ctx context.Context, id int64) (*inbox.Timeline, error) {
 		return nil, err
 	}
 	// The time prunes the partitions of days before the message.
-	f := inbox.LedgerFilter{Message: id, From: m.ReceivedAt.Add(-ledgerSlack)}
+	f := inbox.LedgerFilter{Message: id, From: m.ReceivedAt.Add(-pg.LedgerSlack)}
 	attempts, err := db.ListAttempts(ctx, f, inbox.LedgerPosition{}, timelineEntries)
 	if err != nil {
 		return nil, err

@@ -5,6 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Message types have no index, because it would slow down every insert. So a scan by type reads only a few columns of
@@ -43,7 +45,7 @@ ORDER BY n`
 func typeStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 	args := pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "step": w.step, "type": likeGlob(w.messageType),
-		"from": orInfinity(w.from, pgtype.NegativeInfinity), "to": orInfinity(w.to, pgtype.Infinity),
+		"from": pg.OrInfinity(w.from, pgtype.NegativeInfinity), "to": pg.OrInfinity(w.to, pgtype.Infinity),
 	}
 	if w.source == 0 && w.within != nil && w.within.Sources != nil {
 		args["sources"] = w.within.Sources

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Lists scan messages from the highest id down, and jobs from the lowest id up. A scan proceeds in steps. Each step
@@ -23,10 +24,6 @@ const (
 	// A page starts no new step after this time, so a busy database returns shorter pages rather than slower ones.
 	walkTime = 100 * time.Millisecond
 )
-
-// clockSkew is the maximum disagreement between the order of ids and the order of times. A message's time is the start
-// of its transaction, which may wait for a lock before it gets an id.
-const clockSkew = time.Minute
 
 // scanPath is the index or table through which a scan finds its messages.
 type scanPath int
@@ -180,14 +177,14 @@ func (db *DB) newWalk(ctx context.Context, f inbox.Filter, first, before int64) 
 		w.first, w.before = max(w.first, slices.Min(w.ids)), min(w.before, slices.Max(w.ids)+1)
 	}
 	if !f.From.IsZero() {
-		first, err := db.firstAt(ctx, f.From.Add(-clockSkew))
+		first, err := pg.FirstAt(ctx, db.pool, f.From.Add(-pg.ClockSkew))
 		if err != nil {
 			return w, false, err
 		}
 		w.first = max(w.first, first)
 	}
 	if !f.To.IsZero() {
-		last, err := db.firstAt(ctx, f.To.Add(clockSkew))
+		last, err := pg.FirstAt(ctx, db.pool, f.To.Add(pg.ClockSkew))
 		if err != nil {
 			return w, false, err
 		}
@@ -222,33 +219,13 @@ func (w *walkArgs) ordered(statement string) string {
 	return statement
 }
 
-// firstAt finds the approximate message id for a time, by binary search. The time has no index, but ids increase with
-// time.
-const firstAt = `
-WITH RECURSIVE step AS (
-    SELECT min(id) AS low, max(id) + 1 AS high FROM inbox_message
-    UNION ALL
-    SELECT CASE WHEN m.received_at < @time THEN m.id + 1 ELSE s.low END,
-           CASE WHEN m.received_at < @time THEN s.high ELSE s.low + (s.high - s.low) / 2 END
-    FROM step AS s
-    CROSS JOIN LATERAL (SELECT id, received_at FROM inbox_message
-                        WHERE id >= s.low + (s.high - s.low) / 2 ORDER BY id LIMIT 1) AS m
-    WHERE s.low < s.high
-)
-SELECT coalesce(max(low), 0) FROM step`
-
-func (db *DB) firstAt(ctx context.Context, t time.Time) (id int64, err error) {
-	err = db.pool.QueryRow(ctx, firstAt, planned, pgx.StrictNamedArgs{"time": t}).Scan(&id)
-	return id, err
-}
-
 // idsOf finds the messages with a provider's id through the unique key, in one source or in all.
 const idsOf = `
 SELECT k.id FROM source AS s JOIN inbox_key AS k ON k.source_id = s.id AND k.message_id = @message_id
 WHERE @source::bigint = 0 OR s.id = @source`
 
 func (db *DB) idsOf(ctx context.Context, source int64, messageID string) ([]int64, error) {
-	rows, _ := db.pool.Query(ctx, idsOf, planned, pgx.StrictNamedArgs{"source": source, "message_id": messageID})
+	rows, _ := db.pool.Query(ctx, idsOf, pg.Planned, pgx.StrictNamedArgs{"source": source, "message_id": messageID})
 	return pgx.CollectRows(rows, pgx.RowTo[int64])
 }
 
@@ -274,11 +251,12 @@ WHERE id < @before AND id >= @first
 ORDER BY id DESC LIMIT @step`
 
 func stepMessages(
-	ctx context.Context, conn execer, w walkArgs,
+	ctx context.Context, conn pg.Conn, w walkArgs,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
-	rows, _ := conn.Query(ctx, w.ordered(walkMessages), planned, pgx.StrictNamedArgs{
+	rows, _ := conn.Query(ctx, w.ordered(walkMessages), pg.Planned, pgx.StrictNamedArgs{
 		"before": w.before, "first": w.first, "source": w.source, "biz_key": w.bizKey, "ordering_key": w.orderingKey,
-		"ids": w.ids, "from": orInfinity(w.from, pgtype.NegativeInfinity), "to": orInfinity(w.to, pgtype.Infinity),
+		"ids": w.ids, "from": pg.OrInfinity(w.from, pgtype.NegativeInfinity),
+		"to":   pg.OrInfinity(w.to, pgtype.Infinity),
 		"step": w.step,
 	})
 	messages, err = pgx.CollectRows(rows, scanMessageState)
@@ -295,7 +273,7 @@ func scanMessageState(row pgx.CollectableRow) (*inbox.MessageState, error) {
 	)
 	err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.MessageID, &m.MessageType, &eventTime, &m.BizKey,
 		&m.OrderingKey, &m.ContentType, &m.BodySize, &m.Source, &m.Test, &erasedAt)
-	m.EventTime, m.ErasedAt = orZero(eventTime), orZero(erasedAt)
+	m.EventTime, m.ErasedAt = pg.OrZero(eventTime), pg.OrZero(erasedAt)
 	return &m, err
 }
 
@@ -366,7 +344,7 @@ func (db *DB) step(
 func (db *DB) candidates(
 	ctx context.Context, w walkArgs, statement string, args pgx.StrictNamedArgs, counted bool,
 ) (candidates []candidate, rest int64, looked int, err error) {
-	rows, _ := db.pool.Query(ctx, w.ordered(statement), planned, args)
+	rows, _ := db.pool.Query(ctx, w.ordered(statement), pg.Planned, args)
 	if candidates, err = pgx.CollectRows(rows, scanCandidate); err != nil {
 		return nil, 0, 0, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // claimReady claims the oldest ready deliveries of each handler that has free slots, starting at the handler's lower
@@ -42,7 +43,7 @@ SELECT now(), id, handler_id, source_id, received_at, next_retry_time, retry_cou
 FROM (SELECT) AS one LEFT JOIN claimed ON true
 ORDER BY next_retry_time, id`
 
-// claimSettings runs before a claim, in the same transaction. The plan is cached; see keepPlans. Bitmap scans are
+// claimSettings runs before a claim, in the same transaction. The plan is cached; see pg.KeepPlans. Bitmap scans are
 // disabled because they would fetch and sort the whole backlog for each claim. PostgreSQL prefers them after an
 // ANALYZE that ran during an uncommitted backlog and saw many pages but no rows.
 //
@@ -56,7 +57,7 @@ const claimSettings = `
 SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
        set_config('plan_cache_mode', 'force_generic_plan', true), guard_sequences(),
        CASE WHEN current_setting('synchronous_standby_names') = '' THEN set_config('synchronous_commit', 'off', true)
-            ELSE ` + flushThis + ` END`
+            ELSE ` + pg.FlushThis + ` END`
 
 // Claim claims up to Free ready deliveries for each Want, oldest due first. It also returns the database's time,
 // because the bounds refer to that clock.
@@ -119,7 +120,7 @@ func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants 
 	})
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
 		db.failedClaims.add(append(failed, pgtype.UUID{Bytes: token, Valid: true})...)
-		return nil, time.Time{}, fmt.Errorf("claim deliveries: %w", mapError(err))
+		return nil, time.Time{}, fmt.Errorf("claim deliveries: %w", pg.MapError(err))
 	}
 	return claims, now, nil
 }
@@ -144,10 +145,10 @@ SELECT handler_id FROM ready WHERE next_retry_time <= now()`
 
 // DueHandlers returns the handlers that have a delivery that is due.
 func (db *DB) DueHandlers(ctx context.Context) ([]int64, error) {
-	rows, _ := db.pool.Query(ctx, readDueHandlers, planned)
+	rows, _ := db.pool.Query(ctx, readDueHandlers, pg.Planned)
 	due, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil {
-		return nil, fmt.Errorf("find handlers with due deliveries: %w", mapError(err))
+		return nil, fmt.Errorf("find handlers with due deliveries: %w", pg.MapError(err))
 	}
 	return due, nil
 }
@@ -173,13 +174,13 @@ func (db *DB) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*in
 	for i, c := range claims {
 		ids[i], received[i] = c.Message, c.ReceivedAt
 	}
-	rows, _ := db.pool.Query(ctx, readMessages, planned, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, readMessages, pg.Planned, pgx.StrictNamedArgs{
 		"ids": ids, "received": received,
 		"first": slices.MinFunc(received, time.Time.Compare), "last": slices.MaxFunc(received, time.Time.Compare),
 	})
 	found, err := pgx.CollectRows(rows, scanMessage)
 	if err != nil {
-		return nil, fmt.Errorf("read messages: %w", mapError(err))
+		return nil, fmt.Errorf("read messages: %w", pg.MapError(err))
 	}
 	messages := make(map[int64]*inbox.Message, len(found))
 	for _, m := range found {

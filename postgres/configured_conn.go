@@ -7,6 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // configuredConn runs statements with inboxd's session settings. A dedicated session already has them. Behind a pooler
@@ -14,7 +16,7 @@ import (
 type configuredConn struct {
 	db *DB
 	on interface {
-		execer
+		pg.Conn
 		BeginTx(context.Context, pgx.TxOptions) (pgx.Tx, error)
 	}
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/inboxd/inboxd/internal/dberr"
 	"github.com/inboxd/inboxd/internal/dsn"
 )
 
@@ -16,17 +15,4 @@ func parseURL(url string) (*pgxpool.Config, error) {
 		return nil, fmt.Errorf("read the database URL: %w", err)
 	}
 	return cfg, nil
-}
-
-var advice = dberr.Advice{
-	Schema: "inboxd's tables are missing or out of date: run `inboxd migrate up`, or check the database in the URL",
-	Rights: "the role lacks a privilege: it must own inboxd's tables, and have CREATE on their schema",
-}
-
-// explain converts a server or network error to one that states the cause and how to fix it.
-func explain(err error) error {
-	if address := dberr.Address(err); address != "" {
-		return fmt.Errorf("%s: %w", address, advice.Wrap(err))
-	}
-	return advice.Wrap(err)
 }

@@ -3,17 +3,16 @@ package postgres
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // DB is a connection pool for inboxd's database. It is safe for concurrent use.
@@ -73,7 +72,7 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 		return keep(conn, err)
 	}
 	if size == 1 { // a command or a probe, which gains nothing from cached plans
-		cfg.ConnConfig.DefaultQueryExecMode = planned
+		cfg.ConnConfig.DefaultQueryExecMode = pg.Planned
 	}
 	cfg.BeforeConnect = db.chooseMode
 	// Not AfterRelease, which returns a connection to the pool too late for its user's next statement.
@@ -108,109 +107,21 @@ func (db *DB) reconnect() {
 
 // tryCommit fails whenever storing a message would: if the schema isn't migrated, or synchronous standbys don't
 // respond.
-const tryCommit = `SELECT guard_sequences(), (SELECT count(*) FROM (` + awaitStandbys + `) AS w)`
+const tryCommit = `SELECT guard_sequences(), (SELECT count(*) FROM (` + pg.AwaitStandbys + `) AS w)`
 
 // Ready returns nil if the database responds and confirms commits. Otherwise it returns ErrUnavailable.
 func (db *DB) Ready(ctx context.Context) error {
 	var readOnly bool
 	err := db.pool.QueryRow(ctx, `SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'`).Scan(&readOnly)
 	if err == nil && !readOnly && !db.readOnlyOK {
-		_, err = db.pool.Exec(ctx, tryCommit, planned)
+		_, err = db.pool.Exec(ctx, tryCommit, pg.Planned)
 	}
 	if err != nil {
-		return fmt.Errorf("query the database: %w", mapError(err))
+		return fmt.Errorf("query the database: %w", pg.MapError(err))
 	}
 	if readOnly && !db.readOnlyOK {
 		db.reconnect()
 		return fmt.Errorf("query the database: %w: it is read-only", inbox.ErrUnavailable)
 	}
 	return nil
-}
-
-// fault classifies an error from PostgreSQL by what the caller should do about it.
-type fault int
-
-const (
-	// faultUnavailable means that the server is unreachable, read-only, overloaded or in an unknown state, or that the
-	// connection broke and the result of the commit is unknown.
-	faultUnavailable fault = iota
-	faultRefused           // the row itself is invalid; a retry can't help
-	faultTransient         // deadlock, serialization failure or timeout; a retry may help
-	faultNoPartition       // the day's partition doesn't exist
-	faultNameTaken
-	faultPooler // a pooler has switched the session; retry without prepared statements
-)
-
-// diagnose classifies err by its SQLSTATE. An unknown error is faultUnavailable, which is the safe choice: a sender
-// that retries loses nothing, but a sender that gets a final answer might.
-func diagnose(err error) fault {
-	pgErr, ok := errors.AsType[*pgconn.PgError](err)
-	if !ok {
-		return faultUnavailable
-	}
-	switch pgErr.Code {
-	case "23514":
-		if pgErr.ConstraintName == "" {
-			return faultNoPartition // PostgreSQL has no specific code for a missing partition
-		}
-		return faultRefused
-	case "23505":
-		if pgErr.ConstraintName == "source_name" || pgErr.ConstraintName == "handler_name" ||
-			pgErr.ConstraintName == "token_name_key" {
-			return faultNameTaken
-		}
-		return faultRefused
-	case "42P05", "26000":
-		return faultPooler
-	case "40001", "40P01", "55P03", "57014":
-		return faultTransient
-	case "54000":
-		return faultRefused // an index row that is too large
-	}
-	switch pgErr.Code[:2] {
-	case "22", "23":
-		return faultRefused
-	}
-	return faultUnavailable
-}
-
-// mapError converts a pgx error to an error of package inbox. It keeps the SQLSTATE and the constraint name. It drops
-// the server's message and detail, because they can quote a row.
-func mapError(err error) error {
-	if err == nil {
-		return nil
-	}
-	if errors.Is(err, pgx.ErrNoRows) {
-		return inbox.ErrNotFound
-	}
-	kind := inbox.ErrUnavailable
-	switch diagnose(err) {
-	case faultRefused:
-		kind = inbox.ErrRefused
-	case faultNameTaken:
-		kind = inbox.ErrNameTaken
-	}
-	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok && pgErr.ConstraintName != "" {
-		return fmt.Errorf("%w: %s: %w", kind, pgErr.ConstraintName, explain(err))
-	}
-	return fmt.Errorf("%w: %w", kind, explain(err))
-}
-
-// planned makes PostgreSQL plan a statement each time it runs. A plan that was cached while a table was empty would
-// scan the whole table later.
-const planned = pgx.QueryExecModeCacheDescribe
-
-// keepPlans runs statements with cached plans, because planning takes longer than processing a few rows.
-//
-// PostgreSQL may plan them while the table delivery is empty, so an index lookup must be the only way to reach its
-// rows. keepPlans disables sequential scans. The statements also join by id = ANY (ARRAY [r.id]), which forces a
-// lookup. A plain id = r.id would allow a merge join that reads the whole primary key for each result.
-func keepPlans(ctx context.Context, conn execer, queue func(*pgx.Batch)) error {
-	batch := &pgx.Batch{}
-	batch.Queue(`SELECT set_config('enable_seqscan', 'off', true), ` + flushThis)
-	queue(batch)
-	if _, inTx := conn.(pgx.Tx); inTx { // outside a transaction, SET LOCAL logs a warning
-		batch.Queue(`SET LOCAL enable_seqscan TO DEFAULT`)
-	}
-	return conn.SendBatch(ctx, batch).Close()
 }

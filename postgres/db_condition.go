@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -68,10 +69,10 @@ WHERE h.deleted_at IS NULL AND (@handlers::bigint[] IS NULL OR h.id = ANY (@hand
 
 // LatestFailures returns each handler's most recently failed deliveries.
 func (db *DB) LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.LatestFailure, error) {
-	rows, _ := db.pool.Query(ctx, readLatestFailures, planned, withReach(within, pgx.StrictNamedArgs{"look": statsLeast}))
+	rows, _ := db.pool.Query(ctx, readLatestFailures, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{"look": statsLeast}))
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.LatestFailure])
 	if err != nil {
-		return nil, fmt.Errorf("read the latest failures: %w", mapError(err))
+		return nil, fmt.Errorf("read the latest failures: %w", pg.MapError(err))
 	}
 	return list, nil
 }
@@ -81,7 +82,7 @@ func (db *DB) LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.
 func (db *DB) Condition(ctx context.Context) (*inbox.Condition, error) {
 	c, err := db.condition(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("inspect the database: %w", mapError(err))
+		return nil, fmt.Errorf("inspect the database: %w", pg.MapError(err))
 	}
 	return c, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // retryOne is transition 14 of docs/design/states.md. A delivery in a lane, even a FAILED head, goes back to WAITING,
@@ -28,16 +29,7 @@ WITH parked AS (
                            next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END
     FROM parked AS p WHERE d.id = p.id AND d.handler_id = p.handler_id
     RETURNING d.id
-)` + auditParked + `WHERE EXISTS (SELECT FROM moved)`
-
-// auditParked writes an audit entry for each row of the CTE parked.
-const auditParked = `
-INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, message, job_id, reason, note, before, after)
-SELECT @actor, @token, @action, p.id || '.' || p.handler_id, p.source_id, p.handler_id, p.id, @job::bigint, @reason, @note,
-       jsonb_build_object('status', p.status, 'claim_seq', p.claim_seq, 'retry_count', p.retry_count, 'last_error', p.last_error),
-       jsonb_build_object('status', CASE WHEN @result = 'PENDING' AND p.ordering_key IS NOT NULL THEN 'WAITING' ELSE @result::text END)
-FROM parked AS p
-`
+)` + pg.AuditParked + `WHERE EXISTS (SELECT FROM moved)`
 
 // Retry makes a parked or FAILED delivery ready again and resets its retry count. The last error is kept until another
 // attempt fails. Retry returns ErrConflict if the delivery has another status or another claim_seq.
@@ -46,7 +38,7 @@ func (db *DB) Retry(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, cl
 		"id": id.Message, "handler": id.Handler, "claim_seq": claimSeq, "result": string(inbox.Pending),
 		"action": string(inbox.DeliveryRetry), "job": nil,
 	}
-	d, err := db.act(ctx, "retry", id, claimSeq, retryOne, withActor(by, args))
+	d, err := db.act(ctx, "retry", id, claimSeq, retryOne, pg.WithActor(by, args))
 	if err == nil {
 		db.requestTrials(ctx, []int64{id.Handler})
 	}
@@ -59,7 +51,7 @@ WITH parked AS (
     DELETE FROM delivery
     WHERE id = @id AND handler_id = @handler AND status = 'MANUAL_REQUIRED' AND claim_seq = @claim_seq
     RETURNING *
-), audited AS (` + auditParked + `)
+), audited AS (` + pg.AuditParked + `)
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
                      max_retry_count, result, ordering_key, last_error)
 SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retry_count + 1, max_retry_count,
@@ -77,21 +69,21 @@ func (db *DB) Finish(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, c
 		"id": id.Message, "handler": id.Handler, "claim_seq": claimSeq, "result": string(result), "action": string(action),
 		"error": inbox.ErrorText(by.Reason), "job": nil,
 	}
-	return db.act(ctx, "finish", id, claimSeq, finishParked, withActor(by, args))
+	return db.act(ctx, "finish", id, claimSeq, finishParked, pg.WithActor(by, args))
 }
 
 // act runs a statement on one parked or failed delivery and returns the delivery's new state. If the statement changed
 // nothing, the error explains why.
 func (db *DB) act(ctx context.Context, what string, id inbox.DeliveryID, claimSeq int64, statement string, args pgx.StrictNamedArgs) (inbox.DeliveryState, error) {
 	var changed int64
-	err := db.persist(ctx, func(conn *pgx.Conn) error {
-		return pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
+	err := db.pool.Persist(ctx, func(conn pg.Session) error {
+		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 			lanes, err := lanesOf(ctx, tx, []int64{id.Message}, []int64{id.Handler})
 			if err != nil {
 				return err
 			}
 			return inLanes(ctx, tx, lanes, anyID, func() error {
-				tag, err := tx.Exec(ctx, statement, planned, args)
+				tag, err := tx.Exec(ctx, statement, pg.Planned, args)
 				changed = tag.RowsAffected()
 				if err != nil || changed == 0 {
 					return err
@@ -105,7 +97,7 @@ func (db *DB) act(ctx context.Context, what string, id inbox.DeliveryID, claimSe
 	}
 	d, err := db.delivery(ctx, id)
 	if err != nil {
-		return d, fmt.Errorf("%s delivery %s: %w", what, id, mapError(err))
+		return d, fmt.Errorf("%s delivery %s: %w", what, id, pg.MapError(err))
 	}
 	if changed == 0 {
 		return d, fmt.Errorf("%s delivery %s: %w", what, id, whyNot(what, d, claimSeq))
@@ -226,12 +218,12 @@ func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handler
 	case errors.Is(err, inbox.ErrConflict):
 		return nil, fmt.Errorf("replay message %d: %w", message, err)
 	}
-	return nil, fmt.Errorf("replay message %d: %w", message, mapError(err))
+	return nil, fmt.Errorf("replay message %d: %w", message, pg.MapError(err))
 }
 
 // makeReplay inserts the new deliveries. Deliveries in lanes start as WAITING.
 func makeReplay(ctx context.Context, tx pgx.Tx, by inbox.Actor, m *inbox.Message, handlers []int64, lanes []inbox.Lane) error {
-	taken, err := takeBizKeysAgain(ctx, tx, idSpan{ids: []int64{m.ID}, first: m.ReceivedAt, last: m.ReceivedAt})
+	taken, err := takeBizKeysAgain(ctx, tx, pg.IDSpan{IDs: []int64{m.ID}, First: m.ReceivedAt, Last: m.ReceivedAt})
 	if err != nil {
 		return err
 	}
@@ -240,10 +232,10 @@ func makeReplay(ctx context.Context, tx pgx.Tx, by inbox.Actor, m *inbox.Message
 			Detail: fmt.Sprintf("Message %d has the business key now, so a replay would deliver a duplicate.", holder),
 		}
 	}
-	tag, err := tx.Exec(ctx, insertReplay, planned, withActor(by, pgx.StrictNamedArgs{
+	tag, err := tx.Exec(ctx, insertReplay, pg.Planned, pg.WithActor(by, pgx.StrictNamedArgs{
 		"id": m.ID, "handlers": handlers, "source": m.SourceID, "received_at": m.ReceivedAt, "ordering_key": m.OrderingKey,
-		"in_order": column(lanes, func(l *inbox.Lane) int64 { return l.HandlerID }),
-		"since":    m.ReceivedAt.Add(-ledgerSlack), "action": string(inbox.DeliveryReplay),
+		"in_order": pg.Column(lanes, func(l *inbox.Lane) int64 { return l.HandlerID }),
+		"since":    m.ReceivedAt.Add(-pg.LedgerSlack), "action": string(inbox.DeliveryReplay),
 	}))
 	if err == nil && int(tag.RowsAffected()) != len(handlers) {
 		return &inbox.ConflictError{Detail: "The message's deliveries or handlers changed during the replay. Try again."}

@@ -1,5 +1,6 @@
 // Package postgres contains every SQL statement for inboxd's own database. Each part of inboxd declares the methods
-// that it needs in a small interface, which *DB implements. Errors wrap those of package inbox.
+// that it needs in a small interface, which *DB implements. Errors wrap those of package inbox. The helpers that all
+// statements share are in internal/pg.
 //
 // The files on the path of a message:
 //   - insert, insert_params, write_retry: store a batch in one statement, and retry where that can help
@@ -39,12 +40,11 @@
 //
 // Maintenance:
 //   - leader_lease, reclaim, orphans, partitions, retention, archive, vacuum: the leader's work
-//   - migrate, listeners: the schema, and finding running instances
+//   - migrate, instance_urls: the schema, and the public URLs of running instances
 //   - sequence_jump: the jumps of the sequences, which keep a number from being used twice
 //   - future_times, clamp_codecs: times that are in the future or can't be represented
 //
 // Connections:
 //   - db, connect, failover, session, configured_conn, pooler: the pool, its sessions and their errors
 //   - abandoned: the settings that end the transactions of a frozen or lost instance
-//   - query_args: convert arguments and results that many statements share
 package postgres

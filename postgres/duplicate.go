@@ -11,14 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
-
-// awaitStandbys waits until the synchronous standbys have the originals of a batch of duplicates. If a timeout or a
-// restart interrupted an original's wait for the standbys, that commit is visible but a failover can lose it. A
-// transaction that writes nothing doesn't wait, so this statement writes. Its confirmation covers all earlier commits.
-const awaitStandbys = `
-SELECT pg_logical_emit_message(true, 'inboxd', ''), ` + flushThis + `
-WHERE current_setting('synchronous_standby_names') <> ''`
 
 const (
 	readKeys = `
@@ -90,7 +84,7 @@ func compare(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored 
 		return nil
 	}
 	clearDuplicateIDs(stored)
-	rows, _ := conn.Query(ctx, readKeys, planned, pgx.StrictNamedArgs{
+	rows, _ := conn.Query(ctx, readKeys, pg.Planned, pgx.StrictNamedArgs{
 		"nos": nos, "source_ids": sourceIDs, "message_ids": messageIDs,
 	})
 	firsts, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (f originalKey, err error) {
@@ -124,10 +118,10 @@ func compareBodies(
 	if len(toCompare) == 0 {
 		return nil
 	}
-	rows, _ := conn.Query(ctx, readFirstBodies, planned, pgx.StrictNamedArgs{
-		"nos":      column(toCompare, func(f *originalKey) int64 { return f.no }),
-		"ids":      column(toCompare, func(f *originalKey) int64 { return f.id }),
-		"received": column(toCompare, func(f *originalKey) time.Time { return f.received }),
+	rows, _ := conn.Query(ctx, readFirstBodies, pg.Planned, pgx.StrictNamedArgs{
+		"nos":      pg.Column(toCompare, func(f *originalKey) int64 { return f.no }),
+		"ids":      pg.Column(toCompare, func(f *originalKey) int64 { return f.id }),
+		"received": pg.Column(toCompare, func(f *originalKey) time.Time { return f.received }),
 	})
 	var (
 		no   int64
@@ -162,17 +156,17 @@ FROM other AS o WHERE (k.source_id, k.message_id) = (o.source_id, o.message_id)`
 // message must appear in the list only once.
 func (db *DB) CountDifferentBodies(ctx context.Context, list []inbox.DifferentBodies) error {
 	if err := countDifferentBodies(ctx, db.pool, list); err != nil {
-		return fmt.Errorf("count different bodies of %d messages: %w", len(list), mapError(err))
+		return fmt.Errorf("count different bodies of %d messages: %w", len(list), pg.MapError(err))
 	}
 	return nil
 }
 
-func countDifferentBodies(ctx context.Context, conn execer, list []inbox.DifferentBodies) error {
-	_, err := conn.Exec(ctx, countDifferent, planned, pgx.StrictNamedArgs{
-		"source_ids":  column(list, func(d *inbox.DifferentBodies) int64 { return d.SourceID }),
-		"message_ids": column(list, func(d *inbox.DifferentBodies) string { return d.MessageID }),
-		"counts":      column(list, func(d *inbox.DifferentBodies) int32 { return int32(d.Count) }),
-		"stored":      column(list, func(d *inbox.DifferentBodies) int64 { return d.Stored }),
+func countDifferentBodies(ctx context.Context, conn pg.Conn, list []inbox.DifferentBodies) error {
+	_, err := conn.Exec(ctx, countDifferent, pg.Planned, pgx.StrictNamedArgs{
+		"source_ids":  pg.Column(list, func(d *inbox.DifferentBodies) int64 { return d.SourceID }),
+		"message_ids": pg.Column(list, func(d *inbox.DifferentBodies) string { return d.MessageID }),
+		"counts":      pg.Column(list, func(d *inbox.DifferentBodies) int32 { return int32(d.Count) }),
+		"stored":      pg.Column(list, func(d *inbox.DifferentBodies) int64 { return d.Stored }),
 	})
 	return err
 }
@@ -187,11 +181,11 @@ func (db *DB) differentBodies(
 	ctx context.Context, m *inbox.MessageState,
 ) (all inbox.DifferentBodies, kept []inbox.Quarantined, err error) {
 	all = inbox.DifferentBodies{SourceID: m.SourceID, MessageID: m.MessageID}
-	err = db.pool.QueryRow(ctx, readDifferent, planned, pgx.StrictNamedArgs{
+	err = db.pool.QueryRow(ctx, readDifferent, pg.Planned, pgx.StrictNamedArgs{
 		"source": m.SourceID, "message_id": m.MessageID, "id": m.ID,
 	}).Scan(&all.Count, &all.LatestAt, &all.Stored)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) { // a message without a key is about to be deleted
-		return all, nil, fmt.Errorf("read the count of different bodies: %w", mapError(err))
+		return all, nil, fmt.Errorf("read the count of different bodies: %w", pg.MapError(err))
 	}
 	if all.Count == 0 {
 		return all, nil, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // An erasure empties a message's row instead of deleting it, so the message keeps its place in lists and its timeline.
@@ -20,8 +21,8 @@ import (
 // nothing if one of the messages has to be left.
 func (db *DB) EraseMessage(ctx context.Context, by inbox.Actor, id int64, discard bool) (inbox.ErasureReport, error) {
 	e := eraser{by: by, discard: discard, allOrNothing: true}
-	err := db.persist(ctx, func(conn *pgx.Conn) error {
-		return pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error { return e.erase(ctx, tx, []int64{id}, nil) })
+	err := db.pool.Persist(ctx, func(conn pg.Session) error {
+		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return e.erase(ctx, tx, []int64{id}, nil) })
 	})
 	if err == nil && len(e.targets) == 0 {
 		err = inbox.ErrNotFound
@@ -45,7 +46,7 @@ func (db *DB) PlanEraseMessage(ctx context.Context, id int64, discard bool) (inb
 		err = pgx.ErrNoRows
 	}
 	if err != nil {
-		return inbox.ErasureReport{}, fmt.Errorf("plan the erasure of message %d: %w", id, mapError(err))
+		return inbox.ErasureReport{}, fmt.Errorf("plan the erasure of message %d: %w", id, pg.MapError(err))
 	}
 	return e.report, nil
 }
@@ -73,7 +74,7 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 	if e.targets, err = withRelatives(ctx, tx, messages); err != nil {
 		return err
 	}
-	if _, err := tx.Exec(ctx, lockReplays, planned, pgx.StrictNamedArgs{"ids": numbersOf(e.targets)}); err != nil {
+	if _, err := tx.Exec(ctx, lockReplays, pg.Planned, pgx.StrictNamedArgs{"ids": numbersOf(e.targets)}); err != nil {
 		return err
 	}
 	unfinished, err := unfinishedOf(ctx, tx, e.targets)
@@ -83,8 +84,8 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 	if !e.discard || len(unfinished) == 0 {
 		return e.apply(ctx, tx, unfinished, requests)
 	}
-	lanes, err := lanesOf(ctx, tx, column(unfinished, func(d *unfinishedDelivery) int64 { return d.Message }),
-		column(unfinished, func(d *unfinishedDelivery) int64 { return d.Handler }))
+	lanes, err := lanesOf(ctx, tx, pg.Column(unfinished, func(d *unfinishedDelivery) int64 { return d.Message }),
+		pg.Column(unfinished, func(d *unfinishedDelivery) int64 { return d.Handler }))
 	if err != nil {
 		return err
 	}
@@ -97,7 +98,7 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 }
 
 // plan fills in the report that erase would produce. It takes no locks.
-func (e *eraser) plan(ctx context.Context, conn execer, messages, requests []int64) (err error) {
+func (e *eraser) plan(ctx context.Context, conn pg.Conn, messages, requests []int64) (err error) {
 	if e.targets, err = withRelatives(ctx, conn, messages); err != nil {
 		return err
 	}
@@ -122,7 +123,7 @@ ORDER BY 1`
 
 // decide divides the targets into those that are erased and those that are left, and fills in the report.
 func (e *eraser) decide(
-	ctx context.Context, conn execer, unfinished []unfinishedDelivery, requests []int64,
+	ctx context.Context, conn pg.Conn, unfinished []unfinishedDelivery, requests []int64,
 ) (err error) {
 	e.erasable, e.report = nil, inbox.ErasureReport{}
 	for _, m := range e.targets {
@@ -140,7 +141,7 @@ func (e *eraser) decide(
 		}
 	}
 	args := pgx.StrictNamedArgs{"ids": numbersOf(e.erasable), "requests": requests, "blank": maxBlankBody}
-	rows, _ := conn.Query(ctx, readCopies, planned, args)
+	rows, _ := conn.Query(ctx, readCopies, pg.Planned, args)
 	e.report.Quarantined, err = pgx.CollectRows(rows, pgx.RowTo[int64])
 	return err
 }
@@ -166,7 +167,7 @@ const (
 	discardForErasure = `
 WITH parked AS (
     DELETE FROM delivery WHERE id = ANY (@ids) RETURNING *
-), audited AS (` + auditParked + `)
+), audited AS (` + pg.AuditParked + `)
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
                      max_retry_count, result, ordering_key, last_error)
 SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no,
@@ -209,7 +210,7 @@ func (e *eraser) apply(ctx context.Context, tx pgx.Tx, unfinished []unfinishedDe
 	}
 	ids := numbersOf(e.erasable)
 	if e.discard {
-		_, err := tx.Exec(ctx, discardForErasure, planned, withActor(e.by, pgx.StrictNamedArgs{
+		_, err := tx.Exec(ctx, discardForErasure, pg.Planned, pg.WithActor(e.by, pgx.StrictNamedArgs{
 			"ids": ids, "action": string(inbox.DeliveryDiscard), "result": string(inbox.Discarded), "job": nil,
 			"error": discardedForErasure,
 		}))
@@ -231,24 +232,24 @@ func (e *eraser) deleteRequests(ctx context.Context, tx pgx.Tx) error {
 		return nil
 	}
 	args := pgx.StrictNamedArgs{"ids": e.report.Quarantined}
-	if _, err := tx.Exec(ctx, releaseRequests, planned, args); err != nil {
+	if _, err := tx.Exec(ctx, releaseRequests, pg.Planned, args); err != nil {
 		return err
 	}
 	args["action"] = string(inbox.QuarantineDelete)
-	_, err := tx.Exec(ctx, deleteRequests, planned, withActor(e.by, args))
+	_, err := tx.Exec(ctx, deleteRequests, pg.Planned, pg.WithActor(e.by, args))
 	return err
 }
 
 // empty removes the bodies, the headers and the bodies that were built for handlers, and writes the audit entries.
 func (e *eraser) empty(ctx context.Context, tx pgx.Tx) error {
 	var (
-		span    idSpan
+		span    pg.IDSpan
 		sources []int64
 		headers [][]byte
 	)
 	for _, m := range e.erasable {
 		if !m.Erased() {
-			span.add(m.ID, m.ReceivedAt)
+			span.Add(m.ID, m.ReceivedAt)
 			sources, headers = append(sources, m.SourceID), append(headers, m.Headers.Erased())
 		}
 	}
@@ -256,15 +257,15 @@ func (e *eraser) empty(ctx context.Context, tx pgx.Tx) error {
 	if e.job != 0 {
 		after = new(fmt.Sprintf(`{"erasure": "%d"}`, e.job))
 	}
-	_, err := tx.Exec(ctx, emptyMessages, planned, withActor(e.by, pgx.StrictNamedArgs{
-		"ids": span.ids, "first": span.first, "last": span.last, "sources": sources, "headers": headers,
+	_, err := tx.Exec(ctx, emptyMessages, pg.Planned, pg.WithActor(e.by, pgx.StrictNamedArgs{
+		"ids": span.IDs, "first": span.First, "last": span.Last, "sources": sources, "headers": headers,
 		"action": string(inbox.MessageErase), "after": after,
 	}))
 	return err
 }
 
 func numbersOf(messages []*inbox.MessageState) []int64 {
-	return column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
+	return pg.Column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
 }
 
 // unfinishedDelivery is a row of readUnfinishedOf.
@@ -285,15 +286,15 @@ SELECT id, handler_id FROM delivery WHERE id = ANY (@ids) AND status <> 'PROCESS
 ORDER BY id, handler_id FOR UPDATE`
 )
 
-func unfinishedOf(ctx context.Context, conn execer, messages []*inbox.MessageState) ([]unfinishedDelivery, error) {
-	rows, _ := conn.Query(ctx, readUnfinishedOf, planned, pgx.StrictNamedArgs{"ids": numbersOf(messages)})
+func unfinishedOf(ctx context.Context, conn pg.Conn, messages []*inbox.MessageState) ([]unfinishedDelivery, error) {
+	rows, _ := conn.Query(ctx, readUnfinishedOf, pg.Planned, pgx.StrictNamedArgs{"ids": numbersOf(messages)})
 	return pgx.CollectRows(rows, pgx.RowToStructByPos[unfinishedDelivery])
 }
 
 // lockUnfinishedOf is like unfinishedOf, but locks the deliveries. It reports one that it couldn't lock as PROCESSING,
 // even if the attempt has just ended, because the delivery can be claimed again at any moment.
 func lockUnfinishedOf(ctx context.Context, tx pgx.Tx, messages []*inbox.MessageState) ([]unfinishedDelivery, error) {
-	rows, _ := tx.Query(ctx, lockUnclaimed, planned, pgx.StrictNamedArgs{"ids": numbersOf(messages)})
+	rows, _ := tx.Query(ctx, lockUnclaimed, pg.Planned, pgx.StrictNamedArgs{"ids": numbersOf(messages)})
 	locked, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
 	if err != nil {
 		return nil, err
@@ -327,16 +328,16 @@ CROSS JOIN LATERAL (
 
 // withRelatives reads messages with their headers, in ascending order. It adds the messages that arrived with the same
 // id and a different body.
-func withRelatives(ctx context.Context, conn execer, ids []int64) ([]*inbox.MessageState, error) {
+func withRelatives(ctx context.Context, conn pg.Conn, ids []int64) ([]*inbox.MessageState, error) {
 	given, err := readTargetsOf(ctx, conn, ids)
 	if err != nil || len(given) == 0 {
 		return nil, err
 	}
 	firstWithID := func(m **inbox.MessageState) int64 { return cmp.Or((*m).Headers.DifferentFrom(), (*m).ID) }
-	firsts := column(given, firstWithID)
-	rows, _ := conn.Query(ctx, readApart, planned, pgx.StrictNamedArgs{
-		"sources":  column(given, func(m **inbox.MessageState) int64 { return (*m).SourceID }),
-		"prefixes": column(given, func(m **inbox.MessageState) string { return (*m).ApartPrefix() }),
+	firsts := pg.Column(given, firstWithID)
+	rows, _ := conn.Query(ctx, readApart, pg.Planned, pgx.StrictNamedArgs{
+		"sources":  pg.Column(given, func(m **inbox.MessageState) int64 { return (*m).SourceID }),
+		"prefixes": pg.Column(given, func(m **inbox.MessageState) string { return (*m).ApartPrefix() }),
 	})
 	apart, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil {
@@ -358,8 +359,8 @@ func isOnlyQuery(m *inbox.MessageState) bool {
 	return m.BodySize <= maxBlankBody && m.Headers.Query() != ""
 }
 
-func readTargetsOf(ctx context.Context, conn execer, ids []int64) ([]*inbox.MessageState, error) {
-	rows, _ := conn.Query(ctx, readTargets, planned, pgx.StrictNamedArgs{"ids": ids})
+func readTargetsOf(ctx context.Context, conn pg.Conn, ids []int64) ([]*inbox.MessageState, error) {
+	rows, _ := conn.Query(ctx, readTargets, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (*inbox.MessageState, error) {
 		var m inbox.MessageState
 		err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.Source, &m.MessageID, &m.MessageType,
@@ -374,20 +375,20 @@ const readErased = `SELECT id FROM erased_message WHERE id = ANY (@ids) ORDER BY
 func (db *DB) ErasedAmong(ctx context.Context, ids []int64) ([]int64, error) {
 	erased, err := erasedAmong(ctx, db.pool, ids)
 	if err != nil {
-		return nil, fmt.Errorf("look up erased messages: %w", mapError(err))
+		return nil, fmt.Errorf("look up erased messages: %w", pg.MapError(err))
 	}
 	return erased, nil
 }
 
-func erasedAmong(ctx context.Context, conn execer, ids []int64) ([]int64, error) {
-	rows, _ := conn.Query(ctx, readErased, planned, pgx.StrictNamedArgs{"ids": ids})
+func erasedAmong(ctx context.Context, conn pg.Conn, ids []int64) ([]int64, error) {
+	rows, _ := conn.Query(ctx, readErased, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
 	return pgx.CollectRows(rows, pgx.RowTo[int64])
 }
 
 // ignoreResendsOfErased clears DifferentBody for the duplicates of erased messages. Many providers change a few bytes
 // when they resend, and the original is no longer there to compare, so the quarantine would get the erased data back.
 // The exception is a source that gives different events the same id: dropping those would lose messages.
-func ignoreResendsOfErased(ctx context.Context, conn execer, batch []inbox.Message, stored []inbox.Stored) error {
+func ignoreResendsOfErased(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) error {
 	suspect := func(i int) bool {
 		return stored[i].DifferentBody && (!batch[i].OwnMessage || batch[i].Headers.DifferentFrom() != 0)
 	}

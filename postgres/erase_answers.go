@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // A handler's answer often repeats a part of the payload. Its body is stored in attempt. Its reason becomes the
@@ -98,7 +99,7 @@ FROM replaced WHERE message = ANY (@ids) AND before ->> 'last_error' = old_text`
 // eraseStoredAnswers removes the answers from the rows of the messages' deliveries. It returns the errors that it has
 // replaced, longest first.
 func eraseStoredAnswers(ctx context.Context, tx pgx.Tx, ids []int64) ([]answerError, error) {
-	rows, _ := tx.Query(ctx, readErrors, planned, pgx.StrictNamedArgs{"ids": ids})
+	rows, _ := tx.Query(ctx, readErrors, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
 	answers, err := pgx.CollectRows(rows, pgx.RowToStructByPos[answerError])
 	if err != nil {
 		return nil, err
@@ -107,9 +108,9 @@ func eraseStoredAnswers(ctx context.Context, tx pgx.Tx, ids []int64) ([]answerEr
 	if _, err := tx.Exec(ctx, allowAuditChange); err != nil {
 		return nil, err
 	}
-	_, err = tx.Exec(ctx, replaceErrors, planned, pgx.StrictNamedArgs{
-		"ids": ids, "old": column(answers, func(a *answerError) string { return a.Text }),
-		"new": column(answers, (*answerError).erased),
+	_, err = tx.Exec(ctx, replaceErrors, pg.Planned, pgx.StrictNamedArgs{
+		"ids": ids, "old": pg.Column(answers, func(a *answerError) string { return a.Text }),
+		"new": pg.Column(answers, (*answerError).erased),
 	})
 	return answers, err
 }
@@ -124,9 +125,9 @@ WHERE b.handler_id = h.id AND starts_with(b.reason, a.quoted)
   AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.handler_id = b.handler_id AND d.last_error = b.reason)`
 
 func eraseBreakerReasons(ctx context.Context, tx pgx.Tx, answers []answerError) error {
-	_, err := tx.Exec(ctx, replaceReasons, planned, pgx.StrictNamedArgs{
-		"handlers": column(answers, func(a *answerError) string { return a.Handler }),
-		"quoted":   column(answers, (*answerError).quoted), "new": column(answers, (*answerError).erased),
+	_, err := tx.Exec(ctx, replaceReasons, pg.Planned, pgx.StrictNamedArgs{
+		"handlers": pg.Column(answers, func(a *answerError) string { return a.Handler }),
+		"quoted":   pg.Column(answers, (*answerError).quoted), "new": pg.Column(answers, (*answerError).erased),
 	})
 	return err
 }
@@ -160,10 +161,10 @@ var errNoticeInFlight = &inbox.ConflictError{
 // eraseQuotations removes the errors from the notices that were stored after the messages, and returns the numbers of
 // the notices that it has changed. The notices stay deliverable.
 func eraseQuotations(ctx context.Context, tx pgx.Tx, ids []int64, answers []answerError) (changed []int64, err error) {
-	rows, _ := tx.Query(ctx, readQuoting, planned, pgx.StrictNamedArgs{
+	rows, _ := tx.Query(ctx, readQuoting, pg.Planned, pgx.StrictNamedArgs{
 		"name": inbox.OwnSource, "first": slices.Min(ids), "parked": string(inbox.NoticeParked),
-		"numbers": column(ids, func(id *int64) string { return inbox.FormatMessage(*id) }),
-		"quoted": column(answers, func(a *answerError) []byte {
+		"numbers": pg.Column(ids, func(id *int64) string { return inbox.FormatMessage(*id) }),
+		"quoted": pg.Column(answers, func(a *answerError) []byte {
 			encoded, _ := json.Marshal(a.quoted()) // as in a notice; a string always marshals
 			return encoded[1 : len(encoded)-1]
 		}),
@@ -181,14 +182,14 @@ func eraseQuotations(ctx context.Context, tx pgx.Tx, ids []int64, answers []answ
 			continue
 		}
 		var inFlight bool
-		if err := tx.QueryRow(ctx, lockNotice, planned, m.ID).Scan(&inFlight); err != nil {
+		if err := tx.QueryRow(ctx, lockNotice, pg.Planned, m.ID).Scan(&inFlight); err != nil {
 			return nil, err
 		}
 		if inFlight {
 			return nil, errNoticeInFlight
 		}
 		args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt, "body": body}
-		if _, err := tx.Exec(ctx, replaceNotice, planned, args); err != nil {
+		if _, err := tx.Exec(ctx, replaceNotice, pg.Planned, args); err != nil {
 			return nil, err
 		}
 		changed = append(changed, m.ID)

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/seal"
 )
 
@@ -60,20 +61,20 @@ func (db *DB) CreateErasure(ctx context.Context, by inbox.Actor, e *inbox.Erasur
 		}
 	}
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
-		args := withActor(by, pgx.StrictNamedArgs{
+		args := pg.WithActor(by, pgx.StrictNamedArgs{
 			"filter": json.RawMessage(filter), "search": search, "searched_by": e.SearchedBy, "discard": e.Discard,
 		})
-		if err := tx.QueryRow(ctx, insertErasure, planned, args).Scan(&e.ID, &e.CreatedAt); err != nil {
+		if err := tx.QueryRow(ctx, insertErasure, pg.Planned, args).Scan(&e.ID, &e.CreatedAt); err != nil {
 			return err
 		}
-		shown := auditJob(&inbox.Job{Filter: e.Filter.Filter, Source: e.Source, Handler: e.Handler})
-		return audit(ctx, tx, by, change{
-			action: inbox.ErasureCreate, object: strconv.FormatInt(e.ID, 10), source: e.Filter.SourceID,
-			after: map[string]any{"filter": shown.Filter, "searched_by": e.SearchedBy, "discard_unfinished": e.Discard},
+		shown := pg.AuditJob(&inbox.Job{Filter: e.Filter.Filter, Source: e.Source, Handler: e.Handler})
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.ErasureCreate, Object: strconv.FormatInt(e.ID, 10), Source: e.Filter.SourceID,
+			After: map[string]any{"filter": shown.Filter, "searched_by": e.SearchedBy, "discard_unfinished": e.Discard},
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("create an erasure: %w", mapError(err))
+		return fmt.Errorf("create an erasure: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -110,7 +111,7 @@ func scanErasure(row pgx.CollectableRow) (e storedErasure, err error) {
 		&e.By.Note, &e.Status, &e.Error, &e.CreatedAt, &finished, &e.top, &e.cursor.InMessages, &e.cursor.After,
 		&e.Searched, &e.Undecided, &e.Erased, &e.Discarded, &e.Quarantined, &e.Left, &e.LeftMessages, &e.Source,
 		&e.Handler)
-	e.FinishedAt = orZero(finished)
+	e.FinishedAt = pg.OrZero(finished)
 	decoder := json.NewDecoder(bytes.NewReader(filter))
 	decoder.DisallowUnknownFields() // ignoring a condition would erase more than the operator asked for
 	e.broken = decoder.Decode(&e.Filter.Filter) != nil
@@ -118,10 +119,10 @@ func scanErasure(row pgx.CollectableRow) (e storedErasure, err error) {
 }
 
 func (db *DB) storedErasure(ctx context.Context, id int64) (storedErasure, error) {
-	rows, _ := db.pool.Query(ctx, readErasure, planned, pgx.StrictNamedArgs{"id": id})
+	rows, _ := db.pool.Query(ctx, readErasure, pg.Planned, pgx.StrictNamedArgs{"id": id})
 	e, err := pgx.CollectExactlyOneRow(rows, scanErasure)
 	if err != nil {
-		return e, fmt.Errorf("read erasure %d: %w", id, mapError(err))
+		return e, fmt.Errorf("read erasure %d: %w", id, pg.MapError(err))
 	}
 	return e, nil
 }
@@ -137,12 +138,12 @@ func (db *DB) ListErasures(ctx context.Context, after int64, limit int) ([]inbox
 	if after == 0 {
 		after = math.MaxInt64
 	}
-	rows, _ := db.pool.Query(ctx, listErasures, planned, pgx.StrictNamedArgs{"before": after, "limit": limit})
+	rows, _ := db.pool.Query(ctx, listErasures, pg.Planned, pgx.StrictNamedArgs{"before": after, "limit": limit})
 	list, err := pgx.CollectRows(rows, scanErasure)
 	if err != nil {
-		return nil, fmt.Errorf("list erasures: %w", mapError(err))
+		return nil, fmt.Errorf("list erasures: %w", pg.MapError(err))
 	}
-	return column(list, func(e *storedErasure) inbox.Erasure { return e.Erasure }), nil
+	return pg.Column(list, func(e *storedErasure) inbox.Erasure { return e.Erasure }), nil
 }
 
 // RunningErasures returns the numbers of the oldest erasures that have not finished.
@@ -150,7 +151,7 @@ func (db *DB) RunningErasures(ctx context.Context) ([]int64, error) {
 	rows, _ := db.pool.Query(ctx, runningErasures, pgx.StrictNamedArgs{"limit": maxRunningJobs})
 	ids, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil {
-		return nil, fmt.Errorf("read running erasures: %w", mapError(err))
+		return nil, fmt.Errorf("read running erasures: %w", pg.MapError(err))
 	}
 	return ids, nil
 }
@@ -164,14 +165,14 @@ func (db *DB) CancelErasure(ctx context.Context, by inbox.Actor, id int64) (inbo
 	ended := false
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		args := pgx.StrictNamedArgs{"id": id, "status": string(inbox.JobCancelled), "error": ""}
-		tag, err := tx.Exec(ctx, stopErasure, planned, args)
+		tag, err := tx.Exec(ctx, stopErasure, pg.Planned, args)
 		if ended = tag.RowsAffected() == 0; err != nil || ended {
 			return err
 		}
-		return audit(ctx, tx, by, change{action: inbox.ErasureCancel, object: strconv.FormatInt(id, 10)})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.ErasureCancel, Object: strconv.FormatInt(id, 10)})
 	})
 	if err != nil {
-		return inbox.Erasure{}, fmt.Errorf("cancel erasure %d: %w", id, mapError(err))
+		return inbox.Erasure{}, fmt.Errorf("cancel erasure %d: %w", id, pg.MapError(err))
 	}
 	e, err := db.Erasure(ctx, id)
 	if err == nil && ended {
@@ -208,8 +209,8 @@ func (db *DB) AdvanceErasure(ctx context.Context, id int64) (inbox.Erasure, erro
 	}
 	if why := db.openSearch(&e); why != "" {
 		args := pgx.StrictNamedArgs{"id": id, "status": string(inbox.JobFailed), "error": why}
-		_, err = db.pool.Exec(ctx, stopErasure, planned, args)
-		err = mapError(err)
+		_, err = db.pool.Exec(ctx, stopErasure, pg.Planned, args)
+		err = pg.MapError(err)
 	} else {
 		err = db.stepErasure(ctx, &e)
 	}
@@ -221,7 +222,7 @@ func (db *DB) AdvanceErasure(ctx context.Context, id int64) (inbox.Erasure, erro
 		defer cancel()
 		text := inbox.ErrorText("The latest step failed and is repeated: " + err.Error())
 		// The caller logs err, so nothing is lost if this fails too.
-		_, _ = db.pool.Exec(ctx, noteErasureError, planned, pgx.StrictNamedArgs{"id": id, "error": text})
+		_, _ = db.pool.Exec(ctx, noteErasureError, pg.Planned, pgx.StrictNamedArgs{"id": id, "error": text})
 	}
 	return inbox.Erasure{}, fmt.Errorf("run a step of erasure %d: %w", id, err)
 }
@@ -256,12 +257,12 @@ func (db *DB) openSearch(e *storedErasure) string {
 func (db *DB) stepErasure(ctx context.Context, job *storedErasure) error {
 	page, err := db.searchForErasure(ctx, job.Filter, job.cursor, job.top)
 	if err != nil {
-		return mapError(err)
+		return pg.MapError(err)
 	}
 	e := eraser{by: job.By, job: job.ID, discard: job.Discard}
-	return db.persist(ctx, func(conn *pgx.Conn) error {
-		return pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
-			tag, err := tx.Exec(ctx, lockErasure, planned, pgx.StrictNamedArgs{
+	return db.pool.Persist(ctx, func(conn pg.Session) error {
+		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
+			tag, err := tx.Exec(ctx, lockErasure, pg.Planned, pgx.StrictNamedArgs{
 				"id": job.ID, "in_messages": job.cursor.InMessages, "cursor": job.cursor.After,
 			})
 			if err != nil || tag.RowsAffected() == 0 { // it was cancelled, or another leader has run this step
@@ -272,7 +273,7 @@ func (db *DB) stepErasure(ctx context.Context, job *storedErasure) error {
 					return err
 				}
 			}
-			_, err = tx.Exec(ctx, advanceErasure, planned, progressArgs(job, page.complete(e.report)))
+			_, err = tx.Exec(ctx, advanceErasure, pg.Planned, progressArgs(job, page.complete(e.report)))
 			return err
 		})
 	})
@@ -297,7 +298,7 @@ func progressArgs(job *storedErasure, r inbox.ErasureReport) pgx.StrictNamedArgs
 			}
 		}
 	}
-	next := orZero(r.Next)
+	next := pg.OrZero(r.Next)
 	return pgx.StrictNamedArgs{
 		"id": job.ID, "in_messages": next.InMessages, "cursor": next.After, "done": r.Next == nil,
 		"searched": r.Searched, "undecided": r.Undecided, "erased": erased, "discarded": discarded,

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // erasurePageSize is the number of messages or quarantined requests per transaction. Each message takes an advisory
@@ -32,7 +33,7 @@ func (db *DB) PlanErasure(
 		err = e.plan(ctx, db.pool, page.messages, page.requests)
 	}
 	if err != nil {
-		return inbox.ErasureReport{}, fmt.Errorf("plan an erasure: %w", mapError(err))
+		return inbox.ErasureReport{}, fmt.Errorf("plan an erasure: %w", pg.MapError(err))
 	}
 	return page.complete(e.report), nil
 }
@@ -93,9 +94,9 @@ func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, afte
 	if !reflect.DeepEqual(f, inbox.Filter{SourceID: f.SourceID, From: f.From, To: f.To}) {
 		return nil
 	}
-	rows, _ := p.db.pool.Query(ctx, readRequestsToSearch, planned, pgx.StrictNamedArgs{
+	rows, _ := p.db.pool.Query(ctx, readRequestsToSearch, pg.Planned, pgx.StrictNamedArgs{
 		"after": after, "top": top, "source": f.SourceID, "page": erasurePageSize, "bytes": searchPiece,
-		"from": orInfinity(f.From, pgtype.NegativeInfinity), "to": orInfinity(f.To, pgtype.Infinity),
+		"from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 	})
 	requests, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r searchedRequest, err error) {
 		err = row.Scan(&r.ID, &r.SourceID, &r.ReceivedAt, (*[]byte)(&r.Headers), &r.Body, &r.query, &r.sealed)

@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // readFormer finds the messages that an earlier release has stored under a different id.
@@ -21,7 +22,7 @@ WHERE f.any_body OR k.body_hash = f.body_hash`
 // takeFormerIDs replaces a message's id with its former id if the same body is stored under that id, which makes the
 // message a duplicate. It queries the database only if some message has a former id. A former id that contains a
 // secret matches any body. It is cleared afterwards, because these messages may be passed to handlers.
-func takeFormerIDs(ctx context.Context, conn execer, batch []inbox.Message) error {
+func takeFormerIDs(ctx context.Context, conn pg.Conn, batch []inbox.Message) error {
 	var nos []int64
 	for i := range batch {
 		if batch[i].FormerID != "" {
@@ -31,12 +32,12 @@ func takeFormerIDs(ctx context.Context, conn execer, batch []inbox.Message) erro
 	if len(nos) == 0 {
 		return nil
 	}
-	rows, _ := conn.Query(ctx, readFormer, planned, pgx.StrictNamedArgs{
+	rows, _ := conn.Query(ctx, readFormer, pg.Planned, pgx.StrictNamedArgs{
 		"nos":         nos,
-		"source_ids":  column(nos, func(no *int64) int64 { return batch[*no].SourceID }),
-		"message_ids": column(nos, func(no *int64) string { return batch[*no].FormerID }),
-		"hashes":      column(nos, func(no *int64) []byte { return batch[*no].BodyHash[:] }),
-		"any_body":    column(nos, func(no *int64) bool { return batch[*no].FormerIDIsSecret }),
+		"source_ids":  pg.Column(nos, func(no *int64) int64 { return batch[*no].SourceID }),
+		"message_ids": pg.Column(nos, func(no *int64) string { return batch[*no].FormerID }),
+		"hashes":      pg.Column(nos, func(no *int64) []byte { return batch[*no].BodyHash[:] }),
+		"any_body":    pg.Column(nos, func(no *int64) bool { return batch[*no].FormerIDIsSecret }),
 	})
 	var no int64
 	_, err := pgx.ForEachRow(rows, []any{&no}, func() error {

@@ -9,15 +9,13 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // PostgreSQL's clock may be ahead for a while, for example when a host boots with a wrong time or a standby takes
 // over. Leases and retry times that were stored then would last too long once the clock is corrected. So a time that
 // is impossibly far in the future counts as expired. Statements that read a leader lease or a rate limit check this
 // themselves. Where the check would slow down every claim, the leader resets such times instead (resetFutureTimes).
-
-// clockSlack is how far the database's clock may step back without being considered wrong. NTP corrects by less.
-const clockSlack = `interval '1 s'`
 
 // longestLease is the lease of a handler with the maximum timeout.
 var longestLease = (&inbox.Handler{Timeout: 10 * time.Minute}).Lease()
@@ -29,7 +27,7 @@ const (
 WITH ahead AS (
     SELECT id, handler_id FROM delivery
     WHERE status = 'PROCESSING' AND lease_until > now()
-      AND (claimed_at > now() + ` + clockSlack + ` OR lease_until > now() + @longest::interval)
+      AND (claimed_at > now() + ` + pg.ClockSlack + ` OR lease_until > now() + @longest::interval)
     ORDER BY lease_until DESC LIMIT @page
     FOR UPDATE SKIP LOCKED
 )
@@ -39,8 +37,8 @@ WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])`
 
 	// anyFutureResult reports whether any result was recorded with a future time.
 	anyFutureResult = `
-SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + clockSlack + `)
-    OR EXISTS (SELECT FROM attempt WHERE finished_at > now() + ` + clockSlack + `)`
+SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + pg.ClockSlack + `)
+    OR EXISTS (SELECT FROM attempt WHERE finished_at > now() + ` + pg.ClockSlack + `)`
 
 	// resetFuturePending makes PENDING deliveries with a future time due now, because PENDING is always due. The index
 	// doesn't separate them from FAILED deliveries, and a handler that is down has many of those in the future. So it
@@ -55,7 +53,7 @@ WITH ahead AS (
     FROM handler AS h
     CROSS JOIN LATERAL (
         SELECT id, handler_id, status FROM delivery
-        WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED') AND next_retry_time > now() + ` + clockSlack + `
+        WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED') AND next_retry_time > now() + ` + pg.ClockSlack + `
         ORDER BY next_retry_time DESC, id DESC LIMIT `
 	makeDue = `
     ) AS d
@@ -69,7 +67,7 @@ FROM ahead AS a WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a
 	resetFutureFailed = `
 WITH ahead AS MATERIALIZED (
     SELECT id, handler_id, max(finished_at) AS at FROM attempt
-    WHERE finished_at > now() + ` + clockSlack + ` AND finished_at > @reset_until GROUP BY id, handler_id
+    WHERE finished_at > now() + ` + pg.ClockSlack + ` AND finished_at > @reset_until GROUP BY id, handler_id
 ), rescheduled AS (
     UPDATE delivery AS d SET next_retry_time = now() + (d.next_retry_time - a.at)
     FROM ahead AS a
@@ -79,11 +77,11 @@ WITH ahead AS MATERIALIZED (
 SELECT coalesce(max(at), @reset_until) FROM ahead`
 
 	resetFutureBreakers = `
-UPDATE breaker SET seen_at = now(), opened_at = least(opened_at, now()) WHERE seen_at > now() + ` + clockSlack
+UPDATE breaker SET seen_at = now(), opened_at = least(opened_at, now()) WHERE seen_at > now() + ` + pg.ClockSlack
 
 	resetFutureTraffic = `
 UPDATE source_traffic SET minute = date_trunc('minute', now()), accepted_at = least(accepted_at, now())
-WHERE minute > now() + ` + clockSlack + ` OR accepted_at > now() + ` + clockSlack
+WHERE minute > now() + ` + pg.ClockSlack + ` OR accepted_at > now() + ` + pg.ClockSlack
 )
 
 // resetPage is the maximum number of claims that one call to resetFutureTimes resets.
@@ -94,7 +92,7 @@ func (db *DB) resetFutureTimes(ctx context.Context) error {
 	db.expiry.mu.Lock()
 	defer db.expiry.mu.Unlock()
 	resetUntil, ahead := db.expiry.resetUntil, false
-	err := keepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+	err := pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
 		batch.Queue(resetFutureClaims, pgx.StrictNamedArgs{
 			"longest": longestLease, "margin": (&inbox.Handler{}).Lease(), "page": resetPage,
 		})
@@ -110,10 +108,10 @@ func (db *DB) resetFutureTimes(ctx context.Context) error {
 		batch.Queue(resetFutureTraffic)
 	})
 	if err == nil && ahead {
-		err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) { batch.Queue(resetAllFuturePending) })
+		err = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) { batch.Queue(resetAllFuturePending) })
 	}
 	if err != nil {
-		return fmt.Errorf("reset times that are in the future: %w", mapError(err))
+		return fmt.Errorf("reset times that are in the future: %w", pg.MapError(err))
 	}
 	db.expiry.resetUntil = resetUntil
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // gapCheckColumns is the select list for scanGapCheck. The table has the alias c.
@@ -37,13 +38,13 @@ func scanGapCheck(row pgx.CollectableRow) (*inbox.GapCheck, error) {
 	err := row.Scan(&c.ID, &c.SourceID, &c.Source, &c.Cause, &c.By, &c.Since, &c.Until, &c.Note, &c.DryRun, &c.Store,
 		&c.TakeRefused, &c.TakeDismissed, &c.TakeOtherVersion, &c.Status, &c.Claim, &c.Position, &c.Listed, &c.Reading,
 		&c.Missing, &c.Refused, &c.New, &c.Stored, &c.Other, &c.Unreadable, &c.OtherTypes, &sample, &c.Error,
-		&c.CreatedAt, nullable(&c.FinishedAt), nullable(&c.WaitUntil))
-	c.Sample = column(sample, func(e *sampledEvent) inbox.GapEvent { return inbox.GapEvent(*e) })
+		&c.CreatedAt, pg.Nullable(&c.FinishedAt), pg.Nullable(&c.WaitUntil))
+	c.Sample = pg.Column(sample, func(e *sampledEvent) inbox.GapEvent { return inbox.GapEvent(*e) })
 	return &c, err
 }
 
-func queryGapCheck(ctx context.Context, conn execer, sql string, args pgx.StrictNamedArgs) (*inbox.GapCheck, error) {
-	rows, _ := conn.Query(ctx, sql, planned, args)
+func queryGapCheck(ctx context.Context, conn pg.Conn, sql string, args pgx.StrictNamedArgs) (*inbox.GapCheck, error) {
+	rows, _ := conn.Query(ctx, sql, pg.Planned, args)
 	return pgx.CollectExactlyOneRow(rows, scanGapCheck)
 }
 
@@ -76,8 +77,8 @@ func (db *DB) CreateGapCheck(ctx context.Context, by inbox.Actor, c *inbox.GapCh
 		if created, err = queueGapCheck(ctx, tx, c, by.Name, maxQueuedGapChecks); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: inbox.GapCheckCreate, object: c.Source, source: c.SourceID, after: map[string]any{
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.GapCheckCreate, Object: c.Source, Source: c.SourceID, After: map[string]any{
 				"check": strconv.FormatInt(created.ID, 10), "since": c.Since.UTC(), "until": c.Until.UTC(),
 				"dry_run": c.DryRun, "store": c.Store, "refused": c.TakeRefused, "dismissed": c.TakeDismissed,
 				"other_version": c.TakeOtherVersion,
@@ -89,7 +90,7 @@ func (db *DB) CreateGapCheck(ctx context.Context, by inbox.Actor, c *inbox.GapCh
 			"The source %s already has %d unfinished checks. Wait for them, or cancel some.", c.Source, maxQueuedGapChecks)}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("create a gap check: %w", mapError(err))
+		return nil, fmt.Errorf("create a gap check: %w", pg.MapError(err))
 	}
 	return created, nil
 }
@@ -105,7 +106,7 @@ func (db *DB) ScheduleGapCheck(ctx context.Context, c *inbox.GapCheck, edit func
 		return err
 	})
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return fmt.Errorf("schedule a gap check: %w", mapError(err))
+		return fmt.Errorf("schedule a gap check: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -116,7 +117,7 @@ const readGapCheck = `SELECT ` + gapCheckColumns + ` FROM gap_check AS c WHERE i
 func (db *DB) GapCheck(ctx context.Context, source, id int64) (*inbox.GapCheck, error) {
 	c, err := queryGapCheck(ctx, db.pool, readGapCheck, pgx.StrictNamedArgs{"source": source, "id": id})
 	if err != nil {
-		return nil, fmt.Errorf("read gap check %d: %w", id, mapError(err))
+		return nil, fmt.Errorf("read gap check %d: %w", id, pg.MapError(err))
 	}
 	return c, nil
 }
@@ -129,10 +130,10 @@ JOIN gap_check AS c ON c.id = coalesce((SELECT min(id) FROM gap_check WHERE sour
 
 // CurrentGapChecks returns the running check of each source, or else its latest one.
 func (db *DB) CurrentGapChecks(ctx context.Context, sources []int64) ([]*inbox.GapCheck, error) {
-	rows, _ := db.pool.Query(ctx, readCurrentGapChecks, planned, pgx.StrictNamedArgs{"sources": sources})
+	rows, _ := db.pool.Query(ctx, readCurrentGapChecks, pg.Planned, pgx.StrictNamedArgs{"sources": sources})
 	checks, err := pgx.CollectRows(rows, scanGapCheck)
 	if err != nil {
-		return nil, fmt.Errorf("read the current gap checks: %w", mapError(err))
+		return nil, fmt.Errorf("read the current gap checks: %w", pg.MapError(err))
 	}
 	return checks, nil
 }
@@ -145,10 +146,10 @@ ORDER BY id`
 
 // DueGapChecks returns the oldest unfinished check of each source, oldest first.
 func (db *DB) DueGapChecks(ctx context.Context) ([]*inbox.GapCheck, error) {
-	rows, _ := db.pool.Query(ctx, readDueGapChecks, planned)
+	rows, _ := db.pool.Query(ctx, readDueGapChecks, pg.Planned)
 	checks, err := pgx.CollectRows(rows, scanGapCheck)
 	if err != nil {
-		return nil, fmt.Errorf("read the unfinished gap checks: %w", mapError(err))
+		return nil, fmt.Errorf("read the unfinished gap checks: %w", pg.MapError(err))
 	}
 	return checks, nil
 }
@@ -162,7 +163,7 @@ RETURNING ` + gapCheckColumns
 func (db *DB) ClaimGapCheck(ctx context.Context, id int64) (*inbox.GapCheck, error) {
 	c, err := queryGapCheck(ctx, db.pool, claimGapCheck, pgx.StrictNamedArgs{"id": id})
 	if err != nil {
-		return nil, fmt.Errorf("claim gap check %d: %w", id, mapError(err))
+		return nil, fmt.Errorf("claim gap check %d: %w", id, pg.MapError(err))
 	}
 	return c, nil
 }
@@ -217,14 +218,14 @@ func (db *DB) SaveGapCheck(ctx context.Context, c *inbox.GapCheck, edit func(*in
 			err = saveIgnored(ctx, tx, c)
 		}
 		if err == nil && c.Store && c.Status == inbox.JobEnded {
-			_, err = tx.Exec(ctx, markUnlisted, planned, pgx.StrictNamedArgs{
+			_, err = tx.Exec(ctx, markUnlisted, pg.Planned, pgx.StrictNamedArgs{
 				"id": c.ID, "source": c.SourceID, "since": c.Since, "until": c.Until,
 			})
 		}
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("save gap check %d: %w", c.ID, mapError(err))
+		return fmt.Errorf("save gap check %d: %w", c.ID, pg.MapError(err))
 	}
 	return nil
 }
@@ -243,7 +244,9 @@ func (db *DB) CancelGapCheck(ctx context.Context, by inbox.Actor, source, id int
 			return err
 		}
 		after := map[string]string{"check": strconv.FormatInt(id, 10)}
-		return audit(ctx, tx, by, change{action: inbox.GapCheckCancel, object: c.Source, source: source, after: after})
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.GapCheckCancel, Object: c.Source, Source: source, After: after,
+		})
 	})
 	if errors.Is(err, pgx.ErrNoRows) {
 		if c, err = db.GapCheck(ctx, source, id); err != nil {
@@ -252,7 +255,7 @@ func (db *DB) CancelGapCheck(ctx context.Context, by inbox.Actor, source, id int
 		return nil, &inbox.ConflictError{Detail: fmt.Sprintf("The check has already ended: its status is %s.", c.Status)}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cancel gap check %d: %w", id, mapError(err))
+		return nil, fmt.Errorf("cancel gap check %d: %w", id, pg.MapError(err))
 	}
 	return c, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // findUnknownEvents uses sub-selects, because a join might scan all keys.
@@ -26,12 +27,12 @@ ORDER BY i.no`
 // UnknownEvents returns the ids that the inbox lacks, in order. formerIDs has, for each id, the id under which an
 // earlier release would have stored the event, or "".
 func (db *DB) UnknownEvents(ctx context.Context, source int64, ids, formerIDs []string) ([]inbox.UnknownEvent, error) {
-	rows, _ := db.pool.Query(ctx, findUnknownEvents, planned, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, findUnknownEvents, pg.Planned, pgx.StrictNamedArgs{
 		"source": source, "ids": ids, "former_ids": formerIDs,
 	})
 	unknown, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.UnknownEvent])
 	if err != nil {
-		return nil, fmt.Errorf("look up %d listed events: %w", len(ids), mapError(err))
+		return nil, fmt.Errorf("look up %d listed events: %w", len(ids), pg.MapError(err))
 	}
 	return unknown, nil
 }
@@ -80,16 +81,16 @@ RETURNING missing, refused, new, stored`
 // The type of a refused event counts as one that the source has had, because the provider has sent it.
 func (db *DB) RecordGapEvents(ctx context.Context, c *inbox.GapCheck, missing []inbox.GapEvent, stored []string) error {
 	type event = inbox.GapEvent
-	err := db.pool.QueryRow(ctx, recordGapEvents, planned, pgx.StrictNamedArgs{
+	err := db.pool.QueryRow(ctx, recordGapEvents, pg.Planned, pgx.StrictNamedArgs{
 		"id": c.ID, "claim": c.Claim, "store": c.Store, "stored": stored,
-		"ids":      column(missing, func(e *event) string { return e.MessageID }),
-		"types":    column(missing, func(e *event) string { return e.MessageType }),
-		"times":    column(missing, func(e *event) time.Time { return e.Time }),
-		"requests": column(missing, func(e *event) *int64 { return orNull(e.Request) }),
-		"problems": column(missing, func(e *event) string { return inbox.ValidText(e.Problem) }),
+		"ids":      pg.Column(missing, func(e *event) string { return e.MessageID }),
+		"types":    pg.Column(missing, func(e *event) string { return e.MessageType }),
+		"times":    pg.Column(missing, func(e *event) time.Time { return e.Time }),
+		"requests": pg.Column(missing, func(e *event) *int64 { return pg.OrNull(e.Request) }),
+		"problems": pg.Column(missing, func(e *event) string { return inbox.ValidText(e.Problem) }),
 	}).Scan(&c.Missing, &c.Refused, &c.New, &c.Stored)
 	if err != nil {
-		return fmt.Errorf("record the events of gap check %d: %w", c.ID, mapError(err))
+		return fmt.Errorf("record the events of gap check %d: %w", c.ID, pg.MapError(err))
 	}
 	return nil
 }
@@ -102,12 +103,12 @@ ORDER BY e.occurred_at, e.message_id LIMIT @limit`
 // GapEvents returns a source's reported events that are still missing, oldest first. It continues after the given
 // event, which is zero for the first page.
 func (db *DB) GapEvents(ctx context.Context, source int64, after inbox.GapEvent, limit int) ([]inbox.GapEvent, error) {
-	rows, _ := db.pool.Query(ctx, listGapEvents, planned, pgx.StrictNamedArgs{
-		"source": source, "time": orInfinity(after.Time, pgtype.NegativeInfinity), "id": after.MessageID, "limit": limit,
+	rows, _ := db.pool.Query(ctx, listGapEvents, pg.Planned, pgx.StrictNamedArgs{
+		"source": source, "time": pg.OrInfinity(after.Time, pgtype.NegativeInfinity), "id": after.MessageID, "limit": limit,
 	})
 	events, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.GapEvent])
 	if err != nil {
-		return nil, fmt.Errorf("list missing events: %w", mapError(err))
+		return nil, fmt.Errorf("list missing events: %w", pg.MapError(err))
 	}
 	return events, nil
 }
@@ -133,15 +134,15 @@ func (db *DB) DismissGaps(ctx context.Context, by inbox.Actor, source *inbox.Sou
 		if err != nil {
 			return err
 		}
-		tag, err := tx.Exec(ctx, dismissGapEvents, planned, pgx.StrictNamedArgs{"source": source.ID})
+		tag, err := tx.Exec(ctx, dismissGapEvents, pg.Planned, pgx.StrictNamedArgs{"source": source.ID})
 		if err != nil {
 			return err
 		}
 		n, after["events"] = tag.RowsAffected(), tag.RowsAffected()
-		return audit(ctx, tx, by, change{action: inbox.GapsDismiss, object: source.Name, source: source.ID, after: after})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.GapsDismiss, Object: source.Name, Source: source.ID, After: after})
 	})
 	if err != nil {
-		return 0, fmt.Errorf("dismiss missing events: %w", mapError(err))
+		return 0, fmt.Errorf("dismiss missing events: %w", pg.MapError(err))
 	}
 	return n, nil
 }
@@ -174,7 +175,7 @@ WHERE finished_at < now() - make_interval(days => @days)
 // TidyGaps deletes the rows of the gap check that are no longer needed, but at most page events. It reports whether
 // more may be left.
 func (db *DB) TidyGaps(ctx context.Context, page int) (more bool, err error) {
-	tag, err := db.pool.Exec(ctx, tidyGapEvents, planned, pgx.StrictNamedArgs{"page": page})
+	tag, err := db.pool.Exec(ctx, tidyGapEvents, pg.Planned, pgx.StrictNamedArgs{"page": page})
 	if err == nil {
 		batch := &pgx.Batch{}
 		batch.Queue(tidyGapChecks, pgx.StrictNamedArgs{"days": gapCheckDays})
@@ -183,7 +184,7 @@ func (db *DB) TidyGaps(ctx context.Context, page int) (more bool, err error) {
 		err = db.pool.SendBatch(ctx, batch).Close()
 	}
 	if err != nil {
-		return false, fmt.Errorf("delete old rows of the gap check: %w", mapError(err))
+		return false, fmt.Errorf("delete old rows of the gap check: %w", pg.MapError(err))
 	}
 	return tag.RowsAffected() == int64(page), nil
 }

@@ -6,50 +6,47 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype/zeronull"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
-
-// nullable lets a NULL in the database stand for the zero time.
-func nullable(t *time.Time) *zeronull.Timestamptz { return (*zeronull.Timestamptz)(t) }
 
 // gapRecordFields pairs the columns of gap_state with the fields of a record.
 func gapRecordFields(r *inbox.GapRecord) []inbox.Setting {
 	return []inbox.Setting{
-		{Name: "checked_from", Field: nullable(&r.CheckedFrom)},
-		{Name: "checked_until", Field: nullable(&r.CheckedUntil)},
-		{Name: "progressed_at", Field: nullable(&r.ProgressedAt)},
-		{Name: "skipped_from", Field: nullable(&r.SkippedFrom)},
-		{Name: "skipped_until", Field: nullable(&r.SkippedUntil)},
+		{Name: "checked_from", Field: pg.Nullable(&r.CheckedFrom)},
+		{Name: "checked_until", Field: pg.Nullable(&r.CheckedUntil)},
+		{Name: "progressed_at", Field: pg.Nullable(&r.ProgressedAt)},
+		{Name: "skipped_from", Field: pg.Nullable(&r.SkippedFrom)},
+		{Name: "skipped_until", Field: pg.Nullable(&r.SkippedUntil)},
 		{Name: "skipped_why", Field: &r.SkippedWhy},
-		{Name: "scheduled_at", Field: nullable(&r.ScheduledAt)},
+		{Name: "scheduled_at", Field: pg.Nullable(&r.ScheduledAt)},
 		{Name: "failures", Field: &r.Failures},
 		{Name: "failing", Field: &r.Failing},
 		{Name: "error", Field: &r.Error},
-		{Name: "wait_until", Field: nullable(&r.WaitUntil)},
-		{Name: "accepted_at", Field: nullable(&r.AcceptedAt)},
+		{Name: "wait_until", Field: pg.Nullable(&r.WaitUntil)},
+		{Name: "accepted_at", Field: pg.Nullable(&r.AcceptedAt)},
 		{Name: "refusing", Field: &r.Refusing},
-		{Name: "hole_at", Field: nullable(&r.HoleAt)},
-		{Name: "recheck_from", Field: nullable(&r.RecheckFrom)},
-		{Name: "recheck_at", Field: nullable(&r.RecheckAt)},
+		{Name: "hole_at", Field: pg.Nullable(&r.HoleAt)},
+		{Name: "recheck_from", Field: pg.Nullable(&r.RecheckFrom)},
+		{Name: "recheck_at", Field: pg.Nullable(&r.RecheckAt)},
 		{Name: "types_after", Field: &r.TypesAfter},
 	}
 }
 
 var (
-	gapRecordColumns = columnsOf(gapRecordFields(&inbox.GapRecord{}))
+	gapRecordColumns = pg.ColumnsOf(gapRecordFields(&inbox.GapRecord{}))
 
 	// lockGapRecord creates the row if necessary. Transactions lock it before they lock a row of gap_check.
 	lockGapRecord = `
 INSERT INTO gap_state (source_id) VALUES (@source)
 ON CONFLICT (source_id) DO UPDATE SET source_id = excluded.source_id
-RETURNING now(), ` + gapRecordColumns.names
+RETURNING now(), ` + gapRecordColumns.Names
 
-	writeGapRecord = `UPDATE gap_state SET ` + gapRecordColumns.changes + ` WHERE source_id = @source`
+	writeGapRecord = `UPDATE gap_state SET ` + gapRecordColumns.Changes + ` WHERE source_id = @source`
 
 	readGapRecords = `
-SELECT source_id, ` + gapRecordColumns.names + `
+SELECT source_id, ` + gapRecordColumns.Names + `
 FROM gap_state WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources)`
 )
 
@@ -57,7 +54,7 @@ FROM gap_state WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources)`
 func (db *DB) ChangeGapRecord(ctx context.Context, source int64, edit func(r *inbox.GapRecord, now time.Time)) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error { return changeGapRecord(ctx, tx, source, edit) })
 	if err != nil {
-		return fmt.Errorf("change the state of the gap check: %w", mapError(err))
+		return fmt.Errorf("change the state of the gap check: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -68,13 +65,13 @@ func changeGapRecord(ctx context.Context, tx pgx.Tx, source int64, edit func(*in
 		r   inbox.GapRecord
 		now time.Time
 	)
-	to := append([]any{&now}, fields(gapRecordFields(&r))...)
+	to := append([]any{&now}, pg.Fields(gapRecordFields(&r))...)
 	err := tx.QueryRow(ctx, lockGapRecord, pgx.StrictNamedArgs{"source": source}).Scan(to...)
 	if err != nil || edit == nil {
 		return err
 	}
 	edit(&r, now)
-	args := settingArgs(gapRecordFields(&r))
+	args := pg.SettingArgs(gapRecordFields(&r))
 	args["source"] = source
 	_, err = tx.Exec(ctx, writeGapRecord, args)
 	return err
@@ -115,7 +112,7 @@ WHERE s.deleted_at IS NULL AND s.api_key IS NOT NULL AND (@sources::bigint[] IS 
 func (db *DB) GapStates(ctx context.Context, within *inbox.Reach) (map[int64]*inbox.GapState, error) {
 	states, err := db.gapStates(ctx, within)
 	if err != nil {
-		return nil, fmt.Errorf("read the state of the gap checks: %w", mapError(err))
+		return nil, fmt.Errorf("read the state of the gap checks: %w", pg.MapError(err))
 	}
 	return states, nil
 }
@@ -127,7 +124,7 @@ func (db *DB) measureGaps(ctx context.Context, within *inbox.Reach, v *inbox.Vit
 
 func (db *DB) gapStates(ctx context.Context, within *inbox.Reach) (map[int64]*inbox.GapState, error) {
 	// Read the records first. If they were newer than the events, a span with missing events could seem complete.
-	args := withReach(within, pgx.StrictNamedArgs{})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{})
 	delete(args, "handlers")
 	var (
 		source  int64
@@ -135,7 +132,7 @@ func (db *DB) gapStates(ctx context.Context, within *inbox.Reach) (map[int64]*in
 		records = make(map[int64]inbox.GapRecord)
 	)
 	rows, _ := db.pool.Query(ctx, readGapRecords, args)
-	_, err := pgx.ForEachRow(rows, append([]any{&source}, fields(gapRecordFields(&record))...), func() error {
+	_, err := pgx.ForEachRow(rows, append([]any{&source}, pg.Fields(gapRecordFields(&record))...), func() error {
 		records[source] = record
 		return nil
 	})
@@ -143,10 +140,10 @@ func (db *DB) gapStates(ctx context.Context, within *inbox.Reach) (map[int64]*in
 		return nil, err
 	}
 	args["limit"], args["types"] = gapCountLimit, inbox.MaxGapTypes
-	rows, _ = db.pool.Query(ctx, readGapStates, planned, args)
+	rows, _ = db.pool.Query(ctx, readGapStates, pg.Planned, args)
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (g inbox.GapState, err error) {
-		err = row.Scan(&g.SourceID, &g.At, &g.Missing.N, &g.Refused.N, nullable(&g.Oldest), &g.Problem, &g.RefusedFor,
-			&g.HasDismissed, &g.HasTypes, &g.OtherTypes, &g.Running, &g.Ignored)
+		err = row.Scan(&g.SourceID, &g.At, &g.Missing.N, &g.Refused.N, pg.Nullable(&g.Oldest), &g.Problem,
+			&g.RefusedFor, &g.HasDismissed, &g.HasTypes, &g.OtherTypes, &g.Running, &g.Ignored)
 		return g, err
 	})
 	states := make(map[int64]*inbox.GapState, len(list))

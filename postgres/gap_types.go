@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Conditions on a row of inbox_message. No header value contains a line break, and no header name begins with a colon.
@@ -51,8 +52,8 @@ func (db *DB) SourceTypes(ctx context.Context, source int64) ([]string, error) {
 	for read := int64(typeStep); err == nil && read == typeStep; {
 		var settled int64
 		args := pgx.StrictNamedArgs{"source": source, "after": after, "step": typeStep}
-		if err := db.pool.QueryRow(ctx, learnTypes, planned, args).Scan(&read, &after, &settled); err != nil {
-			return nil, fmt.Errorf("read the types of the source's messages: %w", mapError(err))
+		if err := db.pool.QueryRow(ctx, learnTypes, pg.Planned, args).Scan(&read, &after, &settled); err != nil {
+			return nil, fmt.Errorf("read the types of the source's messages: %w", pg.MapError(err))
 		}
 		if settled > 0 {
 			err = db.ChangeGapRecord(ctx, source, func(r *inbox.GapRecord, _ time.Time) { r.TypesAfter = settled })
@@ -64,7 +65,7 @@ func (db *DB) SourceTypes(ctx context.Context, source int64) ([]string, error) {
 	rows, _ := db.pool.Query(ctx, readSourceTypes, pgx.StrictNamedArgs{"source": source, "most": maxSourceTypes})
 	types, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("read the source's types: %w", mapError(err))
+		return nil, fmt.Errorf("read the source's types: %w", pg.MapError(err))
 	}
 	return types, nil
 }
@@ -93,7 +94,7 @@ func saveIgnored(ctx context.Context, tx pgx.Tx, c *inbox.GapCheck) (err error) 
 	if types := slices.Sorted(maps.Keys(c.Ignored)); len(types) > 0 {
 		_, err = tx.Exec(ctx, noteIgnored, pgx.StrictNamedArgs{
 			"source": c.SourceID, "id": c.ID, "types": types,
-			"times": column(types, func(name *string) time.Time { return c.Ignored[*name] }),
+			"times": pg.Column(types, func(name *string) time.Time { return c.Ignored[*name] }),
 		})
 	}
 	if err == nil && c.Status == inbox.JobEnded {
@@ -115,7 +116,7 @@ func (db *DB) SkipIgnored(ctx context.Context, source int64, types []string, fro
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("skip ignored events: %w", mapError(err))
+		return fmt.Errorf("skip ignored events: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -126,9 +127,9 @@ WHERE source_id = @source AND octet_length(body) > 0 AND ` + isWebhook + ` ORDER
 
 // LatestWebhook returns the body of the latest message that a source has received from its provider, or nil.
 func (db *DB) LatestWebhook(ctx context.Context, source int64) (body []byte, err error) {
-	err = db.pool.QueryRow(ctx, readLatestWebhook, planned, pgx.StrictNamedArgs{"source": source}).Scan(&body)
+	err = db.pool.QueryRow(ctx, readLatestWebhook, pg.Planned, pgx.StrictNamedArgs{"source": source}).Scan(&body)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return nil, fmt.Errorf("read the source's latest message: %w", mapError(err))
+		return nil, fmt.Errorf("read the source's latest message: %w", pg.MapError(err))
 	}
 	return body, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -26,9 +27,6 @@ WHERE id = @id AND updated_at = @updated AND NOT paused AND deleted_at IS NULL
 RETURNING updated_at`
 )
 
-// systemActor is the actor in the audit log for changes that inboxd makes on its own.
-var systemActor = inbox.Actor{Name: "inboxd"}
-
 // PauseGone pauses a handler that has asked for no more messages, and sends a notice. It doesn't pause the handler if
 // it has changed since h was read, or has accepted a message from any instance during the last within. It reports
 // whether the caller should stop sending to the handler.
@@ -37,9 +35,9 @@ func (db *DB) PauseGone(
 ) (gone bool, err error) {
 	var accepted bool
 	args := pgx.StrictNamedArgs{"id": h.ID, "within": within}
-	err = db.pool.QueryRow(ctx, acceptedRecently, planned, args).Scan(&accepted)
+	err = db.pool.QueryRow(ctx, acceptedRecently, pg.Planned, args).Scan(&accepted)
 	if err != nil || accepted {
-		return false, mapError(err)
+		return false, pg.MapError(err)
 	}
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var at time.Time
@@ -51,12 +49,12 @@ func (db *DB) PauseGone(
 		was.URL = inbox.MaskURL(h.URL, h.Credentials) // a handler from the snapshot has its complete URL
 		paused := was
 		paused.Paused = true
-		by := systemActor
+		by := pg.SystemActor
 		by.Reason = reason
-		err := audit(ctx, tx, by, change{
-			action: inbox.HandlerChange, object: h.Name, handler: h.ID,
-			before: auditHandler(&was, h.SecretInfo, h.Credentials),
-			after:  auditHandler(&paused, h.SecretInfo, h.Credentials),
+		err := pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.HandlerChange, Object: h.Name, Handler: h.ID,
+			Before: auditHandler(&was, h.SecretInfo, h.Credentials),
+			After:  auditHandler(&paused, h.SecretInfo, h.Credentials),
 		})
 		if err != nil {
 			return err
@@ -73,7 +71,7 @@ func (db *DB) PauseGone(
 		return true, nil // another instance or an operator changed it first
 	}
 	if err != nil {
-		return false, fmt.Errorf("pause handler %q: %w", h.Name, mapError(err))
+		return false, fmt.Errorf("pause handler %q: %w", h.Name, pg.MapError(err))
 	}
 	return true, nil
 }

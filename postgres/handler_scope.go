@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // hasForeignDeliveries checks each group of statuses separately, so that each uses its partial index.
@@ -29,14 +30,14 @@ var errForeignDeliveries = &inbox.ConflictError{
 
 // checkDeliveriesInReach returns an error if the handler has unfinished deliveries from sources that the actor can't
 // see.
-func checkDeliveriesInReach(ctx context.Context, conn execer, by inbox.Actor, handler int64) error {
+func checkDeliveriesInReach(ctx context.Context, conn pg.Conn, by inbox.Actor, handler int64) error {
 	if by.Within == nil || by.Within.Sources == nil {
 		return nil
 	}
 	var has bool
 	args := pgx.StrictNamedArgs{"handler": handler, "sources": by.Within.Sources}
-	if err := conn.QueryRow(ctx, hasForeignDeliveries, planned, args).Scan(&has); err != nil {
-		return fmt.Errorf("check for deliveries from other sources: %w", mapError(err))
+	if err := conn.QueryRow(ctx, hasForeignDeliveries, pg.Planned, args).Scan(&has); err != nil {
+		return fmt.Errorf("check for deliveries from other sources: %w", pg.MapError(err))
 	}
 	if has {
 		return errForeignDeliveries

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Handlers returns all handlers that are not deleted, sorted by name.
@@ -17,7 +18,7 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	rows, _ := db.pool.Query(ctx, readHandlers)
 	handlers, err := pgx.CollectRows(rows, db.scanHandler)
 	if err != nil {
-		return nil, fmt.Errorf("read handlers: %w", mapError(err))
+		return nil, fmt.Errorf("read handlers: %w", pg.MapError(err))
 	}
 	return handlers, nil
 }
@@ -26,7 +27,7 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, credentials, sealed_url,
        CASE WHEN paused THEN pause_reason ELSE '' END, open.since, open.reason,
        (SELECT polled_at FROM handler_poll WHERE handler_id = handler.id),
-       ` + handlerSettings.names + `
+       ` + handlerSettings.Names + `
 FROM handler CROSS JOIN LATERAL (
     SELECT min(opened_at) AS since, min(reason) AS reason FROM breaker
     WHERE handler_id = handler.id AND seen_at > now() - ` + breakerSeen + `
@@ -39,14 +40,14 @@ func (db *DB) Handler(ctx context.Context, name string) (*inbox.Handler, error) 
 	rows, _ := db.pool.Query(ctx, readHandler, pgx.StrictNamedArgs{"name": name})
 	handler, err := pgx.CollectExactlyOneRow(rows, db.scanHandler)
 	if err != nil {
-		return nil, fmt.Errorf("read handler %q: %w", name, mapError(err))
+		return nil, fmt.Errorf("read handler %q: %w", name, pg.MapError(err))
 	}
 	return handler, nil
 }
 
 var insertHandler = `
-INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, ` + handlerSettings.names + `)
-VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, ` + handlerSettings.values + `)
+INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, ` + handlerSettings.Names + `)
+VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, ` + handlerSettings.Values + `)
 RETURNING id, created_at, updated_at`
 
 // CreateHandler stores a new handler and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
@@ -81,10 +82,10 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 		if err := subscribeToOwn(ctx, tx, h.Sources); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{action: inbox.HandlerCreate, object: h.Name, handler: h.ID, after: auditHandler(h, nil, nil)})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.HandlerCreate, Object: h.Name, Handler: h.ID, After: auditHandler(h, nil, nil)})
 	})
 	if err != nil {
-		return fmt.Errorf("create handler %q: %w", h.Name, mapError(err))
+		return fmt.Errorf("create handler %q: %w", h.Name, pg.MapError(err))
 	}
 	return nil
 }
@@ -92,7 +93,7 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 var updateHandler = `
 UPDATE handler
 SET secrets = @secrets, secret_info = @secret_info, credentials = @credentials, sealed_url = @sealed_url,
-    pause_reason = CASE WHEN @paused THEN pause_reason ELSE '' END, updated_at = now(), ` + handlerSettings.changes + `
+    pause_reason = CASE WHEN @paused THEN pause_reason ELSE '' END, updated_at = now(), ` + handlerSettings.Changes + `
 WHERE id = @id
 RETURNING updated_at`
 
@@ -169,15 +170,15 @@ func (db *DB) changeHandler(
 		if err := subscribeToOwn(ctx, tx, handler.Sources); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: action, object: name, handler: handler.ID, before: was, after: auditHandler(handler, known, had),
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: action, Object: name, Handler: handler.ID, Before: was, After: auditHandler(handler, known, had),
 		})
 	})
 	if refused != nil {
 		return nil, refused
 	}
 	if err != nil {
-		return nil, fmt.Errorf("change handler %q: %w", name, mapError(err))
+		return nil, fmt.Errorf("change handler %q: %w", name, pg.MapError(err))
 	}
 	return handler, nil
 }
@@ -211,21 +212,21 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 		if _, err := tx.Exec(ctx, revokePullTokens, pgx.StrictNamedArgs{"name": name}); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: inbox.HandlerDelete, object: name, handler: handler.ID, before: auditHandler(handler, handler.SecretInfo, handler.Credentials),
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.HandlerDelete, Object: name, Handler: handler.ID, Before: auditHandler(handler, handler.SecretInfo, handler.Credentials),
 		})
 	})
 	if refused != nil {
 		return refused
 	}
 	if err != nil {
-		return fmt.Errorf("delete handler %q: %w", name, mapError(err))
+		return fmt.Errorf("delete handler %q: %w", name, pg.MapError(err))
 	}
 	return nil
 }
 
 func handlerArgs(h *inbox.Handler, secrets []string) pgx.StrictNamedArgs {
-	args := settingArgs(storedHandler(h))
+	args := pg.SettingArgs(storedHandler(h))
 	args["secrets"] = secrets
 	return args
 }

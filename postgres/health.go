@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Vitals takes the measurements for the health of the sources and handlers that within allows. No count scans a whole
@@ -19,7 +20,7 @@ func (db *DB) Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, e
 		db.readHealthRecords, db.measureHandlers, db.measurePolls, db.measureSources, db.readUnrouted, db.measureGaps,
 	} {
 		if err := read(ctx, within, v); err != nil {
-			return nil, fmt.Errorf("measure health: %w", mapError(err))
+			return nil, fmt.Errorf("measure health: %w", pg.MapError(err))
 		}
 	}
 	return v, nil
@@ -43,11 +44,11 @@ func (db *DB) readHealthRecords(ctx context.Context, within *inbox.Reach, v *inb
 		wait, oldest, changed *time.Time
 	)
 	v.Records = make(map[inbox.Subject]inbox.HealthRecord)
-	rows, _ := db.pool.Query(ctx, readHealthRecords, withReach(within, pgx.StrictNamedArgs{}))
+	rows, _ := db.pool.Query(ctx, readHealthRecords, pg.WithReach(within, pgx.StrictNamedArgs{}))
 	_, err := pgx.ForEachRow(rows,
 		[]any{&r.SourceID, &r.HandlerID, &r.State, &r.Since, &wait, &r.Wait.Count, &oldest, &r.Announced, &changed},
 		func() error {
-			r.Wait.Since, r.Wait.Oldest, r.ChangedAt = orZero(wait), orZero(oldest), orZero(changed)
+			r.Wait.Since, r.Wait.Oldest, r.ChangedAt = pg.OrZero(wait), pg.OrZero(oldest), pg.OrZero(changed)
 			v.Records[r.Subject] = r
 			return nil
 		})
@@ -75,10 +76,10 @@ WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)`
 
 // measureHandlers omits from v.Handlers the handlers that have no unfinished deliveries and no open breaker.
 func (db *DB) measureHandlers(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
-	args := withReach(within, pgx.StrictNamedArgs{})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{})
 	busy := &inbox.Reach{Sources: args["sources"].([]int64)}
 	delete(args, "sources")
-	rows, _ := db.pool.Query(ctx, readBusyHandlers, planned, args)
+	rows, _ := db.pool.Query(ctx, readBusyHandlers, pg.Planned, args)
 	var err error
 	if busy.Handlers, err = pgx.AppendRows([]int64{}, rows, pgx.RowTo[int64]); err != nil {
 		return err
@@ -105,7 +106,7 @@ func (db *DB) measureHandlers(ctx context.Context, within *inbox.Reach, v *inbox
 	v.Activity = make(map[int64]inbox.Activity)
 	rows, _ = db.pool.Query(ctx, readActivity, args)
 	_, err = pgx.ForEachRow(rows, []any{&id, &a.At, &done, &failed, &a.Recent}, func() error {
-		a.DoneAt, a.FailedAt = orZero(done), orZero(failed)
+		a.DoneAt, a.FailedAt = pg.OrZero(done), pg.OrZero(failed)
 		v.Activity[id] = a
 		return nil
 	})
@@ -168,22 +169,22 @@ func (db *DB) SaveHealth(ctx context.Context, changed []inbox.HealthRecord, dele
 	type record = inbox.HealthRecord
 	batch := &pgx.Batch{}
 	batch.Queue(saveHealth, pgx.StrictNamedArgs{
-		"sources":     column(changed, func(r *record) int64 { return r.SourceID }),
-		"handlers":    column(changed, func(r *record) int64 { return r.HandlerID }),
-		"states":      column(changed, func(r *record) string { return string(r.State) }),
-		"since":       column(changed, func(r *record) time.Time { return r.Since }),
-		"wait_since":  column(changed, func(r *record) *time.Time { return orNullTime(r.Wait.Since) }),
-		"wait_count":  column(changed, func(r *record) int64 { return r.Wait.Count }),
-		"wait_oldest": column(changed, func(r *record) *time.Time { return orNullTime(r.Wait.Oldest) }),
-		"announced":   column(changed, func(r *record) string { return string(r.Announced) }),
-		"changed":     column(changed, func(r *record) *time.Time { return orNullTime(r.ChangedAt) }),
+		"sources":     pg.Column(changed, func(r *record) int64 { return r.SourceID }),
+		"handlers":    pg.Column(changed, func(r *record) int64 { return r.HandlerID }),
+		"states":      pg.Column(changed, func(r *record) string { return string(r.State) }),
+		"since":       pg.Column(changed, func(r *record) time.Time { return r.Since }),
+		"wait_since":  pg.Column(changed, func(r *record) *time.Time { return pg.OrNullTime(r.Wait.Since) }),
+		"wait_count":  pg.Column(changed, func(r *record) int64 { return r.Wait.Count }),
+		"wait_oldest": pg.Column(changed, func(r *record) *time.Time { return pg.OrNullTime(r.Wait.Oldest) }),
+		"announced":   pg.Column(changed, func(r *record) string { return string(r.Announced) }),
+		"changed":     pg.Column(changed, func(r *record) *time.Time { return pg.OrNullTime(r.ChangedAt) }),
 	})
 	batch.Queue(forgetHealth, pgx.StrictNamedArgs{
-		"sources":  column(deleted, func(s *inbox.Subject) int64 { return s.SourceID }),
-		"handlers": column(deleted, func(s *inbox.Subject) int64 { return s.HandlerID }),
+		"sources":  pg.Column(deleted, func(s *inbox.Subject) int64 { return s.SourceID }),
+		"handlers": pg.Column(deleted, func(s *inbox.Subject) int64 { return s.HandlerID }),
 	})
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
-		return fmt.Errorf("store health: %w", mapError(err))
+		return fmt.Errorf("store health: %w", pg.MapError(err))
 	}
 	return nil
 }

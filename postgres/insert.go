@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // The fragments of the two statements that store a batch, insertMessages and insertKeyed.
@@ -93,7 +94,7 @@ const joinClaims = `LEFT JOIN (SELECT * FROM routed WHERE claim_seq > 0) AS r US
 // Sending it again is safe, because committed messages are then duplicates.
 func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) ([]inbox.Stored, error) {
 	if err := takeFormerIDs(ctx, db.pool, batch); err != nil {
-		return nil, fmt.Errorf("look up the former ids of %d messages: %w", len(batch), mapError(err))
+		return nil, fmt.Errorf("look up the former ids of %d messages: %w", len(batch), pg.MapError(err))
 	}
 	params := insertParams(version, batch)
 	defer params.free()
@@ -110,7 +111,7 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 			stored, err = insert(ctx, conn, params, batch)
 		}
 		if err == nil && !slices.ContainsFunc(stored, func(s inbox.Stored) bool { return !s.Duplicate }) {
-			_, err = db.on(conn).Exec(ctx, awaitStandbys)
+			_, err = db.on(conn).Exec(ctx, pg.AwaitStandbys)
 		}
 		if err == nil {
 			compareDuplicates(ctx, conn, batch, stored)

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // WithInstallation makes snapshots load only from a database with this installation name. A database that has neither a
@@ -63,9 +64,9 @@ func isWrongName(err error) bool {
 
 // refuseLateName returns an error if the database has a message but no name. With a name, the message's next attempt
 // would have another webhook-id, and its handler would not recognise it.
-func (db *DB) refuseLateName(ctx context.Context, conn execer) error {
+func (db *DB) refuseLateName(ctx context.Context, conn pg.Conn) error {
 	var late bool
-	if err := conn.QueryRow(ctx, anyUnnamedMessage, planned).Scan(&late); err != nil || !late {
+	if err := conn.QueryRow(ctx, anyUnnamedMessage, pg.Planned).Scan(&late); err != nil || !late {
 		return err
 	}
 	return &inbox.InvalidError{Field: "--installation-name", Detail: fmt.Sprintf(

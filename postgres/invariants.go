@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // CheckCount is the number of rows of one kind.
@@ -148,7 +150,7 @@ func (db *DB) Check(ctx context.Context) ([]CheckCount, []CheckViolation, error)
 		return nil
 	})
 	if err != nil {
-		return nil, nil, fmt.Errorf("check the database: %w", mapError(err))
+		return nil, nil, fmt.Errorf("check the database: %w", pg.MapError(err))
 	}
 	return counts, violations, nil
 }

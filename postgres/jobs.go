@@ -7,16 +7,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -65,15 +64,15 @@ RETURNING id`
 )
 
 // startJob sets the job's range of messages and the fence that excludes later changes.
-func (db *DB) startJob(ctx context.Context, conn execer, j *inbox.Job) error {
+func (db *DB) startJob(ctx context.Context, conn pg.Conn, j *inbox.Job) error {
 	var first int64
 	if !j.Filter.From.IsZero() {
 		var err error
-		if first, err = db.firstAt(ctx, j.Filter.From.Add(-clockSkew)); err != nil {
+		if first, err = pg.FirstAt(ctx, db.pool, j.Filter.From.Add(-pg.ClockSkew)); err != nil {
 			return err
 		}
 	}
-	err := conn.QueryRow(ctx, readJobStart, planned, pgx.StrictNamedArgs{
+	err := conn.QueryRow(ctx, readJobStart, pg.Planned, pgx.StrictNamedArgs{
 		"first": first, "parked": j.Action != inbox.JobReplay, "unfinished": len(j.Filter.Also) > 0,
 		"handler": j.Filter.HandlerID,
 	}).Scan(&j.CreatedAt, &j.Fence, &j.Top, &j.Bottom)
@@ -92,7 +91,7 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var running, own int
 		args := pgx.StrictNamedArgs{"limit": maxRunningJobs, "token": by.TokenID}
-		if err := tx.QueryRow(ctx, countRunningJobs, planned, args).Scan(&running, &own); err != nil {
+		if err := tx.QueryRow(ctx, countRunningJobs, pg.Planned, args).Scan(&running, &own); err != nil {
 			return err
 		}
 		if by.Within != nil && own >= maxScopedJobs {
@@ -109,20 +108,20 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 		if err != nil {
 			return err
 		}
-		args = withActor(by, pgx.StrictNamedArgs{
-			"action": string(j.Action), "filter": json.RawMessage(filter), "to_handler": orNull(j.ToHandler), "pace": j.Pace,
+		args = pg.WithActor(by, pgx.StrictNamedArgs{
+			"action": string(j.Action), "filter": json.RawMessage(filter), "to_handler": pg.OrNull(j.ToHandler), "pace": j.Pace,
 			"created_at": j.CreatedAt, "fence": j.Fence, "top": j.Top, "bottom": j.Bottom,
 		})
-		if err := tx.QueryRow(ctx, insertJob, planned, args).Scan(&j.ID); err != nil {
+		if err := tx.QueryRow(ctx, insertJob, pg.Planned, args).Scan(&j.ID); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: inbox.JobCreate, object: strconv.FormatInt(j.ID, 10), source: j.Filter.SourceID, handler: cmp.Or(j.Filter.HandlerID, j.ToHandler),
-			job: j.ID, after: auditJob(j),
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.JobCreate, Object: strconv.FormatInt(j.ID, 10), Source: j.Filter.SourceID, Handler: cmp.Or(j.Filter.HandlerID, j.ToHandler),
+			Job: j.ID, After: pg.AuditJob(j),
 		})
 	})
 	if err != nil && !errors.Is(err, inbox.ErrConflict) {
-		err = mapError(err)
+		err = pg.MapError(err)
 	}
 	if err != nil {
 		return fmt.Errorf("create a job: %w", err)
@@ -139,51 +138,12 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 	return nil
 }
 
-// auditedJob is a job as the audit log shows it.
-type auditedJob struct {
-	Action    inbox.JobAction   `json:"action"`
-	Filter    map[string]string `json:"filter"`
-	ToHandler string            `json:"to_handler,omitempty"`
-	Pace      int               `json:"pace,omitempty"`
-}
-
-func auditJob(j *inbox.Job) *auditedJob {
-	f := j.Filter
-	filter := map[string]string{
-		"status": string(f.Status), "source": j.Source, "handler": j.Handler, "message_type": f.MessageType, "message_id": f.MessageID,
-		"biz_key": f.BizKey, "ordering_key": f.OrderingKey, "error_class": string(f.ErrorClass),
-		"last_error_class": string(f.LastClass),
-	}
-	if f.ResponseStatus != 0 {
-		filter["response_status"] = strconv.Itoa(f.ResponseStatus)
-	}
-	if f.LastResponseStatus != 0 {
-		filter["last_response_status"] = strconv.Itoa(max(f.LastResponseStatus, 0))
-	}
-	for _, status := range f.Also {
-		filter["status"] += " " + string(status)
-	}
-	if f.Missed {
-		filter["missed"] = "true"
-	}
-	if f.Messages != nil {
-		filter["messages"] = strings.Trim(fmt.Sprint(f.Messages), "[]")
-	}
-	for name, at := range map[string]time.Time{"from": f.From, "to": f.To} {
-		if !at.IsZero() {
-			filter[name] = at.UTC().Format(time.RFC3339Nano)
-		}
-	}
-	maps.DeleteFunc(filter, func(_, value string) bool { return value == "" })
-	return &auditedJob{Action: j.Action, Filter: filter, ToHandler: j.ToHandlerName, Pace: j.Pace}
-}
-
 // PlanJob counts the deliveries that a job would change if it were created now. It changes nothing.
 func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) {
 	var plan inbox.JobPlan
 	dry := *j
 	if err := db.startJob(ctx, db.pool, &dry); err != nil {
-		return plan, fmt.Errorf("plan a job: %w", mapError(err))
+		return plan, fmt.Errorf("plan a job: %w", pg.MapError(err))
 	}
 	registered, err := db.Handlers(ctx)
 	if err != nil {
@@ -202,7 +162,7 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 	for {
 		selection, err := db.selectForJob(ctx, &dry, messageStep, registered)
 		if err != nil {
-			return plan, fmt.Errorf("plan a job: %w", mapError(err))
+			return plan, fmt.Errorf("plan a job: %w", pg.MapError(err))
 		}
 		for _, m := range selection.Messages {
 			for _, item := range m.Items {
@@ -231,7 +191,7 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 	undelivered := j.Filter.Missed || j.Filter.Status == inbox.Unrouted || j.Filter.Status == inbox.Duplicate
 	if plan.Deliveries == 0 && !plan.AtLeast && !undelivered {
 		if plan.Instead, err = db.countUnfinished(ctx, &dry, started); err != nil {
-			return plan, fmt.Errorf("plan a job: %w", mapError(err))
+			return plan, fmt.Errorf("plan a job: %w", pg.MapError(err))
 		}
 	}
 	return plan, nil
@@ -283,7 +243,7 @@ func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Ti
 const (
 	// jobWait is how long the next page must wait for the job's rate limit. An updated_at in the future means that the
 	// clock was ahead, so next_at is ignored.
-	jobWait = `CASE WHEN isfinite(next_at) AND updated_at <= now() + ` + clockSlack + `
+	jobWait = `CASE WHEN isfinite(next_at) AND updated_at <= now() + ` + pg.ClockSlack + `
             THEN greatest(next_at - now(), '0') ELSE '0' END`
 
 	jobColumns = `
@@ -321,7 +281,7 @@ func scanJob(row pgx.CollectableRow) (inbox.Job, error) {
 	if err != nil {
 		return j, err
 	}
-	j.FinishedAt = orZero(finished)
+	j.FinishedAt = pg.OrZero(finished)
 	// Ignoring a filter field from a newer release would select more deliveries than the operator asked for.
 	decoder := json.NewDecoder(bytes.NewReader(filter))
 	decoder.DisallowUnknownFields()
@@ -331,10 +291,10 @@ func scanJob(row pgx.CollectableRow) (inbox.Job, error) {
 
 // Job returns a job, or ErrNotFound.
 func (db *DB) Job(ctx context.Context, id int64) (inbox.Job, error) {
-	rows, _ := db.pool.Query(ctx, readJob, planned, pgx.StrictNamedArgs{"id": id})
+	rows, _ := db.pool.Query(ctx, readJob, pg.Planned, pgx.StrictNamedArgs{"id": id})
 	j, err := pgx.CollectExactlyOneRow(rows, scanJob)
 	if err != nil {
-		return j, fmt.Errorf("read job %d: %w", id, mapError(err))
+		return j, fmt.Errorf("read job %d: %w", id, pg.MapError(err))
 	}
 	return j, nil
 }
@@ -345,10 +305,10 @@ func (db *DB) ListJobs(ctx context.Context, status inbox.JobStatus, token, after
 	if after == 0 {
 		after = math.MaxInt64
 	}
-	rows, _ := db.pool.Query(ctx, listJobs, planned, pgx.StrictNamedArgs{"before": after, "status": string(status), "token": token, "limit": limit})
+	rows, _ := db.pool.Query(ctx, listJobs, pg.Planned, pgx.StrictNamedArgs{"before": after, "status": string(status), "token": token, "limit": limit})
 	jobs, err := pgx.CollectRows(rows, scanJob)
 	if err != nil {
-		return nil, fmt.Errorf("list jobs: %w", mapError(err))
+		return nil, fmt.Errorf("list jobs: %w", pg.MapError(err))
 	}
 	return jobs, nil
 }
@@ -363,7 +323,7 @@ func (db *DB) CancelJob(ctx context.Context, by inbox.Actor, id int64) (inbox.Jo
 	ended := false
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var moved int64
-		err := tx.QueryRow(ctx, cancelJob, planned, pgx.StrictNamedArgs{"id": id}).Scan(&moved)
+		err := tx.QueryRow(ctx, cancelJob, pg.Planned, pgx.StrictNamedArgs{"id": id}).Scan(&moved)
 		if errors.Is(err, pgx.ErrNoRows) {
 			ended = true
 			return nil
@@ -371,13 +331,13 @@ func (db *DB) CancelJob(ctx context.Context, by inbox.Actor, id int64) (inbox.Jo
 		if err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: inbox.JobCancel, object: strconv.FormatInt(id, 10), job: id,
-			before: map[string]any{"status": inbox.JobRunning}, after: map[string]any{"status": inbox.JobCancelled, "moved": moved},
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.JobCancel, Object: strconv.FormatInt(id, 10), Job: id,
+			Before: map[string]any{"status": inbox.JobRunning}, After: map[string]any{"status": inbox.JobCancelled, "moved": moved},
 		})
 	})
 	if err != nil {
-		return inbox.Job{}, fmt.Errorf("cancel job %d: %w", id, mapError(err))
+		return inbox.Job{}, fmt.Errorf("cancel job %d: %w", id, pg.MapError(err))
 	}
 	j, err := db.Job(ctx, id)
 	if err == nil && ended {

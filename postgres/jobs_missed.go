@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // planMissedTime limits the dry run of a replay of missed messages, which runs whenever a handler is created.
@@ -25,7 +26,7 @@ func (db *DB) missedFilter(ctx context.Context, f inbox.Filter, h *inbox.Handler
 		id   int64
 		name string
 	)
-	rows, _ := db.pool.Query(ctx, readSourceNames, planned)
+	rows, _ := db.pool.Query(ctx, readSourceNames, pg.Planned)
 	_, err := pgx.ForEachRow(rows, []any{&id, &name}, func() error {
 		if h.SubscribesTo(name) && f.Within.Source(id) {
 			reach.Sources = append(reach.Sources, id)

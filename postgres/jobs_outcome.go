@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // A job's outcome is counted on demand from its deliveries, attempts and outcomes, so the delivery path writes nothing
@@ -254,7 +255,7 @@ func (db *DB) JobOutcomes(ctx context.Context, jobs []inbox.Job) ([]*inbox.JobOu
 			break
 		}
 		if err := db.countChunk(ctx, stalest, index); err != nil {
-			return nil, fmt.Errorf("count the outcome of job %d: %w", stalest.job.ID, mapError(err))
+			return nil, fmt.Errorf("count the outcome of job %d: %w", stalest.job.ID, pg.MapError(err))
 		}
 		budget -= max(stalest.chunks[index].deliveries, outcomeQueryCost)
 	}
@@ -282,14 +283,14 @@ func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 			if _, err := tx.Exec(ctx, forbidSort); err != nil {
 				return err
 			}
-			return tx.QueryRow(ctx, readChunkEnd, planned, args).Scan(&c.through)
+			return tx.QueryRow(ctx, readChunkEnd, pg.Planned, args).Scan(&c.through)
 		})
 		if err != nil {
 			return err
 		}
 	}
-	rows, _ := db.pool.Query(ctx, countChunk, planned, pgx.StrictNamedArgs{
-		"job": t.job.ID, "after": c.after, "through": c.through, "since": t.job.CreatedAt.Add(-ledgerSlack),
+	rows, _ := db.pool.Query(ctx, countChunk, pg.Planned, pgx.StrictNamedArgs{
+		"job": t.job.ID, "after": c.after, "through": c.through, "since": t.job.CreatedAt.Add(-pg.LedgerSlack),
 	})
 	counts := map[inbox.Obstacle]*int64{
 		"delivered": &c.Delivered, "pending": &c.Pending, "marked_done": &c.MarkedDone, "discarded": &c.Discarded,
@@ -328,9 +329,9 @@ func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 // DeliveryHold returns what blocks a delivery's next attempt.
 func (db *DB) DeliveryHold(ctx context.Context, id inbox.DeliveryID) (hold inbox.DeliveryHold, err error) {
 	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler}
-	err = db.pool.QueryRow(ctx, readObstacle, planned, args).Scan(&hold.Obstacle, &hold.Error)
+	err = db.pool.QueryRow(ctx, readObstacle, pg.Planned, args).Scan(&hold.Obstacle, &hold.Error)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return hold, fmt.Errorf("read what blocks delivery %s: %w", id, mapError(err))
+		return hold, fmt.Errorf("read what blocks delivery %s: %w", id, pg.MapError(err))
 	}
 	return hold, nil
 }

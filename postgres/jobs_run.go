@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // RunningJobs returns the jobs that have not finished, oldest first.
@@ -18,7 +19,7 @@ func (db *DB) RunningJobs(ctx context.Context) ([]inbox.Job, error) {
 	rows, _ := db.pool.Query(ctx, runningJobs, pgx.StrictNamedArgs{"limit": 2 * maxRunningJobs})
 	jobs, err := pgx.CollectRows(rows, scanJob)
 	if err != nil {
-		return nil, fmt.Errorf("read running jobs: %w", mapError(err))
+		return nil, fmt.Errorf("read running jobs: %w", pg.MapError(err))
 	}
 	return jobs, nil
 }
@@ -31,7 +32,7 @@ func (db *DB) SelectForJob(ctx context.Context, j *inbox.Job, limit int) (inbox.
 	}
 	selection, err := db.selectForJob(ctx, j, limit, registered)
 	if err != nil {
-		return selection, fmt.Errorf("select for job %d: %w", j.ID, mapError(err))
+		return selection, fmt.Errorf("select for job %d: %w", j.ID, pg.MapError(err))
 	}
 	return selection, nil
 }
@@ -153,14 +154,14 @@ WITH chosen AS (
                            next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END
     FROM parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
     RETURNING d.*
-)` + linkMoved + `, audited AS (` + auditParked + `)
+)` + linkMoved + `, audited AS (` + pg.AuditParked + `)
 SELECT count(*) FROM moved`
 
 	// finishChosen is transition 15 of docs/design/states.md.
 	finishChosen = chosenParked + `, moved AS (
     DELETE FROM delivery AS d USING parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
     RETURNING d.*
-)` + linkMoved + `, audited AS (` + auditParked + `), ledger AS (
+)` + linkMoved + `, audited AS (` + pg.AuditParked + `), ledger AS (
     INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
                          max_retry_count, result, ordering_key, last_error)
     SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retry_count + 1, max_retry_count,
@@ -241,10 +242,10 @@ func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) 
 		selected += len(m.Items)
 	}
 	gone := false
-	err = db.persist(ctx, func(conn *pgx.Conn) error {
+	err = db.pool.Persist(ctx, func(conn pg.Session) error {
 		moved = 0
-		return pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
-			tag, err := tx.Exec(ctx, lockJob, planned, pgx.StrictNamedArgs{"id": j.ID, "cursor": j.Cursor})
+		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
+			tag, err := tx.Exec(ctx, lockJob, pg.Planned, pgx.StrictNamedArgs{"id": j.ID, "cursor": j.Cursor})
 			if gone = err == nil && tag.RowsAffected() == 0; gone || err != nil {
 				return err
 			}
@@ -264,11 +265,11 @@ func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) 
 			if moved < selected {
 				ids, handlers := deliveriesOf(page.Messages)
 				args := pgx.StrictNamedArgs{"job": j.ID, "ids": ids, "handlers": handlers}
-				if _, err := tx.Exec(ctx, noteSkipped, planned, args); err != nil {
+				if _, err := tx.Exec(ctx, noteSkipped, pg.Planned, args); err != nil {
 					return err
 				}
 			}
-			_, err = tx.Exec(ctx, advanceJob, planned, pgx.StrictNamedArgs{
+			_, err = tx.Exec(ctx, advanceJob, pg.Planned, pgx.StrictNamedArgs{
 				"id": j.ID, "cursor": page.Cursor, "selected": selected, "moved": moved, "error": inbox.ValidText(page.Refused),
 			})
 			return err
@@ -308,15 +309,15 @@ func lockChosen(
 	if j.Action != inbox.JobReplay {
 		return lanesOf(ctx, tx, ids, handlers)
 	}
-	_, err = tx.Exec(ctx, lockReplays, planned, pgx.StrictNamedArgs{"ids": slices.Compact(ids)})
+	_, err = tx.Exec(ctx, lockReplays, pg.Planned, pgx.StrictNamedArgs{"ids": slices.Compact(ids)})
 	return lanes, err
 }
 
 // moveChosen applies the job's action to the selected deliveries that are unchanged.
 func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage) (moved int, err error) {
-	var all idSpan
+	var all pg.IDSpan
 	for _, m := range messages {
-		all.add(m.ID, m.ReceivedAt)
+		all.Add(m.ID, m.ReceivedAt)
 	}
 	if j.Action == inbox.JobReplay {
 		taken, err := takeBizKeysAgain(ctx, tx, all)
@@ -338,7 +339,7 @@ func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.J
 			keys = append(keys, item.OrderingKey)
 		}
 	}
-	args := withActor(j.By, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "job": j.ID})
+	args := pg.WithActor(j.By, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "job": j.ID})
 	var statement string
 	switch j.Action {
 	case inbox.JobRetry:
@@ -354,15 +355,15 @@ func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.J
 	default:
 		statement = replayChosen
 		args["action"], args["replays"], args["sources"], args["received"] = string(inbox.DeliveryReplay), replays, sources, received
-		args["since"], args["status"], args["created_at"] = all.first.Add(-ledgerSlack), string(j.Filter.Status), j.CreatedAt
-		args["first"], args["last"], args["keys"], args["never_had"] = all.first, all.last, keys, inbox.NeverHad
+		args["since"], args["status"], args["created_at"] = all.First.Add(-pg.LedgerSlack), string(j.Filter.Status), j.CreatedAt
+		args["first"], args["last"], args["keys"], args["never_had"] = all.First, all.Last, keys, inbox.NeverHad
 	}
-	err = tx.QueryRow(ctx, statement, planned, args).Scan(&moved)
+	err = tx.QueryRow(ctx, statement, pg.Planned, args).Scan(&moved)
 	if err != nil {
 		return 0, err
 	}
 	// Release the keys of discarded messages, and of messages that a replay has skipped.
-	return moved, releaseBizKeys(ctx, tx, all.ids)
+	return moved, releaseBizKeys(ctx, tx, all.IDs)
 }
 
 const failJob = `
@@ -371,8 +372,8 @@ UPDATE job SET status = 'failed', error = @error, finished_at = now(), updated_a
 // FailJob marks a running job as failed, with the reason.
 func (db *DB) FailJob(ctx context.Context, id int64, why string) error {
 	args := pgx.StrictNamedArgs{"id": id, "error": inbox.ValidText(why)}
-	if _, err := db.pool.Exec(ctx, failJob, planned, args); err != nil {
-		return fmt.Errorf("fail job %d: %w", id, mapError(err))
+	if _, err := db.pool.Exec(ctx, failJob, pg.Planned, args); err != nil {
+		return fmt.Errorf("fail job %d: %w", id, pg.MapError(err))
 	}
 	return nil
 }
@@ -393,10 +394,10 @@ WHERE h.id = ANY (@handlers)`
 
 // JobRooms returns how many deliveries may be added to each handler. For a paused handler, that is most.
 func (db *DB) JobRooms(ctx context.Context, handlers []int64, most int) ([]inbox.JobRoom, error) {
-	rows, _ := db.pool.Query(ctx, jobRooms, planned, pgx.StrictNamedArgs{"handlers": handlers, "most": most})
+	rows, _ := db.pool.Query(ctx, jobRooms, pg.Planned, pgx.StrictNamedArgs{"handlers": handlers, "most": most})
 	rooms, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.JobRoom])
 	if err != nil {
-		return nil, fmt.Errorf("count due deliveries: %w", mapError(err))
+		return nil, fmt.Errorf("count due deliveries: %w", pg.MapError(err))
 	}
 	return rooms, nil
 }

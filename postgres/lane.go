@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // A lane is the unfinished deliveries with one ordering key at a handler with ordered delivery. A delivery belongs to
@@ -112,7 +113,7 @@ func advanceLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane) error {
 	if len(lanes) == 0 {
 		return nil
 	}
-	return keepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(stepLanes, laneArgs(lanes)) })
+	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(stepLanes, laneArgs(lanes)) })
 }
 
 func lockArgs(lanes []inbox.Lane, arrival laneArrival) pgx.StrictNamedArgs {
@@ -123,9 +124,9 @@ func lockArgs(lanes []inbox.Lane, arrival laneArrival) pgx.StrictNamedArgs {
 
 func laneArgs(lanes []inbox.Lane) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{
-		"handlers": column(lanes, func(l *inbox.Lane) int64 { return l.HandlerID }),
-		"sources":  column(lanes, func(l *inbox.Lane) int64 { return l.SourceID }),
-		"keys":     column(lanes, func(l *inbox.Lane) string { return l.OrderingKey }),
+		"handlers": pg.Column(lanes, func(l *inbox.Lane) int64 { return l.HandlerID }),
+		"sources":  pg.Column(lanes, func(l *inbox.Lane) int64 { return l.SourceID }),
+		"keys":     pg.Column(lanes, func(l *inbox.Lane) string { return l.OrderingKey }),
 	}
 }
 
@@ -159,7 +160,7 @@ WHERE d.ordering_key IS NOT NULL`
 
 // lanesOf returns the lanes of existing deliveries.
 func lanesOf(ctx context.Context, tx pgx.Tx, ids, handlers []int64) ([]inbox.Lane, error) {
-	rows, _ := tx.Query(ctx, readLanes, planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers})
+	rows, _ := tx.Query(ctx, readLanes, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers})
 	return pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Lane])
 }
 
@@ -191,7 +192,7 @@ WHERE (l.handler_id, l.source_id, l.ordering_key) = (o.handler_id, o.source_id, 
 // skip parked deliveries, or when a release without lanes has finished a head. It returns the number of lanes advanced
 // and the cursor for the next page. The zero Lane is the cursor before the first lane and after the last.
 func (db *DB) SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved int, next inbox.Lane, err error) {
-	rows, _ := db.pool.Query(ctx, readFreeLanes, planned, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, readFreeLanes, pg.Planned, pgx.StrictNamedArgs{
 		"handler": after.HandlerID, "source": after.SourceID, "key": after.OrderingKey, "step": page, "sources": nil,
 	})
 	var (
@@ -214,7 +215,7 @@ func (db *DB) SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved
 		})
 	}
 	if err != nil {
-		return 0, after, fmt.Errorf("advance unblocked lanes: %w", mapError(err))
+		return 0, after, fmt.Errorf("advance unblocked lanes: %w", pg.MapError(err))
 	}
 	return len(free), next, nil
 }
@@ -245,11 +246,11 @@ ORDER BY l.source_id, l.ordering_key`
 // key, and the cursor for the next page. The zero Lane is the cursor before the first key and after the last. A page
 // can be short even though more pages follow.
 func (db *DB) BlockedKeys(ctx context.Context, within *inbox.Reach, handler int64, after inbox.Lane, limit int) (keys []inbox.BlockedKey, next inbox.Lane, err error) {
-	args := withReach(within, pgx.StrictNamedArgs{
+	args := pg.WithReach(within, pgx.StrictNamedArgs{
 		"handler": handler, "source": after.SourceID, "key": after.OrderingKey, "step": blockedStep, "limit": limit, "count": blockedCount,
 	})
 	delete(args, "handlers")
-	rows, _ := db.pool.Query(ctx, listBlocked, planned, args)
+	rows, _ := db.pool.Query(ctx, listBlocked, pg.Planned, args)
 	looked := 0
 	_, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (struct{}, error) {
 		var (
@@ -263,13 +264,13 @@ func (db *DB) BlockedKeys(ctx context.Context, within *inbox.Reach, handler int6
 			next = k.Lane
 		}
 		if err == nil && head != nil {
-			k.Head, k.ReceivedAt, k.NextRetryTime, k.Waiting.AtLeast = *head, *received, orZero(due), k.Waiting.N == blockedCount
+			k.Head, k.ReceivedAt, k.NextRetryTime, k.Waiting.AtLeast = *head, *received, pg.OrZero(due), k.Waiting.N == blockedCount
 			keys = append(keys, k)
 		}
 		return struct{}{}, err
 	})
 	if err != nil {
-		return nil, inbox.Lane{}, fmt.Errorf("list blocked keys: %w", mapError(err))
+		return nil, inbox.Lane{}, fmt.Errorf("list blocked keys: %w", pg.MapError(err))
 	}
 	return keys, next, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // This file detects late arrivals for handlers that enable it. last_delivered stores the newest event that such a
@@ -53,8 +54,8 @@ SELECT id, handler_id, 'DONE' FROM finished`
 
 func doneInOrderArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	args := doneArgs(results)
-	args["keys"] = column(results, func(r *inbox.Result) string { return r.InOrder.Key })
-	args["event_times"] = column(results, func(r *inbox.Result) time.Time { return r.InOrder.EventTime })
+	args["keys"] = pg.Column(results, func(r *inbox.Result) string { return r.InOrder.Key })
+	args["event_times"] = pg.Column(results, func(r *inbox.Result) time.Time { return r.InOrder.EventTime })
 	return args
 }
 
@@ -86,8 +87,8 @@ func (db *DB) Overtaken(ctx context.Context, claims []inbox.Claim, events []inbo
 		}
 	}
 	args["ids"], args["handlers"], args["sources"], args["keys"], args["event_times"] = ids, handlers, sources, keys, times
-	args["since"] = since.Add(-ledgerSlack)
-	rows, _ := db.pool.Query(ctx, readOvertaken, planned, args)
+	args["since"] = since.Add(-pg.LedgerSlack)
+	rows, _ := db.pool.Query(ctx, readOvertaken, pg.Planned, args)
 	late := make(map[inbox.DeliveryID]inbox.Overtaken)
 	var (
 		id inbox.DeliveryID
@@ -98,7 +99,7 @@ func (db *DB) Overtaken(ctx context.Context, claims []inbox.Claim, events []inbo
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("check for late arrivals: %w", mapError(err))
+		return nil, fmt.Errorf("check for late arrivals: %w", pg.MapError(err))
 	}
 	return late, nil
 }

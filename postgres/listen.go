@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // listenerColumns are the columns that scanListener reads from the table with the alias l.
@@ -31,7 +32,7 @@ func (db *DB) ListListeners(ctx context.Context) ([]*inbox.Listener, error) {
 	rows, _ := db.pool.Query(ctx, listListeners, pgx.StrictNamedArgs{"lifetime": inbox.ListenerLifetime})
 	listeners, err := pgx.CollectRows(rows, scanListener)
 	if err != nil {
-		return nil, fmt.Errorf("read listeners: %w", mapError(err))
+		return nil, fmt.Errorf("read listeners: %w", pg.MapError(err))
 	}
 	return listeners, nil
 }
@@ -58,13 +59,13 @@ func (db *DB) CreateListener(
 		if !since.IsZero() {
 			after["since"] = since.UTC()
 		}
-		return auditListener(ctx, tx, by, created, change{action: inbox.ListenerCreate, after: after})
+		return auditListener(ctx, tx, by, created, pg.Change{Action: inbox.ListenerCreate, After: after})
 	})
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, fmt.Errorf("create listener %q: %w", l.Name, inbox.ErrNameTaken)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("create listener %q: %w", l.Name, mapError(err))
+		return nil, fmt.Errorf("create listener %q: %w", l.Name, pg.MapError(err))
 	}
 	return created, nil
 }
@@ -78,7 +79,7 @@ func (db *DB) RenewListener(ctx context.Context, by inbox.Actor, name string) (*
 	rows, _ := db.pool.Query(ctx, renewListener, pgx.StrictNamedArgs{"name": name, "token": by.TokenID})
 	l, err := pgx.CollectExactlyOneRow(rows, scanListener)
 	if err != nil {
-		return nil, fmt.Errorf("renew listener %q: %w", name, mapError(err))
+		return nil, fmt.Errorf("renew listener %q: %w", name, pg.MapError(err))
 	}
 	return l, nil
 }
@@ -104,7 +105,7 @@ DELETE FROM listener AS l WHERE polled_at <= now() - @lifetime::interval RETURNI
 // ExpireListeners deletes the listeners that haven't polled for inbox.ListenerLifetime, and returns their number.
 func (db *DB) ExpireListeners(ctx context.Context) (int, error) {
 	args := pgx.StrictNamedArgs{"lifetime": inbox.ListenerLifetime}
-	expired, err := db.removeListeners(ctx, systemActor, inbox.ListenerExpire, expireListeners, args)
+	expired, err := db.removeListeners(ctx, pg.SystemActor, inbox.ListenerExpire, expireListeners, args)
 	if err != nil {
 		return 0, fmt.Errorf("expire listeners: %w", err)
 	}
@@ -122,13 +123,13 @@ func (db *DB) removeListeners(
 			return err
 		}
 		for _, l := range removed {
-			if err := auditListener(ctx, tx, by, l, change{action: action, before: auditedListener(l)}); err != nil {
+			if err := auditListener(ctx, tx, by, l, pg.Change{Action: action, Before: auditedListener(l)}); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
-	return len(removed), mapError(err)
+	return len(removed), pg.MapError(err)
 }
 
 func auditedListener(l *inbox.Listener) map[string]any {
@@ -139,12 +140,12 @@ const readSourceID = `SELECT coalesce((SELECT id FROM source WHERE name = @name 
 
 // auditListener writes an audit entry. If the listener has exactly one source, the entry belongs to that source, so
 // that an admin who is limited to the source sees it.
-func auditListener(ctx context.Context, tx pgx.Tx, by inbox.Actor, l *inbox.Listener, c change) error {
-	c.object = l.Name
+func auditListener(ctx context.Context, tx pgx.Tx, by inbox.Actor, l *inbox.Listener, c pg.Change) error {
+	c.Object = l.Name
 	if len(l.Sources) == 1 {
-		if err := tx.QueryRow(ctx, readSourceID, pgx.StrictNamedArgs{"name": l.Sources[0]}).Scan(&c.source); err != nil {
+		if err := tx.QueryRow(ctx, readSourceID, pgx.StrictNamedArgs{"name": l.Sources[0]}).Scan(&c.Source); err != nil {
 			return err
 		}
 	}
-	return audit(ctx, tx, by, c)
+	return pg.Audit(ctx, tx, by, c)
 }

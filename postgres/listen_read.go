@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // maxListenerPage limits the bodies of a page, in bytes. A page with a single message can be larger.
@@ -38,7 +39,7 @@ func (db *DB) ListenerMessages(
 		page.Messages, err = db.withPayloads(ctx, page.Messages)
 	}
 	if err != nil {
-		return inbox.ListenerPage{}, fmt.Errorf("read a listener's messages: %w", mapError(err))
+		return inbox.ListenerPage{}, fmt.Errorf("read a listener's messages: %w", pg.MapError(err))
 	}
 	return page, nil
 }
@@ -106,12 +107,12 @@ ORDER BY n`
 func tailBackdated(
 	ctx context.Context, db *DB, f inbox.Filter, seen tailView, span *tailSpan,
 ) (part tailPart, err error) {
-	rows, _ := db.pool.Query(ctx, newlyAccepted, planned, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, newlyAccepted, pg.Planned, pgx.StrictNamedArgs{
 		"until": span.Until.Snapshot, "seen": seen.Snapshot, "after": span.After.ID, "from": span.From.At,
 		"since": seen.Since, "step": tailStep,
 	})
 	var (
-		found          idSpan
+		found          pg.IDSpan
 		entries        = make(map[int64]int64) // the audit entry of each message
 		entry, message int64
 		no             int
@@ -120,7 +121,7 @@ func tailBackdated(
 	_, err = pgx.ForEachRow(rows, []any{&entry, &message, &no, &wanted}, func() error {
 		part.last, part.full = tailRowKey{ID: entry}, no == tailStep
 		if wanted {
-			found.add(message, time.Time{})
+			found.Add(message, time.Time{})
 			entries[message] = entry
 		}
 		return nil

@@ -17,6 +17,7 @@ import (
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/migrations"
 )
 
@@ -63,7 +64,7 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 	}
 	defer db.Close()
 	if pooled, err := throughPooler(ctx, db); err != nil {
-		return fmt.Errorf("migrate the database: %w", explain(err))
+		return fmt.Errorf("migrate the database: %w", pg.Explain(err))
 	} else if pooled {
 		return refusePooled(ctx, db, provider)
 	}
@@ -74,15 +75,15 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 		}
 		if pgErr, ok := errors.AsType[*pgconn.PgError](err); !ok || pgErr.Code != "55P03" {
 			if failed, ok := errors.AsType[*goose.PartialError](err); ok {
-				return fmt.Errorf("apply migration %d: %w", failed.Failed.Source.Version, explain(failed.Err))
+				return fmt.Errorf("apply migration %d: %w", failed.Failed.Source.Version, pg.Explain(failed.Err))
 			}
-			return fmt.Errorf("migrate the database: %w", explain(err))
+			return fmt.Errorf("migrate the database: %w", pg.Explain(err))
 		}
 		select {
 		case <-time.After(waitAgain):
 		case <-ctx.Done():
 			return fmt.Errorf("migrate the database: %w: another session is using its tables: %w",
-				context.Cause(ctx), explain(err))
+				context.Cause(ctx), pg.Explain(err))
 		}
 	}
 }
@@ -104,7 +105,7 @@ func throughPooler(ctx context.Context, db *sql.DB) (shared bool, err error) {
 func refusePooled(ctx context.Context, db *sql.DB, provider *goose.Provider) error {
 	applied, err := appliedAt(ctx, db)
 	if err != nil {
-		return fmt.Errorf("migrate the database: %w", explain(err))
+		return fmt.Errorf("migrate the database: %w", pg.Explain(err))
 	}
 	for _, source := range provider.ListSources() {
 		if !slices.ContainsFunc(applied, func(m Migration) bool { return m.Version == source.Version }) {
@@ -133,7 +134,7 @@ func MigrationStatus(ctx context.Context, url string) ([]Migration, error) {
 	defer db.Close()
 	applied, err := appliedAt(ctx, db)
 	if err != nil {
-		return nil, fmt.Errorf("read which migrations are applied: %w", explain(err))
+		return nil, fmt.Errorf("read which migrations are applied: %w", pg.Explain(err))
 	}
 	var list []Migration
 	for _, s := range provider.ListSources() {
@@ -197,7 +198,7 @@ func openMigrations(url string, files fs.FS) (*sql.DB, *goose.Provider, error) {
 		return nil, nil, fmt.Errorf("create the migration lock: %w", err)
 	}
 	cfg.OnNotice = closeIfUnconfirmed
-	cfg.DefaultQueryExecMode = planned
+	cfg.DefaultQueryExecMode = pg.Planned
 	db := stdlib.OpenDB(*cfg, stdlib.OptionAfterConnect(func(ctx context.Context, conn *pgx.Conn) error {
 		// No migration runs through a pooler, and the pooler's other clients would inherit the settings.
 		if shared, err := sharesSessions(ctx, conn); err != nil || shared {

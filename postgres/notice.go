@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -61,7 +62,7 @@ func (db *DB) Tell(ctx context.Context, notice inbox.Notice) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error { return db.store(ctx, tx, []inbox.Notice{notice}) })
 	if err != nil {
 		db.lostNotices.Add(1)
-		return fmt.Errorf("store the notice %s: %w", notice.Type, mapError(err))
+		return fmt.Errorf("store the notice %s: %w", notice.Type, pg.MapError(err))
 	}
 	return nil
 }
@@ -139,7 +140,7 @@ func (db *DB) notifyParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.De
 	if len(ids) == 0 || !db.hasSubscriber(inbox.NoticeParked) {
 		return nil
 	}
-	rows, _ := tx.Query(ctx, readParked, planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "name": inbox.OwnSource})
+	rows, _ := tx.Query(ctx, readParked, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "name": inbox.OwnSource})
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p parked, err error) {
 		err = row.Scan(&p.Message, &p.Handler, &p.handler, &p.claimSeq, &p.reason)
 		return p, err

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // latestNotice scans the notices after a given one, which are few unless that one is old.
@@ -23,15 +24,15 @@ func (db *DB) LatestNotice(
 	ctx context.Context, after inbox.Claim, types []string, subject string,
 ) (*inbox.Message, error) {
 	var m inbox.Message
-	err := db.pool.QueryRow(ctx, latestNotice, planned, pgx.StrictNamedArgs{
-		"source": after.SourceID, "after": after.Message, "received": after.ReceivedAt, "slack": ledgerSlack,
+	err := db.pool.QueryRow(ctx, latestNotice, pg.Planned, pgx.StrictNamedArgs{
+		"source": after.SourceID, "after": after.Message, "received": after.ReceivedAt, "slack": pg.LedgerSlack,
 		"types": types, "subject": subject,
 	}).Scan(&m.MessageID, &m.MessageType, &m.Body)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the latest notice: %w", mapError(err))
+		return nil, fmt.Errorf("read the latest notice: %w", pg.MapError(err))
 	}
 	return &m, nil
 }
@@ -58,7 +59,7 @@ func trimAlertRoutes(
 		omit := h.Format != "" && h.Name == n.Handler
 		if h.Format != "" && !omit && n.Type == inbox.NoticeParked {
 			args := pgx.StrictNamedArgs{"alert": h.ID, "type": string(n.Type), "id": n.ID}
-			if err := tx.QueryRow(ctx, parkedNoticeDue, planned, args).Scan(&omit); err != nil {
+			if err := tx.QueryRow(ctx, parkedNoticeDue, pg.Planned, args).Scan(&omit); err != nil {
 				return err
 			}
 		}

@@ -5,12 +5,14 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // discardOrphans discards the deliveries of deleted handlers, with one branch for each partial index. It leaves
 // PROCESSING deliveries to their processor, so that the result is recorded; a later page finds them if necessary.
 //
-// The DELETE uses index lookups (see keepPlans). A hash or merge join would read the whole table, including all dead
+// The DELETE uses index lookups (see pg.KeepPlans). A hash or merge join would read the whole table, including all dead
 // rows that an old snapshot keeps, only to find nothing.
 const discardOrphans = `
 WITH orphan AS (
@@ -45,19 +47,19 @@ RETURNING id`
 // DiscardOrphans discards a page of deliveries of deleted handlers, and returns how many. It deletes their lanes
 // first, so that no lane needs to be advanced.
 func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
-	if _, err := db.pool.Exec(ctx, endOrphanLanes, planned, pgx.StrictNamedArgs{"page": page}); err != nil {
-		return 0, fmt.Errorf("delete the lanes of deleted handlers: %w", mapError(err))
+	if _, err := db.pool.Exec(ctx, endOrphanLanes, pg.Planned, pgx.StrictNamedArgs{"page": page}); err != nil {
+		return 0, fmt.Errorf("delete the lanes of deleted handlers: %w", pg.MapError(err))
 	}
 	var messages []int64
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) (err error) {
-		rows, _ := tx.Query(ctx, discardOrphans, planned, pgx.StrictNamedArgs{"page": page})
+		rows, _ := tx.Query(ctx, discardOrphans, pg.Planned, pgx.StrictNamedArgs{"page": page})
 		if messages, err = pgx.CollectRows(rows, pgx.RowTo[int64]); err != nil || len(messages) == 0 {
 			return err
 		}
 		return releaseBizKeys(ctx, tx, messages)
 	})
 	if err != nil {
-		return 0, fmt.Errorf("discard deliveries of deleted handlers: %w", mapError(err))
+		return 0, fmt.Errorf("discard deliveries of deleted handlers: %w", pg.MapError(err))
 	}
 	return len(messages), nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -44,8 +45,8 @@ const outboxRecent = 12 * time.Second
 // only if no instance has counted the outbox recently.
 func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.OutboxState) error {
 	statement, args := saveOutboxState, pgx.StrictNamedArgs{
-		"source": sourceID, "pending": o.Pending.N, "more_pending": o.Pending.AtLeast, "oldest_due": orNullTime(o.OldestDue),
-		"parked": o.Parked.N, "more_parked": o.Parked.AtLeast, "oldest_parked": orNullTime(o.OldestParked),
+		"source": sourceID, "pending": o.Pending.N, "more_pending": o.Pending.AtLeast, "oldest_due": pg.OrNullTime(o.OldestDue),
+		"parked": o.Parked.N, "more_parked": o.Parked.AtLeast, "oldest_parked": pg.OrNullTime(o.OldestParked),
 	}
 	if o.Problem != "" {
 		statement, args = saveOutboxProblem, pgx.StrictNamedArgs{
@@ -61,21 +62,21 @@ func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.Outbo
 		_, err = db.pool.Exec(ctx, saveOutboxExposure, args)
 	}
 	if err != nil {
-		return fmt.Errorf("store an outbox's state: %w", mapError(err))
+		return fmt.Errorf("store an outbox's state: %w", pg.MapError(err))
 	}
 	return nil
 }
 
 // outboxStates returns the states of the outboxes that within allows, except those of disabled sources.
 func (db *DB) outboxStates(ctx context.Context, within *inbox.Reach) ([]inbox.OutboxState, error) {
-	args := withReach(within, pgx.StrictNamedArgs{"provider": inbox.ProviderOutbox})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"provider": inbox.ProviderOutbox})
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, readOutboxStates, args)
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (o inbox.OutboxState, err error) {
 		var at, due, parked *time.Time
 		err = row.Scan(&o.Source, &at, &o.Pending.N, &o.Pending.AtLeast, &due, &o.Parked.N, &o.Parked.AtLeast, &parked,
 			&o.Problem, &o.CountError)
-		o.At, o.OldestDue, o.OldestParked = orZero(at), orZero(due), orZero(parked)
+		o.At, o.OldestDue, o.OldestParked = pg.OrZero(at), pg.OrZero(due), pg.OrZero(parked)
 		return o, err
 	})
 }
@@ -84,5 +85,5 @@ func (db *DB) outboxStates(ctx context.Context, within *inbox.Reach) ([]inbox.Ou
 // Then an entry may exist without its change, but never a change without its entry.
 func (db *DB) AuditTask(ctx context.Context, by inbox.Actor, action inbox.Action, source *inbox.Source, task int64) error {
 	object := source.Name + "/" + strconv.FormatInt(task, 10)
-	return db.auditAlone(ctx, by, change{action: action, object: object, source: source.ID})
+	return pg.AuditAlone(ctx, db.pool, by, pg.Change{Action: action, Object: object, Source: source.ID})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -86,7 +87,7 @@ ORDER BY id, handler_id, claim_seq DESC`
 
 // ParkedCauses groups parked deliveries by handler and cause, most frequent cause first. A handler of 0 means all.
 func (db *DB) ParkedCauses(ctx context.Context, within *inbox.Reach, handler int64) ([]inbox.ParkedCause, error) {
-	rows, _ := db.pool.Query(ctx, readCauses, planned, withReach(within, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, readCauses, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{
 		"handler": handler, "cap": causesParked, "least": causesLeast,
 	}))
 	causes, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (c inbox.ParkedCause, err error) {
@@ -98,7 +99,7 @@ func (db *DB) ParkedCauses(ctx context.Context, within *inbox.Reach, handler int
 		err = db.describeCauses(ctx, within, causes)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read why deliveries are parked: %w", mapError(err))
+		return nil, fmt.Errorf("read why deliveries are parked: %w", pg.MapError(err))
 	}
 	return causes, nil
 }
@@ -113,12 +114,12 @@ func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []
 			since = c.Oldest
 		}
 	}
-	latest := column(causes, func(c *inbox.ParkedCause) int64 { return c.Example.Message })
-	args := withReach(within, pgx.StrictNamedArgs{
+	latest := pg.Column(causes, func(c *inbox.ParkedCause) int64 { return c.Example.Message })
+	args := pg.WithReach(within, pgx.StrictNamedArgs{
 		"numbers": numbers, "ids": latest,
-		"handler_ids": column(causes, func(c *inbox.ParkedCause) int64 { return c.Example.Handler }),
-		"classes":     column(causes, func(c *inbox.ParkedCause) string { return string(c.Class) }),
-		"statuses":    column(causes, func(c *inbox.ParkedCause) int32 { return int32(c.ResponseStatus) }),
+		"handler_ids": pg.Column(causes, func(c *inbox.ParkedCause) int64 { return c.Example.Handler }),
+		"classes":     pg.Column(causes, func(c *inbox.ParkedCause) string { return string(c.Class) }),
+		"statuses":    pg.Column(causes, func(c *inbox.ParkedCause) int32 { return int32(c.ResponseStatus) }),
 		"next":        causesLeast, "examples": causesExamples,
 	})
 	delete(args, "handlers")
@@ -129,7 +130,7 @@ func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []
 		ids   []int64
 		known = make(map[int64][]int) // the causes for which each message is an example
 	)
-	rows, _ := db.pool.Query(ctx, readExamples, planned, args)
+	rows, _ := db.pool.Query(ctx, readExamples, pg.Planned, args)
 	_, err := pgx.ForEachRow(rows, []any{&no, &id, &text}, func() error {
 		if id == causes[no].Example.Message {
 			causes[no].LastError = text
@@ -140,7 +141,7 @@ func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []
 	if err != nil {
 		return err
 	}
-	rows, _ = db.pool.Query(ctx, readTypes, planned, pgx.StrictNamedArgs{"ids": ids, "since": since})
+	rows, _ = db.pool.Query(ctx, readTypes, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "since": since})
 	_, err = pgx.ForEachRow(rows, []any{&id, &text}, func() error {
 		for _, no := range known[id] {
 			if at, found := slices.BinarySearch(causes[no].MessageTypes, text); !found {
@@ -156,8 +157,8 @@ func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []
 		example inbox.DeliveryID
 		answer  []byte
 	)
-	args = pgx.StrictNamedArgs{"ids": latest, "since": since.Add(-ledgerSlack)}
-	rows, _ = db.pool.Query(ctx, readLastAnswers, planned, args)
+	args = pgx.StrictNamedArgs{"ids": latest, "since": since.Add(-pg.LedgerSlack)}
+	rows, _ = db.pool.Query(ctx, readLastAnswers, pg.Planned, args)
 	_, err = pgx.ForEachRow(rows, []any{&example.Message, &example.Handler, &answer}, func() error {
 		for i := range causes {
 			if causes[i].Example == example {

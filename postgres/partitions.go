@@ -8,13 +8,14 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // MakePartitions creates the missing partitions for today and the next ahead days, and returns how many it created.
 func (db *DB) MakePartitions(ctx context.Context, ahead int) (made int, err error) {
 	err = db.pool.QueryRow(ctx, makePartition, pgx.StrictNamedArgs{"ahead": ahead}).Scan(&made)
 	if err != nil {
-		return 0, fmt.Errorf("create partitions: %w", mapError(err))
+		return 0, fmt.Errorf("create partitions: %w", pg.MapError(err))
 	}
 	return made, nil
 }

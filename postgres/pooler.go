@@ -6,6 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // sessionKind says whether each connection has its own PostgreSQL session. A pooler in transaction mode may give each
@@ -20,15 +22,11 @@ const (
 	sessionsShared
 )
 
-// flushThis makes this transaction's commit wait for the disk. Without a pooler, commitSettings already ensures that.
-const flushThis = `
-       CASE WHEN current_setting('synchronous_commit') = 'off' THEN set_config('synchronous_commit', 'on', true) END`
-
 // chooseMode configures each new connection before it is opened.
 func (db *DB) chooseMode(_ context.Context, cfg *pgx.ConnConfig) error {
 	db.server.route(cfg)
 	if db.pooled() && cfg.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement {
-		cfg.DefaultQueryExecMode = planned
+		cfg.DefaultQueryExecMode = pg.Planned
 	}
 	if name := db.announced.Load(); name != nil && cfg.RuntimeParams["application_name"] == sessionName {
 		cfg.RuntimeParams["application_name"] = *name

@@ -12,6 +12,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/grants"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/migrations"
 )
 
@@ -53,7 +54,7 @@ WHERE c.relname IN ('outbox_task', 'outbox_relay') AND c.relkind IN ('r', 'p')
 func (db *DB) Exposures(ctx context.Context) ([]inbox.Exposure, error) {
 	list, err := db.exposures(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read the privileges on tables: %w", mapError(err))
+		return nil, fmt.Errorf("read the privileges on tables: %w", pg.MapError(err))
 	}
 	return list, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // pullURL is stored as the URL of a pull handler. Earlier releases read it as a function that they don't have, so they
@@ -57,7 +58,7 @@ func (db *DB) Claims(
 		return nil
 	}
 	c.Status = inbox.Processing
-	err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+	err = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
 		batch.Queue(readCurrentClaims, refArgs(refs)).Query(func(rows pgx.Rows) error {
 			_, err := pgx.ForEachRow(rows, []any{
 				&now, &c.Message, &c.Handler, &token, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
@@ -72,13 +73,13 @@ func (db *DB) Claims(
 			return current
 		})
 		c = inbox.StoredClaim{}
-		rows, _ := db.pool.Query(ctx, readEndedClaims, planned, refArgs(ended))
+		rows, _ := db.pool.Query(ctx, readEndedClaims, pg.Planned, refArgs(ended))
 		_, err = pgx.ForEachRow(rows, []any{
 			&c.Message, &c.Handler, &token, &c.Status, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
 		}, add)
 	}
 	if err != nil {
-		return nil, now, fmt.Errorf("look up %d claims: %w", len(refs), mapError(err))
+		return nil, now, fmt.Errorf("look up %d claims: %w", len(refs), pg.MapError(err))
 	}
 	return claims, now, nil
 }
@@ -108,14 +109,14 @@ func (db *DB) ExtendLeases(
 ) (lost []inbox.DeliveryID, err error) {
 	args := refArgs(refs)
 	args["lease"] = lease
-	err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+	err = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
 		batch.Queue(extendLeases, args).Query(func(rows pgx.Rows) (err error) {
 			lost, err = pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
 			return err
 		})
 	})
 	if err != nil {
-		return nil, fmt.Errorf("extend %d leases: %w", len(refs), mapError(err))
+		return nil, fmt.Errorf("extend %d leases: %w", len(refs), pg.MapError(err))
 	}
 	return lost, nil
 }
@@ -123,9 +124,9 @@ func (db *DB) ExtendLeases(
 func refArgs(refs []inbox.ClaimRef) pgx.StrictNamedArgs {
 	token := func(r *inbox.ClaimRef) pgtype.UUID { return pgtype.UUID{Bytes: r.Token, Valid: true} }
 	return pgx.StrictNamedArgs{
-		"ids":      column(refs, func(r *inbox.ClaimRef) int64 { return r.Message }),
-		"handlers": column(refs, func(r *inbox.ClaimRef) int64 { return r.Handler }),
-		"tokens":   column(refs, token),
+		"ids":      pg.Column(refs, func(r *inbox.ClaimRef) int64 { return r.Message }),
+		"handlers": pg.Column(refs, func(r *inbox.ClaimRef) int64 { return r.Handler }),
+		"tokens":   pg.Column(refs, token),
 	}
 }
 
@@ -137,7 +138,7 @@ ON CONFLICT (handler_id) DO UPDATE SET polled_at = excluded.polled_at`
 // NotePolls stores that workers of these pull handlers are active now.
 func (db *DB) NotePolls(ctx context.Context, handlers []int64) error {
 	if _, err := db.pool.Exec(ctx, notePolls, pgx.StrictNamedArgs{"handlers": handlers}); err != nil {
-		return fmt.Errorf("store the time of the latest polls: %w", mapError(err))
+		return fmt.Errorf("store the time of the latest polls: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -148,7 +149,7 @@ WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)`
 
 // measurePolls adds the time of each handler's latest poll to v.Activity.
 func (db *DB) measurePolls(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
-	args := withReach(within, pgx.StrictNamedArgs{})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{})
 	delete(args, "sources")
 	var (
 		id int64

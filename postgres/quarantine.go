@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // quarantinedHead, followed by the source's id, is the associated data for encrypting a quarantined request's head.
@@ -41,14 +42,14 @@ ON CONFLICT (source_id, difference) WHERE difference IS NOT NULL DO NOTHING`
 // viewed but not verified again.
 func (db *DB) Quarantine(ctx context.Context, batch []inbox.Quarantined) error {
 	if _, err := db.quarantine(ctx, db.pool, batch); err != nil {
-		return fmt.Errorf("quarantine %d requests: %w", len(batch), mapError(err))
+		return fmt.Errorf("quarantine %d requests: %w", len(batch), pg.MapError(err))
 	}
 	return nil
 }
 
 // quarantine returns the number of requests that it stored. A repeated request with a different body is stored only
 // once.
-func (db *DB) quarantine(ctx context.Context, conn execer, batch []inbox.Quarantined) (stored int64, err error) {
+func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quarantined) (stored int64, err error) {
 	sealed := make([]*string, len(batch))
 	for i := range batch {
 		if db.secrets.Keys.Empty() {
@@ -60,21 +61,21 @@ func (db *DB) quarantine(ctx context.Context, conn execer, batch []inbox.Quarant
 		}
 		sealed[i] = &text
 	}
-	tag, err := conn.Exec(ctx, insertQuarantine, planned, pgx.StrictNamedArgs{
-		"source_ids":  column(batch, func(q *inbox.Quarantined) int64 { return q.SourceID }),
-		"waited":      column(batch, func(q *inbox.Quarantined) time.Duration { return q.Waited }),
-		"items":       column(batch, func(q *inbox.Quarantined) int32 { return int32(min(max(q.Items, 1), maxNumbers)) }),
-		"refused_for": column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.RefusedFor) }),
-		"clients":     column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.Client) }),
-		"methods":     column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.Method) }),
-		"queries":     column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.Query) }),
-		"headers":     column(batch, func(q *inbox.Quarantined) []byte { return orEmpty(q.Headers) }),
-		"bodies":      column(batch, func(q *inbox.Quarantined) []byte { return orEmpty(q.Body) }),
+	tag, err := conn.Exec(ctx, insertQuarantine, pg.Planned, pgx.StrictNamedArgs{
+		"source_ids":  pg.Column(batch, func(q *inbox.Quarantined) int64 { return q.SourceID }),
+		"waited":      pg.Column(batch, func(q *inbox.Quarantined) time.Duration { return q.Waited }),
+		"items":       pg.Column(batch, func(q *inbox.Quarantined) int32 { return int32(min(max(q.Items, 1), maxNumbers)) }),
+		"refused_for": pg.Column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.RefusedFor) }),
+		"clients":     pg.Column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.Client) }),
+		"methods":     pg.Column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.Method) }),
+		"queries":     pg.Column(batch, func(q *inbox.Quarantined) string { return inbox.ValidText(q.Query) }),
+		"headers":     pg.Column(batch, func(q *inbox.Quarantined) []byte { return pg.OrEmpty(q.Headers) }),
+		"bodies":      pg.Column(batch, func(q *inbox.Quarantined) []byte { return pg.OrEmpty(q.Body) }),
 		"sealed":      sealed,
 
-		"different_from": column(batch, func(q *inbox.Quarantined) *string { return differentFrom(q.Differences) }),
-		"differences":    column(batch, func(q *inbox.Quarantined) []byte { return dedupHash(q) }),
-		"held":           column(batch, func(q *inbox.Quarantined) bool { return q.Held }),
+		"different_from": pg.Column(batch, func(q *inbox.Quarantined) *string { return differentFrom(q.Differences) }),
+		"differences":    pg.Column(batch, func(q *inbox.Quarantined) []byte { return dedupHash(q) }),
+		"held":           pg.Column(batch, func(q *inbox.Quarantined) bool { return q.Held }),
 	})
 	return tag.RowsAffected(), err
 }
@@ -95,13 +96,13 @@ func (db *DB) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) erro
 			}
 		}
 		if stored == 0 {
-			_, err = tx.Exec(ctx, awaitStandbys)
+			_, err = tx.Exec(ctx, pg.AwaitStandbys)
 			return err
 		}
 		return countDifferentBodies(ctx, tx, inbox.CountDifferences(q.SourceID, q.Differences))
 	})
 	if err != nil {
-		return fmt.Errorf("quarantine a request with a different body: %w", mapError(err))
+		return fmt.Errorf("quarantine a request with a different body: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -150,20 +151,12 @@ SELECT NOT EXISTS (SELECT FROM unnest(@message_ids::text[]) AS d (id)
 
 // storedApart reports whether all of the differences have been stored as separate messages.
 func storedApart(
-	ctx context.Context, conn execer, source int64, differences []inbox.Difference,
+	ctx context.Context, conn pg.Conn, source int64, differences []inbox.Difference,
 ) (known bool, err error) {
-	err = conn.QueryRow(ctx, knownAll, planned, pgx.StrictNamedArgs{
-		"source": source, "message_ids": column(differences, func(d *inbox.Difference) string { return d.OwnID }),
+	err = conn.QueryRow(ctx, knownAll, pg.Planned, pgx.StrictNamedArgs{
+		"source": source, "message_ids": pg.Column(differences, func(d *inbox.Difference) string { return d.OwnID }),
 	}).Scan(&known)
 	return known, err
-}
-
-// orEmpty keeps nil from becoming NULL.
-func orEmpty(b []byte) []byte {
-	if b == nil {
-		return []byte{}
-	}
-	return b
 }
 
 const (
@@ -195,15 +188,15 @@ const trimPage = 1000
 // old.
 func (db *DB) TrimQuarantine(ctx context.Context, sources []int64, limits inbox.QuarantineLimits) error {
 	if len(sources) > 0 {
-		_, err := db.pool.Exec(ctx, trimSources, planned, pgx.StrictNamedArgs{"sources": sources, "count": limits.Count, "bytes": limits.Bytes})
+		_, err := db.pool.Exec(ctx, trimSources, pg.Planned, pgx.StrictNamedArgs{"sources": sources, "count": limits.Count, "bytes": limits.Bytes})
 		if err != nil {
-			return fmt.Errorf("trim the quarantine: %w", mapError(err))
+			return fmt.Errorf("trim the quarantine: %w", pg.MapError(err))
 		}
 	}
 	for {
-		tag, err := db.pool.Exec(ctx, trimOld, planned, pgx.StrictNamedArgs{"page": trimPage, "age": limits.Age})
+		tag, err := db.pool.Exec(ctx, trimOld, pg.Planned, pgx.StrictNamedArgs{"page": trimPage, "age": limits.Age})
 		if err != nil {
-			return fmt.Errorf("trim the quarantine: %w", mapError(err))
+			return fmt.Errorf("trim the quarantine: %w", pg.MapError(err))
 		}
 		if tag.RowsAffected() < trimPage {
 			return nil
@@ -228,7 +221,9 @@ func (db *DB) rekeyQuarantine(ctx context.Context) error {
 			ids        []int64
 			sealed     []string
 		)
-		rows, _ := db.pool.Query(ctx, listSealedHeads, planned, pgx.StrictNamedArgs{"after": after, "page": trimPage})
+		rows, _ := db.pool.Query(ctx, listSealedHeads, pg.Planned, pgx.StrictNamedArgs{
+			"after": after, "page": trimPage,
+		})
 		tag, err := pgx.ForEachRow(rows, []any{&id, &source, &text}, func() error {
 			after = id
 			if db.secrets.Keys.Current(text) {
@@ -245,7 +240,7 @@ func (db *DB) rekeyQuarantine(ctx context.Context) error {
 			return err
 		})
 		if err == nil && len(ids) > 0 {
-			_, err = db.pool.Exec(ctx, writeSealedHeads, planned, pgx.StrictNamedArgs{"ids": ids, "sealed": sealed})
+			_, err = db.pool.Exec(ctx, writeSealedHeads, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "sealed": sealed})
 		}
 		if err != nil || tag.RowsAffected() < trimPage {
 			return err
@@ -294,14 +289,14 @@ func (db *DB) ListQuarantineFrom(ctx context.Context, f inbox.QuarantineFilter, 
 func (db *DB) listQuarantine(
 	ctx context.Context, sql string, f inbox.QuarantineFilter, differentFrom, after int64, limit int,
 ) ([]inbox.Quarantined, error) {
-	args := withReach(f.Within, pgx.StrictNamedArgs{
+	args := pg.WithReach(f.Within, pgx.StrictNamedArgs{
 		"after": after, "ids": f.IDs, "source": f.SourceID, "refused_for": f.RefusedFor, "limit": limit,
 		"held":           f.Held,
 		"different_from": differentFrom,
-		"from":           orInfinity(f.From, pgtype.NegativeInfinity), "to": orInfinity(f.To, pgtype.Infinity),
+		"from":           pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 	})
 	delete(args, "handlers")
-	rows, _ := db.pool.Query(ctx, sql, planned, args)
+	rows, _ := db.pool.Query(ctx, sql, pg.Planned, args)
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (q inbox.Quarantined, err error) {
 		var from []int64
 		err = row.Scan(&q.ID, &q.SourceID, &q.Source, &q.ReceivedAt, &q.RefusedFor, &q.Client, &q.Method, &q.Query,
@@ -310,13 +305,13 @@ func (db *DB) listQuarantine(
 		return q, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("list the quarantine: %w", mapError(err))
+		return nil, fmt.Errorf("list the quarantine: %w", pg.MapError(err))
 	}
 	return list, nil
 }
 
 func differencesFrom(messages []int64) []inbox.Difference {
-	return column(messages, func(id *int64) inbox.Difference { return inbox.Difference{From: *id} })
+	return pg.Column(messages, func(id *int64) inbox.Difference { return inbox.Difference{From: *id} })
 }
 
 const readQuarantined = quarantineColumns + `, headers, body, coalesce(sealed, '') FROM quarantine AS q WHERE id = @id`
@@ -328,10 +323,10 @@ func (db *DB) Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, er
 		from   []int64
 		sealed string
 	)
-	err := db.pool.QueryRow(ctx, readQuarantined, planned, pgx.StrictNamedArgs{"id": id}).Scan(&q.ID, &q.SourceID, &q.Source, &q.ReceivedAt,
+	err := db.pool.QueryRow(ctx, readQuarantined, pg.Planned, pgx.StrictNamedArgs{"id": id}).Scan(&q.ID, &q.SourceID, &q.Source, &q.ReceivedAt,
 		&q.RefusedFor, &q.Client, &q.Method, &q.Query, &q.BodySize, &from, &q.Held, (*[]byte)(&q.Headers), &q.Body, &sealed)
 	if err != nil {
-		return nil, fmt.Errorf("read quarantined request %d: %w", id, mapError(err))
+		return nil, fmt.Errorf("read quarantined request %d: %w", id, pg.MapError(err))
 	}
 	q.Differences = differencesFrom(from)
 	if head, err := db.secrets.Keys.Open(sealed, quarantinedHead+strconv.FormatInt(q.SourceID, 10)); err == nil {
@@ -365,10 +360,10 @@ func (db *DB) DeleteQuarantined(ctx context.Context, by inbox.Actor, id int64) e
 		if err := tx.QueryRow(ctx, deleteQuarantined, pgx.StrictNamedArgs{"id": id}).Scan(&source, &was.RefusedFor, &was.ReceivedAt); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{action: inbox.QuarantineDelete, object: strconv.FormatInt(id, 10), source: source, before: was})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.QuarantineDelete, Object: strconv.FormatInt(id, 10), Source: source, Before: was})
 	})
 	if err != nil {
-		return fmt.Errorf("delete quarantined request %d: %w", id, mapError(err))
+		return fmt.Errorf("delete quarantined request %d: %w", id, pg.MapError(err))
 	}
 	return nil
 }
@@ -399,17 +394,17 @@ ORDER BY r.n DESC, r.latest DESC LIMIT @most`
 
 // RefusalReasons counts quarantined requests by source and reason, most frequent first. A source of 0 means all.
 func (db *DB) RefusalReasons(ctx context.Context, source int64, within *inbox.Reach) ([]inbox.RefusalReason, error) {
-	args := withReach(within, pgx.StrictNamedArgs{
+	args := pg.WithReach(within, pgx.StrictNamedArgs{
 		"source": source, "look": reasonsLook, "least": reasonsLeast, "most": reasonsMost,
 	})
 	delete(args, "handlers")
-	rows, _ := db.pool.Query(ctx, countReasons, planned, args)
+	rows, _ := db.pool.Query(ctx, countReasons, pg.Planned, args)
 	reasons, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r inbox.RefusalReason, err error) {
 		err = row.Scan(&r.Source, &r.RefusedFor, &r.Held, &r.Count.N, &r.Count.AtLeast, &r.Oldest, &r.Newest, &r.Latest)
 		return r, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("count refused requests: %w", mapError(err))
+		return nil, fmt.Errorf("count refused requests: %w", pg.MapError(err))
 	}
 	return reasons, nil
 }

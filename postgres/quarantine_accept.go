@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -74,8 +75,8 @@ func (db *DB) Accept(
 ) (stored []inbox.Stored, err error) {
 	a := acceptance{by: by, version: version, id: id, messages: messages}
 	gone := false
-	err = db.persist(ctx, func(conn *pgx.Conn) error {
-		err := pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) error {
+	err = db.pool.Persist(ctx, func(conn pg.Session) error {
+		err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 			var err error
 			stored, err = a.store(ctx, tx)
 			return err
@@ -136,11 +137,11 @@ func (a *acceptance) store(ctx context.Context, tx pgx.Tx) ([]inbox.Stored, erro
 		return nil, err
 	}
 	settled := slices.DeleteFunc(slices.Clone(stored), func(s inbox.Stored) bool { return s.DifferentBody })
-	_, err = tx.Exec(ctx, auditAccepted, withActor(a.by, pgx.StrictNamedArgs{
+	_, err = tx.Exec(ctx, auditAccepted, pg.WithActor(a.by, pgx.StrictNamedArgs{
 		"action": string(inbox.QuarantineAccept), "object": strconv.FormatInt(a.id, 10),
 		"source": a.messages[0].SourceID, "before": a.was,
-		"messages":   column(settled, func(s *inbox.Stored) int64 { return s.ID }),
-		"duplicates": column(settled, func(s *inbox.Stored) bool { return s.Duplicate }),
+		"messages":   pg.Column(settled, func(s *inbox.Stored) int64 { return s.ID }),
+		"duplicates": pg.Column(settled, func(s *inbox.Stored) bool { return s.Duplicate }),
 	}))
 	return stored, err
 }
@@ -258,7 +259,7 @@ func (a *acceptance) leaveQuarantine(ctx context.Context, tx pgx.Tx, differs []i
 		if !known {
 			tag, err := tx.Exec(ctx, keepDifferent, pgx.StrictNamedArgs{
 				"id": a.id, "refused_for": inbox.DifferentBody, "difference": hashDifferences(differs),
-				"different_from": column(differs, func(d *inbox.Difference) int64 { return d.From }),
+				"different_from": pg.Column(differs, func(d *inbox.Difference) int64 { return d.From }),
 			})
 			if err != nil || tag.RowsAffected() > 0 {
 				return err
@@ -290,7 +291,7 @@ func backdateStored(
 			stored[i].DupOf = to[at]
 		}
 	}
-	_, err := tx.Exec(ctx, backdate, planned,
+	_, err := tx.Exec(ctx, backdate, pg.Planned,
 		pgx.StrictNamedArgs{"stored": from, "numbers": to, "received_at": receivedAt})
 	return err
 }

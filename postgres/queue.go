@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -51,7 +52,7 @@ func (db *DB) SaveQueueState(
 	ctx context.Context, sourceID int64, q inbox.QueueState,
 ) (held inbox.HeldMessages, err error) {
 	statement := saveQueueState
-	args := pgx.StrictNamedArgs{"source": sourceID, "lag": q.Lag, "oldest": orNullTime(q.Oldest)}
+	args := pgx.StrictNamedArgs{"source": sourceID, "lag": q.Lag, "oldest": pg.OrNullTime(q.Oldest)}
 	if q.Problem != "" {
 		statement = saveQueueProblem
 		args = pgx.StrictNamedArgs{"source": sourceID, "problem": inbox.ValidText(q.Problem), "recent": queueRecent}
@@ -63,7 +64,7 @@ func (db *DB) SaveQueueState(
 		err = db.pool.QueryRow(ctx, countHeld, args).Scan(&held.N, &held.Oldest)
 	}
 	if err != nil {
-		return held, fmt.Errorf("store a queue's state: %w", mapError(err))
+		return held, fmt.Errorf("store a queue's state: %w", pg.MapError(err))
 	}
 	return held, nil
 }
@@ -71,18 +72,18 @@ func (db *DB) SaveQueueState(
 // QueueStates returns the states of the queues that within allows, sorted by source name, except those of disabled
 // sources.
 func (db *DB) QueueStates(ctx context.Context, within *inbox.Reach) ([]inbox.QueueState, error) {
-	args := withReach(within, pgx.StrictNamedArgs{"most": heldLimit, "shown": inbox.QueueGapShown})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"most": heldLimit, "shown": inbox.QueueGapShown})
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, readQueueStates, args)
 	states, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (q inbox.QueueState, err error) {
 		var at, oldest, skipped *time.Time
 		err = row.Scan(&q.SourceID, &q.Source, &at, &q.Lag, &oldest, &q.Problem, &q.CountError, &q.Held, &q.Skipped,
 			&skipped)
-		q.At, q.Oldest, q.SkippedAt = orZero(at), orZero(oldest), orZero(skipped)
+		q.At, q.Oldest, q.SkippedAt = pg.OrZero(at), pg.OrZero(oldest), pg.OrZero(skipped)
 		return q, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read the queues' states: %w", mapError(err))
+		return nil, fmt.Errorf("read the queues' states: %w", pg.MapError(err))
 	}
 	return states, nil
 }
@@ -92,7 +93,7 @@ const readFirstCreated = `SELECT min(created_at) FROM source WHERE name = @name`
 // SourceFirstCreated returns when the first source with this name was created, including deleted sources.
 func (db *DB) SourceFirstCreated(ctx context.Context, name string) (first time.Time, err error) {
 	if err := db.pool.QueryRow(ctx, readFirstCreated, pgx.StrictNamedArgs{"name": name}).Scan(&first); err != nil {
-		return first, fmt.Errorf("read when a source was created: %w", mapError(err))
+		return first, fmt.Errorf("read when a source was created: %w", pg.MapError(err))
 	}
 	return first, nil
 }

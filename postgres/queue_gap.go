@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // saveQueueGap stores only the new part of a gap, because a gap is reported again after a takeover or a restart, and
@@ -29,7 +30,7 @@ func (db *DB) SaveQueueGap(ctx context.Context, sourceID int64, gap inbox.QueueG
 		"shown": inbox.QueueGapShown,
 	})
 	if err != nil {
-		return fmt.Errorf("record a queue's gap: %w", mapError(err))
+		return fmt.Errorf("record a queue's gap: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -43,7 +44,7 @@ FROM queue_gap WHERE seen_at >= now() - @shown::interval AND source_id = `
 func (db *DB) SkippedMessages(ctx context.Context, sourceID int64) (n int64, err error) {
 	args := pgx.StrictNamedArgs{"source": sourceID, "shown": inbox.QueueGapShown}
 	if err := db.pool.QueryRow(ctx, sumQueueGaps+"@source", args).Scan(&n, nil); err != nil {
-		return 0, fmt.Errorf("count a queue's gaps: %w", mapError(err))
+		return 0, fmt.Errorf("count a queue's gaps: %w", pg.MapError(err))
 	}
 	return n, nil
 }

@@ -6,11 +6,13 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // queueLeaseIsFree is also true for a lease that ends later than a new one would, which happens after the clock was
 // set back.
-const queueLeaseIsFree = `(l.expires_at < now() OR l.expires_at > now() + @length::interval + ` + clockSlack + `)`
+const queueLeaseIsFree = `(l.expires_at < now() OR l.expires_at > now() + @length::interval + ` + pg.ClockSlack + `)`
 
 const readQueueLease = `
 SELECT NOT EXISTS (SELECT FROM queue_lease AS l
@@ -24,7 +26,7 @@ func (db *DB) QueueLease(
 ) (free bool, problem string, err error) {
 	args := pgx.StrictNamedArgs{"source": sourceID, "owner": owner, "length": length}
 	if err := db.pool.QueryRow(ctx, readQueueLease, args).Scan(&free, &problem); err != nil {
-		return false, "", fmt.Errorf("read a queue's lease: %w", mapError(err))
+		return false, "", fmt.Errorf("read a queue's lease: %w", pg.MapError(err))
 	}
 	return free, problem, nil
 }
@@ -41,7 +43,7 @@ func (db *DB) TakeQueueLease(ctx context.Context, sourceID int64, owner string, 
 	args := pgx.StrictNamedArgs{"source": sourceID, "owner": owner, "length": length}
 	tag, err := db.pool.Exec(ctx, takeQueueLease, args)
 	if err != nil {
-		return false, fmt.Errorf("take a queue's lease: %w", mapError(err))
+		return false, fmt.Errorf("take a queue's lease: %w", pg.MapError(err))
 	}
 	return tag.RowsAffected() > 0, nil
 }
@@ -52,7 +54,7 @@ const releaseQueueLease = `UPDATE queue_lease SET expires_at = '-infinity' WHERE
 func (db *DB) ReleaseQueueLease(ctx context.Context, sourceID int64, owner string) error {
 	args := pgx.StrictNamedArgs{"source": sourceID, "owner": owner}
 	if _, err := db.pool.Exec(ctx, releaseQueueLease, args); err != nil {
-		return fmt.Errorf("release a queue's lease: %w", mapError(err))
+		return fmt.Errorf("release a queue's lease: %w", pg.MapError(err))
 	}
 	return nil
 }

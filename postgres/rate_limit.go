@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -15,7 +16,7 @@ const (
 	giveAttempts = `
 WITH held AS (
     SELECT p.handler_id, a.n, a.rate,
-           greatest(CASE WHEN p.given_until > now() + ` + clockSlack + ` THEN now() ELSE p.given_until END,
+           greatest(CASE WHEN p.given_until > now() + ` + pg.ClockSlack + ` THEN now() ELSE p.given_until END,
                     now() - make_interval(secs => 0.25 + 1 / a.rate)) AS since
     FROM handler_pace AS p
     JOIN unnest(@handlers::bigint[], @wanted::integer[], @rates::double precision[]) AS a (handler_id, n, rate) USING (handler_id)
@@ -39,7 +40,7 @@ func (db *DB) Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, err
 		handlers[i], wanted[i], rates[i] = a.HandlerID, int32(a.Wanted), a.Rate
 	}
 	for {
-		rows, _ := db.pool.Query(ctx, giveAttempts, planned, pgx.StrictNamedArgs{"handlers": handlers, "wanted": wanted, "rates": rates})
+		rows, _ := db.pool.Query(ctx, giveAttempts, pg.Planned, pgx.StrictNamedArgs{"handlers": handlers, "wanted": wanted, "rates": rates})
 		given, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p inbox.Pace, err error) {
 			err = row.Scan(&p.HandlerID, &p.Given, &p.Next)
 			return p, err
@@ -50,7 +51,7 @@ func (db *DB) Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, err
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("request attempts under a rate limit: %w", mapError(err))
+			return nil, fmt.Errorf("request attempts under a rate limit: %w", pg.MapError(err))
 		}
 		return given, nil
 	}

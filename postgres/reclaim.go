@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -97,16 +98,16 @@ func (db *DB) reclaimExpired(
 	var reclaimed []inbox.Recorded
 	started := time.Now()
 	var found bool
-	err := db.pool.QueryRow(ctx, anyExpired, planned, pgx.StrictNamedArgs{"within": within}).Scan(&found)
+	err := db.pool.QueryRow(ctx, anyExpired, pg.Planned, pgx.StrictNamedArgs{"within": within}).Scan(&found)
 	if err != nil {
-		return nil, fmt.Errorf("find expired leases: %w", mapError(err))
+		return nil, fmt.Errorf("find expired leases: %w", pg.MapError(err))
 	}
 	if !found {
 		db.expiry.scanned(started, within)
 		return nil, nil
 	}
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
-		rows, _ := tx.Query(ctx, readExpiredLanes, planned, pgx.StrictNamedArgs{"within": within})
+		rows, _ := tx.Query(ctx, readExpiredLanes, pg.Planned, pgx.StrictNamedArgs{"within": within})
 		lanes, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Lane])
 		if err != nil {
 			return err
@@ -117,7 +118,7 @@ func (db *DB) reclaimExpired(
 		})
 	})
 	if err != nil {
-		return nil, fmt.Errorf("reclaim: %w", mapError(err))
+		return nil, fmt.Errorf("reclaim: %w", pg.MapError(err))
 	}
 	if len(reclaimed) < page {
 		db.expiry.scanned(started, within)
@@ -129,7 +130,7 @@ func (db *DB) reclaim(
 	ctx context.Context, tx pgx.Tx, owner string, within time.Duration, page int,
 	delay func(handler int64, retryCount int) time.Duration,
 ) ([]inbox.Recorded, error) {
-	rows, _ := tx.Query(ctx, readExpired, planned, pgx.StrictNamedArgs{"within": within, "page": page})
+	rows, _ := tx.Query(ctx, readExpired, pg.Planned, pgx.StrictNamedArgs{"within": within, "page": page})
 	expired, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (inbox.Result, error) {
 		r := inbox.Result{
 			Verdict: inbox.VerdictRetry, Class: inbox.ClassLeaseExpired,

@@ -10,13 +10,14 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Each statement below checks the claim's token, and leaves a row with another token unchanged.
 //
 // The statements must find their rows by primary key regardless of the statistics, which are never accurate for a
 // table that constantly fills and empties. This explains three unusual choices:
-//   - They join delivery in the form that keepPlans requires.
+//   - They join delivery in the form that pg.KeepPlans requires.
 //   - They omit status = 'PROCESSING', which a CHECK already ties to the token. The condition would attract the
 //     planner to the lease index, which has a dead entry for every delivery since the last VACUUM.
 //   - Their arrays are wrapped in sub-selects, which hide the lengths, so that PostgreSQL caches one plan.
@@ -154,7 +155,7 @@ func (db *DB) recordDistinct(ctx context.Context, owner string, results []inbox.
 		}
 		if len(lost) > 0 {
 			known := make(map[inbox.DeliveryID]inbox.Status)
-			rows, _ := db.on(conn).Query(ctx, recordLost, planned, lostArgs(owner, lost))
+			rows, _ := db.on(conn).Query(ctx, recordLost, pg.Planned, lostArgs(owner, lost))
 			if err := readStatuses(rows, known); err != nil {
 				return err
 			}
@@ -164,7 +165,7 @@ func (db *DB) recordDistinct(ctx context.Context, owner string, results []inbox.
 				}
 			}
 			if len(known) > 0 {
-				if _, err := db.on(conn).Exec(ctx, awaitStandbys); err != nil {
+				if _, err := db.on(conn).Exec(ctx, pg.AwaitStandbys); err != nil {
 					return err
 				}
 			}
@@ -203,7 +204,9 @@ func mayPark(r inbox.Result) bool {
 }
 
 // record runs one statement for each kind of result and advances their lanes, in one transaction and one round trip.
-func record(ctx context.Context, conn execer, owner string, results []inbox.Result) (map[inbox.DeliveryID]inbox.Status, error) {
+func record(
+	ctx context.Context, conn pg.Conn, owner string, results []inbox.Result,
+) (map[inbox.DeliveryID]inbox.Status, error) {
 	var done, inOrder, failed, released []inbox.Result
 	for _, r := range results {
 		switch {
@@ -219,7 +222,7 @@ func record(ctx context.Context, conn execer, owner string, results []inbox.Resu
 	}
 	at := make(map[inbox.DeliveryID]inbox.Status, len(results))
 	lanes := lanesOfResults(results)
-	err := keepPlans(ctx, conn, func(batch *pgx.Batch) {
+	err := pg.KeepPlans(ctx, conn, func(batch *pgx.Batch) {
 		if len(lanes) > 0 {
 			batch.Queue(lockLanes, lockArgs(lanes, newestID))
 			defer func() { batch.Queue(stepLanes, laneArgs(lanes)) }()
@@ -254,27 +257,18 @@ func readStatuses(rows pgx.Rows, at map[inbox.DeliveryID]inbox.Status) error {
 	return err
 }
 
-// column returns one field of each row.
-func column[R, T any](rows []R, field func(*R) T) []T {
-	values := make([]T, len(rows))
-	for i := range rows {
-		values[i] = field(&rows[i])
-	}
-	return values
-}
-
 func claimArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{
-		"ids":      column(results, func(r *inbox.Result) int64 { return r.Message }),
-		"handlers": column(results, func(r *inbox.Result) int64 { return r.Handler }),
-		"tokens":   column(results, func(r *inbox.Result) pgtype.UUID { return pgtype.UUID{Bytes: r.Token, Valid: true} }),
+		"ids":      pg.Column(results, func(r *inbox.Result) int64 { return r.Message }),
+		"handlers": pg.Column(results, func(r *inbox.Result) int64 { return r.Handler }),
+		"tokens":   pg.Column(results, func(r *inbox.Result) pgtype.UUID { return pgtype.UUID{Bytes: r.Token, Valid: true} }),
 	}
 }
 
 func doneArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	args := claimArgs(results)
-	args["statuses"] = column(results, func(r *inbox.Result) int32 { return int32(r.ResponseStatus) })
-	args["durations"] = column(results, attemptDuration)
+	args["statuses"] = pg.Column(results, func(r *inbox.Result) int32 { return int32(r.ResponseStatus) })
+	args["durations"] = pg.Column(results, attemptDuration)
 	return args
 }
 
@@ -289,10 +283,10 @@ func attemptDuration(r *inbox.Result) *time.Duration {
 func attemptArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := doneArgs(results)
 	args["owner"] = owner
-	args["retry_counts"] = column(results, func(r *inbox.Result) int32 { return int32(r.RetryCount) })
-	args["classes"] = column(results, func(r *inbox.Result) string { return string(r.Class) })
-	args["errors"] = column(results, func(r *inbox.Result) string { return inbox.ErrorText(r.Error) })
-	args["bodies"] = column(results, func(r *inbox.Result) []byte { return notNil(r.ResponseBody) })
+	args["retry_counts"] = pg.Column(results, func(r *inbox.Result) int32 { return int32(r.RetryCount) })
+	args["classes"] = pg.Column(results, func(r *inbox.Result) string { return string(r.Class) })
+	args["errors"] = pg.Column(results, func(r *inbox.Result) string { return inbox.ErrorText(r.Error) })
+	args["bodies"] = pg.Column(results, func(r *inbox.Result) []byte { return notNil(r.ResponseBody) })
 	return args
 }
 
@@ -306,16 +300,16 @@ func notNil(b []byte) []byte {
 
 func failedArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := attemptArgs(owner, results)
-	args["permanent"] = column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
-	args["uncounted"] = column(results, func(r *inbox.Result) bool { return r.Uncounted })
-	args["delays"] = column(results, func(r *inbox.Result) time.Duration { return r.Delay })
+	args["permanent"] = pg.Column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
+	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted })
+	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration { return r.Delay })
 	return args
 }
 
 func lostArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := attemptArgs(owner, results)
-	args["sources"] = column(results, func(r *inbox.Result) int64 { return r.SourceID })
-	args["seqs"] = column(results, func(r *inbox.Result) int64 { return r.ClaimSeq })
-	args["replays"] = column(results, func(r *inbox.Result) int32 { return int32(r.ReplayNo) })
+	args["sources"] = pg.Column(results, func(r *inbox.Result) int64 { return r.SourceID })
+	args["seqs"] = pg.Column(results, func(r *inbox.Result) int64 { return r.ClaimSeq })
+	args["replays"] = pg.Column(results, func(r *inbox.Result) int32 { return int32(r.ReplayNo) })
 	return args
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // FinishWith runs work in the transaction that records a claimed delivery as done, so that both commit or neither
@@ -33,5 +34,5 @@ func (db *DB) FinishWith(ctx context.Context, done inbox.Result, work func(pgx.T
 	if err == nil || failed != nil {
 		return failed
 	}
-	return fmt.Errorf("finish delivery %s: %w", done.DeliveryID, mapError(err))
+	return fmt.Errorf("finish delivery %s: %w", done.DeliveryID, pg.MapError(err))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Retention drops a day's partition if it has expired for all sources, and deletes rows if it has expired for only
@@ -24,7 +25,7 @@ const (
 )
 
 // readExpiredDays lists the days with expired rows. Messages come first, so that none is left without its outcomes.
-// Attempts and outcomes are kept a day longer, because finished_at may precede received_at (see ledgerSlack). A source
+// Attempts and outcomes are kept a day longer, because finished_at may precede received_at (pg.LedgerSlack). A source
 // that was deleted before a day has no messages in it. A source that was created after it may have some, if they were
 // imported.
 const readExpiredDays = `
@@ -58,10 +59,10 @@ ORDER BY parent <> 'inbox_message', day, parent`
 
 // ExpiredDays lists the daily partitions with expired rows: those of messages first, and oldest first.
 func (db *DB) ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error) {
-	rows, _ := db.pool.Query(ctx, readExpiredDays, planned)
+	rows, _ := db.pool.Query(ctx, readExpiredDays, pg.Planned)
 	days, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.ExpiredDay])
 	if err != nil {
-		return nil, fmt.Errorf("list expired partitions: %w", mapError(err))
+		return nil, fmt.Errorf("list expired partitions: %w", pg.MapError(err))
 	}
 	return days, nil
 }
@@ -154,7 +155,7 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 		if _, err := tx.Exec(ctx, `CREATE TEMP TABLE kept (LIKE `+partition+`) ON COMMIT DROP`); err != nil {
 			return err
 		}
-		tag, err := tx.Exec(ctx, fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1), planned, pgx.StrictNamedArgs{"keep": day.Keep})
+		tag, err := tx.Exec(ctx, fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1), pg.Planned, pgx.StrictNamedArgs{"keep": day.Keep})
 		if kept = tag.RowsAffected(); err != nil {
 			return err
 		}
@@ -241,10 +242,10 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 			return err
 		}
 		var past int64
-		if err := tx.QueryRow(ctx, fmt.Sprintf(countExpired, partition), planned, args).Scan(&past); err != nil {
+		if err := tx.QueryRow(ctx, fmt.Sprintf(countExpired, partition), pg.Planned, args).Scan(&past); err != nil {
 			return err
 		}
-		tag, err := tx.Exec(ctx, fmt.Sprintf(sweepDay, partition), planned, args)
+		tag, err := tx.Exec(ctx, fmt.Sprintf(sweepDay, partition), pg.Planned, args)
 		if err != nil {
 			return err
 		}
@@ -357,7 +358,7 @@ func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep
 		args := pgx.NamedArgs{"days": days}
 		if sweep.Next == 0 {
 			worthwhile := false
-			if err := tx.QueryRow(ctx, sweeps[table].worthwhile, planned, args).Scan(&worthwhile); err != nil || !worthwhile {
+			if err := tx.QueryRow(ctx, sweeps[table].worthwhile, pg.Planned, args).Scan(&worthwhile); err != nil || !worthwhile {
 				sweep.Done = err == nil
 				return err
 			}
@@ -370,14 +371,14 @@ func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep
 			return err
 		}
 		var deleted int64
-		if err := tx.QueryRow(ctx, sweeps[table].page, planned, args).Scan(&deleted); err != nil {
+		if err := tx.QueryRow(ctx, sweeps[table].page, pg.Planned, args).Scan(&deleted); err != nil {
 			return err
 		}
 		sweep.Deleted, sweep.Done = sweep.Deleted+deleted, last
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("delete old rows of %s: %w", table, mapError(err))
+		return fmt.Errorf("delete old rows of %s: %w", table, pg.MapError(err))
 	}
 	return nil
 }
@@ -393,5 +394,5 @@ func busyOr(err error) error {
 	if errors.Is(err, context.DeadlineExceeded) || ok && (pgErr.Code == "55P03" || pgErr.Code == "57014") {
 		return inbox.ErrBusy
 	}
-	return mapError(err)
+	return pg.MapError(err)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/seal"
 )
 
@@ -227,11 +228,11 @@ WHERE secret !~ '^(sealed|env|file):'`
 // PlainSecrets counts the secrets that an earlier release stored unencrypted.
 func (db *DB) PlainSecrets(ctx context.Context) (n int, err error) {
 	if err := db.pool.QueryRow(ctx, countPlain).Scan(&n); err != nil {
-		return 0, fmt.Errorf("count plain secrets: %w", mapError(err))
+		return 0, fmt.Errorf("count plain secrets: %w", pg.MapError(err))
 	}
 	urls, err := db.plainURLs(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("count plain secrets in URLs: %w", mapError(err))
+		return 0, fmt.Errorf("count plain secrets in URLs: %w", pg.MapError(err))
 	}
 	return n + urls, nil
 }
@@ -274,10 +275,10 @@ func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err erro
 		return 0, inbox.ErrNoSealingKey
 	}
 	if _, err := db.pool.Exec(ctx, forgetDeleted); err != nil {
-		return 0, fmt.Errorf("erase the secrets of deleted handlers: %w", mapError(err))
+		return 0, fmt.Errorf("erase the secrets of deleted handlers: %w", pg.MapError(err))
 	}
 	if _, err := db.pool.Exec(ctx, forgetDeletedAPIKeys); err != nil {
-		return 0, fmt.Errorf("erase the API keys of deleted sources: %w", mapError(err))
+		return 0, fmt.Errorf("erase the API keys of deleted sources: %w", pg.MapError(err))
 	}
 	for _, table := range []struct{ kind, list, lock, write string }{
 		{sourceSecret, listSourceSecrets, lockSourceSecrets, writeSourceSecrets},
@@ -290,7 +291,7 @@ func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err erro
 		rows, _ := db.pool.Query(ctx, table.list)
 		ids, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 		if err != nil {
-			return resealed, fmt.Errorf("list secrets: %w", mapError(err))
+			return resealed, fmt.Errorf("list secrets: %w", pg.MapError(err))
 		}
 		for _, id := range ids {
 			n, err := db.rekeyRow(ctx, by, table.kind, table.lock, table.write, id)
@@ -307,7 +308,7 @@ func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err erro
 		}
 	}
 	if err := db.rekeyQuarantine(ctx); err != nil {
-		return resealed, fmt.Errorf("re-encrypt the quarantine: %w", mapError(err))
+		return resealed, fmt.Errorf("re-encrypt the quarantine: %w", pg.MapError(err))
 	}
 	return resealed, nil
 }
@@ -348,13 +349,13 @@ func (db *DB) rekeyRow(ctx context.Context, by inbox.Actor, kind, lock, write st
 		if _, err = tx.Exec(ctx, write, pgx.StrictNamedArgs{"id": id, "secrets": texts}); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{action: inbox.SecretsRekey, object: kind + name, after: map[string]int{"sealed": resealed}})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.SecretsRekey, Object: kind + name, After: map[string]int{"sealed": resealed}})
 	})
 	if broken != nil {
 		return 0, broken
 	}
 	if err != nil {
-		return 0, fmt.Errorf("re-encrypt a row's secrets: %w", mapError(err))
+		return 0, fmt.Errorf("re-encrypt a row's secrets: %w", pg.MapError(err))
 	}
 	return resealed, nil
 }

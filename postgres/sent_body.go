@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // hiddenPrefix precedes the stored URL of a handler whose bodies inboxd builds. Earlier releases would send the
@@ -43,9 +44,9 @@ const commitWithoutWaiting = `SELECT set_config('synchronous_commit', 'off', tru
 // StoreSent stores the bodies that attempts are about to send. It returns the deliveries whose claim is still current.
 // The bodies of the others are not stored.
 func (db *DB) StoreSent(ctx context.Context, bodies []inbox.SentBody) (stored []inbox.DeliveryID, err error) {
-	args := refArgs(column(bodies, func(b *inbox.SentBody) inbox.ClaimRef { return b.ClaimRef }))
-	args["bodies"] = column(bodies, func(b *inbox.SentBody) []byte { return notNil(b.Body) })
-	err = keepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+	args := refArgs(pg.Column(bodies, func(b *inbox.SentBody) inbox.ClaimRef { return b.ClaimRef }))
+	args["bodies"] = pg.Column(bodies, func(b *inbox.SentBody) []byte { return notNil(b.Body) })
+	err = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
 		batch.Queue(commitWithoutWaiting)
 		batch.Queue(storeSent, args).Query(func(rows pgx.Rows) (err error) {
 			stored, err = pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
@@ -53,7 +54,7 @@ func (db *DB) StoreSent(ctx context.Context, bodies []inbox.SentBody) (stored []
 		})
 	})
 	if err != nil {
-		return nil, fmt.Errorf("store %d sent bodies: %w", len(bodies), mapError(err))
+		return nil, fmt.Errorf("store %d sent bodies: %w", len(bodies), pg.MapError(err))
 	}
 	return stored, nil
 }
@@ -68,8 +69,8 @@ ORDER BY claim_seqs[cardinality(claim_seqs)] DESC LIMIT 1`
 // latest body.
 func (db *DB) SentBody(ctx context.Context, id inbox.DeliveryID, claimSeq int64) (body []byte, err error) {
 	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler, "claim_seq": claimSeq}
-	if err := db.pool.QueryRow(ctx, readSentBody, planned, args).Scan(&body); err != nil {
-		return nil, fmt.Errorf("read the sent body of delivery %s: %w", id, mapError(err))
+	if err := db.pool.QueryRow(ctx, readSentBody, pg.Planned, args).Scan(&body); err != nil {
+		return nil, fmt.Errorf("read the sent body of delivery %s: %w", id, pg.MapError(err))
 	}
 	return body, nil
 }
@@ -80,10 +81,10 @@ SELECT id, handler_id, claim_seqs, substring(body FOR @size::integer), length(bo
 // sentPreviews returns the start of each body that was built for a message.
 func (db *DB) sentPreviews(ctx context.Context, message int64) ([]inbox.SentPreview, error) {
 	args := pgx.StrictNamedArgs{"id": message, "size": inbox.MaxSentPreview}
-	rows, _ := db.pool.Query(ctx, readSentPreviews, planned, args)
+	rows, _ := db.pool.Query(ctx, readSentPreviews, pg.Planned, args)
 	previews, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.SentPreview])
 	if err != nil {
-		return nil, fmt.Errorf("read the sent bodies of message %d: %w", message, mapError(err))
+		return nil, fmt.Errorf("read the sent bodies of message %d: %w", message, pg.MapError(err))
 	}
 	return previews, nil
 }

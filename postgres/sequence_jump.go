@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // In a new database, and whenever a failover, a crash or a restore is possible, the sequences jump past all ids that
@@ -30,7 +31,7 @@ func KeepNumbers(ctx context.Context, url string) error {
 	}
 	defer db.Close()
 	if _, err := db.pool.Exec(ctx, keepNumbers); err != nil {
-		return fmt.Errorf("keep small message numbers: %w", mapError(err))
+		return fmt.Errorf("keep small message numbers: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -51,7 +52,7 @@ func (db *DB) ReportJumps(ctx context.Context) (notices []inbox.Notice, err erro
 	err = db.pool.QueryRow(ctx, anyUnreportedJump).Scan(&found)
 	if err == nil && found {
 		err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) (err error) {
-			rows, _ := tx.Query(ctx, takeJumps, planned)
+			rows, _ := tx.Query(ctx, takeJumps, pg.Planned)
 			if notices, err = pgx.CollectRows(rows, scanJump); err == nil {
 				db.notify(ctx, tx, slices.Clone(notices)...) // notify modifies the slice
 			}
@@ -59,7 +60,7 @@ func (db *DB) ReportJumps(ctx context.Context) (notices []inbox.Notice, err erro
 		})
 	}
 	if err != nil {
-		return nil, fmt.Errorf("report jumps of the sequences: %w", mapError(err))
+		return nil, fmt.Errorf("report jumps of the sequences: %w", pg.MapError(err))
 	}
 	return notices, nil
 }

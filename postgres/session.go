@@ -18,7 +18,7 @@ const readCommitted = `SET transaction_isolation = 'read committed'`
 //     "remote_write" are kept: they wait for the disk, and for standbys as the operator has chosen.
 //   - The session receives warnings; see closeIfUnconfirmed.
 //   - Statements wait for each other's row locks, where a stricter isolation level would fail.
-//   - JIT is off. PostgreSQL overestimates costs with many partitions or under keepPlans, and compiling would then
+//   - JIT is off. PostgreSQL overestimates costs with many partitions or under pg.KeepPlans, and compiling would then
 //     take far longer than running.
 //
 // default_transaction_read_only is not overridden, because operators use it to fence off a primary.

@@ -3,52 +3,16 @@ package postgres
 import (
 	"cmp"
 	"encoding/json"
-	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
-
-// settingColumns contains the SQL fragments for a table's settings.
-type settingColumns struct {
-	names   string // for SELECT and INSERT
-	values  string // for VALUES
-	changes string // for UPDATE
-}
 
 var (
-	sourceSettings  = columnsOf(inbox.SourceSettings(&inbox.Source{}))
-	handlerSettings = columnsOf(inbox.HandlerSettings(&inbox.Handler{}))
+	sourceSettings  = pg.ColumnsOf(inbox.SourceSettings(&inbox.Source{}))
+	handlerSettings = pg.ColumnsOf(inbox.HandlerSettings(&inbox.Handler{}))
 )
-
-func columnsOf(settings []inbox.Setting) settingColumns {
-	var names, changes []string
-	for _, s := range settings {
-		names, changes = append(names, s.Name), append(changes, s.Name+" = @"+s.Name)
-	}
-	return settingColumns{
-		names: strings.Join(names, ", "), values: "@" + strings.Join(names, ", @"), changes: strings.Join(changes, ", "),
-	}
-}
-
-// fields returns the scan targets for a row's settings, in column order.
-func fields(settings []inbox.Setting) []any {
-	list := make([]any, len(settings))
-	for i, s := range settings {
-		list[i] = s.Field
-	}
-	return list
-}
-
-func settingArgs(settings []inbox.Setting) pgx.StrictNamedArgs {
-	args := make(pgx.StrictNamedArgs, len(settings))
-	for _, s := range settings {
-		args[s.Name] = s.Field
-	}
-	return args
-}
 
 // audited returns settings as the audit log shows them.
 func audited(settings []inbox.Setting) map[string]any {

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // createSession also deletes expired sessions, so they need no separate cleanup.
@@ -19,7 +20,7 @@ INSERT INTO session (hash, token_id, expires_at, once) VALUES (@hash, @token, no
 // CreateSession stores a session or a one-time login link.
 func (db *DB) CreateSession(ctx context.Context, s inbox.Session) error {
 	if _, err := db.pool.Exec(ctx, createSession, sessionArgs(s)); err != nil {
-		return fmt.Errorf("sign in: %w", mapError(err))
+		return fmt.Errorf("sign in: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -61,10 +62,10 @@ func (db *DB) SignInPerson(ctx context.Context, t *inbox.OperatorToken, s inbox.
 			return err
 		}
 		by := inbox.Actor{Name: t.Name, TokenID: t.ID}
-		return audit(ctx, tx, by, change{action: inbox.PersonSignIn, object: t.Name, after: auditToken(t)})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.PersonSignIn, Object: t.Name, After: auditToken(t)})
 	})
 	if err != nil {
-		return fmt.Errorf("sign a person in: %w", mapError(err))
+		return fmt.Errorf("sign a person in: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -93,7 +94,7 @@ func (db *DB) UseLink(ctx context.Context, hash [sha256.Size]byte) (*inbox.Opera
 func (db *DB) EndSession(ctx context.Context, hash [sha256.Size]byte) error {
 	const end = `DELETE FROM session WHERE hash = @hash`
 	if _, err := db.pool.Exec(ctx, end, pgx.StrictNamedArgs{"hash": hash[:]}); err != nil {
-		return fmt.Errorf("sign out: %w", mapError(err))
+		return fmt.Errorf("sign out: %w", pg.MapError(err))
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // pollInterval is how often an instance polls for changes made by other instances. Together with the time to reload,
@@ -65,7 +66,7 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 		version, installation, now, err = s.load(ctx, before.Version)
 	}
 	if s.wasUnreachable = err != nil; s.wasUnreachable {
-		return fmt.Errorf("load sources and handlers: %w", mapError(err))
+		return fmt.Errorf("load sources and handlers: %w", pg.MapError(err))
 	}
 	next := &inbox.Snapshot{Version: version, Installation: installation, Expressions: s.db.expressions}
 	var sources, handlers bool
@@ -82,11 +83,11 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 func (s *Snapshots) Hold(ctx context.Context) (release func(), err error) {
 	tx, err := s.db.pool.Begin(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("block changes to sources and handlers: %w", mapError(err))
+		return nil, fmt.Errorf("block changes to sources and handlers: %w", pg.MapError(err))
 	}
 	release = func() { _ = tx.Rollback(context.WithoutCancel(ctx)) }
 	if _, err = tx.Exec(ctx, holdVersion); err != nil {
-		err = fmt.Errorf("block changes to sources and handlers: %w", mapError(err))
+		err = fmt.Errorf("block changes to sources and handlers: %w", pg.MapError(err))
 	} else {
 		err = s.Refresh(ctx)
 	}
@@ -182,14 +183,14 @@ func (db *DB) scanSource(row pgx.CollectableRow) (*inbox.Source, error) {
 	)
 	to := []any{
 		&s.ID, &s.Name, &s.CreatedAt, &s.UpdatedAt, &stored.now, &stored.texts, &stored.info, &keys, &access, &s.Networks,
-		&credentials, &sealedURL, &apiKey, &s.APIKeyFor, nullable(&s.ComparableFrom), &s.ComparableWhy, &s.QueryInID,
+		&credentials, &sealedURL, &apiKey, &s.APIKeyFor, pg.Nullable(&s.ComparableFrom), &s.ComparableWhy, &s.QueryInID,
 	}
-	err := row.Scan(append(to, fields(inbox.SourceSettings(&s))...)...)
+	err := row.Scan(append(to, pg.Fields(inbox.SourceSettings(&s))...)...)
 	s.Secrets, s.SecretInfo = db.openSecrets(sourceSecret, s.Name, stored, s.UpdatedAt)
 	s.AccessKeys = db.openAccess(s.Name, keys, access, stored.now)
 	s.Credentials = db.openCredentials(sourceCredentials+s.Name, credentials)
 	s.Queue, s.SecretQueue = db.openURL(queueURLs, s.Name, storedURL{s.Queue, sealedURL}, s.Credentials)
-	s.APIKey = db.open(orZero(apiKey), sourceAPIKey+s.Name)
+	s.APIKey = db.open(pg.OrZero(apiKey), sourceAPIKey+s.Name)
 	s.SecretFault = db.ResolveSource(&s).SecretFault
 	return &s, err
 }
@@ -208,7 +209,7 @@ func (db *DB) scanHandler(row pgx.CollectableRow) (*inbox.Handler, error) {
 		&h.ID, &h.Name, &h.CreatedAt, &h.UpdatedAt, &stored.now, &stored.texts, &stored.info, &credentials,
 		&sealedURL, &h.PauseReason, &openedAt, &openFor, &polledAt,
 	}
-	err := row.Scan(append(to, fields(inbox.HandlerSettings(&h))...)...)
+	err := row.Scan(append(to, pg.Fields(inbox.HandlerSettings(&h))...)...)
 	if openedAt != nil {
 		h.OpenBreaker = &inbox.OpenBreaker{HandlerID: h.ID, OpenedAt: *openedAt, Reason: *openFor}
 	}
@@ -216,7 +217,7 @@ func (db *DB) scanHandler(row pgx.CollectableRow) (*inbox.Handler, error) {
 	h.Credentials = db.openCredentials(handlerCredentials+h.Name, credentials)
 	h.URL, h.SecretURL = db.openURL(handlerURLs, h.Name, storedURL{withoutHiddenPrefix(h.URL), sealedURL}, h.Credentials)
 	if h.Pull {
-		h.URL, h.PolledAt = "", orZero(polledAt)
+		h.URL, h.PolledAt = "", pg.OrZero(polledAt)
 	}
 	h.SecretFault = db.handlerFault(&h)
 	return &h, err

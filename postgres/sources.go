@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Sources returns all sources that are not deleted, sorted by name.
@@ -19,7 +20,7 @@ func (db *DB) Sources(ctx context.Context) ([]*inbox.Source, error) {
 	rows, _ := db.pool.Query(ctx, readSources)
 	sources, err := pgx.CollectRows(rows, db.scanSource)
 	if err != nil {
-		return nil, fmt.Errorf("read sources: %w", mapError(err))
+		return nil, fmt.Errorf("read sources: %w", pg.MapError(err))
 	}
 	return sources, nil
 }
@@ -27,7 +28,7 @@ func (db *DB) Sources(ctx context.Context) ([]*inbox.Source, error) {
 // sourceColumns is the select list for scanSource.
 var sourceColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, access_keys, access_info, networks,
     credentials, sealed_url, api_key, api_key_for, comparable_from, comparable_why, query_in_id,
-    ` + sourceSettings.names
+    ` + sourceSettings.Names
 
 var readSource = `SELECT ` + sourceColumns + `
 FROM source WHERE name = @name AND deleted_at IS NULL`
@@ -37,7 +38,7 @@ func (db *DB) Source(ctx context.Context, name string) (*inbox.Source, error) {
 	rows, _ := db.pool.Query(ctx, readSource, pgx.StrictNamedArgs{"name": name})
 	source, err := pgx.CollectExactlyOneRow(rows, db.scanSource)
 	if err != nil {
-		return nil, fmt.Errorf("read source %q: %w", name, mapError(err))
+		return nil, fmt.Errorf("read source %q: %w", name, pg.MapError(err))
 	}
 	return source, nil
 }
@@ -49,21 +50,21 @@ FROM source WHERE id = @id`
 func (db *DB) SourceByID(ctx context.Context, id int64) (*inbox.Source, error) {
 	source, err := db.sourceByID(ctx, db.pool, id)
 	if err != nil {
-		return nil, fmt.Errorf("read source %d: %w", id, mapError(err))
+		return nil, fmt.Errorf("read source %d: %w", id, pg.MapError(err))
 	}
 	return source, nil
 }
 
-func (db *DB) sourceByID(ctx context.Context, conn execer, id int64) (*inbox.Source, error) {
+func (db *DB) sourceByID(ctx context.Context, conn pg.Conn, id int64) (*inbox.Source, error) {
 	rows, _ := conn.Query(ctx, readSourceByID, pgx.StrictNamedArgs{"id": id})
 	return pgx.CollectExactlyOneRow(rows, db.scanSource)
 }
 
 var insertSource = `
 INSERT INTO source (name, secrets, secret_info, access_keys, access_info, networks, credentials, sealed_url,
-    api_key, api_key_for, query_in_id, ` + sourceSettings.names + `)
+    api_key, api_key_for, query_in_id, ` + sourceSettings.Names + `)
 VALUES (@name, @secrets, @secret_info, @access_keys, @access_info, @networks, @credentials, @sealed_url,
-    @api_key, @api_key_for, @query_in_id, ` + sourceSettings.values + `)
+    @api_key, @api_key_for, @query_in_id, ` + sourceSettings.Values + `)
 RETURNING id, created_at, updated_at`
 
 // CreateSource stores a new source and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
@@ -102,12 +103,12 @@ func (db *DB) CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source)
 		if err := tx.QueryRow(ctx, insertSource, args).Scan(&s.ID, &s.CreatedAt, &s.UpdatedAt); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: inbox.SourceCreate, object: s.Name, source: s.ID, after: auditSource(s, &inbox.Source{}),
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.SourceCreate, Object: s.Name, Source: s.ID, After: auditSource(s, &inbox.Source{}),
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("create source %q: %w", s.Name, mapError(err))
+		return fmt.Errorf("create source %q: %w", s.Name, pg.MapError(err))
 	}
 	return nil
 }
@@ -116,7 +117,7 @@ var updateSource = `
 UPDATE source
 SET secrets = @secrets, secret_info = @secret_info, access_keys = @access_keys, access_info = @access_info,
     networks = @networks, credentials = @credentials, sealed_url = @sealed_url, updated_at = now(),
-    api_key = @api_key, api_key_for = @api_key_for, ` + sourceSettings.changes + `
+    api_key = @api_key, api_key_for = @api_key_for, ` + sourceSettings.Changes + `
 WHERE id = @id
 RETURNING updated_at`
 
@@ -198,15 +199,15 @@ func (db *DB) changeSource(
 		if err := adjustGaps(ctx, tx, &before, source, now); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: action, object: name, source: source.ID, before: was, after: auditSource(source, &before),
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: action, Object: name, Source: source.ID, Before: was, After: auditSource(source, &before),
 		})
 	})
 	if refused != nil {
 		return nil, refused
 	}
 	if err != nil {
-		return nil, fmt.Errorf("change source %q: %w", name, mapError(err))
+		return nil, fmt.Errorf("change source %q: %w", name, pg.MapError(err))
 	}
 	return source, nil
 }
@@ -238,18 +239,18 @@ func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) err
 		if err := cancelGapChecks(ctx, tx, source.ID, "the source was deleted"); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: inbox.SourceDelete, object: name, source: source.ID, before: auditSource(source, source),
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.SourceDelete, Object: name, Source: source.ID, Before: auditSource(source, source),
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("delete source %q: %w", name, mapError(err))
+		return fmt.Errorf("delete source %q: %w", name, pg.MapError(err))
 	}
 	return nil
 }
 
 func sourceArgs(s *inbox.Source, secrets []string) pgx.StrictNamedArgs {
-	args := settingArgs(storedSource(s))
+	args := pg.SettingArgs(storedSource(s))
 	args["secrets"], args["networks"] = secrets, append([]netip.Prefix{}, s.Networks...)
 	args["api_key_for"] = s.APIKeyFor
 	return args
@@ -264,7 +265,7 @@ const (
 // SourceNamed returns the id of the source with this name, or else of the most recently deleted source that had it.
 func (db *DB) SourceNamed(ctx context.Context, name string) (id int64, err error) {
 	if err := db.pool.QueryRow(ctx, sourceNamed, pgx.StrictNamedArgs{"name": name}).Scan(&id); err != nil {
-		return 0, fmt.Errorf("find source %q: %w", name, mapError(err))
+		return 0, fmt.Errorf("find source %q: %w", name, pg.MapError(err))
 	}
 	return id, nil
 }
@@ -272,7 +273,7 @@ func (db *DB) SourceNamed(ctx context.Context, name string) (id int64, err error
 // HandlerNamed is like SourceNamed, for a handler.
 func (db *DB) HandlerNamed(ctx context.Context, name string) (id int64, err error) {
 	if err := db.pool.QueryRow(ctx, handlerNamed, pgx.StrictNamedArgs{"name": name}).Scan(&id); err != nil {
-		return 0, fmt.Errorf("find handler %q: %w", name, mapError(err))
+		return 0, fmt.Errorf("find handler %q: %w", name, pg.MapError(err))
 	}
 	return id, nil
 }
@@ -293,17 +294,17 @@ func (db *DB) SourcesNotOf(ctx context.Context, token string) ([]string, error) 
 	err := db.pool.QueryRow(ctx,
 		`SELECT to_regclass('inbox_message') IS NOT NULL AND to_regclass('audit') IS NOT NULL`).Scan(&made)
 	if err != nil || !made {
-		return nil, mapError(err)
+		return nil, pg.MapError(err)
 	}
 	rows, _ := db.pool.Query(ctx, sourcesNotOf, pgx.StrictNamedArgs{"token": token})
 	names, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("list sources: %w", mapError(err))
+		return nil, fmt.Errorf("list sources: %w", pg.MapError(err))
 	}
 	return names, nil
 }
 
 // AuditTest records in the audit log that a test event is sent to a source.
 func (db *DB) AuditTest(ctx context.Context, by inbox.Actor, source *inbox.Source) error {
-	return db.auditAlone(ctx, by, change{action: inbox.SourceTest, object: source.Name, source: source.ID})
+	return pg.AuditAlone(ctx, db.pool, by, pg.Change{Action: inbox.SourceTest, Object: source.Name, Source: source.ID})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // The limits of the statistics. A count that reaches its limit reports that it did.
@@ -130,7 +131,7 @@ func (w waiting) empty() bool {
 
 // readWaiting omits deleted handlers that have no unfinished deliveries.
 func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, error) {
-	rows, _ := db.pool.Query(ctx, readWaiting, planned, withReach(within, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, readWaiting, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{
 		"cap": statsBacklog, "least": statsLeast, "grace": expiredGrace,
 	}))
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (w waiting, err error) {
@@ -150,8 +151,9 @@ func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, 
 			inbox.ManualRequired: {N: parked, AtLeast: manyParked},
 		}
 		w.ExpiredLease = inbox.Count{N: expired}
-		w.OldestDue, w.OldestParked = orZero(due), orZero(oldestParked)
-		w.oldest, w.oldestExpired, w.oldestBlocked = orZero(oldest), orZero(oldestExpired), orZero(oldestBlocked)
+		w.OldestDue, w.OldestParked = pg.OrZero(due), pg.OrZero(oldestParked)
+		w.oldest, w.oldestExpired = pg.OrZero(oldest), pg.OrZero(oldestExpired)
+		w.oldestBlocked = pg.OrZero(oldestBlocked)
 		return w, err
 	})
 	return slices.DeleteFunc(list, func(w waiting) bool { return w.Deleted && w.empty() }), err
@@ -161,7 +163,7 @@ func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, 
 func (db *DB) Stats(ctx context.Context, within *inbox.Reach, window time.Duration) (*inbox.Stats, error) {
 	s, err := db.stats(ctx, within, window)
 	if err != nil {
-		return nil, fmt.Errorf("read statistics: %w", mapError(err))
+		return nil, fmt.Errorf("read statistics: %w", pg.MapError(err))
 	}
 	return s, nil
 }
@@ -231,7 +233,7 @@ func (db *DB) busyHandlers(ctx context.Context, list []waiting) ([]*inbox.Handle
 			ids = append(ids, w.HandlerID)
 		}
 	}
-	rows, _ := db.pool.Query(ctx, readHandlersOf, planned, pgx.StrictNamedArgs{"ids": ids})
+	rows, _ := db.pool.Query(ctx, readHandlersOf, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
 	return pgx.CollectRows(rows, db.scanHandler)
 }
 
@@ -249,16 +251,16 @@ func (db *DB) sampleReceived(ctx context.Context, within *inbox.Reach, s *inbox.
 	if err := db.pool.QueryRow(ctx, `SELECT now()`).Scan(&now); err != nil {
 		return err
 	}
-	first, err := db.firstAt(ctx, now.Add(-s.Window-clockSkew))
+	first, err := pg.FirstAt(ctx, db.pool, now.Add(-s.Window-pg.ClockSkew))
 	if err != nil {
 		return err
 	}
 	var oldest *time.Time
 	looked, n := 0, 0
-	args := withReach(within, pgx.StrictNamedArgs{"first": first, "window": s.Window, "sample": statsSample})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"first": first, "window": s.Window, "sample": statsSample})
 	delete(args, "handlers")
-	err = db.pool.QueryRow(ctx, sampleMessages, planned, args).Scan(&s.At, &looked, &oldest, &n)
-	s.Received = sampled{looked: looked, span: s.At.Sub(orZero(oldest))}.of(n, s.Window)
+	err = db.pool.QueryRow(ctx, sampleMessages, pg.Planned, args).Scan(&s.At, &looked, &oldest, &n)
+	s.Received = sampled{looked: looked, span: s.At.Sub(pg.OrZero(oldest))}.of(n, s.Window)
 	return err
 }
 
@@ -285,8 +287,8 @@ func (db *DB) sampleEnded(ctx context.Context, within *inbox.Reach, s *inbox.Sta
 		all, done, discarded, tried, endToEndN, durations int
 		endToEnd, duration                                []float64
 	}
-	args := withReach(within, pgx.StrictNamedArgs{"window": s.Window, "sample": statsSample})
-	rows, _ := db.pool.Query(ctx, sampleOutcomes, planned, args)
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"window": s.Window, "sample": statsSample})
+	rows, _ := db.pool.Query(ctx, sampleOutcomes, pg.Planned, args)
 	outcomes, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (e ended, err error) {
 		err = row.Scan(&e.seen, &e.handler, &e.first, &e.all, &e.done, &e.discarded, &e.tried, &e.endToEndN, &e.endToEnd, &e.durations, &e.duration)
 		return e, err
@@ -294,7 +296,7 @@ func (db *DB) sampleEnded(ctx context.Context, within *inbox.Reach, s *inbox.Sta
 	if err != nil {
 		return err
 	}
-	rows, _ = db.pool.Query(ctx, sampleAttempts, planned, args)
+	rows, _ = db.pool.Query(ctx, sampleAttempts, pg.Planned, args)
 	attempts, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (e ended, err error) {
 		err = row.Scan(&e.seen, &e.handler, &e.first, &e.all)
 		return e, err
@@ -382,11 +384,11 @@ WHERE q.n > 0 AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
 ORDER BY s.name, s.id`
 
 func (db *DB) countQuarantine(ctx context.Context, within *inbox.Reach) ([]inbox.ParkingPlace, error) {
-	args := withReach(within, pgx.StrictNamedArgs{
+	args := pg.WithReach(within, pgx.StrictNamedArgs{
 		"cap": statsRefused, "least": statsLeast, "refused": inbox.PlaceQuarantine, "held": inbox.PlaceQueueHeld,
 	})
 	delete(args, "handlers")
-	rows, _ := db.pool.Query(ctx, countQuarantine, planned, args)
+	rows, _ := db.pool.Query(ctx, countQuarantine, pg.Planned, args)
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (p inbox.ParkingPlace, err error) {
 		err = row.Scan(&p.Place, &p.Source, &p.Count.N, &p.Count.AtLeast, &p.Oldest)
 		return p, err
@@ -407,7 +409,7 @@ func (db *DB) Parking(ctx context.Context) ([]inbox.ParkingPlace, error) {
 		places, err = db.parking(ctx, nil, handlers, list)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("count the items that wait for an operator: %w", mapError(err))
+		return nil, fmt.Errorf("count the items that wait for an operator: %w", pg.MapError(err))
 	}
 	return places, nil
 }
@@ -449,14 +451,14 @@ func (db *DB) parking(
 		lost   inbox.Count
 		oldest *time.Time
 	)
-	args := withReach(within, pgx.StrictNamedArgs{"cap": statsPlace})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"cap": statsPlace})
 	delete(args, "handlers")
-	err = db.pool.QueryRow(ctx, countUnrouted, planned, args).Scan(&looked, &lost.N, &oldest)
+	err = db.pool.QueryRow(ctx, countUnrouted, pg.Planned, args).Scan(&looked, &lost.N, &oldest)
 	if err != nil {
 		return nil, err
 	}
 	lost.AtLeast = looked == statsPlace
-	add(inbox.PlaceUnrouted, "", lost, orZero(oldest))
+	add(inbox.PlaceUnrouted, "", lost, pg.OrZero(oldest))
 	refused, err := db.countQuarantine(ctx, within)
 	if err != nil {
 		return nil, err

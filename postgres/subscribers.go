@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // WithExpressions sets the evaluator for handlers' expressions. Without it, no handler may have an expression.
@@ -15,7 +16,9 @@ func WithExpressions(e inbox.Expressions) Option { return func(db *DB) { db.expr
 
 // subscribers returns the handlers whose subscription matches a stored message. It reads the message's headers and
 // body only if an expression needs them.
-func (db *DB) subscribers(ctx context.Context, conn execer, m *inbox.MessageState, registered []*inbox.Handler) ([]*inbox.Handler, error) {
+func (db *DB) subscribers(
+	ctx context.Context, conn pg.Conn, m *inbox.MessageState, registered []*inbox.Handler,
+) ([]*inbox.Handler, error) {
 	var subscribed []*inbox.Handler
 	asks := false
 	for _, h := range registered {

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/migrations"
 )
 
@@ -84,7 +85,7 @@ SELECT greatest(reltuples, pg_stat_get_live_tuples(oid), 0)::bigint FROM pg_clas
 func (db *DB) System(ctx context.Context) (*inbox.System, error) {
 	s, err := db.system(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read the system's state: %w", mapError(err))
+		return nil, fmt.Errorf("read the system's state: %w", pg.MapError(err))
 	}
 	return s, nil
 }
@@ -102,7 +103,7 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 	}
 	s.Schema.Known = known
 
-	rows, _ := db.pool.Query(ctx, readInstances, planned, pgx.StrictNamedArgs{"cap": statsBacklog})
+	rows, _ := db.pool.Query(ctx, readInstances, pg.Planned, pgx.StrictNamedArgs{"cap": statsBacklog})
 	if s.Instances, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (i inbox.Instance, err error) {
 		err = row.Scan(&i.Owner, &i.Claims.N)
 		return i, err
@@ -130,7 +131,7 @@ func (db *DB) Schema(ctx context.Context) (s inbox.Schema, err error) {
 		return s, err
 	}
 	if err := db.pool.QueryRow(ctx, `SELECT `+latestMigration).Scan(&s.Applied); err != nil {
-		return s, fmt.Errorf("read the schema's version: %w", mapError(err))
+		return s, fmt.Errorf("read the schema's version: %w", pg.MapError(err))
 	}
 	return s, nil
 }
@@ -139,13 +140,13 @@ func (db *DB) Schema(ctx context.Context) (s inbox.Schema, err error) {
 func (db *DB) Durability(ctx context.Context) (d inbox.Durability, err error) {
 	err = db.pool.QueryRow(ctx, `SELECT `+durabilityColumns).Scan(&d.SynchronousCommit, &d.Fsync, &d.FullPageWrites)
 	if err != nil {
-		return d, fmt.Errorf("read the settings of the database: %w", mapError(err))
+		return d, fmt.Errorf("read the settings of the database: %w", pg.MapError(err))
 	}
 	return d, nil
 }
 
 func (db *DB) oldestHolder(ctx context.Context) (*inbox.Holder, error) {
-	rows, _ := db.pool.Query(ctx, readOldest, planned)
+	rows, _ := db.pool.Query(ctx, readOldest, pg.Planned)
 	holders, err := pgx.CollectRows(rows, pgx.RowToAddrOfStructByPos[inbox.Holder])
 	if err != nil || len(holders) == 0 {
 		return nil, err
@@ -155,7 +156,7 @@ func (db *DB) oldestHolder(ctx context.Context) (*inbox.Holder, error) {
 
 // tables returns the tables with their partitions. Partitions without a range come first.
 func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
-	rows, err := db.pool.Query(ctx, readTables, planned)
+	rows, err := db.pool.Query(ctx, readTables, pg.Planned)
 	if err != nil {
 		return nil, err
 	}
@@ -166,7 +167,7 @@ func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
 		from, to    *time.Time
 	)
 	_, err = pgx.ForEachRow(rows, []any{&p.Name, &partitioned, &parent, &p.Rows.N, &p.Bytes, &p.Default, &from, &to}, func() error {
-		p.Rows.Estimated, p.From, p.To = true, orZero(from), orZero(to)
+		p.Rows.Estimated, p.From, p.To = true, pg.OrZero(from), pg.OrZero(to)
 		i := slices.IndexFunc(tables, func(t inbox.Table) bool { return t.Name == parent })
 		if parent == "" || i < 0 {
 			t := inbox.Table{Name: p.Name, Rows: p.Rows, Bytes: p.Bytes}

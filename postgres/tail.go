@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // A tail reports the rows that have become visible since a PostgreSQL snapshot. Ids and times are assigned before the
@@ -100,13 +101,13 @@ func (db *DB) TailFrom(ctx context.Context, since time.Time) (string, error) {
 	if since.IsZero() {
 		view, err := db.firstView(ctx)
 		if err != nil {
-			return "", fmt.Errorf("begin a tail: %w", mapError(err))
+			return "", fmt.Errorf("begin a tail: %w", pg.MapError(err))
 		}
 		return tailPosition{Seen: view}.String(), nil
 	}
 	id, err := db.numberBefore(ctx, since)
 	if err != nil {
-		return "", fmt.Errorf("begin a tail: %w", mapError(err))
+		return "", fmt.Errorf("begin a tail: %w", pg.MapError(err))
 	}
 	mark := tailMark{At: since, ID: id}
 	// This snapshot shows no rows.
@@ -142,7 +143,7 @@ func (db *DB) TailUntil(ctx context.Context, f inbox.Filter, position, until str
 	}
 	if p.Span == nil {
 		if p.Span, err = db.spanUntil(ctx, p.Seen, other.Seen); err != nil {
-			return page, fmt.Errorf("poll for new events: %w", mapError(err))
+			return page, fmt.Errorf("poll for new events: %w", pg.MapError(err))
 		}
 	}
 	return db.readSpan(ctx, f, p)
@@ -167,7 +168,7 @@ func (db *DB) readSpan(ctx context.Context, f inbox.Filter, p tailPosition) (pag
 	for span := p.Span; span.Table < len(tailTables); {
 		part, err := tailTables[span.Table](ctx, db, f, p.Seen, span)
 		if err != nil {
-			return page, fmt.Errorf("read new events: %w", mapError(err))
+			return page, fmt.Errorf("read new events: %w", pg.MapError(err))
 		}
 		for _, e := range part.events {
 			span.After = e.key
@@ -269,7 +270,7 @@ func (db *DB) firstView(ctx context.Context) (tailView, error) {
 
 // numberBefore returns a message id below the ids of all transactions that began at t or later.
 func (db *DB) numberBefore(ctx context.Context, t time.Time) (int64, error) {
-	id, err := db.firstAt(ctx, t.Add(-clockSkew))
+	id, err := pg.FirstAt(ctx, db.pool, t.Add(-pg.ClockSkew))
 	return id - 1, err
 }
 
@@ -277,7 +278,7 @@ func (db *DB) numberBefore(ctx context.Context, t time.Time) (int64, error) {
 func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	before, after, err := db.twoMoments(ctx)
 	if err != nil {
-		return nil, mapError(err)
+		return nil, pg.MapError(err)
 	}
 	until := tailView{Snapshot: after.snapshot, Mark: seen.Mark, Young: seen.Young}
 	if before.mark.At.Sub(seen.Young.At) >= tailSlack {

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // tailed is an event with the position of its row.
@@ -51,12 +52,12 @@ WHERE wanted OR n = @step
 ORDER BY n`
 
 func tailMessages(ctx context.Context, db *DB, f inbox.Filter, seen tailView, span *tailSpan) (part tailPart, err error) {
-	rows, _ := db.pool.Query(ctx, newMessages, planned, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, newMessages, pg.Planned, pgx.StrictNamedArgs{
 		"source": f.SourceID, "until": span.Until.Snapshot, "seen": seen.Snapshot, "after": max(span.After.ID, span.From.ID),
-		"last": span.To.ID, "step": tailStep, "since": orInfinity(seen.Since, pgtype.NegativeInfinity),
+		"last": span.To.ID, "step": tailStep, "since": pg.OrInfinity(seen.Since, pgtype.NegativeInfinity),
 	})
 	var (
-		found    idSpan
+		found    pg.IDSpan
 		id       int64
 		at       time.Time
 		no       int
@@ -65,7 +66,7 @@ func tailMessages(ctx context.Context, db *DB, f inbox.Filter, seen tailView, sp
 	_, err = pgx.ForEachRow(rows, []any{&id, &at, &no, &isWanted}, func() error {
 		part.last, part.full = tailRowKey{ID: id}, no == tailStep
 		if isWanted {
-			found.add(id, at)
+			found.Add(id, at)
 		}
 		return nil
 	})
@@ -84,30 +85,14 @@ func tailMessages(ctx context.Context, db *DB, f inbox.Filter, seen tailView, sp
 	return part, nil
 }
 
-// idSpan is a list of message ids with the range of their receipt times, which prunes the partitions of other days.
-type idSpan struct {
-	ids         []int64
-	first, last time.Time // zero if unknown
-}
-
-func (s *idSpan) add(id int64, at time.Time) {
-	if len(s.ids) == 0 || at.Before(s.first) {
-		s.first = at
-	}
-	if at.After(s.last) {
-		s.last = at
-	}
-	s.ids = append(s.ids, id)
-}
-
 // messagesOf reads messages with their deliveries, highest id first.
-func (db *DB) messagesOf(ctx context.Context, s idSpan) ([]*inbox.MessageState, error) {
-	if len(s.ids) == 0 {
+func (db *DB) messagesOf(ctx context.Context, s pg.IDSpan) ([]*inbox.MessageState, error) {
+	if len(s.IDs) == 0 {
 		return nil, nil
 	}
-	w := walkArgs{before: math.MaxInt64, ids: s.ids, from: s.first, step: len(s.ids)}
-	if !s.last.IsZero() {
-		w.to = s.last.Add(time.Microsecond)
+	w := walkArgs{before: math.MaxInt64, ids: s.IDs, from: s.First, step: len(s.IDs)}
+	if !s.Last.IsZero() {
+		w.to = s.Last.Add(time.Microsecond)
 	}
 	messages, _, _, err := stepMessages(ctx, db.pool, w)
 	if err == nil {
@@ -166,7 +151,7 @@ func scanNewAttempt(row pgx.CollectableRow) (*ledgerRow, error) {
 	)
 	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq, &r.ReplayNo,
 		&r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &r.no, &r.isWanted)
-	r.Duration = orZero(duration)
+	r.Duration = pg.OrZero(duration)
 	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq
 	return &r, err
 }
@@ -180,7 +165,7 @@ func scanNewOutcome(row pgx.CollectableRow) (*ledgerRow, error) {
 	)
 	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq, &r.ReplayNo,
 		&r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &result, &r.MaxRetryCount, &r.ReceivedAt, &claimedAt, &r.OrderingKey, &r.no, &r.isWanted)
-	r.Duration, r.ClaimedAt, r.Status, r.FinishedAt = orZero(duration), orZero(claimedAt), inbox.Status(result), r.key.At
+	r.Duration, r.ClaimedAt, r.Status, r.FinishedAt = pg.OrZero(duration), pg.OrZero(claimedAt), inbox.Status(result), r.key.At
 	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq
 	return &r, err
 }
@@ -198,7 +183,7 @@ func tailLedger(ctx context.Context, db *DB, statement string, scan pgx.RowToFun
 	if after.At.IsZero() {
 		after.At = span.From.At
 	}
-	rows, _ := db.pool.Query(ctx, statement, planned, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, statement, pg.Planned, pgx.StrictNamedArgs{
 		"source": f.SourceID, "handler": f.HandlerID, "until": span.Until.Snapshot, "seen": seen.Snapshot, "at": after.At, "id": after.ID,
 		"delivery_handler": after.Handler, "claim_seq": after.ClaimSeq, "last": span.To.At, "step": tailStep,
 	})
@@ -206,11 +191,11 @@ func tailLedger(ctx context.Context, db *DB, statement string, scan pgx.RowToFun
 	if err != nil {
 		return part, err
 	}
-	var ids idSpan
+	var ids pg.IDSpan
 	for _, r := range found {
 		part.last, part.full = r.key, r.no == tailStep
 		if r.isWanted {
-			ids.add(r.Message, r.ReceivedAt)
+			ids.Add(r.Message, r.ReceivedAt)
 		}
 	}
 	messages, err := db.messagesOf(ctx, ids)

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // tokenPrefix lets people and secret scanners recognize an inboxd token.
@@ -29,17 +30,17 @@ func (db *DB) CreateToken(ctx context.Context, by inbox.Actor, t *inbox.Operator
 	text := tokenPrefix + base64.RawURLEncoding.EncodeToString(random[:])
 	hash := sha256.Sum256([]byte(text))
 	args := pgx.StrictNamedArgs{
-		"name": t.Name, "hash": hash[:], "role": string(t.Role), "expires_at": orNullTime(t.ExpiresAt),
+		"name": t.Name, "hash": hash[:], "role": string(t.Role), "expires_at": pg.OrNullTime(t.ExpiresAt),
 		"sources": t.Scope.Sources, "handlers": t.Scope.Handlers,
 	}
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		if err := tx.QueryRow(ctx, insertToken, args).Scan(&t.ID, &t.CreatedAt); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{action: inbox.TokenCreate, object: t.Name, after: auditToken(t)})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.TokenCreate, Object: t.Name, After: auditToken(t)})
 	})
 	if err != nil {
-		return "", fmt.Errorf("create token %q: %w", t.Name, mapError(err))
+		return "", fmt.Errorf("create token %q: %w", t.Name, pg.MapError(err))
 	}
 	return text, nil
 }
@@ -53,15 +54,7 @@ type auditedToken struct {
 }
 
 func auditToken(t *inbox.OperatorToken) *auditedToken {
-	return &auditedToken{Role: t.Role, ExpiresAt: orNullTime(t.ExpiresAt), Sources: t.Scope.Sources, Handlers: t.Scope.Handlers}
-}
-
-func orNullTime(t time.Time) *time.Time {
-	if t.IsZero() {
-		return nil
-	}
-	t = t.UTC()
-	return &t
+	return &auditedToken{Role: t.Role, ExpiresAt: pg.OrNullTime(t.ExpiresAt), Sources: t.Scope.Sources, Handlers: t.Scope.Handlers}
 }
 
 const (
@@ -82,7 +75,7 @@ func (db *DB) findToken(ctx context.Context, statement string, hash [sha256.Size
 	rows, _ := db.pool.Query(ctx, statement, pgx.StrictNamedArgs{"hash": hash[:]})
 	token, err := pgx.CollectExactlyOneRow(rows, scanToken)
 	if err != nil {
-		return nil, fmt.Errorf("look up a token: %w", mapError(err))
+		return nil, fmt.Errorf("look up a token: %w", pg.MapError(err))
 	}
 	return token, nil
 }
@@ -101,7 +94,7 @@ func (db *DB) Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error
 	}
 	hasOwn := false
 	if err := db.pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM source WHERE deleted_at = 'infinity')`).Scan(&hasOwn); err != nil {
-		return nil, fmt.Errorf("resolve a token's scope: %w", mapError(err))
+		return nil, fmt.Errorf("resolve a token's scope: %w", pg.MapError(err))
 	}
 	reach := &inbox.Reach{}
 	for _, part := range []struct {
@@ -129,7 +122,7 @@ func (db *DB) Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error
 			return nil
 		})
 		if err != nil {
-			return nil, fmt.Errorf("resolve a token's scope: %w", mapError(err))
+			return nil, fmt.Errorf("resolve a token's scope: %w", pg.MapError(err))
 		}
 	}
 	return reach, nil
@@ -137,9 +130,9 @@ func (db *DB) Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error
 
 // SourceOf returns the id of a message's source, or ErrNotFound.
 func (db *DB) SourceOf(ctx context.Context, message int64) (id int64, err error) {
-	err = db.pool.QueryRow(ctx, `SELECT source_id FROM inbox_message WHERE id = @id`, planned, pgx.StrictNamedArgs{"id": message}).Scan(&id)
+	err = db.pool.QueryRow(ctx, `SELECT source_id FROM inbox_message WHERE id = @id`, pg.Planned, pgx.StrictNamedArgs{"id": message}).Scan(&id)
 	if err != nil {
-		return 0, fmt.Errorf("find the source of message %d: %w", message, mapError(err))
+		return 0, fmt.Errorf("find the source of message %d: %w", message, pg.MapError(err))
 	}
 	return id, nil
 }
@@ -151,7 +144,7 @@ func (db *DB) Tokens(ctx context.Context) ([]*inbox.OperatorToken, error) {
 	rows, _ := db.pool.Query(ctx, readTokens)
 	tokens, err := pgx.CollectRows(rows, scanToken)
 	if err != nil {
-		return nil, fmt.Errorf("read tokens: %w", mapError(err))
+		return nil, fmt.Errorf("read tokens: %w", pg.MapError(err))
 	}
 	return tokens, nil
 }
@@ -168,10 +161,10 @@ func (db *DB) RevokeToken(ctx context.Context, by inbox.Actor, name string) erro
 		if tag.RowsAffected() == 0 {
 			return pgx.ErrNoRows
 		}
-		return audit(ctx, tx, by, change{action: inbox.TokenRevoke, object: name})
+		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.TokenRevoke, Object: name})
 	})
 	if err != nil {
-		return fmt.Errorf("revoke token %q: %w", name, mapError(err))
+		return fmt.Errorf("revoke token %q: %w", name, pg.MapError(err))
 	}
 	return nil
 }
@@ -184,7 +177,7 @@ func scanToken(row pgx.CollectableRow) (*inbox.OperatorToken, error) {
 	)
 	err := row.Scan(&t.ID, &t.Name, &t.Role, &t.Scope.Sources, &t.Scope.Handlers, &t.CreatedAt, &expires, &revoked,
 		&subject, &t.Groups)
-	t.ExpiresAt, t.RevokedAt = orZero(expires), orZero(revoked)
+	t.ExpiresAt, t.RevokedAt = pg.OrZero(expires), pg.OrZero(revoked)
 	if subject != nil {
 		t.Subject = *subject
 	}

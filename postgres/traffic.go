@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -90,9 +91,9 @@ ORDER BY s.name`
 
 // CountRequests adds to the sources' counts of accepted and refused requests for the current minute.
 func (db *DB) CountRequests(ctx context.Context, counts []inbox.Traffic) error {
-	sources := column(counts, func(c *inbox.Traffic) int64 { return c.SourceID })
-	accepted := column(counts, func(c *inbox.Traffic) int64 { return c.Accepted })
-	refused := column(counts, func(c *inbox.Traffic) int64 { return c.Refused })
+	sources := pg.Column(counts, func(c *inbox.Traffic) int64 { return c.SourceID })
+	accepted := pg.Column(counts, func(c *inbox.Traffic) int64 { return c.Accepted })
+	refused := pg.Column(counts, func(c *inbox.Traffic) int64 { return c.Refused })
 	none := make([]int64, len(counts))
 	batch := &pgx.Batch{}
 	batch.Queue(countRequests, pgx.StrictNamedArgs{
@@ -104,7 +105,7 @@ func (db *DB) CountRequests(ctx context.Context, counts []inbox.Traffic) error {
 	})
 	batch.Queue(removeTraffic, pgx.StrictNamedArgs{"age": inbox.HistoryDays * 24 * time.Hour})
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
-		return fmt.Errorf("count requests: %w", mapError(err))
+		return fmt.Errorf("count requests: %w", pg.MapError(err))
 	}
 	return nil
 }
@@ -112,28 +113,28 @@ func (db *DB) CountRequests(ctx context.Context, counts []inbox.Traffic) error {
 // CountResults adds to the counts of attempts for the current minute, and updates the handlers' activity.
 func (db *DB) CountResults(ctx context.Context, results []inbox.Results) error {
 	none := make([]int64, len(results))
-	handlers := column(results, func(r *inbox.Results) int64 { return r.HandlerID })
-	done := column(results, func(r *inbox.Results) int64 { return r.Done })
+	handlers := pg.Column(results, func(r *inbox.Results) int64 { return r.HandlerID })
+	done := pg.Column(results, func(r *inbox.Results) int64 { return r.Done })
 	batch := &pgx.Batch{}
 	batch.Queue(addTraffic, pgx.StrictNamedArgs{
-		"sources":  column(results, func(r *inbox.Results) int64 { return r.SourceID }),
+		"sources":  pg.Column(results, func(r *inbox.Results) int64 { return r.SourceID }),
 		"handlers": handlers, "accepted": none, "refused": none, "done": done,
-		"failed": column(results, func(r *inbox.Results) int64 { return r.Failed }),
-		"parked": column(results, func(r *inbox.Results) int64 { return r.Parked }),
+		"failed": pg.Column(results, func(r *inbox.Results) int64 { return r.Failed }),
+		"parked": pg.Column(results, func(r *inbox.Results) int64 { return r.Parked }),
 	})
 	batch.Queue(addActivity, pgx.StrictNamedArgs{
 		"handlers": handlers, "done": done, "most": inbox.RecentAttempts,
-		"recent": column(results, func(r *inbox.Results) string { return r.Recent }),
+		"recent": pg.Column(results, func(r *inbox.Results) string { return r.Recent }),
 	})
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
-		return fmt.Errorf("count results: %w", mapError(err))
+		return fmt.Errorf("count results: %w", pg.MapError(err))
 	}
 	return nil
 }
 
 // History returns the counts of requests and attempts per interval, oldest first. Empty intervals are omitted.
 func (db *DB) History(ctx context.Context, f inbox.HistoryFilter) ([]inbox.HistoryStep, error) {
-	rows, _ := db.pool.Query(ctx, readHistory, planned, withReach(f.Within, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, readHistory, pg.Planned, pg.WithReach(f.Within, pgx.StrictNamedArgs{
 		"from": f.From, "to": f.To, "step": f.Step, "source": f.SourceID, "handler": f.HandlerID,
 	}))
 	steps, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s inbox.HistoryStep, err error) {
@@ -141,18 +142,18 @@ func (db *DB) History(ctx context.Context, f inbox.HistoryFilter) ([]inbox.Histo
 		return s, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read the history: %w", mapError(err))
+		return nil, fmt.Errorf("read the history: %w", pg.MapError(err))
 	}
 	return steps, nil
 }
 
 // SourceStats returns each enabled source's recently accepted and refused requests, across all instances.
 func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.SourceStats, error) {
-	args := withReach(within, pgx.StrictNamedArgs{
+	args := pg.WithReach(within, pgx.StrictNamedArgs{
 		"window": inbox.TrafficWindow, "different": inbox.DifferentBody, "run": inbox.RefusedRun,
 	})
 	delete(args, "handlers")
-	rows, _ := db.pool.Query(ctx, readTraffic, planned, args)
+	rows, _ := db.pool.Query(ctx, readTraffic, pg.Planned, args)
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s inbox.SourceStats, err error) {
 		var (
 			accepted, refused *time.Time
@@ -162,14 +163,14 @@ func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.Sou
 		)
 		err = row.Scan(&s.SourceID, &s.Source, &s.Accepted, &s.Refused, &accepted, &s.Quiet, &s.SilentAfter, &s.Changed,
 			&request, &reason, &refused, &latest, &s.RefusedInARow)
-		s.LastAccepted, s.LastRefused = orZero(accepted), orZero(refused)
+		s.LastAccepted, s.LastRefused = pg.OrZero(accepted), pg.OrZero(refused)
 		if latest {
 			s.Refusal = &inbox.Refusal{Request: *request, For: *reason, At: *refused}
 		}
 		return s, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read the sources' traffic: %w", mapError(err))
+		return nil, fmt.Errorf("read the sources' traffic: %w", pg.MapError(err))
 	}
 	return list, nil
 }

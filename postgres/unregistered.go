@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 const (
@@ -58,23 +59,23 @@ const (
 func (db *DB) CountUnregistered(ctx context.Context, paths []inbox.UnregisteredPath) error {
 	now := time.Now()
 	type path = inbox.UnregisteredPath
-	_, err := db.pool.Exec(ctx, countUnregistered, planned, pgx.StrictNamedArgs{
-		"paths":       column(paths, func(p *path) string { return inbox.ValidText(p.Path) }),
-		"reasons":     column(paths, func(p *path) string { return p.Reason }),
-		"likelihoods": column(paths, func(p *path) int16 { return int16(p.Likelihood) }),
-		"requests":    column(paths, func(p *path) int64 { return p.Requests }),
-		"since_first": column(paths, func(p *path) time.Duration { return now.Sub(p.FirstAt) }),
-		"since_last":  column(paths, func(p *path) time.Duration { return now.Sub(p.LastAt) }),
-		"methods":     column(paths, func(p *path) string { return inbox.ValidText(p.Method) }),
-		"clients":     column(paths, func(p *path) string { return p.Client }),
-		"networks":    column(paths, func(p *path) string { return p.Network }),
-		"user_agents": column(paths, func(p *path) string { return inbox.ValidText(p.UserAgent) }),
+	_, err := db.pool.Exec(ctx, countUnregistered, pg.Planned, pgx.StrictNamedArgs{
+		"paths":       pg.Column(paths, func(p *path) string { return inbox.ValidText(p.Path) }),
+		"reasons":     pg.Column(paths, func(p *path) string { return p.Reason }),
+		"likelihoods": pg.Column(paths, func(p *path) int16 { return int16(p.Likelihood) }),
+		"requests":    pg.Column(paths, func(p *path) int64 { return p.Requests }),
+		"since_first": pg.Column(paths, func(p *path) time.Duration { return now.Sub(p.FirstAt) }),
+		"since_last":  pg.Column(paths, func(p *path) time.Duration { return now.Sub(p.LastAt) }),
+		"methods":     pg.Column(paths, func(p *path) string { return inbox.ValidText(p.Method) }),
+		"clients":     pg.Column(paths, func(p *path) string { return p.Client }),
+		"networks":    pg.Column(paths, func(p *path) string { return p.Network }),
+		"user_agents": pg.Column(paths, func(p *path) string { return inbox.ValidText(p.UserAgent) }),
 	})
 	if err != nil {
-		return fmt.Errorf("count requests to unregistered paths: %w", mapError(err))
+		return fmt.Errorf("count requests to unregistered paths: %w", pg.MapError(err))
 	}
 	// Ignore the error. The requests are already counted, a retry would count them twice, and the next call trims.
-	_, _ = db.pool.Exec(ctx, trimUnregistered, planned, pgx.StrictNamedArgs{
+	_, _ = db.pool.Exec(ctx, trimUnregistered, pg.Planned, pgx.StrictNamedArgs{
 		"count": unregisteredCount, "age": unregisteredAge,
 	})
 	return nil
@@ -82,7 +83,7 @@ func (db *DB) CountUnregistered(ctx context.Context, paths []inbox.UnregisteredP
 
 // UnregisteredPaths returns the requested paths that no source accepts, most likely providers first.
 func (db *DB) UnregisteredPaths(ctx context.Context) ([]inbox.UnregisteredPath, error) {
-	rows, _ := db.pool.Query(ctx, listUnregistered, planned, pgx.StrictNamedArgs{
+	rows, _ := db.pool.Query(ctx, listUnregistered, pg.Planned, pgx.StrictNamedArgs{
 		"count": unregisteredCount, "age": unregisteredAge,
 	})
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p inbox.UnregisteredPath, err error) {
@@ -91,7 +92,7 @@ func (db *DB) UnregisteredPaths(ctx context.Context) ([]inbox.UnregisteredPath, 
 		return p, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("list unregistered paths: %w", mapError(err))
+		return nil, fmt.Errorf("list unregistered paths: %w", pg.MapError(err))
 	}
 	return list, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Outcomes have neither a message type nor an index by source. If unrouted messages were counted there, a source with
@@ -86,7 +87,7 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 	next, err := db.collectUnrouted(ctx, from)
 	reason := ""
 	if err != nil {
-		next, reason = from, advice.Explain(err).Error()
+		next, reason = from, pg.Advice.Explain(err).Error()
 	}
 	if !errors.Is(ctx.Err(), context.Canceled) { // a shutdown is not a failure
 		// The failure may be that ctx has timed out.
@@ -96,7 +97,7 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 		err = cmp.Or(err, errSave)
 	}
 	if err != nil {
-		return next, fmt.Errorf("collect unrouted messages: %w", mapError(err))
+		return next, fmt.Errorf("collect unrouted messages: %w", pg.MapError(err))
 	}
 	return next, nil
 }
@@ -108,7 +109,7 @@ func (db *DB) collectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 			added bool
 			now   time.Time
 		)
-		err := tx.QueryRow(ctx, collectUnrouted, planned, pgx.StrictNamedArgs{
+		err := tx.QueryRow(ctx, collectUnrouted, pg.Planned, pgx.StrictNamedArgs{
 			"after": from.After, "look": unroutedLook, "settle": unroutedSettle,
 		}).Scan(&next.After, &added, &now, &next.Changes)
 		if err != nil {
@@ -121,17 +122,18 @@ func (db *DB) collectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 		} else if !added {
 			return nil
 		}
-		if _, err := tx.Exec(ctx, pruneUnrouted, planned, pgx.StrictNamedArgs{"after": check}); err != nil || !added {
+		prune := pgx.StrictNamedArgs{"after": check}
+		if _, err := tx.Exec(ctx, pruneUnrouted, pg.Planned, prune); err != nil || !added {
 			return err
 		}
-		_, err = tx.Exec(ctx, trimUnrouted, planned, pgx.StrictNamedArgs{"kept": unroutedKept})
+		_, err = tx.Exec(ctx, trimUnrouted, pg.Planned, pgx.StrictNamedArgs{"kept": unroutedKept})
 		return err
 	})
 	return next, err
 }
 
 func (db *DB) readUnrouted(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) (err error) {
-	args := withReach(within, pgx.StrictNamedArgs{"kept": unroutedKept})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"kept": unroutedKept})
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, readUnrouted, args)
 	v.Unrouted, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (u inbox.UnroutedType, err error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/seal"
 )
 
@@ -103,7 +104,7 @@ type urlRow struct {
 	credentials *inbox.Credentials
 }
 
-func (db *DB) readURLs(ctx context.Context, conn execer, c urlColumn, where string, args ...any) ([]urlRow, error) {
+func (db *DB) readURLs(ctx context.Context, conn pg.Conn, c urlColumn, where string, args ...any) ([]urlRow, error) {
 	rows, _ := conn.Query(ctx,
 		`SELECT id, name, `+c.name+`, sealed_url, credentials FROM `+c.table+` WHERE `+where, args...)
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (r urlRow, err error) {
@@ -126,7 +127,7 @@ func (db *DB) lockURL(ctx context.Context, tx pgx.Tx, c urlColumn, id int64) (ur
 	return rows[0], nil
 }
 
-func (c urlColumn) write(ctx context.Context, conn execer, id int64, stored storedURL) error {
+func (c urlColumn) write(ctx context.Context, conn pg.Conn, id int64, stored storedURL) error {
 	_, err := conn.Exec(ctx,
 		`UPDATE `+c.table+` SET `+c.name+` = $2, sealed_url = $3 WHERE id = $1`, id, stored.text, stored.sealed)
 	return err
@@ -155,12 +156,12 @@ func (db *DB) rekeyURLs(ctx context.Context, by inbox.Actor, c urlColumn) (resea
 	deleted, errDeleted := db.readURLs(ctx, db.pool, c, `deleted_at IS NOT NULL`)
 	live, errLive := db.readURLs(ctx, db.pool, c, `deleted_at IS NULL`)
 	if err := errors.Join(errDeleted, errLive); err != nil {
-		return 0, fmt.Errorf("list URLs: %w", mapError(err))
+		return 0, fmt.Errorf("list URLs: %w", pg.MapError(err))
 	}
 	for _, row := range deleted {
 		if row.isPlain() || row.sealed != nil {
 			if err := c.write(ctx, db.pool, row.id, storedURL{text: inbox.MaskURL(row.text, nil)}); err != nil {
-				return 0, fmt.Errorf("erase the URL of a deleted %s: %w", c.table, mapError(err))
+				return 0, fmt.Errorf("erase the URL of a deleted %s: %w", c.table, pg.MapError(err))
 			}
 		}
 	}
@@ -171,7 +172,7 @@ func (db *DB) rekeyURLs(ctx context.Context, by inbox.Actor, c urlColumn) (resea
 		switch fault, err := db.rekeyURL(ctx, by, c, row.id); {
 		case errors.Is(err, pgx.ErrNoRows): // deleted concurrently
 		case err != nil:
-			return resealed, fmt.Errorf("encrypt the URL of the %s %s: %w", c.table, row.name, mapError(err))
+			return resealed, fmt.Errorf("encrypt the URL of the %s %s: %w", c.table, row.name, pg.MapError(err))
 		case fault != "":
 			return resealed, fmt.Errorf("the URL of the %s %s: %s", c.table, row.name, fault)
 		default:
@@ -199,8 +200,8 @@ func (db *DB) rekeyURL(ctx context.Context, by inbox.Actor, c urlColumn, id int6
 		if err := c.write(ctx, tx, id, stored); err != nil {
 			return err
 		}
-		return audit(ctx, tx, by, change{
-			action: inbox.SecretsRekey, object: c.table + " url/" + row.name, after: map[string]int{"sealed": 1},
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.SecretsRekey, Object: c.table + " url/" + row.name, After: map[string]int{"sealed": 1},
 		})
 	})
 	return fault, err

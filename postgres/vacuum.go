@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // readHorizon returns the next transaction id, and the tables that have enough dead rows for a VACUUM.
@@ -25,12 +26,12 @@ const hotDead = 10_000
 // Horizon reports which dead rows VACUUM could remove, and which hot tables need it.
 func (db *DB) Horizon(ctx context.Context) (*inbox.Horizon, error) {
 	var h inbox.Horizon
-	err := db.pool.QueryRow(ctx, readHorizon, planned, pgx.StrictNamedArgs{"tables": hotTables, "least": hotDead}).Scan(&h.Next, &h.Dirty)
+	err := db.pool.QueryRow(ctx, readHorizon, pg.Planned, pgx.StrictNamedArgs{"tables": hotTables, "least": hotDead}).Scan(&h.Next, &h.Dirty)
 	if err == nil {
 		h.Oldest, err = db.oldestHolder(ctx)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("find the oldest snapshot: %w", mapError(err))
+		return nil, fmt.Errorf("find the oldest snapshot: %w", pg.MapError(err))
 	}
 	return &h, nil
 }
@@ -40,7 +41,7 @@ func (db *DB) Horizon(ctx context.Context) (*inbox.Horizon, error) {
 func (db *DB) Vacuum(ctx context.Context, table string) error {
 	// VACUUM can't share a transaction with settings.
 	if _, err := db.pool.raw.Exec(ctx, `VACUUM (SKIP_LOCKED, TRUNCATE false, PARALLEL 0) `+quoteName(table)); err != nil {
-		return fmt.Errorf("vacuum %s: %w", table, mapError(err))
+		return fmt.Errorf("vacuum %s: %w", table, pg.MapError(err))
 	}
 	return nil
 }

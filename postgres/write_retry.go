@@ -8,10 +8,15 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
+
+// Persist implements pg.Pool.
+func (p configuredPool) Persist(ctx context.Context, write func(pg.Session) error) error {
+	return p.db.persist(ctx, func(conn *pgx.Conn) error { return write(p.db.on(conn)) })
+}
 
 // persist runs an atomic write, and retries it where that can help. After a missing partition, it creates the
 // partition and retries. After a deadlock or a timeout, it retries once. After a connection or server error, it closes
@@ -19,7 +24,7 @@ import (
 func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 	conn, err := db.pool.raw.Acquire(ctx)
 	if err != nil {
-		return mapError(err)
+		return pg.MapError(err)
 	}
 	defer func() { conn.Release() }()
 	retried, made := false, false
@@ -31,18 +36,18 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 		if errors.Is(err, errKeyReleased) {
 			continue // this ends, because each retry needs another concurrent discard
 		}
-		switch diagnose(err) {
-		case faultNoPartition:
+		switch pg.Diagnose(err) {
+		case pg.FaultNoPartition:
 			if made {
 				return fmt.Errorf("%w: SQLSTATE 23514, no partition", inbox.ErrUnavailable)
 			}
 			made = true
 			db.missedPartitions.Add(1)
 			if err := db.makeMissedDay(ctx, conn.Conn()); err != nil {
-				return mapError(err)
+				return pg.MapError(err)
 			}
 			continue
-		case faultTransient:
+		case pg.FaultTransient:
 			if !retried {
 				retried = true
 				select {
@@ -51,28 +56,20 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 				case <-ctx.Done():
 				}
 			}
-		case faultPooler:
+		case pg.FaultPooler:
 			if !retried {
 				retried = true
 				other, acquireErr := db.pool.raw.Acquire(ctx)
 				if acquireErr != nil {
-					return mapError(acquireErr)
+					return pg.MapError(acquireErr)
 				}
 				conn.Release()
 				conn = other
 				continue
 			}
-		case faultUnavailable:
+		case pg.FaultUnavailable:
 			_ = conn.Conn().Close(ctx)
 		}
-		return mapError(err)
+		return pg.MapError(err)
 	}
-}
-
-// execer is the interface that a connection, a pool and a transaction have in common.
-type execer interface {
-	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
-	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
-	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
-	SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResults
 }

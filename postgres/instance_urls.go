@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // maxSessionName is the length to which PostgreSQL truncates application_name.
@@ -29,7 +31,7 @@ WHERE datname = current_database() AND usename = current_user AND application_na
 
 // Listeners returns the URLs of the public listeners of the instances that run on a host.
 func (db *DB) Listeners(ctx context.Context, host string) (urls []string, err error) {
-	rows, _ := db.pool.Query(ctx, readListeners, planned)
+	rows, _ := db.pool.Query(ctx, readListeners, pg.Planned)
 	var name, url string
 	_, err = pgx.ForEachRow(rows, []any{&name, &url}, func() error {
 		if name == listenerName(url, host) && !slices.Contains(urls, url) {
@@ -38,7 +40,7 @@ func (db *DB) Listeners(ctx context.Context, host string) (urls []string, err er
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("find running instances: %w", mapError(err))
+		return nil, fmt.Errorf("find running instances: %w", pg.MapError(err))
 	}
 	return urls, nil
 }

@@ -1,0 +1,25 @@
+package pg
+
+import (
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// WithReach adds the arguments of a statement that is limited by a Reach. NULL allows everything.
+func WithReach(r *inbox.Reach, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
+	args["sources"], args["handlers"] = []int64(nil), []int64(nil)
+	if r != nil {
+		args["sources"], args["handlers"] = r.Sources, r.Handlers
+	}
+	return args
+}
+
+// Column returns one field of each row.
+func Column[R, T any](rows []R, field func(*R) T) []T {
+	values := make([]T, len(rows))
+	for i := range rows {
+		values[i] = field(&rows[i])
+	}
+	return values
+}

@@ -1,0 +1,96 @@
+package pg
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/dberr"
+)
+
+// Fault classifies an error from PostgreSQL by what the caller should do about it.
+type Fault int
+
+// The results of Diagnose.
+const (
+	// FaultUnavailable means that the server is unreachable, read-only, overloaded or in an unknown state, or that the
+	// connection broke and the result of the commit is unknown.
+	FaultUnavailable Fault = iota
+	FaultRefused           // the row itself is invalid; a retry can't help
+	FaultTransient         // deadlock, serialization failure or timeout; a retry may help
+	FaultNoPartition       // the day's partition doesn't exist
+	FaultNameTaken
+	FaultPooler // a pooler has switched the session; retry without prepared statements
+)
+
+// Diagnose classifies err by its SQLSTATE. An unknown error is FaultUnavailable, which is the safe choice: a sender
+// that retries loses nothing, but a sender that gets a final answer might.
+func Diagnose(err error) Fault {
+	pgErr, ok := errors.AsType[*pgconn.PgError](err)
+	if !ok {
+		return FaultUnavailable
+	}
+	switch pgErr.Code {
+	case "23514":
+		if pgErr.ConstraintName == "" {
+			return FaultNoPartition // PostgreSQL has no specific code for a missing partition
+		}
+		return FaultRefused
+	case "23505":
+		if pgErr.ConstraintName == "source_name" || pgErr.ConstraintName == "handler_name" ||
+			pgErr.ConstraintName == "token_name_key" {
+			return FaultNameTaken
+		}
+		return FaultRefused
+	case "42P05", "26000":
+		return FaultPooler
+	case "40001", "40P01", "55P03", "57014":
+		return FaultTransient
+	case "54000":
+		return FaultRefused // an index row that is too large
+	}
+	switch pgErr.Code[:2] {
+	case "22", "23":
+		return FaultRefused
+	}
+	return FaultUnavailable
+}
+
+// MapError converts a pgx error to an error of package inbox. It keeps the SQLSTATE and the constraint name. It drops
+// the server's message and detail, because they can quote a row.
+func MapError(err error) error {
+	if err == nil {
+		return nil
+	}
+	if errors.Is(err, pgx.ErrNoRows) {
+		return inbox.ErrNotFound
+	}
+	kind := inbox.ErrUnavailable
+	switch Diagnose(err) {
+	case FaultRefused:
+		kind = inbox.ErrRefused
+	case FaultNameTaken:
+		kind = inbox.ErrNameTaken
+	}
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok && pgErr.ConstraintName != "" {
+		return fmt.Errorf("%w: %s: %w", kind, pgErr.ConstraintName, Explain(err))
+	}
+	return fmt.Errorf("%w: %w", kind, Explain(err))
+}
+
+// Advice says how to fix the errors of inboxd's own database.
+var Advice = dberr.Advice{
+	Schema: "inboxd's tables are missing or out of date: run `inboxd migrate up`, or check the database in the URL",
+	Rights: "the role lacks a privilege: it must own inboxd's tables, and have CREATE on their schema",
+}
+
+// Explain converts a server or network error to one that states the cause and how to fix it.
+func Explain(err error) error {
+	if address := dberr.Address(err); address != "" {
+		return fmt.Errorf("%s: %w", address, Advice.Wrap(err))
+	}
+	return Advice.Wrap(err)
+}

@@ -1,0 +1,45 @@
+package pg
+
+import (
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// SettingColumns contains the SQL fragments for a table's settings.
+type SettingColumns struct {
+	Names   string // for SELECT and INSERT
+	Values  string // for VALUES
+	Changes string // for UPDATE
+}
+
+// ColumnsOf returns the SQL fragments for settings.
+func ColumnsOf(settings []inbox.Setting) SettingColumns {
+	var names, changes []string
+	for _, s := range settings {
+		names, changes = append(names, s.Name), append(changes, s.Name+" = @"+s.Name)
+	}
+	return SettingColumns{
+		Names: strings.Join(names, ", "), Values: "@" + strings.Join(names, ", @"), Changes: strings.Join(changes, ", "),
+	}
+}
+
+// Fields returns the scan targets for a row's settings, in column order.
+func Fields(settings []inbox.Setting) []any {
+	list := make([]any, len(settings))
+	for i, s := range settings {
+		list[i] = s.Field
+	}
+	return list
+}
+
+// SettingArgs returns the arguments for the fragments Values and Changes.
+func SettingArgs(settings []inbox.Setting) pgx.StrictNamedArgs {
+	args := make(pgx.StrictNamedArgs, len(settings))
+	for _, s := range settings {
+		args[s.Name] = s.Field
+	}
+	return args
+}
