@@ -42,7 +42,7 @@ func (db *DB) Apply(ctx context.Context, work func(ApplyTx) error) error {
 		}
 		inner := &DB{server: db.server, settings: db.settings, secrets: db.secrets, expressions: db.expressions}
 		inner.sessions.Store(int32(sessionsOwn)) // the transaction has the settings already
-		inner.pool = configuredPool{configuredConn: configuredConn{inner, savepoints{tx}}}
+		inner.usePool(configuredPool{configuredConn: configuredConn{inner, savepoints{tx}}})
 		failed = work(ApplyTx{inner})
 		return failed
 	})

@@ -17,6 +17,8 @@ import (
 
 // DB is a connection pool for inboxd's database. It is safe for concurrent use.
 type DB struct {
+	features
+
 	pool             configuredPool
 	server           *server
 	settings         sessionSettings
@@ -87,7 +89,7 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	if err != nil {
 		return nil, fmt.Errorf("open the database pool: %w", err)
 	}
-	db.pool = configuredPool{configuredConn{db, pool}, pool}
+	db.usePool(configuredPool{configuredConn{db, pool}, pool})
 	db.server.add(pool)
 	return db, nil
 }

@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -101,23 +102,36 @@ UNION SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace`)
 	}
 }
 
+// sqlFiles returns the Go files of this package, of internal/pg, and of each feature that imports internal/pg.
+func sqlFiles(t *testing.T) []string {
+	t.Helper()
+	glob := func(pattern string) []string {
+		files, err := filepath.Glob(pattern)
+		if err != nil || len(files) == 0 {
+			t.Fatalf("Glob(%s) = %v, %v, want files", pattern, files, err)
+		}
+		return files
+	}
+	importsPG := func(file string) bool { return strings.Contains(readText(t, file), "/inboxd/internal/pg\"") }
+	all := append(glob("*.go"), glob("../internal/pg/*.go")...)
+	for _, folder := range glob("../internal/*") {
+		if files, _ := filepath.Glob(folder + "/*.go"); slices.ContainsFunc(files, importsPG) {
+			all = append(all, files...)
+		}
+	}
+	return all
+}
+
 // TestStatesPage: every transition that is cited by number appears in docs/design/states.md.
 func TestStatesPage(t *testing.T) {
 	t.Parallel()
-	files, err := os.ReadDir(".")
-	if err != nil {
-		t.Fatal(err)
-	}
 	page, referred := readText(t, "../docs/design/states.md"), 0
-	for _, file := range files {
-		if !strings.HasSuffix(file.Name(), ".go") {
-			continue
-		}
-		for _, found := range transition.FindAllStringSubmatch(readText(t, file.Name()), -1) {
+	for _, file := range sqlFiles(t) {
+		for _, found := range transition.FindAllStringSubmatch(readText(t, file), -1) {
 			for _, number := range found[1:] {
 				referred++
 				if number != "" && !strings.Contains(page, fmt.Sprintf("\n| %s |", number)) {
-					t.Errorf("%s refers to transition %s, which the page doesn't have", file.Name(), number)
+					t.Errorf("%s refers to transition %s, which the page doesn't have", file, number)
 				}
 			}
 		}

@@ -1,6 +1,6 @@
-// Package postgres contains every SQL statement for inboxd's own database. Each part of inboxd declares the methods
-// that it needs in a small interface, which *DB implements. Errors wrap those of package inbox. The helpers that all
-// statements share are in internal/pg.
+// Package postgres contains the SQL for inboxd's own database, except that of the features under internal. Each part of
+// inboxd declares the methods that it needs in a small interface, which *DB implements. Errors wrap those of package
+// inbox. The helpers that all statements share are in internal/pg.
 //
 // The files on the path of a message:
 //   - insert, insert_params, write_retry: store a batch in one statement, and retry where that can help
@@ -13,7 +13,7 @@
 //
 // The registry:
 //   - sources, handlers, settings, audit: what operators register, and the audit log of their changes
-//   - secrets, credentials, access_keys, tokens, signin, url_secret, url_alert: encrypted and hashed values
+//   - secrets, credentials, access_keys, api_key, tokens, signin, url_secret, url_alert: encrypted and hashed values
 //   - snapshot, snapshot_rows, subscribers: each instance's in-memory copy of the sources and handlers
 //   - installation: the name in the installation's webhook-ids
 //   - apply: change many sources and handlers in one transaction
@@ -36,7 +36,6 @@
 //   - db_condition, system, invariants, privileges: diagnose the database
 //   - health, unrouted: the measurements for health
 //   - notice, notice_alert: notices to operators, and the special rules for alert handlers
-//   - gap_checks, gap_events, gap_source, gap_state, gap_types, api_key: the gap check
 //
 // Maintenance:
 //   - leader_lease, reclaim, orphans, partitions, retention, archive, vacuum: the leader's work
@@ -45,6 +44,7 @@
 //   - future_times, clamp_codecs: times that are in the future or can't be represented
 //
 // Connections:
+//   - features: the features whose methods DB embeds
 //   - db, connect, failover, session, configured_conn, pooler: the pool, its sessions and their errors
 //   - abandoned: the settings that end the transactions of a frozen or lost instance
 package postgres

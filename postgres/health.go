@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -24,6 +25,10 @@ func (db *DB) Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, e
 		}
 	}
 	return v, nil
+}
+
+func (db *DB) measureGaps(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
+	return gapcheck.Measure(ctx, db.gapDB, within, v)
 }
 
 const (

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -196,7 +197,7 @@ func (db *DB) changeSource(
 		if err := tx.QueryRow(ctx, updateSource, args).Scan(&source.UpdatedAt); err != nil {
 			return err
 		}
-		if err := adjustGaps(ctx, tx, &before, source, now); err != nil {
+		if err := gapcheck.AdjustToSource(ctx, tx, &before, source, now); err != nil {
 			return err
 		}
 		return pg.Audit(ctx, tx, by, pg.Change{
@@ -236,7 +237,7 @@ func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) err
 		if _, err := tx.Exec(ctx, deleteSource, args); err != nil {
 			return err
 		}
-		if err := cancelGapChecks(ctx, tx, source.ID, "the source was deleted"); err != nil {
+		if err := gapcheck.CancelChecks(ctx, tx, source.ID, "the source was deleted"); err != nil {
 			return err
 		}
 		return pg.Audit(ctx, tx, by, pg.Change{

@@ -1,4 +1,4 @@
-package postgres
+package gapcheck
 
 import (
 	"context"
@@ -25,9 +25,9 @@ UPDATE gap_check SET status = 'cancelled', finished_at = now(), error = @why
 WHERE source_id = @source AND status = 'running'`
 )
 
-// adjustGaps keeps the gap check truthful when a source changes. It limits how far back checks may go, and forgets
+// AdjustToSource keeps the gap check truthful when a source changes. It limits how far back checks may go, and forgets
 // what they have compared with another list.
-func adjustGaps(ctx context.Context, tx pgx.Tx, before, s *inbox.Source, now time.Time) error {
+func AdjustToSource(ctx context.Context, tx pgx.Tx, before, s *inbox.Source, now time.Time) error {
 	source := pgx.StrictNamedArgs{"source": s.ID}
 	newIDs := false
 	if !s.SameIDs(before) { // without keys, nothing can be stored twice
@@ -43,7 +43,7 @@ func adjustGaps(ctx context.Context, tx pgx.Tx, before, s *inbox.Source, now tim
 	}
 	switch {
 	case !s.SameEventList(before):
-		if err := cancelGapChecks(ctx, tx, s.ID, "the source's API key, provider or config was changed"); err != nil {
+		if err := CancelChecks(ctx, tx, s.ID, "the source's API key, provider or config was changed"); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(ctx, forgetChecked, source); err != nil {
@@ -52,13 +52,13 @@ func adjustGaps(ctx context.Context, tx pgx.Tx, before, s *inbox.Source, now tim
 		_, err := tx.Exec(ctx, forgetIgnored, source)
 		return err
 	case newIDs:
-		return cancelGapChecks(ctx, tx, s.ID, "the source's message ids were changed")
+		return CancelChecks(ctx, tx, s.ID, "the source's message ids were changed")
 	}
 	return nil
 }
 
-// cancelGapChecks ends a source's unfinished checks. Their later writes return ErrNotFound.
-func cancelGapChecks(ctx context.Context, tx pgx.Tx, source int64, why string) error {
+// CancelChecks ends a source's unfinished checks. Their later writes return ErrNotFound.
+func CancelChecks(ctx context.Context, tx pgx.Tx, source int64, why string) error {
 	if _, err := tx.Exec(ctx, lockGapState, pgx.StrictNamedArgs{"source": source}); err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package postgres
+package gapcheck
 
 import (
 	"context"
@@ -16,15 +16,19 @@ import (
 
 // Conditions on a row of inbox_message. No header value contains a line break, and no header name begins with a colon.
 const (
-	isFetched = `position(E'\n:fetched: '::bytea IN E'\n'::bytea || headers) > 0`
+	// IsFetched selects the messages that a gap check has stored.
+	IsFetched = `position(E'\n:fetched: '::bytea IN E'\n'::bytea || headers) > 0`
 	isTest    = `position(E'\nUser-Agent: ` + inbox.TestUserAgent + `\r'::bytea IN E'\n'::bytea || headers) > 0`
 
 	// isWebhook selects the messages that show what the provider sends to the source.
-	isWebhook = `NOT (` + isFetched + ` OR ` + isTest + `)`
+	isWebhook = `NOT (` + IsFetched + ` OR ` + isTest + `)`
 )
 
 // maxSourceTypes limits the types that a check loads.
 const maxSourceTypes = 10_000
+
+// typeStep is the number of messages that learnTypes reads in one statement.
+const typeStep = 20_000
 
 const (
 	// learnTypes reads the next messages of a source, because their types have no index. It returns the last number

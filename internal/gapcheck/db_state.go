@@ -1,4 +1,4 @@
-package postgres
+package gapcheck
 
 import (
 	"context"
@@ -117,7 +117,8 @@ func (db *DB) GapStates(ctx context.Context, within *inbox.Reach) (map[int64]*in
 	return states, nil
 }
 
-func (db *DB) measureGaps(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) (err error) {
+// Measure adds the states of the gap checks to v. The caller applies pg.MapError.
+func Measure(ctx context.Context, db *DB, within *inbox.Reach, v *inbox.Vitals) (err error) {
 	v.Gaps, err = db.gapStates(ctx, within)
 	return err
 }
