@@ -183,7 +183,6 @@ linters:
           files:
             - "${base-path}/internal/**"
             - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
-            - "!$test"
           deny:
             - pkg: github.com/inboxd/inboxd/internal/pg$
               desc: a small library knows nothing of inboxd
