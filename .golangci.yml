@@ -173,6 +173,7 @@ linters:
             - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
             - "!${base-path}/internal/pg/**"
             - "!${base-path}/internal/eventstest/**" # signs its webhooks with the sheets
+            - "!${base-path}/internal/handlerkind/**" # describes the kinds of inbox.Handler
           allow:
             - github.com/inboxd/inboxd/internal/
           deny:
