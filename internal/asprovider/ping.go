@@ -2,6 +2,7 @@ package asprovider
 
 import (
 	"fmt"
+	"maps"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/resign"
@@ -30,9 +31,7 @@ func (b *Builder) Ping(a Attempt) (*Request, error) {
 	}
 	r := &Request{Request: *signer.Ping(a.signedURL(), b.Clock())}
 	restoreHeaders(a.Header, signer.Headers(&r.Request))
-	for name, values := range r.Header {
-		a.Header[name] = values
-	}
+	maps.Copy(a.Header, r.Header)
 	r.Header, r.Query = a.Header, appendQuery(a.URL.RawQuery, r.Query)
 	r.Signatures, err = signer.Sign(&r.Request, resign.Original{Trusted: true}, 0, b.Clock())
 	return r, err
