@@ -166,12 +166,19 @@ linters:
             - pkg: github.com/inboxd/inboxd
               desc: pg imports only inbox and small libraries
 
+        handlerkind: # below the parts and the features, which all may use it
+          list-mode: strict
+          files: ["${base-path}/internal/handlerkind/**"]
+          allow:
+            - $gostd
+            - github.com/inboxd/inboxd/inbox$
+
         libraries: # small packages with no knowledge of webhooks
           list-mode: lax
           files:
             - "${base-path}/internal/**"
             - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
-            - "!${base-path}/internal/pg/**"
+            - "!${base-path}/internal/{handlerkind,pg}/**"
             - "!${base-path}/internal/eventstest/**" # signs its webhooks with the sheets
             - "!${base-path}/internal/handlerkind/**" # describes the kinds of inbox.Handler
           allow:
