@@ -180,6 +180,7 @@ linters:
             - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
             - "!${base-path}/internal/{handlerkind,pg}/**"
             - "!${base-path}/internal/eventstest/**" # signs its webhooks with the sheets
+            - "!${base-path}/internal/storetest/**" # fills a database through postgres
             - "!${base-path}/internal/handlerkind/**" # describes the kinds of inbox.Handler
           allow:
             - github.com/inboxd/inboxd/internal/
@@ -286,6 +287,7 @@ linters:
             - "!${base-path}/gateway/**"
             - "!${base-path}/bench/**"
             - "!${base-path}/program/**" # commands that work on the database
+            - "!${base-path}/internal/storetest/**" # helpers of tests
             - "!${base-path}/postgres/**"
           deny:
             - pkg: github.com/inboxd/inboxd/postgres
@@ -311,6 +313,7 @@ linters:
             - "!${base-path}/internal/dsn/**" # makes the drivers' configurations
             - "!${base-path}/internal/grants/**" # reads the catalogs, of inboxd's database and of outboxes
             - "!${base-path}/internal/mysqltest/**" # makes databases for tests
+            - "!${base-path}/internal/storetest/**" # helpers of tests
             - "!${base-path}/bench/**" # fills and empties tables in ways that the product has no use for
           deny:
             - &pgx

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -16,12 +17,12 @@ import (
 func TestFrozenInstanceLosesItsLocks(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.keepOrder(t, inbox.WhenParkedBlock)
-	lane := inbox.Lane{HandlerID: f.handler, SourceID: f.source, OrderingKey: "order-1"}
+	f.KeepOrder(t, inbox.WhenParkedBlock)
+	lane := inbox.Lane{HandlerID: f.HandlerID, SourceID: f.SourceID, OrderingKey: "order-1"}
 	err := f.InLane(t.Context(), lane, func(pgx.Tx) error {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
-		if _, err := f.Insert(ctx, f.version, []inbox.Message{f.ordered("a", lane.OrderingKey)}); err != nil {
+		if _, err := f.Insert(ctx, f.Version, []inbox.Message{f.Ordered("a", lane.OrderingKey)}); err != nil {
 			t.Errorf("Insert beside the frozen transaction = %v", err)
 		}
 		return nil
@@ -29,7 +30,7 @@ func TestFrozenInstanceLosesItsLocks(t *testing.T) {
 	if err == nil {
 		t.Error("the frozen transaction was committed after it had lost its lock")
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestAbandonedSessionSettings: inboxd's sessions limit idle transactions and watch their client, and keep the
@@ -41,17 +42,17 @@ func TestAbandonedSessionSettings(t *testing.T) {
 	const read = `
 SELECT concat_ws(' ', current_setting('idle_in_transaction_session_timeout'), current_setting('statement_timeout'),
                  (SELECT count(*) FROM pg_settings WHERE name LIKE 'tcp%' AND source = 'session'))`
-	database := f.pool.Config().ConnConfig.Database
-	f.exec(t, `ALTER DATABASE `+pgx.Identifier{database}.Sanitize()+` SET statement_timeout = '1h'`)
+	database := f.Pool.Config().ConnConfig.Database
+	f.Exec(t, `ALTER DATABASE `+pgx.Identifier{database}.Sanitize()+` SET statement_timeout = '1h'`)
 	for configured, idle := range map[string]string{"1000ms": "5s", "7s": "7s", "1d": "10s", "0": "10s"} {
-		f.exec(t, `ALTER DATABASE `+pgx.Identifier{database}.Sanitize()+
+		f.Exec(t, `ALTER DATABASE `+pgx.Identifier{database}.Sanitize()+
 			` SET idle_in_transaction_session_timeout = '`+configured+`'`)
-		db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 1)
+		db, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), 1)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got string
-		err = db.InLane(t.Context(), inbox.Lane{HandlerID: f.handler, SourceID: f.source, OrderingKey: "k"},
+		err = db.InLane(t.Context(), inbox.Lane{HandlerID: f.HandlerID, SourceID: f.SourceID, OrderingKey: "k"},
 			func(tx pgx.Tx) error { return tx.QueryRow(t.Context(), read).Scan(&got) })
 		db.Close()
 		if want := idle + " 1h 4"; err != nil || got != want {
@@ -65,25 +66,25 @@ SELECT concat_ws(' ', current_setting('idle_in_transaction_session_timeout'), cu
 func TestFunctionMayIdle(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.exec(t, `
+	f.Exec(t, `
 CREATE TABLE seen (value text);
 CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN INSERT INTO seen VALUES (current_setting('idle_in_transaction_session_timeout')); RETURN NULL; END $$;
 CREATE TRIGGER see AFTER DELETE ON delivery EXECUTE FUNCTION see()`)
-	f.insert(t, f.message("a"))
-	db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 1, postgres.ForFunctions())
+	f.MustInsert(t, f.NewMessage("a"))
+	db, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), 1, postgres.ForFunctions())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
 	var during, after string
-	err = db.FinishWith(t.Context(), done(f.claim(t, 1)[0]), func(tx pgx.Tx) error {
+	err = db.FinishWith(t.Context(), storetest.Done(f.MustClaim(t, 1)[0]), func(tx pgx.Tx) error {
 		return tx.QueryRow(t.Context(), `
 SELECT string_agg(setting, ' ') FROM pg_settings
 WHERE name = 'idle_in_transaction_session_timeout' OR name = 'tcp_user_timeout' AND source = 'session'`).Scan(&during)
 	})
 	if err == nil {
-		err = f.pool.QueryRow(t.Context(), `SELECT value FROM seen`).Scan(&after)
+		err = f.Pool.QueryRow(t.Context(), `SELECT value FROM seen`).Scan(&after)
 	}
 	if err != nil || during != "0" || after != "10s" {
 		t.Errorf("the timeout is %q in the function and %q after it, %v; want 0 and 10s", during, after, err)

@@ -8,27 +8,16 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
-
-// operator is the actor for the changes in these tests.
-var operator = inbox.Actor{Name: "test"}
-
-func (f *fixture) audit(t *testing.T, filter inbox.AuditFilter) []inbox.AuditEntry {
-	t.Helper()
-	page, err := f.ListAudit(t.Context(), filter, 0, 100)
-	if err != nil || page.Next != 0 {
-		t.Fatalf("ListAudit = next %d, %v", page.Next, err)
-	}
-	return page.Items
-}
 
 // TestAuditOfDeliveries checks that each operator action on a delivery creates an entry with the actor and the reason,
 // and that a refused action creates none.
 func TestAuditOfDeliveries(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("one"))
-	c := f.park(t)
+	f.MustInsert(t, f.NewMessage("one"))
+	c := f.Park(t)
 	by := inbox.Actor{Name: "ada", Reason: "the shop was down", Note: "ticket 7"}
 	if _, err := f.Retry(t.Context(), by, c.DeliveryID, c.ClaimSeq+1); err == nil {
 		t.Fatal("Retry of another claim_seq succeeded")
@@ -36,8 +25,8 @@ func TestAuditOfDeliveries(t *testing.T) {
 	if _, err := f.Retry(t.Context(), by, c.DeliveryID, c.ClaimSeq); err != nil {
 		t.Fatal(err)
 	}
-	again := f.claim(t, 1)[0]
-	f.record(t, permanent(again))
+	again := f.MustClaim(t, 1)[0]
+	f.MustRecord(t, storetest.Permanent(again))
 	if _, err := f.Finish(t.Context(), by, c.DeliveryID, again.ClaimSeq, inbox.Discarded); err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +34,7 @@ func TestAuditOfDeliveries(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, e := range f.audit(t, inbox.AuditFilter{Message: c.Message}) {
+	for _, e := range f.AuditEntries(t, inbox.AuditFilter{Message: c.Message}) {
 		got = append(got, string(e.Action))
 		if e.Actor != by || e.Object != c.DeliveryID.String() || e.HandlerID != c.Handler {
 			t.Errorf("entry = %+v, want one of %s by %+v", e, c.DeliveryID, by)
@@ -54,7 +43,7 @@ func TestAuditOfDeliveries(t *testing.T) {
 	if want := []string{"delivery.replay", "delivery.discard", "delivery.retry"}; !slices.Equal(got, want) {
 		t.Errorf("the audit has %v, want %v", got, want)
 	}
-	entry := f.audit(t, inbox.AuditFilter{Message: c.Message, Action: inbox.DeliveryRetry})[0]
+	entry := f.AuditEntries(t, inbox.AuditFilter{Message: c.Message, Action: inbox.DeliveryRetry})[0]
 	if !strings.Contains(string(entry.Before), "MANUAL_REQUIRED") || !strings.Contains(string(entry.After), "PENDING") {
 		t.Errorf("retry went from %s to %s", entry.Before, entry.After)
 	}
@@ -79,11 +68,11 @@ func TestAuditMasksSecrets(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	source := &inbox.Source{Name: "audited", Provider: "stripe", Secrets: []inbox.Secret{"env:PLANTED_ONE"}, Enabled: true}
-	if err := f.CreateSource(t.Context(), operator, source); err != nil {
+	if err := f.CreateSource(t.Context(), storetest.Operator, source); err != nil {
 		t.Fatal(err)
 	}
 	id := source.SecretInfo[0].ID
-	_, err := f.ChangeSource(t.Context(), operator, "audited", func(s *inbox.Source, _ time.Time) error {
+	_, err := f.ChangeSource(t.Context(), storetest.Operator, "audited", func(s *inbox.Source, _ time.Time) error {
 		s.Secrets = append(s.Secrets, "env:PLANTED_TWO")
 		s.Enabled = false
 		return nil
@@ -91,10 +80,10 @@ func TestAuditMasksSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := f.DeleteSource(t.Context(), operator, "audited"); err != nil {
+	if err := f.DeleteSource(t.Context(), storetest.Operator, "audited"); err != nil {
 		t.Fatal(err)
 	}
-	entries := f.audit(t, inbox.AuditFilter{Object: "audited"})
+	entries := f.AuditEntries(t, inbox.AuditFilter{Object: "audited"})
 	if len(entries) != 3 || entries[0].Action != inbox.SourceDelete || entries[1].Action != inbox.SourceChange || entries[2].Action != inbox.SourceCreate {
 		t.Fatalf("the audit has %+v, want delete, change, create", entries)
 	}
@@ -112,7 +101,7 @@ func TestAuditMasksSecrets(t *testing.T) {
 		after.Secrets[0] != "*** "+id || !strings.HasSuffix(after.Secrets[1], " (new)") {
 		t.Errorf("the change went from %+v to %+v", before, after)
 	}
-	if n := f.value(t, `SELECT count(*) FROM audit AS a WHERE a::text LIKE '%PLANTED%'`); n != 0 {
+	if n := f.Value(t, `SELECT count(*) FROM audit AS a WHERE a::text LIKE '%PLANTED%'`); n != 0 {
 		t.Error("a secret is in the audit")
 	}
 }
@@ -121,18 +110,20 @@ func TestAuditMasksSecrets(t *testing.T) {
 func TestAuditIsInsertOnly(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	if _, err := f.CreateToken(t.Context(), operator, &inbox.OperatorToken{Name: "ops", Role: inbox.RoleAdmin, Scope: inbox.Everything()}); err != nil {
+	if _, err := f.CreateToken(t.Context(), storetest.Operator, &inbox.OperatorToken{
+		Name: "ops", Role: inbox.RoleAdmin, Scope: inbox.Everything(),
+	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.RevokeToken(t.Context(), operator, "ops"); err != nil {
+	if err := f.RevokeToken(t.Context(), storetest.Operator, "ops"); err != nil {
 		t.Fatal(err)
 	}
 	for _, statement := range []string{`UPDATE audit SET actor = 'nobody'`, `DELETE FROM audit`, `TRUNCATE audit`} {
-		if _, err := f.pool.Exec(t.Context(), statement); err == nil {
+		if _, err := f.Pool.Exec(t.Context(), statement); err == nil {
 			t.Errorf("%s succeeded", statement)
 		}
 	}
-	if n := len(f.audit(t, inbox.AuditFilter{Object: "ops", Actor: "test"})); n != 2 {
+	if n := len(f.AuditEntries(t, inbox.AuditFilter{Object: "ops", Actor: "test"})); n != 2 {
 		t.Errorf("the audit has %d entries of the token, want 2", n)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -27,10 +28,10 @@ func newBench(b *testing.B) (*fixture, func(n int) []inbox.Message) {
 		b.Fatal(err)
 	}
 	b.Cleanup(pool.Close)
-	f := &fixture{DB: db, pool: pool}
-	f.source = f.value(b, `INSERT INTO source (name, provider) VALUES ('shop', 'none') RETURNING id`)
-	f.handler = f.addHandler(b, "books")
-	f.readVersion(b)
+	f := &fixture{&storetest.Fixture{DB: db, Pool: pool}}
+	f.SourceID = f.Value(b, `INSERT INTO source (name, provider) VALUES ('shop', 'none') RETURNING id`)
+	f.HandlerID = f.AddHandler(b, "books")
+	f.ReadVersion(b)
 	body := []byte(strings.Repeat("x", 1500))
 	sum := sha256.Sum256(body)
 	made := 0
@@ -39,9 +40,10 @@ func newBench(b *testing.B) (*fixture, func(n int) []inbox.Message) {
 		for i := range batch {
 			made++
 			batch[i] = inbox.Message{
-				SourceID: f.source, MessageID: fmt.Sprintf("evt_%d_%d", time.Now().UnixNano(), made), MessageType: "payment_intent.succeeded",
+				SourceID: f.SourceID, MessageID: fmt.Sprintf("evt_%d_%d", time.Now().UnixNano(), made),
+				MessageType: "payment_intent.succeeded",
 				ContentType: "application/json", Headers: []byte("User-Agent: bench\r\n"), Body: body, BodyHash: [16]byte(sum[:16]),
-				Routes: []inbox.Route{{HandlerID: f.handler, MaxRetryCount: 5}},
+				Routes: []inbox.Route{{HandlerID: f.HandlerID, MaxRetryCount: 5}},
 			}
 		}
 		return batch
@@ -56,7 +58,7 @@ func BenchmarkInsert(b *testing.B) {
 			b.ReportAllocs()
 			stored := 0
 			for b.Loop() {
-				if _, err := f.Insert(b.Context(), f.version, batch(size)); err != nil {
+				if _, err := f.Insert(b.Context(), f.Version, batch(size)); err != nil {
 					b.Fatal(err)
 				}
 				stored += size
@@ -81,7 +83,7 @@ func BenchmarkInsertKeyed(b *testing.B) {
 							messages[i].BizKey = "known"
 						}
 					}
-					if _, err := f.Insert(b.Context(), f.version, messages); err != nil {
+					if _, err := f.Insert(b.Context(), f.Version, messages); err != nil {
 						b.Fatal(err)
 					}
 					stored += size
@@ -100,11 +102,13 @@ func BenchmarkDeliver(b *testing.B) {
 	delivered := 0
 	for b.Loop() {
 		b.StopTimer()
-		if _, err := f.Insert(b.Context(), f.version, batch(page)); err != nil {
+		if _, err := f.Insert(b.Context(), f.Version, batch(page)); err != nil {
 			b.Fatal(err)
 		}
 		b.StartTimer()
-		claims, _, err := f.Claim(b.Context(), owner, newToken(), []inbox.Want{{HandlerID: f.handler, Free: page, Lease: lease, Bound: time.Now().Add(-10 * time.Second)}})
+		claims, _, err := f.Claim(b.Context(), storetest.Owner, storetest.NewToken(), []inbox.Want{
+			{HandlerID: f.HandlerID, Free: page, Lease: storetest.Lease, Bound: time.Now().Add(-10 * time.Second)},
+		})
 		if err != nil || len(claims) != page {
 			b.Fatal(len(claims), err)
 		}
@@ -113,9 +117,9 @@ func BenchmarkDeliver(b *testing.B) {
 		}
 		results := make([]inbox.Result, len(claims))
 		for i, c := range claims {
-			results[i] = done(c)
+			results[i] = storetest.Done(c)
 		}
-		if _, err := f.Record(b.Context(), owner, results); err != nil {
+		if _, err := f.Record(b.Context(), storetest.Owner, results); err != nil {
 			b.Fatal(err)
 		}
 		delivered += page

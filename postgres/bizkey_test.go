@@ -11,23 +11,17 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
-
-// keyed returns a message with a business key.
-func (f *fixture) keyed(id, key string) inbox.Message {
-	m := f.message(id)
-	m.BizKey = key
-	return m
-}
 
 // TestBizKey checks which messages count as the same business fact, regardless of their ids.
 func TestBizKey(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	other := f.value(t, `INSERT INTO source (name, provider) VALUES ('shop-2', 'none') RETURNING id`)
-	f.readVersion(t)
-	first := f.insert(t, f.keyed("first", "order 1"))[0]
+	other := f.Value(t, `INSERT INTO source (name, provider) VALUES ('shop-2', 'none') RETURNING id`)
+	f.ReadVersion(t)
+	first := f.MustInsert(t, f.Keyed("first", "order 1"))[0]
 	if first.DupOf != 0 || first.Duplicate {
 		t.Errorf("the first is %+v", first)
 	}
@@ -44,9 +38,9 @@ func TestBizKey(t *testing.T) {
 		{"a scope of several sources", func(m *inbox.Message) { m.BizScope = "shops" }, 0},
 		{"no handler", func(m *inbox.Message) { m.Routes = nil }, 0},
 	} {
-		m := f.keyed(test.name, "order 1")
+		m := f.Keyed(test.name, "order 1")
 		test.edit(&m)
-		stored := f.insert(t, f.message("beside "+test.name), m)[1]
+		stored := f.MustInsert(t, f.NewMessage("beside "+test.name), m)[1]
 		if stored.Duplicate || stored.DupOf != test.wants {
 			t.Errorf("%s: %+v, want stored, and a duplicate of %d", test.name, stored, test.wants)
 		}
@@ -64,20 +58,20 @@ func TestBizKey(t *testing.T) {
 	}
 
 	// The sources that share a scope share its keys.
-	m := f.keyed("of the other shop", "order 1")
+	m := f.Keyed("of the other shop", "order 1")
 	m.SourceID, m.BizScope = other, "shops"
-	if stored := f.insert(t, m)[0]; stored.DupOf == 0 || stored.DupOf == first.ID {
+	if stored := f.MustInsert(t, m)[0]; stored.DupOf == 0 || stored.DupOf == first.ID {
 		t.Errorf("in a shared scope: %+v, want a duplicate of the other source's", stored)
 	}
 	// A message that the provider resends is still a duplicate of its first copy, and gets no second outcome.
-	if again := f.insert(t, f.keyed("again", "order 1"))[0]; !again.Duplicate || again.DupOf != 0 {
+	if again := f.MustInsert(t, f.Keyed("again", "order 1"))[0]; !again.Duplicate || again.DupOf != 0 {
 		t.Errorf("sent again: %+v, want a duplicate of itself", again)
 	}
 	// No handler subscribed to the first message, so it must not suppress the second.
-	unrouted := f.keyed("unrouted", "order 3")
+	unrouted := f.Keyed("unrouted", "order 3")
 	unrouted.Routes = nil
-	f.insert(t, unrouted)
-	if stored := f.insert(t, f.keyed("routed", "order 3"))[0]; stored.DupOf != 0 {
+	f.MustInsert(t, unrouted)
+	if stored := f.MustInsert(t, f.Keyed("routed", "order 3"))[0]; stored.DupOf != 0 {
 		t.Errorf("after one that reached no handler: %+v, want no duplicate", stored)
 	}
 
@@ -94,23 +88,24 @@ func TestBizKey(t *testing.T) {
 	}) || len(timeline.NotRouted) != 1 || !strings.Contains(timeline.NotRouted[0].Reason, "duplicate of message") {
 		t.Errorf("the timeline of a duplicate is %+v, not routed %+v", timeline.Events, timeline.NotRouted)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestBizKeyInOneBatch: the first of a batch wins, and the others are its duplicates.
 func TestBizKeyInOneBatch(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	stored := f.insert(t, f.keyed("a", "z"), f.keyed("b", "y"), f.message("c"), f.keyed("d", "z"), f.keyed("e", "y"), f.keyed("f", "z"))
+	stored := f.MustInsert(t, f.Keyed("a", "z"), f.Keyed("b", "y"), f.NewMessage("c"), f.Keyed("d", "z"),
+		f.Keyed("e", "y"), f.Keyed("f", "z"))
 	for i, want := range []int64{0, 0, 0, stored[0].ID, stored[1].ID, stored[0].ID} {
 		if stored[i].DupOf != want || stored[i].Duplicate {
 			t.Errorf("message %d of the batch is %+v, want a duplicate of %d", i, stored[i], want)
 		}
 	}
-	if n := f.value(t, `SELECT count(*) FROM delivery`); n != 3 {
+	if n := f.Value(t, `SELECT count(*) FROM delivery`); n != 3 {
 		t.Errorf("%d deliveries, want 3", n)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestBizKeyWhileWaiting: the transaction that a batch waits for decides which message owns the key, and the losing
@@ -136,11 +131,11 @@ func TestBizKeyWhileWaiting(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			first := f.insert(t, f.keyed("first", "order 1"))[0]
+			first := f.MustInsert(t, f.Keyed("first", "order 1"))[0]
 			if !test.held {
-				f.exec(t, giveUp, first.ID)
+				f.Exec(t, giveUp, first.ID)
 			}
-			tx, err := f.pool.Begin(t.Context())
+			tx, err := f.Pool.Begin(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -149,14 +144,14 @@ func TestBizKeyWhileWaiting(t *testing.T) {
 			}
 			second := make(chan inbox.Stored, 1)
 			go func() {
-				stored, err := f.Insert(t.Context(), f.version, []inbox.Message{f.keyed("second", "order 1")})
+				stored, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.Keyed("second", "order 1")})
 				if err != nil {
 					t.Errorf("Insert = %v", err)
 					stored = make([]inbox.Stored, 1)
 				}
 				second <- stored[0]
 			}()
-			f.awaitBlocked(t)
+			f.AwaitBlocked(t)
 			if test.commit {
 				err = tx.Commit(t.Context())
 			} else {
@@ -176,14 +171,6 @@ func TestBizKeyWhileWaiting(t *testing.T) {
 	}
 }
 
-// awaitBlocked waits until a statement of the database waits for a lock.
-func (f *fixture) awaitBlocked(t *testing.T) {
-	t.Helper()
-	for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`) == 0 {
-		time.Sleep(time.Millisecond)
-	}
-}
-
 // TestBizKeyRace: many senders on several instances send the same business keys in any order. Each key has one winner,
 // the other messages are its duplicates, no request is refused, and no deadlock occurs.
 func TestBizKeyRace(t *testing.T) {
@@ -198,7 +185,7 @@ func TestBizKeyRace(t *testing.T) {
 		dbs   []*postgres.DB
 	)
 	for instance := range instances {
-		db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), senders)
+		db, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), senders)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -212,9 +199,9 @@ func TestBizKeyRace(t *testing.T) {
 						if i%3 == 0 {
 							id = fmt.Sprint("shared ", rand.IntN(facts)) // some are sent by several, too
 						}
-						batch[i] = f.keyed(id, fmt.Sprint("order ", n/5, rand.IntN(facts)))
+						batch[i] = f.Keyed(id, fmt.Sprint("order ", n/5, rand.IntN(facts)))
 					}
-					if _, err := db.Insert(t.Context(), f.version, batch); err != nil {
+					if _, err := db.Insert(t.Context(), f.Version, batch); err != nil {
 						t.Errorf("Insert = %v", err)
 					}
 				}
@@ -226,45 +213,47 @@ func TestBizKeyRace(t *testing.T) {
 		db.Close()
 	}
 	// A session reports its statistics when it ends.
-	for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND query LIKE '%inbox_biz_key%'`) > 0 {
+	for f.Value(t, `SELECT count(*) FROM pg_stat_activity `+
+		`WHERE datname = current_database() AND pid <> pg_backend_pid() AND query LIKE '%inbox_biz_key%'`) > 0 {
 		time.Sleep(time.Millisecond)
 	}
-	if n := f.value(t, `SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`); n != 0 {
+	if n := f.Value(t, `SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`); n != 0 {
 		t.Errorf("%d deadlocks, want none", n)
 	}
-	if n := f.value(t, `
+	if n := f.Value(t, `
 SELECT count(*) FROM (SELECT biz_key, count(*) - count(o.id) AS winners FROM inbox_message AS m
                       LEFT JOIN outcome AS o ON o.id = m.id AND o.result = 'DUPLICATE' GROUP BY biz_key) AS fact
 WHERE winners <> 1`); n != 0 {
 		t.Errorf("%d facts don't have exactly one winner", n)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestBizKeyGivenUp: a message keeps its key until all of its deliveries were discarded, and a replay takes it again.
 func TestBizKeyGivenUp(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	mail := f.addHandler(t, "mail")
-	f.readVersion(t)
-	first := f.keyed("first", "order 1")
+	mail := f.AddHandler(t, "mail")
+	f.ReadVersion(t)
+	first := f.Keyed("first", "order 1")
 	first.Routes = append(first.Routes, inbox.Route{HandlerID: mail})
-	winner := f.insert(t, first)[0].ID
+	winner := f.MustInsert(t, first)[0].ID
 	holder := func() int64 {
-		return f.value(t, `SELECT coalesce(max(id), 0) FROM inbox_biz_key WHERE biz_key = 'order 1'`)
+		return f.Value(t, `SELECT coalesce(max(id), 0) FROM inbox_biz_key WHERE biz_key = 'order 1'`)
 	}
 	discard := func(id inbox.DeliveryID) {
 		t.Helper()
-		f.exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity' WHERE id = $1 AND handler_id = $2`, id.Message, id.Handler)
-		if _, err := f.Finish(t.Context(), operator, id, 0, inbox.Discarded); err != nil {
+		f.Exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity' `+
+			`WHERE id = $1 AND handler_id = $2`, id.Message, id.Handler)
+		if _, err := f.Finish(t.Context(), storetest.Operator, id, 0, inbox.Discarded); err != nil {
 			t.Fatalf("Finish = %v", err)
 		}
 	}
-	discard(inbox.DeliveryID{Message: winner, Handler: f.handler})
+	discard(inbox.DeliveryID{Message: winner, Handler: f.HandlerID})
 	if holder() != winner {
 		t.Fatal("the key was given up while one delivery was left")
 	}
-	loser := f.insert(t, f.keyed("second", "order 1"))[0]
+	loser := f.MustInsert(t, f.Keyed("second", "order 1"))[0]
 	if loser.DupOf != winner {
 		t.Errorf("the second is %+v, want a duplicate of %d", loser, winner)
 	}
@@ -274,43 +263,44 @@ func TestBizKeyGivenUp(t *testing.T) {
 	}
 
 	// A replay takes the key again, and discarding the replay releases it.
-	if _, err := f.Replay(t.Context(), operator, winner, []int64{mail}); err != nil || holder() != winner {
+	if _, err := f.Replay(t.Context(), storetest.Operator, winner, []int64{mail}); err != nil || holder() != winner {
 		t.Errorf("Replay = %v, and the key is %d's", err, holder())
 	}
-	f.exec(t, `UPDATE delivery SET claim_seq = 0`)
+	f.Exec(t, `UPDATE delivery SET claim_seq = 0`)
 	discard(inbox.DeliveryID{Message: winner, Handler: mail})
 
 	// Another message takes the key. The first can't be replayed then. A message that arrived as a duplicate can, because
 	// that is the purpose of its replay.
-	third := f.insert(t, f.keyed("third", "order 1"))[0]
+	third := f.MustInsert(t, f.Keyed("third", "order 1"))[0]
 	if third.DupOf != 0 || holder() != third.ID {
 		t.Errorf("the third is %+v, and the key is %d's", third, holder())
 	}
-	_, err := f.Replay(t.Context(), operator, winner, nil)
+	_, err := f.Replay(t.Context(), storetest.Operator, winner, nil)
 	if conflict, ok := errors.AsType[*inbox.ConflictError](err); !ok || !strings.Contains(conflict.Detail, fmt.Sprint("Message ", third.ID)) {
 		t.Errorf("Replay = %v, want a conflict with message %d", err, third.ID)
 	}
-	if replayed, err := f.Replay(t.Context(), operator, loser.ID, nil); err != nil || len(replayed) != 2 || holder() != third.ID {
+	if replayed, err := f.Replay(t.Context(), storetest.Operator, loser.ID, nil); err != nil || len(replayed) != 2 ||
+		holder() != third.ID {
 		t.Errorf("Replay of a duplicate = %+v, %v, and the key is %d's", replayed, err, holder())
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestBizKeyOfDeletedHandler: a discard by the leader has the same effect as a discard by an operator.
 func TestBizKeyOfDeletedHandler(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.keyed("first", "order 1"), f.keyed("second", "order 2"), f.keyed("third", "order 2"))
-	if err := f.DeleteHandler(t.Context(), operator, "books"); err != nil {
+	f.MustInsert(t, f.Keyed("first", "order 1"), f.Keyed("second", "order 2"), f.Keyed("third", "order 2"))
+	if err := f.DeleteHandler(t.Context(), storetest.Operator, "books"); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := f.DiscardOrphans(t.Context(), 10); n != 2 || err != nil {
 		t.Errorf("DiscardOrphans = %d, %v, want 2", n, err)
 	}
-	if n := f.value(t, `SELECT count(*) FROM inbox_biz_key`); n != 0 {
+	if n := f.Value(t, `SELECT count(*) FROM inbox_biz_key`); n != 0 {
 		t.Errorf("%d business keys are left", n)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestBizKeyOperatorsAtOnce: three operators concurrently discard the second-to-last delivery, discard the last one,
@@ -318,18 +308,19 @@ func TestBizKeyOfDeletedHandler(t *testing.T) {
 func TestBizKeyOperatorsAtOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	handlers := []int64{f.handler, f.addHandler(t, "mail"), f.addHandler(t, "stock")}
-	f.readVersion(t)
+	handlers := []int64{f.HandlerID, f.AddHandler(t, "mail"), f.AddHandler(t, "stock")}
+	f.ReadVersion(t)
 	for n := range 30 {
-		m := f.keyed(fmt.Sprint(n), fmt.Sprint("order ", n))
+		m := f.Keyed(fmt.Sprint(n), fmt.Sprint("order ", n))
 		m.Routes = nil
 		for _, h := range handlers {
 			m.Routes = append(m.Routes, inbox.Route{HandlerID: h})
 		}
-		id := f.insert(t, m)[0].ID
-		f.exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity' WHERE id = $1`, id)
+		id := f.MustInsert(t, m)[0].ID
+		f.Exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity' WHERE id = $1`, id)
 		discard := func(handler int64) error {
-			_, err := f.Finish(t.Context(), operator, inbox.DeliveryID{Message: id, Handler: handler}, 0, inbox.Discarded)
+			_, err := f.Finish(t.Context(), storetest.Operator, inbox.DeliveryID{Message: id, Handler: handler},
+				0, inbox.Discarded)
 			return err
 		}
 		if err := discard(handlers[0]); err != nil {
@@ -343,7 +334,7 @@ func TestBizKeyOperatorsAtOnce(t *testing.T) {
 				if n%3 == 0 {
 					return nil
 				}
-				_, err := f.Replay(t.Context(), operator, id, handlers[:1])
+				_, err := f.Replay(t.Context(), storetest.Operator, id, handlers[:1])
 				return err
 			},
 		} {
@@ -355,8 +346,8 @@ func TestBizKeyOperatorsAtOnce(t *testing.T) {
 		}
 		group.Wait()
 	}
-	if n := f.value(t, `SELECT count(*) FROM inbox_biz_key`); n != 20 {
+	if n := f.Value(t, `SELECT count(*) FROM inbox_biz_key`); n != 20 {
 		t.Errorf("%d business keys are held, want 20", n)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }

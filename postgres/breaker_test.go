@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 // TestBreakersAreAnnouncedOnce: operators get a notice when the first instance opens a handler's breaker, and when the
@@ -17,14 +18,14 @@ import (
 func TestBreakersAreAnnouncedOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.subscribe(t, "breaker.*")
+	f.Subscribe(t, "breaker.*")
 	told := 0
 	opened := make(map[string]bool) // each instance's own view
 	report := func(instance string, wantOpen bool, wantTold string, reasons ...string) {
 		t.Helper()
 		var open []inbox.OpenBreaker
 		for _, reason := range reasons {
-			open = append(open, inbox.OpenBreaker{HandlerID: f.handler, Reason: reason, Told: opened[instance]})
+			open = append(open, inbox.OpenBreaker{HandlerID: f.HandlerID, Reason: reason, Told: opened[instance]})
 		}
 		closed, err := f.ReportBreakers(t.Context(), instance, open)
 		if err != nil || len(closed) > len(open) || len(open) > 0 && (len(closed) == 0) != wantOpen {
@@ -36,7 +37,7 @@ func TestBreakersAreAnnouncedOnce(t *testing.T) {
 			t.Errorf("after %s told of %q: %+v, %v; want open %t", instance, reasons, h.OpenBreaker, err, wantOpen)
 		}
 		news := ""
-		for _, n := range f.notices(t)[told:] {
+		for _, n := range f.Notices(t)[told:] {
 			news += fmt.Sprint(n.Type, " ", n.Handler, "; ")
 			if strings.HasPrefix(news, "breaker.opened") && !strings.Contains(n.Text, reasons[0]) {
 				t.Errorf("told %q, want why: %q", n.Text, reasons[0])
@@ -56,7 +57,7 @@ func TestBreakersAreAnnouncedOnce(t *testing.T) {
 	report("b", false, "", "no connection")
 	report("b", true, "breaker.opened books; ", "answered 500")
 
-	f.exec(t, `UPDATE breaker SET seen_at = seen_at - interval '31 s'`)
+	f.Exec(t, `UPDATE breaker SET seen_at = seen_at - interval '31 s'`)
 	if h, err := f.Handler(t.Context(), "books"); err != nil || h.OpenBreaker != nil {
 		t.Errorf("%+v, %v; want none open, since its instance is gone", h.OpenBreaker, err)
 	}
@@ -72,8 +73,8 @@ func TestTrialsAreTaken(t *testing.T) {
 		var instances sync.WaitGroup
 		for range 4 {
 			instances.Go(func() {
-				handlers, err := f.AllowTrials(t.Context(), map[int64]time.Duration{f.handler: time.Minute})
-				if err != nil || len(handlers) > 0 && !slices.Equal(handlers, []int64{f.handler}) {
+				handlers, err := f.AllowTrials(t.Context(), map[int64]time.Duration{f.HandlerID: time.Minute})
+				if err != nil || len(handlers) > 0 && !slices.Equal(handlers, []int64{f.HandlerID}) {
 					t.Errorf("AllowTrials = %v, %v", handlers, err)
 				}
 				allowed.Add(int64(len(handlers)))
@@ -84,7 +85,7 @@ func TestTrialsAreTaken(t *testing.T) {
 			t.Errorf("%d of four instances may try, want %d", n, want)
 		}
 		if want == 0 { // the pause is over
-			f.exec(t, `UPDATE handler_pace SET trial_at = trial_at - interval '1 minute'`)
+			f.Exec(t, `UPDATE handler_pace SET trial_at = trial_at - interval '1 minute'`)
 		}
 	}
 }
@@ -97,16 +98,16 @@ func TestHasten(t *testing.T) {
 	const rows = 300
 	messages := make([]inbox.Message, rows)
 	for i := range messages {
-		messages[i] = f.message(fmt.Sprint(i))
+		messages[i] = f.NewMessage(fmt.Sprint(i))
 		messages[i].Routes[0].MaxRetryCount = 4
 	}
-	f.insert(t, messages...)
+	f.MustInsert(t, messages...)
 	results := make([]inbox.Result, rows)
-	for i, c := range f.claim(t, rows) {
+	for i, c := range f.MustClaim(t, rows) {
 		if i == 2 {
 			c = f.setRetries(t, c, 2)
 		}
-		results[i] = failed(c)
+		results[i] = storetest.Failed(c)
 		results[i].Delay = time.Hour + time.Duration(i)*time.Second
 		switch i {
 		case 0:
@@ -115,26 +116,26 @@ func TestHasten(t *testing.T) {
 			results[i].Class = inbox.ClassResult
 		}
 	}
-	f.record(t, results...)
+	f.MustRecord(t, results...)
 	hasten := func(after inbox.Place, most int) inbox.Place {
 		t.Helper()
-		next, err := f.Hasten(t.Context(), f.handler, after, []int{400, 422}, most)
+		next, err := f.Hasten(t.Context(), f.HandlerID, after, []int{400, 422}, most)
 		if err != nil {
 			t.Fatalf("Hasten = %v", err)
 		}
 		return next
 	}
 	hasten(inbox.Place{}, 1)
-	if c := f.claim(t, 10); len(c) != 1 || c[0].Message != results[3].Message {
+	if c := f.MustClaim(t, 10); len(c) != 1 || c[0].Message != results[3].Message {
 		t.Errorf("a trial gets %+v, want the first that failed by the handler's fault", c)
 	}
 	pages := 0
 	for after := hasten(inbox.Place{}, 100); after != (inbox.Place{}); after = hasten(after, 100) {
 		pages++
 	}
-	n := f.value(t, `SELECT count(*) FROM delivery WHERE next_retry_time <= now()`)
+	n := f.Value(t, `SELECT count(*) FROM delivery WHERE next_retry_time <= now()`)
 	if n != rows-3 || pages != rows/100-1 {
 		t.Errorf("%d are due after %d full pages, want all but three", n, pages)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }

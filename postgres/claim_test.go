@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -17,7 +18,7 @@ import (
 func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	old, err := f.pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
+	old, err := f.Pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,33 +37,35 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 				Read int `json:"Shared Read Blocks"`
 			}
 		}
-		err := f.pool.QueryRow(t.Context(), `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) `+postgres.ClaimReady, pgx.QueryExecModeCacheDescribe, pgx.StrictNamedArgs{
-			"handlers": []int64{f.handler}, "free": []int32{1}, "bounds": []pgtype.Timestamptz{from}, "leases": []time.Duration{lease},
-			"token": pgtype.UUID{Bytes: newToken(), Valid: true}, "owner": owner,
-		}).Scan(&explained)
+		err := f.Pool.QueryRow(t.Context(), `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) `+postgres.ClaimReady,
+			pgx.QueryExecModeCacheDescribe, pgx.StrictNamedArgs{
+				"handlers": []int64{f.HandlerID}, "free": []int32{1}, "bounds": []pgtype.Timestamptz{from},
+				"leases": []time.Duration{storetest.Lease},
+				"token":  pgtype.UUID{Bytes: storetest.NewToken(), Valid: true}, "owner": storetest.Owner,
+			}).Scan(&explained)
 		if err != nil || explained[0].Plan.Rows != 1 {
 			t.Fatalf("claim: %+v, %v", explained, err)
 		}
 		return explained[0].Plan.Hit + explained[0].Plan.Read
 	}
 	fromTheBeginning := pgtype.Timestamptz{InfinityModifier: pgtype.NegativeInfinity, Valid: true}
-	f.insert(t, f.message("first"))
+	f.MustInsert(t, f.NewMessage("first"))
 	fresh := read(fromTheBeginning)
 
 	const batch = 250
 	for round := range 20 {
 		messages := make([]inbox.Message, batch)
 		for i := range messages {
-			messages[i] = f.message(fmt.Sprint(round, "-", i))
+			messages[i] = f.NewMessage(fmt.Sprint(round, "-", i))
 		}
-		f.insert(t, messages...)
-		f.record(t, doneAll(f.claim(t, batch))...)
+		f.MustInsert(t, messages...)
+		f.MustRecord(t, storetest.DoneAll(f.MustClaim(t, batch))...)
 	}
 	var bound time.Time
-	if err := f.pool.QueryRow(t.Context(), `SELECT now()`).Scan(&bound); err != nil {
+	if err := f.Pool.QueryRow(t.Context(), `SELECT now()`).Scan(&bound); err != nil {
 		t.Fatal(err)
 	}
-	f.insert(t, f.message("one"), f.message("another"))
+	f.MustInsert(t, f.NewMessage("one"), f.NewMessage("another"))
 
 	bounded, unbounded := read(pgtype.Timestamptz{Time: bound, Valid: true}), read(fromTheBeginning)
 	t.Logf("%d blocks in an empty table, then %d from the bound and %d from the beginning", fresh, bounded, unbounded)
@@ -81,23 +84,23 @@ func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 	f := newFixture(t)
 	const backlog = `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
 SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 30000) AS n`
-	f.exec(t, backlog, f.handler, f.source)
-	f.exec(t, `ANALYZE delivery`)
-	f.exec(t, `TRUNCATE delivery`)
-	err := pgx.BeginFunc(t.Context(), f.pool, func(tx pgx.Tx) error {
-		_, err := tx.Exec(t.Context(), backlog, f.handler, f.source)
-		f.exec(t, `ANALYZE delivery`)
+	f.Exec(t, backlog, f.HandlerID, f.SourceID)
+	f.Exec(t, `ANALYZE delivery`)
+	f.Exec(t, `TRUNCATE delivery`)
+	err := pgx.BeginFunc(t.Context(), f.Pool, func(tx pgx.Tx) error {
+		_, err := tx.Exec(t.Context(), backlog, f.HandlerID, f.SourceID)
+		f.Exec(t, `ANALYZE delivery`)
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if claims := f.claim(t, 10); len(claims) != 10 {
+	if claims := f.MustClaim(t, 10); len(claims) != 10 {
 		t.Fatalf("%d claims, want 10", len(claims))
 	}
 	f.Close()
 	for read := int64(0); read == 0; { // a connection reports its statistics on close
-		read = f.value(t, `SELECT sum(idx_tup_read)::bigint FROM pg_stat_user_indexes WHERE relname = 'delivery'`)
+		read = f.Value(t, `SELECT sum(idx_tup_read)::bigint FROM pg_stat_user_indexes WHERE relname = 'delivery'`)
 		if read > 100 {
 			t.Errorf("a claim of 10 deliveries read %d entries of indexes", read)
 		}
@@ -108,10 +111,12 @@ SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 30000) AS n
 func (f *fixture) closeAndCount(t *testing.T) int64 {
 	t.Helper()
 	f.Close()
-	for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`) > 0 {
+	for f.Value(t,
+		`SELECT count(*) FROM pg_stat_activity `+
+			`WHERE datname = current_database() AND application_name = 'inboxd'`) > 0 {
 		continue // a connection reports its statistics on close
 	}
-	return f.value(t, `
+	return f.Value(t, `
 SELECT (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'delivery') + sum(idx_tup_read)::bigint
 FROM pg_stat_user_indexes WHERE relname = 'delivery'`)
 }
@@ -120,11 +125,12 @@ FROM pg_stat_user_indexes WHERE relname = 'delivery'`)
 func TestOrphansAreLookedUp(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	for handler, n := range map[int64]int{f.handler: 30_000, f.addHandler(t, "gone"): 10} {
-		f.exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
-SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, $3::bigint) AS n`, handler, f.source, n)
+	for handler, n := range map[int64]int{f.HandlerID: 30_000, f.AddHandler(t, "gone"): 10} {
+		f.Exec(t,
+			`INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
+SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, $3::bigint) AS n`, handler, f.SourceID, n)
 	}
-	f.exec(t, `UPDATE handler SET deleted_at = now() WHERE name = 'gone'`)
+	f.Exec(t, `UPDATE handler SET deleted_at = now() WHERE name = 'gone'`)
 	for _, want := range []int{10, 0} {
 		if n, err := f.DiscardOrphans(t.Context(), 100); n != want || err != nil {
 			t.Errorf("DiscardOrphans = %d, %v, want %d", n, err, want)
@@ -140,23 +146,23 @@ SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, $3::bigint)
 func TestBacklogAfterVacuumOfNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("first"))
-	f.record(t, done(f.claim(t, 1)[0]))
-	f.exec(t, `VACUUM (TRUNCATE false) delivery`)
+	f.MustInsert(t, f.NewMessage("first"))
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
+	f.Exec(t, `VACUUM (TRUNCATE false) delivery`)
 	for _, id := range []string{"second", "third"} {
-		m := f.message(id)
+		m := f.NewMessage(id)
 		m.OrderingKey, m.Routes[0].InOrder = "cart", true
-		f.insert(t, m)
+		f.MustInsert(t, m)
 	}
-	f.exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
-SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1001, 30000) AS n`, f.handler, f.source)
-	for _, result := range []func(inbox.Claim) inbox.Result{done, failed, release} {
-		claims := f.claim(t, 10)
+	f.Exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
+SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1001, 30000) AS n`, f.HandlerID, f.SourceID)
+	for _, result := range []func(inbox.Claim) inbox.Result{storetest.Done, storetest.Failed, storetest.Release} {
+		claims := f.MustClaim(t, 10)
 		results := make([]inbox.Result, len(claims))
 		for i, c := range claims {
 			results[i] = result(c)
 		}
-		f.record(t, results...)
+		f.MustRecord(t, results...)
 	}
 	read := f.closeAndCount(t)
 	if read < 30 || read > 1000 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/seal"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -31,10 +32,10 @@ func TestCredentialsAreSealed(t *testing.T) {
 	db := v.open(t, ring(t, key[0]))
 	h := newHandler("books", "whsec_x")
 	h.Credentials = everyCredential()
-	if err := db.CreateHandler(t.Context(), operator, h); err != nil {
+	if err := db.CreateHandler(t.Context(), storetest.Operator, h); err != nil {
 		t.Fatal(err)
 	}
-	if err := db.CreateHandler(t.Context(), operator, newHandler("plain", "whsec_x")); err != nil {
+	if err := db.CreateHandler(t.Context(), storetest.Operator, newHandler("plain", "whsec_x")); err != nil {
 		t.Fatal(err)
 	}
 	read := func(db *postgres.DB) *inbox.Handler {
@@ -62,7 +63,7 @@ func TestCredentialsAreSealed(t *testing.T) {
 	clean()
 
 	both := v.open(t, ring(t, key[1], key[0]))
-	if n, err := both.Rekey(t.Context(), operator); err != nil || n != 3 {
+	if n, err := both.Rekey(t.Context(), storetest.Operator); err != nil || n != 3 {
 		t.Errorf("Rekey = %d, %v, want two secrets and the credentials", n, err)
 	}
 	two := v.open(t, ring(t, key[1]))
@@ -82,13 +83,16 @@ func TestCredentialsAreSealed(t *testing.T) {
 	if h := snapshots.Current().Handlers[0]; h.Credentials != nil || h.SecretFault == "" {
 		t.Errorf("without the key the snapshot has %v, fault %q", h.Credentials.Kinds(), h.SecretFault)
 	}
-	if _, err := one.ChangeHandler(t.Context(), operator, "books", func(h *inbox.Handler) error { h.Secrets = []inbox.Secret{"env:X"}; return nil }); err != nil {
+	if _, err := one.ChangeHandler(t.Context(), storetest.Operator, "books", func(h *inbox.Handler) error {
+		h.Secrets = []inbox.Secret{"env:X"}
+		return nil
+	}); err != nil {
 		t.Errorf("another field can't be changed: %v", err)
 	}
 	if h := read(two); !h.Credentials.Equal(everyCredential()) {
 		t.Errorf("after a change without the key %v", h.Credentials.Kinds())
 	}
-	if _, err := one.Rekey(t.Context(), operator); !errors.Is(err, seal.ErrUnknownKey) {
+	if _, err := one.Rekey(t.Context(), storetest.Operator); !errors.Is(err, seal.ErrUnknownKey) {
 		t.Errorf("Rekey without the key = %v, want %v", err, seal.ErrUnknownKey)
 	}
 
@@ -100,7 +104,7 @@ func TestCredentialsAreSealed(t *testing.T) {
 		t.Errorf("another handler's credentials open: %v, %v", h.Credentials.Kinds(), err)
 	}
 	for _, name := range []string{"books", "plain"} {
-		if err := two.DeleteHandler(t.Context(), operator, name); err != nil {
+		if err := two.DeleteHandler(t.Context(), storetest.Operator, name); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -108,7 +112,7 @@ func TestCredentialsAreSealed(t *testing.T) {
 	if _, err := v.pool.Exec(t.Context(), `UPDATE handler SET credentials = 'sealed:v1:lost:' WHERE name = 'books'`); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := two.Rekey(t.Context(), operator); err != nil {
+	if _, err := two.Rekey(t.Context(), storetest.Operator); err != nil {
 		t.Error(err)
 	}
 	var left int
@@ -132,7 +136,7 @@ func TestCredentialsMayRefer(t *testing.T) {
 	db := v.open(t, secrets)
 	h := newHandler("books", "whsec_x")
 	h.Credentials = &inbox.Credentials{Bearer: "file:/token"}
-	if err := db.CreateHandler(t.Context(), operator, h); err != nil {
+	if err := db.CreateHandler(t.Context(), storetest.Operator, h); err != nil {
 		t.Fatal(err)
 	}
 	snapshots := db.Snapshots()

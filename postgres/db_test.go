@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -16,23 +17,25 @@ import (
 func TestFailover(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("m1"))
-	db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 2)
+	f.MustInsert(t, f.NewMessage("m1"))
+	db, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), 2)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
 	claim := func() (int, error) {
-		claims, _, err := db.Claim(t.Context(), owner, newToken(), []inbox.Want{{HandlerID: f.handler, Free: 1, Lease: time.Minute}})
+		claims, _, err := db.Claim(t.Context(), storetest.Owner, storetest.NewToken(), []inbox.Want{
+			{HandlerID: f.HandlerID, Free: 1, Lease: time.Minute},
+		})
 		return len(claims), err
 	}
 	var name string
-	if err := f.pool.QueryRow(t.Context(), `SELECT current_database()`).Scan(&name); err != nil {
+	if err := f.Pool.QueryRow(t.Context(), `SELECT current_database()`).Scan(&name); err != nil {
 		t.Fatal(err)
 	}
 	database := `ALTER DATABASE ` + pgx.Identifier{name}.Sanitize()
 
-	f.exec(t, database+` SET default_transaction_read_only = on`) // of new connections
+	f.Exec(t, database+` SET default_transaction_read_only = on`) // of new connections
 	for range 2 {
 		if n, err := claim(); n != 0 || !errors.Is(err, inbox.ErrUnavailable) {
 			t.Errorf("Claim at a read-only server = %d, %v", n, err)
@@ -41,7 +44,7 @@ func TestFailover(t *testing.T) {
 	if err := db.Ready(t.Context()); !errors.Is(err, inbox.ErrUnavailable) {
 		t.Errorf("Ready at a read-only server = %v", err)
 	}
-	f.exec(t, database+` RESET default_transaction_read_only`) // as if the name led to another server
+	f.Exec(t, database+` RESET default_transaction_read_only`) // as if the name led to another server
 	if err := db.Ready(t.Context()); err != nil {
 		t.Errorf("Ready at the next one = %v", err)
 	}
@@ -54,7 +57,7 @@ func TestFailover(t *testing.T) {
 func TestOneConnectionIsEnough(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 4)
+	db, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), 4)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,8 +65,8 @@ func TestOneConnectionIsEnough(t *testing.T) {
 	if err := db.Ready(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, `UPDATE pg_database SET datallowconn = false WHERE datname = current_database()`)
-	defer f.exec(t, `UPDATE pg_database SET datallowconn = true WHERE datname = current_database()`)
+	f.Exec(t, `UPDATE pg_database SET datallowconn = false WHERE datname = current_database()`)
+	defer f.Exec(t, `UPDATE pg_database SET datallowconn = true WHERE datname = current_database()`)
 	for n := range 100 {
 		if err := db.Ready(t.Context()); err != nil {
 			t.Fatalf("statement %d: %v", n, err)

@@ -31,13 +31,13 @@ func poolsOfOneInstance(t *testing.T, url string) (probes, lists *postgres.DB) {
 func TestReadyMeansAllPools(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	probes, lists := poolsOfOneInstance(t, f.pool.Config().ConnString())
-	f.exec(t, `
+	probes, lists := poolsOfOneInstance(t, f.Pool.Config().ConnString())
+	f.Exec(t, `
 SELECT pg_terminate_backend(pid) FROM pg_stat_activity
 WHERE datname = current_database() AND application_name = 'inboxd'`)
 	const left = `
 SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`
-	for f.value(t, left) > 0 {
+	for f.Value(t, left) > 0 {
 		time.Sleep(time.Millisecond)
 	}
 	for probes.Ready(t.Context()) != nil {
@@ -53,7 +53,7 @@ func TestSilentServerHoldsNoConnection(t *testing.T) {
 	old, next := pgtest.Cluster(t, nil), pgtest.Cluster(t, nil)
 	lists, _ := poolsOfOneInstance(t, old.URL(""))
 	f := fixtureAt(t, old.URL(""))
-	holder, err := f.pool.Begin(t.Context())
+	holder, err := f.Pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func TestSilentServerHoldsNoConnection(t *testing.T) {
 		_, err := lists.Sources(t.Context())
 		ended <- err
 	}()
-	for f.value(t, `SELECT count(*) FROM pg_locks WHERE NOT granted`) == 0 {
+	for f.Value(t, `SELECT count(*) FROM pg_locks WHERE NOT granted`) == 0 {
 		time.Sleep(time.Millisecond)
 	}
 	probes, err := postgres.Open(t.Context(), next.URL(""), 1, postgres.Beside(lists))

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -19,8 +20,8 @@ func TestClockWasAhead(t *testing.T) {
 	// holds returns a check that the rows satisfy a condition after the leader has run.
 	holds := func(condition string) func(t *testing.T, f *fixture) bool {
 		return func(t *testing.T, f *fixture) bool {
-			f.reclaim(t)
-			return f.value(t, `SELECT count(*) FROM `+condition) == 1
+			f.MustReclaim(t)
+			return f.Value(t, `SELECT count(*) FROM `+condition) == 1
 		}
 	}
 	const leased = `delivery WHERE status = 'PROCESSING' AND claimed_at <= now()
@@ -74,18 +75,19 @@ SELECT id, 0, date_trunc('minute', @ahead), 1, 0, @ahead FROM source`,
 		{
 			"who leads", `UPDATE leader SET owner = 'gone', expires_at = @ahead`,
 			func(t *testing.T, f *fixture) bool {
-				term, err := f.Lead(t.Context(), owner, 15*time.Second)
+				term, err := f.Lead(t.Context(), storetest.Owner, 15*time.Second)
 				return err == nil && term > 0
 			},
 		},
 		{
 			"attempts at a rate", `INSERT INTO handler_pace (handler_id, given_until) SELECT id, @ahead FROM handler`,
 			func(t *testing.T, f *fixture) bool {
-				asks := []inbox.PaceAsk{{HandlerID: f.handler, Rate: 1000, Wanted: 1}}
+				asks := []inbox.PaceAsk{{HandlerID: f.HandlerID, Rate: 1000, Wanted: 1}}
 				if _, err := f.Pace(t.Context(), asks); err != nil {
 					t.Fatal(err)
 				}
-				f.exec(t, `UPDATE handler_pace SET given_until = given_until - interval '0.1 s'`) // as if that had passed
+				f.Exec(t,
+					`UPDATE handler_pace SET given_until = given_until - interval '0.1 s'`) // as if that had passed
 				got, err := f.Pace(t.Context(), asks)
 				return err == nil && got[0].Given == 1
 			},
@@ -94,7 +96,7 @@ SELECT id, 0, date_trunc('minute', @ahead), 1, 0, @ahead FROM source`,
 			"a breaker's trial", `
 INSERT INTO handler_pace (handler_id, given_until, trial_at) SELECT id, '-infinity', @ahead FROM handler`,
 			func(t *testing.T, f *fixture) bool {
-				allowed, err := f.AllowTrials(t.Context(), map[int64]time.Duration{f.handler: time.Minute})
+				allowed, err := f.AllowTrials(t.Context(), map[int64]time.Duration{f.HandlerID: time.Minute})
 				return err == nil && len(allowed) == 1
 			},
 		},
@@ -111,12 +113,12 @@ VALUES ('retry', '{}', 10, 'ann', '', '', 0, 0, 0, 0, @ahead, @ahead + interval 
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			f.insert(t, f.message("claimed"))
-			f.claim(t, 1)
-			f.insert(t, f.message("failed"))
-			f.record(t, failed(f.claim(t, 1)[0]))
-			f.insert(t, f.message("waits"))
-			f.exec(t, strings.ReplaceAll(test.ahead, "@ahead", `(now() + interval '1 hour')`))
+			f.MustInsert(t, f.NewMessage("claimed"))
+			f.MustClaim(t, 1)
+			f.MustInsert(t, f.NewMessage("failed"))
+			f.MustRecord(t, storetest.Failed(f.MustClaim(t, 1)[0]))
+			f.MustInsert(t, f.NewMessage("waits"))
+			f.Exec(t, strings.ReplaceAll(test.ahead, "@ahead", `(now() + interval '1 hour')`))
 			if !test.over(t, f) {
 				t.Error("it waits for the hour")
 			}
@@ -131,18 +133,18 @@ func TestLookAheadBesideRetries(t *testing.T) {
 	f := newFixture(t)
 	read := func(from, to int) int {
 		t.Helper()
-		f.exec(t, fmt.Sprintf(`
+		f.Exec(t, fmt.Sprintf(`
 INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, retry_count, max_retry_count, status)
 SELECT n, h.id, 1, now(), now() + n * interval '1 s', 1, 12, 'FAILED'
 FROM handler AS h, generate_series(%d, %d) AS n`, from, to))
-		f.exec(t, `VACUUM ANALYZE delivery`)
+		f.Exec(t, `VACUUM ANALYZE delivery`)
 		var explained []struct {
 			Plan struct {
 				Hit  int `json:"Shared Hit Blocks"`
 				Read int `json:"Shared Read Blocks"`
 			}
 		}
-		err := pgx.BeginFunc(t.Context(), f.pool, func(tx pgx.Tx) error {
+		err := pgx.BeginFunc(t.Context(), f.Pool, func(tx pgx.Tx) error {
 			if _, err := tx.Exec(t.Context(), `SET LOCAL enable_seqscan = off`); err != nil { // as the leader does
 				return err
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 func (f *fixture) vitals(t *testing.T, within *inbox.Reach) *inbox.Vitals {
@@ -31,12 +32,12 @@ func TestUnroutedFailureIsReported(t *testing.T) {
 			t.Errorf("CollectUnrouted = %v, and UnroutedError = %q, want %q", err, got, want)
 		}
 	}
-	m := f.message("unrouted")
+	m := f.NewMessage("unrouted")
 	m.Routes = nil
-	f.insert(t, m)
-	f.exec(t, `ALTER TABLE unrouted ADD CONSTRAINT broken CHECK (false)`)
+	f.MustInsert(t, m)
+	f.Exec(t, `ALTER TABLE unrouted ADD CONSTRAINT broken CHECK (false)`)
 	collect(t.Context(), true, "23514")
-	f.exec(t, `ALTER TABLE unrouted DROP CONSTRAINT broken`)
+	f.Exec(t, `ALTER TABLE unrouted DROP CONSTRAINT broken`)
 	collect(t.Context(), false, "")
 
 	shutdown, cancel := context.WithCancel(t.Context())
@@ -54,10 +55,10 @@ func TestUnrouted(t *testing.T) {
 	insert := func(n int, messageType string) {
 		messages := make([]inbox.Message, n)
 		for i := range messages {
-			messages[i] = f.message(fmt.Sprint(messageType, i))
+			messages[i] = f.NewMessage(fmt.Sprint(messageType, i))
 			messages[i].MessageType, messages[i].Routes = messageType, nil
 		}
-		f.insert(t, messages...)
+		f.MustInsert(t, messages...)
 	}
 	var after inbox.UnroutedCursor
 	check := func(want string) {
@@ -74,35 +75,35 @@ func TestUnrouted(t *testing.T) {
 			t.Errorf("the unrouted messages are %q, want %q", got, want)
 		}
 	}
-	f.insert(t, f.message("routed"))
+	f.MustInsert(t, f.NewMessage("routed"))
 	check("")
 	insert(3, "rare")
 	check("rare 3 false")
 	insert(2500, "frequent")
 	check("frequent 1997 true, rare 3 true")
-	if other := f.vitals(t, &inbox.Reach{Sources: []int64{f.source + 1}}); len(other.Unrouted) > 0 {
+	if other := f.vitals(t, &inbox.Reach{Sources: []int64{f.SourceID + 1}}); len(other.Unrouted) > 0 {
 		t.Errorf("another source's team sees %+v", other.Unrouted)
 	}
-	f.exec(t, `DELETE FROM inbox_message WHERE message_type = 'frequent'`)
+	f.Exec(t, `DELETE FROM inbox_message WHERE message_type = 'frequent'`)
 	after.CheckedAt = after.CheckedAt.Add(-time.Hour)
 	check("rare 3 false")
-	replayed := f.value(t, `SELECT id FROM inbox_message WHERE message_id = 'rare0'`)
-	if _, err := f.Replay(t.Context(), operator, replayed, []int64{f.handler}); err != nil {
+	replayed := f.Value(t, `SELECT id FROM inbox_message WHERE message_id = 'rare0'`)
+	if _, err := f.Replay(t.Context(), storetest.Operator, replayed, []int64{f.HandlerID}); err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, result)
-SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message WHERE message_id = 'rare1'`, f.handler)
+	f.Exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, result)
+SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message WHERE message_id = 'rare1'`, f.HandlerID)
 	check("rare 1 false")
 }
 
 func TestVitalsOfHandlers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	idle := f.addHandler(t, "idle")
-	f.readVersion(t)
-	f.insert(t, f.message("m1"))
+	idle := f.AddHandler(t, "idle")
+	f.ReadVersion(t)
+	f.MustInsert(t, f.NewMessage("m1"))
 	for _, status := range []string{"PENDING", "WAITING", "MANUAL_REQUIRED"} {
-		f.exec(t, `UPDATE delivery SET status = $1, ordering_key = 'k',
+		f.Exec(t, `UPDATE delivery SET status = $1, ordering_key = 'k',
 next_retry_time = CASE WHEN $1 = 'PENDING' THEN now() ELSE 'infinity' END`, status)
 		if v := f.vitals(t, nil); len(v.Handlers) != 1 || v.Handlers[0].Backlog[inbox.Status(status)].N != 1 {
 			t.Errorf("with a delivery that is %s the handlers are %+v", status, v.Handlers)
@@ -110,13 +111,14 @@ next_retry_time = CASE WHEN $1 = 'PENDING' THEN now() ELSE 'infinity' END`, stat
 	}
 	for _, recent := range []string{strings.Repeat("+", inbox.RecentAttempts), "-+-"} {
 		err := f.CountResults(t.Context(), []inbox.Results{
-			{SourceID: f.source + 1, HandlerID: f.handler, Done: 1}, {SourceID: f.source, HandlerID: f.handler, Recent: recent},
+			{SourceID: f.SourceID + 1, HandlerID: f.HandlerID, Done: 1},
+			{SourceID: f.SourceID, HandlerID: f.HandlerID, Recent: recent},
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	a := f.vitals(t, nil).Activity[f.handler]
+	a := f.vitals(t, nil).Activity[f.HandlerID]
 	if a.Recent != "+++++++++++++++++-+-" || a.DoneAt.IsZero() || !a.FailedAt.Equal(a.At) {
 		t.Errorf("the activity is %+v", a)
 	}
@@ -128,10 +130,10 @@ next_retry_time = CASE WHEN $1 = 'PENDING' THEN now() ELSE 'infinity' END`, stat
 func TestDueHandlers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	later, due := f.addHandler(t, "later"), f.addHandler(t, "due")
-	f.exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
+	later, due := f.AddHandler(t, "later"), f.AddHandler(t, "due")
+	f.Exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
 SELECT id, handler, $1, now(), now() + hours * interval '1 h', 'FAILED', 2
-FROM (VALUES (1, $2::bigint, 1), (2, $3, 1), (3, $3, -1)) AS d (id, handler, hours)`, f.source, later, due)
+FROM (VALUES (1, $2::bigint, 1), (2, $3, 1), (3, $3, -1)) AS d (id, handler, hours)`, f.SourceID, later, due)
 	if got, err := f.DueHandlers(t.Context()); err != nil || len(got) != 1 || got[0] != due {
 		t.Errorf("DueHandlers = %v, %v; want [%d]", got, err, due)
 	}

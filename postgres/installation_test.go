@@ -14,7 +14,7 @@ import (
 func (f *fixture) named(t *testing.T, name string, options ...postgres.Option) *postgres.Snapshots {
 	t.Helper()
 	options = append(options, postgres.WithInstallation(name))
-	db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 2, options...)
+	db, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), 2, options...)
 	must(t, err)
 	t.Cleanup(db.Close)
 	return db.Snapshots()
@@ -37,13 +37,13 @@ func TestInstallationName(t *testing.T) {
 		t.Errorf("Refresh of a read-only instance = %v, want ErrUnavailable until the database has a name", err)
 	}
 	must(t, f.named(t, "eu").Refresh(t.Context()))
-	_, err := f.Insert(t.Context(), f.version, []inbox.Message{f.message("m1")})
+	_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.NewMessage("m1")})
 	if !errors.Is(err, inbox.ErrStaleSnapshot) {
 		t.Errorf("Insert with a snapshot from before the name = %v, want ErrStaleSnapshot", err)
 	}
-	f.readVersion(t)
-	f.insert(t, f.message("m1"))
-	if c := f.claim(t, 1)[0]; c.Installation != "eu" {
+	f.ReadVersion(t)
+	f.MustInsert(t, f.NewMessage("m1"))
+	if c := f.MustClaim(t, 1)[0]; c.Installation != "eu" {
 		t.Errorf("the claim has the name %q, want eu", c.Installation)
 	}
 	for _, name := range []string{"eu", ""} {
@@ -60,18 +60,18 @@ func TestInstallationName(t *testing.T) {
 func TestNameDuringFirstMessage(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	tx, err := f.pool.Begin(t.Context())
+	tx, err := f.Pool.Begin(t.Context())
 	must(t, err)
 	defer func() { _ = tx.Rollback(t.Context()) }()
 	_, err = tx.Exec(t.Context(), `
 INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash) VALUES ($1, 'm1', 1, now(), $2)`,
-		f.source, make([]byte, 16))
+		f.SourceID, make([]byte, 16))
 	must(t, err)
 	s, refreshed := f.named(t, "eu"), make(chan error, 1)
 	go func() { refreshed <- s.Refresh(t.Context()) }()
 	const waiting = `
 SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`
-	for len(refreshed) == 0 && f.value(t, waiting) == 0 {
+	for len(refreshed) == 0 && f.Value(t, waiting) == 0 {
 		time.Sleep(time.Millisecond)
 	}
 	must(t, tx.Commit(t.Context()))

@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 // claimOnInsert asks the insert to claim the messages' deliveries. It returns a function that lists the claims made.
 func claimOnInsert(batch []inbox.Message) func([]inbox.Stored) []inbox.Claim {
-	hold := &inbox.Hold{Owner: owner, Token: newToken(), Lease: lease}
+	hold := &inbox.Hold{Owner: storetest.Owner, Token: storetest.NewToken(), Lease: storetest.Lease}
 	for i := range batch {
 		batch[i].Routes[0].Hold = hold
 	}
@@ -33,44 +34,44 @@ func claimOnInsert(batch []inbox.Message) func([]inbox.Stored) []inbox.Claim {
 func TestInsertStartsLane(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.keepOrder(t, inbox.WhenParkedBlock)
-	f.insert(t, f.ordered("old", "finished"))
-	f.record(t, done(f.claim(t, 1)[0]))
-	f.insert(t, f.ordered("ahead", "busy"))
+	f.KeepOrder(t, inbox.WhenParkedBlock)
+	f.MustInsert(t, f.Ordered("old", "finished"))
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
+	f.MustInsert(t, f.Ordered("ahead", "busy"))
 	batch := []inbox.Message{
-		f.ordered("a", "free"), f.ordered("b", "free"),
-		f.ordered("c", "busy"),
-		f.ordered("old", "after a duplicate"), f.ordered("d", "after a duplicate"),
-		f.ordered("ahead", "only a duplicate"),
-		f.ordered("e", "no capacity"), f.ordered("f", "no capacity"),
-		f.ordered("g", "finished"),
-		f.ordered("h", "business key"), f.ordered("i", "second business key"),
+		f.Ordered("a", "free"), f.Ordered("b", "free"),
+		f.Ordered("c", "busy"),
+		f.Ordered("old", "after a duplicate"), f.Ordered("d", "after a duplicate"),
+		f.Ordered("ahead", "only a duplicate"),
+		f.Ordered("e", "no capacity"), f.Ordered("f", "no capacity"),
+		f.Ordered("g", "finished"),
+		f.Ordered("h", "business key"), f.Ordered("i", "second business key"),
 	}
 	claimed := claimOnInsert(batch)
 	batch[6].Routes[0].Hold = nil
 	batch[9].BizKey, batch[10].BizKey = "order 1", "order 1"
 	batch[2].Routes[0].ClaimSeq = 7 // from a try that was rolled back
-	claims := claimed(f.insert(t, batch...))
+	claims := claimed(f.MustInsert(t, batch...))
 	for key, want := range map[string]string{
 		"free": "PROCESSING WAITING", "busy": "PENDING WAITING", "after a duplicate": "PROCESSING",
 		"only a duplicate": "no lane", "no capacity": "PENDING WAITING", "finished": "DONE PROCESSING",
 		"business key": "PROCESSING", "second business key": "DUPLICATE no lane",
 	} {
-		if got := f.lane(t, key); got != want {
+		if got := f.LaneStatuses(t, key); got != want {
 			t.Errorf("key %q: %s, want %s", key, got, want)
 		}
 	}
 	if len(claims) != 4 {
 		t.Fatalf("Insert reported %d claims, want 4", len(claims))
 	}
-	f.checkClean(t)
-	f.record(t, done(claims[0]), done(claims[1]))
+	f.CheckClean(t)
+	f.MustRecord(t, storetest.Done(claims[0]), storetest.Done(claims[1]))
 	for key, want := range map[string]string{"free": "DONE PENDING", "after a duplicate": "DONE no lane"} {
-		if got := f.lane(t, key); got != want {
+		if got := f.LaneStatuses(t, key); got != want {
 			t.Errorf("key %q after its result: %s, want %s", key, got, want)
 		}
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestInsertStartsLanesConcurrently: lanes begin and end all the time, and each key is still delivered in order.
@@ -78,7 +79,7 @@ func TestInsertStartsLanesConcurrently(t *testing.T) {
 	t.Parallel()
 	const writers, batches, keys = 4, 40, 12
 	f := newFixture(t)
-	f.keepOrder(t, inbox.WhenParkedBlock)
+	f.KeepOrder(t, inbox.WhenParkedBlock)
 	var (
 		wg       sync.WaitGroup
 		mu       sync.Mutex
@@ -89,17 +90,17 @@ func TestInsertStartsLanesConcurrently(t *testing.T) {
 		results := make([]inbox.Result, len(claims))
 		mu.Lock()
 		for i, c := range claims {
-			results[i], seen[c.OrderingKey] = done(c), append(seen[c.OrderingKey], c.Message)
+			results[i], seen[c.OrderingKey] = storetest.Done(c), append(seen[c.OrderingKey], c.Message)
 		}
 		mu.Unlock()
-		if _, err := f.Record(t.Context(), owner, results); err != nil {
+		if _, err := f.Record(t.Context(), storetest.Owner, results); err != nil {
 			t.Errorf("Record = %v", err)
 		}
 	}
 	drain := func() {
 		for !t.Failed() {
-			wants := []inbox.Want{{HandlerID: f.handler, Free: keys, Lease: lease}}
-			claims, _, err := f.Claim(t.Context(), owner, newToken(), wants)
+			wants := []inbox.Want{{HandlerID: f.HandlerID, Free: keys, Lease: storetest.Lease}}
+			claims, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), wants)
 			if err != nil {
 				t.Errorf("Claim = %v", err)
 			}
@@ -114,10 +115,10 @@ func TestInsertStartsLanesConcurrently(t *testing.T) {
 			for n := range batches {
 				batch := make([]inbox.Message, 3)
 				for i := range batch {
-					batch[i] = f.ordered(fmt.Sprint(w, n, i), fmt.Sprint("key ", rand.IntN(keys)))
+					batch[i] = f.Ordered(fmt.Sprint(w, n, i), fmt.Sprint("key ", rand.IntN(keys)))
 				}
 				claimed := claimOnInsert(batch)
-				stored, err := f.Insert(t.Context(), f.version, batch)
+				stored, err := f.Insert(t.Context(), f.Version, batch)
 				if err != nil {
 					t.Errorf("Insert = %v", err)
 					return
@@ -142,5 +143,5 @@ func TestInsertStartsLanesConcurrently(t *testing.T) {
 	if want := writers * batches * 3; total != want || inserted == 0 {
 		t.Errorf("%d were delivered, want %d; the insert claimed %d", total, want, inserted)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }

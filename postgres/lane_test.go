@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -15,37 +14,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
-
-// ordered returns a message with an ordering key, for a handler that preserves order.
-func (f *fixture) ordered(id, key string) inbox.Message {
-	m := f.message(id)
-	m.OrderingKey = key
-	m.Routes[0].InOrder = true
-	return m
-}
-
-// keepOrder turns on ordered delivery for the fixture's handler.
-func (f *fixture) keepOrder(t *testing.T, parked inbox.WhenParked) {
-	t.Helper()
-	f.exec(t, `UPDATE handler SET ordering = 'key', when_parked = $1 WHERE id = $2`, string(parked), f.handler)
-	f.readVersion(t)
-}
-
-// lane returns the statuses of a key's deliveries, ordered by number, and whether the key still has a lane.
-func (f *fixture) lane(t *testing.T, key string) string {
-	t.Helper()
-	rows, _ := f.pool.Query(t.Context(), `
-SELECT status FROM delivery_status JOIN inbox_message AS m USING (id) WHERE m.ordering_key = $1 ORDER BY id`, key)
-	statuses, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		t.Fatal(err)
-	}
-	if f.value(t, `SELECT count(*) FROM lane WHERE ordering_key = $1`, key) == 0 {
-		statuses = append(statuses, "no lane")
-	}
-	return strings.Join(statuses, " ")
-}
 
 // TestLanes: a lane advances only when a delivery ends, is parked or is brought back. Each case starts with three
 // messages of one key, and the first is claimed.
@@ -53,7 +23,7 @@ func TestLanes(t *testing.T) {
 	t.Parallel()
 	retry := func(t *testing.T, f *fixture, c inbox.Claim) {
 		t.Helper()
-		if _, err := f.Retry(t.Context(), operator, c.DeliveryID, c.ClaimSeq); err != nil {
+		if _, err := f.Retry(t.Context(), storetest.Operator, c.DeliveryID, c.ClaimSeq); err != nil {
 			t.Errorf("Retry = %v", err)
 		}
 	}
@@ -70,168 +40,174 @@ func TestLanes(t *testing.T) {
 		want   string
 	}{
 		{"the others wait", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, _ inbox.Claim) {
-			if more := f.claim(t, 10); len(more) > 0 {
+			if more := f.MustClaim(t, 10); len(more) > 0 {
 				t.Errorf("claimed %d more of the key", len(more))
 			}
 			sweep(t, f, 0)
 		}, "PROCESSING WAITING WAITING"},
 		{"7 success", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, done(c))
+			f.MustRecord(t, storetest.Done(c))
 		}, "DONE PENDING WAITING"},
 		{"7 success, with the guard against late arrivals", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			r := done(c)
+			r := storetest.Done(c)
 			r.InOrder = inbox.InOrder{Key: "a", EventTime: time.Now()}
-			f.record(t, r)
+			f.MustRecord(t, r)
 		}, "DONE PENDING WAITING"},
 		{"7 success that a lost commit had recorded", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, done(c))
-			f.record(t, done(c))
+			f.MustRecord(t, storetest.Done(c))
+			f.MustRecord(t, storetest.Done(c))
 		}, "DONE PENDING WAITING"},
 		{"7 a function that ends in its own transaction", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			if err := f.FinishWith(t.Context(), done(c), func(pgx.Tx) error { return nil }); err != nil {
+			if err := f.FinishWith(t.Context(), storetest.Done(c), func(pgx.Tx) error { return nil }); err != nil {
 				t.Error(err)
 			}
 		}, "DONE PENDING WAITING"},
 		{"7 a function whose claim was lost", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			c.Token = newToken()
-			if err := f.FinishWith(t.Context(), done(c), func(pgx.Tx) error { return nil }); !errors.Is(err, inbox.ErrConflict) {
+			c.Token = storetest.NewToken()
+			if err := f.FinishWith(t.Context(), storetest.Done(c), func(pgx.Tx) error {
+				return nil
+			}); !errors.Is(err, inbox.ErrConflict) {
 				t.Errorf("FinishWith = %v, want %v", err, inbox.ErrConflict)
 			}
 		}, "PROCESSING WAITING WAITING"},
 		{"7 all of them", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			for range 2 {
-				f.record(t, done(c))
-				c = f.claim(t, 10)[0]
+				f.MustRecord(t, storetest.Done(c))
+				c = f.MustClaim(t, 10)[0]
 			}
-			f.record(t, done(c))
+			f.MustRecord(t, storetest.Done(c))
 		}, "DONE DONE DONE no lane"},
 		{"14 a failed one, now", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, failed(c))
+			f.MustRecord(t, storetest.Failed(c))
 			retry(t, f, c)
-			if next := f.claim(t, 10); len(next) != 1 || next[0].Message != c.Message {
+			if next := f.MustClaim(t, 10); len(next) != 1 || next[0].Message != c.Message {
 				t.Errorf("claimed %+v, want the one that had failed", next)
 			}
 		}, "PROCESSING WAITING WAITING"},
 		{"14 a parked and a failed one, now", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
-			f.record(t, failed(f.claim(t, 10)[0]))
+			f.MustRecord(t, storetest.Permanent(c))
+			f.MustRecord(t, storetest.Failed(f.MustClaim(t, 10)[0]))
 			both := inbox.Filter{OrderingKey: "a", Also: []inbox.Status{inbox.Failed}}
-			f.runJob(t, f.createJob(t, inbox.Job{Action: inbox.JobRetry, Filter: both}).ID, 1)
+			f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry, Filter: both}).ID, 1)
 		}, "PENDING WAITING WAITING"},
 		{"8 a failure with retries left", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, failed(c))
+			f.MustRecord(t, storetest.Failed(c))
 			sweep(t, f, 0)
 		}, "FAILED WAITING WAITING"},
 		{"9 parked at block", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
+			f.MustRecord(t, storetest.Permanent(c))
 			sweep(t, f, 0)
 		}, "MANUAL_REQUIRED WAITING WAITING"},
 		{"9 parked at skip", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
+			f.MustRecord(t, storetest.Permanent(c))
 		}, "MANUAL_REQUIRED PENDING WAITING"},
 		{"9 no retry left at skip", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, failed(f.setRetries(t, c, 2)))
+			f.MustRecord(t, storetest.Failed(f.setRetries(t, c, 2)))
 		}, "MANUAL_REQUIRED PENDING WAITING"},
 		{"10 released", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, release(c))
+			f.MustRecord(t, storetest.Release(c))
 		}, "PENDING WAITING WAITING"},
 		{"11 reclaimed with retries left", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.expire(t, c)
-			f.reclaim(t)
+			f.Expire(t, c)
+			f.MustReclaim(t)
 		}, "FAILED WAITING WAITING"},
 		{"12 reclaimed with none left at block", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.setRetries(t, c, 2)
-			f.expire(t, c)
-			f.reclaim(t)
+			f.Expire(t, c)
+			f.MustReclaim(t)
 		}, "MANUAL_REQUIRED WAITING WAITING"},
 		{"12 reclaimed with none left at skip", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.setRetries(t, c, 2)
-			f.expire(t, c)
-			f.reclaim(t)
+			f.Expire(t, c)
+			f.MustReclaim(t)
 		}, "MANUAL_REQUIRED PENDING WAITING"},
 		{"13 a stale success", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.expire(t, c)
-			f.reclaim(t)
-			f.record(t, done(c))
+			f.Expire(t, c)
+			f.MustReclaim(t)
+			f.MustRecord(t, storetest.Done(c))
 		}, "FAILED WAITING WAITING"},
 		{"14 retried at block", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
+			f.MustRecord(t, storetest.Permanent(c))
 			retry(t, f, c)
 		}, "PENDING WAITING WAITING"},
 		{"14 retried at skip, while a later one is under way", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
+			f.MustRecord(t, storetest.Permanent(c))
 			retry(t, f, c)
 		}, "WAITING PENDING WAITING"},
 		{"14 and is the next then", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
+			f.MustRecord(t, storetest.Permanent(c))
 			retry(t, f, c)
-			f.record(t, done(f.claim(t, 10)[0]))
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
 		}, "PENDING DONE WAITING"},
 		{"14 retried at skip, after all others", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
-			f.record(t, done(f.claim(t, 10)[0]))
-			f.record(t, done(f.claim(t, 10)[0]))
-			if n := f.value(t, `SELECT count(*) FROM lane`); n != 0 {
+			f.MustRecord(t, storetest.Permanent(c))
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
+			if n := f.Value(t, `SELECT count(*) FROM lane`); n != 0 {
 				t.Error("the lane stays for what is parked")
 			}
 			retry(t, f, c)
 		}, "PENDING DONE DONE"},
 		{"14 by a job", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
-			f.record(t, permanent(f.claim(t, 10)[0]))
-			j := f.createJob(t, inbox.Job{Action: inbox.JobRetry})
-			if got := counts(f.runJob(t, j.ID, 1)); got != [3]int64{2, 2, 0} {
+			f.MustRecord(t, storetest.Permanent(c))
+			f.MustRecord(t, storetest.Permanent(f.MustClaim(t, 10)[0]))
+			j := f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry})
+			if got := storetest.JobCounts(f.RunJob(t, j.ID, 1)); got != [3]int64{2, 2, 0} {
 				t.Errorf("the job came to %v", got)
 			}
-			f.record(t, done(f.claim(t, 10)[0])) // the third was in flight
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0])) // the third was in flight
 		}, "PENDING WAITING DONE"},
 		{"15 discarded at block", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
-			if _, err := f.Finish(t.Context(), operator, c.DeliveryID, c.ClaimSeq, inbox.Discarded); err != nil {
+			f.MustRecord(t, storetest.Permanent(c))
+			if _, err := f.Finish(t.Context(), storetest.Operator, c.DeliveryID, c.ClaimSeq,
+				inbox.Discarded); err != nil {
 				t.Error(err)
 			}
 		}, "DISCARDED PENDING WAITING"},
 		{"15 done at skip", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
-			if _, err := f.Finish(t.Context(), operator, c.DeliveryID, c.ClaimSeq, inbox.Done); err != nil {
+			f.MustRecord(t, storetest.Permanent(c))
+			if _, err := f.Finish(t.Context(), storetest.Operator, c.DeliveryID, c.ClaimSeq, inbox.Done); err != nil {
 				t.Error(err)
 			}
 		}, "DONE PENDING WAITING"},
 		{"15 by a job", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
-			f.runJob(t, f.createJob(t, inbox.Job{Action: inbox.JobDiscard}).ID, 10)
+			f.MustRecord(t, storetest.Permanent(c))
+			f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobDiscard}).ID, 10)
 		}, "DISCARDED PENDING WAITING"},
 		{"17 replayed behind another, and before those that came later", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, done(c))
-			if made, err := f.Replay(t.Context(), operator, c.Message, nil); err != nil || len(made) != 1 || made[0].Status != inbox.Waiting {
+			f.MustRecord(t, storetest.Done(c))
+			if made, err := f.Replay(t.Context(), storetest.Operator, c.Message, nil); err != nil || len(made) != 1 ||
+				made[0].Status != inbox.Waiting {
 				t.Errorf("Replay = %+v, %v, want one that waits", made, err)
 			}
-			f.record(t, done(f.claim(t, 10)[0]))
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
 		}, "PENDING DONE WAITING"},
 		{"17 by a job", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, done(c))
-			f.record(t, done(f.claim(t, 10)[0]))
-			f.record(t, done(f.claim(t, 10)[0]))
-			f.runJob(t, f.createJob(t, inbox.Job{Action: inbox.JobReplay, Filter: inbox.Filter{Status: inbox.Done}}).ID, 10)
+			f.MustRecord(t, storetest.Done(c))
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
+			f.RunJob(t, f.MustCreateJob(t, inbox.Job{
+				Action: inbox.JobReplay, Filter: inbox.Filter{Status: inbox.Done},
+			}).ID, 10)
 		}, "PENDING WAITING WAITING"},
 		{"19 the handler is deleted", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
+			f.MustRecord(t, storetest.Permanent(c))
 			f.discardOrphans(t, 3)
 		}, "DISCARDED DISCARDED DISCARDED no lane"},
 		{"19 the handler is deleted while one is under way", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.discardOrphans(t, 2)
-			f.record(t, done(c))
+			f.MustRecord(t, storetest.Done(c))
 			f.discardOrphans(t, 0)
 		}, "DONE DISCARDED DISCARDED no lane"},
 		{"the handler skips what is parked from now on", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.record(t, permanent(c))
-			f.keepOrder(t, inbox.WhenParkedSkip)
+			f.MustRecord(t, storetest.Permanent(c))
+			f.KeepOrder(t, inbox.WhenParkedSkip)
 			sweep(t, f, 1)
 		}, "MANUAL_REQUIRED PENDING WAITING"},
 		{"the release before, which knows no lanes, has ended one", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			c.OrderingKey = ""
-			f.record(t, done(c))
-			if got := f.lane(t, "a"); got != "DONE WAITING WAITING" {
+			f.MustRecord(t, storetest.Done(c))
+			if got := f.LaneStatuses(t, "a"); got != "DONE WAITING WAITING" {
 				t.Errorf("without a sweep: %s", got)
 			}
 			sweep(t, f, 1)
@@ -241,18 +217,18 @@ func TestLanes(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			f.keepOrder(t, test.parked)
-			f.insert(t, f.ordered("1", "a"), f.ordered("2", "a"))
-			f.insert(t, f.ordered("3", "a"), f.ordered("1", "a"))
-			claims := f.claim(t, 10)
+			f.KeepOrder(t, test.parked)
+			f.MustInsert(t, f.Ordered("1", "a"), f.Ordered("2", "a"))
+			f.MustInsert(t, f.Ordered("3", "a"), f.Ordered("1", "a"))
+			claims := f.MustClaim(t, 10)
 			if len(claims) != 1 || claims[0].OrderingKey != "a" {
 				t.Fatalf("claimed %+v, want the first", claims)
 			}
 			test.do(t, f, claims[0])
-			if got := f.lane(t, "a"); got != test.want {
+			if got := f.LaneStatuses(t, "a"); got != test.want {
 				t.Errorf("the lane is\n%s, want\n%s", got, test.want)
 			}
-			f.checkClean(t)
+			f.CheckClean(t)
 		})
 	}
 }
@@ -261,43 +237,46 @@ func TestLanes(t *testing.T) {
 func TestLanesOfOthers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	other := f.addHandler(t, "other")
-	bank := f.value(t, `INSERT INTO source (name, provider) VALUES ('bank', 'none') RETURNING id`)
-	f.keepOrder(t, inbox.WhenParkedBlock)
-	elsewhere := f.ordered("1", "a")
+	other := f.AddHandler(t, "other")
+	bank := f.Value(t, `INSERT INTO source (name, provider) VALUES ('bank', 'none') RETURNING id`)
+	f.KeepOrder(t, inbox.WhenParkedBlock)
+	elsewhere := f.Ordered("1", "a")
 	elsewhere.SourceID = bank
-	plain := f.message("plain")
-	both := f.ordered("2", "a")
+	plain := f.NewMessage("plain")
+	both := f.Ordered("2", "a")
 	both.Routes = append(both.Routes, inbox.Route{HandlerID: other, MaxRetryCount: 2})
-	f.insert(t, f.ordered("1", "a"), both, elsewhere, plain, f.message("plain too"))
-	if claims := f.claim(t, 10); len(claims) != 4 {
+	f.MustInsert(t, f.Ordered("1", "a"), both, elsewhere, plain, f.NewMessage("plain too"))
+	if claims := f.MustClaim(t, 10); len(claims) != 4 {
 		t.Errorf("claimed %d, want the first of each source and the two without a key", len(claims))
 	}
-	if n := f.value(t, `SELECT count(*) FROM delivery WHERE handler_id = $1 AND status = 'PENDING' AND ordering_key IS NULL`, other); n != 1 {
+	if n := f.Value(t,
+		`SELECT count(*) FROM delivery WHERE handler_id = $1 AND status = 'PENDING' AND ordering_key IS NULL`,
+		other); n != 1 {
 		t.Error("the handler that keeps no order waits")
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestAcceptIntoLane: a message accepted from quarantine is older than the waiting messages, and is delivered first.
 func TestAcceptIntoLane(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.keepOrder(t, inbox.WhenParkedBlock)
-	id := f.quarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Items: 1})
-	f.insert(t, f.ordered("1", "a"), f.ordered("2", "a"))
-	first := f.claim(t, 1)[0]
-	if _, err := f.Accept(t.Context(), operator, f.version, id, []inbox.Message{f.ordered("0", "a")}); err != nil {
+	f.KeepOrder(t, inbox.WhenParkedBlock)
+	id := f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Items: 1})
+	f.MustInsert(t, f.Ordered("1", "a"), f.Ordered("2", "a"))
+	first := f.MustClaim(t, 1)[0]
+	if _, err := f.Accept(t.Context(), storetest.Operator, f.Version, id,
+		[]inbox.Message{f.Ordered("0", "a")}); err != nil {
 		t.Fatal(err)
 	}
-	if got := f.lane(t, "a"); got != "WAITING PROCESSING WAITING" {
+	if got := f.LaneStatuses(t, "a"); got != "WAITING PROCESSING WAITING" {
 		t.Errorf("the lane is %s", got)
 	}
-	f.record(t, done(first))
-	if got := f.lane(t, "a"); got != "PENDING DONE WAITING" {
+	f.MustRecord(t, storetest.Done(first))
+	if got := f.LaneStatuses(t, "a"); got != "PENDING DONE WAITING" {
 		t.Errorf("the lane is %s", got)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestOrderUnderContention: messages of few keys come in batches. Several processors claim them, fail, and lose their
@@ -309,7 +288,7 @@ func TestOrderUnderContention(t *testing.T) {
 		messages = 1500
 	)
 	f := newFixture(t)
-	f.keepOrder(t, inbox.WhenParkedSkip)
+	f.KeepOrder(t, inbox.WhenParkedSkip)
 	var (
 		wg       sync.WaitGroup
 		mu       sync.Mutex
@@ -321,10 +300,10 @@ func TestOrderUnderContention(t *testing.T) {
 			for n := 0; n < messages/3; {
 				var batch []inbox.Message
 				for range min(1+rand.IntN(20), messages/3-n) {
-					batch = append(batch, f.ordered(fmt.Sprintf("%d/%d", w, n), fmt.Sprint("key ", rand.IntN(keys))))
+					batch = append(batch, f.Ordered(fmt.Sprintf("%d/%d", w, n), fmt.Sprint("key ", rand.IntN(keys))))
 					n++
 				}
-				if _, err := f.Insert(t.Context(), f.version, batch); err != nil {
+				if _, err := f.Insert(t.Context(), f.Version, batch); err != nil {
 					t.Errorf("Insert = %v", err)
 					return
 				}
@@ -335,7 +314,9 @@ func TestOrderUnderContention(t *testing.T) {
 		wg.Go(func() {
 			for turn := 0; finished.Load() < messages && !t.Failed(); turn++ {
 				token := inbox.Token{1, byte(w), byte(turn >> 16), byte(turn >> 8), byte(turn), 6: 0x40, 8: 0x80}
-				claims, _, err := f.Claim(t.Context(), owner, token, []inbox.Want{{HandlerID: f.handler, Free: 8, Lease: lease}})
+				claims, _, err := f.Claim(t.Context(), storetest.Owner, token, []inbox.Want{
+					{HandlerID: f.HandlerID, Free: 8, Lease: storetest.Lease},
+				})
 				if err != nil {
 					t.Errorf("Claim = %v", err)
 					return
@@ -344,19 +325,19 @@ func TestOrderUnderContention(t *testing.T) {
 				for i, c := range claims {
 					switch {
 					case c.RetryCount < c.MaxRetryCount && rand.IntN(5) == 0:
-						results[i] = failed(c)
+						results[i] = storetest.Failed(c)
 						results[i].Delay = 0
 					case rand.IntN(10) == 0:
-						results[i] = release(c)
+						results[i] = storetest.Release(c)
 					default:
-						results[i] = done(c)
+						results[i] = storetest.Done(c)
 						mu.Lock()
 						seen[c.OrderingKey] = append(seen[c.OrderingKey], c.Message)
 						mu.Unlock()
 						finished.Add(1)
 					}
 				}
-				if _, err := f.Record(t.Context(), owner, results); err != nil {
+				if _, err := f.Record(t.Context(), storetest.Owner, results); err != nil {
 					t.Errorf("Record = %v", err)
 					return
 				}
@@ -372,18 +353,20 @@ func TestOrderUnderContention(t *testing.T) {
 			t.Errorf("%s was done in the order %v", key, seen[key])
 		}
 	}
-	if n := f.value(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`); n != messages {
+	if n := f.Value(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`); n != messages {
 		t.Errorf("%d are done, want %d", n, messages)
 	}
-	if n := f.value(t, `SELECT count(*) FROM lane`); n != 0 {
+	if n := f.Value(t, `SELECT count(*) FROM lane`); n != 0 {
 		t.Errorf("%d lanes are left", n)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 	// A session reports its deadlocks at the latest when it ends.
 	f.Close()
-	for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`) > 0 {
+	for f.Value(t,
+		`SELECT count(*) FROM pg_stat_activity `+
+			`WHERE datname = current_database() AND application_name = 'inboxd'`) > 0 {
 	}
-	if n := f.value(t, `SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`); n != 0 {
+	if n := f.Value(t, `SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`); n != 0 {
 		t.Errorf("%d deadlocks", n)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -164,13 +165,13 @@ func TestMigrateBesideWork(t *testing.T) {
 		t.Helper()
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute) // while the reader lasts, which is for ever
 		defer cancel()
-		if _, err := f.Insert(ctx, f.version, []inbox.Message{f.message(id)}); err != nil {
+		if _, err := f.Insert(ctx, f.Version, []inbox.Message{f.NewMessage(id)}); err != nil {
 			t.Fatalf("%s: Insert = %v", id, err)
 		}
-		f.record(t, done(f.claim(t, 1)[0]))
+		f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
 	}
 	work("before")
-	reader, err := f.pool.Begin(t.Context())
+	reader, err := f.Pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,14 +181,14 @@ func TestMigrateBesideWork(t *testing.T) {
 	}
 	migrated := make(chan error, 1)
 	go func() {
-		migrated <- postgres.MigrateFrom(t.Context(), f.pool.Config().ConnString(), next(`-- +goose Up
+		migrated <- postgres.MigrateFrom(t.Context(), f.Pool.Config().ConnString(), next(`-- +goose Up
 ALTER TABLE inbox_message ADD COLUMN next integer;
 ALTER TABLE delivery ADD COLUMN next integer NOT NULL DEFAULT 1;
 ALTER TABLE outcome ADD COLUMN next integer;`))
 	}()
 	const waits = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd migrate' AND wait_event_type = 'Lock'`
 	for n := range 3 {
-		for f.value(t, waits) == 0 {
+		for f.Value(t, waits) == 0 {
 			if len(migrated) > 0 {
 				t.Fatalf("Migrate = %v while somebody reads", <-migrated)
 			}
@@ -204,20 +205,20 @@ ALTER TABLE outcome ADD COLUMN next integer;`))
 		t.Fatalf("Migrate = %v", err)
 	}
 	work("after")
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestIndexBuildInterrupted: a concurrent index build is restarted if its session ended.
 func TestIndexBuildInterrupted(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	url := f.pool.Config().ConnString()
+	url := f.Pool.Config().ConnString()
 	files := next(`-- +goose NO TRANSACTION
 -- +goose Up
 SET lock_timeout = 0;
 DROP INDEX CONCURRENTLY IF EXISTS delivery_next;
 CREATE INDEX CONCURRENTLY delivery_next ON delivery (source_id);`)
-	writer, err := f.pool.Begin(t.Context()) // for whose end the build has to wait
+	writer, err := f.Pool.Begin(t.Context()) // for whose end the build has to wait
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -228,16 +229,17 @@ CREATE INDEX CONCURRENTLY delivery_next ON delivery (source_id);`)
 	migrated := make(chan error, 1)
 	go func() { migrated <- postgres.MigrateFrom(t.Context(), url, files) }()
 	const invalid = `SELECT count(*) FROM pg_index WHERE NOT indisvalid`
-	for f.value(t, invalid) == 0 {
+	for f.Value(t, invalid) == 0 {
 		if len(migrated) > 0 {
 			t.Fatalf("Migrate = %v before the index was there", <-migrated)
 		}
 	}
-	f.exec(t, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd migrate'`)
+	f.Exec(t, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity `+
+		`WHERE datname = current_database() AND application_name = 'inboxd migrate'`)
 	if err := <-migrated; err == nil {
 		t.Fatal("Migrate = nil, want an error")
 	}
-	if n := f.value(t, invalid); n != 1 {
+	if n := f.Value(t, invalid); n != 1 {
 		t.Fatalf("%d indexes are half built, want 1", n)
 	}
 	if err := writer.Rollback(t.Context()); err != nil {
@@ -246,7 +248,9 @@ CREATE INDEX CONCURRENTLY delivery_next ON delivery (source_id);`)
 	if err := postgres.MigrateFrom(t.Context(), url, files); err != nil {
 		t.Fatalf("Migrate once more = %v", err)
 	}
-	if n := f.value(t, `SELECT count(*) FROM pg_index WHERE indisvalid AND indexrelid = 'delivery_next'::regclass`); n != 1 || f.value(t, invalid) != 0 {
+	if n := f.Value(t,
+		`SELECT count(*) FROM pg_index WHERE indisvalid AND indexrelid = 'delivery_next'::regclass`); n != 1 ||
+		f.Value(t, invalid) != 0 {
 		t.Error("the index is not whole")
 	}
 }

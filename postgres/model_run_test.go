@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -34,13 +35,13 @@ func TestModel(t *testing.T) {
 	t.Parallel()
 	db := newFixture(t)
 	handlers := []modelHandler{
-		{id: db.addHandler(t, "blocking"), name: "blocking", ordered: true, blocks: true},
-		{id: db.addHandler(t, "skipping"), name: "skipping", ordered: true},
-		{id: db.addHandler(t, "unordered"), name: "unordered"},
+		{id: db.AddHandler(t, "blocking"), name: "blocking", ordered: true, blocks: true},
+		{id: db.AddHandler(t, "skipping"), name: "skipping", ordered: true},
+		{id: db.AddHandler(t, "unordered"), name: "unordered"},
 	}
-	db.exec(t, `UPDATE handler SET message_types = ARRAY [name, 'all'], max_retry_count = $1`, modelMaxRetries)
-	db.exec(t, `UPDATE handler SET ordering = 'key', when_parked = 'block' WHERE name = 'blocking'`)
-	db.exec(t, `UPDATE handler SET ordering = 'key', when_parked = 'skip' WHERE name = 'skipping'`)
+	db.Exec(t, `UPDATE handler SET message_types = ARRAY [name, 'all'], max_retry_count = $1`, modelMaxRetries)
+	db.Exec(t, `UPDATE handler SET ordering = 'key', when_parked = 'block' WHERE name = 'blocking'`)
+	db.Exec(t, `UPDATE handler SET ordering = 'key', when_parked = 'skip' WHERE name = 'skipping'`)
 	if err := db.DeleteHandler(t.Context(), modelOperator, "books"); err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +101,7 @@ func failModel(t *rapid.T, format string, args ...any) {
 
 // reset removes what the previous sequence has left, which is faster than a new database.
 func (r *modelRun) reset(t *rapid.T) {
-	_, err := r.db.pool.Exec(t.Context(), `
+	_, err := r.db.Pool.Exec(t.Context(), `
 DELETE FROM delivery; DELETE FROM lane; DELETE FROM outcome; DELETE FROM attempt; DELETE FROM inbox_biz_key;
 DELETE FROM inbox_key; DELETE FROM inbox_message; UPDATE handler SET paused = false WHERE paused`)
 	r.must(t, err)
@@ -143,7 +144,7 @@ func (r *modelRun) endStep(t *rapid.T) {
 			want = append(want, "lane "+d.message.orderKey+" of "+d.handler.name)
 		}
 	}
-	rows, _ := r.db.pool.Query(t.Context(), readModelState)
+	rows, _ := r.db.Pool.Query(t.Context(), readModelState)
 	got, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	r.must(t, err)
 	slices.Sort(got)
@@ -188,7 +189,7 @@ func (r *modelRun) drain(t *rapid.T) {
 			break
 		}
 		for _, c := range claims {
-			c.result = new(done(c.Claim))
+			c.result = new(storetest.Done(c.Claim))
 		}
 		r.log("report all as done")
 		r.record(t, claims)

@@ -9,9 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
-
-// The steps of TestModel. Each draws its arguments, acts on PostgreSQL and on the model, and compares their answers.
 
 // modelLease is longer than a sequence takes, so only the step expire ends a lease.
 const modelLease = 10 * time.Minute
@@ -133,11 +132,13 @@ func (r *modelRun) receive(t *rapid.T) {
 // insert routes and stores messages as ingest does. The instance's snapshot may not have the latest pause.
 func (r *modelRun) insert(t *rapid.T, messages []*modelMessage, holds []bool) ([]inbox.Message, []inbox.Stored) {
 	for {
-		snapshot, hold := r.snapshots.Current(), &inbox.Hold{Owner: owner, Token: newToken(), Lease: modelLease}
+		snapshot, hold := r.snapshots.Current(), &inbox.Hold{
+			Owner: storetest.Owner, Token: storetest.NewToken(), Lease: modelLease,
+		}
 		batch := make([]inbox.Message, len(messages))
 		for i, message := range messages {
 			m := &batch[i]
-			*m = r.db.message(message.name)
+			*m = r.db.NewMessage(message.name)
 			m.MessageType, m.OrderingKey, m.BizKey = message.messageType, message.orderKey, message.bizKey
 			snapshot.Route(snapshot.SourceByID(m.SourceID), m)
 			for j, route := range m.Routes {
@@ -186,7 +187,7 @@ func (r *modelRun) claimUpTo(t *rapid.T, free int) {
 		}
 		missing = append(missing, r.nextClaims(h, free)...)
 	}
-	claims, _, err := r.db.Claim(t.Context(), owner, newToken(), wants)
+	claims, _, err := r.db.Claim(t.Context(), storetest.Owner, storetest.NewToken(), wants)
 	r.must(t, err)
 	want := len(missing)
 	for _, c := range claims {
@@ -218,19 +219,19 @@ func (r *modelRun) report(t *rapid.T) {
 }
 
 func drawResult(t *rapid.T, c inbox.Claim) *inbox.Result {
-	result := failed(c)
+	result := storetest.Failed(c)
 	name := drawFrom(t, "result", "done", "permanent", "retry now", "retry later", "free attempt", "release")
 	switch result.Delay = 0; name {
 	case "done":
-		result = done(c)
+		result = storetest.Done(c)
 	case "permanent":
-		result = permanent(c)
+		result = storetest.Permanent(c)
 	case "retry later":
 		result.Delay = time.Hour
 	case "free attempt":
 		result.Uncounted = true
 	case "release":
-		result = release(c)
+		result = storetest.Release(c)
 	}
 	result.Error = name
 	return &result
@@ -241,7 +242,7 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 	for _, c := range claims {
 		results = append(results, *c.result)
 	}
-	recorded, err := r.db.Record(t.Context(), owner, results)
+	recorded, err := r.db.Record(t.Context(), storetest.Owner, results)
 	r.must(t, err)
 	for i, c := range claims {
 		current := c.current()
@@ -257,7 +258,7 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 func (r *modelRun) expire(t *rapid.T) {
 	d := drawFrom(t, "delivery", r.filter(func(d *modelDelivery) bool { return d.claim != nil })...)
 	r.log("expire the lease of %s", d)
-	_, err := r.db.pool.Exec(t.Context(),
+	_, err := r.db.Pool.Exec(t.Context(),
 		`UPDATE delivery SET lease_until = now() - interval '1 s' WHERE id = $1 AND handler_id = $2`,
 		d.message.id, d.handler.id)
 	r.must(t, err)
@@ -266,7 +267,7 @@ func (r *modelRun) expire(t *rapid.T) {
 	}
 	r.log("reclaim")
 	r.db.ForgetExpiryScans()
-	reclaimed, err := r.db.Reclaim(t.Context(), owner, 1000, func(int64, int) time.Duration { return 0 })
+	reclaimed, err := r.db.Reclaim(t.Context(), storetest.Owner, 1000, func(int64, int) time.Duration { return 0 })
 	r.must(t, err)
 	if want := r.reclaim(); len(reclaimed) != want {
 		failModel(t, "Reclaim ended %d claims, want %d", len(reclaimed), want)
@@ -276,7 +277,7 @@ func (r *modelRun) expire(t *rapid.T) {
 // wait lets all backoffs end.
 func (r *modelRun) wait(t *rapid.T) {
 	r.log("wait for the backoffs")
-	_, err := r.db.pool.Exec(t.Context(),
+	_, err := r.db.Pool.Exec(t.Context(),
 		`UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED' AND next_retry_time > now()`)
 	r.must(t, err)
 	r.endBackoffs()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/seal"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -25,13 +26,13 @@ func alertHandler(name string, format inbox.Format) *inbox.Handler {
 func (f *fixture) addAlertHandler(t *testing.T, name string, format inbox.Format) *inbox.Handler {
 	t.Helper()
 	h := alertHandler(name, format)
-	if err := f.CreateHandler(t.Context(), operator, h); err != nil {
+	if err := f.CreateHandler(t.Context(), storetest.Operator, h); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.Snapshots().Refresh(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	f.readVersion(t)
+	f.ReadVersion(t)
 	return h
 }
 
@@ -54,7 +55,7 @@ func TestAlertURLIsSealed(t *testing.T) {
 	db := open(old)
 	setFormat := func(name string, format inbox.Format) {
 		t.Helper()
-		_, err := db.ChangeHandler(t.Context(), operator, name, func(h *inbox.Handler) error {
+		_, err := db.ChangeHandler(t.Context(), storetest.Operator, name, func(h *inbox.Handler) error {
 			h.Format = format
 			return nil
 		})
@@ -72,14 +73,14 @@ func TestAlertURLIsSealed(t *testing.T) {
 			t.Errorf("%s, %s shows %s and uses %s", when, name, h.URL, db.ResolveHandler(h).URL)
 		}
 		const stored = `SELECT count(*) FROM handler AS h WHERE name = $1 AND url = $2 AND h::text NOT LIKE '%horse%'`
-		if f.value(t, stored, name, column) != 1 {
+		if f.Value(t, stored, name, column) != 1 {
 			t.Errorf("%s, the row of %s has the secret, or its url isn't %s", when, name, column)
 		}
 	}
 	// Earlier releases claim nothing for a function that they don't have.
 	const hidden = "func:(upgrade)https://chat.example/***"
 	for name, format := range map[string]inbox.Format{"oncall": inbox.FormatSlack, "plain": ""} {
-		if err := db.CreateHandler(t.Context(), operator, alertHandler(name, format)); err != nil {
+		if err := db.CreateHandler(t.Context(), storetest.Operator, alertHandler(name, format)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -87,18 +88,18 @@ func TestAlertURLIsSealed(t *testing.T) {
 	setFormat("plain", inbox.FormatTeams)
 	check("with a new format", "plain", hidden)
 
-	if _, err := open(next+","+old).Rekey(t.Context(), operator); err != nil {
+	if _, err := open(next+","+old).Rekey(t.Context(), storetest.Operator); err != nil {
 		t.Fatal(err)
 	}
 	db = open(next)
 	check("with a new key", "oncall", hidden)
-	_, err := f.pool.Exec(t.Context(), `UPDATE handler SET url = 'https://x.example' WHERE name = 'oncall'`)
+	_, err := f.Pool.Exec(t.Context(), `UPDATE handler SET url = 'https://x.example' WHERE name = 'oncall'`)
 	if err == nil {
 		t.Error("an earlier release can store an unencrypted URL")
 	}
 	setFormat("oncall", "")
 	check("without its format", "oncall", "https://chat.example/***")
-	if err := db.DeleteHandler(t.Context(), operator, "plain"); err != nil {
+	if err := db.DeleteHandler(t.Context(), storetest.Operator, "plain"); err != nil {
 		t.Error(err)
 	}
 }
@@ -111,7 +112,7 @@ func TestAlertRoutes(t *testing.T) {
 	expect := func(when, want string) {
 		t.Helper()
 		count := func(h *inbox.Handler) int64 {
-			return f.value(t, `SELECT count(*) FROM delivery WHERE handler_id = $1`, h.ID)
+			return f.Value(t, `SELECT count(*) FROM delivery WHERE handler_id = $1`, h.ID)
 		}
 		if got := fmt.Sprint(count(chat), count(pager), count(plain)); got != want {
 			t.Errorf("after %s, chat, pager and plain have %s deliveries, want %s", when, got, want)
@@ -123,13 +124,13 @@ func TestAlertRoutes(t *testing.T) {
 	expect("two about one handler's parked deliveries", "1 2 3")
 	f.tell(t, inbox.Notice{ID: "delivery.parked/8.11/3"})
 	expect("one about another handler's", "2 3 4")
-	wants := []inbox.Want{{HandlerID: chat.ID, Free: 9, Lease: lease}}
-	if _, _, err := f.Claim(t.Context(), owner, newToken(), wants); err != nil {
+	wants := []inbox.Want{{HandlerID: chat.ID, Free: 9, Lease: storetest.Lease}}
+	if _, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), wants); err != nil {
 		t.Fatal(err)
 	}
 	f.tell(t, inbox.Notice{ID: "delivery.parked/9.1/4"})
 	expect("chat's were claimed, and another followed", "3 3 5")
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 func TestLatestNotice(t *testing.T) {
@@ -141,7 +142,9 @@ func TestLatestNotice(t *testing.T) {
 	} {
 		f.tell(t, inbox.Notice{ID: id})
 	}
-	claims, _, err := f.Claim(t.Context(), owner, newToken(), []inbox.Want{{HandlerID: pager.ID, Free: 9, Lease: lease}})
+	claims, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), []inbox.Want{
+		{HandlerID: pager.ID, Free: 9, Lease: storetest.Lease},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -167,13 +170,13 @@ func TestPauseHidesURL(t *testing.T) {
 	f := newFixture(t)
 	h := alertHandler("plain", "")
 	h.URL = "https://chat.example/hooks?token=correct-horse"
-	if err := f.CreateHandler(t.Context(), operator, h); err != nil {
+	if err := f.CreateHandler(t.Context(), storetest.Operator, h); err != nil {
 		t.Fatal(err)
 	}
 	if gone, err := f.PauseGone(t.Context(), f.ResolveHandler(h), time.Hour, "it answered 410"); err != nil || !gone {
 		t.Fatalf("PauseGone = %v, %v", gone, err)
 	}
-	if n := f.value(t, `SELECT count(*) FROM audit AS a WHERE a::text LIKE '%horse%'`); n > 0 {
+	if n := f.Value(t, `SELECT count(*) FROM audit AS a WHERE a::text LIKE '%horse%'`); n > 0 {
 		t.Errorf("%d audit entries have the URL's secret", n)
 	}
 }
@@ -186,7 +189,7 @@ func openWithKeys(t *testing.T, f *fixture, text string) *postgres.DB {
 		t.Fatal(err)
 	}
 	secrets := postgres.WithSecrets(postgres.Secrets{Keys: keys})
-	db, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 1, secrets)
+	db, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), 1, secrets)
 	if err != nil {
 		t.Fatal(err)
 	}

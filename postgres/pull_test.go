@@ -12,12 +12,12 @@ import (
 func TestExtendLeasesWithStaleToken(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("pulled"))
-	stale := f.claim(t, 1)[0]
-	f.expire(t, stale)
-	f.reclaim(t)
-	f.exec(t, `UPDATE delivery SET next_retry_time = now()`)
-	current := f.claim(t, 1)[0]
+	f.MustInsert(t, f.NewMessage("pulled"))
+	stale := f.MustClaim(t, 1)[0]
+	f.Expire(t, stale)
+	f.MustReclaim(t)
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now()`)
+	current := f.MustClaim(t, 1)[0]
 
 	for _, test := range []struct {
 		name     string
@@ -33,7 +33,7 @@ func TestExtendLeasesWithStaleToken(t *testing.T) {
 		if err != nil || !slices.Equal(lost, test.lost) {
 			t.Errorf("%s: ExtendLeases = %v, %v, want %v", test.name, lost, err, test.lost)
 		}
-		if n := f.value(t, `SELECT count(*) FROM delivery WHERE lease_until > now() + '24 hours'`); n != test.extended {
+		if n := f.Value(t, `SELECT count(*) FROM delivery WHERE lease_until > now() + '24 hours'`); n != test.extended {
 			t.Errorf("%s: %d leases were extended, want %d", test.name, n, test.extended)
 		}
 	}

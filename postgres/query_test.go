@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 // withQuery returns a message whose query and query hash are determined by one digit. "" means no query.
 func (f *fixture) withQuery(id, body, digit string) inbox.Message {
-	m := f.message(id)
+	m := f.NewMessage(id)
 	m.Body, m.BodyHash, m.Headers = []byte(body), [16]byte{1}, nil
 	if digit != "" {
 		m.Headers = inbox.NewHeaders(inbox.Notes{Query: "id=" + digit, QueryHash: strings.Repeat(digit, 32)}, nil, nil)
@@ -43,11 +44,11 @@ func TestDuplicateWithAnotherQuery(t *testing.T) {
 		{"a blank body after the upgrade", "", "", released, "2", true},
 		{"a blank body without a query after the upgrade", "", "", released, "", false},
 	} {
-		f.insert(t, f.withQuery(tt.name, tt.body, tt.first))
+		f.MustInsert(t, f.withQuery(tt.name, tt.body, tt.first))
 		if tt.change != "" {
-			f.exec(t, tt.change, tt.name)
+			f.Exec(t, tt.change, tt.name)
 		}
-		got := f.insert(t, f.withQuery(tt.name, tt.body, tt.second))[0]
+		got := f.MustInsert(t, f.withQuery(tt.name, tt.body, tt.second))[0]
 		if !got.Duplicate || got.DifferentBody != tt.want || got.DifferentQuery != tt.want {
 			t.Errorf("%s: Insert = %+v, want a duplicate with a difference: %t", tt.name, got, tt.want)
 		}
@@ -57,21 +58,21 @@ func TestDuplicateWithAnotherQuery(t *testing.T) {
 func TestRestoreBringsBackTheQuery(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	id := f.insert(t, f.withQuery("m", "paid", "1"))[0].ID
-	f.record(t, done(f.claim(t, 1)[0]))
-	f.age(t, 40)
-	day, messages := f.export(t)
+	id := f.MustInsert(t, f.withQuery("m", "paid", "1"))[0].ID
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
+	f.Age(t, 40)
+	day, messages := f.ExportOldestDay(t)
 	if _, err := f.RemoveDay(t.Context(), &day); err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, `DELETE FROM inbox_key`)
+	f.Exec(t, `DELETE FROM inbox_key`)
 	if ids, err := f.Restore(t.Context(), messages, time.Hour); err != nil || len(ids) != 1 {
 		t.Fatalf("Restore = %v, %v", ids, err)
 	}
 	if m, err := f.Message(t.Context(), id); err != nil || m.Headers.Query() != "id=1" {
 		t.Fatalf("the restored message is %+v, %v", m, err)
 	}
-	got := f.insert(t, f.withQuery("m", "paid", "1"), f.withQuery("m", "paid", "2"))
+	got := f.MustInsert(t, f.withQuery("m", "paid", "1"), f.withQuery("m", "paid", "2"))
 	if got[0].DifferentBody || !got[1].DifferentQuery {
 		t.Errorf("Insert = %+v, want a plain duplicate and one with another query", got)
 	}

@@ -19,8 +19,8 @@ func TestPace(t *testing.T) {
 	)
 	var given atomic.Int64
 	ask := func(wanted int) inbox.Pace {
-		got, err := f.Pace(t.Context(), []inbox.PaceAsk{{HandlerID: f.handler, Rate: rate, Wanted: wanted}})
-		if err != nil || len(got) != 1 || got[0].HandlerID != f.handler || got[0].Given > wanted {
+		got, err := f.Pace(t.Context(), []inbox.PaceAsk{{HandlerID: f.HandlerID, Rate: rate, Wanted: wanted}})
+		if err != nil || len(got) != 1 || got[0].HandlerID != f.HandlerID || got[0].Given > wanted {
 			t.Errorf("Pace = %+v, %v", got, err)
 			return inbox.Pace{}
 		}
@@ -34,7 +34,7 @@ func TestPace(t *testing.T) {
 			instances.Go(func() { ask(1000) })
 		}
 		instances.Wait()
-		f.exec(t, `UPDATE handler_pace SET given_until = given_until - interval '0.1 s'`) // as if that had passed
+		f.Exec(t, `UPDATE handler_pace SET given_until = given_until - interval '0.1 s'`) // as if that had passed
 	}
 	// Real time passes too, and the bucket starts with a quarter of a second's quota.
 	passed := time.Since(started).Seconds() + 0.1*steps
@@ -42,11 +42,13 @@ func TestPace(t *testing.T) {
 		t.Errorf("%v attempts in %v s, want %d a second", n, passed, rate)
 	}
 
-	f.exec(t, `UPDATE handler_pace SET given_until = now() - interval '1 day'`)
-	if got, err := f.Pace(t.Context(), []inbox.PaceAsk{{HandlerID: f.handler, Rate: 0.001, Wanted: 9}}); err != nil || got[0].Given != 1 || got[0].Next < 10*time.Minute {
+	f.Exec(t, `UPDATE handler_pace SET given_until = now() - interval '1 day'`)
+	if got, err := f.Pace(t.Context(), []inbox.PaceAsk{{HandlerID: f.HandlerID, Rate: 0.001, Wanted: 9}}); err != nil ||
+		got[0].Given != 1 || got[0].Next < 10*time.Minute {
 		t.Errorf("after a day without attempts: %+v, %v; want one, and the next after 1000 s", got, err)
 	}
-	if got, err := f.Pace(t.Context(), []inbox.PaceAsk{{HandlerID: f.handler, Rate: 0.001, Wanted: 9}}); err != nil || got[0].Given != 0 || got[0].Next < 10*time.Minute {
+	if got, err := f.Pace(t.Context(), []inbox.PaceAsk{{HandlerID: f.HandlerID, Rate: 0.001, Wanted: 9}}); err != nil ||
+		got[0].Given != 0 || got[0].Next < 10*time.Minute {
 		t.Errorf("at once again: %+v, %v; want none", got, err)
 	}
 }

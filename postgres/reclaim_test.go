@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -16,7 +17,7 @@ import (
 func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	holder, err := f.pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
+	holder, err := f.Pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +25,7 @@ func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 	if _, err := holder.Exec(t.Context(), `SELECT FROM delivery`); err != nil {
 		t.Fatal(err)
 	}
-	to, err := url.Parse(f.pool.Config().ConnString())
+	to, err := url.Parse(f.Pool.Config().ConnString())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,14 +37,16 @@ func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 	reads := func(do func() error) int64 {
 		t.Helper()
 		const blocks = `SELECT heap_blks_read + heap_blks_hit FROM pg_statio_user_tables WHERE relname = 'delivery'`
-		before := f.value(t, blocks)
+		before := f.Value(t, blocks)
 		if err := do(); err != nil {
 			t.Fatal(err)
 		}
-		for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE application_name = 'reader' AND datname = current_database()`) > 0 {
+		for f.Value(t,
+			`SELECT count(*) FROM pg_stat_activity `+
+				`WHERE application_name = 'reader' AND datname = current_database()`) > 0 {
 			time.Sleep(10 * time.Millisecond) // poll interval
 		}
-		return f.value(t, blocks) - before
+		return f.Value(t, blocks) - before
 	}
 	reads(func() error {
 		conn, err := pgx.Connect(t.Context(), to.String())
@@ -51,8 +54,10 @@ func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 			return err
 		}
 		_, err = conn.Exec(t.Context(), `
-INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, max_retry_count, status, claim_token, claimed_at, lease_until)
-SELECT n, 1, 1, now(), now(), 5, 'PROCESSING', gen_random_uuid(), now(), now() - interval '1 min' FROM generate_series(1, 30000) AS n`)
+INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, max_retry_count, status, `+
+			`claim_token, claimed_at, lease_until)
+SELECT n, 1, 1, now(), now(), 5, 'PROCESSING', gen_random_uuid(), now(), now() - interval '1 min' `+
+			`FROM generate_series(1, 30000) AS n`)
 		if err == nil {
 			_, err = conn.Exec(t.Context(), `DELETE FROM delivery`)
 		}
@@ -66,7 +71,9 @@ SELECT n, 1, 1, now(), now(), 5, 'PROCESSING', gen_random_uuid(), now(), now() -
 			}
 			defer db.Close()
 			for range n {
-				if _, err := db.Reclaim(t.Context(), owner, 100, func(int64, int) time.Duration { return 0 }); err != nil {
+				if _, err := db.Reclaim(t.Context(), storetest.Owner, 100, func(int64, int) time.Duration {
+					return 0
+				}); err != nil {
 					return err
 				}
 			}
@@ -84,18 +91,18 @@ SELECT n, 1, 1, now(), now(), 5, 'PROCESSING', gen_random_uuid(), now(), now() -
 func TestExtremeTimesBlockNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("claimed"), f.message("odd"))
+	f.MustInsert(t, f.NewMessage("claimed"), f.NewMessage("odd"))
 	for _, at := range []string{"infinity", "-infinity", "4713-01-01 BC", "294276-12-31"} {
-		f.exec(t, `UPDATE delivery SET next_retry_time = now()`)
-		if n := len(f.claim(t, 2)); n != 2 {
+		f.Exec(t, `UPDATE delivery SET next_retry_time = now()`)
+		if n := len(f.MustClaim(t, 2)); n != 2 {
 			t.Fatalf("%s: %d claims, want 2", at, n)
 		}
-		f.exec(t, `UPDATE delivery SET lease_until = now() - interval '1 s', retry_count = 0`)
-		f.exec(t, `UPDATE delivery SET received_at = $1::text::timestamptz WHERE id = 2`, at)
-		if n := len(f.reclaim(t)); n != 2 {
+		f.Exec(t, `UPDATE delivery SET lease_until = now() - interval '1 s', retry_count = 0`)
+		f.Exec(t, `UPDATE delivery SET received_at = $1::text::timestamptz WHERE id = 2`, at)
+		if n := len(f.MustReclaim(t)); n != 2 {
 			t.Errorf("%s: %d claims were taken back, want 2", at, n)
 		}
-		f.exec(t, `UPDATE delivery SET next_retry_time = $1::text::timestamptz WHERE id = 2`, at)
+		f.Exec(t, `UPDATE delivery SET next_retry_time = $1::text::timestamptz WHERE id = 2`, at)
 		backlogs, err := f.Backlogs(t.Context(), 10)
 		if err != nil || backlogs[0].Pending != 2 || backlogs[0].OldestAge < 0 {
 			t.Errorf("%s: Backlogs = %+v, %v, want 2 pending", at, backlogs, err)

@@ -9,58 +9,25 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// TestReach: globs resolve to the ids of sources and handlers, including deleted ones.
-func TestReach(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	other := f.addHandler(t, "other")
-	gone := f.addHandler(t, "books-old")
-	if err := f.DeleteHandler(t.Context(), operator, "books-old"); err != nil {
-		t.Fatal(err)
-	}
-	for _, test := range []struct {
-		scope    inbox.Scope
-		sources  []int64
-		handlers []int64
-	}{
-		{inbox.Scope{Sources: []string{"*"}, Handlers: []string{"books*"}}, nil, []int64{f.handler, gone}},
-		{inbox.Scope{Sources: []string{"shop"}, Handlers: []string{"*"}}, []int64{f.source}, nil},
-		{inbox.Scope{Sources: []string{"s?op", "x"}, Handlers: []string{"o*", "[ab]ooks"}}, []int64{f.source}, []int64{f.handler, other}},
-		{inbox.Scope{Sources: []string{"shops"}, Handlers: []string{"book"}}, []int64{}, []int64{}},
-	} {
-		reach, err := f.Reach(t.Context(), test.scope)
-		if err != nil || reach == nil {
-			t.Fatalf("Reach(%+v) = %+v, %v", test.scope, reach, err)
-		}
-		if !slices.Equal(reach.Sources, test.sources) || (reach.Sources == nil) != (test.sources == nil) ||
-			!slices.Equal(reach.Handlers, test.handlers) || (reach.Handlers == nil) != (test.handlers == nil) {
-			t.Errorf("Reach(%+v) = %+v, want %v and %v", test.scope, reach, test.sources, test.handlers)
-		}
-	}
-	if reach, err := f.Reach(t.Context(), inbox.Everything()); err != nil || reach != nil {
-		t.Errorf("Reach of everything = %+v, %v, want nil", reach, err)
-	}
-}
-
 // TestListsWithinReach: for every filter and page size, each restricted list equals the unrestricted list with the
 // out-of-reach rows removed by the test.
 func TestListsWithinReach(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	other := f.history(t)
-	bank := f.value(t, `INSERT INTO source (name, provider) VALUES ('bank', 'none') RETURNING id`)
-	f.exec(t, `UPDATE inbox_message SET source_id = $1 WHERE id % 3 = 1`, bank)
-	f.exec(t, `UPDATE inbox_key SET source_id = $1 WHERE id % 3 = 1`, bank)
-	f.exec(t, `UPDATE delivery SET source_id = $1 WHERE id % 3 = 1`, bank)
-	f.exec(t, `UPDATE outcome SET source_id = $1 WHERE id % 3 = 1`, bank)
-	f.exec(t, `UPDATE attempt SET source_id = $1 WHERE id % 3 = 1`, bank)
+	other := f.FillHistory(t)
+	bank := f.Value(t, `INSERT INTO source (name, provider) VALUES ('bank', 'none') RETURNING id`)
+	f.Exec(t, `UPDATE inbox_message SET source_id = $1 WHERE id % 3 = 1`, bank)
+	f.Exec(t, `UPDATE inbox_key SET source_id = $1 WHERE id % 3 = 1`, bank)
+	f.Exec(t, `UPDATE delivery SET source_id = $1 WHERE id % 3 = 1`, bank)
+	f.Exec(t, `UPDATE outcome SET source_id = $1 WHERE id % 3 = 1`, bank)
+	f.Exec(t, `UPDATE attempt SET source_id = $1 WHERE id % 3 = 1`, bank)
 
 	everything := messagesOf(t, f, inbox.Filter{}, 500)
 	for name, reach := range map[string]*inbox.Reach{
-		"one source":               {Sources: []int64{f.source}},
-		"both sources":             {Sources: []int64{f.source, bank}},
+		"one source":               {Sources: []int64{f.SourceID}},
+		"both sources":             {Sources: []int64{f.SourceID, bank}},
 		"one handler":              {Handlers: []int64{other}},
-		"one of each":              {Sources: []int64{bank}, Handlers: []int64{f.handler}},
+		"one of each":              {Sources: []int64{bank}, Handlers: []int64{f.HandlerID}},
 		"a source, and no handler": {Sources: []int64{bank}, Handlers: []int64{}},
 		"nothing":                  {Sources: []int64{}, Handlers: []int64{}},
 	} {
@@ -75,8 +42,8 @@ func TestListsWithinReach(t *testing.T) {
 			{ErrorClass: inbox.ClassTimeout},
 			{ResponseStatus: 500},
 			{ResponseStatus: 500, BizKey: "order 1"},
-			{SourceID: f.source},
-			{HandlerID: f.handler},
+			{SourceID: f.SourceID},
+			{HandlerID: f.HandlerID},
 		}
 		for _, status := range inbox.Statuses() {
 			filters = append(filters, inbox.Filter{Status: status}, inbox.Filter{Status: status, MessageType: "refunded"}, inbox.Filter{Status: status, BizKey: "order 1"})
@@ -105,7 +72,7 @@ func TestListsWithinReach(t *testing.T) {
 					messages = append(messages, fmt.Sprintf("%d %s", m.ID, m.Status))
 				}
 			}
-			for _, d := range deliveriesOf(t, f, filter, 500) {
+			for _, d := range f.Deliveries(t, filter, 500) {
 				if reach.Source(d.SourceID) && reach.Handler(d.DeliveryID.Handler) {
 					deliveries = append(deliveries, d.DeliveryID.String()+" "+string(d.Status))
 				}
@@ -123,7 +90,7 @@ func TestListsWithinReach(t *testing.T) {
 					}
 				}
 				got = nil
-				for _, d := range deliveriesOf(t, f, narrow, limit) {
+				for _, d := range f.Deliveries(t, narrow, limit) {
 					got = append(got, d.DeliveryID.String()+" "+string(d.Status))
 				}
 				if !slices.Equal(got, deliveries) {
@@ -140,7 +107,7 @@ func TestListsWithinReach(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		bySource := map[string]int64{"shop": f.source, "bank": bank}
+		bySource := map[string]int64{"shop": f.SourceID, "bank": bank}
 		attempts.Items = slices.DeleteFunc(attempts.Items, func(a inbox.AttemptEntry) bool {
 			return !reach.Source(bySource[a.Source]) || !reach.Handler(a.DeliveryID.Handler)
 		})
@@ -191,25 +158,15 @@ func messagesOf(t *testing.T, f *fixture, filter inbox.Filter, limit int) (list 
 	return list
 }
 
-func deliveriesOf(t *testing.T, f *fixture, filter inbox.Filter, limit int) (list []inbox.DeliveryState) {
-	t.Helper()
-	for after, pages := (inbox.DeliveryID{}), 0; pages == 0 || after.Message != 0; pages++ {
-		page, err := f.ListDeliveries(t.Context(), filter, after, limit)
-		if err != nil || len(page.Items) > limit || pages > 200 {
-			t.Fatalf("ListDeliveries(%+v) = %d items, %v, page %d", filter, len(page.Items), err, pages)
-		}
-		list, after = append(list, page.Items...), page.Next
-	}
-	return list
-}
-
 // TestRareSourceAmongMany: a page for a caller with narrow access doesn't scan the rows that the caller may not see.
 func TestRareSourceAmongMany(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	bank := f.value(t, `INSERT INTO source (name, provider) VALUES ('bank', 'none') RETURNING id`)
-	f.exec(t, `INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
-SELECT n, now(), CASE WHEN n % 9000 = 7 THEN $1::bigint ELSE $2 END, n, 'paid', '', '', '' FROM generate_series(1, 20000) AS n`, bank, f.source)
+	bank := f.Value(t, `INSERT INTO source (name, provider) VALUES ('bank', 'none') RETURNING id`)
+	f.Exec(t,
+		`INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
+SELECT n, now(), CASE WHEN n % 9000 = 7 THEN $1::bigint ELSE $2 END, n, 'paid', '', '', '' `+
+			`FROM generate_series(1, 20000) AS n`, bank, f.SourceID)
 	page, err := f.ListMessages(t.Context(), inbox.Filter{Within: &inbox.Reach{Sources: []int64{bank}}}, inbox.DeliveryID{}, 50)
 	if err != nil || len(page.Items) != 3 || page.Next.Message != 0 {
 		t.Errorf("ListMessages = %d items, next %v, %v, want all 3 on one page", len(page.Items), page.Next, err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/seal"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -87,7 +88,9 @@ func TestSecretsAreSealedAndSealedAgain(t *testing.T) {
 	v := newVault(t)
 	key := entries(t, "one", "two")
 	one := v.open(t, ring(t, key[0]))
-	if err := one.CreateSource(t.Context(), operator, &inbox.Source{Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"the first text"}}); err != nil {
+	if err := one.CreateSource(t.Context(), storetest.Operator, &inbox.Source{
+		Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"the first text"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if text := v.stored(t); strings.Contains(text, "the first text") || !strings.Contains(text, "sealed:v1:one:") {
@@ -106,7 +109,7 @@ func TestSecretsAreSealedAndSealedAgain(t *testing.T) {
 		t.Errorf("PlainSecrets = %d, %v, want 1", plain, err)
 	}
 	for _, want := range []int{2, 0} {
-		if n, err := both.Rekey(t.Context(), operator); err != nil || n != want {
+		if n, err := both.Rekey(t.Context(), storetest.Operator); err != nil || n != want {
 			t.Errorf("Rekey = %d, %v, want %d", n, err, want)
 		}
 	}
@@ -124,7 +127,9 @@ func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 	key := entries(t, "one", "two")
 	one := v.open(t, ring(t, key[0]))
 	for _, name := range []string{"shop", "other"} {
-		if err := one.CreateSource(t.Context(), operator, &inbox.Source{Name: name, Provider: "stripe", Secrets: []inbox.Secret{inbox.Secret(name)}}); err != nil {
+		if err := one.CreateSource(t.Context(), storetest.Operator, &inbox.Source{
+			Name: name, Provider: "stripe", Secrets: []inbox.Secret{inbox.Secret(name)},
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -133,14 +138,17 @@ func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 		t.Errorf("loaded %d secrets, fault %q", len(s.Secrets), s.SecretFault)
 	}
 	// Changing another field preserves the secret.
-	changed, err := two.ChangeSource(t.Context(), operator, "shop", func(s *inbox.Source, _ time.Time) error { s.Enabled = true; return nil })
+	changed, err := two.ChangeSource(t.Context(), storetest.Operator, "shop", func(s *inbox.Source, _ time.Time) error {
+		s.Enabled = true
+		return nil
+	})
 	if err != nil || changed.SecretFault == "" {
 		t.Fatalf("ChangeSource = %v; the fault must be told", err)
 	}
 	if s := loaded(t, one); s.SecretFault != "" || s.Secrets[0].Reveal() != "shop" {
 		t.Errorf("fault %q after a change by an instance without the key", s.SecretFault)
 	}
-	if n, err := two.Rekey(t.Context(), operator); n != 0 || !errors.Is(err, seal.ErrUnknownKey) {
+	if n, err := two.Rekey(t.Context(), storetest.Operator); n != 0 || !errors.Is(err, seal.ErrUnknownKey) {
 		t.Errorf("Rekey = %d, %v, want %v", n, err, seal.ErrUnknownKey)
 	}
 	// Another row's secret is of no use.
@@ -151,10 +159,11 @@ func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 		t.Errorf("another row's secret is used: fault %q", s.SecretFault)
 	}
 	// Rotation without an overlap drops the secret.
-	rotated, err := two.ChangeSourceSecrets(t.Context(), operator, inbox.SourceSecretRotate, "shop", func(s *inbox.Source, now time.Time) error {
-		s.Secrets, s.SecretInfo = inbox.RotateSecrets(s.Secrets, s.SecretInfo, "fresh", now, 0)
-		return nil
-	})
+	rotated, err := two.ChangeSourceSecrets(t.Context(), storetest.Operator, inbox.SourceSecretRotate, "shop",
+		func(s *inbox.Source, now time.Time) error {
+			s.Secrets, s.SecretInfo = inbox.RotateSecrets(s.Secrets, s.SecretInfo, "fresh", now, 0)
+			return nil
+		})
 	if err != nil || rotated.SecretFault != "" || len(rotated.Secrets) != 1 {
 		t.Errorf("ChangeSourceSecrets = %+v, %v", rotated, err)
 	}
@@ -167,17 +176,22 @@ func TestWithoutKeyNoSecretIsStored(t *testing.T) {
 	t.Parallel()
 	v := newVault(t)
 	db := v.open(t, postgres.Secrets{})
-	err := db.CreateSource(t.Context(), operator, &inbox.Source{Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"text"}})
+	err := db.CreateSource(t.Context(), storetest.Operator, &inbox.Source{
+		Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"text"},
+	})
 	if !errors.Is(err, inbox.ErrNoSealingKey) {
 		t.Fatalf("CreateSource = %v, want %v", err, inbox.ErrNoSealingKey)
 	}
 	if _, err := v.pool.Exec(t.Context(), `INSERT INTO source (name, provider, secrets) VALUES ('shop', 'stripe', '{old}')`); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := db.ChangeSource(t.Context(), operator, "shop", func(s *inbox.Source, _ time.Time) error { s.Enabled = false; return nil }); err != nil {
+	if _, err := db.ChangeSource(t.Context(), storetest.Operator, "shop", func(s *inbox.Source, _ time.Time) error {
+		s.Enabled = false
+		return nil
+	}); err != nil {
 		t.Errorf("another field can't be changed: %v", err)
 	}
-	_, err = db.ChangeSource(t.Context(), operator, "shop", func(s *inbox.Source, _ time.Time) error {
+	_, err = db.ChangeSource(t.Context(), storetest.Operator, "shop", func(s *inbox.Source, _ time.Time) error {
 		s.Secrets = append(s.Secrets, "new")
 		return nil
 	})
@@ -199,7 +213,9 @@ func TestReferencesAreLookedUpAtEachRefresh(t *testing.T) {
 		}
 		return "", errors.New(reference + " is missing")
 	}})
-	if err := db.CreateSource(t.Context(), operator, &inbox.Source{Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"file:/a"}}); err != nil {
+	if err := db.CreateSource(t.Context(), storetest.Operator, &inbox.Source{
+		Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"file:/a"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if text := v.stored(t); text != "{file:/a}" {
@@ -244,35 +260,37 @@ func TestSecretEnds(t *testing.T) {
 	v := newVault(t)
 	key := entries(t, "one", "two")
 	db := v.open(t, ring(t, key[0]))
-	if err := db.CreateSource(t.Context(), operator, &inbox.Source{
+	if err := db.CreateSource(t.Context(), storetest.Operator, &inbox.Source{
 		Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"old"},
 		AccessKeys: []inbox.AccessKey{{Secret: "old-token"}},
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := db.CreateHandler(t.Context(), operator, newHandler("books", "old")); err != nil {
+	if err := db.CreateHandler(t.Context(), storetest.Operator, newHandler("books", "old")); err != nil {
 		t.Fatal(err)
 	}
-	source, err := db.ChangeSourceSecrets(t.Context(), operator, inbox.SourceSecretRotate, "shop", func(s *inbox.Source, now time.Time) error {
-		s.Secrets, s.SecretInfo = inbox.RotateSecrets(s.Secrets, s.SecretInfo, "new", now, time.Hour)
-		s.AccessKeys = inbox.ReplaceAccessKey(s.AccessKeys, inbox.AccessKey{Secret: "new-token"}, now, time.Hour)
-		return nil
-	})
+	source, err := db.ChangeSourceSecrets(t.Context(), storetest.Operator, inbox.SourceSecretRotate, "shop",
+		func(s *inbox.Source, now time.Time) error {
+			s.Secrets, s.SecretInfo = inbox.RotateSecrets(s.Secrets, s.SecretInfo, "new", now, time.Hour)
+			s.AccessKeys = inbox.ReplaceAccessKey(s.AccessKeys, inbox.AccessKey{Secret: "new-token"}, now, time.Hour)
+			return nil
+		})
 	if err != nil || len(source.SecretInfo) != 2 || !source.SecretInfo[0].NotAfter.IsZero() ||
 		source.SecretInfo[1].NotAfter.Sub(source.SecretInfo[0].AddedAt) != time.Hour || source.SecretInfo[0].ID == source.SecretInfo[1].ID {
 		t.Fatalf("ChangeSourceSecrets = %+v, %v, want two secrets, the second for an hour", source.SecretInfo, err)
 	}
-	_, err = db.ChangeHandlerSecrets(t.Context(), operator, inbox.HandlerSecretRotate, "books", func(h *inbox.Handler, now time.Time) error {
-		h.Secrets, h.SecretInfo = inbox.RotateSecrets(h.Secrets, h.SecretInfo, "new", now, time.Hour)
-		return nil
-	})
+	_, err = db.ChangeHandlerSecrets(t.Context(), storetest.Operator, inbox.HandlerSecretRotate, "books",
+		func(h *inbox.Handler, now time.Time) error {
+			h.Secrets, h.SecretInfo = inbox.RotateSecrets(h.Secrets, h.SecretInfo, "new", now, time.Hour)
+			return nil
+		})
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	// Another key seals both secrets. Their ids and end times don't change.
 	both := v.open(t, ring(t, key[1], key[0]))
-	if n, err := both.Rekey(t.Context(), operator); err != nil || n != 6 {
+	if n, err := both.Rekey(t.Context(), storetest.Operator); err != nil || n != 6 {
 		t.Fatalf("Rekey = %d, %v, want 4 secrets and 2 access keys", n, err)
 	}
 	db = v.open(t, ring(t, key[1]))
@@ -324,7 +342,10 @@ UPDATE `+table+` SET secret_info = jsonb_set(secret_info, '{1,not_after}', to_js
 		t.Errorf("after the overlap Source = %+v, %v", now, err)
 	}
 	// The next change forgets it.
-	if _, err := db.ChangeSource(t.Context(), operator, "shop", func(s *inbox.Source, _ time.Time) error { s.Enabled = true; return nil }); err != nil {
+	if _, err := db.ChangeSource(t.Context(), storetest.Operator, "shop", func(s *inbox.Source, _ time.Time) error {
+		s.Enabled = true
+		return nil
+	}); err != nil {
 		t.Fatal(err)
 	}
 	var left int
@@ -347,10 +368,10 @@ func TestSecretEndsInMemory(t *testing.T) {
 		},
 	} {
 		source := &inbox.Source{Name: name, Provider: "stripe", Secrets: []inbox.Secret{"old"}, AccessKeys: []inbox.AccessKey{{Secret: "old"}}}
-		if err := db.CreateSource(t.Context(), operator, source); err != nil {
+		if err := db.CreateSource(t.Context(), storetest.Operator, source); err != nil {
 			t.Fatal(err)
 		}
-		_, err := db.ChangeSource(t.Context(), operator, name, func(s *inbox.Source, now time.Time) error {
+		_, err := db.ChangeSource(t.Context(), storetest.Operator, name, func(s *inbox.Source, now time.Time) error {
 			rotate(s, now, 500*time.Millisecond)
 			return nil
 		})
@@ -381,7 +402,9 @@ func TestSecretsOfAnEarlierBuild(t *testing.T) {
 	t.Parallel()
 	v := newVault(t)
 	db := v.open(t, ring(t, entries(t, "one")...))
-	if err := db.CreateSource(t.Context(), operator, &inbox.Source{Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"a"}}); err != nil {
+	if err := db.CreateSource(t.Context(), storetest.Operator, &inbox.Source{
+		Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"a"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := v.pool.Exec(t.Context(), `UPDATE source SET secrets = '{b,c}'`); err != nil {
@@ -391,7 +414,7 @@ func TestSecretsOfAnEarlierBuild(t *testing.T) {
 	if err != nil || len(s.SecretInfo) != 2 || s.SecretInfo[0].ID != "unnamed-1" || s.SecretInfo[1].Kind != inbox.SecretPlain || s.SecretInfo[1].AddedAt.IsZero() {
 		t.Fatalf("Source = %+v, %v", s, err)
 	}
-	s, err = db.ChangeSource(t.Context(), operator, "shop", func(s *inbox.Source, _ time.Time) error {
+	s, err = db.ChangeSource(t.Context(), storetest.Operator, "shop", func(s *inbox.Source, _ time.Time) error {
 		s.Secrets = append(s.Secrets[1:], "b") // reversed: the ids stay with their secrets
 		return nil
 	})

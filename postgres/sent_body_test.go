@@ -25,11 +25,11 @@ func (f *fixture) storeSent(t *testing.T, c inbox.Claim, body string) bool {
 func TestSentBodies(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	id := f.insert(t, f.message("m1"))[0].ID
+	id := f.MustInsert(t, f.NewMessage("m1"))[0].ID
 	long := strings.Repeat("x", inbox.MaxSentPreview+1)
 	var claims []inbox.Claim
 	for _, body := range []string{"first", "", "first", long} {
-		c := f.claim(t, 1)[0]
+		c := f.MustClaim(t, 1)[0]
 		if body != "" && !f.storeSent(t, c, body) {
 			t.Fatal("the body of a current claim wasn't stored")
 		}
@@ -37,12 +37,12 @@ func TestSentBodies(t *testing.T) {
 		if body == long {
 			result = inbox.Result{Claim: c, Verdict: inbox.VerdictDone}
 		}
-		f.record(t, result)
+		f.MustRecord(t, result)
 		if claims = append(claims, c); f.storeSent(t, c, "too late") {
 			t.Error("the body of an ended claim was stored")
 		}
 	}
-	if n := f.value(t, `SELECT count(*) FROM sent_body`); n != 2 {
+	if n := f.Value(t, `SELECT count(*) FROM sent_body`); n != 2 {
 		t.Errorf("%d bodies are stored, want 2", n)
 	}
 	timeline, err := f.Timeline(t.Context(), id)
@@ -71,17 +71,17 @@ func TestSentBodies(t *testing.T) {
 func TestSentBodiesExpire(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("done"), f.message("parked"))
-	claims := f.claim(t, 2)
+	f.MustInsert(t, f.NewMessage("done"), f.NewMessage("parked"))
+	claims := f.MustClaim(t, 2)
 	f.storeSent(t, claims[0], "done")
 	f.storeSent(t, claims[1], "parked")
-	f.record(t, inbox.Result{Claim: claims[0], Verdict: inbox.VerdictDone},
+	f.MustRecord(t, inbox.Result{Claim: claims[0], Verdict: inbox.VerdictDone},
 		inbox.Result{Claim: claims[1], Verdict: inbox.VerdictPermanent, Class: inbox.ClassStatus})
-	f.age(t, 40)
-	f.exec(t, `UPDATE sent_body SET received_at = received_at - make_interval(days => 40)`)
-	f.retain(t)
-	f.sweep(t, inbox.SweptSent, 1)
-	if got := f.texts(t, `SELECT convert_from(body, 'UTF8') FROM sent_body`); !slices.Equal(got, []string{"parked"}) {
+	f.Age(t, 40)
+	f.Exec(t, `UPDATE sent_body SET received_at = received_at - make_interval(days => 40)`)
+	f.Retain(t)
+	f.MustSweep(t, inbox.SweptSent, 1)
+	if got := f.Texts(t, `SELECT convert_from(body, 'UTF8') FROM sent_body`); !slices.Equal(got, []string{"parked"}) {
 		t.Errorf("the bodies %q are left, want that of the parked delivery", got)
 	}
 }
@@ -103,7 +103,7 @@ func TestTransformHidesHandler(t *testing.T) {
 	}
 	want := func(after, column, resolved string) {
 		t.Helper()
-		if got := f.texts(t, `SELECT url FROM handler`)[0]; got != column {
+		if got := f.Texts(t, `SELECT url FROM handler`)[0]; got != column {
 			t.Errorf("after %s, earlier releases read the URL %s, want %s", after, got, column)
 		}
 		h, err := f.Handler(t.Context(), "books")
@@ -122,11 +122,11 @@ func TestTransformHidesHandler(t *testing.T) {
 	change(func(h *inbox.Handler) { h.Transform = "" })
 	want("removing the transform", masked, url)
 	change(func(h *inbox.Handler) { h.Transform = "{}" })
-	f.exec(t, `UPDATE handler SET url = 'https://other.example'`)
+	f.Exec(t, `UPDATE handler SET url = 'https://other.example'`)
 	want("a change by an earlier release", "func:(upgrade)https://other.example", "https://other.example")
 	change(func(h *inbox.Handler) { h.URL, h.Transform, h.AsProvider = url, "", true })
 	want("setting as_provider", "func:(upgrade)func:(upgrade)"+masked, url)
-	f.exec(t, `UPDATE handler SET url = $1`, "func:(upgrade)"+masked) // as the release with transforms writes it back
+	f.Exec(t, `UPDATE handler SET url = $1`, "func:(upgrade)"+masked) // as the release with transforms writes it back
 	want("a change by the release with transforms", "func:(upgrade)func:(upgrade)"+masked, url)
 	change(func(h *inbox.Handler) { h.AsProvider = false })
 	want("removing as_provider", masked, url)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/devpg"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
@@ -21,8 +22,8 @@ const exactInJavaScript = 1 << 53
 // deliverNew stores and claims a message, and returns its number and its fence.
 func (f *fixture) deliverNew(t *testing.T, id string) (number, fence int64) {
 	t.Helper()
-	number = f.insert(t, f.message(id))[0].ID
-	for _, c := range f.claim(t, 100) {
+	number = f.MustInsert(t, f.NewMessage(id))[0].ID
+	for _, c := range f.MustClaim(t, 100) {
 		if c.Message == number {
 			return number, c.ClaimSeq
 		}
@@ -39,7 +40,7 @@ func (f *fixture) on(t *testing.T, server *devpg.Cluster) *fixture {
 		t.Fatal(err)
 	}
 	t.Cleanup(pool.Close)
-	other := &fixture{pool: pool, source: f.source, handler: f.handler, version: f.version}
+	other := &fixture{&storetest.Fixture{Pool: pool, SourceID: f.SourceID, HandlerID: f.HandlerID, Version: f.Version}}
 	other.reopen(t, server.URL(""))
 	return other
 }
@@ -68,7 +69,7 @@ func TestTwoPromotions(t *testing.T) {
 		if _, err := f.Sources(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		f.exec(t, `SELECT pg_promote(true, 600)`)
+		f.Exec(t, `SELECT pg_promote(true, 600)`)
 		nextNumber, nextFence := f.deliverNew(t, fmt.Sprint("after promotion ", i))
 		if nextNumber <= number || nextFence <= fence || max(nextNumber, nextFence) >= exactInJavaScript {
 			t.Errorf("promotion %d: number %d and fence %d follow %d and %d", i+1, nextNumber, nextFence, number, fence)
@@ -82,20 +83,20 @@ func TestFenceAfterCrash(t *testing.T) {
 	t.Parallel()
 	cluster := lazyWriter(t, nil)
 	f := fixtureAt(t, cluster.URL(""))
-	f.insert(t, f.message("m1"))
+	f.MustInsert(t, f.NewMessage("m1"))
 	// On a busy machine the WAL writer may hold a lock when it is stopped, unless it sleeps.
 	const asleep = `SELECT coalesce(max(pid), 0) FROM pg_stat_activity WHERE wait_event = 'WalWriterMain'`
-	walWriter := f.value(t, asleep)
-	for ; walWriter == 0; walWriter = f.value(t, asleep) {
+	walWriter := f.Value(t, asleep)
+	for ; walWriter == 0; walWriter = f.Value(t, asleep) {
 		time.Sleep(time.Millisecond)
 	}
 	if err := syscall.Kill(int(walWriter), syscall.SIGSTOP); err != nil { // so the claim stays in memory
 		t.Fatal(err)
 	}
-	before := f.claim(t, 1)[0].ClaimSeq
+	before := f.MustClaim(t, 1)[0].ClaimSeq
 	crash(t, cluster)
 	f.reopen(t, cluster.URL(""))
-	if claims := f.claim(t, 1); len(claims) != 1 || claims[0].ClaimSeq <= before {
+	if claims := f.MustClaim(t, 1); len(claims) != 1 || claims[0].ClaimSeq <= before {
 		t.Errorf("Claim = %+v, want the lost claim again, with a fence above %d", claims, before)
 	}
 }
@@ -104,27 +105,28 @@ func TestFenceAfterCrash(t *testing.T) {
 func TestClaimWaitsForStandbys(t *testing.T) {
 	t.Parallel()
 	f := withoutStandby(t, "pg_cancel_backend")
-	express := f.message("m1")
-	express.Routes[0].Hold = &inbox.Hold{Token: newToken(), Owner: owner, Lease: time.Hour}
-	if _, err := f.Insert(t.Context(), f.version, []inbox.Message{express}); err == nil {
+	express := f.NewMessage("m1")
+	express.Routes[0].Hold = &inbox.Hold{Token: storetest.NewToken(), Owner: storetest.Owner, Lease: time.Hour}
+	if _, err := f.Insert(t.Context(), f.Version, []inbox.Message{express}); err == nil {
 		t.Fatal("Insert succeeded without a standby")
 	}
-	for f.value(t, `SELECT count(*) FROM delivery`) == 0 { // it becomes visible a moment after the error
+	for f.Value(t, `SELECT count(*) FROM delivery`) == 0 { // it becomes visible a moment after the error
 		time.Sleep(time.Millisecond)
 	}
-	wants := []inbox.Want{{HandlerID: f.handler, Free: 1, Lease: time.Hour}}
-	if claims, _, err := f.Claim(t.Context(), owner, newToken(), wants); !errors.Is(err, inbox.ErrUnavailable) {
+	wants := []inbox.Want{{HandlerID: f.HandlerID, Free: 1, Lease: time.Hour}}
+	if claims, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(),
+		wants); !errors.Is(err, inbox.ErrUnavailable) {
 		t.Fatalf("Claim = %d claims, %v, want ErrUnavailable", len(claims), err)
 	}
-	for f.value(t, `SELECT claim_seq FROM delivery`) == 1 {
+	for f.Value(t, `SELECT claim_seq FROM delivery`) == 1 {
 		time.Sleep(time.Millisecond)
 	}
-	f.exec(t, `ALTER SYSTEM SET synchronous_standby_names = ''`)
-	f.exec(t, `SELECT pg_reload_conf()`)
+	f.Exec(t, `ALTER SYSTEM SET synchronous_standby_names = ''`)
+	f.Exec(t, `SELECT pg_reload_conf()`)
 	for {
-		claims, _, err := f.Claim(t.Context(), owner, newToken(), wants)
+		claims, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), wants)
 		if err != nil { // the setting has not arrived yet
-			for f.value(t, `SELECT count(*) FROM pg_stat_activity WHERE backend_xid IS NOT NULL`) > 0 {
+			for f.Value(t, `SELECT count(*) FROM pg_stat_activity WHERE backend_xid IS NOT NULL`) > 0 {
 				time.Sleep(time.Millisecond)
 			}
 			continue
@@ -140,7 +142,7 @@ func TestClaimWaitsForStandbys(t *testing.T) {
 func TestSequencesJumpOnce(t *testing.T) {
 	t.Parallel()
 	insert := func(t *testing.T, f *fixture, m inbox.Message) error {
-		_, err := f.Insert(t.Context(), f.version, []inbox.Message{m})
+		_, err := f.Insert(t.Context(), f.Version, []inbox.Message{m})
 		return err
 	}
 	const newMessages = `SELECT min(id) FROM inbox_message WHERE message_id <> 'before'`
@@ -150,31 +152,33 @@ func TestSequencesJumpOnce(t *testing.T) {
 		drawn string // the lowest number
 	}{
 		{"message", func(t *testing.T, f *fixture, id string) error {
-			return insert(t, f, f.message(id))
+			return insert(t, f, f.NewMessage(id))
 		}, newMessages},
 		{"business key", func(t *testing.T, f *fixture, id string) error {
-			return insert(t, f, f.keyed(id, id))
+			return insert(t, f, f.Keyed(id, id))
 		}, newMessages},
 		{"express claim", func(t *testing.T, f *fixture, id string) error {
-			m := f.message(id)
-			m.Routes[0].Hold = &inbox.Hold{Token: newToken(), Owner: owner, Lease: lease}
+			m := f.NewMessage(id)
+			m.Routes[0].Hold = &inbox.Hold{Token: storetest.NewToken(), Owner: storetest.Owner, Lease: storetest.Lease}
 			return insert(t, f, m)
 		}, `SELECT min(claim_seq) FROM delivery WHERE status = 'PROCESSING'`},
 		{"claim", func(t *testing.T, f *fixture, _ string) error {
-			_, _, err := f.Claim(t.Context(), owner, newToken(), []inbox.Want{{HandlerID: f.handler, Free: 1, Lease: lease}})
+			_, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), []inbox.Want{
+				{HandlerID: f.HandlerID, Free: 1, Lease: storetest.Lease},
+			})
 			return err
 		}, `SELECT claim_seq FROM delivery`},
 		{"quarantine", func(t *testing.T, f *fixture, _ string) error {
-			return f.Quarantine(t.Context(), []inbox.Quarantined{{SourceID: f.source, RefusedFor: "signature"}})
+			return f.Quarantine(t.Context(), []inbox.Quarantined{{SourceID: f.SourceID, RefusedFor: "signature"}})
 		}, `SELECT min(id) FROM quarantine`},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			if number := f.insert(t, f.message("before"))[0].ID; number != 1 {
+			if number := f.MustInsert(t, f.NewMessage("before"))[0].ID; number != 1 {
 				t.Errorf("the first message of a new database has the number %d", number)
 			}
-			f.exec(t, `UPDATE sequence_guard SET writer = writer`) // as pg_restore does: another transaction writes it
+			f.Exec(t, `UPDATE sequence_guard SET writer = writer`) // as pg_restore does: another transaction writes it
 			var instances sync.WaitGroup
 			for n := range 8 {
 				instances.Go(func() {
@@ -184,10 +188,10 @@ func TestSequencesJumpOnce(t *testing.T) {
 				})
 			}
 			instances.Wait()
-			if jumps := f.value(t, `SELECT count(*) FROM sequence_jump`); jumps != 1 {
+			if jumps := f.Value(t, `SELECT count(*) FROM sequence_jump`); jumps != 1 {
 				t.Errorf("the sequences jumped %d times", jumps)
 			}
-			if number := f.value(t, test.drawn); number < 1e12 {
+			if number := f.Value(t, test.drawn); number < 1e12 {
 				t.Errorf("%d was drawn before the jump", number)
 			}
 		})
@@ -201,9 +205,9 @@ func TestJumpWithClockBehind(t *testing.T) {
 	const ahead = int64(1) << 52
 	lost := ahead
 	for i := range 2 {
-		f.exec(t, `SELECT setval('inbox_message_id', $1), setval('claim_fence', $1)`, ahead)
-		f.exec(t, `DELETE FROM sequence_guard`)
-		f.exec(t, `DELETE FROM sequence_jump`)
+		f.Exec(t, `SELECT setval('inbox_message_id', $1), setval('claim_fence', $1)`, ahead)
+		f.Exec(t, `DELETE FROM sequence_guard`)
+		f.Exec(t, `DELETE FROM sequence_jump`)
 		number, fence := f.deliverNew(t, fmt.Sprint("m", i))
 		if min(number, fence) <= lost || max(number, fence) >= exactInJavaScript {
 			t.Errorf("number %d and fence %d follow %d", number, fence, lost)
@@ -219,21 +223,21 @@ func TestAcrossAJump(t *testing.T) {
 	var numbers []int64
 	for i := range 4 {
 		if i == 2 {
-			f.exec(t, `DELETE FROM sequence_guard`)
+			f.Exec(t, `DELETE FROM sequence_guard`)
 		}
-		numbers = append(numbers, f.insert(t, f.message(fmt.Sprint("m", i)))[0].ID)
+		numbers = append(numbers, f.MustInsert(t, f.NewMessage(fmt.Sprint("m", i)))[0].ID)
 	}
-	f.exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity'`)
+	f.Exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity'`)
 	filter := inbox.Filter{Status: inbox.ManualRequired, From: time.Now().Add(-time.Hour), To: time.Now().Add(time.Hour)}
 	job := &inbox.Job{Action: inbox.JobRetry, Filter: filter}
 	if plan, err := f.PlanJob(t.Context(), job); err != nil || plan.Deliveries != len(numbers) {
 		t.Errorf("PlanJob = %+v, %v, want %d deliveries", plan, err, len(numbers))
 	}
-	if err := f.CreateJob(t.Context(), operator, job); err != nil {
+	if err := f.CreateJob(t.Context(), storetest.Operator, job); err != nil {
 		t.Fatal(err)
 	}
 	for i, number := range numbers {
-		f.exec(t, `UPDATE job SET cursor = $1`, number)
+		f.Exec(t, `UPDATE job SET cursor = $1`, number)
 		read, err := f.Job(t.Context(), job.ID)
 		if want := float64(i) / float64(len(numbers)); err != nil || read.Progress() != want {
 			t.Errorf("progress at message %d = %v, %v, want %v", i+1, read.Progress(), err, want)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/devpg"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -31,7 +32,7 @@ func newHistory(t *testing.T, settings map[string]string) *history {
 	t.Helper()
 	h := &history{server: pgtest.Cluster(t, settings)}
 	h.fixture = fixtureAt(t, h.server.URL(""))
-	h.exec(t, `UPDATE sequence_guard SET keep_numbers = false, writer = xid(pg_current_xact_id())`) // as in production
+	h.Exec(t, `UPDATE sequence_guard SET keep_numbers = false, writer = xid(pg_current_xact_id())`) // as in production
 	h.deliver(t)
 	return h
 }
@@ -52,7 +53,9 @@ func (h *history) moveTo(t *testing.T, url string) {
 	pool, err := pgxpool.New(t.Context(), url)
 	must(t, err)
 	t.Cleanup(pool.Close)
-	h.fixture = &fixture{pool: pool, source: h.source, handler: h.handler, version: h.version}
+	h.fixture = &fixture{
+		&storetest.Fixture{Pool: pool, SourceID: h.SourceID, HandlerID: h.HandlerID, Version: h.Version},
+	}
 	h.reopen(t, url)
 }
 
@@ -65,8 +68,8 @@ func (h *history) restart(t *testing.T) {
 // keepUnloggedTables makes the guard survive every recovery, as on Aurora.
 func (h *history) keepUnloggedTables(t *testing.T) {
 	t.Helper()
-	h.exec(t, `ALTER TABLE sequence_guard SET LOGGED`)
-	h.exec(t, `UPDATE sequence_guard SET writer = xid(pg_current_xact_id())`)
+	h.Exec(t, `ALTER TABLE sequence_guard SET LOGGED`)
+	h.Exec(t, `UPDATE sequence_guard SET writer = xid(pg_current_xact_id())`)
 }
 
 // restoreFiles copies the files of the server, which must be down. It loses a message, and moves to the copy.
@@ -99,7 +102,7 @@ func (h *history) failOver(t *testing.T) {
 	h.deliver(t)
 	must(t, errors.Join(h.server.Kill(), standby.Restart(t.Context())))
 	h.moveTo(t, standby.URL(""))
-	h.exec(t, `SELECT pg_promote(true, 600)`)
+	h.Exec(t, `SELECT pg_promote(true, 600)`)
 }
 
 // await polls until the query returns true. It ignores errors, because the server may be recovering.
@@ -108,7 +111,7 @@ func (h *history) await(t *testing.T, query string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	for holds := false; !holds; time.Sleep(10 * time.Millisecond) {
-		if err := h.pool.QueryRow(ctx, query).Scan(&holds); ctx.Err() != nil {
+		if err := h.Pool.QueryRow(ctx, query).Scan(&holds); ctx.Err() != nil {
 			t.Fatalf("%s never became true: %v", query, err)
 		}
 	}
@@ -117,9 +120,9 @@ func (h *history) await(t *testing.T, query string) {
 // shadow replaces one of PostgreSQL's functions in the fixture's database.
 func (f *fixture) shadow(t *testing.T, signature, body string) {
 	t.Helper()
-	f.exec(t, `CREATE OR REPLACE FUNCTION public.`+signature+` LANGUAGE plpgsql AS $$ BEGIN `+body+`; END $$`)
-	f.exec(t, `ALTER DATABASE `+f.pool.Config().ConnConfig.Database+` SET search_path = public, pg_catalog`)
-	f.reopen(t, f.pool.Config().ConnString())
+	f.Exec(t, `CREATE OR REPLACE FUNCTION public.`+signature+` LANGUAGE plpgsql AS $$ BEGIN `+body+`; END $$`)
+	f.Exec(t, `ALTER DATABASE `+f.Pool.Config().ConnConfig.Database+` SET search_path = public, pg_catalog`)
+	f.reopen(t, f.Pool.Config().ConnString())
 }
 
 func must(t *testing.T, err error) {
@@ -140,17 +143,17 @@ func TestNumbersAreNeverReused(t *testing.T) {
 		notices  int
 	}{
 		{"set up again on an empty database", nil, func(t *testing.T, h *history) {
-			h.exec(t, `CREATE DATABASE empty`)
+			h.Exec(t, `CREATE DATABASE empty`)
 			must(t, postgres.Migrate(t.Context(), h.server.URL("empty")))
 			h.fixture = fixtureAt(t, h.server.URL("empty"))
 		}, 0},
 		{"restart", nil, func(t *testing.T, h *history) { h.restart(t) }, 0},
 		{"restart after a reset of the statistics", nil, func(t *testing.T, h *history) {
-			h.exec(t, `SELECT pg_stat_reset_shared('archiver')`)
+			h.Exec(t, `SELECT pg_stat_reset_shared('archiver')`)
 			h.restart(t)
 		}, 0},
 		{"restart that empties unlogged tables", nil, func(t *testing.T, h *history) {
-			h.exec(t, `TRUNCATE sequence_guard`)
+			h.Exec(t, `TRUNCATE sequence_guard`)
 			h.restart(t)
 		}, 0},
 		{"restart on Neon", map[string]string{"neon.timeline_id": "a1"}, func(t *testing.T, h *history) {
@@ -158,7 +161,7 @@ func TestNumbersAreNeverReused(t *testing.T) {
 			h.reopen(t, h.server.URL(""))
 		}, 0},
 		{"restore on Neon", map[string]string{"neon.timeline_id": "a1"}, func(t *testing.T, h *history) {
-			h.exec(t, `ALTER DATABASE inboxd SET neon.timeline_id = 'b2'`)
+			h.Exec(t, `ALTER DATABASE inboxd SET neon.timeline_id = 'b2'`)
 			h.restart(t)
 		}, 1},
 		{"crash", nil, func(t *testing.T, h *history) {
@@ -170,7 +173,7 @@ func TestNumbersAreNeverReused(t *testing.T) {
 			h.restart(t)
 		}, 1},
 		{"crash of one server process", nil, func(t *testing.T, h *history) {
-			must(t, syscall.Kill(int(h.value(t, `SELECT pg_backend_pid()`)), syscall.SIGKILL))
+			must(t, syscall.Kill(int(h.Value(t, `SELECT pg_backend_pid()`)), syscall.SIGKILL))
 			h.await(t, `SELECT NOT EXISTS (SELECT FROM sequence_guard)`)
 			h.reopen(t, h.server.URL(""))
 		}, 1},
@@ -193,12 +196,12 @@ func TestNumbersAreNeverReused(t *testing.T) {
 			h.keepUnloggedTables(t)
 			restored := pgtest.Standby(t, h.server)
 			h.moveTo(t, restored.URL(""))
-			h.exec(t, `ALTER SYSTEM SET recovery_target_name = 'good'`)
-			h.exec(t, `ALTER SYSTEM SET recovery_target_action = 'promote'`)
+			h.Exec(t, `ALTER SYSTEM SET recovery_target_name = 'good'`)
+			h.Exec(t, `ALTER SYSTEM SET recovery_target_action = 'promote'`)
 			must(t, restored.Stop(t.Context()))
 			h.moveTo(t, h.server.URL(""))
 			h.deliver(t)
-			h.exec(t, `SELECT pg_create_restore_point('good')`)
+			h.Exec(t, `SELECT pg_create_restore_point('good')`)
 			h.deliver(t)
 			must(t, restored.Restart(t.Context()))
 			h.moveTo(t, restored.URL(""))
@@ -207,12 +210,12 @@ func TestNumbersAreNeverReused(t *testing.T) {
 		{"copy of a template, under the same name", nil, func(t *testing.T, h *history) {
 			h.moveTo(t, h.server.URL("postgres"))
 			admin := h.fixture
-			admin.exec(t, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'inboxd'`)
-			admin.exec(t, `CREATE DATABASE backup TEMPLATE inboxd`)
+			admin.Exec(t, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'inboxd'`)
+			admin.Exec(t, `CREATE DATABASE backup TEMPLATE inboxd`)
 			h.moveTo(t, h.server.URL(""))
 			h.deliver(t)
-			admin.exec(t, `DROP DATABASE inboxd WITH (FORCE)`)
-			admin.exec(t, `ALTER DATABASE backup RENAME TO inboxd`)
+			admin.Exec(t, `DROP DATABASE inboxd WITH (FORCE)`)
+			admin.Exec(t, `ALTER DATABASE backup RENAME TO inboxd`)
 			h.moveTo(t, h.server.URL(""))
 		}, 1},
 		{"dump that is restored into the same database", nil, func(t *testing.T, h *history) {
@@ -222,7 +225,7 @@ func TestNumbersAreNeverReused(t *testing.T) {
 			dump, err := exec.CommandContext(t.Context(), "pg_dump", "-Fc", "--dbname", h.server.URL("")).Output()
 			must(t, err)
 			h.deliver(t)
-			h.exec(t, `DROP SCHEMA public CASCADE; CREATE SCHEMA public`)
+			h.Exec(t, `DROP SCHEMA public CASCADE; CREATE SCHEMA public`)
 			restore := exec.CommandContext(t.Context(), "pg_restore", "--dbname", h.server.URL(""))
 			restore.Stdin = bytes.NewReader(dump)
 			if out, err := restore.CombinedOutput(); err != nil {
@@ -232,15 +235,15 @@ func TestNumbersAreNeverReused(t *testing.T) {
 		}, 1},
 		{"logical replication", map[string]string{"wal_level": "logical"}, func(t *testing.T, h *history) {
 			const tables = `source, handler, snapshot_version, inbox_key, inbox_message, sequence_jump, sequence_origin`
-			h.exec(t, `CREATE PUBLICATION move FOR TABLE `+tables)
+			h.Exec(t, `CREATE PUBLICATION move FOR TABLE `+tables)
 			h.moveTo(t, pgtest.Cluster(t, map[string]string{"wal_retrieve_retry_interval": "10ms"}).URL(""))
-			h.exec(t, `TRUNCATE `+tables+` CASCADE`)
-			h.exec(t, `CREATE SUBSCRIPTION move CONNECTION '`+h.server.URL("")+`' PUBLICATION move`)
+			h.Exec(t, `TRUNCATE `+tables+` CASCADE`)
+			h.Exec(t, `CREATE SUBSCRIPTION move CONNECTION '`+h.server.URL("")+`' PUBLICATION move`)
 			h.await(t, `SELECT bool_and(srsubstate IN ('s', 'r')) FROM pg_subscription_rel`)
-			h.exec(t, `DROP SUBSCRIPTION move`)
+			h.Exec(t, `DROP SUBSCRIPTION move`)
 			// An erasure reads the sequence without drawing from it.
-			must(t, h.CreateErasure(t.Context(), operator, &inbox.Erasure{}))
-			if top := h.value(t, `SELECT top FROM erasure`); top <= h.number {
+			must(t, h.CreateErasure(t.Context(), storetest.Operator, &inbox.Erasure{}))
+			if top := h.Value(t, `SELECT top FROM erasure`); top <= h.number {
 				t.Errorf("an erasure ends at number %d, before message %d", top, h.number)
 			}
 		}, 1},
@@ -275,7 +278,7 @@ func TestWrongClock(t *testing.T) {
 			h, other := &history{fixture: newFixture(t)}, &history{fixture: newFixture(t)}
 			for _, h := range []*history{h, other} {
 				setClock(h.fixture, offset)
-				h.exec(t, `DELETE FROM sequence_guard`)
+				h.Exec(t, `DELETE FROM sequence_guard`)
 				h.deliver(t)
 			}
 			if h.number == other.number {
@@ -283,12 +286,12 @@ func TestWrongClock(t *testing.T) {
 			}
 			for _, offset := range []string{right, offset, right} {
 				setClock(h.fixture, offset)
-				h.exec(t, `DELETE FROM sequence_guard`)
+				h.Exec(t, `DELETE FROM sequence_guard`)
 				h.deliver(t)
 			}
 			before := h.number
 			for range 10 {
-				h.exec(t, `DELETE FROM sequence_guard`)
+				h.Exec(t, `DELETE FROM sequence_guard`)
 				h.deliver(t)
 			}
 			if used := h.number - before; used > time.Hour.Microseconds() {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/devpg"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -18,8 +19,8 @@ import (
 // reopen gives the fixture new connections: the server was killed, or they should begin with other settings.
 func (f *fixture) reopen(t *testing.T, url string) {
 	t.Helper()
-	f.pool.Reset()
-	db, err := postgres.Open(t.Context(), url, 8, postgres.WithSecrets(postgres.Secrets{Keys: newKeys(t)}))
+	f.Pool.Reset()
+	db, err := postgres.Open(t.Context(), url, 8, postgres.WithSecrets(postgres.Secrets{Keys: storetest.NewKeys(t)}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,9 +31,9 @@ func (f *fixture) reopen(t *testing.T, url string) {
 // claimLocally claims a delivery with the settings of the fixture's own statements, which wait for no standby.
 func (f *fixture) claimLocally(t *testing.T) inbox.Claim {
 	t.Helper()
-	local := *f
-	local.reopen(t, f.pool.Config().ConnString())
-	return local.claim(t, 1)[0]
+	local := fixture{new(*f.Fixture)} // a copy, so that f keeps its connections
+	local.reopen(t, f.Pool.Config().ConnString())
+	return local.MustClaim(t, 1)[0]
 }
 
 // lazyWriter is a server that flushes a commit to disk only after ten seconds, unless a session waits for the flush.
@@ -58,50 +59,50 @@ var reliedUpon = []struct {
 	left string // counts 1 if the commit is there
 }{
 	{"a message", func(t *testing.T, f *fixture) error {
-		_, err := f.Insert(t.Context(), f.version, []inbox.Message{f.message("plain")})
+		_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.NewMessage("plain")})
 		return err
 	}, `SELECT count(*) FROM inbox_message WHERE message_id = 'plain'`},
 	{"a result", func(t *testing.T, f *fixture) error {
-		_, err := f.Record(t.Context(), owner, []inbox.Result{done(f.claimLocally(t))})
+		_, err := f.Record(t.Context(), storetest.Owner, []inbox.Result{storetest.Done(f.claimLocally(t))})
 		return err
 	}, `SELECT count(*) FROM outcome WHERE result = 'DONE'`},
 	{"a message with a business key", func(t *testing.T, f *fixture) error {
-		_, err := f.Insert(t.Context(), f.version, []inbox.Message{f.keyed("keyed", "order-1")})
+		_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.Keyed("keyed", "order-1")})
 		return err
 	}, `SELECT count(*) FROM inbox_message WHERE message_id = 'keyed'`},
 	{"the last failure", func(t *testing.T, f *fixture) error {
-		_, err := f.Record(t.Context(), owner, []inbox.Result{permanent(f.claimLocally(t))})
+		_, err := f.Record(t.Context(), storetest.Owner, []inbox.Result{storetest.Permanent(f.claimLocally(t))})
 		return err
 	}, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`},
 	{"a discard", func(t *testing.T, f *fixture) error {
 		var id inbox.DeliveryID
 		var seq int64
-		row := f.pool.QueryRow(t.Context(), `SELECT id, handler_id, claim_seq FROM delivery`)
+		row := f.Pool.QueryRow(t.Context(), `SELECT id, handler_id, claim_seq FROM delivery`)
 		if err := row.Scan(&id.Message, &id.Handler, &seq); err != nil {
 			return err
 		}
-		_, err := f.Finish(t.Context(), operator, id, seq, inbox.Discarded)
+		_, err := f.Finish(t.Context(), storetest.Operator, id, seq, inbox.Discarded)
 		return err
 	}, `SELECT count(*) FROM outcome WHERE result = 'DISCARDED'`},
 	{"a refused request", func(t *testing.T, f *fixture) error {
-		refused := inbox.Quarantined{SourceID: f.source, RefusedFor: "signature", Body: []byte("{}")}
+		refused := inbox.Quarantined{SourceID: f.SourceID, RefusedFor: "signature", Body: []byte("{}")}
 		return f.Quarantine(t.Context(), []inbox.Quarantined{refused})
 	}, `SELECT count(*) FROM quarantine`},
 	{"an accepted request", func(t *testing.T, f *fixture) error {
-		id := f.value(t, `SELECT max(id) FROM quarantine`)
-		_, err := f.Accept(t.Context(), operator, f.version, id, []inbox.Message{f.message("accepted")})
+		id := f.Value(t, `SELECT max(id) FROM quarantine`)
+		_, err := f.Accept(t.Context(), storetest.Operator, f.Version, id, []inbox.Message{f.NewMessage("accepted")})
 		return err
 	}, `SELECT count(*) FROM inbox_message WHERE message_id = 'accepted'`},
 	{"a job", func(t *testing.T, f *fixture) error {
-		return f.CreateJob(t.Context(), operator, &inbox.Job{Action: inbox.JobRetry})
+		return f.CreateJob(t.Context(), storetest.Operator, &inbox.Job{Action: inbox.JobRetry})
 	}, `SELECT count(*) FROM job`},
 	{"a token", func(t *testing.T, f *fixture) error {
 		ann := inbox.OperatorToken{Name: "ann", Role: inbox.RoleRead, Scope: inbox.Everything()}
-		_, err := f.CreateToken(t.Context(), operator, &ann)
+		_, err := f.CreateToken(t.Context(), storetest.Operator, &ann)
 		return err
 	}, `SELECT count(*) FROM token WHERE name = 'ann'`},
 	{"a deleted source", func(t *testing.T, f *fixture) error {
-		return f.DeleteSource(t.Context(), operator, "shop")
+		return f.DeleteSource(t.Context(), storetest.Operator, "shop")
 	}, `SELECT count(*) FROM source WHERE name = 'shop' AND deleted_at IS NOT NULL`},
 }
 
@@ -110,18 +111,18 @@ func TestCommitsOutliveACrash(t *testing.T) {
 	t.Parallel()
 	cluster := lazyWriter(t, map[string]string{"synchronous_commit": "off"})
 	f := fixtureAt(t, cluster.URL(""))
-	f.exec(t, `CHECKPOINT`) // the test's own commits don't wait
+	f.Exec(t, `CHECKPOINT`) // the test's own commits don't wait
 	for _, commit := range reliedUpon {
 		if err := commit.do(t, f); err != nil {
 			t.Fatalf("%s: %v", commit.name, err)
 		}
 		crash(t, cluster)
 		f.reopen(t, cluster.URL(""))
-		if n := f.value(t, commit.left); n != 1 {
+		if n := f.Value(t, commit.left); n != 1 {
 			t.Fatalf("%s is gone after a crash", commit.name) // the next ones build upon it
 		}
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestWhereverCommitsAreTurnedOff: the setting may come from the server, the database, the role and the URL, and
@@ -150,24 +151,24 @@ func TestWhereverCommitsAreTurnedOff(t *testing.T) {
 	} {
 		if place.open {
 			f.reopen(t, place.url)
-			f.insert(t, f.message("before"))
+			f.MustInsert(t, f.NewMessage("before"))
 		}
 		if place.where != "" {
-			f.exec(t, `ALTER `+place.where+` SET synchronous_commit = off`)
-			f.exec(t, `SELECT pg_reload_conf()`)
+			f.Exec(t, `ALTER `+place.where+` SET synchronous_commit = off`)
+			f.Exec(t, `SELECT pg_reload_conf()`)
 		}
 		if !place.open {
 			f.reopen(t, place.url)
 		}
-		f.insert(t, f.message(place.name))
+		f.MustInsert(t, f.NewMessage(place.name))
 		crash(t, cluster)
 		f.reopen(t, plain)
-		if n := f.value(t, `SELECT count(*) FROM inbox_message WHERE message_id = $1`, place.name); n != 1 {
+		if n := f.Value(t, `SELECT count(*) FROM inbox_message WHERE message_id = $1`, place.name); n != 1 {
 			t.Errorf("off in %s: the message is gone after a crash", place.name)
 		}
 		if place.where != "" {
-			f.exec(t, `ALTER `+place.where+` RESET synchronous_commit`)
-			f.exec(t, `SELECT pg_reload_conf()`)
+			f.Exec(t, `ALTER `+place.where+` RESET synchronous_commit`)
+			f.Exec(t, `SELECT pg_reload_conf()`)
 		}
 	}
 }
@@ -177,12 +178,12 @@ func TestWhereverCommitsAreTurnedOff(t *testing.T) {
 func TestWhateverTheIsolation(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.exec(t, `
+	f.Exec(t, `
 DO $$ BEGIN
     EXECUTE format('ALTER DATABASE %I SET default_transaction_isolation = serializable', current_database());
 END $$`)
-	f.reopen(t, f.pool.Config().ConnString())
-	other, err := f.pool.Begin(t.Context())
+	f.reopen(t, f.Pool.Config().ConnString())
+	other, err := f.Pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -191,11 +192,11 @@ END $$`)
 	}
 	led := make(chan error, 1)
 	go func() {
-		_, err := f.Lead(t.Context(), owner, time.Second)
+		_, err := f.Lead(t.Context(), storetest.Owner, time.Second)
 		led <- err
 	}()
 	const waits = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`
-	for f.value(t, waits) == 0 && len(led) == 0 {
+	for f.Value(t, waits) == 0 && len(led) == 0 {
 		time.Sleep(time.Millisecond)
 	}
 	if err := errors.Join(other.Commit(t.Context()), <-led); err != nil {
@@ -216,12 +217,12 @@ func withoutStandby(t *testing.T, end string) *fixture {
 	query.Set("synchronous_commit", "local")
 	local.RawQuery = query.Encode()
 	f := fixtureAt(t, local.String())
-	f.exec(t, `ALTER SYSTEM SET synchronous_standby_names = 'nobody'`) // so that a test can change it
+	f.Exec(t, `ALTER SYSTEM SET synchronous_standby_names = 'nobody'`) // so that a test can change it
 	if err := errors.Join(cluster.Stop(t.Context()), cluster.Restart(t.Context())); err != nil {
 		t.Fatal(err)
 	}
-	f.pool.Reset()
-	f.exec(t, `ALTER ROLE postgres SET client_min_messages = error`) // warnings are not sent
+	f.Pool.Reset()
+	f.Exec(t, `ALTER ROLE postgres SET client_min_messages = error`) // warnings are not sent
 	f.reopen(t, cluster.URL(""))
 	var ender sync.WaitGroup
 	stop := make(chan struct{})
@@ -231,7 +232,8 @@ func withoutStandby(t *testing.T, end string) *fixture {
 			case <-stop:
 				return
 			case <-time.After(10 * time.Millisecond): // poll interval
-				_, _ = f.pool.Exec(context.Background(), `SELECT `+end+`(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`)
+				_, _ = f.Pool.Exec(context.Background(),
+					`SELECT `+end+`(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`)
 			}
 		}
 	})
@@ -251,7 +253,7 @@ func TestCancelledWaitForAStandby(t *testing.T) {
 				if err := commit.do(t, f); !errors.Is(err, inbox.ErrUnavailable) {
 					t.Errorf("%s = %v, want that nobody knows", commit.name, err)
 				}
-				for f.value(t, commit.left) != 1 { // the primary shows it a moment after the warning
+				for f.Value(t, commit.left) != 1 { // the primary shows it a moment after the warning
 					time.Sleep(time.Millisecond)
 				}
 			}
@@ -265,16 +267,17 @@ func TestRepeatedAfterACancelledWait(t *testing.T) {
 	t.Parallel()
 	f := withoutStandby(t, "pg_cancel_backend")
 	for _, time := range []string{"first", "second"} {
-		_, err := f.Insert(t.Context(), f.version, []inbox.Message{f.message("m1")})
+		_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.NewMessage("m1")})
 		if !errors.Is(err, inbox.ErrUnavailable) {
 			t.Errorf("the message, for the %s time: %v, want that nobody knows", time, err)
 		}
 	}
-	for _, verdict := range []func(inbox.Claim) inbox.Result{failed, done} {
-		f.exec(t, `UPDATE delivery SET next_retry_time = now()`)
+	for _, verdict := range []func(inbox.Claim) inbox.Result{storetest.Failed, storetest.Done} {
+		f.Exec(t, `UPDATE delivery SET next_retry_time = now()`)
 		result := verdict(f.claimLocally(t))
 		for _, time := range []string{"first", "second"} {
-			if _, err := f.Record(t.Context(), owner, []inbox.Result{result}); !errors.Is(err, inbox.ErrUnavailable) {
+			if _, err := f.Record(t.Context(), storetest.Owner,
+				[]inbox.Result{result}); !errors.Is(err, inbox.ErrUnavailable) {
 				t.Errorf("the result %v, for the %s time: %v, want that nobody knows", result.Verdict, time, err)
 			}
 		}
@@ -286,11 +289,11 @@ func TestNothingIsCompiled(t *testing.T) {
 	t.Parallel()
 	db := pgtest.New(t)
 	f := fixtureAt(t, db.URL)
-	f.exec(t, `ALTER DATABASE `+db.Name+` SET jit = on`)
-	f.exec(t, `ALTER TABLE inbox_key ADD jit boolean DEFAULT current_setting('jit')::boolean`)
+	f.Exec(t, `ALTER DATABASE `+db.Name+` SET jit = on`)
+	f.Exec(t, `ALTER TABLE inbox_key ADD jit boolean DEFAULT current_setting('jit')::boolean`)
 	f.reopen(t, db.URL)
-	f.insert(t, f.message("one"))
-	if n := f.value(t, `SELECT count(*) FROM inbox_key WHERE NOT jit`); n != 1 {
+	f.MustInsert(t, f.NewMessage("one"))
+	if n := f.Value(t, `SELECT count(*) FROM inbox_key WHERE NOT jit`); n != 1 {
 		t.Error("the message was stored by a session that compiles its statements")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 // manyHandlers registers h1, h2 and so on.
@@ -40,11 +41,11 @@ func TestRefreshReadsWhatChanged(t *testing.T) {
 		return snapshots.Current()
 	}
 	for _, name := range []string{"c", "a", "b"} {
-		f.addHandler(t, name)
+		f.AddHandler(t, name)
 	}
 	before := refresh()
 	first := names(before)
-	f.exec(t, `UPDATE handler SET url = 'http://127.0.0.1/new' WHERE name = 'b'`)
+	f.Exec(t, `UPDATE handler SET url = 'http://127.0.0.1/new' WHERE name = 'b'`)
 	now := refresh()
 	for i, h := range now.Handlers {
 		if same := h == before.Handlers[i]; same != (h.Name != "b") || !slices.Equal(names(now), first) {
@@ -61,7 +62,7 @@ func TestRefreshReadsWhatChanged(t *testing.T) {
 		`UPDATE snapshot_version SET version = 1`, // a server that has lost its latest commits
 		`TRUNCATE handler`,
 	} {
-		f.exec(t, change)
+		f.Exec(t, change)
 		want, err := f.Handlers(t.Context())
 		if err != nil {
 			t.Fatal(err)
@@ -88,7 +89,7 @@ func TestRefreshBesideChanges(t *testing.T) {
 		writing.Go(func() {
 			for n := range 25 {
 				h := newHandler(fmt.Sprintf("w%d-%d", writer, n), "env:X")
-				if err := f.CreateHandler(t.Context(), operator, h); err != nil {
+				if err := f.CreateHandler(t.Context(), storetest.Operator, h); err != nil {
 					t.Error(err)
 					return
 				}
@@ -112,12 +113,12 @@ func TestHold(t *testing.T) {
 	}
 	changed := make(chan error)
 	go func() {
-		changed <- f.CreateHandler(context.WithoutCancel(t.Context()), operator, newHandler("late", "env:X"))
+		changed <- f.CreateHandler(context.WithoutCancel(t.Context()), storetest.Operator, newHandler("late", "env:X"))
 	}()
 	const waits = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`
-	for f.value(t, waits) == 0 {
+	for f.Value(t, waits) == 0 {
 	}
-	if _, err := f.Insert(t.Context(), snapshots.Current().Version, []inbox.Message{f.message("m1")}); err != nil {
+	if _, err := f.Insert(t.Context(), snapshots.Current().Version, []inbox.Message{f.NewMessage("m1")}); err != nil {
 		t.Errorf("Insert = %v", err)
 	}
 	release()
@@ -132,7 +133,7 @@ func BenchmarkRefresh(b *testing.B) {
 		b.Run(fmt.Sprint("handlers=", n), func(b *testing.B) {
 			f, _ := newBench(b)
 			exec := func(sql string, arg any) {
-				if _, err := f.pool.Exec(b.Context(), sql, arg); err != nil {
+				if _, err := f.Pool.Exec(b.Context(), sql, arg); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/devpg"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -41,18 +42,18 @@ func replicatedBench(b *testing.B, standbyNames string) *fixture {
 	if err := primary.Restart(b.Context()); err != nil {
 		b.Fatal(err)
 	}
-	f := &fixture{}
+	f := &fixture{&storetest.Fixture{}}
 	if f.DB, err = postgres.Open(b.Context(), primary.URL(""), 2); err != nil {
 		b.Fatal(err)
 	}
 	b.Cleanup(f.Close)
-	if f.pool, err = pgxpool.New(b.Context(), primary.URL("")); err != nil {
+	if f.Pool, err = pgxpool.New(b.Context(), primary.URL("")); err != nil {
 		b.Fatal(err)
 	}
-	b.Cleanup(f.pool.Close)
-	f.source = f.value(b, `INSERT INTO source (name, provider) VALUES ('shop', 'none') RETURNING id`)
-	f.handler = f.addHandler(b, "books")
-	f.readVersion(b)
+	b.Cleanup(f.Pool.Close)
+	f.SourceID = f.Value(b, `INSERT INTO source (name, provider) VALUES ('shop', 'none') RETURNING id`)
+	f.HandlerID = f.AddHandler(b, "books")
+	f.ReadVersion(b)
 	return f
 }
 
@@ -65,23 +66,25 @@ func BenchmarkClaimWithStandby(b *testing.B) {
 		batch := make([]inbox.Message, size)
 		for i := range batch {
 			made++
-			batch[i] = f.message(fmt.Sprint("m", made))
+			batch[i] = f.NewMessage(fmt.Sprint("m", made))
 		}
-		wants := []inbox.Want{{HandlerID: f.handler, Free: size, Lease: lease, Bound: time.Now().Add(-time.Millisecond)}}
-		if _, err := f.Insert(b.Context(), f.version, batch); err != nil {
+		wants := []inbox.Want{
+			{HandlerID: f.HandlerID, Free: size, Lease: storetest.Lease, Bound: time.Now().Add(-time.Millisecond)},
+		}
+		if _, err := f.Insert(b.Context(), f.Version, batch); err != nil {
 			b.Fatal(err)
 		}
 		started := time.Now()
-		claims, _, err := f.Claim(b.Context(), owner, newToken(), wants)
+		claims, _, err := f.Claim(b.Context(), storetest.Owner, storetest.NewToken(), wants)
 		took := time.Since(started)
 		if err != nil || len(claims) != size {
 			b.Fatal(len(claims), err)
 		}
 		results := make([]inbox.Result, size)
 		for i, c := range claims {
-			results[i] = done(c)
+			results[i] = storetest.Done(c)
 		}
-		if _, err := f.Record(b.Context(), owner, results); err != nil {
+		if _, err := f.Record(b.Context(), storetest.Owner, results); err != nil {
 			b.Fatal(err)
 		}
 		return took

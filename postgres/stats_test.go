@@ -9,29 +9,32 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 // TestStats counts a small history, where every number is exact.
 func TestStats(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	other := f.addHandler(t, "other")
-	f.readVersion(t)
+	other := f.AddHandler(t, "other")
+	f.ReadVersion(t)
 	for i := range 10 {
-		f.insert(t, f.message(fmt.Sprintf("m%d", i)))
+		f.MustInsert(t, f.NewMessage(fmt.Sprintf("m%d", i)))
 	}
-	lost := f.message("lost")
+	lost := f.NewMessage("lost")
 	lost.Routes = nil
-	f.insert(t, lost)
-	claims := f.claim(t, 7)
-	f.record(t, done(claims[0]), done(claims[1]), failed(claims[2]), permanent(claims[3]))
-	f.exec(t, `UPDATE outcome SET duration = '80 ms', received_at = finished_at - interval '2 s' WHERE result = 'DONE'`)
-	f.exec(t, `UPDATE delivery SET lease_until = now() - interval '5 min' WHERE id = $1`, claims[5].Message)
-	f.exec(t, `UPDATE handler SET paused = true WHERE id = $1`, f.handler)
-	f.exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count) VALUES (999, $1, $2, now(), now(), 'PENDING', 2)`,
-		other, f.source)
-	f.exec(t, `UPDATE handler SET deleted_at = now() WHERE id = $1`, other)
-	f.exec(t, `UPDATE source SET enabled = false`)
+	f.MustInsert(t, lost)
+	claims := f.MustClaim(t, 7)
+	f.MustRecord(t, storetest.Done(claims[0]), storetest.Done(claims[1]), storetest.Failed(claims[2]),
+		storetest.Permanent(claims[3]))
+	f.Exec(t, `UPDATE outcome SET duration = '80 ms', received_at = finished_at - interval '2 s' WHERE result = 'DONE'`)
+	f.Exec(t, `UPDATE delivery SET lease_until = now() - interval '5 min' WHERE id = $1`, claims[5].Message)
+	f.Exec(t, `UPDATE handler SET paused = true WHERE id = $1`, f.HandlerID)
+	f.Exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, `+
+		`max_retry_count) VALUES (999, $1, $2, now(), now(), 'PENDING', 2)`,
+		other, f.SourceID)
+	f.Exec(t, `UPDATE handler SET deleted_at = now() WHERE id = $1`, other)
+	f.Exec(t, `UPDATE source SET enabled = false`)
 
 	s, err := f.Stats(t.Context(), nil, 2*time.Minute)
 	if err != nil {
@@ -71,7 +74,8 @@ unrouted  1 false`
 	}
 
 	// A replay takes the message out of its place.
-	f.exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, result) SELECT id, $1, source_id, received_at, now(), 'DONE' FROM outcome WHERE result = 'UNROUTED'`, f.handler)
+	f.Exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, result) SELECT id, $1, `+
+		`source_id, received_at, now(), 'DONE' FROM outcome WHERE result = 'UNROUTED'`, f.HandlerID)
 	parking, err := f.Parking(t.Context())
 	if err != nil || len(parking) != len(s.Parking)-1 {
 		t.Errorf("after the replay: %+v, %v", parking, err)
@@ -82,14 +86,15 @@ unrouted  1 false`
 func TestStatsStopAtTheirBounds(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
-SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 61000) AS n`, f.handler, f.source)
-	f.exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claimed_at, result, duration)
-SELECT n, $1, $2, now(), now() - n * interval '1 ms', now(), 'DONE', '1 ms' FROM generate_series(1, 10001) AS n`, f.handler, f.source)
-	f.exec(t, `SELECT make_partition('outcome', (now() AT TIME ZONE 'UTC')::date - 1)`) // for just after midnight
-	f.exec(t, `INSERT INTO outcome (id, source_id, received_at, finished_at, result)
-SELECT n, $1, now(), now() - interval '1 hour', 'UNROUTED' FROM generate_series(200001, 201001) AS n`, f.source)
-	f.exec(t, `ANALYZE delivery`)
+	f.Exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
+SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 61000) AS n`, f.HandlerID, f.SourceID)
+	f.Exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claimed_at, result, duration)
+SELECT n, $1, $2, now(), now() - n * interval '1 ms', now(), 'DONE', '1 ms' FROM generate_series(1, 10001) AS n`,
+		f.HandlerID, f.SourceID)
+	f.Exec(t, `SELECT make_partition('outcome', (now() AT TIME ZONE 'UTC')::date - 1)`) // for just after midnight
+	f.Exec(t, `INSERT INTO outcome (id, source_id, received_at, finished_at, result)
+SELECT n, $1, now(), now() - interval '1 hour', 'UNROUTED' FROM generate_series(200001, 201001) AS n`, f.SourceID)
+	f.Exec(t, `ANALYZE delivery`)
 	s, err := f.Stats(t.Context(), nil, 5*time.Minute)
 	if err != nil {
 		t.Fatal(err)
@@ -109,13 +114,13 @@ SELECT n, $1, now(), now() - interval '1 hour', 'UNROUTED' FROM generate_series(
 func TestSystem(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("one"), f.message("two"))
-	f.claim(t, 1)
+	f.MustInsert(t, f.NewMessage("one"), f.NewMessage("two"))
+	f.MustClaim(t, 1)
 	if _, err := f.Lead(t.Context(), "the leader", time.Minute); err != nil {
 		t.Fatal(err)
 	}
 	// Another client's transaction, which is the oldest.
-	tx, err := f.pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
+	tx, err := f.Pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,8 +129,8 @@ func TestSystem(t *testing.T) {
 	if err := tx.QueryRow(t.Context(), `SELECT pg_backend_pid()`).Scan(&pid); err != nil {
 		t.Fatal(err)
 	}
-	f.insert(t, f.message("three"))
-	younger, err := f.pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
+	f.MustInsert(t, f.NewMessage("three"))
+	younger, err := f.Pool.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +152,7 @@ func TestSystem(t *testing.T) {
 	if s.Oldest == nil || s.Oldest.Kind != "session" || !strings.HasSuffix(s.Oldest.Name, fmt.Sprintf("pid %d", pid)) || s.Oldest.Age < 1 || s.Oldest.Open <= 0 {
 		t.Errorf("the oldest snapshot is %+v, want that of pid %d", s.Oldest, pid)
 	}
-	f.exec(t, `ANALYZE`)
+	f.Exec(t, `ANALYZE`)
 	if s, err = f.System(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +168,7 @@ func TestSystem(t *testing.T) {
 	if d := tables["delivery"]; d.Rows.N < 3 || len(d.Partitions) != 0 || !d.Until.IsZero() {
 		t.Errorf("delivery = %+v", d)
 	}
-	f.exec(t, `CREATE TABLE inbox_message_rest PARTITION OF inbox_message DEFAULT`)
+	f.Exec(t, `CREATE TABLE inbox_message_rest PARTITION OF inbox_message DEFAULT`)
 	if s, err = f.System(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -61,15 +61,15 @@ func TestUnregisteredPaths(t *testing.T) {
 	if p.Requests != 2 || p.Client != address || p.UserAgent != "P\uFFFD\uFFFD" || time.Since(p.LastAt) > time.Hour {
 		t.Errorf("the provider's path is %+v", p)
 	}
-	if n := f.value(t, `SELECT count(*) FROM unregistered_path`); len(paths) != 200 || n != 200 {
+	if n := f.Value(t, `SELECT count(*) FROM unregistered_path`); len(paths) != 200 || n != 200 {
 		t.Errorf("%d paths are listed and %d kept, want 200", len(paths), n)
 	}
-	f.exec(t, `UPDATE unregistered_path SET last_at = now() - interval '15 days' WHERE path <> '/webhooks/pay'`)
+	f.Exec(t, `UPDATE unregistered_path SET last_at = now() - interval '15 days' WHERE path <> '/webhooks/pay'`)
 	if n := len(list()); n != 1 {
 		t.Errorf("%d paths are listed after two weeks, want 1", n)
 	}
 	count(provider)
-	if n := f.value(t, `SELECT count(*) FROM unregistered_path`); n != 1 {
+	if n := f.Value(t, `SELECT count(*) FROM unregistered_path`); n != 1 {
 		t.Errorf("%d paths are kept after two weeks, want 1", n)
 	}
 }

@@ -1,4 +1,4 @@
-package postgres_test
+package browse_test
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -18,8 +19,9 @@ import (
 func TestLedgers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	other := f.history(t)
-	f.exec(t, `UPDATE outcome SET finished_at = date_trunc('second', finished_at) - interval '1 second'`) // many at one time
+	other := f.FillHistory(t)
+	f.Exec(t,
+		`UPDATE outcome SET finished_at = date_trunc('second', finished_at) - interval '1 second'`) // many at one time
 	for _, list := range []struct {
 		table  string
 		filter inbox.LedgerFilter
@@ -27,21 +29,22 @@ func TestLedgers(t *testing.T) {
 	}{
 		{"attempt", inbox.LedgerFilter{}, "true"},
 		{"attempt", inbox.LedgerFilter{Class: inbox.ClassTimeout}, "class = 'timeout'"},
-		{"attempt", inbox.LedgerFilter{ResponseStatus: 500, SourceID: f.source}, "response_status = 500"},
+		{"attempt", inbox.LedgerFilter{ResponseStatus: 500, SourceID: f.SourceID}, "response_status = 500"},
 		{"attempt", inbox.LedgerFilter{HandlerID: other}, "false"},
-		{"attempt", inbox.LedgerFilter{HandlerID: f.handler, From: time.Now().Add(-time.Hour)}, "true"},
+		{"attempt", inbox.LedgerFilter{HandlerID: f.HandlerID, From: time.Now().Add(-time.Hour)}, "true"},
 		{"attempt", inbox.LedgerFilter{To: time.Now().Add(-time.Hour)}, "false"},
 		{"attempt", inbox.LedgerFilter{Message: 3}, "id = 3"},
 		{"outcome", inbox.LedgerFilter{}, "true"},
 		{"outcome", inbox.LedgerFilter{Result: inbox.Unrouted}, "result = 'UNROUTED'"},
-		{"outcome", inbox.LedgerFilter{Result: inbox.Done, HandlerID: f.handler}, "result = 'DONE'"},
-		{"outcome", inbox.LedgerFilter{HandlerID: f.handler}, "handler_id IS NOT NULL"},
+		{"outcome", inbox.LedgerFilter{Result: inbox.Done, HandlerID: f.HandlerID}, "result = 'DONE'"},
+		{"outcome", inbox.LedgerFilter{HandlerID: f.HandlerID}, "handler_id IS NOT NULL"},
 		{"outcome", inbox.LedgerFilter{ResponseStatus: 200}, "response_status = 200"},
 		{"outcome", inbox.LedgerFilter{SourceID: 99}, "false"},
 		{"outcome", inbox.LedgerFilter{Message: 1}, "id = 1"},
 		{"outcome", inbox.LedgerFilter{From: time.Now().Add(time.Hour)}, "false"},
 	} {
-		want := f.texts(t, `SELECT id || '.' || coalesce(handler_id, 0) || ' ' || claim_seq FROM `+list.table+` WHERE `+list.where+`
+		want := f.Texts(t,
+			`SELECT id || '.' || coalesce(handler_id, 0) || ' ' || claim_seq FROM `+list.table+` WHERE `+list.where+`
 ORDER BY finished_at DESC, id DESC, coalesce(handler_id, 0) DESC, claim_seq DESC`)
 		if list.where != "false" && len(want) == 0 {
 			t.Errorf("%s %s: the history has none", list.table, list.where)
@@ -85,7 +88,8 @@ ORDER BY finished_at DESC, id DESC, coalesce(handler_id, 0) DESC, claim_seq DESC
 func TestLedgersWalkInSteps(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, result, response_status)
+	f.Exec(t,
+		`INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, result, response_status)
 SELECT n, 1, 1, now(), now() - n * interval '1 millisecond', n, 'DONE', CASE WHEN n % 9999 = 0 THEN 202 ELSE 200 END FROM generate_series(1, 30000) AS n`)
 	var got []int64
 	var after inbox.LedgerPosition
@@ -109,10 +113,11 @@ SELECT n, 1, 1, now(), now() - n * interval '1 millisecond', n, 'DONE', CASE WHE
 func TestLedgersBeginWhereTheyAreAsked(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	url := f.pool.Config().ConnString()
+	url := f.Pool.Config().ConnString()
 	// A session reports its statistics at the latest when it ends.
 	blocks := func() int64 {
-		return f.value(t, `SELECT coalesce(sum(idx_blks_read + idx_blks_hit), 0)::bigint FROM pg_statio_user_indexes WHERE relname LIKE 'outcome%'`)
+		return f.Value(t, `SELECT coalesce(sum(idx_blks_read + idx_blks_hit), 0)::bigint `+
+			`FROM pg_statio_user_indexes WHERE relname LIKE 'outcome%'`)
 	}
 	await := func(more int64) (now int64) {
 		t.Helper()
@@ -128,7 +133,8 @@ func TestLedgersBeginWhereTheyAreAsked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = conn.Exec(t.Context(), `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, result)
+	_, err = conn.Exec(t.Context(),
+		`INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, result)
 SELECT n, 1, 1, now(), now() - n * interval '1 microsecond', n, 'DONE' FROM generate_series(1, 100000) AS n`)
 	if err := errors.Join(err, conn.Close(t.Context())); err != nil {
 		t.Fatal(err)
@@ -139,8 +145,9 @@ SELECT n, 1, 1, now(), now() - n * interval '1 microsecond', n, 'DONE' FROM gene
 	if err != nil {
 		t.Fatal(err)
 	}
-	oldest := f.value(t, `SELECT (extract(epoch FROM min(finished_at)) * 1000000)::bigint FROM outcome`)
-	page, err := db.ListOutcomes(t.Context(), inbox.LedgerFilter{To: time.UnixMicro(oldest + 10)}, inbox.LedgerPosition{}, 5)
+	oldest := f.Value(t, `SELECT (extract(epoch FROM min(finished_at)) * 1000000)::bigint FROM outcome`)
+	page, err := db.ListOutcomes(t.Context(), inbox.LedgerFilter{To: time.UnixMicro(oldest + 10)},
+		inbox.LedgerPosition{}, 5)
 	db.Close()
 	if err != nil || len(page.Items) != 5 || page.Items[0].Message != 99991 {
 		t.Fatalf("ListOutcomes = %+v, %v", page, err)
@@ -153,10 +160,10 @@ SELECT n, 1, 1, now(), now() - n * interval '1 microsecond', n, 'DONE' FROM gene
 func TestLookUp(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	byBiz, byOrder, byID, by2 := f.message("a"), f.message("b"), f.message("order 7"), f.message("c")
+	byBiz, byOrder, byID, by2 := f.NewMessage("a"), f.NewMessage("b"), f.NewMessage("order 7"), f.NewMessage("c")
 	byBiz.BizKey, byOrder.OrderingKey = "order 7", "order 7"
 	by2.MessageType, by2.BizKey, by2.OrderingKey = "refunded", "order 7", "order 7" // another fact of the order
-	f.insert(t, byBiz, f.message("x"), byOrder, byID, by2)
+	f.MustInsert(t, byBiz, f.NewMessage("x"), byOrder, byID, by2)
 	for _, limit := range []int{1, 3, 50} {
 		var got []string
 		var after inbox.DeliveryID
@@ -177,7 +184,8 @@ func TestLookUp(t *testing.T) {
 			t.Errorf("by %d: %q, want %q", limit, got, want)
 		}
 	}
-	if page, err := f.LookUp(t.Context(), nil, "nothing", inbox.DeliveryID{}, 5); err != nil || len(page.Items) != 0 || page.Next.Message != 0 {
+	if page, err := f.LookUp(t.Context(), nil, "nothing", inbox.DeliveryID{}, 5); err != nil || len(page.Items) != 0 ||
+		page.Next.Message != 0 {
 		t.Errorf("LookUp of nothing = %+v, %v", page, err)
 	}
 }
@@ -205,8 +213,10 @@ func kinds(t *testing.T, f *fixture, id int64) (string, *inbox.Timeline) {
 func TestTimeline(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	id := f.insert(t, f.message("one"))[0].ID
-	f.exec(t, `INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, timeout, max_retry_count, backoff_base, backoff_cap)
+	id := f.MustInsert(t, f.NewMessage("one"))[0].ID
+	f.Exec(t,
+		`INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, timeout, max_retry_count, `+
+			`backoff_base, backoff_cap)
 SELECT name, 'http://127.0.0.1:1', sources::text[], types::text[], '{x}', 1, '5 s', 2, '1 s', '1 h'
 FROM (VALUES ('a-elsewhere', '{bank}', '{*}'), ('b-refunds', '{shop}', '{refunded}'), ('c-late', '{shop}', '{*}')) AS h (name, sources, types)`)
 	step := func(want string) *inbox.Timeline {
@@ -231,17 +241,19 @@ FROM (VALUES ('a-elsewhere', '{bank}', '{*}'), ('b-refunds', '{shop}', '{refunde
 	if !slices.Equal(why, want) {
 		t.Errorf("not routed: %q, want %q", why, want)
 	}
-	c := f.claim(t, 1)[0]
+	c := f.MustClaim(t, 1)[0]
 	step(begin + " claimed lease_ends")
-	f.record(t, failed(c))
+	f.MustRecord(t, storetest.Failed(c))
 	line = step(begin + " failed due")
-	if e := line.Events[4]; e.Class != inbox.ClassStatus || e.ResponseStatus != 500 || string(e.ResponseBody) != "oops\x00" || e.ClaimSeq != c.ClaimSeq || e.Owner != owner {
+	if e := line.Events[4]; e.Class != inbox.ClassStatus || e.ResponseStatus != 500 ||
+		string(e.ResponseBody) != "oops\x00" || e.ClaimSeq != c.ClaimSeq || e.Owner != storetest.Owner {
 		t.Errorf("the failed attempt is %+v", e)
 	}
-	f.exec(t, `UPDATE delivery SET next_retry_time = now()`)
-	c = f.park(t)
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now()`)
+	c = f.Park(t)
 	step(begin + " failed failed parked")
-	if _, err := f.Finish(t.Context(), inbox.Actor{Name: "test", Reason: "a test order"}, c.DeliveryID, c.ClaimSeq, inbox.Discarded); err != nil {
+	if _, err := f.Finish(t.Context(), inbox.Actor{Name: "test", Reason: "a test order"}, c.DeliveryID, c.ClaimSeq,
+		inbox.Discarded); err != nil {
 		t.Fatal(err)
 	}
 	// The parked event remains after an operator has acted. The action is listed before its effect.
@@ -252,22 +264,22 @@ FROM (VALUES ('a-elsewhere', '{bank}', '{*}'), ('b-refunds', '{shop}', '{refunde
 	if e := line.Events[8]; e.Detail != "a test order" {
 		t.Errorf("the discard is %+v", e)
 	}
-	if _, err := f.Replay(t.Context(), operator, id, nil); err != nil {
+	if _, err := f.Replay(t.Context(), storetest.Operator, id, nil); err != nil {
 		t.Fatal(err)
 	}
 	step(begin + " failed failed parked acted discarded acted replayed due")
-	c = f.park(t)
+	c = f.Park(t)
 	step(begin + " failed failed parked acted discarded acted replayed failed parked")
-	if _, err := f.Retry(t.Context(), operator, c.DeliveryID, c.ClaimSeq); err != nil {
+	if _, err := f.Retry(t.Context(), storetest.Operator, c.DeliveryID, c.ClaimSeq); err != nil {
 		t.Fatal(err)
 	}
-	f.record(t, done(f.claim(t, 1)[0]))
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
 	step(begin + " failed failed parked acted discarded acted replayed failed parked acted claimed done")
 
-	none := f.message("none")
+	none := f.NewMessage("none")
 	none.Routes = nil
-	f.readVersion(t)
-	id = f.insert(t, none)[0].ID
+	f.ReadVersion(t)
+	id = f.MustInsert(t, none)[0].ID
 	step("received verified stored unrouted")
 	if _, err := f.Timeline(t.Context(), id+1); err == nil {
 		t.Error("there is a timeline of no message")

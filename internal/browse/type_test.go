@@ -1,4 +1,4 @@
-package postgres_test
+package browse_test
 
 import (
 	"fmt"
@@ -12,20 +12,21 @@ import (
 func TestListByGlob(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.readVersion(t)
+	f.ReadVersion(t)
 	types := []string{
 		"", "*", "payment_intent.succeeded", "paymentXintent.succeeded", "charge.refunded", "orders/paid", "100%",
 		"account[merchant].closed", "accountm.closed", `a\b`, "a*b", "ab",
 	}
 	var batch []inbox.Message
 	for i, messageType := range types {
-		m := f.message(fmt.Sprint("m", i))
+		m := f.NewMessage(fmt.Sprint("m", i))
 		m.MessageType = messageType
 		batch = append(batch, m)
 	}
-	f.insert(t, batch...)
+	f.MustInsert(t, batch...)
 	more := []string{
-		"payment_intent.*", "*.refunded", "orders/*", "charge?refunded", "account[merchant].*", `a\*b`, "100?", "[a-c]*",
+		"payment_intent.*", "*.refunded", "orders/*", "charge?refunded", "account[merchant].*", `a\*b`, "100?",
+		"[a-c]*",
 	}
 	for _, glob := range append(more, types[1:]...) {
 		page, err := f.ListMessages(t.Context(), inbox.Filter{MessageType: glob}, inbox.DeliveryID{}, 100)

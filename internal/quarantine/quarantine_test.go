@@ -1,4 +1,4 @@
-package postgres_test
+package quarantine_test
 
 import (
 	"errors"
@@ -12,21 +12,10 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/seal"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
-
-// quarantine stores a request and returns its number.
-func (f *fixture) quarantine(t *testing.T, q inbox.Quarantined) int64 {
-	t.Helper()
-	if q.SourceID == 0 {
-		q.SourceID = f.source
-	}
-	if err := f.Quarantine(t.Context(), []inbox.Quarantined{q}); err != nil {
-		t.Fatal(err)
-	}
-	return f.value(t, `SELECT max(id) FROM quarantine`)
-}
 
 func (f *fixture) reasons(t *testing.T) map[string]int {
 	t.Helper()
@@ -48,7 +37,7 @@ func TestTrimQuarantine(t *testing.T) {
 	f := newFixture(t)
 	trim := func(limits inbox.QuarantineLimits, want map[string]int) {
 		t.Helper()
-		if err := f.TrimQuarantine(t.Context(), []int64{f.source}, limits); err != nil {
+		if err := f.TrimQuarantine(t.Context(), []int64{f.SourceID}, limits); err != nil {
 			t.Fatal(err)
 		}
 		if got := f.reasons(t); !maps.Equal(got, want) {
@@ -56,23 +45,28 @@ func TestTrimQuarantine(t *testing.T) {
 		}
 	}
 	for range 3 {
-		f.quarantine(t, inbox.Quarantined{RefusedFor: "no_message_id", Body: []byte("small")})
+		f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "no_message_id", Body: []byte("small")})
 	}
 	flood := make([]inbox.Quarantined, 40)
 	for i := range flood {
-		flood[i] = inbox.Quarantined{SourceID: f.source, RefusedFor: "signature_mismatch", Body: make([]byte, 1000)}
+		flood[i] = inbox.Quarantined{SourceID: f.SourceID, RefusedFor: "signature_mismatch", Body: make([]byte, 1000)}
 	}
 	if err := f.Quarantine(t.Context(), flood); err != nil {
 		t.Fatal(err)
 	}
-	newest := f.value(t, `SELECT max(id) FROM quarantine`)
+	newest := f.Value(t, `SELECT max(id) FROM quarantine`)
 	wide := inbox.QuarantineLimits{Count: 30, Bytes: 1 << 20, Age: time.Hour}
 	trim(wide, map[string]int{"no_message_id": 3, "signature_mismatch": 27})
-	if n := f.value(t, `SELECT max(id) - min(id) + 1 FROM quarantine WHERE refused_for = 'signature_mismatch'`); n != 27 || newest != f.value(t, `SELECT max(id) FROM quarantine`) {
+	if n := f.Value(t,
+		`SELECT max(id) - min(id) + 1 FROM quarantine WHERE refused_for = 'signature_mismatch'`); n != 27 ||
+		newest != f.Value(t, `SELECT max(id) FROM quarantine`) {
 		t.Error("it is not the newest that are left")
 	}
-	trim(inbox.QuarantineLimits{Count: 30, Bytes: 10_000, Age: time.Hour}, map[string]int{"no_message_id": 3, "signature_mismatch": 9})
-	f.exec(t, `UPDATE quarantine SET received_at = received_at - interval '2 hours' WHERE refused_for = 'no_message_id'`)
+	trim(inbox.QuarantineLimits{Count: 30, Bytes: 10_000, Age: time.Hour}, map[string]int{
+		"no_message_id": 3, "signature_mismatch": 9,
+	})
+	f.Exec(t,
+		`UPDATE quarantine SET received_at = received_at - interval '2 hours' WHERE refused_for = 'no_message_id'`)
 	trim(wide, map[string]int{"signature_mismatch": 9})
 }
 
@@ -80,21 +74,23 @@ func TestTrimQuarantine(t *testing.T) {
 func TestAcceptIsOneTransaction(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	id := f.quarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Items: 3, Waited: 26 * time.Hour})
-	stored := f.insert(t, f.message("two"), f.message("later"))
-	messages := []inbox.Message{f.keyed("one", "order 1"), f.message("two"), f.keyed("three", "order 1")}
+	id := f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Items: 3, Waited: 26 * time.Hour})
+	stored := f.MustInsert(t, f.NewMessage("two"), f.NewMessage("later"))
+	messages := []inbox.Message{f.Keyed("one", "order 1"), f.NewMessage("two"), f.Keyed("three", "order 1")}
 
-	f.exec(t, `ALTER TABLE audit ADD CONSTRAINT fails CHECK (action <> 'quarantine.accept')`) // the last statement
-	if _, err := f.Accept(t.Context(), operator, f.version, id, messages); !errors.Is(err, inbox.ErrRefused) {
+	f.Exec(t, `ALTER TABLE audit ADD CONSTRAINT fails CHECK (action <> 'quarantine.accept')`) // the last statement
+	if _, err := f.Accept(t.Context(), storetest.Operator, f.Version, id, messages); !errors.Is(err, inbox.ErrRefused) {
 		t.Fatalf("Accept = %v, want %v", err, inbox.ErrRefused)
 	}
-	if _, err := f.Accept(t.Context(), operator, f.version-1, id, messages); !errors.Is(err, inbox.ErrStaleSnapshot) {
+	if _, err := f.Accept(t.Context(), storetest.Operator, f.Version-1, id,
+		messages); !errors.Is(err, inbox.ErrStaleSnapshot) {
 		t.Fatalf("Accept = %v, want %v", err, inbox.ErrStaleSnapshot)
 	}
-	if n := f.value(t, `SELECT (SELECT count(*) FROM inbox_message) * 10 + (SELECT count(*) FROM quarantine)`); n != 21 {
+	if n := f.Value(t,
+		`SELECT (SELECT count(*) FROM inbox_message) * 10 + (SELECT count(*) FROM quarantine)`); n != 21 {
 		t.Fatalf("after a failure there are %d messages and %d requests, want 2 and 1", n/10, n%10)
 	}
-	f.exec(t, `ALTER TABLE audit DROP CONSTRAINT fails`)
+	f.Exec(t, `ALTER TABLE audit DROP CONSTRAINT fails`)
 
 	var (
 		wg      sync.WaitGroup
@@ -103,7 +99,7 @@ func TestAcceptIsOneTransaction(t *testing.T) {
 	)
 	for range 8 {
 		wg.Go(func() {
-			got, err := f.Accept(t.Context(), operator, f.version, id, messages)
+			got, err := f.Accept(t.Context(), storetest.Operator, f.Version, id, messages)
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
@@ -118,7 +114,7 @@ func TestAcceptIsOneTransaction(t *testing.T) {
 	if len(winners) != 1 || !slices.Equal(winners[0], want) {
 		t.Fatalf("accepted %+v, want %+v once", winners, want)
 	}
-	if n := f.value(t, `SELECT id FROM inbox_biz_key JOIN inbox_message USING (id, received_at)`); n != id {
+	if n := f.Value(t, `SELECT id FROM inbox_biz_key JOIN inbox_message USING (id, received_at)`); n != id {
 		t.Errorf("the business key is message %d's, want %d's", n, id)
 	}
 	// By number and by time, the accepted messages precede the message that arrived later.
@@ -126,10 +122,10 @@ func TestAcceptIsOneTransaction(t *testing.T) {
 	if err != nil || len(page.Items) != 2 || page.Items[0].MessageID != "three" || page.Items[1].MessageID != "one" {
 		t.Errorf("the messages of yesterday are %+v, %v", page.Items, err)
 	}
-	if claims := f.claim(t, 10); len(claims) != 3 {
+	if claims := f.MustClaim(t, 10); len(claims) != 3 {
 		t.Errorf("%d deliveries are claimed, want 3", len(claims))
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestQuarantineIsSealed: request heads are encrypted, are re-encrypted with a new key, and are omitted if there is no
@@ -175,7 +171,7 @@ func TestQuarantineIsSealed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := open(entries[1]+","+entries[0]).Rekey(t.Context(), operator); err != nil {
+	if _, err := open(entries[1]+","+entries[0]).Rekey(t.Context(), storetest.Operator); err != nil {
 		t.Fatal(err)
 	}
 	if got := heads(open(entries[1])); !slices.Equal(got, []string{"", "a token"}) {
@@ -191,8 +187,8 @@ func TestQuarantineIsSealed(t *testing.T) {
 func TestSourceStats(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.exec(t, `UPDATE source SET created_at = now() - interval '1 day', silent_after = '1 hour'`)
-	f.readVersion(t)
+	f.Exec(t, `UPDATE source SET created_at = now() - interval '1 day', silent_after = '1 hour'`)
+	f.ReadVersion(t)
 	check := func(accepted, refused int64, silent bool) inbox.SourceStats {
 		t.Helper()
 		list, err := f.SourceStats(t.Context(), nil)
@@ -200,20 +196,23 @@ func TestSourceStats(t *testing.T) {
 			t.Fatalf("SourceStats = %+v, %v", list, err)
 		}
 		if s := list[0]; s.Accepted != accepted || s.Refused != refused || s.Silent() != silent {
-			t.Errorf("the source has %+v, silent %t; want %d accepted, %d refused, silent %t", s, s.Silent(), accepted, refused, silent)
+			t.Errorf("the source has %+v, silent %t; want %d accepted, %d refused, silent %t", s, s.Silent(), accepted,
+				refused, silent)
 		}
 		return list[0]
 	}
 	count := func(accepted, refused int64) {
 		t.Helper()
-		if err := f.CountRequests(t.Context(), []inbox.Traffic{{SourceID: f.source, Accepted: accepted, Refused: refused}}); err != nil {
+		if err := f.CountRequests(t.Context(), []inbox.Traffic{
+			{SourceID: f.SourceID, Accepted: accepted, Refused: refused},
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if s := check(0, 0, true); !s.LastAccepted.IsZero() || s.Quiet < 24*time.Hour {
 		t.Errorf("a source that was never heard is %+v", s)
 	}
-	f.insert(t, f.message("one"))
+	f.MustInsert(t, f.NewMessage("one"))
 	if s := check(0, 0, false); s.LastAccepted.IsZero() || s.Quiet > time.Minute {
 		t.Errorf("a source whose message wasn't counted is %+v", s)
 	}
@@ -221,13 +220,13 @@ func TestSourceStats(t *testing.T) {
 	count(0, 4)
 	check(3, 5, false)
 	// The clock wraps around all slots once.
-	f.exec(t, `UPDATE source_traffic SET minute = minute - interval '16 minutes'`)
+	f.Exec(t, `UPDATE source_traffic SET minute = minute - interval '16 minutes'`)
 	check(0, 0, false)
 	count(0, 2)
 	if s := check(0, 2, false); s.LastAccepted.IsZero() {
 		t.Error("when a request was last accepted is forgotten with its minute")
 	}
-	f.exec(t, `UPDATE source SET enabled = false`)
+	f.Exec(t, `UPDATE source SET enabled = false`)
 	if list, err := f.SourceStats(t.Context(), nil); err != nil || len(list) != 0 {
 		t.Errorf("a disabled source is told of: %+v, %v", list, err)
 	}
@@ -237,13 +236,13 @@ func TestSourceStats(t *testing.T) {
 func TestRefusalReasons(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	other := f.value(t, `INSERT INTO source (name, provider) VALUES ('other', 'none') RETURNING id`)
-	f.exec(t, `
+	other := f.Value(t, `INSERT INTO source (name, provider) VALUES ('other', 'none') RETURNING id`)
+	f.Exec(t, `
 INSERT INTO quarantine (id, numbers, source_id, received_at, refused_for, client, method, query, headers, body)
-SELECT -n, '{}', $1, now(), 'no_signature', '', '', '', '', '' FROM generate_series(1, 20001) AS n`, f.source)
-	f.quarantine(t, inbox.Quarantined{SourceID: other, RefusedFor: "signature_mismatch"})
-	latest := f.quarantine(t, inbox.Quarantined{SourceID: other, RefusedFor: "signature_mismatch"})
-	f.quarantine(t, inbox.Quarantined{SourceID: other, RefusedFor: "no_message_id"})
+SELECT -n, '{}', $1, now(), 'no_signature', '', '', '', '', '' FROM generate_series(1, 20001) AS n`, f.SourceID)
+	f.MustQuarantine(t, inbox.Quarantined{SourceID: other, RefusedFor: "signature_mismatch"})
+	latest := f.MustQuarantine(t, inbox.Quarantined{SourceID: other, RefusedFor: "signature_mismatch"})
+	f.MustQuarantine(t, inbox.Quarantined{SourceID: other, RefusedFor: "no_message_id"})
 
 	told := func(source int64, within *inbox.Reach) (lines []string) {
 		t.Helper()

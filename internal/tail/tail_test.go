@@ -1,4 +1,4 @@
-package postgres_test
+package tail_test
 
 import (
 	"context"
@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 // tailer follows a tail from position to position.
@@ -69,36 +70,37 @@ func (l *tailer) want(t *testing.T, want ...string) {
 func TestTail(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("before"))
-	f.record(t, done(f.claim(t, 1)[0]))
+	f.MustInsert(t, f.NewMessage("before"))
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
 	tails := map[string]*tailer{}
 	for name, filter := range map[string]inbox.Filter{
-		"all": {}, "parked": {Status: inbox.ManualRequired}, "type": {MessageType: "unpaid"}, "source": {SourceID: f.source + 1},
-		"handler": {HandlerID: f.handler + 1}, "handler and status": {HandlerID: f.handler, Status: inbox.Done},
+		"all": {}, "parked": {Status: inbox.ManualRequired}, "type": {MessageType: "unpaid"},
+		"source":  {SourceID: f.SourceID + 1},
+		"handler": {HandlerID: f.HandlerID + 1}, "handler and status": {HandlerID: f.HandlerID, Status: inbox.Done},
 	} {
 		tails[name] = f.tail(t, filter, time.Time{})
 	}
 	all := tails["all"]
 	all.want(t)
 
-	unrouted := f.message("unrouted")
+	unrouted := f.NewMessage("unrouted")
 	unrouted.Routes, unrouted.MessageType = nil, "unpaid"
-	f.insert(t, f.message("first"), unrouted)
+	f.MustInsert(t, f.NewMessage("first"), unrouted)
 	all.want(t, "first PENDING", "unrouted UNROUTED")
 	all.want(t)
-	claim := f.claim(t, 1)[0]
-	f.record(t, failed(claim))
+	claim := f.MustClaim(t, 1)[0]
+	f.MustRecord(t, storetest.Failed(claim))
 	all.want(t, "first books FAILED 1/2")
-	f.exec(t, `UPDATE delivery SET next_retry_time = now()`)
-	claim = f.park(t)
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now()`)
+	claim = f.Park(t)
 	all.want(t, "first books MANUAL_REQUIRED 1/2")
-	if _, err := f.Retry(t.Context(), operator, claim.DeliveryID, claim.ClaimSeq); err != nil {
+	if _, err := f.Retry(t.Context(), storetest.Operator, claim.DeliveryID, claim.ClaimSeq); err != nil {
 		t.Fatal(err)
 	}
 	all.want(t)
-	f.record(t, failed(f.claim(t, 1)[0]))
-	f.exec(t, `UPDATE delivery SET next_retry_time = now()`)
-	f.record(t, done(f.claim(t, 1)[0]))
+	f.MustRecord(t, storetest.Failed(f.MustClaim(t, 1)[0]))
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now()`)
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
 	all.want(t, "first books FAILED 1/2", "first books DONE 1/2") // the failure's delivery has moved on
 
 	// Tails that first poll now get only the final state.
@@ -121,7 +123,10 @@ func TestTail(t *testing.T) {
 		t.Errorf("since the first: %q", got)
 	}
 
-	for _, position := range []string{"", "{}", all.position[1:], `{"v":{"s":"9:3:"}}`, `{"v":{"s":"999999999999:999999999999:"}}`, `{"v":{"s":"3:3:"},"d":{"u":{"s":"3:3:"},"k":3}}`} {
+	for _, position := range []string{
+		"", "{}", all.position[1:], `{"v":{"s":"9:3:"}}`, `{"v":{"s":"999999999999:999999999999:"}}`,
+		`{"v":{"s":"3:3:"},"d":{"u":{"s":"3:3:"},"k":3}}`,
+	} {
 		if _, err := f.Tail(t.Context(), inbox.Filter{}, position); !errors.Is(err, inbox.ErrRefused) {
 			t.Errorf("Tail(%q) = %v, want ErrRefused", position, err)
 		}
@@ -146,11 +151,11 @@ func TestTailAfterTheClockWasSetBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	tail.position = string(text)
-	f.insert(t, f.message("first"))
-	f.record(t, done(f.claim(t, 1)[0]))
+	f.MustInsert(t, f.NewMessage("first"))
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
 	tail.want(t, "first DONE", "first books DONE 0/2")
-	f.insert(t, f.message("second"))
-	f.record(t, done(f.claim(t, 1)[0]))
+	f.MustInsert(t, f.NewMessage("second"))
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
 	tail.want(t, "second DONE", "second books DONE 0/2")
 }
 
@@ -161,12 +166,13 @@ func TestTailPages(t *testing.T) {
 	f := newFixture(t)
 	tail := f.tail(t, inbox.Filter{}, time.Time{})
 	const n = 4500
-	f.exec(t, `
+	f.Exec(t, `
 INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
-SELECT nextval('inbox_message_id'), now(), $1, 'm' || i, 'paid', '', '', '' FROM generate_series(1, $2) AS i`, f.source, n)
-	f.exec(t, `
+SELECT nextval('inbox_message_id'), now(), $1, 'm' || i, 'paid', '', '', '' FROM generate_series(1, $2) AS i`,
+		f.SourceID, n)
+	f.Exec(t, `
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, result)
-SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message`, f.handler)
+SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message`, f.HandlerID)
 	pages, seen := 0, make(map[string]int)
 	for more := true; more; pages++ {
 		page, err := f.Tail(t.Context(), inbox.Filter{}, tail.position)
@@ -199,7 +205,7 @@ SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message`, f.hand
 func (f *fixture) storeIn(ctx context.Context, tx pgx.Tx, id string) error {
 	_, err := tx.Exec(ctx, `
 INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
-VALUES (nextval('inbox_message_id'), now(), $1, $2, 'paid', '', '', '')`, f.source, id)
+VALUES (nextval('inbox_message_id'), now(), $1, $2, 'paid', '', '', '')`, f.SourceID, id)
 	return err
 }
 
@@ -210,7 +216,7 @@ func TestTailOfLateCommits(t *testing.T) {
 	f := newFixture(t)
 	begin := func(store string) pgx.Tx {
 		t.Helper()
-		conn, err := pgx.ConnectConfig(t.Context(), f.pool.Config().ConnConfig) // more than the pool has
+		conn, err := pgx.ConnectConfig(t.Context(), f.Pool.Config().ConnConfig) // more than the pool has
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -237,7 +243,7 @@ func TestTailOfLateCommits(t *testing.T) {
 	early := begin("before the tail")
 	tail := f.tail(t, inbox.Filter{}, time.Time{})
 	short, long, idle, undone := begin("short"), begin("long"), begin(""), begin("undone")
-	f.insert(t, f.message("first"))
+	f.MustInsert(t, f.NewMessage("first"))
 	tail.want(t, "first PENDING")
 	tail.want(t)
 	commit(short, "")
@@ -247,11 +253,11 @@ func TestTailOfLateCommits(t *testing.T) {
 	for began := time.Now(); time.Since(began) < 3500*time.Millisecond; time.Sleep(100 * time.Millisecond) {
 		tail.want(t)
 	}
-	f.insert(t, f.message("second"))
+	f.MustInsert(t, f.NewMessage("second"))
 	tail.want(t, "second PENDING")
 	commit(long, "")
 	tail.want(t, "long DONE")
-	f.insert(t, f.message("third"))
+	f.MustInsert(t, f.NewMessage("third"))
 	commit(idle, "idle") // its time is old, its number is new
 	commit(early, "")
 	if err := undone.Rollback(t.Context()); err != nil {
@@ -290,7 +296,7 @@ func TestTailUnderLoad(t *testing.T) {
 		writing.Go(func() {
 			defer running.Add(-1)
 			for n := range each {
-				tx, err := f.pool.Begin(t.Context())
+				tx, err := f.Pool.Begin(t.Context())
 				if err == nil {
 					err = f.storeIn(t.Context(), tx, fmt.Sprintf("%d-%d", w, n))
 				}

@@ -1,4 +1,4 @@
-package postgres_test
+package browse_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/migrations"
 )
 
@@ -38,11 +39,11 @@ func TestParkedCauses(t *testing.T) {
 	}
 	messages := make([]inbox.Message, 6)
 	for i := range messages {
-		messages[i] = f.message(fmt.Sprint("m", i))
+		messages[i] = f.NewMessage(fmt.Sprint("m", i))
 		messages[i].MessageType = []string{"paid", "refunded"}[i%2]
 	}
-	f.insert(t, messages...)
-	claims := f.claim(t, 6)
+	f.MustInsert(t, messages...)
+	claims := f.MustClaim(t, 6)
 	timedOut := func(r inbox.Result) inbox.Result {
 		r.Class, r.ResponseStatus, r.ResponseBody, r.Error = inbox.ClassTimeout, 0, nil, "no answer within 5s"
 		return r
@@ -52,11 +53,12 @@ func TestParkedCauses(t *testing.T) {
 		return r
 	}
 	// The first three fail with 500 at first. Then one has no answer, one gets 503, and one is FAILED for that.
-	f.record(t, failed(claims[0]), failed(claims[1]), failed(claims[2]),
-		permanent(claims[3]), permanent(claims[4]), timedOut(permanent(claims[5])))
-	f.exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
-	again := f.claim(t, 3)
-	f.record(t, timedOut(permanent(again[0])), answered(permanent(again[1]), 503), answered(failed(again[2]), 503))
+	f.MustRecord(t, storetest.Failed(claims[0]), storetest.Failed(claims[1]), storetest.Failed(claims[2]),
+		storetest.Permanent(claims[3]), storetest.Permanent(claims[4]), timedOut(storetest.Permanent(claims[5])))
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
+	again := f.MustClaim(t, 3)
+	f.MustRecord(t, timedOut(storetest.Permanent(again[0])), answered(storetest.Permanent(again[1]), 503),
+		answered(storetest.Failed(again[2]), 503))
 
 	want := []string{
 		`books status 500 2 [paid refunded] "oops\x00" answered 500`,
@@ -67,7 +69,7 @@ func TestParkedCauses(t *testing.T) {
 		t.Errorf("causes = %q, want %q", got, want)
 	}
 	// A result that arrived after the lease expired isn't the cause of parking.
-	f.exec(t, `
+	f.Exec(t, `
 INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, retry_count, stale,
                      class, response_body)
 SELECT id, handler_id, source_id, now(), claim_seq + 1, gen_random_uuid(), 0, 0, true, 'status', 'late'
@@ -75,7 +77,7 @@ FROM delivery WHERE status = 'MANUAL_REQUIRED'`)
 	if got := f.causes(t, nil, 0); !slices.Equal(got, want) {
 		t.Errorf("with late results the causes = %q, want %q", got, want)
 	}
-	other := f.addHandler(t, "other")
+	other := f.AddHandler(t, "other")
 	for _, within := range []*inbox.Reach{{Handlers: []int64{other}}, {Sources: []int64{0}}} {
 		if got := f.causes(t, within, 0); got != nil {
 			t.Errorf("within %+v causes = %q", within, got)
@@ -100,24 +102,25 @@ FROM delivery WHERE status = 'MANUAL_REQUIRED'`)
 		{inbox.ClassTLS, 0, nil, 0},
 	} {
 		filter := inbox.Filter{
-			Status: inbox.ManualRequired, Also: test.also, HandlerID: f.handler,
+			Status: inbox.ManualRequired, Also: test.also, HandlerID: f.HandlerID,
 			LastClass: test.class, LastResponseStatus: test.status,
 		}
-		if plan := f.plan(t, inbox.Job{Action: inbox.JobRetry, Filter: filter}); plan.Deliveries != test.want {
+		if plan := f.MustPlanJob(t, inbox.Job{Action: inbox.JobRetry, Filter: filter}); plan.Deliveries != test.want {
 			t.Errorf("%q %d %v would retry %+v, want %d", test.class, test.status, test.also, plan, test.want)
 		}
-		if list := deliveriesOf(t, f, filter, 1); len(list) != test.want {
+		if list := f.Deliveries(t, filter, 1); len(list) != test.want {
 			t.Errorf("%q %d %v lists %+v, want %d", test.class, test.status, test.also, list, test.want)
 		}
 	}
-	filter := inbox.Filter{HandlerID: f.handler, LastClass: inbox.ClassTimeout, LastResponseStatus: inbox.NoAnswer}
-	if ended := f.runJob(t, f.createJob(t, inbox.Job{Action: inbox.JobRetry, Filter: filter}).ID, 1); ended.Moved != 2 {
+	filter := inbox.Filter{HandlerID: f.HandlerID, LastClass: inbox.ClassTimeout, LastResponseStatus: inbox.NoAnswer}
+	if ended := f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry, Filter: filter}).ID,
+		1); ended.Moved != 2 {
 		t.Errorf("the job is %+v, want two moved", ended)
 	}
-	if got := f.causes(t, nil, f.handler); !slices.Equal(got, []string{want[0], want[2]}) {
+	if got := f.causes(t, nil, f.HandlerID); !slices.Equal(got, []string{want[0], want[2]}) {
 		t.Errorf("after the retry the causes are %q", got)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestCausesOfEarlierReleases: the migration takes causes from the ledger. Deliveries without one get a separate
@@ -125,10 +128,10 @@ FROM delivery WHERE status = 'MANUAL_REQUIRED'`)
 func TestCausesOfEarlierReleases(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.message("first"))
-	f.park(t)
-	f.parkMany(t, "unknown", 2) // without attempts
-	f.exec(t, `UPDATE delivery SET last_class = NULL, last_response_status = NULL`)
+	f.MustInsert(t, f.NewMessage("first"))
+	f.Park(t)
+	f.ParkMany(t, "unknown", 2) // without attempts
+	f.Exec(t, `UPDATE delivery SET last_class = NULL, last_response_status = NULL`)
 	if got, want := f.causes(t, nil, 0), []string{`books unknown 0 3 [paid] "" `}; !slices.Equal(got, want) {
 		t.Errorf("causes = %q, want %q", got, want)
 	}
@@ -140,13 +143,13 @@ func TestCausesOfEarlierReleases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, string(text))
+	f.Exec(t, string(text))
 	want := []string{`books unknown 0 2 [paid] "" `, `books status 500 1 [paid] "oops\x00" answered 500`}
 	if got := f.causes(t, nil, 0); !slices.Equal(got, want) {
 		t.Errorf("causes = %q, want %q", got, want)
 	}
-	filter := inbox.Filter{HandlerID: f.handler, LastClass: inbox.ClassUnknown}
-	if plan := f.plan(t, inbox.Job{Action: inbox.JobRetry, Filter: filter}); plan.Deliveries != 2 {
+	filter := inbox.Filter{HandlerID: f.HandlerID, LastClass: inbox.ClassUnknown}
+	if plan := f.MustPlanJob(t, inbox.Job{Action: inbox.JobRetry, Filter: filter}); plan.Deliveries != 2 {
 		t.Errorf("a job for what is unknown would take %+v, want 2", plan)
 	}
 }

@@ -1,4 +1,4 @@
-package postgres_test
+package erasure_test
 
 import (
 	"crypto/sha256"
@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -26,7 +27,7 @@ var privacyOfficer = inbox.Actor{Name: "dpo", Reason: "ticket 4711"}
 
 // personal returns a message that contains the customer's data in its body and its headers.
 func (f *fixture) personal(id string) inbox.Message {
-	m := withBody(f.message(id), fmt.Sprintf(`{"id": %q, "email": %q}`, id, customer))
+	m := withBody(f.NewMessage(id), fmt.Sprintf(`{"id": %q, "email": %q}`, id, customer))
 	m.Headers, m.ContentType = []byte("X-Customer: "+customer+"\r\n"), "application/json; for="+customer
 	return m
 }
@@ -46,11 +47,11 @@ func quoting(r inbox.Result) inbox.Result {
 // tablesWith returns the tables that contain the text, in a text column or in bytes.
 func (f *fixture) tablesWith(t *testing.T, text string) (tables []string) {
 	t.Helper()
-	for _, table := range f.texts(t, `
+	for _, table := range f.Texts(t, `
 SELECT relname::text FROM pg_class
 WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition ORDER BY 1`) {
 		count := `SELECT count(*) FROM ` + table + ` AS r WHERE strpos(r::text, $1) + strpos(r::text, $2) > 0`
-		if f.value(t, count, text, hex.EncodeToString([]byte(text))) > 0 {
+		if f.Value(t, count, text, hex.EncodeToString([]byte(text))) > 0 {
 			tables = append(tables, table)
 		}
 	}
@@ -75,64 +76,67 @@ func (f *fixture) erase(t *testing.T, id int64, discard bool) inbox.ErasureRepor
 
 func (f *fixture) deliverAll(t *testing.T) {
 	t.Helper()
-	f.record(t, doneAll(f.claim(t, 1000))...)
+	f.MustRecord(t, storetest.DoneAll(f.MustClaim(t, 1000))...)
 }
 
 // erasedIDs returns the provider's ids of the erased messages.
 func (f *fixture) erasedIDs(t *testing.T) string {
 	t.Helper()
-	return strings.Join(f.texts(t, `SELECT message_id FROM inbox_message JOIN erased_message USING (id) ORDER BY id`), " ")
+	return strings.Join(f.Texts(t, `SELECT message_id FROM inbox_message JOIN erased_message USING (id) ORDER BY id`),
+		" ")
 }
 
 // TestEraseAnswers: a handler's answer is copied to many tables, and can arrive after the erasure.
 func TestEraseAnswers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.subscribe(t, "*")
-	id := f.insert(t, f.personal("a"))[0].ID
-	first := f.claim(t, 1)[0]
-	answer := quoting(permanent(first))
-	f.record(t, answer)
-	if _, err := f.Retry(t.Context(), operator, first.DeliveryID, first.ClaimSeq); err != nil {
+	f.Subscribe(t, "*")
+	id := f.MustInsert(t, f.personal("a"))[0].ID
+	first := f.MustClaim(t, 1)[0]
+	answer := quoting(storetest.Permanent(first))
+	f.MustRecord(t, answer)
+	if _, err := f.Retry(t.Context(), storetest.Operator, first.DeliveryID, first.ClaimSeq); err != nil {
 		t.Fatal(err)
 	}
-	slow := f.claim(t, 1)[0]
-	f.expire(t, slow)
-	f.reclaim(t)
-	f.exec(t, `UPDATE delivery SET next_retry_time = now() WHERE id = $1`, id)
-	last := f.claim(t, 1)[0]
-	f.record(t, quoting(permanent(last)))
+	slow := f.MustClaim(t, 1)[0]
+	f.Expire(t, slow)
+	f.MustReclaim(t)
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE id = $1`, id)
+	last := f.MustClaim(t, 1)[0]
+	f.MustRecord(t, quoting(storetest.Permanent(last)))
 	if _, err := f.Finish(t.Context(), inbox.Actor{}, last.DeliveryID, last.ClaimSeq, inbox.Discarded); err != nil {
 		t.Fatal(err)
 	}
 	reportBreaker := func(reason string) {
 		t.Helper()
-		open := []inbox.OpenBreaker{{HandlerID: f.handler, Reason: reason}}
-		if _, err := f.ReportBreakers(t.Context(), owner, open); err != nil {
+		open := []inbox.OpenBreaker{{HandlerID: f.HandlerID, Reason: reason}}
+		if _, err := f.ReportBreakers(t.Context(), storetest.Owner, open); err != nil {
 			t.Fatal(err)
 		}
 	}
 	reportBreaker(answer.Error)
-	other := f.insert(t, f.message("other"))[0].ID
-	unrelated := permanent(f.claim(t, 1)[0])
+	other := f.MustInsert(t, f.NewMessage("other"))[0].ID
+	unrelated := storetest.Permanent(f.MustClaim(t, 1)[0])
 	unrelated.Error = "answered 500: out of stock"
-	f.record(t, unrelated)
-	f.exec(t, `
+	f.MustRecord(t, unrelated)
+	f.Exec(t, `
 INSERT INTO sent_body (id, handler_id, hash, source_id, received_at, claim_seqs, body)
 SELECT id, 1, '', source_id, received_at, '{1}', body FROM inbox_message`) // of messages and of notices
 	f.wantCustomerIn(t, "attempt", "audit", "breaker", "inbox_message", "outcome", "sent_body")
 
-	f.exec(t, `UPDATE handler SET transform = '[body.text]' WHERE id <> $1`, f.handler)
-	alerts := inbox.Want{HandlerID: f.value(t, `SELECT id FROM handler WHERE transform <> ''`), Free: 9, Lease: lease}
-	inFlight, _, err := f.Claim(t.Context(), owner, newToken(), []inbox.Want{alerts})
+	f.Exec(t, `UPDATE handler SET transform = '[body.text]' WHERE id <> $1`, f.HandlerID)
+	alerts := inbox.Want{
+		HandlerID: f.Value(t, `SELECT id FROM handler WHERE transform <> ''`), Free: 9, Lease: storetest.Lease,
+	}
+	inFlight, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), []inbox.Want{alerts})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.EraseMessage(t.Context(), operator, id, false); !errors.Is(err, inbox.ErrConflict) {
+	if _, err := f.EraseMessage(t.Context(), storetest.Operator, id, false); !errors.Is(err, inbox.ErrConflict) {
 		t.Errorf("while a notice is transformed, EraseMessage = %v, want %v", err, inbox.ErrConflict)
 	}
 	for _, c := range inFlight {
-		f.record(t, release(c))
+		f.MustRecord(t, storetest.Release(c))
 	}
 
 	f.erase(t, id, false)
@@ -141,33 +145,34 @@ SELECT id, 1, '', source_id, received_at, '{1}', body FROM inbox_message`) // of
 	if messages, err := f.Messages(t.Context(), []inbox.Claim{slow}); err != nil || len(messages) != 0 {
 		t.Errorf("under a lost claim, Messages = %v, %v; want no message", messages, err)
 	}
-	f.record(t, quoting(failed(slow)))
+	f.MustRecord(t, quoting(storetest.Failed(slow)))
 	f.wantCustomerIn(t)
 
-	got := f.texts(t, `SELECT error FROM attempt ORDER BY id, stale, claim_seq`)
+	got := f.Texts(t, `SELECT error FROM attempt ORDER BY id, stale, claim_seq`)
 	want := []string{
-		"answered 500 (erased)", "the processor did not report a result before its lease expired", "answered 500 (erased)",
+		"answered 500 (erased)", "the processor did not report a result before its lease expired",
+		"answered 500 (erased)",
 		"(erased)", unrelated.Error,
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the attempts have the errors %q, want %q", got, want)
 	}
-	notices := f.notices(t)
+	notices := f.Notices(t)
 	if len(notices) != 4 || !strings.Contains(notices[0].Text, "is parked: answered 500 (erased)") ||
 		notices[0].Deliveries[0] != first.DeliveryID.String() || !strings.HasSuffix(notices[3].Text, "out of stock") {
 		t.Errorf("the notices are %+v, want four with only the answers to the erased message removed", notices)
 	}
-	if f.value(t, `SELECT count(*) FROM attempt WHERE id = $1 AND response_body <> ''`, other) != 1 {
+	if f.Value(t, `SELECT count(*) FROM attempt WHERE id = $1 AND response_body <> ''`, other) != 1 {
 		t.Error("the answer to another message was removed")
 	}
 	reportBreaker("answered 503")
-	if got := f.texts(t, `SELECT reason FROM breaker`); got[0] != "answered 503" {
+	if got := f.Texts(t, `SELECT reason FROM breaker`); got[0] != "answered 503" {
 		t.Errorf("the breaker's reason is %q, want the new one", got)
 	}
-	if _, err := f.pool.Exec(t.Context(), `UPDATE audit SET reason = ''`); err == nil {
+	if _, err := f.Pool.Exec(t.Context(), `UPDATE audit SET reason = ''`); err == nil {
 		t.Error("the audit log can be changed outside an erasure")
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestEraseOtherBodies: the erasure covers all bodies under the id, whichever of the messages the operator names.
@@ -185,23 +190,23 @@ func TestEraseOtherBodies(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
 			first := f.personal(c.id)
-			ids := []int64{f.insert(t, first)[0].ID}
+			ids := []int64{f.MustInsert(t, first)[0].ID}
 			for _, body := range []string{"second " + customer, "third " + customer} {
 				other := withBody(first, body)
-				ids = append(ids, f.insert(t, other.Apart(ids[0]))[0].ID)
+				ids = append(ids, f.MustInsert(t, other.Apart(ids[0]))[0].ID)
 			}
 			lookalike := withBody(first, "of someone else")
-			f.insert(t, f.message(lookalike.OwnID()))
+			f.MustInsert(t, f.NewMessage(lookalike.OwnID()))
 			f.deliverAll(t)
 			different := inbox.Quarantined{
-				SourceID: f.source, RefusedFor: inbox.DifferentBody, Body: []byte("fourth " + customer),
+				SourceID: f.SourceID, RefusedFor: inbox.DifferentBody, Body: []byte("fourth " + customer),
 				Differences: []inbox.Difference{{From: ids[0], MessageID: c.id, OwnID: "fourth"}},
 			}
 			if err := f.QuarantineDifferent(t.Context(), different); err != nil {
 				t.Fatal(err)
 			}
-			f.quarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Body: first.Body, Held: true})
-			f.quarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Body: []byte("unrelated")})
+			f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Body: first.Body, Held: true})
+			f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Body: []byte("unrelated")})
 
 			plan, err := f.PlanEraseMessage(t.Context(), ids[c.named], false)
 			if err != nil || len(plan.Messages) != 3 || len(plan.Quarantined) != 2 {
@@ -212,14 +217,15 @@ func TestEraseOtherBodies(t *testing.T) {
 				t.Errorf("EraseMessage = %+v, but the dry run reported %+v", report, plan)
 			}
 			f.wantCustomerIn(t)
-			if f.value(t, `SELECT count(*) FROM erased_message`) != 3 || f.value(t, `SELECT count(*) FROM quarantine`) != 1 {
+			if f.Value(t, `SELECT count(*) FROM erased_message`) != 3 ||
+				f.Value(t, `SELECT count(*) FROM quarantine`) != 1 {
 				t.Error("an unrelated message or request was erased")
 			}
 			if again := f.erase(t, ids[0], false); len(again.Messages) != 0 ||
-				len(f.audit(t, inbox.AuditFilter{Action: inbox.MessageErase})) != 3 {
+				len(f.AuditEntries(t, inbox.AuditFilter{Action: inbox.MessageErase})) != 3 {
 				t.Errorf("the second erasure reports %+v, want nothing, and no further audit entry", again)
 			}
-			f.checkClean(t)
+			f.CheckClean(t)
 		})
 	}
 }
@@ -229,12 +235,12 @@ func TestResendOfErased(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	m := f.personal("a")
-	id := f.insert(t, m)[0].ID
+	id := f.MustInsert(t, m)[0].ID
 	f.erase(t, id, true)
 	changed := withBody(m, "second attempt for "+customer)
 	newEvent := changed
 	newEvent.OwnMessage = true
-	got := slices.Concat(f.insert(t, m), f.insert(t, changed), f.insert(t, newEvent))
+	got := slices.Concat(f.MustInsert(t, m), f.MustInsert(t, changed), f.MustInsert(t, newEvent))
 	duplicate := inbox.Stored{ID: id, Duplicate: true}
 	want := []inbox.Stored{duplicate, duplicate, {ID: id, Duplicate: true, DifferentBody: true}}
 	if !slices.Equal(got, want) {
@@ -246,10 +252,10 @@ func TestResendOfErased(t *testing.T) {
 func TestEraseUnfinished(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.keepOrder(t, "block")
-	head := withBody(f.ordered("head", "order 1"), customer)
+	f.KeepOrder(t, "block")
+	head := withBody(f.Ordered("head", "order 1"), customer)
 	head.BizKey = "paid 1"
-	stored := f.insert(t, head, f.ordered("waiting", "order 1"), f.ordered("last", "order 1"))
+	stored := f.MustInsert(t, head, f.Ordered("waiting", "order 1"), f.Ordered("last", "order 1"))
 	refused := func(discard bool, want string) {
 		t.Helper()
 		_, err := f.EraseMessage(t.Context(), privacyOfficer, stored[0].ID, discard)
@@ -258,9 +264,9 @@ func TestEraseUnfinished(t *testing.T) {
 		}
 	}
 	refused(false, "delivery to books is PENDING")
-	c := f.claim(t, 1)[0]
+	c := f.MustClaim(t, 1)[0]
 	refused(true, "in flight")
-	f.record(t, quoting(permanent(c)))
+	f.MustRecord(t, quoting(storetest.Permanent(c)))
 	refused(false, "MANUAL_REQUIRED")
 	f.wantCustomerIn(t, "attempt", "delivery", "inbox_message")
 
@@ -269,36 +275,37 @@ func TestEraseUnfinished(t *testing.T) {
 		t.Errorf("EraseMessage = %+v, want one discarded delivery", report)
 	}
 	f.wantCustomerIn(t)
-	if got := f.lane(t, "order 1"); got != "DISCARDED DISCARDED PENDING" {
+	if got := f.LaneStatuses(t, "order 1"); got != "DISCARDED DISCARDED PENDING" {
 		t.Errorf("the lane is %q, want the last delivery to be ready", got)
 	}
 	timeline, err := f.Timeline(t.Context(), stored[0].ID)
-	if err != nil || timeline.Message.ErasedAt.IsZero() || !slices.ContainsFunc(timeline.Events, func(e inbox.Event) bool {
-		return e.Detail == string(inbox.MessageErase) && e.Actor == privacyOfficer
-	}) {
+	if err != nil || timeline.Message.ErasedAt.IsZero() ||
+		!slices.ContainsFunc(timeline.Events, func(e inbox.Event) bool {
+			return e.Detail == string(inbox.MessageErase) && e.Actor == privacyOfficer
+		}) {
 		t.Errorf("Timeline = %+v, %v; want who erased the message and why", timeline, err)
 	}
 	if _, err := f.EraseMessage(t.Context(), privacyOfficer, 999, true); !errors.Is(err, inbox.ErrNotFound) {
 		t.Errorf("EraseMessage of an unknown message = %v", err)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestErasedIsNeverSent tries each way in which a stored message can reach a handler or a listener.
 func TestErasedIsNeverSent(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	listener := f.listen(t, time.Time{}, "*")
+	listener := f.Listen(t, time.Time{}, "*")
 	unrouted := f.personal("unrouted")
 	unrouted.Routes = nil
-	stored := f.insert(t, f.personal("erased"), f.message("kept"), unrouted)
+	stored := f.MustInsert(t, f.personal("erased"), f.NewMessage("kept"), unrouted)
 	id := stored[0].ID
 	f.deliverAll(t)
 	cursor, err := f.CollectUnrouted(t.Context(), inbox.UnroutedCursor{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	early := f.createJob(t, inbox.Job{Action: inbox.JobReplay, Filter: inbox.Filter{Status: inbox.Done}})
+	early := f.MustCreateJob(t, inbox.Job{Action: inbox.JobReplay, Filter: inbox.Filter{Status: inbox.Done}})
 	selected, err := f.SelectForJob(t.Context(), early, 10)
 	if err != nil || len(selected.Messages) != 2 {
 		t.Fatalf("SelectForJob = %+v, %v", selected, err)
@@ -306,35 +313,37 @@ func TestErasedIsNeverSent(t *testing.T) {
 	f.erase(t, id, false)
 	f.erase(t, stored[2].ID, false)
 
-	listener.want(t, "kept")
-	if _, err := f.Replay(t.Context(), operator, id, nil); !errors.Is(err, inbox.ErrConflict) ||
+	listener.Want(t, "kept")
+	if _, err := f.Replay(t.Context(), storetest.Operator, id, nil); !errors.Is(err, inbox.ErrConflict) ||
 		!strings.Contains(err.Error(), "was erased") {
 		t.Errorf("Replay = %v, want a conflict that names the erasure", err)
 	}
-	backfill := inbox.Job{Action: inbox.JobReplay, ToHandler: f.addHandler(t, "tax"), Filter: inbox.Filter{Missed: true}}
-	if plan := f.plan(t, backfill); plan.Deliveries != 1 {
+	backfill := inbox.Job{
+		Action: inbox.JobReplay, ToHandler: f.AddHandler(t, "tax"), Filter: inbox.Filter{Missed: true},
+	}
+	if plan := f.MustPlanJob(t, backfill); plan.Deliveries != 1 {
 		t.Errorf("a backfill would create %d deliveries, want 1", plan.Deliveries)
 	}
 	if moved, err := f.MoveForJob(t.Context(), early, inbox.JobPage{Messages: selected.Messages}); moved != 1 {
 		t.Errorf("a job that had selected the message moved %d deliveries, want 1: %v", moved, err)
 	}
 	_, err = f.CollectUnrouted(t.Context(), cursor)
-	if err != nil || f.value(t, `SELECT count(*) FROM unrouted`) != 0 {
+	if err != nil || f.Value(t, `SELECT count(*) FROM unrouted`) != 0 {
 		t.Errorf("health still asks to deliver the erased message that reached no handler: %v", err)
 	}
 
 	// This is how earlier releases replay.
-	_, err = f.pool.Exec(t.Context(), `
+	_, err = f.Pool.Exec(t.Context(), `
 WITH replayed AS (
     INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, max_retry_count, replay_no, status)
     SELECT id, $2, source_id, received_at, now(), 2, 1, 'PENDING' FROM inbox_message WHERE id = $1 RETURNING id
 )
 INSERT INTO audit (actor, action, object, message, reason, note) SELECT '', 'delivery.replay', '', id, '', ''
-FROM replayed`, id, f.handler)
+FROM replayed`, id, f.HandlerID)
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); !ok || refusal.ConstraintName != "message_erased" {
 		t.Errorf("the replay of an earlier release = %v, want the database to refuse it", err)
 	}
-	if n := f.value(t, `SELECT count(*) FROM delivery JOIN erased_message USING (id)`); n != 0 {
+	if n := f.Value(t, `SELECT count(*) FROM delivery JOIN erased_message USING (id)`); n != 0 {
 		t.Errorf("erased messages have %d deliveries", n)
 	}
 }
@@ -343,20 +352,20 @@ FROM replayed`, id, f.handler)
 func TestEraseWaitsForReplay(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	id := f.insert(t, f.personal("a"))[0].ID
+	id := f.MustInsert(t, f.personal("a"))[0].ID
 	f.deliverAll(t)
 	var wg sync.WaitGroup
-	err := pgx.BeginFunc(t.Context(), f.pool, func(tx pgx.Tx) error {
+	err := pgx.BeginFunc(t.Context(), f.Pool, func(tx pgx.Tx) error {
 		// The replay blocks after it has read the message.
 		if _, err := tx.Exec(t.Context(), `LOCK TABLE delivery IN SHARE MODE`); err != nil {
 			return err
 		}
 		wg.Go(func() {
-			if _, err := f.Replay(t.Context(), operator, id, nil); err != nil {
+			if _, err := f.Replay(t.Context(), storetest.Operator, id, nil); err != nil {
 				t.Errorf("Replay = %v", err)
 			}
 		})
-		f.awaitBlocked(t)
+		f.AwaitBlocked(t)
 		wg.Go(func() {
 			if _, err := f.EraseMessage(t.Context(), privacyOfficer, id, false); !errors.Is(err, inbox.ErrConflict) {
 				t.Errorf("EraseMessage = %v, want a conflict", err)
@@ -364,7 +373,7 @@ func TestEraseWaitsForReplay(t *testing.T) {
 		})
 		const waiting = `
 SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`
-		for f.value(t, waiting) < 2 && !t.Failed() {
+		for f.Value(t, waiting) < 2 && !t.Failed() {
 			runtime.Gosched()
 		}
 		return nil
@@ -382,7 +391,7 @@ func TestEraseRace(t *testing.T) {
 	f := newFixture(t)
 	var ids []int64
 	for i := range 10 {
-		ids = append(ids, f.insert(t, f.personal(fmt.Sprint(i)))[0].ID)
+		ids = append(ids, f.MustInsert(t, f.personal(fmt.Sprint(i)))[0].ID)
 	}
 	erased := make(chan struct{})
 	var wg sync.WaitGroup
@@ -403,11 +412,13 @@ func TestEraseRace(t *testing.T) {
 	next := 0
 	repeat(func() error {
 		next++
-		_, err := f.Replay(t.Context(), operator, ids[next%len(ids)], nil)
+		_, err := f.Replay(t.Context(), storetest.Operator, ids[next%len(ids)], nil)
 		return err
 	})
 	repeat(func() error {
-		claims, _, err := f.Claim(t.Context(), owner, newToken(), []inbox.Want{{HandlerID: f.handler, Free: 2, Lease: lease}})
+		claims, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), []inbox.Want{
+			{HandlerID: f.HandlerID, Free: 2, Lease: storetest.Lease},
+		})
 		if err != nil || len(claims) == 0 {
 			return err
 		}
@@ -417,7 +428,7 @@ func TestEraseRace(t *testing.T) {
 				t.Errorf("message %d was claimed without a body", c.Message)
 			}
 		}
-		_, err = f.Record(t.Context(), owner, doneAll(claims))
+		_, err = f.Record(t.Context(), storetest.Owner, storetest.DoneAll(claims))
 		return errors.Join(readErr, err)
 	})
 	for _, id := range ids {
@@ -432,30 +443,30 @@ func TestEraseRace(t *testing.T) {
 	close(erased)
 	wg.Wait()
 	f.wantCustomerIn(t)
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestErasedIsNotRestored: the archive has a copy from before the erasure, and the message and its key have expired.
 func TestErasedIsNotRestored(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	id := f.insert(t, f.personal("erased"), f.message("kept"))[0].ID
+	id := f.MustInsert(t, f.personal("erased"), f.NewMessage("kept"))[0].ID
 	f.deliverAll(t)
-	f.age(t, 50)
-	_, archived := f.export(t)
+	f.Age(t, 50)
+	_, archived := f.ExportOldestDay(t)
 	f.erase(t, id, false)
-	if _, again := f.export(t); len(archived) != 2 || len(again) != 1 {
+	if _, again := f.ExportOldestDay(t); len(archived) != 2 || len(again) != 1 {
 		t.Errorf("exported %d messages before the erasure and %d after it, want 2 and 1", len(archived), len(again))
 	}
-	f.retain(t)
-	if keys := f.sweep(t, inbox.SweptKeys, 0); keys != 2 || f.messageIDs(t) != "" {
-		t.Fatalf("retention removed %d keys and left the messages %q", keys, f.messageIDs(t))
+	f.Retain(t)
+	if keys := f.MustSweep(t, inbox.SweptKeys, 0); keys != 2 || f.MessageIDs(t) != "" {
+		t.Fatalf("retention removed %d keys and left the messages %q", keys, f.MessageIDs(t))
 	}
-	if _, err := f.Restore(t.Context(), archived, time.Hour); err != nil || f.messageIDs(t) != "kept" {
-		t.Errorf("Restore = %v, and restored %q; want only kept", err, f.messageIDs(t))
+	if _, err := f.Restore(t.Context(), archived, time.Hour); err != nil || f.MessageIDs(t) != "kept" {
+		t.Errorf("Restore = %v, and restored %q; want only kept", err, f.MessageIDs(t))
 	}
 	f.wantCustomerIn(t)
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 func (f *fixture) createErasure(t *testing.T, filter inbox.ErasureFilter, discard bool) int64 {
@@ -488,13 +499,13 @@ func TestErasureByText(t *testing.T) {
 	f := newFixture(t)
 	var batch []inbox.Message
 	for i := range 250 {
-		batch = append(batch, f.personal(fmt.Sprint("a", i)), f.message(fmt.Sprint("b", i)))
+		batch = append(batch, f.personal(fmt.Sprint("a", i)), f.NewMessage(fmt.Sprint("b", i)))
 	}
-	f.insert(t, batch...)
+	f.MustInsert(t, batch...)
 	f.deliverAll(t)
-	unfinished := f.insert(t, f.personal("unfinished"))[0].ID
-	f.quarantine(t, inbox.Quarantined{RefusedFor: "malformed_body", Body: []byte("{" + customer), Held: true})
-	f.quarantine(t, inbox.Quarantined{RefusedFor: "malformed_body", Body: []byte("{")})
+	unfinished := f.MustInsert(t, f.personal("unfinished"))[0].ID
+	f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "malformed_body", Body: []byte("{" + customer), Held: true})
+	f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "malformed_body", Body: []byte("{")})
 	filter := inbox.ErasureFilter{Text: customer}
 
 	var planned, requests int
@@ -511,20 +522,20 @@ func TestErasureByText(t *testing.T) {
 
 	id := f.createErasure(t, filter, false)
 	f.wantCustomerIn(t, "inbox_message", "quarantine") // the search is encrypted
-	later := f.insert(t, f.personal("later"))[0].ID
+	later := f.MustInsert(t, f.personal("later"))[0].ID
 	e := f.runErasure(t, id)
 	if e.Status != inbox.JobEnded || e.Searched != 503 || e.Erased != 250 || e.Quarantined != 1 || e.Left != 1 ||
 		!slices.Equal(e.LeftMessages, []int64{unfinished}) || !slices.Equal(e.SearchedBy, []string{"text"}) {
 		t.Errorf("the erasure is %+v, want 503 searched, 250 erased, 1 quarantined, and message %d left", e, unfinished)
 	}
-	if got := f.value(t, `SELECT count(*) FROM inbox_message WHERE body <> '' AND id <= $1`, later); got != 252 {
+	if got := f.Value(t, `SELECT count(*) FROM inbox_message WHERE body <> '' AND id <= $1`, later); got != 252 {
 		t.Errorf("%d messages have a body, want 252", got)
 	}
 	if e = f.runErasure(t, f.createErasure(t, filter, true)); e.Erased != 2 || e.Discarded != 2 || e.Left != 0 {
 		t.Errorf("the second erasure is %+v, want 2 erased and 2 discarded", e)
 	}
 	f.wantCustomerIn(t)
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // TestErasureFilters: an erasure selects what a list would, and only requests that certainly match.
@@ -540,15 +551,15 @@ func TestErasureFilters(t *testing.T) {
 		"status":       {inbox.Filter{Status: inbox.Unrouted}, "unrouted", 0},
 		"id":           {inbox.Filter{MessageID: "paid"}, "paid", 0},
 		"ordering key": {inbox.Filter{OrderingKey: "customer 7"}, "refunded", 0},
-		"time":         {inbox.Filter{To: hour(0)}, "", 0},
+		"time":         {inbox.Filter{To: storetest.Hour(0)}, "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			refunded, unrouted := f.message("refunded"), f.message("unrouted")
+			refunded, unrouted := f.NewMessage("refunded"), f.NewMessage("unrouted")
 			refunded.MessageType, refunded.OrderingKey, unrouted.Routes = "refunded", "customer 7", nil
-			f.insert(t, f.message("paid"), refunded, unrouted)
-			f.quarantine(t, inbox.Quarantined{RefusedFor: "malformed_body", Body: []byte("{")})
+			f.MustInsert(t, f.NewMessage("paid"), refunded, unrouted)
+			f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "malformed_body", Body: []byte("{")})
 			e := f.runErasure(t, f.createErasure(t, inbox.ErasureFilter{Filter: c.filter}, true))
 			if got := f.erasedIDs(t); got != c.erased || e.Quarantined != c.requests {
 				t.Errorf("erased %q and %d requests, want %q and %d", got, e.Quarantined, c.erased, c.requests)
@@ -564,31 +575,31 @@ func TestErasureFilters(t *testing.T) {
 func TestErasureThatStops(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.insert(t, f.personal("a"))
+	f.MustInsert(t, f.personal("a"))
 	filter := inbox.ErasureFilter{Text: customer}
 
 	cancelled := f.createErasure(t, filter, true)
-	f.exec(t, `ALTER TABLE erased_message ADD CONSTRAINT broken CHECK (false)`)
+	f.Exec(t, `ALTER TABLE erased_message ADD CONSTRAINT broken CHECK (false)`)
 	_, err := f.AdvanceErasure(t.Context(), cancelled)
 	if e, _ := f.Erasure(t.Context(), cancelled); err == nil || e.Status != inbox.JobRunning || e.Error == "" {
 		t.Errorf("after a failed step, AdvanceErasure = %v and the erasure is %+v; want both to show it", err, e)
 	}
-	f.exec(t, `ALTER TABLE erased_message DROP CONSTRAINT broken`)
-	if _, err := f.CancelErasure(t.Context(), operator, cancelled); err != nil {
+	f.Exec(t, `ALTER TABLE erased_message DROP CONSTRAINT broken`)
+	if _, err := f.CancelErasure(t.Context(), storetest.Operator, cancelled); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.CancelErasure(t.Context(), operator, cancelled); !errors.Is(err, inbox.ErrConflict) {
+	if _, err := f.CancelErasure(t.Context(), storetest.Operator, cancelled); !errors.Is(err, inbox.ErrConflict) {
 		t.Errorf("the second CancelErasure = %v, want a conflict", err)
 	}
 	f.runErasure(t, cancelled)
 
 	newer := f.createErasure(t, filter, true)
-	f.exec(t, `UPDATE erasure SET filter = filter || '{"Unknown": 1}' WHERE id = $1`, newer)
+	f.Exec(t, `UPDATE erasure SET filter = filter || '{"Unknown": 1}' WHERE id = $1`, newer)
 	if e := f.runErasure(t, newer); e.Status != inbox.JobFailed || !strings.Contains(e.Error, "newer release") {
 		t.Errorf("an erasure with an unknown condition is %+v, want it to fail", e)
 	}
 
-	keyless, err := postgres.Open(t.Context(), f.pool.Config().ConnString(), 1)
+	keyless, err := postgres.Open(t.Context(), f.Pool.Config().ConnString(), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -597,7 +608,7 @@ func TestErasureThatStops(t *testing.T) {
 	if err != nil || e.Status != inbox.JobFailed || !strings.Contains(e.Error, "INBOXD_SECRET_KEYS") {
 		t.Errorf("without the key, AdvanceErasure = %+v, %v; want the erasure to fail", e, err)
 	}
-	if f.erasedIDs(t) != "" || f.value(t, `SELECT count(search) FROM erasure`) != 0 {
+	if f.erasedIDs(t) != "" || f.Value(t, `SELECT count(search) FROM erasure`) != 0 {
 		t.Error("a stopped erasure has erased a message, or has kept its search")
 	}
 }

@@ -1,4 +1,4 @@
-package postgres_test
+package jobs_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -17,12 +18,12 @@ import (
 // retryAll runs a job that retries all that is parked.
 func (f *fixture) retryAll(t *testing.T) int64 {
 	t.Helper()
-	return f.runJob(t, f.createJob(t, inbox.Job{Action: inbox.JobRetry}).ID, 500).ID
+	return f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry}).ID, 500).ID
 }
 
 func (f *fixture) outcome(t *testing.T, job int64) inbox.JobOutcome {
 	t.Helper()
-	outcomes, err := f.JobOutcomes(t.Context(), []inbox.Job{f.job(t, job)})
+	outcomes, err := f.JobOutcomes(t.Context(), []inbox.Job{f.ReadJob(t, job)})
 	if err != nil {
 		t.Fatalf("JobOutcomes = %v", err)
 	}
@@ -35,7 +36,8 @@ func (f *fixture) wantOutcome(t *testing.T, job int64, want inbox.JobOutcome, wa
 	var problems []string
 	for _, p := range got.Problems {
 		problems = append(problems,
-			fmt.Sprintf("%d %s %s|%d|%s|%s", p.Deliveries, p.Obstacle, p.Handler, p.ResponseStatus, p.Error, p.ResponseBody))
+			fmt.Sprintf("%d %s %s|%d|%s|%s", p.Deliveries, p.Obstacle, p.Handler, p.ResponseStatus, p.Error,
+				p.ResponseBody))
 	}
 	got.Problems, got.CountedAt = nil, time.Time{}
 	if !reflect.DeepEqual(got, want) || !slices.Equal(problems, wantProblems) {
@@ -50,17 +52,17 @@ func (f *fixture) answer(t *testing.T, c inbox.Claim, verdict inbox.Verdict, sta
 	if verdict != inbox.VerdictDone {
 		r.Class, r.Error, r.ResponseBody = inbox.ClassStatus, fmt.Sprint("answered ", status), []byte("no")
 	}
-	f.record(t, r)
+	f.MustRecord(t, r)
 }
 
 func TestJobOutcome(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.parkMany(t, "m", 7)
+	f.ParkMany(t, "m", 7)
 	job := f.retryAll(t)
 	f.wantOutcome(t, job, inbox.JobOutcome{Pending: 7})
 
-	claims := f.claim(t, 7)
+	claims := f.MustClaim(t, 7)
 	f.answer(t, claims[0], inbox.VerdictDone, 200)
 	f.answer(t, claims[1], inbox.VerdictRetry, 503)
 	f.answer(t, claims[2], inbox.VerdictRetry, 503)
@@ -68,7 +70,8 @@ func TestJobOutcome(t *testing.T) {
 		f.answer(t, c, inbox.VerdictPermanent, 422)
 	}
 	for i, result := range []inbox.Status{inbox.Done, inbox.Discarded} {
-		if _, err := f.Finish(t.Context(), inbox.Actor{}, claims[4+i].DeliveryID, claims[4+i].ClaimSeq, result); err != nil {
+		if _, err := f.Finish(t.Context(), inbox.Actor{}, claims[4+i].DeliveryID, claims[4+i].ClaimSeq,
+			result); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -82,8 +85,8 @@ func TestJobOutcome(t *testing.T) {
 	if _, err := f.Replay(t.Context(), inbox.Actor{}, claims[0].Message, nil); err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
-	again := f.claim(t, 7)
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
+	again := f.MustClaim(t, 7)
 	f.wantOutcome(t, job, want, problems...)
 	for _, c := range again {
 		f.answer(t, c, inbox.VerdictDone, 200)
@@ -91,45 +94,45 @@ func TestJobOutcome(t *testing.T) {
 	want.Delivered, want.Failed = 3, 0
 	f.wantOutcome(t, job, want, problems[1])
 
-	f.exec(t, `DELETE FROM outcome`)
+	f.Exec(t, `DELETE FROM outcome`)
 	f.wantOutcome(t, job, inbox.JobOutcome{Parked: 1, Pending: 1, Expired: 5, FirstAttemptFailed: 5}, problems[1])
 }
 
 func TestJobOutcomeSaysWhatHolds(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.keepOrder(t, "block")
-	f.insert(t, f.ordered("first", "k"), f.ordered("second", "k"))
+	f.KeepOrder(t, "block")
+	f.MustInsert(t, f.Ordered("first", "k"), f.Ordered("second", "k"))
 	for range 2 {
-		f.answer(t, f.claim(t, 1)[0], inbox.VerdictDone, 200)
+		f.answer(t, f.MustClaim(t, 1)[0], inbox.VerdictDone, 200)
 	}
-	job := f.createJob(t, inbox.Job{Action: inbox.JobReplay, Filter: inbox.Filter{Status: inbox.Done}}).ID
-	f.runJob(t, job, 9)
+	job := f.MustCreateJob(t, inbox.Job{Action: inbox.JobReplay, Filter: inbox.Filter{Status: inbox.Done}}).ID
+	f.RunJob(t, job, 9)
 	f.wantOutcome(t, job, inbox.JobOutcome{Pending: 2})
 
-	f.exec(t, `UPDATE handler SET paused = true`)
+	f.Exec(t, `UPDATE handler SET paused = true`)
 	f.wantOutcome(t, job, inbox.JobOutcome{Held: 2}, "2 paused books|0||")
-	f.exec(t, `UPDATE handler SET paused = false`)
+	f.Exec(t, `UPDATE handler SET paused = false`)
 
-	open := []inbox.OpenBreaker{{HandlerID: f.handler, Reason: "down"}}
-	if _, err := f.ReportBreakers(t.Context(), owner, open); err != nil {
+	open := []inbox.OpenBreaker{{HandlerID: f.HandlerID, Reason: "down"}}
+	if _, err := f.ReportBreakers(t.Context(), storetest.Owner, open); err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, `UPDATE breaker SET seen_at = now() + interval '1 h'`) // however slow the test is
+	f.Exec(t, `UPDATE breaker SET seen_at = now() + interval '1 h'`) // however slow the test is
 	f.wantOutcome(t, job, inbox.JobOutcome{Held: 2}, "2 breaker books|0|down|")
 	f.retryAll(t) // requests a trial
 	f.wantOutcome(t, job, inbox.JobOutcome{Pending: 2})
-	requests, err := f.TrialRequests(t.Context(), owner, nil)
+	requests, err := f.TrialRequests(t.Context(), storetest.Owner, nil)
 	if err == nil && len(requests) == 1 {
-		requests, err = f.TrialRequests(t.Context(), owner, requests)
+		requests, err = f.TrialRequests(t.Context(), storetest.Owner, requests)
 	}
 	if err != nil || len(requests) != 0 {
 		t.Errorf("after the trial failed, TrialRequests = %v, %v", requests, err)
 	}
 	f.wantOutcome(t, job, inbox.JobOutcome{Held: 2}, "2 breaker books|0|down|")
-	f.exec(t, `DELETE FROM breaker`)
+	f.Exec(t, `DELETE FROM breaker`)
 
-	f.answer(t, f.claim(t, 1)[0], inbox.VerdictPermanent, 422)
+	f.answer(t, f.MustClaim(t, 1)[0], inbox.VerdictPermanent, 422)
 	f.wantOutcome(t, job, inbox.JobOutcome{Held: 1, Parked: 1, FirstAttemptFailed: 1},
 		"1 ordering_key books|0|answered 422|", "1 parked books|422|answered 422|no")
 }
@@ -140,38 +143,38 @@ func TestLargeJobOutcome(t *testing.T) {
 	f := newFixture(t)
 	const n = 12_000
 	job := f.retryAll(t)
-	f.exec(t, `
+	f.Exec(t, `
 WITH moved AS (
     INSERT INTO job_delivery (id, handler_id, job_id, claim_seq, replay_no)
     SELECT n, $1, $2, 0, 0 FROM generate_series(1, $3::int) AS n RETURNING id, handler_id
 )
 INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, max_retry_count, status)
-SELECT id, handler_id, 1, now(), now(), 1, 'PENDING' FROM moved`, f.handler, job, n)
-	f.exec(t, `UPDATE job SET moved = $1, selected = $1`, n)
+SELECT id, handler_id, 1, now(), now(), 1, 'PENDING' FROM moved`, f.HandlerID, job, n)
+	f.Exec(t, `UPDATE job SET moved = $1, selected = $1`, n)
 	f.wantOutcome(t, job, inbox.JobOutcome{Pending: 10_000, Uncounted: 2_000})
 	f.wantOutcome(t, job, inbox.JobOutcome{Pending: n})
 
-	f.exec(t, `
+	f.Exec(t, `
 WITH done AS (DELETE FROM delivery RETURNING *)
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_token, result)
 SELECT id, handler_id, source_id, received_at, now(), gen_random_uuid(), 'DONE' FROM done`)
 	f.outcome(t, job)
 	f.wantOutcome(t, job, inbox.JobOutcome{Delivered: n})
-	f.exec(t, `DELETE FROM outcome`)
+	f.Exec(t, `DELETE FROM outcome`)
 	f.wantOutcome(t, job, inbox.JobOutcome{Delivered: n})
 
 	// Retention removes the rows of an old job, and lowers its count.
-	f.exec(t, `DELETE FROM job_delivery WHERE id > 5`)
-	f.exec(t, `UPDATE job SET moved = 5, selected = 5`)
+	f.Exec(t, `DELETE FROM job_delivery WHERE id > 5`)
+	f.Exec(t, `UPDATE job SET moved = 5, selected = 5`)
 	f.wantOutcome(t, job, inbox.JobOutcome{Expired: 5})
 }
 
 func TestOutcomeOfRunningJob(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.parkMany(t, "m", 5)
-	id := f.createJob(t, inbox.Job{Action: inbox.JobRetry}).ID
-	for j := f.job(t, id); j.Status == inbox.JobRunning; j = f.job(t, id) {
+	f.ParkMany(t, "m", 5)
+	id := f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry}).ID
+	for j := f.ReadJob(t, id); j.Status == inbox.JobRunning; j = f.ReadJob(t, id) {
 		f.wantOutcome(t, id, inbox.JobOutcome{Delivered: j.Moved})
 		selection, err := f.SelectForJob(t.Context(), &j, 2)
 		if err == nil {
@@ -180,7 +183,7 @@ func TestOutcomeOfRunningJob(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, c := range f.claim(t, 5) {
+		for _, c := range f.MustClaim(t, 5) {
 			f.answer(t, c, inbox.VerdictDone, 200)
 		}
 	}
@@ -192,33 +195,33 @@ func TestOutcomeOfRunningJob(t *testing.T) {
 func TestReplayOfMissedMessages(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	late := f.addHandler(t, "late")
-	f.exec(t, `UPDATE handler SET sources = '{shop}', message_types = '{paid}' WHERE id = $1`, late)
-	elsewhere := f.value(t, `INSERT INTO source (name, provider) VALUES ('other', 'none') RETURNING id`)
-	f.readVersion(t)
-	unrouted, had := f.message("unrouted"), f.message("had")
-	otherType, otherSource := f.message("type"), f.message("source")
+	late := f.AddHandler(t, "late")
+	f.Exec(t, `UPDATE handler SET sources = '{shop}', message_types = '{paid}' WHERE id = $1`, late)
+	elsewhere := f.Value(t, `INSERT INTO source (name, provider) VALUES ('other', 'none') RETURNING id`)
+	f.ReadVersion(t)
+	unrouted, had := f.NewMessage("unrouted"), f.NewMessage("had")
+	otherType, otherSource := f.NewMessage("type"), f.NewMessage("source")
 	unrouted.Routes, had.Routes[0].HandlerID, otherType.MessageType, otherSource.SourceID = nil, late, "sent", elsewhere
-	f.insert(t, f.keyed("routed", "k"), unrouted, had, otherType, otherSource)
-	f.insert(t, f.keyed("duplicate", "k"))
+	f.MustInsert(t, f.Keyed("routed", "k"), unrouted, had, otherType, otherSource)
+	f.MustInsert(t, f.Keyed("duplicate", "k"))
 
 	missed := inbox.Job{Action: inbox.JobReplay, ToHandler: late, Filter: inbox.Filter{Missed: true}}
 	outside := missed
 	outside.Filter.Within = &inbox.Reach{Sources: []int64{elsewhere}}
-	if all, some := f.plan(t, missed), f.plan(t, outside); all.Deliveries != 2 || some.Deliveries != 0 {
+	if all, some := f.MustPlanJob(t, missed), f.MustPlanJob(t, outside); all.Deliveries != 2 || some.Deliveries != 0 {
 		t.Errorf("the plans are %+v, and for another source's token %+v; want 2 and 0", all, some)
 	}
 	for _, want := range []int64{2, 0} {
-		if j := f.runJob(t, f.createJob(t, missed).ID, 1); j.Moved != want || j.Skipped != 0 {
+		if j := f.RunJob(t, f.MustCreateJob(t, missed).ID, 1); j.Moved != want || j.Skipped != 0 {
 			t.Errorf("the job is %+v, want %d moved", j, want)
 		}
 	}
-	got := f.texts(t, fmt.Sprintf(
+	got := f.Texts(t, fmt.Sprintf(
 		`SELECT message_id FROM delivery JOIN inbox_message USING (id) WHERE handler_id = %d ORDER BY 1`, late))
 	if want := []string{"had", "routed", "unrouted"}; !slices.Equal(got, want) {
 		t.Errorf("the handler gets %q, want %q", got, want)
 	}
-	f.checkClean(t)
+	f.CheckClean(t)
 }
 
 // BenchmarkJobOutcome reads the outcome of a job whose million deliveries have all failed again, so each read counts.

@@ -1,4 +1,4 @@
-package postgres_test
+package relaystate_test
 
 import (
 	"errors"
@@ -6,24 +6,25 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/storetest"
 )
 
 func TestQueueLease(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t)
+	f := storetest.New(t)
 	takes := func(when, owner string, want bool) {
 		t.Helper()
-		free, _, err := f.QueueLease(t.Context(), f.source, owner, time.Hour)
+		free, _, err := f.QueueLease(t.Context(), f.SourceID, owner, time.Hour)
 		if err != nil || free != want {
 			t.Fatalf("%s: QueueLease for %s = %t, %v; want %t", when, owner, free, err, want)
 		}
-		if taken, err := f.TakeQueueLease(t.Context(), f.source, owner, time.Hour); err != nil || taken != want {
+		if taken, err := f.TakeQueueLease(t.Context(), f.SourceID, owner, time.Hour); err != nil || taken != want {
 			t.Fatalf("%s: TakeQueueLease for %s = %t, %v; want %t", when, owner, taken, err, want)
 		}
 	}
 	release := func(owner string) {
 		t.Helper()
-		if err := f.ReleaseQueueLease(t.Context(), f.source, owner); err != nil {
+		if err := f.ReleaseQueueLease(t.Context(), f.SourceID, owner); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -33,22 +34,22 @@ func TestQueueLease(t *testing.T) {
 	takes("to renew", "a", true)
 	release("a")
 	takes("after a's release", "b", true)
-	f.exec(t, `UPDATE queue_lease SET expires_at = now() - interval '1 s'`)
+	f.Exec(t, `UPDATE queue_lease SET expires_at = now() - interval '1 s'`)
 	takes("after it ran out", "a", true)
 	takes("after a takeover", "b", false)
-	f.exec(t, `UPDATE queue_lease SET expires_at = now() + interval '1 day'`)
+	f.Exec(t, `UPDATE queue_lease SET expires_at = now() + interval '1 day'`)
 	takes("after the clock went back", "b", true)
 }
 
 func TestQueueGapsAreCountedOnce(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t)
+	f := storetest.New(t)
 	save := func(part string, from, to, want int64) {
 		t.Helper()
-		if err := f.SaveQueueGap(t.Context(), f.source, inbox.QueueGap{Part: part, From: from, To: to}); err != nil {
+		if err := f.SaveQueueGap(t.Context(), f.SourceID, inbox.QueueGap{Part: part, From: from, To: to}); err != nil {
 			t.Fatal(err)
 		}
-		if n, err := f.SkippedMessages(t.Context(), f.source); err != nil || n != want {
+		if n, err := f.SkippedMessages(t.Context(), f.SourceID); err != nil || n != want {
 			t.Fatalf("after %s %d to %d, SkippedMessages = %d, %v; want %d", part, from, to, n, err, want)
 		}
 	}
@@ -57,7 +58,7 @@ func TestQueueGapsAreCountedOnce(t *testing.T) {
 	save("orders/0", 10, 25, 15)
 	save("orders/0", 40, 41, 16)
 	save("orders/1", 10, 20, 26)
-	f.exec(t, `UPDATE queue_gap SET seen_at = now() - interval '8 days'`)
+	f.Exec(t, `UPDATE queue_gap SET seen_at = now() - interval '8 days'`)
 	save("orders/0", 50, 52, 2)
 }
 
@@ -65,22 +66,22 @@ func TestQueueGapsAreCountedOnce(t *testing.T) {
 // removes it. A redelivered message is stored once. An operator can still delete it.
 func TestHeldMessagesStay(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t)
+	f := storetest.New(t)
 	held := inbox.Quarantined{RefusedFor: "no_message_id", Held: true, Position: "orders/0/17", Body: []byte("{}")}
-	id := f.quarantine(t, held)
-	f.quarantine(t, held)
-	f.quarantine(t, inbox.Quarantined{RefusedFor: "no_message_id", Body: []byte("{}")})
+	id := f.MustQuarantine(t, held)
+	f.MustQuarantine(t, held)
+	f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "no_message_id", Body: []byte("{}")})
 
 	old := inbox.QuarantineLimits{Count: 1, Bytes: 1, Age: time.Nanosecond}
-	if err := f.TrimQuarantine(t.Context(), []int64{f.source}, old); err != nil {
+	if err := f.TrimQuarantine(t.Context(), []int64{f.SourceID}, old); err != nil {
 		t.Fatal(err)
 	}
-	f.exec(t, `DELETE FROM quarantine`) // like a release without held messages
+	f.Exec(t, `DELETE FROM quarantine`) // like a release without held messages
 	list, err := f.ListQuarantine(t.Context(), inbox.QuarantineFilter{Held: true}, 0, 10)
 	if err != nil || len(list) != 1 || list[0].ID != id || !list[0].Held {
 		t.Fatalf("what is held is %+v, %v; want request %d alone", list, err, id)
 	}
-	state, err := f.SaveQueueState(t.Context(), f.source, inbox.QueueState{Lag: 3})
+	state, err := f.SaveQueueState(t.Context(), f.SourceID, inbox.QueueState{Lag: 3})
 	if err != nil || state != (inbox.HeldMessages{N: 1, Oldest: id}) {
 		t.Errorf("the queue has held %+v, %v", state, err)
 	}

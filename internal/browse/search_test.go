@@ -1,4 +1,4 @@
-package postgres_test
+package browse_test
 
 import (
 	"context"
@@ -18,7 +18,7 @@ func TestSearch(t *testing.T) {
 	for from := 0; from < total; from += 500 {
 		var batch []inbox.Message
 		for i := range 500 {
-			m := f.message(fmt.Sprintf("m%d", from+i))
+			m := f.NewMessage(fmt.Sprintf("m%d", from+i))
 			m.Headers = inbox.Headers("X-Number: " + fmt.Sprint(from+i) + "\r\n")
 			m.Body = []byte(strings.Repeat("x", 9_000)) // a step has more than a piece
 			if (from+i)%each == 0 {
@@ -26,11 +26,12 @@ func TestSearch(t *testing.T) {
 			}
 			batch = append(batch, m)
 		}
-		f.insert(t, batch...)
+		f.MustInsert(t, batch...)
 	}
-	f.exec(
+	f.Exec(
 		t,
-		`UPDATE delivery SET status = 'FAILED' WHERE id IN (SELECT id FROM inbox_message WHERE message_id IN ('m0', 'm800'))`,
+		`UPDATE delivery SET status = 'FAILED' WHERE id IN (SELECT id FROM inbox_message `+
+			`WHERE message_id IN ('m0', 'm800'))`,
 	)
 	find := func(_ context.Context, m *inbox.Message) (bool, error) {
 		if number, ok := strings.CutPrefix(
@@ -72,7 +73,8 @@ func TestSearch(t *testing.T) {
 				}
 				looked += searched.Messages
 				if after = page.Next; searched.Until.IsZero() != (after.Message == 0) {
-					t.Errorf("%s by %d: searched until %s, and goes on after %d", test.name, limit, searched.Until, after.Message)
+					t.Errorf("%s by %d: searched until %s, and goes on after %d", test.name, limit, searched.Until,
+						after.Message)
 				}
 				if n := len(page.Items); n == limit && !searched.Until.Equal(page.Items[n-1].ReceivedAt) {
 					t.Errorf(
@@ -85,14 +87,15 @@ func TestSearch(t *testing.T) {
 				}
 			}
 			if got := strings.Join(found, " "); got != test.want || looked != test.looked {
-				t.Errorf("%s by %d: %q among %d, want %q among %d", test.name, limit, got, looked, test.want, test.looked)
+				t.Errorf("%s by %d: %q among %d, want %q among %d", test.name, limit, got, looked, test.want,
+					test.looked)
 			}
 		}
 	}
 	// Retention removes the oldest messages, even during a search. The remaining messages must still be returned.
 	page, searched, err := f.SearchMessages(t.Context(), inbox.Filter{OldestFirst: true},
 		func(_ context.Context, m *inbox.Message) (bool, error) {
-			f.exec(t, `DELETE FROM inbox_message WHERE message_id = 'm0'`)
+			f.Exec(t, `DELETE FROM inbox_message WHERE message_id = 'm0'`)
 			return m.MessageID == "m0", nil
 		}, inbox.DeliveryID{}, 1)
 	if err != nil || len(page.Items) != 1 || page.Next.Message == 0 || searched.Until.IsZero() {

@@ -1,0 +1,102 @@
+package storetest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// Age moves all received and finished timestamps back by the given number of days.
+func (f *Fixture) Age(t *testing.T, days int) {
+	t.Helper()
+	f.Exec(t, `
+SELECT make_partition(p, ((at - make_interval(days => $1)) AT TIME ZONE 'UTC')::date)
+FROM (SELECT 'inbox_message' AS p, received_at AS at FROM inbox_message
+      UNION SELECT 'outcome', finished_at FROM outcome UNION SELECT 'attempt', finished_at FROM attempt) AS r
+ORDER BY 1`, days)
+	for _, column := range []string{
+		"inbox_message.received_at", "inbox_key.received_at", "inbox_biz_key.received_at", "delivery.received_at",
+		"outcome.received_at", "outcome.finished_at",
+		"attempt.finished_at", "source.created_at",
+	} {
+		table, name, _ := strings.Cut(column, ".")
+		f.Exec(t, fmt.Sprintf(`UPDATE %s SET %s = %[2]s - make_interval(days => $1)`, table, name), days)
+	}
+	f.ReadVersion(t)
+}
+
+// Retain removes expired data, as the leader does, and returns the partitions that were kept for unfinished work.
+func (f *Fixture) Retain(t *testing.T) (kept []string) {
+	t.Helper()
+	days, err := f.ExpiredDays(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range days {
+		day := &days[i]
+		if day.Whole || !day.Attached {
+			rows, err := f.RemoveDay(t.Context(), day)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if rows > 0 {
+				kept = append(kept, fmt.Sprintf("%s %d", day.Table, rows))
+			}
+			continue
+		}
+		for sweep := (inbox.Sweep{}); !sweep.Done; {
+			if err := f.SweepDay(t.Context(), day, &sweep); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	return kept
+}
+
+// MustSweep sweeps a table to its end, and returns the number of deleted rows.
+func (f *Fixture) MustSweep(t *testing.T, table inbox.SweptTable, days int) int64 {
+	t.Helper()
+	var sweep inbox.Sweep
+	for !sweep.Done {
+		if err := f.Sweep(t.Context(), table, days, &sweep); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return sweep.Deleted
+}
+
+// OldestDay returns the table's oldest expired day.
+func (f *Fixture) OldestDay(t *testing.T, table string) inbox.ExpiredDay {
+	t.Helper()
+	days, err := f.ExpiredDays(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(days, func(d inbox.ExpiredDay) bool { return d.Table == table })
+	if i < 0 {
+		t.Fatalf("no day of %s is past its days: %+v", table, days)
+	}
+	return days[i]
+}
+
+// ExportOldestDay returns the archive data for the oldest day of messages.
+func (f *Fixture) ExportOldestDay(t *testing.T) (day inbox.ExpiredDay, messages []*inbox.ArchivedMessage) {
+	t.Helper()
+	day = f.OldestDay(t, inbox.MessageTable)
+	for after := int64(0); ; {
+		next, unfinished, err := f.ExportDay(t.Context(), &day, after, func(m *inbox.ArchivedMessage) (bool, error) {
+			messages = append(messages, m)
+			return len(messages)%2 == 1, nil // as if a file were full
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		day.Keep = append(day.Keep, unfinished...)
+		if after = next; after == 0 {
+			return day, messages
+		}
+	}
+}

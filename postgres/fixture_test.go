@@ -1,0 +1,20 @@
+package postgres_test
+
+import (
+	"testing"
+
+	"github.com/inboxd/inboxd/internal/storetest"
+)
+
+// fixture adds the helpers of this package's tests to the shared ones.
+type fixture struct{ *storetest.Fixture }
+
+func newFixture(t *testing.T) *fixture {
+	t.Helper()
+	return &fixture{storetest.New(t)}
+}
+
+func fixtureAt(t *testing.T, url string) *fixture {
+	t.Helper()
+	return &fixture{storetest.Open(t, url)}
+}
