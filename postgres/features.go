@@ -1,19 +1,29 @@
 package postgres
 
-import "github.com/inboxd/inboxd/internal/gapcheck"
+import (
+	"github.com/inboxd/inboxd/internal/gapcheck"
+	"github.com/inboxd/inboxd/internal/relaystate"
+	"github.com/inboxd/inboxd/internal/signin"
+)
 
 // The aliases keep the embedded fields unexported.
 type (
-	gapDB = gapcheck.DB
+	gapDB    = gapcheck.DB
+	relayDB  = relaystate.DB
+	signinDB = signin.DB
 )
 
 // features gives DB the methods of the features that keep their SQL in their own packages.
 type features struct {
 	*gapDB
+	*relayDB
+	*signinDB
 }
 
 // usePool makes db and its features run their statements on pool.
 func (db *DB) usePool(pool configuredPool) {
 	db.pool = pool
 	db.gapDB = gapcheck.NewDB(pool)
+	db.signinDB = signin.NewDB(pool)
+	db.relayDB = relaystate.NewDB(pool)
 }

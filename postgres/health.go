@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
 // Vitals takes the measurements for the health of the sources and handlers that within allows. No count scans a whole
@@ -143,7 +144,7 @@ func (db *DB) measureSources(ctx context.Context, within *inbox.Reach, v *inbox.
 	if v.Sources, err = db.SourceStats(ctx, within); err != nil {
 		return err
 	}
-	if v.Outboxes, err = db.outboxStates(ctx, within); err != nil {
+	if v.Outboxes, err = relaystate.OutboxStates(ctx, db.pool, within); err != nil {
 		return err
 	}
 	if v.Queues, err = db.QueueStates(ctx, within); err != nil {

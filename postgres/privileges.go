@@ -31,10 +31,6 @@ var ownTables = sync.OnceValue(func() []string {
 })
 
 const (
-	saveOutboxExposure = `
-UPDATE outbox_state SET exposed_to = @roles, revoke_sql = @revoke
-WHERE source_id = @source AND (exposed_to, revoke_sql) <> (@roles, @revoke)`
-
 	// readExposedOutboxes returns the exposures that relays have reported.
 	readExposedOutboxes = `
 SELECT s.name, true, o.exposed_to, o.revoke_sql

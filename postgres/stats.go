@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
 // The limits of the statistics. A count that reaches its limit reports that it did.
@@ -201,7 +202,7 @@ func (db *DB) stats(ctx context.Context, within *inbox.Reach, window time.Durati
 	if s.Sources, err = db.SourceStats(ctx, within); err != nil {
 		return nil, err
 	}
-	if s.Outboxes, err = db.outboxStates(ctx, within); err != nil {
+	if s.Outboxes, err = relaystate.OutboxStates(ctx, db.pool, within); err != nil {
 		return nil, err
 	}
 	if s.Queues, err = db.QueueStates(ctx, within); err != nil {
@@ -464,7 +465,7 @@ func (db *DB) parking(
 		return nil, err
 	}
 	places = append(places, refused...)
-	outboxes, err := db.outboxStates(ctx, within)
+	outboxes, err := relaystate.OutboxStates(ctx, db.pool, within)
 	if err != nil {
 		return nil, err
 	}

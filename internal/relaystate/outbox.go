@@ -1,4 +1,4 @@
-package postgres
+package relaystate
 
 import (
 	"context"
@@ -41,6 +41,10 @@ ORDER BY s.name`
 // outboxRecent is how long a count is considered recent: two counting intervals.
 const outboxRecent = 12 * time.Second
 
+const saveOutboxExposure = `
+UPDATE outbox_state SET exposed_to = @roles, revoke_sql = @revoke
+WHERE source_id = @source AND (exposed_to, revoke_sql) <> (@roles, @revoke)`
+
 // SaveOutboxState stores the state of a source's outbox. If the state has a Problem, only the problem is stored, and
 // only if no instance has counted the outbox recently.
 func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.OutboxState) error {
@@ -67,11 +71,11 @@ func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.Outbo
 	return nil
 }
 
-// outboxStates returns the states of the outboxes that within allows, except those of disabled sources.
-func (db *DB) outboxStates(ctx context.Context, within *inbox.Reach) ([]inbox.OutboxState, error) {
+// OutboxStates returns the states of the outboxes that within allows, except those of disabled sources.
+func OutboxStates(ctx context.Context, conn pg.Conn, within *inbox.Reach) ([]inbox.OutboxState, error) {
 	args := pg.WithReach(within, pgx.StrictNamedArgs{"provider": inbox.ProviderOutbox})
 	delete(args, "handlers")
-	rows, _ := db.pool.Query(ctx, readOutboxStates, args)
+	rows, _ := conn.Query(ctx, readOutboxStates, args)
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (o inbox.OutboxState, err error) {
 		var at, due, parked *time.Time
 		err = row.Scan(&o.Source, &at, &o.Pending.N, &o.Pending.AtLeast, &due, &o.Parked.N, &o.Parked.AtLeast, &parked,

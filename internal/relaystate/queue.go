@@ -1,4 +1,4 @@
-package postgres
+package relaystate
 
 import (
 	"context"
