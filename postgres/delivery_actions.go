@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -95,7 +96,7 @@ func (db *DB) act(ctx context.Context, what string, id inbox.DeliveryID, claimSe
 	if err != nil {
 		return inbox.DeliveryState{}, fmt.Errorf("%s delivery %s: %w", what, id, err)
 	}
-	d, err := db.delivery(ctx, id)
+	d, err := browse.DeliveryState(ctx, db.pool, id)
 	if err != nil {
 		return d, fmt.Errorf("%s delivery %s: %w", what, id, pg.MapError(err))
 	}
@@ -176,7 +177,7 @@ func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handler
 		if _, err := tx.Exec(ctx, lockReplay, pgx.StrictNamedArgs{"id": message}); err != nil {
 			return err
 		}
-		m, err := messageState(ctx, tx, message)
+		m, err := browse.MessageState(ctx, tx, message)
 		if err != nil {
 			return err
 		}
@@ -203,7 +204,7 @@ func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handler
 		if err != nil {
 			return err
 		}
-		if m, err = messageState(ctx, tx, message); err != nil {
+		if m, err = browse.MessageState(ctx, tx, message); err != nil {
 			return err
 		}
 		made = slices.DeleteFunc(m.Deliveries, func(d inbox.DeliveryState) bool { return !slices.Contains(handlers, d.DeliveryID.Handler) })

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -95,7 +96,7 @@ func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, afte
 		return nil
 	}
 	rows, _ := p.db.pool.Query(ctx, readRequestsToSearch, pg.Planned, pgx.StrictNamedArgs{
-		"after": after, "top": top, "source": f.SourceID, "page": erasurePageSize, "bytes": searchPiece,
+		"after": after, "top": top, "source": f.SourceID, "page": erasurePageSize, "bytes": browse.SearchPiece,
 		"from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 	})
 	requests, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r searchedRequest, err error) {
@@ -106,7 +107,7 @@ func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, afte
 		return err
 	}
 	started := time.Now()
-	for i := 0; i < len(requests) && (i == 0 || time.Since(started) < searchTime); i++ {
+	for i := 0; i < len(requests) && (i == 0 || time.Since(started) < browse.SearchTime); i++ {
 		if err := p.addQuery(ctx, &requests[i]); err != nil {
 			return err
 		}
@@ -173,19 +174,19 @@ func (p *erasurePage) source(ctx context.Context, id int64) (*inbox.Source, erro
 func (p *erasurePage) searchMessages(ctx context.Context, f inbox.Filter, after, top int64) (err error) {
 	var last int64 // 0 at the end
 	if p.text == nil && p.expression == "" {
-		last, err = p.db.walk(ctx, f, after+1, top, erasurePageSize, func(m *inbox.MessageState) bool {
+		last, err = browse.Walk(ctx, p.db.pool, f, after+1, top, erasurePageSize, func(m *inbox.MessageState) bool {
 			if p.searched++; f.Wants(m) && !m.Erased() {
 				p.messages = append(p.messages, m.ID)
 			}
 			return len(p.messages) == erasurePageSize
 		})
 	} else {
-		s := search{db: p.db, filter: f, find: p.matches, limit: erasurePageSize, started: time.Now()}
-		step := func(messages []*inbox.MessageState, rest int64, _ int) (bool, error) {
-			return s.step(ctx, messages, rest)
-		}
-		err = p.db.steps(ctx, f, after+1, top, searchStep, step)
-		p.messages, p.searched, last = numbersOf(s.found), s.Messages, s.next
+		var (
+			found    []*inbox.MessageState
+			searched inbox.Searched
+		)
+		found, searched, last, err = browse.Search(ctx, p.db.pool, f, after+1, top, erasurePageSize, p.matches)
+		p.messages, p.searched = numbersOf(found), searched.Messages
 	}
 	if last != 0 {
 		p.next = &inbox.ErasureCursor{InMessages: true, After: last}

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/relaystate"
 	"github.com/inboxd/inboxd/internal/signin"
@@ -9,6 +10,7 @@ import (
 // The aliases keep the embedded fields unexported.
 type (
 	gapDB    = gapcheck.DB
+	browseDB = browse.DB
 	relayDB  = relaystate.DB
 	signinDB = signin.DB
 )
@@ -16,6 +18,7 @@ type (
 // features gives DB the methods of the features that keep their SQL in their own packages.
 type features struct {
 	*gapDB
+	*browseDB
 	*relayDB
 	*signinDB
 }
@@ -26,4 +29,5 @@ func (db *DB) usePool(pool configuredPool) {
 	db.gapDB = gapcheck.NewDB(pool)
 	db.signinDB = signin.NewDB(pool)
 	db.relayDB = relaystate.NewDB(pool)
+	db.browseDB = browse.NewDB(pool)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -160,7 +161,7 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 		limit = planMissedTime
 	}
 	for {
-		selection, err := db.selectForJob(ctx, &dry, messageStep, registered)
+		selection, err := db.selectForJob(ctx, &dry, browse.MessageStep, registered)
 		if err != nil {
 			return plan, fmt.Errorf("plan a job: %w", pg.MapError(err))
 		}
@@ -215,7 +216,7 @@ func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Ti
 	next := int64(-1)
 	for next != 0 && total < planInstead && time.Since(started) < planTime {
 		var err error
-		next, err = db.walk(ctx, filter, next+1, j.Top, messageStep, func(m *inbox.MessageState) bool {
+		next, err = browse.Walk(ctx, db.pool, filter, next+1, j.Top, browse.MessageStep, func(m *inbox.MessageState) bool {
 			for _, d := range m.Deliveries {
 				i := slices.IndexFunc(counts, func(c inbox.Unfinished) bool { return c.Status == d.Status })
 				if i < 0 || !filter.WantsDelivery(d) {

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -56,7 +57,7 @@ func (db *DB) selectForJob(ctx context.Context, j *inbox.Job, limit int, registe
 		}
 		itemsOf = func(m *inbox.MessageState) ([]inbox.JobItem, error) { return db.missedItems(ctx, m, registered[at]) }
 	}
-	s.Next, err = db.walk(ctx, filter, first, before, limit, func(m *inbox.MessageState) bool {
+	s.Next, err = browse.Walk(ctx, db.pool, filter, first, before, limit, func(m *inbox.MessageState) bool {
 		if m.Erased() {
 			return false
 		}

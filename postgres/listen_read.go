@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -79,7 +80,7 @@ func (db *DB) selectForListener(
 func (db *DB) withPayloads(ctx context.Context, messages []*inbox.MessageState) ([]*inbox.MessageState, error) {
 	found := messages[:0]
 	for _, m := range messages {
-		if err := addPayload(ctx, db.pool, m); err == nil && !m.Erased() {
+		if err := browse.AddPayload(ctx, db.pool, m); err == nil && !m.Erased() {
 			found = append(found, m)
 		} else if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 			return nil, err
@@ -129,7 +130,7 @@ func tailBackdated(
 	if err != nil {
 		return part, err
 	}
-	messages, err := db.messagesOf(ctx, found)
+	messages, err := browse.MessagesOf(ctx, db.pool, found)
 	for _, m := range messages {
 		missed := m.ID <= span.From.ID || m.ReceivedAt.Before(seen.Since)
 		if missed && f.Within.Source(m.SourceID) {

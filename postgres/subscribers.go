@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -34,7 +35,7 @@ func (db *DB) subscribers(
 	if err != nil {
 		return nil, err
 	}
-	if err := addPayload(ctx, conn, m); errors.Is(err, pgx.ErrNoRows) {
+	if err := browse.AddPayload(ctx, conn, m); errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil // the message was deleted concurrently
 	} else if err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	"math"
 	"slices"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -73,7 +73,7 @@ func tailMessages(ctx context.Context, db *DB, f inbox.Filter, seen tailView, sp
 	if err != nil {
 		return part, err
 	}
-	messages, err := db.messagesOf(ctx, found)
+	messages, err := browse.MessagesOf(ctx, db.pool, found)
 	if err != nil {
 		return part, err
 	}
@@ -83,22 +83,6 @@ func tailMessages(ctx context.Context, db *DB, f inbox.Filter, seen tailView, sp
 		}
 	}
 	return part, nil
-}
-
-// messagesOf reads messages with their deliveries, highest id first.
-func (db *DB) messagesOf(ctx context.Context, s pg.IDSpan) ([]*inbox.MessageState, error) {
-	if len(s.IDs) == 0 {
-		return nil, nil
-	}
-	w := walkArgs{before: math.MaxInt64, ids: s.IDs, from: s.First, step: len(s.IDs)}
-	if !s.Last.IsZero() {
-		w.to = s.Last.Add(time.Microsecond)
-	}
-	messages, _, _, err := stepMessages(ctx, db.pool, w)
-	if err == nil {
-		err = addDeliveries(ctx, db.pool, messages)
-	}
-	return messages, err
 }
 
 // newAttempts reads failed attempts. It skips stale ones, which changed nothing.
@@ -198,7 +182,7 @@ func tailLedger(ctx context.Context, db *DB, statement string, scan pgx.RowToFun
 			ids.Add(r.Message, r.ReceivedAt)
 		}
 	}
-	messages, err := db.messagesOf(ctx, ids)
+	messages, err := browse.MessagesOf(ctx, db.pool, ids)
 	if err != nil {
 		return part, err
 	}

@@ -1,4 +1,4 @@
-package postgres
+package browse
 
 import (
 	"context"
@@ -15,7 +15,7 @@ func (db *DB) ListMessages(
 ) (inbox.Page[*inbox.MessageState], error) {
 	var page inbox.Page[*inbox.MessageState]
 	first, before := rangeAfter(f, after)
-	next, err := db.walk(ctx, f, first, before, limit+1, func(m *inbox.MessageState) bool {
+	next, err := Walk(ctx, db.pool, f, first, before, limit+1, func(m *inbox.MessageState) bool {
 		if f.Wants(m) {
 			page.Items = append(page.Items, m)
 		}
@@ -53,7 +53,7 @@ func (db *DB) ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.De
 	case after.Handler != 0:
 		before++ // this message has more deliveries to list
 	}
-	next, err := db.walk(ctx, f, 0, before, limit+1, func(m *inbox.MessageState) bool {
+	next, err := Walk(ctx, db.pool, f, 0, before, limit+1, func(m *inbox.MessageState) bool {
 		for _, d := range m.Deliveries {
 			seen := m.ID == after.Message && d.DeliveryID.Handler >= after.Handler
 			if !seen && f.WantsDelivery(d) {

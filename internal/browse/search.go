@@ -1,4 +1,4 @@
-package postgres
+package browse
 
 import (
 	"context"
@@ -17,12 +17,12 @@ import (
 // the payloads are searched.
 const (
 	searchStep     = 1_000    // messages per step
-	searchPiece    = 4 << 20  // bytes of bodies in memory at a time, unless a single body is larger
+	SearchPiece    = 4 << 20  // bytes of bodies in memory at a time, unless a single body is larger
 	searchMessages = 50_000   // messages per page
 	searchBytes    = 64 << 20 // bytes of bodies per page
 
 	// A page searches no further message after this time.
-	searchTime = time.Second
+	SearchTime = time.Second
 )
 
 // readPayloads looks up each message by id. readPayloadsNear scans a range of the index instead, which takes a seventh
@@ -49,33 +49,36 @@ func (db *DB) SearchMessages(
 	ctx context.Context, f inbox.Filter, find func(context.Context, *inbox.Message) (bool, error),
 	after inbox.DeliveryID, limit int,
 ) (page inbox.Page[*inbox.MessageState], searched inbox.Searched, err error) {
-	s := search{db: db, filter: f, find: find, limit: limit, started: time.Now()}
 	first, before := rangeAfter(f, after)
-	err = db.steps(
-		ctx,
-		f,
-		first,
-		before,
-		searchStep,
-		func(messages []*inbox.MessageState, rest int64, _ int) (bool, error) {
-			return s.step(ctx, messages, rest)
-		},
-	)
-	if err == nil && s.next != 0 {
+	found, searched, next, err := Search(ctx, db.pool, f, first, before, limit, find)
+	if err == nil && next != 0 {
 		statement := timeAt
 		if f.OldestFirst {
 			statement = timeAtUpwards
 		}
-		err = db.pool.QueryRow(ctx, statement, pg.Planned, pgx.StrictNamedArgs{"id": s.next}).Scan(&s.Until)
+		err = db.pool.QueryRow(ctx, statement, pg.Planned, pgx.StrictNamedArgs{"id": next}).Scan(&searched.Until)
 		if errors.Is(err, pgx.ErrNoRows) { // all remaining messages were deleted
-			s.next, err = 0, nil
+			next, err = 0, nil
 		}
 	}
 	if err != nil {
-		return page, searched, fmt.Errorf("search messages: %w", pg.MapError(err))
+		return page, inbox.Searched{}, fmt.Errorf("search messages: %w", pg.MapError(err))
 	}
-	page.Items, page.Next = s.found, inbox.DeliveryID{Message: s.next}
-	return page, s.Searched, nil
+	page.Items, page.Next = found, inbox.DeliveryID{Message: next}
+	return page, searched, nil
+}
+
+// Search is like Walk, but returns up to limit messages that match the whole filter and for which find returns true.
+func Search(
+	ctx context.Context, pool pg.Pool, f inbox.Filter, first, before int64, limit int,
+	find func(context.Context, *inbox.Message) (bool, error),
+) (found []*inbox.MessageState, searched inbox.Searched, next int64, err error) {
+	s := search{db: NewDB(pool), filter: f, find: find, limit: limit, started: time.Now()}
+	step := func(messages []*inbox.MessageState, rest int64, _ int) (bool, error) {
+		return s.step(ctx, messages, rest)
+	}
+	err = s.db.steps(ctx, f, first, before, searchStep, step)
+	return s.found, s.Searched, s.next, err
 }
 
 // search is the state of one page of a search.
@@ -89,14 +92,14 @@ type search struct {
 	found []*inbox.MessageState
 	next  int64 // the cursor; 0 at the end
 	bytes int
-	cut   bool // the page has reached searchTime
+	cut   bool // the page has reached SearchTime
 	inbox.Searched
 }
 
 func (s *search) step(ctx context.Context, messages []*inbox.MessageState, rest int64) (more bool, err error) {
 	for len(messages) > 0 {
 		n, size := 1, messages[0].BodySize
-		for n < len(messages) && size+messages[n].BodySize <= searchPiece {
+		for n < len(messages) && size+messages[n].BodySize <= SearchPiece {
 			size += messages[n].BodySize
 			n++
 		}
@@ -114,7 +117,7 @@ func (s *search) step(ctx context.Context, messages []*inbox.MessageState, rest 
 }
 
 func (s *search) withinLimits() bool {
-	return s.Messages < searchMessages && s.bytes < searchBytes && time.Since(s.started) < searchTime
+	return s.Messages < searchMessages && s.bytes < searchBytes && time.Since(s.started) < SearchTime
 }
 
 // searchBatch searches a batch of messages. It returns false if the page is full or out of time.
@@ -138,7 +141,7 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 		if yes {
 			found, place[m.ID] = append(found, m), looked+i+1
 		}
-		if i < len(piece)-1 && time.Since(s.started) >= searchTime {
+		if i < len(piece)-1 && time.Since(s.started) >= SearchTime {
 			s.cut = true
 			break
 		}

@@ -1,4 +1,4 @@
-package postgres
+package browse
 
 import (
 	"github.com/jackc/pgx/v5"

@@ -1,4 +1,4 @@
-package postgres
+package browse
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 // reads the next candidates from an index, and drops those that don't match the other filters. The work for one page
 // is limited too, so a filter that rarely matches yields short pages instead of a full scan.
 const (
-	messageStep = 500   // messages per step
+	MessageStep = 500   // messages per step
 	liveStep    = 5_000 // rows per step in the table delivery, whose rows are narrow
 	maxWalked   = 5_000 // messages scanned per page; ten rows of delivery count as one
 
@@ -66,13 +66,14 @@ func hasStatusIndex(f inbox.Filter) bool {
 	return unfinished(f.Status) && !slices.ContainsFunc(f.Also, func(s inbox.Status) bool { return !unfinished(s) })
 }
 
-// walk calls take for each candidate message with first <= id < before, including its deliveries, until take returns
-// true. It returns the id at which it stopped, or 0 if nothing is left. walk applies the filter's message type, source
+// Walk calls take for each candidate message with first <= id < before, including its deliveries, until take returns
+// true. It returns the id at which it stopped, or 0 if nothing is left. Walk applies the filter's message type, source
 // and times. take must apply the status and the handler.
-func (db *DB) walk(
-	ctx context.Context, f inbox.Filter, first, before int64, want int, take func(*inbox.MessageState) bool,
+func Walk(
+	ctx context.Context, pool pg.Pool, f inbox.Filter, first, before int64, want int,
+	take func(*inbox.MessageState) bool,
 ) (next int64, err error) {
-	walked := 0
+	db, walked := NewDB(pool), 0
 	started := time.Now()
 	err = db.steps(ctx, f, first, before, want, func(
 		messages []*inbox.MessageState, rest int64, looked int,
@@ -157,7 +158,7 @@ func (db *DB) newWalk(ctx context.Context, f inbox.Filter, first, before int64) 
 	w = walkArgs{
 		first: first, before: before, up: f.OldestFirst,
 		source: f.SourceID, handler: f.HandlerID, status: f.Status, also: f.Also, messageType: f.MessageType,
-		bizKey: f.BizKey, orderingKey: f.OrderingKey, from: f.From, to: f.To, step: messageStep, within: f.Within,
+		bizKey: f.BizKey, orderingKey: f.OrderingKey, from: f.From, to: f.To, step: MessageStep, within: f.Within,
 		lastClass: f.LastClass, lastStatus: f.LastResponseStatus,
 	}
 	if f.MessageID != "" {
@@ -359,9 +360,9 @@ func (db *DB) candidates(
 		rest = candidates[len(candidates)-1].id
 	}
 	candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return !c.wanted })
-	if len(candidates) > messageStep {
-		candidates = candidates[:messageStep]
-		rest = candidates[messageStep-1].id
+	if len(candidates) > MessageStep {
+		candidates = candidates[:MessageStep]
+		rest = candidates[MessageStep-1].id
 	}
 	return candidates, rest, max(looked/10, len(candidates)), nil
 }

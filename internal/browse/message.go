@@ -1,8 +1,9 @@
-package postgres
+package browse
 
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -20,9 +21,9 @@ const (
 
 // Message returns a message with its headers, body and deliveries, or ErrNotFound.
 func (db *DB) Message(ctx context.Context, id int64) (*inbox.MessageState, error) {
-	m, err := messageState(ctx, db.pool, id)
+	m, err := MessageState(ctx, db.pool, id)
 	if err == nil {
-		err = addPayload(ctx, db.pool, m)
+		err = AddPayload(ctx, db.pool, m)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read message %d: %w", id, pg.MapError(err))
@@ -32,7 +33,7 @@ func (db *DB) Message(ctx context.Context, id int64) (*inbox.MessageState, error
 
 // MessageHead returns a message with its headers and deliveries, without its body, or ErrNotFound.
 func (db *DB) MessageHead(ctx context.Context, id int64) (*inbox.MessageState, error) {
-	m, err := messageState(ctx, db.pool, id)
+	m, err := MessageState(ctx, db.pool, id)
 	if err == nil {
 		args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt}
 		err = db.pool.QueryRow(ctx, readHeaders, pg.Planned, args).Scan((*[]byte)(&m.Headers))
@@ -43,13 +44,14 @@ func (db *DB) MessageHead(ctx context.Context, id int64) (*inbox.MessageState, e
 	return m, nil
 }
 
-func addPayload(ctx context.Context, conn pg.Conn, m *inbox.MessageState) error {
+// AddPayload reads a message's headers and body.
+func AddPayload(ctx context.Context, conn pg.Conn, m *inbox.MessageState) error {
 	args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt}
 	return conn.QueryRow(ctx, readPayload, pg.Planned, args).Scan((*[]byte)(&m.Headers), &m.Body)
 }
 
-// messageState reads one message and its deliveries.
-func messageState(ctx context.Context, conn pg.Conn, id int64) (*inbox.MessageState, error) {
+// MessageState reads one message and its deliveries.
+func MessageState(ctx context.Context, conn pg.Conn, id int64) (*inbox.MessageState, error) {
 	messages, _, _, err := stepMessages(ctx, conn, walkArgs{before: id + 1, first: id, step: 1})
 	if err != nil {
 		return nil, err
@@ -60,8 +62,9 @@ func messageState(ctx context.Context, conn pg.Conn, id int64) (*inbox.MessageSt
 	return messages[0], addDeliveries(ctx, conn, messages)
 }
 
-func (db *DB) delivery(ctx context.Context, id inbox.DeliveryID) (inbox.DeliveryState, error) {
-	m, err := messageState(ctx, db.pool, id.Message)
+// DeliveryState reads one delivery. It returns pgx.ErrNoRows if there is none.
+func DeliveryState(ctx context.Context, conn pg.Conn, id inbox.DeliveryID) (inbox.DeliveryState, error) {
+	m, err := MessageState(ctx, conn, id.Message)
 	if err != nil {
 		return inbox.DeliveryState{}, err
 	}
@@ -91,7 +94,7 @@ ORDER BY replay_no`
 
 // Delivery returns a delivery with its attempts and outcomes, or ErrNotFound.
 func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.DeliveryDetail, error) {
-	d, err := db.delivery(ctx, id)
+	d, err := DeliveryState(ctx, db.pool, id)
 	if err != nil {
 		return nil, fmt.Errorf("read delivery %s: %w", id, pg.MapError(err))
 	}
@@ -214,4 +217,20 @@ func scanDelivery(row pgx.CollectableRow) (inbox.DeliveryState, error) {
 	d.LeaseUntil, d.FinishedAt = pg.OrZero(leaseUntil), pg.OrZero(finished)
 	d.Duration = pg.OrZero(duration)
 	return d, err
+}
+
+// MessagesOf reads messages with their deliveries, highest id first.
+func MessagesOf(ctx context.Context, conn pg.Conn, s pg.IDSpan) ([]*inbox.MessageState, error) {
+	if len(s.IDs) == 0 {
+		return nil, nil
+	}
+	w := walkArgs{before: math.MaxInt64, ids: s.IDs, from: s.First, step: len(s.IDs)}
+	if !s.Last.IsZero() {
+		w.to = s.Last.Add(time.Microsecond)
+	}
+	messages, _, _, err := stepMessages(ctx, conn, w)
+	if err == nil {
+		err = addDeliveries(ctx, conn, messages)
+	}
+	return messages, err
 }
