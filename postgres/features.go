@@ -5,11 +5,13 @@ import (
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/relaystate"
 	"github.com/inboxd/inboxd/internal/signin"
+	"github.com/inboxd/inboxd/internal/tail"
 )
 
 // The aliases keep the embedded fields unexported.
 type (
 	gapDB    = gapcheck.DB
+	tailDB   = tail.DB
 	browseDB = browse.DB
 	relayDB  = relaystate.DB
 	signinDB = signin.DB
@@ -18,6 +20,7 @@ type (
 // features gives DB the methods of the features that keep their SQL in their own packages.
 type features struct {
 	*gapDB
+	*tailDB
 	*browseDB
 	*relayDB
 	*signinDB
@@ -30,4 +33,5 @@ func (db *DB) usePool(pool configuredPool) {
 	db.signinDB = signin.NewDB(pool)
 	db.relayDB = relaystate.NewDB(pool)
 	db.browseDB = browse.NewDB(pool)
+	db.tailDB = tail.NewDB(pool)
 }
