@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 const (
@@ -190,7 +190,6 @@ func (db *DB) differentBodies(
 	if all.Count == 0 {
 		return all, nil, nil
 	}
-	f := inbox.QuarantineFilter{SourceID: m.SourceID}
-	kept, err = db.listQuarantine(ctx, listQuarantine, f, m.ID, math.MaxInt64, timelineEntries)
+	kept, err = quarantine.DifferentFrom(ctx, db.quarantineDB, &m.Message, timelineEntries)
 	return all, kept, err
 }

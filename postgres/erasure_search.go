@@ -7,7 +7,6 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 // erasurePageSize is the number of messages or quarantined requests per transaction. Each message takes an advisory
@@ -141,7 +141,7 @@ func (p *erasurePage) addQuery(ctx context.Context, r *searchedRequest) error {
 		return err
 	}
 	source = p.db.ResolveSource(source)
-	head, err := p.db.secrets.Keys.Open(r.sealed, quarantinedHead+strconv.FormatInt(r.SourceID, 10))
+	head, err := quarantine.OpenHead(p.db.quarantineDB, r.SourceID, r.sealed)
 	if err == nil && source.SecretFault == "" {
 		line, _, _ := strings.Cut(head, "\r\n")
 		_, r.query, _ = strings.Cut(line, "?")

@@ -3,6 +3,7 @@ package postgres
 import (
 	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/gapcheck"
+	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/relaystate"
 	"github.com/inboxd/inboxd/internal/signin"
 	"github.com/inboxd/inboxd/internal/tail"
@@ -10,16 +11,18 @@ import (
 
 // The aliases keep the embedded fields unexported.
 type (
-	gapDB    = gapcheck.DB
-	tailDB   = tail.DB
-	browseDB = browse.DB
-	relayDB  = relaystate.DB
-	signinDB = signin.DB
+	gapDB        = gapcheck.DB
+	quarantineDB = quarantine.DB
+	tailDB       = tail.DB
+	browseDB     = browse.DB
+	relayDB      = relaystate.DB
+	signinDB     = signin.DB
 )
 
 // features gives DB the methods of the features that keep their SQL in their own packages.
 type features struct {
 	*gapDB
+	*quarantineDB
 	*tailDB
 	*browseDB
 	*relayDB
@@ -34,4 +37,5 @@ func (db *DB) usePool(pool configuredPool) {
 	db.relayDB = relaystate.NewDB(pool)
 	db.browseDB = browse.NewDB(pool)
 	db.tailDB = tail.NewDB(pool)
+	db.quarantineDB = quarantine.NewDB(pool, db.secrets.Keys, core{db})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/seal"
 )
 
@@ -307,7 +308,7 @@ func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err erro
 			return resealed, err
 		}
 	}
-	if err := db.rekeyQuarantine(ctx); err != nil {
+	if err := quarantine.Rekey(ctx, db.quarantineDB); err != nil {
 		return resealed, fmt.Errorf("re-encrypt the quarantine: %w", pg.MapError(err))
 	}
 	return resealed, nil

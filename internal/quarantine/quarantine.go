@@ -1,4 +1,4 @@
-package postgres
+package quarantine
 
 import (
 	"context"
@@ -52,10 +52,10 @@ func (db *DB) Quarantine(ctx context.Context, batch []inbox.Quarantined) error {
 func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quarantined) (stored int64, err error) {
 	sealed := make([]*string, len(batch))
 	for i := range batch {
-		if db.secrets.Keys.Empty() {
+		if db.keys.Empty() {
 			break
 		}
-		text, err := db.secrets.Keys.Seal(string(batch[i].Head), quarantinedHead+strconv.FormatInt(batch[i].SourceID, 10))
+		text, err := db.keys.Seal(string(batch[i].Head), quarantinedHead+strconv.FormatInt(batch[i].SourceID, 10))
 		if err != nil {
 			return 0, err
 		}
@@ -99,7 +99,7 @@ func (db *DB) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) erro
 			_, err = tx.Exec(ctx, pg.AwaitStandbys)
 			return err
 		}
-		return countDifferentBodies(ctx, tx, inbox.CountDifferences(q.SourceID, q.Differences))
+		return db.core.CountDifferentBodies(ctx, tx, inbox.CountDifferences(q.SourceID, q.Differences))
 	})
 	if err != nil {
 		return fmt.Errorf("quarantine a request with a different body: %w", pg.MapError(err))
@@ -211,8 +211,8 @@ SELECT id, source_id, sealed FROM quarantine WHERE sealed IS NOT NULL AND id > @
 UPDATE quarantine AS q SET sealed = n.sealed FROM unnest(@ids::bigint[], @sealed::text[]) AS n (id, sealed) WHERE q.id = n.id`
 )
 
-// rekeyQuarantine re-encrypts the heads with the first key. A head that can't be decrypted is left unchanged.
-func (db *DB) rekeyQuarantine(ctx context.Context) error {
+// Rekey re-encrypts the heads with the first key. A head that can't be decrypted is left unchanged.
+func Rekey(ctx context.Context, db *DB) error {
 	var after int64
 	for {
 		var (
@@ -226,15 +226,15 @@ func (db *DB) rekeyQuarantine(ctx context.Context) error {
 		})
 		tag, err := pgx.ForEachRow(rows, []any{&id, &source, &text}, func() error {
 			after = id
-			if db.secrets.Keys.Current(text) {
+			if db.keys.Current(text) {
 				return nil
 			}
 			binding := quarantinedHead + strconv.FormatInt(source, 10)
-			head, err := db.secrets.Keys.Open(text, binding)
+			head, err := db.keys.Open(text, binding)
 			if err != nil {
 				return nil
 			}
-			if head, err = db.secrets.Keys.Seal(head, binding); err == nil {
+			if head, err = db.keys.Seal(head, binding); err == nil {
 				ids, sealed = append(ids, id), append(sealed, head)
 			}
 			return err
@@ -284,6 +284,11 @@ func (db *DB) ListQuarantineFrom(ctx context.Context, f inbox.QuarantineFilter, 
 	return db.listQuarantine(ctx, listQuarantineFrom, f, 0, after, limit)
 }
 
+// DifferentFrom lists the newest requests that have the id of a stored message and a different body.
+func DifferentFrom(ctx context.Context, db *DB, m *inbox.Message, limit int) ([]inbox.Quarantined, error) {
+	return db.listQuarantine(ctx, listQuarantine, inbox.QuarantineFilter{SourceID: m.SourceID}, m.ID, math.MaxInt64, limit)
+}
+
 // listQuarantine runs a list statement. If differentFrom is not 0, it lists only the requests that have that message's
 // id and a different body.
 func (db *DB) listQuarantine(
@@ -314,6 +319,11 @@ func differencesFrom(messages []int64) []inbox.Difference {
 	return pg.Column(messages, func(id *int64) inbox.Difference { return inbox.Difference{From: *id} })
 }
 
+// OpenHead decrypts the head of a source's request.
+func OpenHead(db *DB, source int64, sealed string) (string, error) {
+	return db.keys.Open(sealed, quarantinedHead+strconv.FormatInt(source, 10))
+}
+
 const readQuarantined = quarantineColumns + `, headers, body, coalesce(sealed, '') FROM quarantine AS q WHERE id = @id`
 
 // Quarantined returns one request with all its stored data, or ErrNotFound.
@@ -329,7 +339,7 @@ func (db *DB) Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, er
 		return nil, fmt.Errorf("read quarantined request %d: %w", id, pg.MapError(err))
 	}
 	q.Differences = differencesFrom(from)
-	if head, err := db.secrets.Keys.Open(sealed, quarantinedHead+strconv.FormatInt(q.SourceID, 10)); err == nil {
+	if head, err := OpenHead(db, q.SourceID, sealed); err == nil {
 		q.Head = []byte(head)
 	}
 	return &q, nil

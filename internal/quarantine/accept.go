@@ -1,4 +1,4 @@
-package postgres
+package quarantine
 
 import (
 	"context"
@@ -65,7 +65,7 @@ FROM unnest(@messages::bigint[], @duplicates::boolean[]) AS a (message, duplicat
 
 // Accept stores the messages of a quarantined request with its original time of receipt, and removes the request from
 // the quarantine, in one transaction. version is the version of the snapshot that the routes were computed from.
-// Accept returns ErrNotFound if the request is no longer in quarantine. Otherwise it fails as Insert does.
+// Accept returns ErrNotFound if the request is no longer in quarantine. Otherwise it fails as postgres.DB.Insert does.
 //
 // If a stored message has the same id but a different body, the new message gets its own id, provided that the source
 // is configured for that or the request was quarantined for that reason. Otherwise the request stays in quarantine,
@@ -73,7 +73,7 @@ FROM unnest(@messages::bigint[], @duplicates::boolean[]) AS a (message, duplicat
 func (db *DB) Accept(
 	ctx context.Context, by inbox.Actor, version, id int64, messages []inbox.Message,
 ) (stored []inbox.Stored, err error) {
-	a := acceptance{by: by, version: version, id: id, messages: messages}
+	a := acceptance{core: db.core, by: by, version: version, id: id, messages: messages}
 	gone := false
 	err = db.pool.Persist(ctx, func(conn pg.Session) error {
 		err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
@@ -97,6 +97,7 @@ func (db *DB) Accept(
 
 // acceptance is the state of one call to Accept.
 type acceptance struct {
+	core        Core
 	by          inbox.Actor
 	version, id int64
 	messages    []inbox.Message
@@ -124,7 +125,7 @@ func (a *acceptance) store(ctx context.Context, tx pgx.Tx) ([]inbox.Stored, erro
 		stored  []inbox.Stored
 		differs []inbox.Difference
 	)
-	err = inLanes(ctx, tx, lanesOfMessages(a.messages), anyID, func() (err error) {
+	err = a.core.InLanesOf(ctx, tx, a.messages, func() (err error) {
 		if stored, err = a.insert(ctx, tx, a.messages, a.numbers); err == nil {
 			differs, err = a.storeApart(ctx, tx, stored)
 		}
@@ -167,18 +168,13 @@ func (a *acceptance) insert(
 func (a *acceptance) insertPart(
 	ctx context.Context, tx pgx.Tx, messages []inbox.Message, numbers []int64,
 ) ([]inbox.Stored, error) {
-	messages = slices.Clone(messages) // takeFormerIDs changes ids, and OwnID needs the originals
-	if err := takeFormerIDs(ctx, tx, messages); err != nil {
-		return nil, err
-	}
-	params := insertParams(a.version, messages)
-	defer params.free()
-	stored, err := insertIn(ctx, tx, params, messages)
+	messages = slices.Clone(messages) // Insert changes ids, and OwnID needs the originals
+	stored, err := a.core.Insert(ctx, tx, a.version, messages)
 	if err == nil {
 		err = backdateStored(ctx, tx, stored, numbers, a.was.ReceivedAt)
 	}
 	if err == nil {
-		err = compare(ctx, tx.Conn(), messages, stored)
+		err = a.core.Compare(ctx, tx, messages, stored)
 	}
 	return stored, err
 }
@@ -246,7 +242,7 @@ func (a *acceptance) storeApart(
 		d.SourceID, d.MessageID = a.messages[0].SourceID, id
 		list = append(list, d)
 	}
-	return rest, countDifferentBodies(ctx, tx, list)
+	return rest, a.core.CountDifferentBodies(ctx, tx, list)
 }
 
 // leaveQuarantine removes the request from the quarantine, unless it is the only copy of a different body.

@@ -1,0 +1,37 @@
+// Package quarantine stores refused requests and unreadable queue messages, and turns them into messages once an
+// operator has fixed the cause. The package ingest decides what is quarantined.
+package quarantine
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/seal"
+)
+
+// Core is what the quarantine needs of the path of a message.
+type Core interface {
+	// InLanesOf locks the lanes of the messages' deliveries, calls run, and then advances the lanes.
+	InLanesOf(ctx context.Context, tx pgx.Tx, messages []inbox.Message, run func() error) error
+	// Insert stores messages that were routed with a version of the snapshot. It may replace their ids by former ones.
+	Insert(ctx context.Context, tx pgx.Tx, version int64, messages []inbox.Message) ([]inbox.Stored, error)
+	// Compare marks the duplicates in stored that differ from their originals.
+	Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, stored []inbox.Stored) error
+	// CountDifferentBodies adds to the counts that the originals' timelines show.
+	CountDifferentBodies(ctx context.Context, tx pgx.Tx, list []inbox.DifferentBodies) error
+}
+
+// DB runs the SQL of the quarantine. postgres.DB embeds it, so each exported method is a public name.
+type DB struct {
+	pool pg.Pool
+	keys *seal.Keyring
+	core Core
+}
+
+// NewDB returns a DB that runs its statements on pool.
+func NewDB(pool pg.Pool, keys *seal.Keyring, core Core) *DB {
+	return &DB{pool: pool, keys: keys, core: core}
+}
