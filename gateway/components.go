@@ -14,6 +14,8 @@ import (
 	"github.com/inboxd/inboxd/ingest"
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/egress"
+	"github.com/inboxd/inboxd/internal/erasure"
+	"github.com/inboxd/inboxd/internal/jobs"
 	"github.com/inboxd/inboxd/leader"
 	"github.com/inboxd/inboxd/outbox/tasks"
 	"github.com/inboxd/inboxd/postgres"
@@ -208,7 +210,7 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 	jobs := leader.NewJobs(leader.JobsConfig{
 		Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Registerer: g.registry, Logger: log,
 	})
-	erasures := &leader.Erasures{Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Logger: log}
+	erasures := &erasure.Runner{Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Logger: log}
 	db, err := g.connect(ctx, maintenanceConnections)
 	if err != nil {
 		return err

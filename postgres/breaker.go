@@ -15,9 +15,6 @@ import (
 )
 
 const (
-	// breakerSeen is how long an instance's report of an open breaker stays valid.
-	breakerSeen = `interval '30 s'`
-
 	readBreakers = `
 SELECT b.handler_id, h.name, min(b.opened_at), min(b.reason)
 FROM breaker AS b JOIN handler AS h ON h.id = b.handler_id AND h.deleted_at IS NULL
@@ -38,7 +35,7 @@ RETURNING handler_id`
 	closeBreakers = `
 DELETE FROM breaker
 WHERE handler_id IN (SELECT handler_id FROM breaker WHERE owner = @owner AND handler_id <> ALL (@handlers::bigint[]))
-      OR seen_at <= now() - ` + breakerSeen + `
+      OR seen_at <= now() - ` + pg.BreakerSeen + `
 `
 
 	// hasten scans a page of a handler's waiting deliveries in index order. It makes those due now that failed because of

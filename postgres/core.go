@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 // core gives the features the steps of a message's path that they need within their own transactions. Each feature
@@ -31,4 +32,26 @@ func (core) Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, st
 
 func (core) CountDifferentBodies(ctx context.Context, tx pgx.Tx, list []inbox.DifferentBodies) error {
 	return countDifferentBodies(ctx, tx, list)
+}
+
+func (core) LanesOf(ctx context.Context, tx pgx.Tx, messages, handlers []int64) ([]inbox.Lane, error) {
+	return lanesOf(ctx, tx, messages, handlers)
+}
+
+func (core) InLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, run func() error) error {
+	return inLanes(ctx, tx, lanes, anyID, run)
+}
+
+func (core) ReleaseBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error {
+	return releaseBizKeys(ctx, tx, messages)
+}
+
+func (c core) Source(ctx context.Context, id int64) (*inbox.Source, error) {
+	return c.db.sourceByID(ctx, c.db.pool, id)
+}
+
+func (c core) ResolveSource(s *inbox.Source) *inbox.Source { return c.db.ResolveSource(s) }
+
+func (c core) OpenHead(source int64, sealed string) (string, error) {
+	return quarantine.OpenHead(c.db.quarantineDB, source, sealed)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/erasure"
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/quarantine"
 )
@@ -134,7 +135,7 @@ func compareBodies(
 	if err != nil {
 		return err
 	}
-	return ignoreResendsOfErased(ctx, conn, batch, stored)
+	return erasure.IgnoreResends(ctx, conn, batch, stored)
 }
 
 // countDifferent locks the keys in the same order as all other statements, to avoid deadlocks.

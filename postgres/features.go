@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"github.com/inboxd/inboxd/internal/browse"
+	"github.com/inboxd/inboxd/internal/erasure"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/relaystate"
@@ -12,6 +13,7 @@ import (
 // The aliases keep the embedded fields unexported.
 type (
 	gapDB        = gapcheck.DB
+	erasureDB    = erasure.DB
 	quarantineDB = quarantine.DB
 	tailDB       = tail.DB
 	browseDB     = browse.DB
@@ -22,6 +24,7 @@ type (
 // features gives DB the methods of the features that keep their SQL in their own packages.
 type features struct {
 	*gapDB
+	*erasureDB
 	*quarantineDB
 	*tailDB
 	*browseDB
@@ -38,4 +41,5 @@ func (db *DB) usePool(pool configuredPool) {
 	db.browseDB = browse.NewDB(pool)
 	db.tailDB = tail.NewDB(pool)
 	db.quarantineDB = quarantine.NewDB(pool, db.secrets.Keys, core{db})
+	db.erasureDB = erasure.NewDB(pool, db.secrets.Keys, db.expressions, core{db})
 }

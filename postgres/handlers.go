@@ -30,7 +30,7 @@ var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_i
        ` + handlerSettings.Names + `
 FROM handler CROSS JOIN LATERAL (
     SELECT min(opened_at) AS since, min(reason) AS reason FROM breaker
-    WHERE handler_id = handler.id AND seen_at > now() - ` + breakerSeen + `
+    WHERE handler_id = handler.id AND seen_at > now() - ` + pg.BreakerSeen + `
 ) AS open`
 
 var readHandler = `SELECT ` + handlerColumns + ` WHERE name = @name AND deleted_at IS NULL`

@@ -20,10 +20,9 @@ import (
 )
 
 const (
-	// maxRunningJobs limits the number of jobs that the leader runs in turn. maxScopedJobs limits the share of one token
-	// with a restricted scope, so that other tokens can still create jobs.
-	maxRunningJobs = 100
-	maxScopedJobs  = 10
+	// maxScopedJobs limits the share of one token with a restricted scope in pg.MaxRunningJobs, so that other tokens can
+	// still create jobs.
+	maxScopedJobs = 10
 
 	// The limits of a dry run, which an operator is waiting for.
 	planDeliveries = 100_000
@@ -91,14 +90,14 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 	j.By = by
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var running, own int
-		args := pgx.StrictNamedArgs{"limit": maxRunningJobs, "token": by.TokenID}
+		args := pgx.StrictNamedArgs{"limit": pg.MaxRunningJobs, "token": by.TokenID}
 		if err := tx.QueryRow(ctx, countRunningJobs, pg.Planned, args).Scan(&running, &own); err != nil {
 			return err
 		}
 		if by.Within != nil && own >= maxScopedJobs {
 			return &inbox.ConflictError{Detail: fmt.Sprintf("%d jobs of this token are running. Wait for one to end, or cancel one.", own)}
 		}
-		if running >= maxRunningJobs {
+		if running >= pg.MaxRunningJobs {
 			return &inbox.ConflictError{Detail: fmt.Sprintf("%d jobs are running. Wait for one to end, or cancel one.", running)}
 		}
 		if err := db.startJob(ctx, tx, j); err != nil {

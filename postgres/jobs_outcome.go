@@ -40,7 +40,7 @@ UNION ALL
    AND (l.handler_id, l.source_id, l.ordering_key) = (d.handler_id, d.source_id, d.ordering_key))
 UNION ALL
 (SELECT 'breaker', min(b.reason)
- FROM breaker AS b WHERE b.handler_id = d.handler_id AND b.seen_at > now() - ` + breakerSeen + `
+ FROM breaker AS b WHERE b.handler_id = d.handler_id AND b.seen_at > now() - ` + pg.BreakerSeen + `
  HAVING bool_and(b.trial_requested_at IS NULL))
 LIMIT 1`
 

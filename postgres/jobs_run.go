@@ -17,7 +17,7 @@ import (
 // RunningJobs returns the jobs that have not finished, oldest first.
 func (db *DB) RunningJobs(ctx context.Context) ([]inbox.Job, error) {
 	// The plan is cached: this runs every second, and a full scan of this small table is fine.
-	rows, _ := db.pool.Query(ctx, runningJobs, pgx.StrictNamedArgs{"limit": 2 * maxRunningJobs})
+	rows, _ := db.pool.Query(ctx, runningJobs, pgx.StrictNamedArgs{"limit": 2 * pg.MaxRunningJobs})
 	jobs, err := pgx.CollectRows(rows, scanJob)
 	if err != nil {
 		return nil, fmt.Errorf("read running jobs: %w", pg.MapError(err))
@@ -171,11 +171,6 @@ SELECT count(*) FROM moved`
 )
 SELECT count(*) FROM moved`
 
-	// lockReplays is like lockReplay, for many messages. It locks them in order of id to avoid deadlocks.
-	lockReplays = `
-SELECT count(pg_advisory_xact_lock(hashtextextended('inboxd.replay', id)))
-FROM (SELECT id FROM unnest(@ids::bigint[]) AS id ORDER BY id) AS ordered`
-
 	// replayChosen is transitions 17 and 18 of docs/design/states.md. It skips a delivery that has run since it was
 	// selected, which has another replay_no, and one whose message was removed or erased. A message that it sees can't
 	// be removed, because the transaction has locked its partition.
@@ -310,7 +305,7 @@ func lockChosen(
 	if j.Action != inbox.JobReplay {
 		return lanesOf(ctx, tx, ids, handlers)
 	}
-	_, err = tx.Exec(ctx, lockReplays, pg.Planned, pgx.StrictNamedArgs{"ids": slices.Compact(ids)})
+	_, err = tx.Exec(ctx, pg.LockReplays, pg.Planned, pgx.StrictNamedArgs{"ids": slices.Compact(ids)})
 	return lanes, err
 }
 
@@ -383,7 +378,7 @@ func (db *DB) FailJob(ctx context.Context, id int64, why string) error {
 // would have to wait behind them.
 const jobRooms = `
 SELECT h.id, CASE WHEN h.paused THEN @most ELSE (h.concurrency + 1) / 2 - d.due END,
-       EXISTS (SELECT FROM breaker AS b WHERE b.handler_id = h.id AND b.seen_at > now() - ` + breakerSeen + `)
+       EXISTS (SELECT FROM breaker AS b WHERE b.handler_id = h.id AND b.seen_at > now() - ` + pg.BreakerSeen + `)
 FROM handler AS h
 CROSS JOIN LATERAL (
     SELECT count(*)::integer AS due

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/erasure"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -30,7 +31,7 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 	retried, made := false, false
 	for {
 		err := run(conn.Conn())
-		if err == nil || errors.Is(err, inbox.ErrStaleSnapshot) || errors.Is(err, errNoticeInFlight) {
+		if err == nil || errors.Is(err, inbox.ErrStaleSnapshot) || errors.Is(err, erasure.ErrNoticeInFlight) {
 			return err
 		}
 		if errors.Is(err, errKeyReleased) {

@@ -11,3 +11,6 @@ const ClockSlack = `interval '1 s'`
 
 // LedgerSlack is how much earlier than received_at a finished_at may be. After a failover, the clock may differ.
 const LedgerSlack = time.Hour
+
+// BreakerSeen is how long an instance's report of an open breaker stays valid.
+const BreakerSeen = `interval '30 s'`

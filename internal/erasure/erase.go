@@ -1,4 +1,4 @@
-package postgres
+package erasure
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ import (
 // their unfinished deliveries. It returns ErrNotFound if the message doesn't exist. It returns ErrConflict and changes
 // nothing if one of the messages has to be left.
 func (db *DB) EraseMessage(ctx context.Context, by inbox.Actor, id int64, discard bool) (inbox.ErasureReport, error) {
-	e := eraser{by: by, discard: discard, allOrNothing: true}
+	e := eraser{core: db.core, by: by, discard: discard, allOrNothing: true}
 	err := db.pool.Persist(ctx, func(conn pg.Session) error {
 		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return e.erase(ctx, tx, []int64{id}, nil) })
 	})
@@ -40,7 +40,7 @@ func (db *DB) EraseMessage(ctx context.Context, by inbox.Actor, id int64, discar
 
 // PlanEraseMessage reports what EraseMessage would erase and leave now. It changes nothing.
 func (db *DB) PlanEraseMessage(ctx context.Context, id int64, discard bool) (inbox.ErasureReport, error) {
-	e := eraser{discard: discard}
+	e := eraser{core: db.core, discard: discard}
 	err := e.plan(ctx, db.pool, []int64{id}, nil)
 	if err == nil && len(e.targets) == 0 {
 		err = pgx.ErrNoRows
@@ -53,6 +53,7 @@ func (db *DB) PlanEraseMessage(ctx context.Context, id int64, discard bool) (inb
 
 // eraser erases a set of messages in one transaction.
 type eraser struct {
+	core         Core
 	by           inbox.Actor
 	job          int64 // the erasure's number; 0 for a single message
 	discard      bool
@@ -74,7 +75,7 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 	if e.targets, err = withRelatives(ctx, tx, messages); err != nil {
 		return err
 	}
-	if _, err := tx.Exec(ctx, lockReplays, pg.Planned, pgx.StrictNamedArgs{"ids": numbersOf(e.targets)}); err != nil {
+	if _, err := tx.Exec(ctx, pg.LockReplays, pg.Planned, pgx.StrictNamedArgs{"ids": numbersOf(e.targets)}); err != nil {
 		return err
 	}
 	unfinished, err := unfinishedOf(ctx, tx, e.targets)
@@ -84,12 +85,13 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 	if !e.discard || len(unfinished) == 0 {
 		return e.apply(ctx, tx, unfinished, requests)
 	}
-	lanes, err := lanesOf(ctx, tx, pg.Column(unfinished, func(d *unfinishedDelivery) int64 { return d.Message }),
+	lanes, err := e.core.LanesOf(ctx, tx,
+		pg.Column(unfinished, func(d *unfinishedDelivery) int64 { return d.Message }),
 		pg.Column(unfinished, func(d *unfinishedDelivery) int64 { return d.Handler }))
 	if err != nil {
 		return err
 	}
-	return inLanes(ctx, tx, lanes, anyID, func() error {
+	return e.core.InLanes(ctx, tx, lanes, func() error {
 		if unfinished, err = lockUnfinishedOf(ctx, tx, e.targets); err != nil {
 			return err
 		}
@@ -215,7 +217,7 @@ func (e *eraser) apply(ctx context.Context, tx pgx.Tx, unfinished []unfinishedDe
 			"error": discardedForErasure,
 		}))
 		if err == nil {
-			err = releaseBizKeys(ctx, tx, ids)
+			err = e.core.ReleaseBizKeys(ctx, tx, ids)
 		}
 		if err != nil {
 			return err
@@ -385,10 +387,10 @@ func erasedAmong(ctx context.Context, conn pg.Conn, ids []int64) ([]int64, error
 	return pgx.CollectRows(rows, pgx.RowTo[int64])
 }
 
-// ignoreResendsOfErased clears DifferentBody for the duplicates of erased messages. Many providers change a few bytes
+// IgnoreResends clears DifferentBody for the duplicates of erased messages. Many providers change a few bytes
 // when they resend, and the original is no longer there to compare, so the quarantine would get the erased data back.
 // The exception is a source that gives different events the same id: dropping those would lose messages.
-func ignoreResendsOfErased(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) error {
+func IgnoreResends(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) error {
 	suspect := func(i int) bool {
 		return stored[i].DifferentBody && (!batch[i].OwnMessage || batch[i].Headers.DifferentFrom() != 0)
 	}

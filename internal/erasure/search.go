@@ -1,4 +1,4 @@
-package postgres
+package erasure
 
 import (
 	"cmp"
@@ -16,7 +16,6 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 // erasurePageSize is the number of messages or quarantined requests per transaction. Each message takes an advisory
@@ -28,7 +27,7 @@ const erasurePageSize = 200
 func (db *DB) PlanErasure(
 	ctx context.Context, f inbox.ErasureFilter, discard bool, from inbox.ErasureCursor,
 ) (inbox.ErasureReport, error) {
-	e := eraser{discard: discard}
+	e := eraser{core: db.core, discard: discard}
 	page, err := db.searchForErasure(ctx, f, from, math.MaxInt64)
 	if err == nil {
 		err = e.plan(ctx, db.pool, page.messages, page.requests)
@@ -140,8 +139,8 @@ func (p *erasurePage) addQuery(ctx context.Context, r *searchedRequest) error {
 	if err != nil {
 		return err
 	}
-	source = p.db.ResolveSource(source)
-	head, err := quarantine.OpenHead(p.db.quarantineDB, r.SourceID, r.sealed)
+	source = p.db.core.ResolveSource(source)
+	head, err := p.db.core.OpenHead(r.SourceID, r.sealed)
 	if err == nil && source.SecretFault == "" {
 		line, _, _ := strings.Cut(head, "\r\n")
 		_, r.query, _ = strings.Cut(line, "?")
@@ -162,7 +161,7 @@ func (p *erasurePage) addQuery(ctx context.Context, r *searchedRequest) error {
 
 func (p *erasurePage) source(ctx context.Context, id int64) (*inbox.Source, error) {
 	if p.sources[id] == nil {
-		source, err := p.db.sourceByID(ctx, p.db.pool, id)
+		source, err := p.db.core.Source(ctx, id)
 		if err != nil {
 			return nil, err
 		}

@@ -1,4 +1,4 @@
-package postgres
+package erasure
 
 import (
 	"bytes"
@@ -21,6 +21,9 @@ import (
 
 // erasureSearch is the associated data for encrypting the personal conditions of an erasure.
 const erasureSearch = "search of an erasure"
+
+// failTimeout limits the write that records why a step has failed.
+const failTimeout = 3 * time.Second
 
 // maxLeftMessages is the number of left messages that an erasure lists. It counts all of them.
 const maxLeftMessages = 1000
@@ -55,8 +58,8 @@ func (db *DB) CreateErasure(ctx context.Context, by inbox.Actor, e *inbox.Erasur
 	}
 	encoded, _ := json.Marshal(personal) // strings always marshal
 	search := string(encoded)
-	if !db.secrets.Keys.Empty() {
-		if search, err = db.secrets.Keys.Seal(search, erasureSearch); err != nil {
+	if !db.keys.Empty() {
+		if search, err = db.keys.Seal(search, erasureSearch); err != nil {
 			return fmt.Errorf("create an erasure: %w", err)
 		}
 	}
@@ -148,7 +151,7 @@ func (db *DB) ListErasures(ctx context.Context, after int64, limit int) ([]inbox
 
 // RunningErasures returns the numbers of the oldest erasures that have not finished.
 func (db *DB) RunningErasures(ctx context.Context) ([]int64, error) {
-	rows, _ := db.pool.Query(ctx, runningErasures, pgx.StrictNamedArgs{"limit": maxRunningJobs})
+	rows, _ := db.pool.Query(ctx, runningErasures, pgx.StrictNamedArgs{"limit": pg.MaxRunningJobs})
 	ids, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	if err != nil {
 		return nil, fmt.Errorf("read running erasures: %w", pg.MapError(err))
@@ -218,7 +221,7 @@ func (db *DB) AdvanceErasure(ctx context.Context, id int64) (inbox.Erasure, erro
 		return db.Erasure(ctx, id)
 	}
 	if !errors.Is(ctx.Err(), context.Canceled) { // a shutdown is not a failure
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), connectTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), failTimeout)
 		defer cancel()
 		text := inbox.ErrorText("The latest step failed and is repeated: " + err.Error())
 		// The caller logs err, so nothing is lost if this fails too.
@@ -235,7 +238,7 @@ func (db *DB) openSearch(e *storedErasure) string {
 	search := e.search
 	if seal.Sealed(search) {
 		var err error
-		if search, err = db.secrets.Keys.Open(search, erasureSearch); err != nil {
+		if search, err = db.keys.Open(search, erasureSearch); err != nil {
 			return "The leader can't decrypt the erasure's filter. Give all instances the same INBOXD_SECRET_KEYS, " +
 				"and create the erasure again."
 		}
@@ -259,7 +262,7 @@ func (db *DB) stepErasure(ctx context.Context, job *storedErasure) error {
 	if err != nil {
 		return pg.MapError(err)
 	}
-	e := eraser{by: job.By, job: job.ID, discard: job.Discard}
+	e := eraser{core: db.core, by: job.By, job: job.ID, discard: job.Discard}
 	return db.pool.Persist(ctx, func(conn pg.Session) error {
 		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 			tag, err := tx.Exec(ctx, lockErasure, pg.Planned, pgx.StrictNamedArgs{

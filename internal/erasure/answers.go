@@ -1,4 +1,4 @@
-package postgres
+package erasure
 
 import (
 	"context"
@@ -153,8 +153,8 @@ WITH sent AS (DELETE FROM sent_body WHERE id = @id)
 UPDATE inbox_message SET body = @body WHERE id = @id AND received_at = @received_at`
 )
 
-// errNoticeInFlight means that an instance has read a notice with the quotation, and could still store it in sent_body.
-var errNoticeInFlight = &inbox.ConflictError{
+// ErrNoticeInFlight means that an instance has read a notice with the quotation, and could still store it in sent_body.
+var ErrNoticeInFlight = &inbox.ConflictError{
 	Detail: "A notice that quotes a handler's answer to the message is being delivered. Try again in a moment.",
 }
 
@@ -186,7 +186,7 @@ func eraseQuotations(ctx context.Context, tx pgx.Tx, ids []int64, answers []answ
 			return nil, err
 		}
 		if inFlight {
-			return nil, errNoticeInFlight
+			return nil, ErrNoticeInFlight
 		}
 		args := pgx.StrictNamedArgs{"id": m.ID, "received_at": m.ReceivedAt, "body": body}
 		if _, err := tx.Exec(ctx, replaceNotice, pg.Planned, args); err != nil {

@@ -1,4 +1,4 @@
-package leader
+package erasure
 
 import (
 	"context"
@@ -10,39 +10,42 @@ import (
 	"github.com/inboxd/inboxd/internal/periodic"
 )
 
-// ErasureStore is the database interface that Erasures uses.
-type ErasureStore interface {
+// Store is the database interface that Runner uses.
+type Store interface {
 	// RunningErasures returns the numbers of the erasures that have not finished.
 	RunningErasures(ctx context.Context) ([]int64, error)
 	// AdvanceErasure runs the next step of an erasure atomically, and returns the erasure's new state.
 	AdvanceErasure(ctx context.Context, id int64) (inbox.Erasure, error)
 }
 
-// erasurePoll is the poll interval while no erasure is running, and the pause after a failed step.
-const erasurePoll = 2 * time.Second
+// poll is the poll interval while no erasure is running, and the pause after a failed step.
+const poll = 2 * time.Second
 
-// Erasures runs erasures while this instance is the leader. Like Jobs, it runs one step of each, and then pauses for
+// stepTimeout limits one step of one erasure.
+const stepTimeout = 30 * time.Second
+
+// Runner runs erasures while this instance is the leader. Like the runner of jobs, it runs one step of each, and then pauses for
 // as long as that took. All fields except Logger are required.
-type Erasures struct {
-	Store   ErasureStore
+type Runner struct {
+	Store   Store
 	Leading func() bool // reports whether this instance is the leader
 	Ready   func()      // called after deliveries may have become PENDING
 	Logger  zerolog.Logger
 }
 
 // Run runs erasures until ctx is done.
-func (e *Erasures) Run(ctx context.Context) error {
+func (e *Runner) Run(ctx context.Context) error {
 	periodic.Run(ctx, 0, e.turn)
 	return nil
 }
 
 // turn runs one step of each erasure, and returns how long to pause.
-func (e *Erasures) turn(ctx context.Context) time.Duration {
+func (e *Runner) turn(ctx context.Context) time.Duration {
 	if !e.Leading() {
-		return erasurePoll
+		return poll
 	}
 	started := time.Now()
-	read, cancel := context.WithTimeout(ctx, jobTimeout)
+	read, cancel := context.WithTimeout(ctx, stepTimeout)
 	running, err := e.Store.RunningErasures(read)
 	cancel()
 	if err != nil && ctx.Err() == nil {
@@ -53,14 +56,14 @@ func (e *Erasures) turn(ctx context.Context) time.Duration {
 		advanced = e.step(ctx, id) || advanced
 	}
 	if !advanced {
-		return erasurePoll
+		return poll
 	}
 	return time.Since(started)
 }
 
 // step reports whether the erasure has advanced.
-func (e *Erasures) step(ctx context.Context, id int64) bool {
-	limited, cancel := context.WithTimeout(ctx, jobTimeout)
+func (e *Runner) step(ctx context.Context, id int64) bool {
+	limited, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	erasure, err := e.Store.AdvanceErasure(limited, id)
 	if err != nil {
