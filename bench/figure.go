@@ -28,7 +28,7 @@ type figure struct {
 	Bar   *float64 `json:"bar"`  // the target value; null if there is none
 	OK    bool     `json:"ok"`   // false if it misses the target; the benchmark still succeeds
 
-	floor bool // the bar is a minimum
+	isMinimum bool // the bar is a minimum
 }
 
 func measured(name string, value float64, unit string) figure {
@@ -39,12 +39,12 @@ func measured(name string, value float64, unit string) figure {
 }
 
 func (f figure) atLeast(bar float64) figure {
-	f.Bar, f.floor, f.OK = &bar, true, f.Value >= bar
+	f.Bar, f.isMinimum, f.OK = &bar, true, f.Value >= bar
 	return f
 }
 
 func (f figure) atMost(bar float64) figure {
-	f.Bar, f.floor, f.OK = &bar, false, f.Value <= bar
+	f.Bar, f.isMinimum, f.OK = &bar, false, f.Value <= bar
 	return f
 }
 
@@ -54,7 +54,7 @@ func (f figure) with(value float64) figure {
 	switch {
 	case f.Bar == nil:
 		return f
-	case f.floor:
+	case f.isMinimum:
 		return f.atLeast(*f.Bar)
 	}
 	return f.atMost(*f.Bar)
@@ -108,7 +108,7 @@ func printFigures(out io.Writer, asJSON bool, machine string, figures []figure) 
 		bar, ok := "", ""
 		if f.Bar != nil {
 			bar, ok = "at most "+number(*f.Bar), "yes"
-			if f.floor {
+			if f.isMinimum {
 				bar = "at least " + number(*f.Bar)
 			}
 			if !f.OK {

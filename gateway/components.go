@@ -207,7 +207,7 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 		RefusedRatio: settings.RefusedRatio, Listeners: g.leaderDB,
 	})
 	g.leading = lead.Leading
-	jobs := leader.NewJobs(leader.JobsConfig{
+	runner := jobs.NewRunner(jobs.Config{
 		Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Registerer: g.registry, Logger: log,
 	})
 	erasures := &erasure.Runner{Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Logger: log}
@@ -234,7 +234,7 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 		Store: g.leaderDB, Snapshots: g.snapshots, Assess: g.assessAll, Leading: lead.Leading, Registerer: g.registry,
 		Logger: log,
 	})
-	g.components = append(g.components, lead.Run, monitor.Run, jobs.Run, erasures.Run, retention.Run, vacuum.Run)
+	g.components = append(g.components, lead.Run, monitor.Run, runner.Run, erasures.Run, retention.Run, vacuum.Run)
 	return nil
 }
 

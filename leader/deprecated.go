@@ -1,6 +1,9 @@
 package leader
 
-import "github.com/inboxd/inboxd/internal/erasure"
+import (
+	"github.com/inboxd/inboxd/internal/erasure"
+	"github.com/inboxd/inboxd/internal/jobs"
+)
 
 // Erasures runs erasures while this instance is the leader.
 //
@@ -11,3 +14,23 @@ type Erasures = erasure.Runner
 //
 // Deprecated: See Erasures.
 type ErasureStore = erasure.Store
+
+// Jobs runs bulk operations while this instance is the leader.
+//
+// Deprecated: The gateway runs jobs. This name remains for programs that refer to it.
+type Jobs = jobs.Runner
+
+// JobsConfig configures Jobs.
+//
+// Deprecated: See Jobs.
+type JobsConfig = jobs.Config
+
+// JobStore is the database interface that Jobs uses.
+//
+// Deprecated: See Jobs.
+type JobStore = jobs.Store
+
+// NewJobs creates a Jobs and registers its metrics.
+//
+// Deprecated: See Jobs.
+func NewJobs(cfg JobsConfig) *Jobs { return jobs.NewRunner(cfg) }

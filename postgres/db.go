@@ -26,7 +26,6 @@ type DB struct {
 	lostNotices      atomic.Int64
 	expiry           expiryScan
 	failedClaims     failedClaims
-	tallies          jobTallies
 	conditionMu      sync.Mutex // serializes Condition
 	// The database's clock minus Go's in nanoseconds, as of the last snapshot check.
 	clockOffset atomic.Int64

@@ -13,26 +13,16 @@
 //
 // The registry:
 //   - sources, handlers, settings, audit: what operators register, and the audit log of their changes
-//   - secrets, credentials, access_keys, api_key, tokens, signin, url_secret, url_alert: encrypted and hashed values
+//   - secrets, credentials, access_keys, api_key, url_secret, url_alert: encrypted and hashed values
 //   - snapshot, snapshot_rows, subscribers: each instance's in-memory copy of the sources and handlers
 //   - installation: the name in the installation's webhook-ids
 //   - apply: change many sources and handlers in one transaction
 //   - handler_scope: check a token's access to a handler's unfinished deliveries
 //
 // What operators see and do:
-//   - browse, browse_walk: lists of messages and deliveries, and the scan in steps behind them
-//   - browse_status, browse_type, browse_failed, browse_job: the scan's statements for each kind of filter
-//   - browse_message, browse_lookup: read a message with its deliveries, by id or by key
-//   - browse_search, parked_causes: search by content, and parked deliveries grouped by cause
-//   - browse_timeline, browse_ledger, tail, tail_read: history and live events
-//   - listen, listen_read: the listeners of inboxd listen, and the messages that they read
-//   - delivery_actions, jobs, jobs_run: retry, replay or discard one delivery or many
-//   - jobs_missed, jobs_outcome: the messages that a handler has missed, and the results of a job's deliveries
-//   - quarantine, quarantine_accept, unregistered: refused requests, and requests to unknown paths
-//   - erase, erase_answers: erase messages, and the handlers' answers to them
-//   - erasure_job, erasure_search: erase all messages that match a filter
+//   - delivery_actions, timeline: retry, replay or discard one delivery, and a message's history
+//   - unregistered: requests to unknown paths
 //   - stats, backlog, traffic: statistics
-//   - outbox, queue, queue_gap, queue_lease: the state of outboxes and queues
 //   - db_condition, system, invariants, privileges: diagnose the database
 //   - health, unrouted: the measurements for health
 //   - notice, notice_alert: notices to operators, and the special rules for alert handlers
@@ -44,7 +34,7 @@
 //   - future_times, clamp_codecs: times that are in the future or can't be represented
 //
 // Connections:
-//   - features: the features whose methods DB embeds
+//   - features: the features whose methods DB embeds, and what DB hands them
 //   - db, connect, failover, session, configured_conn, pooler: the pool, its sessions and their errors
 //   - abandoned: the settings that end the transactions of a frozen or lost instance
 package postgres

@@ -1,9 +1,16 @@
 package postgres
 
 import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/erasure"
 	"github.com/inboxd/inboxd/internal/gapcheck"
+	"github.com/inboxd/inboxd/internal/jobs"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/relaystate"
 	"github.com/inboxd/inboxd/internal/signin"
@@ -13,6 +20,7 @@ import (
 // The aliases keep the embedded fields unexported.
 type (
 	gapDB        = gapcheck.DB
+	jobDB        = jobs.DB
 	erasureDB    = erasure.DB
 	quarantineDB = quarantine.DB
 	tailDB       = tail.DB
@@ -24,6 +32,7 @@ type (
 // features gives DB the methods of the features that keep their SQL in their own packages.
 type features struct {
 	*gapDB
+	*jobDB
 	*erasureDB
 	*quarantineDB
 	*tailDB
@@ -42,4 +51,66 @@ func (db *DB) usePool(pool configuredPool) {
 	db.tailDB = tail.NewDB(pool)
 	db.quarantineDB = quarantine.NewDB(pool, db.secrets.Keys, core{db})
 	db.erasureDB = erasure.NewDB(pool, db.secrets.Keys, db.expressions, core{db})
+	db.jobDB = jobs.NewDB(pool, core{db})
 }
+
+// core gives the features the steps of a message's path that they need within their own transactions. Each feature
+// declares its share as an interface named Core, which documents the methods.
+type core struct{ db *DB }
+
+func (core) InLanesOf(ctx context.Context, tx pgx.Tx, messages []inbox.Message, run func() error) error {
+	return inLanes(ctx, tx, lanesOfMessages(messages), anyID, run)
+}
+
+func (core) Insert(ctx context.Context, tx pgx.Tx, version int64, messages []inbox.Message) ([]inbox.Stored, error) {
+	if err := takeFormerIDs(ctx, tx, messages); err != nil {
+		return nil, err
+	}
+	params := insertParams(version, messages)
+	defer params.free()
+	return insertIn(ctx, tx, params, messages)
+}
+
+func (core) Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, stored []inbox.Stored) error {
+	return compare(ctx, tx.Conn(), messages, stored)
+}
+
+func (core) CountDifferentBodies(ctx context.Context, tx pgx.Tx, list []inbox.DifferentBodies) error {
+	return countDifferentBodies(ctx, tx, list)
+}
+
+func (core) LanesOf(ctx context.Context, tx pgx.Tx, messages, handlers []int64) ([]inbox.Lane, error) {
+	return lanesOf(ctx, tx, messages, handlers)
+}
+
+func (core) InLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, run func() error) error {
+	return inLanes(ctx, tx, lanes, anyID, run)
+}
+
+func (core) ReleaseBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error {
+	return releaseBizKeys(ctx, tx, messages)
+}
+
+func (c core) Source(ctx context.Context, id int64) (*inbox.Source, error) {
+	return c.db.sourceByID(ctx, c.db.pool, id)
+}
+
+func (c core) ResolveSource(s *inbox.Source) *inbox.Source { return c.db.ResolveSource(s) }
+
+func (c core) OpenHead(source int64, sealed string) (string, error) {
+	return quarantine.OpenHead(c.db.quarantineDB, source, sealed)
+}
+
+func (core) TakeBizKeysAgain(ctx context.Context, tx pgx.Tx, messages pg.IDSpan) (map[int64]int64, error) {
+	return takeBizKeysAgain(ctx, tx, messages)
+}
+
+func (c core) Handlers(ctx context.Context) ([]*inbox.Handler, error) { return c.db.Handlers(ctx) }
+
+func (c core) Subscribers(
+	ctx context.Context, m *inbox.MessageState, handlers []*inbox.Handler,
+) ([]*inbox.Handler, error) {
+	return c.db.subscribers(ctx, c.db.pool, m, handlers)
+}
+
+func (c core) RequestTrials(ctx context.Context, handlers []int64) { c.db.requestTrials(ctx, handlers) }

@@ -8,9 +8,10 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/inboxd/inboxd/forward" //nolint:depguard // these names have moved there
+	"github.com/inboxd/inboxd/forward"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/leader" //nolint:depguard // these names have moved there
+	"github.com/inboxd/inboxd/internal/jobs"
+	"github.com/inboxd/inboxd/leader"
 )
 
 // This file keeps the old names of declarations that moved to other packages. Relays, RelaysConfig and NewRelays can't
@@ -38,18 +39,18 @@ type Archiver = leader.Archiver
 
 // JobStore has moved.
 //
-// Deprecated: Use leader.JobStore.
-type JobStore = leader.JobStore
+// Deprecated: The gateway runs jobs.
+type JobStore = jobs.Store
 
 // Jobs has moved.
 //
-// Deprecated: Use leader.Jobs.
-type Jobs = leader.Jobs
+// Deprecated: The gateway runs jobs.
+type Jobs = jobs.Runner
 
 // JobsConfig has moved.
 //
-// Deprecated: Use leader.JobsConfig.
-type JobsConfig = leader.JobsConfig
+// Deprecated: The gateway runs jobs.
+type JobsConfig = jobs.Config
 
 // Leader has moved.
 //
@@ -123,8 +124,8 @@ func NewLeader(cfg leader.Config) *leader.Leader { return leader.New(cfg) }
 
 // NewJobs has moved.
 //
-// Deprecated: Use leader.NewJobs.
-func NewJobs(cfg leader.JobsConfig) *leader.Jobs { return leader.NewJobs(cfg) }
+// Deprecated: The gateway runs jobs.
+func NewJobs(cfg jobs.Config) *jobs.Runner { return jobs.NewRunner(cfg) }
 
 // NewRetention has moved.
 //

@@ -18,7 +18,7 @@ type Core interface {
 	LanesOf(ctx context.Context, tx pgx.Tx, messages, handlers []int64) ([]inbox.Lane, error)
 	// InLanes locks the lanes, calls run, and then advances the lanes.
 	InLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, run func() error) error
-	// ReleaseBizKeys frees the business keys of those messages whose deliveries are all discarded.
+	// ReleaseBizKeys releases the business keys of the messages whose last delivery the transaction has discarded.
 	ReleaseBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error
 	// Source reads a source, even a deleted one.
 	Source(ctx context.Context, id int64) (*inbox.Source, error)

@@ -19,19 +19,19 @@ func sizeOf(e *providers.Event) int {
 	return size
 }
 
-// heldEvents collects missing events in order to sort them. It takes only those from floor up to, but not including,
+// heldEvents collects missing events in order to sort them. It takes only those from earliest up to, but not including,
 // ceiling. A zero bound is open.
 type heldEvents struct {
 	limit       int
 	newestFirst bool // the list's order, which decides between events with the same time
 
-	floor, ceiling time.Time
+	earliest, ceiling time.Time
 	events         []providers.Event // in the list's order
 	bytes          int
 }
 
 func (h *heldEvents) add(e *providers.Event) {
-	if !e.Time.Before(h.floor) && (h.ceiling.IsZero() || e.Time.Before(h.ceiling)) {
+	if !e.Time.Before(h.earliest) && (h.ceiling.IsZero() || e.Time.Before(h.ceiling)) {
 		h.events, h.bytes = append(h.events, *e), h.bytes+sizeOf(e)
 	}
 }
@@ -72,6 +72,6 @@ func (h *heldEvents) drain(size int) iter.Seq[[]providers.Event] {
 
 // next moves on to the events that were dropped, and reports whether there are any.
 func (h *heldEvents) next() bool {
-	h.floor, h.ceiling = h.ceiling, time.Time{}
-	return !h.floor.IsZero()
+	h.earliest, h.ceiling = h.ceiling, time.Time{}
+	return !h.earliest.IsZero()
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/periodic"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -124,14 +125,7 @@ func New(cfg Config) *Runner {
 func (r *Runner) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	ticker := time.NewTicker(r.cfg.Interval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
+	for periodic.Sleep(ctx, r.cfg.Interval) {
 		if !r.cfg.Leading() {
 			r.keepWorkers(nil)
 			r.version = 0
@@ -140,6 +134,7 @@ func (r *Runner) Run(ctx context.Context) error {
 			r.cfg.Logger.Warn().Err(err).Msg("gap checks can't be scheduled")
 		}
 	}
+	return nil
 }
 
 // turn queries the database only while the gap check is in use, and after a change to a source.

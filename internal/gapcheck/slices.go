@@ -99,9 +99,9 @@ func (c *check) compare(ctx context.Context, s *slice) error {
 
 // read pages through the list once. If the check stores events, read holds them. Otherwise it records them at once.
 func (c *check) read(ctx context.Context, s *slice, held *heldEvents) error {
-	from, again := s.from, !held.floor.IsZero()
-	if held.floor.After(from) {
-		from = held.floor
+	from, again := s.from, !held.earliest.IsZero()
+	if held.earliest.After(from) {
+		from = held.earliest
 	}
 	batch, bytes := make([]providers.Event, 0, batchSize), 0
 	flush := func() (err error) {

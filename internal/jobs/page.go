@@ -1,4 +1,4 @@
-package postgres
+package jobs
 
 import (
 	"cmp"
@@ -27,7 +27,7 @@ func (db *DB) RunningJobs(ctx context.Context) ([]inbox.Job, error) {
 
 // SelectForJob returns approximately limit of the deliveries after the job's cursor.
 func (db *DB) SelectForJob(ctx context.Context, j *inbox.Job, limit int) (inbox.JobSelection, error) {
-	registered, err := db.Handlers(ctx)
+	registered, err := db.core.Handlers(ctx)
 	if err != nil {
 		return inbox.JobSelection{}, err
 	}
@@ -85,7 +85,7 @@ func (db *DB) jobItems(ctx context.Context, j *inbox.Job, m *inbox.MessageState,
 		}
 		if j.ToHandler == 0 {
 			var err error
-			if registered, err = db.subscribers(ctx, db.pool, m, registered); err != nil {
+			if registered, err = db.core.Subscribers(ctx, m, registered); err != nil {
 				return nil, err
 			}
 		}
@@ -246,12 +246,12 @@ func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) 
 				return err
 			}
 			if selected > 0 && page.Refused == "" {
-				lanes, err := lockChosen(ctx, tx, j, page.Messages)
+				lanes, err := db.lockChosen(ctx, tx, j, page.Messages)
 				if err != nil {
 					return err
 				}
-				err = inLanes(ctx, tx, lanes, anyID, func() (err error) {
-					moved, err = moveChosen(ctx, tx, j, page.Messages)
+				err = db.core.InLanes(ctx, tx, lanes, func() (err error) {
+					moved, err = db.moveChosen(ctx, tx, j, page.Messages)
 					return err
 				})
 				if err != nil {
@@ -291,7 +291,7 @@ func deliveriesOf(messages []inbox.JobMessage) (ids, handlers []int64) {
 }
 
 // lockChosen blocks concurrent replays of the messages, and returns the lanes of the deliveries.
-func lockChosen(
+func (db *DB) lockChosen(
 	ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage,
 ) (lanes []inbox.Lane, err error) {
 	ids, handlers := deliveriesOf(messages)
@@ -303,20 +303,22 @@ func lockChosen(
 		}
 	}
 	if j.Action != inbox.JobReplay {
-		return lanesOf(ctx, tx, ids, handlers)
+		return db.core.LanesOf(ctx, tx, ids, handlers)
 	}
 	_, err = tx.Exec(ctx, pg.LockReplays, pg.Planned, pgx.StrictNamedArgs{"ids": slices.Compact(ids)})
 	return lanes, err
 }
 
 // moveChosen applies the job's action to the selected deliveries that are unchanged.
-func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage) (moved int, err error) {
+func (db *DB) moveChosen(
+	ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.JobMessage,
+) (moved int, err error) {
 	var all pg.IDSpan
 	for _, m := range messages {
 		all.Add(m.ID, m.ReceivedAt)
 	}
 	if j.Action == inbox.JobReplay {
-		taken, err := takeBizKeysAgain(ctx, tx, all)
+		taken, err := db.core.TakeBizKeysAgain(ctx, tx, all)
 		if err != nil {
 			return 0, err
 		}
@@ -359,7 +361,7 @@ func moveChosen(ctx context.Context, tx pgx.Tx, j *inbox.Job, messages []inbox.J
 		return 0, err
 	}
 	// Release the keys of discarded messages, and of messages that a replay has skipped.
-	return moved, releaseBizKeys(ctx, tx, all.IDs)
+	return moved, db.core.ReleaseBizKeys(ctx, tx, all.IDs)
 }
 
 const failJob = `

@@ -1,4 +1,4 @@
-package leader
+package jobs
 
 import (
 	"context"
@@ -99,9 +99,9 @@ func newJobFake(messages int64) *jobFake {
 	}
 }
 
-func newTestJobs(f *jobFake, leading func() bool) (jobs *Jobs, ready *int) {
+func newTestJobs(f *jobFake, leading func() bool) (jobs *Runner, ready *int) {
 	ready = new(int)
-	return NewJobs(JobsConfig{Store: f, Leading: leading, Ready: func() { *ready++ }, Registerer: prometheus.NewRegistry()}), ready
+	return NewRunner(Config{Store: f, Leading: leading, Ready: func() { *ready++ }, Registerer: prometheus.NewRegistry()}), ready
 }
 
 func yes() bool { return true }
@@ -156,9 +156,9 @@ func TestJobsLeaveRoom(t *testing.T) {
 	jobs, _ := newTestJobs(f, yes)
 	jobs.turn(t.Context()) // 1, 2 … 7: three of handler 1; then its fourth has no room
 	f.room[1] = 0
-	if rest := jobs.turn(t.Context()); rest != jobWait {
+	if rest := jobs.turn(t.Context()); rest != roomPoll {
 		// Message 9 belongs to handler 2, but message 8 comes first.
-		t.Errorf("without room it rests for %s, want %s", rest, jobWait)
+		t.Errorf("without room it rests for %s, want %s", rest, roomPoll)
 	}
 	f.room[1] = -2
 	jobs.turn(t.Context())
@@ -186,8 +186,8 @@ func TestJobsKeepPace(t *testing.T) {
 	f.job.Pace = 4
 	jobs, _ := newTestJobs(f, yes)
 	jobs.turn(t.Context())
-	f.job.Wait = jobWait
-	if rest := jobs.turn(t.Context()); rest != jobWait {
+	f.job.Wait = roomPoll
+	if rest := jobs.turn(t.Context()); rest != roomPoll {
 		t.Errorf("it rests for %s, want until the pace allows more", rest)
 	}
 	f.job.Wait = 0

@@ -1,4 +1,4 @@
-package leader
+package jobs
 
 import (
 	"context"
@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/internal/periodic"
 )
 
-// JobStore is the database interface that Jobs uses.
-type JobStore interface {
+// Store is the database interface that Runner uses.
+type Store interface {
 	// RunningJobs returns the jobs that have not finished.
 	RunningJobs(ctx context.Context) ([]inbox.Job, error)
 	// SelectForJob returns approximately limit of the job's next deliveries.
@@ -32,24 +32,24 @@ type JobStore interface {
 const (
 	jobPage    = 500 // deliveries per transaction; small, so that row locks are brief
 	jobPoll    = time.Second
-	jobWait    = 50 * time.Millisecond // the poll interval while handlers have no room
+	roomPoll   = 50 * time.Millisecond // the poll interval while handlers have no room
 	jobTimeout = 30 * time.Second      // for one page of one job
 )
 
-// JobsConfig configures Jobs. All fields except Logger are required.
-type JobsConfig struct {
-	Store      JobStore
+// Config configures a Runner. All fields except Logger are required.
+type Config struct {
+	Store      Store
 	Leading    func() bool // reports whether this instance is the leader
 	Ready      func()      // called after deliveries may have become PENDING
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 }
 
-// Jobs runs bulk operations while this instance is the leader. It processes one page of each job, and then pauses for
+// Runner runs bulk operations while this instance is the leader. It processes one page of each job, and then pauses for
 // as long as that took, which leaves half of the database's time for other work. A job's progress is committed with
 // each page. So it is safe for two leaders to overlap, and a new leader continues where a killed one stopped.
-type Jobs struct {
-	cfg     JobsConfig
+type Runner struct {
+	cfg     Config
 	working map[int64]*jobWork // by job id
 
 	running    prometheus.Gauge
@@ -63,9 +63,9 @@ type jobWork struct {
 	pageSize int   // in messages; reduced after a page fails
 }
 
-// NewJobs creates a Jobs and registers its metrics.
-func NewJobs(cfg JobsConfig) *Jobs {
-	j := &Jobs{cfg: cfg, working: make(map[int64]*jobWork)}
+// NewRunner creates a Runner and registers its metrics.
+func NewRunner(cfg Config) *Runner {
+	j := &Runner{cfg: cfg, working: make(map[int64]*jobWork)}
 	j.running = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "inboxd_jobs", Help: "Running jobs. Reported only by the leader.",
 	})
@@ -79,13 +79,13 @@ func NewJobs(cfg JobsConfig) *Jobs {
 }
 
 // Run runs jobs until ctx is done.
-func (j *Jobs) Run(ctx context.Context) error {
+func (j *Runner) Run(ctx context.Context) error {
 	periodic.Run(ctx, 0, j.turn)
 	return nil
 }
 
 // turn processes one page of each job, and returns how long to pause.
-func (j *Jobs) turn(ctx context.Context) time.Duration {
+func (j *Runner) turn(ctx context.Context) time.Duration {
 	if !j.cfg.Leading() {
 		j.running.Set(0)
 		clear(j.working)
@@ -122,7 +122,7 @@ func (j *Jobs) turn(ctx context.Context) time.Duration {
 		case acted:
 			busy = true
 		default:
-			rest = min(rest, jobWait)
+			rest = min(rest, roomPoll)
 		}
 	}
 	switch {
@@ -134,14 +134,14 @@ func (j *Jobs) turn(ctx context.Context) time.Duration {
 	return rest
 }
 
-func (j *Jobs) logFailure(ctx context.Context, err error, what string) {
+func (j *Runner) logFailure(ctx context.Context, err error, what string) {
 	if ctx.Err() == nil {
 		j.cfg.Logger.Warn().Err(err).Msg(what)
 	}
 }
 
 // page processes the next page of a job. It returns false if the handlers had no room for it.
-func (j *Jobs) page(ctx context.Context, job *inbox.Job) (acted bool, err error) {
+func (j *Runner) page(ctx context.Context, job *inbox.Job) (acted bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, jobTimeout)
 	defer cancel()
 	if job.Broken {
@@ -199,7 +199,7 @@ func (j *Jobs) page(ctx context.Context, job *inbox.Job) (acted bool, err error)
 	return true, nil
 }
 
-func (j *Jobs) done(job *inbox.Job, page inbox.JobPage, moved int) {
+func (j *Runner) done(job *inbox.Job, page inbox.JobPage, moved int) {
 	selected := 0
 	for _, m := range page.Messages {
 		selected += len(m.Items)
@@ -220,7 +220,7 @@ func makesWork(action inbox.JobAction) bool {
 
 // fitting returns how many of the selected messages go into the next page. The page is limited to one second's worth
 // of the job's rate, and by the room at each handler.
-func (j *Jobs) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (int, error) {
+func (j *Runner) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (int, error) {
 	most := jobPage
 	if job.Pace > 0 {
 		most = min(most, job.Pace)

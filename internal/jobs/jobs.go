@@ -1,4 +1,4 @@
-package postgres
+package jobs
 
 import (
 	"bytes"
@@ -133,7 +133,7 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 		} else if j.Filter.Within != nil {
 			handlers = j.Filter.Within.Handlers
 		}
-		db.requestTrials(ctx, handlers)
+		db.core.RequestTrials(ctx, handlers)
 	}
 	return nil
 }
@@ -145,7 +145,7 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 	if err := db.startJob(ctx, db.pool, &dry); err != nil {
 		return plan, fmt.Errorf("plan a job: %w", pg.MapError(err))
 	}
-	registered, err := db.Handlers(ctx)
+	registered, err := db.core.Handlers(ctx)
 	if err != nil {
 		return plan, err
 	}

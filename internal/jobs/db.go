@@ -1,0 +1,41 @@
+// Package jobs runs operators' actions on many deliveries: it stores a job, selects its deliveries page by page, changes
+// them, and reports the outcome.
+package jobs
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// Core is what jobs need of the rest of the database.
+type Core interface {
+	// Handlers returns the handlers that are not deleted.
+	Handlers(ctx context.Context) ([]*inbox.Handler, error)
+	// Subscribers returns those of the handlers whose subscription matches a stored message.
+	Subscribers(ctx context.Context, m *inbox.MessageState, handlers []*inbox.Handler) ([]*inbox.Handler, error)
+	// RequestTrials makes the handlers' open breakers send a trial now. nil means all handlers.
+	RequestTrials(ctx context.Context, handlers []int64)
+	// LanesOf returns the lanes of deliveries, which are given as message ids and handler ids.
+	LanesOf(ctx context.Context, tx pgx.Tx, messages, handlers []int64) ([]inbox.Lane, error)
+	// InLanes locks the lanes, calls run, and then advances the lanes.
+	InLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, run func() error) error
+	// ReleaseBizKeys releases the business keys of the messages whose last delivery the transaction has discarded.
+	ReleaseBizKeys(ctx context.Context, tx pgx.Tx, messages []int64) error
+	// TakeBizKeysAgain gives replayed messages their business keys. It returns the owner for each message that didn't
+	// get its key.
+	TakeBizKeysAgain(ctx context.Context, tx pgx.Tx, messages pg.IDSpan) (map[int64]int64, error)
+}
+
+// DB runs the SQL of jobs. postgres.DB embeds it, so each exported method is a public name.
+type DB struct {
+	pool    pg.Pool
+	core    Core
+	tallies jobTallies
+}
+
+// NewDB returns a DB that runs its statements on pool.
+func NewDB(pool pg.Pool, core Core) *DB { return &DB{pool: pool, core: core} }
