@@ -122,11 +122,11 @@ linters:
               desc: postgres imports only inbox, migrations and internal packages
 
         # A folder under internal is a small library unless it is listed as a feature. Add a new feature to each list
-        # that has gapcheck.
+        # that has gapcheck. browse follows the rules of a feature, except that features may import it.
         features: # their tests may use postgres, from an external test package
           list-mode: lax
           files:
-            - "${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
+            - "${base-path}/internal/{asprovider,browse,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
             - "!$test"
           allow:
             - github.com/inboxd/inboxd/inbox$
@@ -177,11 +177,10 @@ linters:
           list-mode: lax
           files:
             - "${base-path}/internal/**"
-            - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
+            - "!${base-path}/internal/{asprovider,browse,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
             - "!${base-path}/internal/{handlerkind,pg}/**"
             - "!${base-path}/internal/eventstest/**" # signs its webhooks with the sheets
             - "!${base-path}/internal/storetest/**" # fills a database through postgres
-            - "!${base-path}/internal/handlerkind/**" # describes the kinds of inbox.Handler
           allow:
             - github.com/inboxd/inboxd/internal/
           deny:
@@ -191,7 +190,7 @@ linters:
           list-mode: lax
           files:
             - "${base-path}/internal/**"
-            - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
+            - "!${base-path}/internal/{asprovider,browse,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
           deny:
             - pkg: github.com/inboxd/inboxd/internal/pg$
               desc: a small library knows nothing of inboxd
@@ -302,7 +301,7 @@ linters:
             - "!$test" # tests look at rows, and take locks to see what waits for them
             - "!${base-path}/postgres/**"
             - "!${base-path}/internal/pg/**"
-            - "!${base-path}/internal/{asprovider,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
+            - "!${base-path}/internal/{asprovider,browse,erasure,gapcheck,jobs,quarantine,relaystate,signin,tail}/**"
             - "!${base-path}/gateway/function.go" # gives a transaction to handlers inside the program
             - "!${base-path}/program/function.go"
             - "!${base-path}/receiver/**" # records in the caller's transaction

@@ -848,8 +848,8 @@ paths:
         - name: text
           in: query
           description: |
-            Search for this text in the body and the headers. The search ignores case, JSON and form escaping, and
-            white space next to punctuation. Headers that are shown as `***` aren't searched.
+            Search for this text in the body, the query and the headers. The search ignores case, JSON and form
+            escaping, and white space next to punctuation. Headers that are shown as `***` aren't searched.
           schema: {type: string, minLength: 1, maxLength: 200}
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=200"}
         - {$ref: "#/components/parameters/SourceFilter"}

@@ -2582,7 +2582,7 @@ type MessageDetail struct {
 	DecodedBody *[]byte    `json:"decoded_body,omitempty"`
 	Deliveries  []Delivery `json:"deliveries"`
 
-	// DifferentFrom The number of an earlier message with the same provider id but a different body. If this is set,
+	// DifferentFrom The number of an earlier message with the same provider id but a different body or query. If this is set,
 	// `message_id` has a suffix.
 	DifferentFrom *string `json:"different_from,omitempty"`
 
@@ -4794,8 +4794,8 @@ type ListMessagesParams struct {
 	// `body.data.object.amount > 1000`. Messages on which the expression fails are omitted.
 	Expression *string `form:"expression,omitempty" json:"expression,omitempty" validate:"omitnil,min=1,max=1000"`
 
-	// Text Search for this text in the body and the headers. The search ignores case, JSON and form escaping, and
-	// white space next to punctuation. Headers that are shown as `***` aren't searched.
+	// Text Search for this text in the body, the query and the headers. The search ignores case, JSON and form
+	// escaping, and white space next to punctuation. Headers that are shown as `***` aren't searched.
 	Text *string `form:"text,omitempty" json:"text,omitempty" validate:"omitnil,min=1,max=200"`
 
 	// Source Filter by source name. If no current source has this name, a deleted source with this name matches.

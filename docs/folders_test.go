@@ -76,6 +76,46 @@ func TestFolders(t *testing.T) {
 	}
 }
 
+// TestImportsPointDown: each package in ARCHITECTURE.md's picture imports only from lower rows, and no package below
+// the picture imports from it.
+func TestImportsPointDown(t *testing.T) {
+	t.Parallel()
+	page := string(readFile(t, "../ARCHITECTURE.md"))
+	_, picture, _ := strings.Cut(page, "holds the code to this picture:\n\n")
+	picture, _, _ = strings.Cut(picture, "\n\n")
+	rows, depth := strings.Split(picture, "▼"), map[string]int{}
+	for i, row := range rows {
+		for folder := range strings.FieldsSeq(row) {
+			depth[folder] = i
+		}
+	}
+	_, libraries, _ := strings.Cut(page, "### Small libraries")
+	libraries, _, _ = strings.Cut(libraries, "###")
+	for _, row := range folderRow.FindAllStringSubmatch(libraries, -1) {
+		depth[row[1]] = len(rows)
+	}
+	imports, _ := goFiles(t)
+	arrows := 0
+	for file, imported := range imports {
+		from, listed := depth[path.Dir(file)]
+		if !listed || strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		for _, name := range imported {
+			to, listed := depth[strings.TrimPrefix(name, "github.com/inboxd/inboxd/")]
+			if !listed || to == len(rows) {
+				continue
+			}
+			if arrows++; to <= from {
+				t.Errorf("%s imports %s, which isn't below it", file, name)
+			}
+		}
+	}
+	if arrows == 0 {
+		t.Error("ARCHITECTURE.md has no picture of the imports")
+	}
+}
+
 // importRule is one of the linter's depguard rules.
 type importRule struct {
 	Files, Allow []string

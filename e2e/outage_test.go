@@ -115,7 +115,9 @@ WHERE h.name = $1 AND d.status = $2`, handler, status)
 	if !matches(beside, `FAILED, next due \S+Z; .inboxd deliveries retry %s`, one) {
 		t.Errorf("a replay of what isn't finished says:\n%s", beside)
 	}
+	i.command(t, 0, "handlers", "pause", "mail") // otherwise the delivery may be claimed before it is listed
 	out = i.command(t, 0, "deliveries", "retry", one)
+	i.command(t, 0, "handlers", "resume", "mail")
 	if strings.Count(out, "PENDING") != 1 || strings.Count(out, "DONE") != 1 {
 		t.Errorf("the retry of one message:\n%s", out)
 	}

@@ -25,7 +25,7 @@ test('an admin is told that a signature expires, and lets inboxd sign again', as
 
   await page.getByRole('link', { name: 'Open app' }).click()
   await page.getByText('only the provider has the private key').waitFor()
-  await page.getByRole('button', { name: 'Edit' }).click()
+  await page.getByRole('button', { name: 'Change…', exact: true }).click()
   await page.getByText('Advanced: backoff').click()
   await page.getByLabel('Sign as the provider').selectOption('no')
   await page.getByRole('button', { name: /^Save/ }).click()
