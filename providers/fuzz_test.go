@@ -209,12 +209,13 @@ func (mk *mock) facts(items []providers.Item) []providers.Item {
 		item := &items[i]
 		item.Body, item.Compared = nil, nil // functions are never equal
 		item.Remarks = nil                  // they explain a fact that is missing, also one that isn't signed
+		item.Query, item.QueryHash = "", "" // most providers don't sign it, and Twilio's has the body's hash
 		if item.Derived {
 			item.MessageID, item.Apart = "", ""
 		}
 		switch mk.source.Provider {
 		case "adyen": // signs amount, references and result
-			item.EventTime = time.Time{}
+			item.EventTime, item.Envelope = time.Time{}, ""
 		case "midtrans": // signs order, amount and code of a payment, not its status and time
 			item.MessageType, item.EventTime = "", time.Time{}
 		case "cainiao": // signs logistics_interface
