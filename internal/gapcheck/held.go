@@ -26,8 +26,8 @@ type heldEvents struct {
 	newestFirst bool // the list's order, which decides between events with the same time
 
 	earliest, ceiling time.Time
-	events         []providers.Event // in the list's order
-	bytes          int
+	events            []providers.Event // in the list's order
+	bytes             int
 }
 
 func (h *heldEvents) add(e *providers.Event) {
