@@ -12,6 +12,7 @@ linters:
     - bodyclose # the body of a response is closed
     - depguard # which package may import which, see below
     - errorlint # errors are compared and wrapped through their chain
+    - lll # a line has at most 120 characters
     - modernize # the language and library as they are now
     - nolintlint # a nolint names its linter and says why
     - promlinter # metrics are named as Prometheus wants

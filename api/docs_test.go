@@ -20,7 +20,8 @@ func TestDocs(t *testing.T) {
 	}
 	a := do(t, request)
 	policy := a.header.Get("Content-Security-Policy")
-	if a.status != 200 || a.header.Get("Content-Type") != "text/html; charset=utf-8" || !strings.HasPrefix(policy, "default-src 'none'; style-src 'sha256-") {
+	if a.status != 200 || a.header.Get("Content-Type") != "text/html; charset=utf-8" ||
+		!strings.HasPrefix(policy, "default-src 'none'; style-src 'sha256-") {
 		t.Fatalf("GET /docs = %d %v", a.status, a.header)
 	}
 	text, err := os.ReadFile("../openapi.yaml")
@@ -59,7 +60,8 @@ func TestDocs(t *testing.T) {
 			t.Errorf("the page has no %s", part)
 		}
 	}
-	if found := regexp.MustCompile(`(?i)<script|<link|<img|<iframe|@import|url\(|(src|href|action)="(https?:)?//`).FindString(a.text); found != "" {
+	loads := regexp.MustCompile(`(?i)<script|<link|<img|<iframe|@import|url\(|(src|href|action)="(https?:)?//`)
+	if found := loads.FindString(a.text); found != "" {
 		t.Errorf("the page has %s", found)
 	}
 }
@@ -83,7 +85,8 @@ func TestMethods(t *testing.T) {
 			t.Fatal(err)
 		}
 		if a := do(t, request); a.status != tt.status || a.header.Get("Allow") != tt.allow {
-			t.Errorf("%s %s = %d, Allow %q, want %d, %q", tt.method, tt.path, a.status, a.header.Get("Allow"), tt.status, tt.allow)
+			t.Errorf("%s %s = %d, Allow %q, want %d, %q", tt.method, tt.path, a.status, a.header.Get("Allow"), tt.status,
+				tt.allow)
 		}
 	}
 }

@@ -20,7 +20,9 @@ func TestJobs(t *testing.T) {
 	const body = `{"action": "retry", "filter": {"handler": "books", "response_status": 500}, "pace": 7,
 		"reason": "fixed", "note": "ticket 8"`
 	plan := into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs", body+`, "dry_run": true}`))
-	if plan.Deliveries != 3 || plan.AtLeast != nil || len(plan.Groups) != 1 || plan.Groups[0] != (api.JobGroup{Handler: "books", MessageType: "charge.paid", Deliveries: 3}) {
+	if plan.Deliveries != 3 || plan.AtLeast != nil || len(plan.Groups) != 1 || plan.Groups[0] != (api.JobGroup{
+		Handler: "books", MessageType: "charge.paid", Deliveries: 3,
+	}) {
 		t.Errorf("the plan is %+v", plan)
 	}
 	if list := into[api.JobList](t, g.must(t, 200, "GET", "/api/v1/jobs", "")); len(list.Items) != 0 || list.Items == nil {
@@ -29,29 +31,35 @@ func TestJobs(t *testing.T) {
 	job := into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs", body+`}`))
 	if job.Status != api.JobRunning || job.By != "test" || *job.Reason != "fixed" || *job.Note != "ticket 8" ||
 		job.Pace != 7 || *job.Filter.Handler != "books" ||
-		*job.Filter.Status != "MANUAL_REQUIRED" || *job.Filter.ResponseStatus != 500 || job.Filter.All != nil || job.Progress != 0 || job.CreatedAt.IsZero() {
+		*job.Filter.Status != "MANUAL_REQUIRED" || *job.Filter.ResponseStatus != 500 || job.Filter.All != nil ||
+		job.Progress != 0 || job.CreatedAt.IsZero() {
 		t.Errorf("created %+v", job)
 	}
-	all := into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs", `{"action": "replay", "filter": {"all": true, "status": "DONE"}, "to_handler": "books"}`))
+	all := into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs",
+		`{"action": "replay", "filter": {"all": true, "status": "DONE"}, "to_handler": "books"}`))
 	if all.Filter.All == nil || !*all.Filter.All || *all.ToHandler != "books" || *all.Filter.Status != "DONE" {
 		t.Errorf("created %+v", all)
 	}
-	picked := into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"messages": ["`+g.numbers(t)["second"]+`", "999"]}, "dry_run": true}`))
+	picked := into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs",
+		`{"action": "retry", "filter": {"messages": ["`+g.numbers(t)["second"]+`", "999"]}, "dry_run": true}`))
 	if picked.Deliveries != 1 {
 		t.Errorf("the plan of one message that is there and one that isn't is %+v", picked)
 	}
-	if got := into[api.Job](t, g.must(t, 200, "GET", "/api/v1/jobs/"+job.ID, "")); got.ID != job.ID || *got.Filter.Handler != "books" || got.Action != "retry" {
+	if got := into[api.Job](t, g.must(t, 200, "GET", "/api/v1/jobs/"+job.ID, "")); got.ID != job.ID ||
+		*got.Filter.Handler != "books" || got.Action != "retry" {
 		t.Errorf("read %+v", got)
 	}
 	cancelled := into[api.Job](t, g.must(t, 200, "POST", "/api/v1/jobs/"+job.ID+"/cancel", `{"reason": "no"}`))
 	if cancelled.Status != api.JobCancelled || cancelled.FinishedAt == nil || cancelled.Moved != 0 {
 		t.Errorf("cancelled %+v", cancelled)
 	}
-	if p := g.refused(t, api.ProblemConflict, "POST", "/api/v1/jobs/"+job.ID+"/cancel", ""); p.Detail == nil || !strings.Contains(*p.Detail, "cancelled") {
+	if p := g.refused(t, api.ProblemConflict, "POST", "/api/v1/jobs/"+job.ID+"/cancel", ""); p.Detail == nil ||
+		!strings.Contains(*p.Detail, "cancelled") {
 		t.Errorf("the problem is %+v", p)
 	}
 	audit := into[api.AuditList](t, g.must(t, 200, "GET", "/api/v1/audit?action=job.cancel", ""))
-	if len(audit.Items) != 1 || *audit.Items[0].Job != job.ID || audit.Items[0].Object != job.ID || *audit.Items[0].Reason != "no" {
+	if len(audit.Items) != 1 || *audit.Items[0].Job != job.ID || audit.Items[0].Object != job.ID ||
+		*audit.Items[0].Reason != "no" {
 		t.Errorf("the audit is %+v", audit)
 	}
 
@@ -64,7 +72,8 @@ func TestJobs(t *testing.T) {
 		t.Errorf("the second page is %+v", next)
 	}
 	g.refused(t, api.ProblemBadRequest, "GET", "/api/v1/jobs?status=running&cursor="+*page.Next, "")
-	if list := into[api.JobList](t, g.must(t, 200, "GET", "/api/v1/jobs?status=running", "")); len(list.Items) != 1 || list.Items[0].ID != all.ID {
+	if list := into[api.JobList](t, g.must(t, 200, "GET", "/api/v1/jobs?status=running", "")); len(list.Items) != 1 ||
+		list.Items[0].ID != all.ID {
 		t.Errorf("the running ones are %+v", list)
 	}
 	for _, id := range []string{"99", "0", "-1", "x", "01"} {
@@ -149,7 +158,10 @@ func TestJobsRefused(t *testing.T) {
 		{`{"action": "retry", "filter": ["books"]}`, "filter", api.ProblemBadRequest},
 		{`{"action": "retry", "filter": {"handler": "nobody"}}`, "filter.handler", api.ProblemInvalid},
 		{`{"action": "retry", "filter": {"source": "nobody"}}`, "filter.source", api.ProblemInvalid},
-		{`{"action": "retry", "filter": {"from": "2026-01-02T00:00:00Z", "to": "2026-01-01T00:00:00Z"}}`, "filter.to", api.ProblemInvalid},
+		{
+			`{"action": "retry", "filter": {"from": "2026-01-02T00:00:00Z", "to": "2026-01-01T00:00:00Z"}}`, "filter.to",
+			api.ProblemInvalid,
+		},
 		{`{"action": "retry", "filter": {"from": "0001-01-01T00:00:00Z"}}`, "filter.from", api.ProblemBadRequest},
 		{`{"action": "retry", "filter": {"to": "0001-01-01T00:00:00Z"}}`, "filter.to", api.ProblemBadRequest},
 		{`{"action": "retry", "filter": {"from": "0000-01-01T00:00:00+12:00"}}`, "filter.from", api.ProblemBadRequest},
@@ -165,20 +177,30 @@ func TestJobsRefused(t *testing.T) {
 		{`{"action": "replay", "filter": {"missed": true}}`, "filter.missed", api.ProblemInvalid},
 		{`{"action": "delete", "filter": {"handler": "books"}}`, "action", api.ProblemInvalid},
 		{`{"action": "replay", "filter": {"handler": "books"}}`, "filter.status", api.ProblemInvalid},
-		{`{"action": "replay", "filter": {"handler": "books", "status": "MANUAL_REQUIRED"}}`, "filter.status", api.ProblemInvalid},
+		{
+			`{"action": "replay", "filter": {"handler": "books", "status": "MANUAL_REQUIRED"}}`, "filter.status",
+			api.ProblemInvalid,
+		},
 		{`{"action": "replay", "filter": {"handler": "books", "status": "UNROUTED"}}`, "filter.handler", api.ProblemInvalid},
-		{`{"action": "replay", "filter": {"source": "shop", "status": "DONE"}, "to_handler": "nobody"}`, "to_handler", api.ProblemInvalid},
-		{`{"action": "replay", "filter": {"source": "shop", "status": "DONE"}, "to_handler": ""}`, "to_handler", api.ProblemInvalid},
+		{
+			`{"action": "replay", "filter": {"source": "shop", "status": "DONE"}, "to_handler": "nobody"}`, "to_handler",
+			api.ProblemInvalid,
+		},
+		{
+			`{"action": "replay", "filter": {"source": "shop", "status": "DONE"}, "to_handler": ""}`, "to_handler",
+			api.ProblemInvalid,
+		},
 	} {
 		if p := g.refused(t, test.kind, "POST", "/api/v1/jobs", test.body); fields(p) != test.field {
 			t.Errorf("%s: the fields are %q, want %q", test.body, fields(p), test.field)
 		}
 	}
 	for _, class := range []inbox.Class{
-		inbox.ClassStatus, inbox.ClassTimeout, inbox.ClassConnection, inbox.ClassTLS, inbox.ClassRefused, inbox.ClassRedirect, inbox.ClassRequest,
-		inbox.ClassToken, inbox.ClassLeaseExpired,
+		inbox.ClassStatus, inbox.ClassTimeout, inbox.ClassConnection, inbox.ClassTLS, inbox.ClassRefused, inbox.ClassRedirect,
+		inbox.ClassRequest, inbox.ClassToken, inbox.ClassLeaseExpired,
 	} {
-		g.must(t, 200, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"error_class": "`+string(class)+`"}, "dry_run": true}`)
+		g.must(t, 200, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"error_class": "`+string(class)+
+			`"}, "dry_run": true}`)
 		g.must(t, 200, "GET", "/api/v1/deliveries?error_class="+string(class), "")
 	}
 	if list := into[api.JobList](t, g.must(t, 200, "GET", "/api/v1/jobs", "")); len(list.Items) != 0 {
@@ -191,7 +213,9 @@ func TestTooManyJobs(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
 	const body = `{"action": "retry", "filter": {"all": true}}`
-	mine := g.as(t, inbox.OperatorToken{Name: "mine", Role: inbox.RoleOperate, Scope: inbox.Scope{Sources: []string{"shop"}, Handlers: []string{"*"}}})
+	mine := g.as(t, inbox.OperatorToken{
+		Name: "mine", Role: inbox.RoleOperate, Scope: inbox.Scope{Sources: []string{"shop"}, Handlers: []string{"*"}},
+	})
 	for range 10 { // one tenant can't use up the whole limit
 		mine.must(t, 201, "POST", "/api/v1/jobs", body)
 	}

@@ -24,8 +24,10 @@ func twoTenants(t *testing.T) (g, mine *gateway) {
 	g.store(t, "m3")
 	g.storeAt(t, "foreign-bank", "foreign-0")
 	g.must(t, 201, "POST", "/api/v1/handlers", hookHandler)
-	g.must(t, 201, "POST", "/api/v1/handlers", `{"name": "foreign-vault", "url": "https://foreign.example/vault", "sources": ["foreign-bank"]}`)
-	g.must(t, 201, "POST", "/api/v1/handlers", `{"name": "foreign-all", "url": "https://foreign.example/all", "sources": ["*"]}`)
+	g.must(t, 201, "POST", "/api/v1/handlers",
+		`{"name": "foreign-vault", "url": "https://foreign.example/vault", "sources": ["foreign-bank"]}`)
+	g.must(t, 201, "POST", "/api/v1/handlers",
+		`{"name": "foreign-all", "url": "https://foreign.example/all", "sources": ["*"]}`)
 	g.store(t, "m1")
 	g.storeAt(t, "foreign-bank", "foreign-1")
 	g.run(t, "books", inbox.VerdictPermanent)
@@ -37,7 +39,9 @@ func twoTenants(t *testing.T) (g, mine *gateway) {
 	g.run(t, "foreign-vault", inbox.VerdictDone)
 	g.run(t, "foreign-all", inbox.VerdictPermanent)
 	g.storeAt(t, "foreign-bank", "foreign-3") // the newest, and still PENDING
-	return g, g.as(t, inbox.OperatorToken{Name: "mine", Role: inbox.RoleAdmin, Scope: inbox.Scope{Sources: []string{"sh*"}, Handlers: []string{"books", "books-*"}}})
+	return g, g.as(t, inbox.OperatorToken{Name: "mine", Role: inbox.RoleAdmin, Scope: inbox.Scope{
+		Sources: []string{"sh*"}, Handlers: []string{"books", "books-*"},
+	}})
 }
 
 // numbers returns the messages' numbers by message id.
@@ -70,9 +74,12 @@ func (g *gateway) rows(t *testing.T) string {
 	var text string
 	err := g.pool.QueryRow(t.Context(), `
 SELECT string_agg(line, E'\n' ORDER BY line)
-FROM (SELECT s::text FROM source AS s UNION ALL SELECT h::text FROM handler AS h UNION ALL SELECT t::text FROM token AS t
-      UNION ALL SELECT d::text FROM delivery AS d UNION ALL SELECT o::text FROM outcome AS o UNION ALL SELECT a::text FROM audit AS a
-      UNION ALL SELECT j::text FROM job AS j UNION ALL SELECT q::text FROM quarantine AS q) AS all_rows (line)`).Scan(&text)
+FROM (SELECT s::text FROM source AS s UNION ALL SELECT h::text FROM handler AS h UNION ALL SELECT t::text
+FROM token AS t
+      UNION ALL SELECT d::text FROM delivery AS d UNION ALL SELECT o::text FROM outcome AS o UNION ALL SELECT a::text
+      FROM audit AS a
+      UNION ALL SELECT j::text FROM job AS j
+      UNION ALL SELECT q::text FROM quarantine AS q) AS all_rows (line)`).Scan(&text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,12 +105,18 @@ func TestObjectsOutsideScope(t *testing.T) {
 		"/handlers/{name}": {"foreign-vault", "foreign-all"},
 		"/messages/{id}":   {numbers["foreign-1"], numbers["foreign-0"]},
 		"/deliveries/{id}": {
-			numbers["foreign-1"] + "." + handler("foreign-vault"), numbers["m2"] + "." + handler("foreign-all"), numbers["foreign-1"] + "." + handler("books"),
+			numbers["foreign-1"] + "." + handler("foreign-vault"), numbers["m2"] + "." + handler("foreign-all"),
+			numbers["foreign-1"] + "." + handler("books"),
 		},
 	}
 	foreign["/quarantine/{id}"] = []string{g.refuse(t, "foreign-bank")}
-	foreign["/jobs/{id}"] = []string{into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"handler": "books"}}`)).ID}
-	unknown := map[string]string{"/jobs/{id}": "999999", "/quarantine/{id}": "999999", "/sources/{name}": "nobody", "/handlers/{name}": "nobody", "/messages/{id}": "999999", "/deliveries/{id}": "999999.1"}
+	foreign["/jobs/{id}"] = []string{
+		into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"handler": "books"}}`)).ID,
+	}
+	unknown := map[string]string{
+		"/jobs/{id}": "999999", "/quarantine/{id}": "999999", "/sources/{name}": "nobody",
+		"/handlers/{name}": "nobody", "/messages/{id}": "999999", "/deliveries/{id}": "999999.1",
+	}
 	g.must(t, 201, "POST", "/api/v1/listeners", `{"name": "foreign-laptop", "sources": ["shop"]}`)
 	foreign["/listeners/{name}"], unknown["/listeners/{name}"] = []string{"foreign-laptop"}, "nobody"
 	before := g.rows(t)
@@ -125,13 +138,15 @@ func TestObjectsOutsideScope(t *testing.T) {
 		}
 		for _, thing := range foreign[kind] {
 			ask := func(g *gateway, name string) answer {
-				return g.send(t, o.method, "/api/v1"+strings.Replace(path, kind, strings.Replace(kind, kind[strings.Index(kind, "{"):], name, 1), 1)+"?"+o.query, body)
+				return g.send(t, o.method, "/api/v1"+strings.Replace(path, kind,
+					strings.Replace(kind, kind[strings.Index(kind, "{"):], name, 1), 1)+"?"+o.query, body)
 			}
 			a := ask(mine, thing)
 			problem(t, a, api.ProblemNotFound, o.id+" of "+thing)
 			nobody := ask(mine, unknown[kind])
 			if got := strings.ReplaceAll(a.text, `\"`+thing+`\"`, `\"`+unknown[kind]+`\"`); got != nobody.text {
-				t.Errorf("%s of %s is answered %s, of nobody %s: the difference tells that it is there", o.id, thing, a.text, nobody.text)
+				t.Errorf("%s of %s is answered %s, of nobody %s: the difference tells that it is there", o.id, thing, a.text,
+					nobody.text)
 			}
 		}
 	}
@@ -162,8 +177,8 @@ func TestListsRespectScope(t *testing.T) {
 		"ListHandlers": {""},
 		"ListGaps":     {""},
 		"ListMessages": {
-			"", "limit=1", "status=MANUAL_REQUIRED", "status=DONE", "status=UNROUTED", "source=shop", "handler=books", "message_type=charge.paid",
-			"from=2020-01-01T00:00:00Z", "text=id",
+			"", "limit=1", "status=MANUAL_REQUIRED", "status=DONE", "status=UNROUTED", "source=shop", "handler=books",
+			"message_type=charge.paid", "from=2020-01-01T00:00:00Z", "text=id",
 		},
 		"ListDeliveries": {
 			"", "limit=1", "status=MANUAL_REQUIRED", "status=DONE", "error_class=status", "response_status=500",
@@ -183,14 +198,16 @@ func TestListsRespectScope(t *testing.T) {
 		},
 	}
 	mine.must(t, 201, "POST", "/api/v1/jobs", `{"action": "replay", "filter": {"source": "shop", "status": "DONE"}}`)
-	g.must(t, 201, "POST", "/api/v1/jobs", `{"action": "replay", "filter": {"source": "foreign-bank", "status": "DISCARDED"}, "reason": "foreign"}`)
+	g.must(t, 201, "POST", "/api/v1/jobs",
+		`{"action": "replay", "filter": {"source": "foreign-bank", "status": "DISCARDED"}, "reason": "foreign"}`)
 	foreignJob := into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs",
 		`{"action": "replay", "filter": {"source": "shop", "status": "UNROUTED"}, "to_handler": "foreign-all"}`)).ID
 	g.refuse(t, "shop")
 	g.refuse(t, "foreign-bank")
 	lists["ListQuarantine"] = []string{"", "refused_for=signature_mismatch", "source=shop"}
 	lists["ListRefusalReasons"] = []string{"", "source=shop"}
-	if a := mine.must(t, 200, "POST", "/api/v1/quarantine/verify", `{"filter": {"all": true}}`); !strings.Contains(a.text, "shop") || strings.Contains(a.text, "foreign") {
+	if a := mine.must(t, 200, "POST", "/api/v1/quarantine/verify", `{"filter": {"all": true}}`); !strings.Contains(a.text,
+		"shop") || strings.Contains(a.text, "foreign") {
 		t.Errorf("verified again was %s, want what is the shop's and nothing else", a.text)
 	}
 	lists["ExportConfiguration"] = []string{""}
@@ -257,9 +274,12 @@ func TestListsRespectScope(t *testing.T) {
 	}
 
 	stats := into[api.Stats](t, mine.must(t, 200, "GET", "/api/v1/stats?minutes=1", ""))
-	if stats.Received.PerMinute != 3 || stats.Ended.PerMinute != 2 || stats.Failed.PerMinute != 1 || stats.Attempts.PerMinute != 2 ||
-		stats.Unfinished.Count != 1 || stats.Backlog.ManualRequired.Count != 1 || stats.Backlog.Pending.Count != 0 || len(stats.Handlers) != 1 {
-		t.Errorf("the statistics are %+v, want those of 3 messages, of which 1 is parked, 1 done and 1 reached no handler", stats)
+	if stats.Received.PerMinute != 3 || stats.Ended.PerMinute != 2 || stats.Failed.PerMinute != 1 ||
+		stats.Attempts.PerMinute != 2 ||
+		stats.Unfinished.Count != 1 || stats.Backlog.ManualRequired.Count != 1 || stats.Backlog.Pending.Count != 0 ||
+		len(stats.Handlers) != 1 {
+		t.Errorf("the statistics are %+v, want those of 3 messages, of which 1 is parked, 1 done and 1 reached no handler",
+			stats)
 	}
 	_, err := g.pool.Exec(t.Context(), `INSERT INTO traffic (minute, source_id, handler_id, accepted, done)
 		SELECT date_trunc('minute', now()), s.id, h.id, 0, 1 FROM source AS s, handler AS h
@@ -280,12 +300,14 @@ func TestListsRespectScope(t *testing.T) {
 	}
 	// The status reflects only visible deliveries: m2 is parked only at the foreign handler.
 	for id, want := range map[string]api.Status{"m1": "MANUAL_REQUIRED", "m2": "DONE", "m3": "UNROUTED"} {
-		if got := into[api.MessageDetail](t, mine.must(t, 200, "GET", "/api/v1/messages/"+numbers[id], "")); got.Message.Status != want {
+		if got := into[api.MessageDetail](t, mine.must(t, 200, "GET", "/api/v1/messages/"+numbers[id],
+			"")); got.Message.Status != want {
 			t.Errorf("%s is %s to them, want %s", id, got.Message.Status, want)
 		}
 	}
 	// The stream omits the events of the deliveries to the foreign handler.
-	if got := mine.must(t, 200, "GET", "/api/v1/tail?since=2020-01-01T00:00:00Z", "").text; strings.Count(got, "event: message") != 3 || strings.Count(got, "event: delivery") != 2 {
+	if got := mine.must(t, 200, "GET", "/api/v1/tail?since=2020-01-01T00:00:00Z", "").text; strings.Count(got,
+		"event: message") != 3 || strings.Count(got, "event: delivery") != 2 {
 		t.Errorf("the tail tells %s, want 3 messages and 2 deliveries", got)
 	}
 	// A cursor works with either token, because the reach is looked up for each page.
@@ -302,37 +324,56 @@ func TestScopedAdmin(t *testing.T) {
 	g, mine := twoTenants(t)
 	numbers := g.numbers(t)
 	for name, refused := range map[string][3]string{
-		"a source of another name":        {"POST", "/sources", `{"name": "bank-2", "provider": "none"}`},
-		"a shared scope of business keys": {"PATCH", "/sources/shop", `{"settings": {"biz_key": {"types": ["*"], "from": "{json:id}", "scope": "shops"}}}`},
-		"a source with a variable":        {"POST", "/sources", `{"name": "shop-2", "provider": "stripe", "secrets": ["env:HOME"]}`},
-		"a change to a file":              {"PATCH", "/sources/shop", `{"secrets": ["file:/etc/hostname"]}`},
-		"a handler with a file":           {"POST", "/handlers", `{"name": "books-2", "url": "https://x.example", "sources": ["shop"], "credentials": {"bearer": "file:/etc/hostname"}}`},
-		"a header that is a variable":     {"PATCH", "/handlers/books", `{"credentials": {"headers": [{"name": "X-Key", "value": "env:HOME"}]}}`},
-		"a rotation to a variable":        {"POST", "/sources/shop/secrets/rotate", `{"secret": "env:HOME"}`},
-		"a handler of another name":       {"POST", "/handlers", `{"name": "mail", "url": "https://x.example", "sources": ["shop"]}`},
-		"a handler of everything":         {"POST", "/handlers", `{"name": "books-2", "url": "https://x.example", "sources": ["*"]}`},
+		"a source of another name": {"POST", "/sources", `{"name": "bank-2", "provider": "none"}`},
+		"a shared scope of business keys": {
+			"PATCH", "/sources/shop", `{"settings": {"biz_key": {"types": ["*"], "from": "{json:id}", "scope": "shops"}}}`,
+		},
+		"a source with a variable": {
+			"POST", "/sources", `{"name": "shop-2", "provider": "stripe", "secrets": ["env:HOME"]}`,
+		},
+		"a change to a file": {"PATCH", "/sources/shop", `{"secrets": ["file:/etc/hostname"]}`},
+		"a handler with a file": {
+			"POST", "/handlers",
+			`{"name": "books-2", "url": "https://x.example", "sources": ["shop"], "credentials": {"bearer": ` +
+				`"file:/etc/hostname"}}`,
+		},
+		"a header that is a variable": {
+			"PATCH", "/handlers/books", `{"credentials": {"headers": [{"name": "X-Key", "value": "env:HOME"}]}}`,
+		},
+		"a rotation to a variable": {"POST", "/sources/shop/secrets/rotate", `{"secret": "env:HOME"}`},
+		"a handler of another name": {
+			"POST", "/handlers", `{"name": "mail", "url": "https://x.example", "sources": ["shop"]}`,
+		},
+		"a handler of everything": {
+			"POST", "/handlers", `{"name": "books-2", "url": "https://x.example", "sources": ["*"]}`,
+		},
 		"a handler changed to everything": {"PATCH", "/handlers/books", `{"sources": ["shop", "*"]}`},
 		"the statistics of the database":  {"GET", "/system", ""},
 		"tokens":                          {"GET", "/tokens", ""},
 		"a token for everything":          {"POST", "/tokens", `{"name": "x", "role": "admin"}`},
 		"the end of another's token":      {"DELETE", "/tokens/test", ""},
 	} {
-		if p := mine.refused(t, api.ProblemForbidden, refused[0], "/api/v1"+refused[1], refused[2]); p.Detail == nil || strings.Contains(*p.Detail, "foreign") {
+		if p := mine.refused(t, api.ProblemForbidden, refused[0], "/api/v1"+refused[1], refused[2]); p.Detail == nil ||
+			strings.Contains(*p.Detail, "foreign") {
 			t.Errorf("%s: the problem is %+v", name, p)
 		}
 	}
 	// A foreign source, or a foreign handler for a replay, is treated as unknown.
-	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/handlers", `{"name": "books-2", "url": "https://x.example", "sources": ["shop", "foreign-bank"]}`)); got != "sources[1]" {
+	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/handlers",
+		`{"name": "books-2", "url": "https://x.example", "sources": ["shop", "foreign-bank"]}`)); got != "sources[1]" {
 		t.Errorf("the fields are %q", got)
 	}
-	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/messages/"+numbers["m2"]+"/replay", `{"handlers": ["foreign-all"]}`)); got != "handlers[0]" {
+	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/messages/"+numbers["m2"]+"/replay",
+		`{"handlers": ["foreign-all"]}`)); got != "handlers[0]" {
 		t.Errorf("the fields are %q", got)
 	}
 	// An administrator subscribes the tenant's handler to the bank. Changing its URL would now expose the bank's
 	// messages.
-	g.must(t, 201, "POST", "/api/v1/handlers", `{"name": "books-all", "url": "https://x.example", "sources": ["shop", "foreign-bank"]}`)
+	g.must(t, 201, "POST", "/api/v1/handlers",
+		`{"name": "books-all", "url": "https://x.example", "sources": ["shop", "foreign-bank"]}`)
 	mine.refused(t, api.ProblemForbidden, "PATCH", "/api/v1/handlers/books-all", `{"url": "https://y.example"}`)
-	mine.refused(t, api.ProblemForbidden, "PATCH", "/api/v1/handlers/books-all", `{"url": "https://y.example", "sources": ["shop"]}`)
+	mine.refused(t, api.ProblemForbidden, "PATCH", "/api/v1/handlers/books-all",
+		`{"url": "https://y.example", "sources": ["shop"]}`)
 	mine.refused(t, api.ProblemForbidden, "DELETE", "/api/v1/handlers/books-all", "")
 	// The handler's secret now also signs the bank's messages, and a pause would delay them.
 	for _, path := range []string{"/secrets/rotate", "/pause", "/resume"} {
@@ -341,14 +382,17 @@ func TestScopedAdmin(t *testing.T) {
 	rotated := into[api.RotatedSecret](t, g.must(t, 200, "POST", "/api/v1/handlers/books-all/secrets/rotate", ""))
 	mine.refused(t, api.ProblemForbidden, "DELETE", "/api/v1/handlers/books-all/secrets/"+rotated.Items[1].ID, "")
 	// The same applies to a token for some sources and all handlers.
-	wide := g.as(t, inbox.OperatorToken{Name: "wide", Role: inbox.RoleAdmin, Scope: inbox.Scope{Sources: []string{"shop"}, Handlers: []string{"*"}}})
+	wide := g.as(t, inbox.OperatorToken{
+		Name: "wide", Role: inbox.RoleAdmin, Scope: inbox.Scope{Sources: []string{"shop"}, Handlers: []string{"*"}},
+	})
 	for _, path := range []string{"/secrets/rotate", "/pause", "/resume"} {
 		wide.refused(t, api.ProblemForbidden, "POST", "/api/v1/handlers/foreign-vault"+path, "{}")
 		wide.must(t, 200, "POST", "/api/v1/handlers/books"+path, "{}")
 	}
 
 	mine.must(t, 201, "POST", "/api/v1/sources", `{"name": "shop-2", "provider": "none"}`)
-	mine.must(t, 201, "POST", "/api/v1/handlers", `{"name": "books-2", "url": "https://x.example", "sources": ["shop", "shop-2"]}`)
+	mine.must(t, 201, "POST", "/api/v1/handlers",
+		`{"name": "books-2", "url": "https://x.example", "sources": ["shop", "shop-2"]}`)
 	mine.must(t, 200, "PATCH", "/api/v1/handlers/books-2", `{"sources": ["shop-2"], "url": "https://y.example"}`)
 	mine.must(t, 200, "PATCH", "/api/v1/sources/shop-2", `{"enabled": false}`)
 	mine.must(t, 200, "POST", "/api/v1/handlers/books-2/pause", `{}`)
@@ -364,12 +408,14 @@ func TestScopedAdmin(t *testing.T) {
 	if len(parked) != 1 || parked[0].MessageID != "m1" {
 		t.Fatalf("parked are %+v", parked)
 	}
-	mine.must(t, 200, "POST", "/api/v1/deliveries/"+parked[0].ID+"/done", fmt.Sprintf(`{"claim_seq": %d}`, parked[0].ClaimSeq))
+	mine.must(t, 200, "POST", "/api/v1/deliveries/"+parked[0].ID+"/done",
+		fmt.Sprintf(`{"claim_seq": %d}`, parked[0].ClaimSeq))
 	replayed := into[api.Replayed](t, mine.must(t, 200, "POST", "/api/v1/messages/"+numbers["m1"]+"/replay", ""))
 	if len(replayed.Deliveries) != 1 || replayed.Deliveries[0].Handler != "books" {
 		t.Errorf("replayed %+v, want to books alone", replayed)
 	}
-	if list := into[api.DeliveryList](t, g.must(t, 200, "GET", "/api/v1/deliveries?message_id=m1&handler=foreign-all", "")); list.Items[0].ReplayNo != 0 || list.Items[0].Status != "DONE" {
+	if list := into[api.DeliveryList](t, g.must(t, 200, "GET", "/api/v1/deliveries?message_id=m1&handler=foreign-all",
+		"")); list.Items[0].ReplayNo != 0 || list.Items[0].Status != "DONE" {
 		t.Errorf("the foreign delivery is %+v", list.Items[0])
 	}
 	// A job is limited to its creator's reach. It skips the foreign handler, and the bank's messages at the tenant's
@@ -391,32 +437,40 @@ func TestScopedAdmin(t *testing.T) {
 	}
 	// Guessed message numbers select nothing.
 	picked := `{"action": "retry", "filter": {"messages": ["` + g.numbers(t)["foreign-4"] + `"]}, "dry_run": true}`
-	if few, all := into[api.JobPlan](t, mine.must(t, 200, "POST", "/api/v1/jobs", picked)), into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs", picked)); few.Deliveries != 0 || all.Deliveries == 0 {
+	if few, all := into[api.JobPlan](t, mine.must(t, 200, "POST", "/api/v1/jobs", picked)),
+		into[api.JobPlan](t, g.must(t, 200, "POST", "/api/v1/jobs", picked)); few.Deliveries != 0 || all.Deliveries == 0 {
 		t.Errorf("of a foreign message the plan has %d deliveries, everybody's %d", few.Deliveries, all.Deliveries)
 	}
 	job := into[api.Job](t, mine.must(t, 201, "POST", "/api/v1/jobs", retry+`}`))
 	g.runJob(t, job.ID)
-	if done := into[api.Job](t, mine.must(t, 200, "GET", "/api/v1/jobs/"+job.ID, "")); done.Status != "done" || done.Moved != 3 {
+	if done := into[api.Job](t, mine.must(t, 200, "GET", "/api/v1/jobs/"+job.ID, "")); done.Status != "done" ||
+		done.Moved != 3 {
 		t.Errorf("the job is %+v, want 3 moved", done)
 	}
-	if list := g.must(t, 200, "GET", "/api/v1/deliveries?status=MANUAL_REQUIRED", ""); strings.Contains(list.text, `"handler":"books"`) || strings.Count(list.text, "foreign") < 3 {
+	if list := g.must(t, 200, "GET", "/api/v1/deliveries?status=MANUAL_REQUIRED", ""); strings.Contains(list.text,
+		`"handler":"books"`) || strings.Count(list.text, "foreign") < 3 {
 		t.Errorf("after the job these are parked: %s", list.text)
 	}
-	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/jobs", `{"action": "replay", "filter": {"source": "shop", "status": "UNROUTED"}, "to_handler": "foreign-all"}`)); got != "to_handler" {
+	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/jobs",
+		`{"action": "replay", "filter": {"source": "shop", "status": "UNROUTED"}, "to_handler": "foreign-all"}`,
+	)); got != "to_handler" {
 		t.Errorf("the fields are %q", got)
 	}
-	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/jobs", `{"action": "retry", "filter": {"source": "foreign-bank"}}`)); got != "filter.source" {
+	if got := fields(mine.refused(t, api.ProblemInvalid, "POST", "/api/v1/jobs",
+		`{"action": "retry", "filter": {"source": "foreign-bank"}}`)); got != "filter.source" {
 		t.Errorf("the fields are %q", got)
 	}
 	// The same limit applies to a replay of unrouted messages, although foreign-all subscribes to them too.
 	unrouted := `{"action": "replay", "filter": {"source": "shop", "status": "UNROUTED"}`
-	if plan := into[api.JobPlan](t, mine.must(t, 200, "POST", "/api/v1/jobs", unrouted+`, "dry_run": true}`)); plan.Deliveries != 2 {
+	if plan := into[api.JobPlan](t, mine.must(t, 200, "POST", "/api/v1/jobs",
+		unrouted+`, "dry_run": true}`)); plan.Deliveries != 2 {
 		t.Errorf("the plan is %+v, want m3 to books and books-all", plan)
 	}
 
 	// An UNROUTED message goes only to the tenant's handlers that subscribe to it now.
 	replayed = into[api.Replayed](t, mine.must(t, 200, "POST", "/api/v1/messages/"+numbers["m3"]+"/replay", ""))
-	if got := replayed.Deliveries; len(got) != 2 || !strings.HasPrefix(got[0].Handler, "books") || !strings.HasPrefix(got[1].Handler, "books") {
+	if got := replayed.Deliveries; len(got) != 2 || !strings.HasPrefix(got[0].Handler, "books") ||
+		!strings.HasPrefix(got[1].Handler, "books") {
 		t.Errorf("replayed %+v, want to books and books-all", replayed)
 	}
 }
@@ -440,7 +494,9 @@ func (g *gateway) runJob(t *testing.T, text string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := g.MoveForJob(t.Context(), &j, inbox.JobPage{Messages: selection.Messages, Cursor: selection.Next}); err != nil {
+		if _, err := g.MoveForJob(t.Context(), &j, inbox.JobPage{
+			Messages: selection.Messages, Cursor: selection.Next,
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -22,7 +22,8 @@ func TestSourceSecrets(t *testing.T) {
 	}
 	g.refused(t, api.ProblemConflict, "DELETE", path+"/"+first.ID, "")
 
-	added := into[api.Secret](t, g.must(t, 201, "POST", path, `{"secret": "whsec_2`+planted+`", "reason": "a second endpoint"}`))
+	added := into[api.Secret](t,
+		g.must(t, 201, "POST", path, `{"secret": "whsec_2`+planted+`", "reason": "a second endpoint"}`))
 	g.refused(t, api.ProblemConflict, "POST", path, `{"secret": "whsec_2`+planted+`"}`)
 	if got := list(); len(got) != 2 || got[0].ID != first.ID || got[1].ID != added.ID || added.ID == first.ID {
 		t.Errorf("after an addition there are %+v", got)
@@ -41,12 +42,15 @@ func TestSourceSecrets(t *testing.T) {
 		t.Errorf("retiring the only one without an end: %+v", p)
 	}
 	// A shorter overlap moves the expiry forward, but a longer overlap doesn't extend it.
-	rotated = into[api.SecretList](t, g.must(t, 200, "POST", path+"/rotate", `{"secret": "whsec_4`+planted+`", "overlap": "720h"}`)).Items
-	if len(rotated) != 3 || rotated[2].NotAfter.Sub(before) > 25*time.Hour || rotated[1].NotAfter.Sub(before) < 700*time.Hour {
+	rotated = into[api.SecretList](t, g.must(t, 200, "POST", path+"/rotate", `{"secret": "whsec_4`+planted+
+		`", "overlap": "720h"}`)).Items
+	if len(rotated) != 3 || rotated[2].NotAfter.Sub(before) > 25*time.Hour ||
+		rotated[1].NotAfter.Sub(before) < 700*time.Hour {
 		t.Errorf("rotated to %+v", rotated)
 	}
 	// Rotating back to a secret that is still valid removes its expiry and keeps its id.
-	back := into[api.SecretList](t, g.must(t, 200, "POST", path+"/rotate", `{"secret": "whsec_2`+planted+`", "overlap": "0s"}`)).Items
+	back := into[api.SecretList](t, g.must(t, 200, "POST", path+"/rotate", `{"secret": "whsec_2`+planted+
+		`", "overlap": "0s"}`)).Items
 	if len(back) != 1 || back[0].ID != added.ID || back[0].NotAfter != nil {
 		t.Errorf("rotated back to %+v, want %s alone", back, added.ID)
 	}
@@ -79,13 +83,15 @@ func TestSourceSecrets(t *testing.T) {
 		g.refused(t, api.ProblemNotFound, try[0], "/api/v1/sources/nobody/secrets", try[1])
 	}
 
-	entries := into[api.AuditList](t, g.must(t, 200, "GET", "/api/v1/audit?object=shop&action=source.secret.add&limit=500", "")).Items
+	entries := into[api.AuditList](t, g.must(t, 200, "GET", "/api/v1/audit?object=shop&action=source.secret.add&limit=500",
+		"")).Items
 	oldest := entries[len(entries)-1]
 	if len(entries) != 19 || oldest.Reason == nil || *oldest.Reason != "a second endpoint" {
 		t.Errorf("the audit has %d additions, the oldest %+v", len(entries), oldest)
 	}
 	var after struct{ Secrets []string }
-	if err := json.Unmarshal(oldest.After, &after); err != nil || len(after.Secrets) != 2 || after.Secrets[1] != "*** "+added.ID+" (new)" {
+	if err := json.Unmarshal(oldest.After, &after); err != nil || len(after.Secrets) != 2 ||
+		after.Secrets[1] != "*** "+added.ID+" (new)" {
 		t.Errorf("the audit shows the secrets as %q, %v", after.Secrets, err)
 	}
 }
@@ -104,11 +110,13 @@ func TestHandlerSecrets(t *testing.T) {
 	if made.Secret == nil || !strings.HasPrefix(*made.Secret, "whsec_") || *made.Secret == created.Secret {
 		t.Fatal("a rotation without a secret doesn't show a new one")
 	}
-	if len(made.Items) != 2 || made.Items[1].ID != first.ID || made.Items[1].NotAfter == nil || made.Items[0].NotAfter != nil {
+	if len(made.Items) != 2 || made.Items[1].ID != first.ID || made.Items[1].NotAfter == nil ||
+		made.Items[0].NotAfter != nil {
 		t.Errorf("rotated to %+v", made.Items)
 	}
 	h, err := g.Handler(t.Context(), "books")
-	if err != nil || len(h.Secrets) != 2 || h.Secrets[0] != inbox.Secret(*made.Secret) || h.Secrets[1] != inbox.Secret(created.Secret) {
+	if err != nil || len(h.Secrets) != 2 || h.Secrets[0] != inbox.Secret(*made.Secret) ||
+		h.Secrets[1] != inbox.Secret(created.Secret) {
 		t.Error("the handler doesn't sign with the new secret first, and the old one")
 	}
 	g.must(t, 204, "DELETE", path+"/"+first.ID, "")

@@ -29,13 +29,17 @@ func TestTokenOperations(t *testing.T) {
 	g := newGateway(t)
 	soon := time.Now().Add(time.Hour).UTC().Truncate(time.Second)
 	created := into[api.CreatedToken](t, g.must(t, 201, "POST", "/api/v1/tokens",
-		`{"name": "on-call", "role": "operate", "expires_at": "`+soon.Format(time.RFC3339)+`", "sources": ["shop-*"], "handlers": ["books", "mail"]}`))
-	if !strings.HasPrefix(created.Secret, "inboxd_") || created.Token.Role != "operate" || !created.Token.Valid || !created.Token.ExpiresAt.Equal(soon) ||
-		!slices.Equal(created.Token.Sources, []string{"shop-*"}) || !slices.Equal(created.Token.Handlers, []string{"books", "mail"}) {
+		`{"name": "on-call", "role": "operate", "expires_at": "`+soon.Format(time.RFC3339)+
+			`", "sources": ["shop-*"], "handlers": ["books", "mail"]}`))
+	if !strings.HasPrefix(created.Secret, "inboxd_") || created.Token.Role != "operate" || !created.Token.Valid ||
+		!created.Token.ExpiresAt.Equal(soon) ||
+		!slices.Equal(created.Token.Sources, []string{"shop-*"}) ||
+		!slices.Equal(created.Token.Handlers, []string{"books", "mail"}) {
 		t.Errorf("created %+v", created)
 	}
 	reader := into[api.CreatedToken](t, g.must(t, 201, "POST", "/api/v1/tokens", `{"name": "reader", "role": "read"}`))
-	if !slices.Equal(reader.Token.Sources, []string{"*"}) || !slices.Equal(reader.Token.Handlers, []string{"*"}) || reader.Token.ExpiresAt != nil {
+	if !slices.Equal(reader.Token.Sources, []string{"*"}) || !slices.Equal(reader.Token.Handlers, []string{"*"}) ||
+		reader.Token.ExpiresAt != nil {
 		t.Errorf("created with the defaults %+v", reader)
 	}
 	g.refused(t, api.ProblemNameTaken, "POST", "/api/v1/tokens", `{"name": "reader", "role": "read"}`)
@@ -91,14 +95,18 @@ func TestTokenOperations(t *testing.T) {
 func TestExpiredToken(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
-	as := g.as(t, inbox.OperatorToken{Name: "short", Role: inbox.RoleAdmin, Scope: inbox.Everything(), ExpiresAt: time.Now().Add(time.Hour)})
+	as := g.as(t, inbox.OperatorToken{
+		Name: "short", Role: inbox.RoleAdmin, Scope: inbox.Everything(), ExpiresAt: time.Now().Add(time.Hour),
+	})
 	as.must(t, 200, "GET", "/api/v1/sources", "")
-	if _, err := g.pool.Exec(t.Context(), `UPDATE token SET expires_at = now() - interval '1 second' WHERE name = 'short'`); err != nil {
+	if _, err := g.pool.Exec(t.Context(),
+		`UPDATE token SET expires_at = now() - interval '1 second' WHERE name = 'short'`); err != nil {
 		t.Fatal(err)
 	}
 	expired := as.refused(t, api.ProblemUnauthorized, "GET", "/api/v1/sources", "")
 	as.token = "inboxd_unknown"
-	if unknown := as.refused(t, api.ProblemUnauthorized, "GET", "/api/v1/sources", ""); *unknown.Detail != *expired.Detail {
+	if unknown := as.refused(t, api.ProblemUnauthorized, "GET", "/api/v1/sources",
+		""); *unknown.Detail != *expired.Detail {
 		t.Errorf("an expired token is answered %q, an unknown one %q", *expired.Detail, *unknown.Detail)
 	}
 	for _, item := range into[api.TokenList](t, g.must(t, 200, "GET", "/api/v1/tokens", "")).Items {

@@ -48,7 +48,11 @@ func (f *fakeStore) ExportDay(
 
 // bodies contain bytes that JSON encoding could alter.
 func bodies() [][]byte {
-	list := [][]byte{nil, []byte("{}"), []byte("{\"a\": \"\\u00e9\u00e9\u2028<&>\\/\"}\r\n\t\x00"), {0xff, 0xfe, 0x00}, []byte("\ufffd"), []byte("a\xffb"), []byte("\ufeff{}")}
+	list := [][]byte{
+		nil, []byte("{}"), []byte("{\"a\": \"\\u00e9\u00e9\u2028<&>\\/\"}\r\n\t\x00"),
+		{0xff, 0xfe, 0x00},
+		[]byte("\ufffd"), []byte("a\xffb"), []byte("\ufeff{}"),
+	}
 	noise := make([]byte, 9<<20) // incompressible, so it fills a file
 	source := rand.NewChaCha8([32]byte{})
 	_, _ = source.Read(noise)
@@ -71,11 +75,13 @@ func TestExportAndRead(t *testing.T) {
 	store := &fakeStore{messages: []*inbox.ArchivedMessage{nil}}
 	for i, body := range bodies() {
 		store.messages = append(store.messages, &inbox.ArchivedMessage{
-			Source: []string{"shop", "erp"}[i%2], Row: json.RawMessage(fmt.Sprintf(`{"id":%d}`, i)), Outcomes: json.RawMessage(`[{"result":"DONE"}]`),
-			Headers: []byte("X-Id: \xe9\r\n"), Body: body,
+			Source: []string{"shop", "erp"}[i%2], Row: json.RawMessage(fmt.Sprintf(`{"id":%d}`, i)),
+			Outcomes: json.RawMessage(`[{"result":"DONE"}]`), Headers: []byte("X-Id: \xe9\r\n"), Body: body,
 		})
 	}
-	day := &inbox.ExpiredDay{Partition: "inbox_message_20260131", Day: time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC), Whole: true}
+	day := &inbox.ExpiredDay{
+		Partition: "inbox_message_20260131", Day: time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC), Whole: true,
+	}
 	for name, place := range places(t) {
 		t.Run(name, func(t *testing.T) {
 			a, err := archive.Open(place)
@@ -98,11 +104,13 @@ func TestExportAndRead(t *testing.T) {
 				}
 			}
 			list, err := a.Manifests(t.Context(), "2026-01-31")
-			if err != nil || len(list) != 1 || len(list[0].Files) < 2 || list[0].Sources["shop"] != 5 || list[0].Messages != len(store.messages)-1 {
+			if err != nil || len(list) != 1 || len(list[0].Files) < 2 || list[0].Sources["shop"] != 5 ||
+				list[0].Messages != len(store.messages)-1 {
 				t.Fatalf("Manifests = %+v, %v; want one with several files", list, err)
 			}
 			var got []*inbox.ArchivedMessage
-			if err := a.Read(t.Context(), &list[0], func(m *inbox.ArchivedMessage) error { got = append(got, m); return nil }); err != nil {
+			if err := a.Read(t.Context(), &list[0],
+				func(m *inbox.ArchivedMessage) error { got = append(got, m); return nil }); err != nil {
 				t.Fatal(err)
 			}
 			for i, m := range got {
@@ -128,7 +136,9 @@ func TestReadRefusesDamagedFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	store := &fakeStore{messages: []*inbox.ArchivedMessage{{Source: "shop", Row: json.RawMessage(`{}`), Outcomes: json.RawMessage(`[]`)}}}
+	store := &fakeStore{
+		messages: []*inbox.ArchivedMessage{{Source: "shop", Row: json.RawMessage(`{}`), Outcomes: json.RawMessage(`[]`)}},
+	}
 	if _, _, err := (&archive.Exporter{Store: store, Archive: a}).Export(t.Context(), &inbox.ExpiredDay{}); err != nil {
 		t.Fatal(err)
 	}
@@ -145,7 +155,10 @@ func TestReadRefusesDamagedFile(t *testing.T) {
 	if err := os.WriteFile(name, content, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	err = a.Read(t.Context(), &list[0], func(*inbox.ArchivedMessage) error { t.Error("a message was taken from it"); return nil })
+	err = a.Read(t.Context(), &list[0], func(*inbox.ArchivedMessage) error {
+		t.Error("a message was taken from it")
+		return nil
+	})
 	if err == nil || !strings.Contains(err.Error(), "SHA-256") {
 		t.Errorf("Read = %v, want that the file has changed", err)
 	}

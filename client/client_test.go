@@ -26,7 +26,8 @@ func TestRead(t *testing.T) {
 		"problem": func(w http.ResponseWriter) {
 			w.Header().Set("Content-Type", "application/problem+json; charset=utf-8")
 			w.WriteHeader(http.StatusUnprocessableEntity)
-			fmt.Fprint(w, `{"type": "urn:inboxd:problem:invalid", "title": "Wrong", "status": 422, "detail": "So it is.", "errors": [{"field": "url", "detail": "is missing"}]}`)
+			fmt.Fprint(w, `{"type": "urn:inboxd:problem:invalid", "title": "Wrong", "status": 422, "detail": "So it is.", `+
+				`"errors": [{"field": "url", "detail": "is missing"}]}`)
 		},
 		"proxy":    func(w http.ResponseWriter) { http.Error(w, "<html>", http.StatusBadGateway) },
 		"redirect": func(w http.ResponseWriter) { w.Header().Set("Location", other.URL); w.WriteHeader(http.StatusFound) },
@@ -58,7 +59,8 @@ func TestRead(t *testing.T) {
 		}
 		source, err := client.Read[client.Source](api.GetSource(t.Context(), test.answer))
 		switch {
-		case test.wantErr == "" && err != nil, test.wantErr != "" && (err == nil || !strings.Contains(err.Error(), test.wantErr)):
+		case test.wantErr == "" && err != nil, test.wantErr != "" &&
+			(err == nil || !strings.Contains(err.Error(), test.wantErr)):
 			t.Errorf("%s: %v, want %q", test.answer, err, test.wantErr)
 		case test.answer == "fine" && source.Name != "fine":
 			t.Errorf("the source is %+v", source)
@@ -102,7 +104,8 @@ func TestFollow(t *testing.T) {
 	var resumed []string
 	api := stream(
 		t, func(w http.ResponseWriter, _ string) {
-			fmt.Fprint(w, "retry: 1000\nid: a\n\n: a comment\n\n"+message("1")+"id: b\n\nevent: delivery\ndata: {\"id\":\"1.1\"}\nid: c\n\nid: d\n\n"+message("2"))
+			fmt.Fprint(w, "retry: 1000\nid: a\n\n: a comment\n\n"+message("1")+
+				"id: b\n\nevent: delivery\ndata: {\"id\":\"1.1\"}\nid: c\n\nid: d\n\n"+message("2"))
 		}, func(w http.ResponseWriter, last string) {
 			resumed = append(resumed, last)
 			fmt.Fprint(w, message("2")+"id:e\n\n"+message("3")+"id: f\n")

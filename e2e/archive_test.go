@@ -11,7 +11,8 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestArchive: a message past its days leaves the database and comes back from the archive, to its handler, byte for byte.
+// TestArchive: a message past its days leaves the database and comes back from the archive, to its handler, byte for
+// byte.
 func TestArchive(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -39,22 +40,26 @@ func TestArchive(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	w.exec(t, `SELECT make_partition(p, (now() AT TIME ZONE 'UTC')::date - d) FROM unnest(ARRAY ['inbox_message', 'outcome']) AS p, generate_series(40, 41) AS d`)
+	w.exec(t, `SELECT make_partition(p, (now() AT TIME ZONE 'UTC')::date - d) FROM unnest(ARRAY ['inbox_message',
+	       'outcome']) AS p, generate_series(40, 41) AS d`)
 	for _, change := range []string{
-		`UPDATE inbox_message SET received_at = received_at - interval '40 days'`, `UPDATE inbox_key SET received_at = received_at - interval '40 days'`,
+		`UPDATE inbox_message SET received_at = received_at - interval '40 days'`,
+		`UPDATE inbox_key SET received_at = received_at - interval '40 days'`,
 		`UPDATE outcome SET received_at = received_at - interval '40 days', finished_at = finished_at - interval '40 days'`,
 		`UPDATE source SET created_at = created_at - interval '40 days'`,
 	} {
 		w.exec(t, change)
 	}
 	var day string
-	if err := w.pool.QueryRow(t.Context(), `SELECT to_char(received_at AT TIME ZONE 'UTC', 'YYYY-MM-DD') FROM inbox_message`).Scan(&day); err != nil {
+	if err := w.pool.QueryRow(t.Context(),
+		`SELECT to_char(received_at AT TIME ZONE 'UTC', 'YYYY-MM-DD') FROM inbox_message`).Scan(&day); err != nil {
 		t.Fatal(err)
 	}
 	place := "file://" + filepath.ToSlash(t.TempDir())
 	w.start(t, func(cfg *gateway.Config) { cfg.Settings.Archive = place })
 	eventually(t, "all that is past its days is gone", func() bool {
-		return w.count(t, `SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relname ~ '_[0-9]{8}$' AND to_date(right(relname, 8), 'YYYYMMDD') < current_date - 35`) == 0
+		return w.count(t, `SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relname ~ '_[0-9]{8}$'
+		  AND to_date(right(relname, 8), 'YYYYMMDD') < current_date - 35`) == 0
 	})
 
 	command := func(want int, args ...string) string {

@@ -347,7 +347,9 @@ func TestAsProviderSettings(t *testing.T) {
 func TestAsProviderKeepsSignaturesFromOthers(t *testing.T) {
 	t.Parallel()
 	w, i := startWithPublicURL(t)
-	ours, theirs := registerMock(t, i, "a-shop", "stripe", "", map[string]any{"timestamp": map[string]any{"tolerance": "2h"}}),
+	ours, theirs := registerMock(t, i, "a-shop", "stripe", "", map[string]any{
+		"timestamp": map[string]any{"tolerance": "2h"},
+	}),
 		registerMock(t, i, "b-shop", "stripe", "", nil)
 	as := func(token map[string]any) *instance {
 		return &instance{admin: i.admin, token: createToken(t, i, token)}

@@ -55,7 +55,11 @@ func TestBreakerOpensAndCloses(t *testing.T) {
 		"sources": []string{"inboxd"}, "message_types": []string{"breaker.*", "delivery.*"},
 	})
 	registerHandler(t, i, "mail", mail.URL, nil)
-	books := newDownstream(t, func(rw http.ResponseWriter, _ *http.Request, _ []byte) { rw.WriteHeader(http.StatusBadGateway) })
+	books := newDownstream(t, func(rw http.ResponseWriter, _ *http.Request,
+		_ []byte,
+	) {
+		rw.WriteHeader(http.StatusBadGateway)
+	})
 	for name, url := range map[string]string{"stock": stock.URL, "books": books.URL} {
 		registerHandler(t, i, name, url, map[string]any{
 			"concurrency": 4, "max_retry_count": 2, "backoff_base": "1h", "backoff_cap": "1h",
@@ -76,11 +80,14 @@ func TestBreakerOpensAndCloses(t *testing.T) {
 		t.Errorf("inboxd_breaker_open = %v, want 1", open)
 	}
 	before := w.count(t, `SELECT count(*) FROM attempt`)
-	eventually(t, "it is tried now and then", func() bool { return w.count(t, `SELECT count(*) FROM attempt`) >= before+2 })
+	eventually(t, "it is tried now and then", func() bool {
+		return w.count(t, `SELECT count(*) FROM attempt`) >= before+2
+	})
 
 	down.Store(false)
 	eventually(t, "everything is done, and the pager was told", func() bool {
-		return w.count(t, `SELECT count(*) FROM outcome AS o JOIN handler AS h ON h.id = o.handler_id WHERE h.name = 'stock' AND o.result = 'DONE'`) == orders &&
+		return w.count(t, `SELECT count(*) FROM outcome AS o JOIN handler AS h ON h.id = o.handler_id WHERE h.name = 'stock'
+		  AND o.result = 'DONE'`) == orders &&
 			heard("breaker.closed stock", "breaker.opened books", "breaker.opened stock")()
 	})
 	shown = client.HandlerView{}
@@ -107,9 +114,12 @@ func TestHandlersRate(t *testing.T) {
 		i.post(t, fmt.Sprint("order ", n))
 	}
 	i.call(t, http.MethodPost, "/handlers/books/resume", nil, nil)
-	eventually(t, "the handler has everything", func() bool { return w.count(t, `SELECT count(*) FROM outcome`) == orders })
+	eventually(t, "the handler has everything", func() bool {
+		return w.count(t, `SELECT count(*) FROM outcome`) == orders
+	})
 	// A rate is an upper limit: a slow machine can only take longer. A burst of a quarter of a second is allowed.
-	took := time.Duration(w.count(t, `SELECT (extract(epoch FROM max(claimed_at) - min(claimed_at)) * 1000)::int FROM outcome`)) * time.Millisecond
+	took := time.Duration(w.count(t,
+		`SELECT (extract(epoch FROM max(claimed_at) - min(claimed_at)) * 1000)::int FROM outcome`)) * time.Millisecond
 	if least := (orders - rate/4 - 2) * time.Second / rate; took < least {
 		t.Errorf("%d attempts took %s, want at least %s", orders, took, least)
 	}

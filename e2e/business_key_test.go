@@ -39,8 +39,8 @@ func TestTwoEventsOfOneFact(t *testing.T) {
 	keyOf := func(key string) {
 		t.Helper()
 		i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"settings": map[string]any{
-			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"}, "message_type": []string{"{header:X-Type}"},
-			"biz_key": map[string]any{"types": []string{"paid"}, "from": key},
+			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"},
+			"message_type": []string{"{header:X-Type}"}, "biz_key": map[string]any{"types": []string{"paid"}, "from": key},
 		}}, nil)
 	}
 
@@ -57,11 +57,13 @@ func TestTwoEventsOfOneFact(t *testing.T) {
 		t.Fatalf("the update is %+v, want a duplicate of %s", m, first)
 	}
 	var list client.MessageList
-	if i.call(t, http.MethodGet, "/messages?status=DUPLICATE", nil, &list); len(list.Items) != 1 || list.Items[0].ID != update {
+	if i.call(t, http.MethodGet, "/messages?status=DUPLICATE", nil, &list); len(list.Items) != 1 ||
+		list.Items[0].ID != update {
 		t.Errorf("the duplicates are %+v, want the update", list.Items)
 	}
 	var story client.Timeline
-	if i.call(t, http.MethodGet, "/messages/"+update+"/timeline", nil, &story); !tells(story, "duplicate", "message "+first) {
+	if i.call(t, http.MethodGet, "/messages/"+update+"/timeline", nil, &story); !tells(story, "duplicate",
+		"message "+first) {
 		t.Errorf("the events are %+v, want one that says of what it is a duplicate", story.Events)
 	}
 	if text := scrape(t, i); !strings.Contains(text, `inboxd_messages_same_fact_total{source="shop"} 1`) {

@@ -16,15 +16,18 @@ func shiftClock(t *testing.T, w *world, by time.Duration) {
 	w.exec(t, `CREATE SCHEMA shifted`)
 	for _, clock := range []string{"now() RETURNS timestamptz STABLE", "clock_timestamp() RETURNS timestamptz VOLATILE"} {
 		name, _, _ := strings.Cut(clock, " ")
-		w.exec(t, fmt.Sprintf(`CREATE FUNCTION shifted.%s LANGUAGE sql AS $$ SELECT pg_catalog.%s + interval '%d s' $$`, clock, name, int(by.Seconds())))
+		w.exec(t, fmt.Sprintf(`CREATE FUNCTION shifted.%s LANGUAGE sql AS $$ SELECT pg_catalog.%s + interval '%d s' $$`,
+			clock, name, int(by.Seconds())))
 	}
-	// Names are looked for in this order from now on. Defaults keep the function that they were made with, so they are made again.
+	// Names are looked for in this order from now on. Defaults keep the function that they were made with, so they are
+	// made again.
 	w.exec(t, `DO $$
 DECLARE c record;
 BEGIN
     EXECUTE format('ALTER DATABASE %I SET search_path = shifted, public, pg_catalog', current_database());
     SET LOCAL search_path = shifted, public, pg_catalog;
-    FOR c IN SELECT adrelid::regclass AS tab, attname AS col FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+    FOR c IN SELECT adrelid::regclass AS tab, attname AS col FROM pg_attrdef JOIN pg_attribute
+    ON (attrelid, attnum) = (adrelid, adnum)
              WHERE pg_get_expr(adbin, adrelid) LIKE '%now()' LOOP
         EXECUTE format('ALTER TABLE %s ALTER %I SET DEFAULT now()', c.tab, c.col);
     END LOOP;
@@ -44,10 +47,13 @@ func TestClockOffByAnHour(t *testing.T) {
 			right := func() time.Time { return time.Now().Add(by) }
 			i := w.start(t)
 			const secret = "whsec_clock"
-			i.call(t, http.MethodPost, "/sources", map[string]any{"name": "stripe", "provider": "stripe", "secrets": []string{secret}}, nil)
+			i.call(t, http.MethodPost, "/sources", map[string]any{
+				"name": "stripe", "provider": "stripe", "secrets": []string{secret},
+			}, nil)
 			books := newDownstream(t, func(rw http.ResponseWriter, r *http.Request, _ []byte) {
 				signedAt, err := strconv.ParseInt(r.Header.Get("Webhook-Timestamp"), 10, 64)
-				if off := time.Unix(signedAt, 0).Sub(right()).Abs(); err != nil || off > 5*time.Minute { // as Standard Webhooks' libraries have it
+				// as Standard Webhooks' libraries have it
+				if off := time.Unix(signedAt, 0).Sub(right()).Abs(); err != nil || off > 5*time.Minute {
 					t.Errorf("signed at %s, which is off by %s", time.Unix(signedAt, 0), off)
 				}
 				if r.Header.Get("Inbox-Attempt") == "1" {
@@ -76,12 +82,15 @@ func TestClockOffByAnHour(t *testing.T) {
 			}
 			// Another instance has claimed two of them. One lease has just expired, and the other is still valid.
 			for id, lease := range map[string]string{"evt_lost": "-1 s", "evt_held": "10 min"} {
-				w.exec(t, `UPDATE delivery SET status = 'PROCESSING', claim_token = gen_random_uuid(), claim_seq = nextval('claim_fence'), claimed_at = now(),
-lease_until = now() + $2::text::interval, owner = 'another' WHERE id = (SELECT id FROM inbox_message WHERE message_id = $1)`, id, lease)
+				w.exec(t, `UPDATE delivery SET status = 'PROCESSING', claim_token = gen_random_uuid(),
+				       claim_seq = nextval('claim_fence'), claimed_at = now(),
+lease_until = now() + $2::text::interval, owner = 'another' WHERE id = (SELECT id FROM inbox_message
+WHERE message_id = $1)`, id, lease)
 			}
 			i.call(t, http.MethodPost, "/handlers/books/resume", nil, nil)
 			eventually(t, "the new one and the lost one are done", func() bool {
-				return w.count(t, `SELECT count(*) FROM outcome JOIN inbox_message USING (id) WHERE message_id IN ('evt_new', 'evt_lost') AND result = 'DONE'`) == 2
+				return w.count(t, `SELECT count(*) FROM outcome JOIN inbox_message USING (id)
+				WHERE message_id IN ('evt_new', 'evt_lost') AND result = 'DONE'`) == 2
 			})
 			if n := w.count(t, `SELECT count(*) FROM delivery WHERE owner = 'another'`); n != 1 {
 				t.Error("the delivery that another instance works on was taken from it")

@@ -130,12 +130,14 @@ func TestContractOfEveryOperation(t *testing.T) {
 	why := `{"reason": "a test", "note": "of the contract"}`
 
 	// Sources and handlers.
-	shop := `{"name": "shop", "provider": "hmac", "secrets": ["` + shopSecret + `"], "settings": {"signature": {"in": "header:X-Signature"},
+	shop := `{"name": "shop", "provider": "hmac", "secrets": ["` + shopSecret +
+		`"], "settings": {"signature": {"in": "header:X-Signature"},
 		"message_id": ["{header:X-Id}"], "message_type": ["{header:X-Type}"]}}`
 	w.must(t, 201, "CreateSource", "/sources", shop)
 	w.must(t, 409, "CreateSource", "/sources", shop)
 	w.must(t, 422, "CreateSource", "/sources", `{"name": "other", "provider": "nobody"}`)
-	w.must(t, 201, "CreateSource", "/sources", `{"name": "other", "provider": "none", "enabled": false, "body_limit": 1000}`)
+	w.must(t, 201, "CreateSource", "/sources",
+		`{"name": "other", "provider": "none", "enabled": false, "body_limit": 1000}`)
 	w.must(t, 200, "ListSources", "/sources", "")
 	w.must(t, 200, "GetSource", "/sources/shop", "")
 	w.must(t, 200, "ListUnregistered", "/unregistered", "")
@@ -162,16 +164,20 @@ func TestContractOfEveryOperation(t *testing.T) {
 	w.must(t, 201, "CreateHandler", "/handlers", books)
 	w.must(t, 409, "CreateHandler", "/handlers", books)
 	w.must(t, 422, "CreateHandler", "/handlers", `{"name": "bad", "url": "http://169.254.169.254/", "sources": ["shop"]}`)
-	w.must(t, 201, "CreateHandler", "/handlers", `{"name": "pot", "url": "`+refuser.URL+`", "sources": ["shop"], "permanent_statuses": [418],
+	w.must(t, 201, "CreateHandler", "/handlers", `{"name": "pot", "url": "`+refuser.URL+
+		`", "sources": ["shop"], "permanent_statuses": [418],
 		"transform": "{'count': body.n}",
 		"concurrency": 3, "timeout": "5s", "max_retry_count": 0, "backoff_base": "1s", "backoff_cap": "2s", "paused": false}`)
-	w.must(t, 201, "CreateHandler", "/handlers", `{"name": "keyed", "url": "https://127.0.0.1:9", "sources": ["other"], "expression": "body.vip", "credentials": {"headers": [{"name": "X-Key", "value": "k"}],
-		"oauth2": {"token_url": "https://127.0.0.1:9/token", "client_id": "me", "client_secret": "s", "scopes": ["a"], "params": {"audience": "b"}}}}`)
+	w.must(t, 201, "CreateHandler", "/handlers", `{"name": "keyed", "url": "https://127.0.0.1:9", "sources": ["other"], `+
+		`"expression": "body.vip", "credentials": {"headers": [{"name": "X-Key", "value": "k"}],
+		"oauth2": {"token_url": "https://127.0.0.1:9/token", "client_id": "me", "client_secret": "s", "scopes": ["a"], `+
+		`"params": {"audience": "b"}}}}`)
 	w.must(t, 200, "ChangeHandler", "/handlers/keyed", `{"credentials": {"basic": {"username": "me", "password": ""}}}`)
 	w.must(t, 200, "ListHandlers", "/handlers", "")
 	w.must(t, 200, "GetHandler", "/handlers/books", "")
 	w.must(t, 404, "GetHandler", "/handlers/"+nobody, "")
-	w.must(t, 200, "ChangeHandler", "/handlers/books", `{"concurrency": 4, "timeout": "10s", "sources": ["shop"], "message_types": ["*"]}`)
+	w.must(t, 200, "ChangeHandler", "/handlers/books",
+		`{"concurrency": 4, "timeout": "10s", "sources": ["shop"], "message_types": ["*"]}`)
 	w.must(t, 404, "ChangeHandler", "/handlers/"+nobody, `{"paused": true}`)
 	w.must(t, 422, "ChangeHandler", "/handlers/books", `{"sources": ["nobody"]}`)
 	for _, id := range []string{"PauseHandler", "ResumeHandler"} {
@@ -195,7 +201,8 @@ func TestContractOfEveryOperation(t *testing.T) {
 	w.must(t, 200, "GetHistory", "/stats/history?step=5m", "")
 	w.must(t, 422, "GetHistory", "/stats/history?step=90s", "")
 	w.must(t, 422, "GetHistory", "/stats/history?step=1m&from=2020-01-01T00:00:00Z", "")
-	plain := w.must(t, 201, "CreateHandler", "/handlers", `{"name": "plain", "url": "http://127.0.0.1:9", "sources": ["other"]}`)
+	plain := w.must(t, 201, "CreateHandler", "/handlers",
+		`{"name": "plain", "url": "http://127.0.0.1:9", "sources": ["other"]}`)
 	made := read[struct{ Handler map[string]any }](t, plain).Handler
 	for name, want := range w.contract.Defaults("NewHandler") {
 		if fmt.Sprint(made[name]) != fmt.Sprint(want) {
@@ -214,7 +221,10 @@ func TestContractOfEveryOperation(t *testing.T) {
 
 	// Their secrets.
 	for _, owner := range []struct{ path, list, rotate, retire, body string }{
-		{"/sources/shop", "ListSourceSecrets", "RotateSourceSecret", "RetireSourceSecret", `{"secret": "` + shopSecret + `", "overlap": "1h"}`},
+		{
+			"/sources/shop", "ListSourceSecrets", "RotateSourceSecret", "RetireSourceSecret",
+			`{"secret": "` + shopSecret + `", "overlap": "1h"}`,
+		},
 		{"/handlers/books", "ListHandlerSecrets", "RotateHandlerSecret", "RetireHandlerSecret", `{"overlap": "1h"}`},
 	} {
 		unknown := path.Dir(owner.path) + "/" + nobody + "/secrets"
@@ -247,7 +257,8 @@ func TestContractOfEveryOperation(t *testing.T) {
 	var parked []client.Delivery
 	eventually(t, "the messages have gone as far as they do", func() bool {
 		done := read[client.DeliveryList](t, w.must(t, 200, "ListDeliveries", "/deliveries?status=DONE&handler=books", ""))
-		parked = read[client.DeliveryList](t, w.must(t, 200, "ListDeliveries", "/deliveries?status=MANUAL_REQUIRED&handler=pot", "")).Items
+		parked = read[client.DeliveryList](t,
+			w.must(t, 200, "ListDeliveries", "/deliveries?status=MANUAL_REQUIRED&handler=pot", "")).Items
 		return len(done.Items) == count && len(parked) == count
 	})
 	of := func(d client.Delivery) string {
@@ -325,14 +336,16 @@ func TestContractOfEveryOperation(t *testing.T) {
 	// One message, one delivery.
 	w.must(t, 200, "GetMessage", "/messages/"+numbers[0], "")
 	w.must(t, 404, "GetMessage", "/messages/999999", "")
-	w.must(t, 200, "TrySubscription", "/handlers/try", `{"sources": ["shop"], "message_types": ["*"], "expression": "body.vip", "limit": 1}`)
+	w.must(t, 200, "TrySubscription", "/handlers/try",
+		`{"sources": ["shop"], "message_types": ["*"], "expression": "body.vip", "limit": 1}`)
 	w.must(t, 200, "GetMessageHead", "/messages/"+numbers[0]+"/head", "")
 	w.must(t, 404, "GetMessageHead", "/messages/999999/head", "")
 	w.must(t, 200, "GetMessageBody", "/messages/"+numbers[0]+"/body", "")
 	w.must(t, 404, "GetMessageBody", "/messages/999999/body", "")
 	w.must(t, 200, "GetTimeline", "/messages/"+numbers[0]+"/timeline", "")
 	w.must(t, 404, "GetTimeline", "/messages/999999/timeline", "")
-	w.must(t, 200, "ReplayMessage", "/messages/"+numbers[0]+"/replay", `{"handlers": ["books"], "reason": "a test", "note": "of the contract"}`)
+	w.must(t, 200, "ReplayMessage", "/messages/"+numbers[0]+"/replay",
+		`{"handlers": ["books"], "reason": "a test", "note": "of the contract"}`)
 	w.must(t, 409, "ReplayMessage", "/messages/"+numbers[0]+"/replay", `{"handlers": ["pot"]}`)
 	w.must(t, 422, "ReplayMessage", "/messages/"+numbers[0]+"/replay", `{"handlers": ["nobody"]}`)
 	w.must(t, 404, "ReplayMessage", "/messages/999999/replay", "")
@@ -369,8 +382,10 @@ func TestContractOfEveryOperation(t *testing.T) {
 	}
 	w.must(t, 200, "GetQuarantined", "/quarantine/"+refused[0].ID, "")
 	w.must(t, 404, "GetQuarantined", "/quarantine/999999", "")
-	page := read[client.VerifiedList](t, w.must(t, 200, "VerifyQuarantine", "/quarantine/verify", `{"filter": {"source": "shop", "refused_for": "signature_mismatch",
-		"from": "2026-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}, "dry_run": true, "limit": 1, "reason": "a test", "note": "of the contract"}`))
+	page := read[client.VerifiedList](t, w.must(t, 200, "VerifyQuarantine", "/quarantine/verify",
+		`{"filter": {"source": "shop", "refused_for": "signature_mismatch",
+		"from": "2026-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}, "dry_run": true, "limit": 1, "reason": "a test", `+
+			`"note": "of the contract"}`))
 	if len(page.Items) != 1 || page.Next == nil {
 		t.Fatalf("verified %+v, want one and a next page", page)
 	}
@@ -394,13 +409,15 @@ func TestContractOfEveryOperation(t *testing.T) {
 
 	// A service's outbox.
 	service := openShop(t, pgtest.New(t).URL)
-	w.must(t, 201, "CreateSource", "/sources", fmt.Sprintf(`{"name": "orders", "provider": "outbox", "secrets": [%q], "settings": {"batch": 10, "keep": "1h"}}`, service.url))
+	w.must(t, 201, "CreateSource", "/sources", fmt.Sprintf(`{"name": "orders", "provider": "outbox", "secrets": [%q], `+
+		`"settings": {"batch": 10, "keep": "1h"}}`, service.url))
 	w.must(t, 422, "CreateSource", "/sources", `{"name": "more", "provider": "outbox", "secrets": ["http://127.0.0.1"]}`)
 	w.must(t, 422, "ChangeSource", "/sources/orders", `{"settings": {"batch": 0}}`)
 	w.must(t, 409, "ListTasks", "/sources/shop/tasks", "")
 	w.must(t, 200, "ListTasks", "/sources/orders/tasks", "")
 	if _, err := service.Exec(t.Context(), `
-INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', '', 'MANUAL_REQUIRED', 'a test'), ('b', '', 'MANUAL_REQUIRED', 'a test')`); err != nil {
+INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', '', 'MANUAL_REQUIRED', 'a test'),
+       ('b', '', 'MANUAL_REQUIRED', 'a test')`); err != nil {
 		t.Fatal(err)
 	}
 	tasks := read[client.TaskList](t, w.must(t, 200, "ListTasks", "/sources/orders/tasks?limit=1", ""))
@@ -410,7 +427,8 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 	w.must(t, 200, "ListTasks", "/sources/orders/tasks?cursor="+*tasks.Next, "")
 	w.must(t, 400, "ListTasks", "/sources/orders/tasks?cursor=x", "")
 	for id, task := range map[string]string{"RetryTask": "retry", "DiscardTask": "discard"} {
-		at := "/sources/orders/tasks/" + read[client.TaskList](t, w.must(t, 200, "ListTasks", "/sources/orders/tasks", "")).Items[0].ID + "/" + task
+		at := "/sources/orders/tasks/" + read[client.TaskList](t, w.must(t, 200, "ListTasks", "/sources/orders/tasks",
+			"")).Items[0].ID + "/" + task
 		w.must(t, 422, id, at, long)
 		w.must(t, 204, id, at, why)
 		w.must(t, 404, id, at, why)
@@ -421,8 +439,10 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 	w.must(t, 422, "CreateJob", "/jobs", `{"action": "retry", "filter": {}}`)
 	var job client.Job
 	eventually(t, "a job is cancelled before it is done", func() bool {
-		job = read[client.Job](t, w.must(t, 201, "CreateJob", "/jobs", `{"action": "replay", "pace": 1, "reason": "a test", "note": "of the contract",
-			"to_handler": "books", "filter": {"status": "DONE", "source": "shop", "message_type": "paid", "from": "2026-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}}`))
+		job = read[client.Job](t, w.must(t, 201, "CreateJob", "/jobs",
+			`{"action": "replay", "pace": 1, "reason": "a test", "note": "of the contract",
+			"to_handler": "books", "filter": {"status": "DONE", "source": "shop", "message_type": "paid", "from": `+
+				`"2026-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}}`))
 		w.must(t, 200, "GetJob", "/jobs/"+job.ID, "")
 		status, _ := w.do(t, "CancelJob", "/jobs/"+job.ID+"/cancel", nil, why)
 		return status == http.StatusOK
@@ -477,7 +497,8 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 
 	w.erasureCases(t)
 
-	w.must(t, 201, "CreateToken", "/tokens", `{"name": "ann", "role": "read", "expires_at": "2100-01-01T00:00:00Z", "sources": ["s*"], "handlers": ["*"]}`)
+	w.must(t, 201, "CreateToken", "/tokens",
+		`{"name": "ann", "role": "read", "expires_at": "2100-01-01T00:00:00Z", "sources": ["s*"], "handlers": ["*"]}`)
 	w.must(t, 409, "CreateToken", "/tokens", `{"name": "ann", "role": "admin"}`)
 	w.must(t, 200, "ListTokens", "/tokens", "")
 	w.must(t, 204, "RevokeToken", "/tokens/ann", "")
@@ -523,7 +544,8 @@ func (w *operatorsWorld) refuseAll(t *testing.T) {
 		path := strings.TrimPrefix(o.Path, "/api/v1")
 		// A request that can't be right is refused before anything is looked for.
 		at := strings.NewReplacer("{id}", "999999.1", "{name}", "x", "{secret}", "x").Replace(path)
-		if status, text := w.do(t, o.ID, at, func(r *http.Request) { r.Header.Del("Authorization") }, ""); status != http.StatusUnauthorized {
+		if status, text := w.do(t, o.ID, at, func(r *http.Request) { r.Header.Del("Authorization") },
+			""); status != http.StatusUnauthorized {
 			t.Errorf("%s without a token = %d %s", o.ID, status, text)
 		}
 		if strings.Contains(path, "{") && !o.Body {

@@ -97,7 +97,8 @@ func TestOnlyInstanceDown(t *testing.T) {
 	if n := w.count(t, `SELECT count(*) FROM delivery WHERE status = 'PROCESSING'`); n != slots {
 		t.Fatalf("%d deliveries are claimed, want %d", n, slots)
 	}
-	w.exec(t, `UPDATE delivery SET claimed_at = claimed_at - interval '1 hour', lease_until = lease_until - interval '1 hour' WHERE status = 'PROCESSING'`)
+	w.exec(t, `UPDATE delivery SET claimed_at = claimed_at - interval '1 hour',
+	       lease_until = lease_until - interval '1 hour' WHERE status = 'PROCESSING'`)
 	back.Store(true)
 	w.startProcess(t, addresses[0], addresses[1])
 	eventually(t, "every delivery is DONE", func() bool {
@@ -219,7 +220,8 @@ func TestPostgresRestarts(t *testing.T) {
 		// Refused, with the advice to come again; not ready, but alive.
 		status, header, err := postShop(t.Context(), http.DefaultClient, p.public, fmt.Sprint("probe-", round), []byte("{}"))
 		if err != nil || status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" {
-			t.Errorf("round %d: %d, %v, Retry-After %q, want 503 with Retry-After", round, status, err, header.Get("Retry-After"))
+			t.Errorf("round %d: %d, %v, Retry-After %q, want 503 with Retry-After", round, status, err,
+				header.Get("Retry-After"))
 		}
 		eventually(t, "/readyz says no", func() bool { return p.probe("/readyz") == http.StatusServiceUnavailable })
 		if alive := p.probe("/healthz"); alive != http.StatusOK {
@@ -330,7 +332,8 @@ func TestReadOnlyAndFailover(t *testing.T) {
 		}
 		defer conn.Release()
 		for _, sql := range []string{
-			`SET default_transaction_read_only = off`, `ALTER SYSTEM SET default_transaction_read_only = ` + on, `SELECT pg_reload_conf()`,
+			`SET default_transaction_read_only = off`, `ALTER SYSTEM SET default_transaction_read_only = ` + on,
+			`SELECT pg_reload_conf()`,
 		} {
 			if _, err := conn.Exec(t.Context(), sql); err != nil {
 				t.Fatalf("%s: %v", sql, err)
@@ -349,7 +352,8 @@ func TestReadOnlyAndFailover(t *testing.T) {
 	refused()
 	after := worldAt(t, next.URL(""))
 	after.exec(t, `INSERT INTO source (name, provider, settings, secrets) VALUES ('shop', 'hmac', $1, $2)`,
-		`{"signature": {"in": "header:X-Signature"}, "message_id": ["{header:X-Id}"], "message_type": ["{header:X-Type}"]}`, []string{shopSecret})
+		`{"signature": {"in": "header:X-Signature"}, "message_id": ["{header:X-Id}"], "message_type": ["{header:X-Type}"]}`,
+		[]string{shopSecret})
 	name.lead(next.URL(""))
 	acknowledged("at the new primary")
 	eventually(t, "/readyz says yes", func() bool { return p.probe("/readyz") == http.StatusOK })
@@ -446,7 +450,8 @@ func TestAnswerWaitsForCommit(t *testing.T) {
 		answered <- status
 	}()
 	eventually(t, "the commit waits for the lock", func() bool {
-		return w.count(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'
+		return w.count(t,
+			`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'
 AND wait_event = 'advisory'`) == 1
 	})
 	select {
@@ -492,7 +497,8 @@ func TestLostCommitAnswer(t *testing.T) {
 	i := w.start(t, func(cfg *gateway.Config) { cfg.Store = store })
 	registerShop(t, i)
 	client := &http.Client{}
-	if status, header, err := postShop(t.Context(), client, i.public, "m1", []byte("{}")); status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" {
+	if status, header, err := postShop(t.Context(), client, i.public, "m1",
+		[]byte("{}")); status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" {
 		t.Errorf("%d, %v, want 503 with Retry-After: nobody knows", status, err)
 	}
 	store.lose.Store(false)
@@ -512,10 +518,12 @@ func TestInsertFailsAfterTheKey(t *testing.T) {
 	w := newWorld(t)
 	i := w.start(t)
 	registerShop(t, i)
-	w.exec(t, `CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'a fault' USING ERRCODE = 'XX000'; END $$`)
+	w.exec(t, `CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql
+	AS $$ BEGIN RAISE 'a fault' USING ERRCODE = 'XX000'; END $$`)
 	w.exec(t, `CREATE TRIGGER fail BEFORE INSERT ON inbox_message FOR EACH ROW EXECUTE FUNCTION fail()`)
 	client := &http.Client{}
-	if status, _, err := postShop(t.Context(), client, i.public, "m1", []byte("{}")); status != http.StatusServiceUnavailable {
+	if status, _, err := postShop(t.Context(), client, i.public, "m1",
+		[]byte("{}")); status != http.StatusServiceUnavailable {
 		t.Errorf("%d, %v, want 503", status, err)
 	}
 	w.exec(t, `DROP TRIGGER fail ON inbox_message`)
@@ -553,7 +561,8 @@ func TestPausedProcessorWritesBackLate(t *testing.T) {
 			close(resume)
 		}
 	}))
-	registerHandler(t, &slow.instance, "books", handler.URL, map[string]any{"timeout": "60s"}) // the attempt must not end before the pause
+	// the attempt must not end before the pause
+	registerHandler(t, &slow.instance, "books", handler.URL, map[string]any{"timeout": "60s"})
 	if status, _, err := postShop(t.Context(), &http.Client{}, slow.public, "m1", []byte("{}")); status != http.StatusOK {
 		t.Fatalf("%d, %v", status, err)
 	}
@@ -599,7 +608,8 @@ func TestDatabaseDownAtStart(t *testing.T) {
 	first := w.start(t)
 	registerShop(t, first)
 	w.exec(t, `SELECT make_partition(t, (now() AT TIME ZONE 'UTC')::date + d)
-FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t, generate_series(0, 14) AS d`) // a leader takes its time
+FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t,
+     generate_series(0, 14) AS d`) // a leader takes its time
 	if err := first.stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -626,7 +636,8 @@ FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t, generate_series
 	}()
 	public := g.PublicURL()
 	// Unknown sources are not known to be unknown: 503, never 404.
-	if status, _, err := postShop(t.Context(), &http.Client{}, public, "m1", []byte("{}")); status != http.StatusServiceUnavailable {
+	if status, _, err := postShop(t.Context(), &http.Client{}, public, "m1",
+		[]byte("{}")); status != http.StatusServiceUnavailable {
 		t.Errorf("%d, %v, want 503", status, err)
 	}
 	i := &instance{admin: g.AdminURL()}
@@ -640,8 +651,11 @@ FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t, generate_series
 		status, _, err := postShop(t.Context(), &http.Client{}, public, "m1", []byte("{}"))
 		return err == nil && status == http.StatusOK
 	})
-	eventually(t, "the metrics say that it is ready, though nobody has probed it", func() bool { return i.metric(t, "inboxd_ready") == 1 })
-	eventually(t, "a leader's turn is done", func() bool { return i.metric(t, "inboxd_leader_turn_timestamp_seconds") > 0 })
+	eventually(t, "the metrics say that it is ready, though nobody has probed it",
+		func() bool { return i.metric(t, "inboxd_ready") == 1 })
+	eventually(t, "a leader's turn is done", func() bool {
+		return i.metric(t, "inboxd_leader_turn_timestamp_seconds") > 0
+	})
 	eventually(t, "there are partitions for 14 days", func() bool {
 		return time.Until(time.Unix(int64(i.metric(t, "inboxd_partitions_until_timestamp_seconds")), 0)) >= 14*24*time.Hour
 	})

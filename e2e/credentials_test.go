@@ -26,8 +26,9 @@ import (
 
 // planted has the secrets of handlers' credentials, by kind.
 var planted = map[string]string{
-	"a handler's header": "plant-handler-header-90d4", "a bearer token": "plant-bearer-token-17aa", "a basic password": "plant-basic-password-c3f8",
-	"an OAuth2 client's secret": "plant-client-secret-5e61", "an OAuth2 access token": "plant-access-token-d20b", "an OAuth2 parameter": "plant-parameter-6b9c",
+	"a handler's header": "plant-handler-header-90d4", "a bearer token": "plant-bearer-token-17aa",
+	"a basic password": "plant-basic-password-c3f8", "an OAuth2 client's secret": "plant-client-secret-5e61",
+	"an OAuth2 access token": "plant-access-token-d20b", "an OAuth2 parameter": "plant-parameter-6b9c",
 }
 
 // guarded is a handler that requires credentials. With the right ones it responds with 500 and echoes them, as an
@@ -51,16 +52,19 @@ func newGuarded(t *testing.T) *guarded {
 		switch r.URL.Path {
 		case "/token":
 			_ = r.ParseForm()
-			if user == "inboxd" && password == planted["an OAuth2 client's secret"] && r.PostForm.Get("audience") == planted["an OAuth2 parameter"] {
+			if user == "inboxd" && password == planted["an OAuth2 client's secret"] &&
+				r.PostForm.Get("audience") == planted["an OAuth2 parameter"] {
 				g.tokens++
 				w.Header().Set("Content-Type", "application/json")
-				fmt.Fprintf(w, `{"access_token": "%s", "token_type": "Bearer", "expires_in": 3600}`, planted["an OAuth2 access token"])
+				fmt.Fprintf(w, `{"access_token": "%s", "token_type": "Bearer", "expires_in": 3600}`,
+					planted["an OAuth2 access token"])
 			} else {
 				http.Error(w, `{"error": "invalid_client"}`, http.StatusUnauthorized)
 			}
 			return
 		case "/bearer":
-			ok = authorization == "Bearer "+planted["a bearer token"] && r.Header.Get("X-Tenant-Proof") == planted["a handler's header"]
+			ok = authorization == "Bearer "+planted["a bearer token"] &&
+				r.Header.Get("X-Tenant-Proof") == planted["a handler's header"]
 		case "/basic":
 			ok = user == "me" && password == planted["a basic password"]
 		case "/oauth2":
@@ -91,7 +95,9 @@ func (g *guarded) credentials(t *testing.T) (by map[string]map[string]any, key s
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "inboxd"}, NotAfter: time.Now().Add(time.Hour)}
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "inboxd"}, NotAfter: time.Now().Add(time.Hour),
+	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &private.PublicKey, private)
 	if err != nil {
 		t.Fatal(err)
@@ -103,11 +109,13 @@ func (g *guarded) credentials(t *testing.T) (by map[string]map[string]any, key s
 	key = string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: text}))
 	trust := map[string]any{"ca": ca}
 	return map[string]map[string]any{
-		"bearer": {"tls": trust, "bearer": planted["a bearer token"], "headers": []map[string]any{{"name": "X-Tenant-Proof", "value": planted["a handler's header"]}}},
-		"basic":  {"tls": trust, "basic": map[string]any{"username": "me", "password": planted["a basic password"]}},
+		"bearer": {"tls": trust, "bearer": planted["a bearer token"], "headers": []map[string]any{
+			{"name": "X-Tenant-Proof", "value": planted["a handler's header"]},
+		}},
+		"basic": {"tls": trust, "basic": map[string]any{"username": "me", "password": planted["a basic password"]}},
 		"oauth2": {"tls": trust, "oauth2": map[string]any{
-			"token_url": g.URL + "/token", "client_id": "inboxd", "client_secret": planted["an OAuth2 client's secret"], "ca": ca,
-			"params": map[string]any{"audience": planted["an OAuth2 parameter"]},
+			"token_url": g.URL + "/token", "client_id": "inboxd", "client_secret": planted["an OAuth2 client's secret"],
+			"ca": ca, "params": map[string]any{"audience": planted["an OAuth2 parameter"]},
 		}},
 		"tls": {"tls": map[string]any{
 			"ca": ca, "key": key,
@@ -142,13 +150,21 @@ func TestCredentialsThroughTheGateway(t *testing.T) {
 	by, key := g.credentials(t)
 	by["basic"]["basic"].(map[string]any)["password"] = "file:" + filepath.Join(refs, "basic")
 	for name, credentials := range by {
-		registerHandler(t, i, name, g.URL+"/"+name, map[string]any{"credentials": credentials, "max_retry_count": 1, "backoff_base": "1ms"})
+		registerHandler(t, i, name, g.URL+"/"+name, map[string]any{
+			"credentials": credentials, "max_retry_count": 1, "backoff_base": "1ms",
+		})
 	}
 	api := operators{url: i.admin, token: i.token}
 	for field, body := range map[string]map[string]any{
-		"credentials.headers[0].name":      {"credentials": map[string]any{"headers": []map[string]any{{"name": "Webhook-Id", "value": "x"}}}},
-		"credentials.tls":                  {"credentials": map[string]any{"tls": map[string]any{"certificate": "x", "key": key}}},
-		"credentials.oauth2.token_url":     {"credentials": map[string]any{"oauth2": map[string]any{"token_url": "http://169.254.169.254/", "client_id": "x", "client_secret": "x"}}},
+		"credentials.headers[0].name": {
+			"credentials": map[string]any{"headers": []map[string]any{{"name": "Webhook-Id", "value": "x"}}},
+		},
+		"credentials.tls": {
+			"credentials": map[string]any{"tls": map[string]any{"certificate": "x", "key": key}},
+		},
+		"credentials.oauth2.token_url": {"credentials": map[string]any{
+			"oauth2": map[string]any{"token_url": "http://169.254.169.254/", "client_id": "x", "client_secret": "x"},
+		}},
 		"credentials: must be given again": {"url": g.URL + "/elsewhere"},
 	} {
 		status, err := api.call(t.Context(), http.MethodPatch, "/handlers/tls", body, nil)
@@ -157,7 +173,8 @@ func TestCredentialsThroughTheGateway(t *testing.T) {
 		}
 	}
 	for _, reference := range []string{
-		"file:" + refs + "/nowhere", "file:" + outside, "file:" + refs + "/../outside", "file:" + refs + "/inner/x", "file:" + refs, "env:PATH",
+		"file:" + refs + "/nowhere", "file:" + outside, "file:" + refs + "/../outside", "file:" + refs + "/inner/x",
+		"file:" + refs, "env:PATH",
 	} {
 		want := "is not allowed by --credential-refs"
 		if strings.HasSuffix(reference, "nowhere") {
@@ -185,7 +202,8 @@ func TestCredentialsThroughTheGateway(t *testing.T) {
 	if g.tokens != 1 {
 		t.Errorf("%d tokens for two attempts, want 1", g.tokens)
 	}
-	if n := w.count(t, `SELECT count(*) FROM attempt WHERE response_status = 500 AND encode(response_body, 'escape') LIKE 'I broke on %'`); n != 2*len(by) {
+	if n := w.count(t, `SELECT count(*) FROM attempt WHERE response_status = 500
+	  AND encode(response_body, 'escape') LIKE 'I broke on %'`); n != 2*len(by) {
 		t.Errorf("%d attempts have the answer, want %d", n, 2*len(by))
 	}
 	var shown struct {
@@ -198,7 +216,8 @@ func TestCredentialsThroughTheGateway(t *testing.T) {
 		}
 	}
 	i.call(t, http.MethodGet, "/handlers/tls", nil, &shown)
-	if s := shown.Credentials.TLS; s.Subject != "CN=inboxd" || time.Until(s.NotAfter) > time.Hour || time.Until(s.NotAfter) < 50*time.Minute || !s.OwnCA {
+	if s := shown.Credentials.TLS; s.Subject != "CN=inboxd" || time.Until(s.NotAfter) > time.Hour ||
+		time.Until(s.NotAfter) < 50*time.Minute || !s.OwnCA {
 		t.Errorf("of the certificate the API shows %+v", s)
 	}
 }

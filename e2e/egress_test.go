@@ -37,12 +37,15 @@ func TestNoWayToMetadata(t *testing.T) {
 	registerHandler(t, i, "redirecting", redirecting.URL, map[string]any{"max_retry_count": 0})
 
 	for _, host := range []string{
-		"169.254.169.254", "2852039166", "0xa9fea9fe", "025177524776", "0251.0376.0251.0376", "0xa9.0xfe.0xa9.0xfe", "169.16689662",
-		"169.254.169.254.", "[::ffff:169.254.169.254]", "[::ffff:a9fe:a9fe]", "[::a9fe:a9fe]", "[64:ff9b::a9fe:a9fe]", "[64:ff9b:1::a9fe:a9fe]",
-		"[2002:a9fe:a9fe::1]", "[2001:0:a9fe:a9fe::f5f6:fdfc]", "[fd00:ec2::254]", "[fe80::1%25eth0]", "0.0.0.0", "0", "[::]",
-		"127.0.0.2", "0x7f.2", "2130706434", "127.2", "[::ffff:127.0.0.2]", "[::1]", "10.1.2.3", "[64:ff9b::10.1.2.3]", "metadata.google.internal",
+		"169.254.169.254", "2852039166", "0xa9fea9fe", "025177524776", "0251.0376.0251.0376", "0xa9.0xfe.0xa9.0xfe",
+		"169.16689662", "169.254.169.254.", "[::ffff:169.254.169.254]", "[::ffff:a9fe:a9fe]", "[::a9fe:a9fe]",
+		"[64:ff9b::a9fe:a9fe]", "[64:ff9b:1::a9fe:a9fe]", "[2002:a9fe:a9fe::1]", "[2001:0:a9fe:a9fe::f5f6:fdfc]",
+		"[fd00:ec2::254]", "[fe80::1%25eth0]", "0.0.0.0", "0", "[::]", "127.0.0.2", "0x7f.2", "2130706434", "127.2",
+		"[::ffff:127.0.0.2]", "[::1]", "10.1.2.3", "[64:ff9b::10.1.2.3]", "metadata.google.internal",
 	} {
-		for _, try := range []struct{ method, path, name string }{{http.MethodPost, "/handlers", "x"}, {http.MethodPatch, "/handlers/redirecting", ""}} {
+		for _, try := range []struct{ method, path, name string }{
+			{http.MethodPost, "/handlers", "x"}, {http.MethodPatch, "/handlers/redirecting", ""},
+		} {
 			body := map[string]any{"url": "http://" + host + ":" + port + "/"}
 			if try.name != "" {
 				body["name"], body["sources"] = try.name, []string{"*"}
@@ -64,8 +67,11 @@ SELECT count(*) FROM attempt AS a JOIN handler AS h ON h.id = a.handler_id
 WHERE h.name = $1 AND a.class = $2 AND a.error LIKE $3`, handler, class, text) > 0
 		})
 	}
-	for _, status = range []int{http.StatusMovedPermanently, http.StatusFound, http.StatusTemporaryRedirect, http.StatusPermanentRedirect} {
-		if code, _, err := postShop(t.Context(), http.DefaultClient, i.public, "redirect-"+http.StatusText(status), []byte(`{}`)); code != http.StatusOK {
+	for _, status = range []int{
+		http.StatusMovedPermanently, http.StatusFound, http.StatusTemporaryRedirect, http.StatusPermanentRedirect,
+	} {
+		if code, _, err := postShop(t.Context(), http.DefaultClient, i.public, "redirect-"+http.StatusText(status),
+			[]byte(`{}`)); code != http.StatusOK {
 			t.Fatalf("posting = %d, %v", code, err)
 		}
 		eventually(t, "it is parked", func() bool {
@@ -102,7 +108,9 @@ func TestEgressSettings(t *testing.T) {
 		"serve", "--database-url", "postgres://nobody@127.0.0.1:1/none", "--egress-allow", "books.example,10.0.0.0/40",
 		"--egress-deny", "private,2852039166", "--egress-proxy", "socks5://me:PASSWORD@proxy",
 	}, &out, &out, nil)
-	for _, want := range []string{`--egress-allow: "10.0.0.0/40"`, `--egress-deny: "2852039166"`, "--egress-proxy: it must be http://"} {
+	for _, want := range []string{
+		`--egress-allow: "10.0.0.0/40"`, `--egress-deny: "2852039166"`, "--egress-proxy: it must be http://",
+	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in %s", want, out.String())
 		}

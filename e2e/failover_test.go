@@ -17,8 +17,8 @@ import (
 
 // Fault tests of the servers that the database is on: a standby takes over, a disk is full.
 
-// replicated is a primary that acknowledges nothing before its standby has it, and a world on whichever of the two can be
-// written to.
+// replicated is a primary that acknowledges nothing before its standby has it, and a world on whichever of the two can
+// be written to.
 func replicated(t *testing.T) (w *world, primary, standby *devpg.Cluster) {
 	t.Helper()
 	primary = pgtest.Cluster(t, map[string]string{"synchronous_standby_names": "*"})
@@ -33,10 +33,13 @@ func eitherHost(one, other string) string {
 	if errA != nil || errB != nil {
 		panic("the URLs of test servers can't be read")
 	}
-	both := url.URL{Scheme: "postgres", User: url.UserPassword(a.User, a.Password), Path: "/" + a.Database, RawQuery: url.Values{
-		"host": {a.Host + "," + b.Host}, "port": {strconv.Itoa(int(a.Port)) + "," + strconv.Itoa(int(b.Port))},
-		"target_session_attrs": {"read-write"}, "sslmode": {"disable"},
-	}.Encode()}
+	both := url.URL{
+		Scheme: "postgres", User: url.UserPassword(a.User, a.Password), Path: "/" + a.Database,
+		RawQuery: url.Values{
+			"host": {a.Host + "," + b.Host}, "port": {strconv.Itoa(int(a.Port)) + "," + strconv.Itoa(int(b.Port))},
+			"target_session_attrs": {"read-write"}, "sslmode": {"disable"},
+		}.Encode(),
+	}
 	return both.String()
 }
 
@@ -103,7 +106,8 @@ func TestDuplicateWaitsForTheStandby(t *testing.T) {
 	client := &http.Client{}
 	refused := func() {
 		t.Helper()
-		if status, _, err := postShop(t.Context(), client, i.public, "m1", []byte("{}")); status != http.StatusServiceUnavailable {
+		if status, _, err := postShop(t.Context(), client, i.public, "m1",
+			[]byte("{}")); status != http.StatusServiceUnavailable {
 			t.Errorf("%d, %v, want 503: the standby doesn't have it", status, err)
 		}
 	}
@@ -223,7 +227,8 @@ func TestStuckNotify(t *testing.T) {
 	defer cancel()
 	stuck := make(chan error, 1)
 	go func() {
-		_, err := w.pool.Exec(ctx, `SET synchronous_commit = on; SELECT pg_logical_emit_message(true, '', ''); NOTIFY inboxd_ready`)
+		_, err := w.pool.Exec(ctx,
+			`SET synchronous_commit = on; SELECT pg_logical_emit_message(true, '', ''); NOTIFY inboxd_ready`)
 		stuck <- err
 	}()
 	eventually(t, "the commit is stuck", func() bool {

@@ -18,7 +18,8 @@ import (
 // PostgreSQL sees a full disk. This needs no separate file system and no privileges.
 func limitFiles(t *testing.T, w *world, limit string) {
 	t.Helper()
-	w.exec(t, `COPY (SELECT pid::text FROM pg_stat_activity UNION SELECT split_part(pg_read_file('postmaster.pid'), E'\n', 1))
+	w.exec(t,
+		`COPY (SELECT pid::text FROM pg_stat_activity UNION SELECT split_part(pg_read_file('postmaster.pid'), E'\n', 1))
 TO PROGRAM 'while read pid; do prlimit --pid $pid --fsize=`+limit+`: || true; done'`)
 }
 
@@ -57,7 +58,8 @@ func TestFullDisk(t *testing.T) {
 						break
 					}
 					refused++
-					if !errors.Is(err, context.Canceled) && (status != http.StatusServiceUnavailable || header.Get("Retry-After") == "") {
+					if !errors.Is(err, context.Canceled) && (status != http.StatusServiceUnavailable ||
+						header.Get("Retry-After") == "") {
 						t.Errorf("%s: %d, %v, want 503 with Retry-After", id, status, err)
 					}
 					mu.Unlock()

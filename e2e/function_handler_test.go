@@ -41,7 +41,8 @@ func TestHandlerFunction(t *testing.T) {
 	i := w.start(t, func(cfg *gateway.Config) { cfg.Functions = map[string]gateway.Function{"book": book} })
 	registerShop(t, i)
 	i.call(t, http.MethodPost, "/handlers", map[string]any{
-		"name": "books", "url": "func:book", "sources": []string{"shop"}, "message_types": []string{"*"}, "backoff_base": "100ms", "max_retry_count": 2,
+		"name": "books", "url": "func:book", "sources": []string{"shop"}, "message_types": []string{"*"},
+		"backoff_base": "100ms", "max_retry_count": 2,
 	}, nil)
 	for _, id := range []string{"plain", "late", "wild", "never"} {
 		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte("{}")); status != http.StatusOK {
@@ -49,7 +50,8 @@ func TestHandlerFunction(t *testing.T) {
 		}
 	}
 	eventually(t, "three are DONE and one is parked", func() bool {
-		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 3 && w.count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
+		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 3 &&
+			w.count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
 	})
 	if n := w.count(t, `SELECT count(*) FROM paid`); n != 3 {
 		t.Errorf("the function left %d rows, want those of the 3 that are DONE", n)
@@ -81,7 +83,8 @@ func TestLateArrivalAtAFunction(t *testing.T) {
 	i := w.start(t, func(cfg *gateway.Config) { cfg.Functions = map[string]gateway.Function{"note": note} })
 	registerTimedOrders(t, i)
 	i.call(t, http.MethodPost, "/handlers", map[string]any{
-		"name": "books", "url": "func:note", "sources": []string{"shop"}, "message_types": []string{"*"}, "late": "mark", "ordering": "key",
+		"name": "books", "url": "func:note", "sources": []string{"shop"}, "message_types": []string{"*"}, "late": "mark",
+		"ordering": "key",
 	}, nil)
 	newer := postOrderAt(t, i, "newer", 10)
 	eventually(t, "the newer one is done", func() bool { return w.count(t, `SELECT count(*) FROM outcome`) == 1 })
@@ -110,12 +113,14 @@ func TestFunctionThatHangs(t *testing.T) {
 	registerShop(t, i)
 	for _, name := range []string{"hang", "note"} {
 		i.call(t, http.MethodPost, "/handlers", map[string]any{
-			"name": name, "url": "func:" + name, "sources": []string{"shop"}, "message_types": []string{"*"}, "concurrency": 50, "timeout": "60s",
+			"name": name, "url": "func:" + name, "sources": []string{"shop"}, "message_types": []string{"*"}, "concurrency": 50,
+			"timeout": "60s",
 		}, nil)
 	}
 	const messages = 50 // more than there are connections
 	for n := range messages {
-		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m", n), []byte("{}")); status != http.StatusOK {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m", n),
+			[]byte("{}")); status != http.StatusOK {
 			t.Fatalf("message %d: %d %v", n, status, err)
 		}
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestHandlerCommands registers, changes, pauses, pings and deletes a handler by command, and finds all of it in the audit.
+// TestHandlerCommands registers, changes, pauses, pings and deletes a handler by command, and finds all of it in the
+// audit.
 func TestHandlerCommands(t *testing.T) {
 	t.Parallel()
 	i := newWorld(t).start(t)
@@ -20,13 +21,17 @@ func TestHandlerCommands(t *testing.T) {
 	show := func(args ...string) client.HandlerView {
 		t.Helper()
 		var h client.HandlerView
-		if err := json.Unmarshal([]byte(i.command(t, 0, append([]string{"handlers"}, append(args, "--json")...)...)), &h); err != nil {
+		if err := json.Unmarshal([]byte(i.command(t, 0, append([]string{"handlers"}, append(args, "--json")...)...)),
+			&h); err != nil {
 			t.Fatal(err)
 		}
 		return h
 	}
 
-	create := []string{"handlers", "create", "books", "--to", down.URL, "--source", "*", "--type", "order.*,refund", "--permanent-status", "410"}
+	create := []string{
+		"handlers", "create", "books", "--to", down.URL, "--source", "*", "--type", "order.*,refund",
+		"--permanent-status", "410",
+	}
 	secret := strings.TrimSpace(i.command(t, 0, create...))
 	if secret = secret[strings.LastIndex(secret, " ")+1:]; !strings.HasPrefix(secret, "whsec_") {
 		t.Errorf("handlers create shows no secret but %q", secret)
@@ -36,7 +41,8 @@ func TestHandlerCommands(t *testing.T) {
 	if h := show("get", "books"); len(h.MessageTypes) != 2 || h.PermanentStatuses[0] != 410 || h.Paused {
 		t.Errorf("handlers get = %+v", h)
 	}
-	if h := show("update", "books", "--timeout", "7s"); h.Timeout != "7s" || h.URL != down.URL || len(h.MessageTypes) != 2 {
+	if h := show("update", "books", "--timeout", "7s"); h.Timeout != "7s" || h.URL != down.URL ||
+		len(h.MessageTypes) != 2 {
 		t.Errorf("handlers update = %+v", h)
 	}
 	i.command(t, exitUsage, "handlers", "change", "books", "--timeout", "soon")
@@ -96,7 +102,8 @@ func TestOnlySettingsFromEnvironment(t *testing.T) {
 	i := newWorld(t).start(t)
 	i.command(t, 0, "handlers", "create", "books", "--to", "http://127.0.0.1:9/", "--source", "*")
 	for name, value := range map[string]string{
-		"URL": i.admin, "TOKEN": i.token, "ACTOR": "nobody", "OBJECT": "nothing", "MESSAGE": "1", "FROM": "2100-01-01T00:00:00Z", "LIMIT": "0", "JSON": "true",
+		"URL": i.admin, "TOKEN": i.token, "ACTOR": "nobody", "OBJECT": "nothing", "MESSAGE": "1",
+		"FROM": "2100-01-01T00:00:00Z", "LIMIT": "0", "JSON": "true",
 	} {
 		t.Setenv("INBOXD_"+name, value)
 	}

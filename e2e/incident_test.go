@@ -51,7 +51,9 @@ func TestIncident(t *testing.T) {
 		},
 	}, nil)
 	for name, d := range handlers {
-		registerHandler(t, i, name, d.URL, map[string]any{"timeout": "20s", "max_retry_count": 1, "backoff_base": "10ms", "backoff_cap": "20ms"})
+		registerHandler(t, i, name, d.URL, map[string]any{
+			"timeout": "20s", "max_retry_count": 1, "backoff_base": "10ms", "backoff_cap": "20ms",
+		})
 	}
 
 	// The night: everything is taken, and one handler's part is parked.
@@ -71,7 +73,8 @@ func TestIncident(t *testing.T) {
 		return parked
 	}
 	done := func(handler string) int {
-		return w.count(t, `SELECT count(*) FROM outcome AS o JOIN handler AS h ON h.id = o.handler_id WHERE h.name = $1 AND o.result = 'DONE'`, handler)
+		return w.count(t, `SELECT count(*) FROM outcome AS o JOIN handler AS h ON h.id = o.handler_id WHERE h.name = $1
+		  AND o.result = 'DONE'`, handler)
 	}
 	eventually(t, "two handlers have everything, and the third's is parked", func() bool {
 		return done("books") == all && done("mail") == all && places()["stock"] == all
@@ -84,17 +87,22 @@ func TestIncident(t *testing.T) {
 		t.Fatalf("the order has %d messages, want its payment and its refund", len(found.Items))
 	}
 	payment := found.Items[1] // the list is newest first
-	if payment.Message.MessageType != "paid" || *payment.Message.BizKey != "order-7" || payment.Message.Status != "MANUAL_REQUIRED" || len(payment.Deliveries) != 3 {
+	if payment.Message.MessageType != "paid" || *payment.Message.BizKey != "order-7" ||
+		payment.Message.Status != "MANUAL_REQUIRED" || len(payment.Deliveries) != 3 {
 		t.Errorf("the payment is %+v", payment)
 	}
 	for _, d := range payment.Deliveries {
-		if want := map[bool]client.DeliveryStatus{true: "MANUAL_REQUIRED", false: "DONE"}[d.Handler == "stock"]; d.Status != want {
+		if want := map[bool]client.DeliveryStatus{
+			true:  "MANUAL_REQUIRED",
+			false: "DONE",
+		}[d.Handler == "stock"]; d.Status != want {
 			t.Errorf("at %s it is %s, want %s", d.Handler, d.Status, want)
 		}
 	}
 	story := timelineOf(t, &ann, payment.Message.ID)
 	if n := story.count(func(e client.Event) bool {
-		return e.Kind == "failed" && *e.Handler == "stock" && *e.ResponseStatus == 503 && *e.ResponseBody == "the stock is being moved"
+		return e.Kind == "failed" && *e.Handler == "stock" && *e.ResponseStatus == 503 &&
+			*e.ResponseBody == "the stock is being moved"
 	}); n != 2 || story.of("routed") != 3 || story.of("done") != 2 || story.of("parked") != 1 {
 		t.Errorf("the timeline is %s", story)
 	}
@@ -119,7 +127,8 @@ func TestIncident(t *testing.T) {
 	for _, g := range plan.Groups {
 		groups[g.Handler+" "+g.MessageType] = g.Deliveries
 	}
-	if plan.Deliveries != all || len(groups) != 2 || groups["stock paid"] != orders || groups["stock refunded"] != refunds {
+	if plan.Deliveries != all || len(groups) != 2 || groups["stock paid"] != orders ||
+		groups["stock refunded"] != refunds {
 		t.Errorf("the plan is %+v", plan)
 	}
 	if n := places()["stock"]; n != all {
@@ -149,9 +158,12 @@ func TestIncident(t *testing.T) {
 	// New messages didn't wait behind the retry, compared with the other handlers. `inboxd bench replay` measures this.
 	var beside, alone float64
 	if err := w.pool.QueryRow(t.Context(), `
-SELECT percentile_cont(0.95) WITHIN GROUP (ORDER BY took) FILTER (WHERE name = 'stock'), percentile_cont(0.95) WITHIN GROUP (ORDER BY took) FILTER (WHERE name <> 'stock')
-FROM (SELECT h.name, extract(epoch FROM o.finished_at - o.received_at) AS took FROM outcome AS o JOIN handler AS h ON h.id = o.handler_id
-      WHERE o.received_at BETWEEN $1 AND $2) AS live`, retried.CreatedAt, retried.FinishedAt).Scan(&beside, &alone); err != nil {
+SELECT percentile_cont(0.95) WITHIN GROUP (ORDER BY took) FILTER (WHERE name = 'stock'), percentile_cont(0.95) WITHIN
+GROUP (ORDER BY took) FILTER (WHERE name <> 'stock')
+FROM (SELECT h.name, extract(epoch FROM o.finished_at - o.received_at) AS took FROM outcome AS o JOIN handler AS h
+ON h.id = o.handler_id
+      WHERE o.received_at BETWEEN $1 AND $2) AS live`, retried.CreatedAt, retried.FinishedAt).Scan(&beside,
+		&alone); err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("from receipt to the end, p95: %.0f ms beside the retry, %.0f ms elsewhere", 1000*beside, 1000*alone)
@@ -161,7 +173,9 @@ FROM (SELECT h.name, extract(epoch FROM o.finished_at - o.received_at) AS took F
 
 	// The mail about refunds had a wrong text. Replay those messages to that handler only, without later ones.
 	replayed := ann.runJob(t, map[string]any{
-		"action": "replay", "filter": map[string]any{"handler": "mail", "message_type": "refunded", "status": "DONE"}, "reason": "a wrong text",
+		"action": "replay", "filter": map[string]any{
+			"handler": "mail", "message_type": "refunded", "status": "DONE",
+		}, "reason": "a wrong text",
 	})
 	if int(replayed.Moved) != refunds || replayed.Skipped != 0 {
 		t.Errorf("the replay is %+v, want %d moved", replayed, refunds)
@@ -173,8 +187,10 @@ FROM (SELECT h.name, extract(epoch FROM o.finished_at - o.received_at) AS took F
 		`SELECT count(*) FROM inbox_message`: everything,
 		`SELECT count(*) FROM delivery`:      0,
 		`SELECT count(*) FROM outcome`:       3*everything + refunds,
-		`SELECT count(*) FROM (SELECT FROM outcome WHERE result = 'DONE' AND replay_no = 0 GROUP BY id, handler_id HAVING count(*) = 1) AS once`: 3 * everything,
-		`SELECT count(*) FROM (SELECT FROM outcome AS o JOIN inbox_message AS m USING (id) JOIN handler AS h ON h.id = o.handler_id
+		`SELECT count(*) FROM (SELECT FROM outcome WHERE result = 'DONE' AND replay_no = 0 GROUP BY id,
+		       handler_id HAVING count(*) = 1) AS once`: 3 * everything,
+		`SELECT count(*) FROM (SELECT FROM outcome AS o JOIN inbox_message AS m USING (id) JOIN handler AS h
+		ON h.id = o.handler_id
 			WHERE o.result = 'DONE' AND o.replay_no = 1 AND h.name = 'mail' AND m.message_type = 'refunded'
 			GROUP BY o.id HAVING count(*) = 1) AS again`: refunds,
 	} {
@@ -192,20 +208,24 @@ FROM (SELECT h.name, extract(epoch FROM o.finished_at - o.received_at) AS took F
 	// The audit log and the timeline show the actor, the reason and the parameters.
 	var audit client.AuditList
 	i.call(t, http.MethodGet, "/audit?actor=ann&message="+payment.Message.ID, nil, &audit)
-	if len(audit.Items) != 1 || audit.Items[0].Action != "delivery.retry" || *audit.Items[0].Reason != "the stock is moved" ||
+	if len(audit.Items) != 1 || audit.Items[0].Action != "delivery.retry" ||
+		*audit.Items[0].Reason != "the stock is moved" ||
 		*audit.Items[0].Note != "call 17" || audit.Items[0].Job == nil || *audit.Items[0].Job != retried.ID {
 		t.Errorf("the audit of the payment is %+v", audit.Items)
 	}
 	i.call(t, http.MethodGet, "/audit?actor=ann&action=job.create", nil, &audit)
-	if len(audit.Items) != 2 || audit.Items[0].Object != replayed.ID || *audit.Items[0].Reason != "a wrong text" || audit.Items[1].Object != retried.ID {
+	if len(audit.Items) != 2 || audit.Items[0].Object != replayed.ID || *audit.Items[0].Reason != "a wrong text" ||
+		audit.Items[1].Object != retried.ID {
 		t.Errorf("the audit of the jobs is %+v", audit.Items)
 	}
-	if n := w.count(t, `SELECT count(*) FROM audit WHERE actor = 'ann' AND action IN ('delivery.retry', 'delivery.replay')`); n != all+refunds {
+	if n := w.count(t, `SELECT count(*) FROM audit WHERE actor = 'ann'
+	  AND action IN ('delivery.retry', 'delivery.replay')`); n != all+refunds {
 		t.Errorf("%d entries are about deliveries, want %d", n, all+refunds)
 	}
 	story = timelineOf(t, &ann, payment.Message.ID)
 	if n := story.count(func(e client.Event) bool {
-		return e.Kind == "acted" && *e.Actor == "ann" && *e.Reason == "the stock is moved" && e.Job != nil && *e.Job == retried.ID
+		return e.Kind == "acted" && *e.Actor == "ann" && *e.Reason == "the stock is moved" && e.Job != nil &&
+			*e.Job == retried.ID
 	}); n != 1 || story.of("done") != 3 || story.of("parked") != 1 {
 		t.Errorf("the timeline is %s", story)
 	}

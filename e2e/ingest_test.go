@@ -39,8 +39,11 @@ func TestStripe(t *testing.T) {
 	w := newWorld(t)
 	i := w.start(t)
 	const secret = "whsec_official"
-	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "stripe", "provider": "stripe", "secrets": []string{secret}}, nil)
-	body := []byte(`{"id":"evt_1","object":"event","type":"charge.captured","data":{"object":{"id":"ch_1","amount":100.0}}}`)
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "stripe", "provider": "stripe", "secrets": []string{secret},
+	}, nil)
+	body := []byte(`{"id":"evt_1","object":"event","type":"charge.captured","data":{"object":{"id":"ch_1",` +
+		`"amount":100.0}}}`)
 	signature := stripeSignature(secret, time.Now(), body)
 
 	for _, test := range []struct {
@@ -53,7 +56,8 @@ func TestStripe(t *testing.T) {
 		{"no signature", "", body, http.StatusUnauthorized},
 		{"authentic", signature, body, http.StatusOK},
 	} {
-		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/stripe", bytes.NewReader(test.body))
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/stripe",
+			bytes.NewReader(test.body))
 		request.Header.Set("Stripe-Signature", test.signature)
 		response, err := http.DefaultClient.Do(request)
 		if err != nil {
@@ -65,7 +69,8 @@ func TestStripe(t *testing.T) {
 			t.Errorf("%s: %d %s, want %d", test.name, response.StatusCode, answer, test.want)
 		}
 	}
-	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id = 'evt_1' AND message_type = 'charge.captured' AND body = $1`, body); n != 1 {
+	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id = 'evt_1' AND message_type = 'charge.captured'
+	  AND body = $1`, body); n != 1 {
 		t.Errorf("%d rows with the exact body, want 1", n)
 	}
 }
@@ -97,7 +102,9 @@ func TestEasyPostFixture(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "parcels", "provider": "easypost", "variant": "v1", "secrets": []string{fixture.Config.Secret}}, nil)
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "parcels", "provider": "easypost", "variant": "v1", "secrets": []string{fixture.Config.Secret},
+	}, nil)
 	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/parcels", bytes.NewReader(body))
 	for name, value := range fixture.Headers {
 		request.Header.Set(name, value)
@@ -141,7 +148,8 @@ func TestConcurrentDuplicates(t *testing.T) {
 			<-start
 			began := time.Now()
 			var err error
-			statuses[n], headers[n], err = postShop(t.Context(), client, instances[n%2].public, "the-one", []byte(`{"same":true}`))
+			statuses[n], headers[n], err = postShop(t.Context(), client, instances[n%2].public, "the-one",
+				[]byte(`{"same":true}`))
 			if err != nil {
 				t.Error(err)
 			}
@@ -208,7 +216,8 @@ func TestOneRefusedRowOverHTTP(t *testing.T) {
 		wg.Go(func() { statuses[n], _, _ = postShop(context.Background(), client, i.public, id, []byte("{}")) })
 	}
 	eventually(t, "the first batch waits for the lock", func() bool {
-		return w.count(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`) >= 1
+		return w.count(t,
+			`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`) >= 1
 	})
 	eventually(t, "the others are queued", func() bool {
 		return i.metric(t, "inboxd_intake_bytes") == float64(2*len(ids))
@@ -322,7 +331,11 @@ func TestExactBytes(t *testing.T) {
 		body   []byte
 	}
 	arrived := make(chan seen, 1)
-	handler := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, body []byte) { arrived <- seen{r.Header.Clone(), body} })
+	handler := newDownstream(t, func(_ http.ResponseWriter, r *http.Request,
+		body []byte,
+	) {
+		arrived <- seen{r.Header.Clone(), body}
+	})
 	i := w.start(t)
 	registerShop(t, i)
 	registerHandler(t, i, "books", handler.URL, nil)
@@ -340,13 +353,19 @@ func TestExactBytes(t *testing.T) {
 		{"a raw NUL", "application/json", "", []byte("{\"a\":\"\x00\"}")},
 		{"a lone surrogate", "application/json", "", []byte(`{"a":"\ud800"}`)},
 		{"invalid UTF-8", "application/json", "", []byte("{\"a\":\"\xff\xfe\"}")},
-		{"odd numbers and spacing", "application/json", "", []byte("{ \"z\" : 1.0e+2,\"a\":136.0,\"big\":123456789012345678901234567890 }\r\n")},
+		{
+			"odd numbers and spacing", "application/json", "",
+			[]byte("{ \"z\" : 1.0e+2,\"a\":136.0,\"big\":123456789012345678901234567890 }\r\n"),
+		},
 		{"keys out of order, one twice", "application/json", "", []byte(`{"b":1,"a":2,"b":3}`)},
 		{"text", "text/plain; charset=iso-8859-1", "", []byte("gr\xfc\xdfe")},
 		{"XML", "application/xml", "", []byte(`<?xml version="1.0"?><a b='c'/>`)},
 		{"binary", "application/octet-stream", "", []byte{0, 1, 2, 0xff, 0xfe, 0}},
 		{"gzip as it came", "application/json", "gzip", zipped.Bytes()},
-		{"multipart", `multipart/form-data; boundary="x"`, "", []byte("--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n1\r\n--x--\r\n")},
+		{
+			"multipart", `multipart/form-data; boundary="x"`, "",
+			[]byte("--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n1\r\n--x--\r\n"),
+		},
 		{"a form with repeated fields", "application/x-www-form-urlencoded", "", []byte("a=1&a=2&b=")},
 		{"no content type", "", "", []byte("bare")},
 		{"nothing", "application/json", "", nil},
@@ -383,7 +402,8 @@ func TestExactBytes(t *testing.T) {
 			t.Errorf("%s: the handler got %q, want %q", test.name, got.body, test.body)
 		}
 		if got.header.Get("Content-Type") != test.contentType || got.header.Get("Content-Encoding") != test.encoding {
-			t.Errorf("%s: Content-Type %q, Content-Encoding %q", test.name, got.header.Get("Content-Type"), got.header.Get("Content-Encoding"))
+			t.Errorf("%s: Content-Type %q, Content-Encoding %q", test.name, got.header.Get("Content-Type"),
+				got.header.Get("Content-Encoding"))
 		}
 		// The original signature travels along and still fits the bytes.
 		if got.header.Get("X-Signature") != request.Header.Get("X-Signature") || got.header.Get("X-Odd") != "caf\xe9" {
@@ -392,10 +412,12 @@ func TestExactBytes(t *testing.T) {
 		if got.header.Get("Authorization") != "" || got.header.Get("Cookie") != "" {
 			t.Errorf("%s: credentials were forwarded", test.name)
 		}
-		if got.header.Get("Inbox-Message-Id") != id || got.header.Get("Inbox-Source") != "shop" || got.header.Get("Inbox-Message-Type") != "paid" {
+		if got.header.Get("Inbox-Message-Id") != id || got.header.Get("Inbox-Source") != "shop" ||
+			got.header.Get("Inbox-Message-Type") != "paid" {
 			t.Errorf("%s: headers %v", test.name, got.header)
 		}
-		if stored := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id = $1 AND body = $2`, id, append([]byte{}, test.body...)); stored != 1 {
+		if stored := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id = $1 AND body = $2`, id,
+			append([]byte{}, test.body...)); stored != 1 {
 			t.Errorf("%s: %d rows with the exact bytes, want 1", test.name, stored)
 		}
 	}
@@ -420,7 +442,9 @@ func TestStripeSignatureVerifiesAtTheHandler(t *testing.T) {
 		verified <- err
 	})
 	i := w.start(t)
-	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "stripe", "provider": "stripe", "secrets": []string{secret}}, nil)
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "stripe", "provider": "stripe", "secrets": []string{secret},
+	}, nil)
 	registerHandler(t, i, "books", handler.URL, nil)
 	var out bytes.Buffer
 	if status := program.Run(t.Context(), []string{
@@ -518,7 +542,9 @@ func TestItemsOfOneRequest(t *testing.T) {
 	if ids := strings.Split(header.Get("Inbox-Message"), ","); len(ids) != 3 || ids[0] != ids[2] {
 		t.Errorf("messages %v, want three, the third a duplicate of the first", ids)
 	}
-	eventually(t, "both are delivered", func() bool { return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 2 })
+	eventually(t, "both are delivered", func() bool {
+		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 2
+	})
 	mu.Lock()
 	defer mu.Unlock()
 	if bodies["a"] != `{"id":"a", "n":1.0}` || bodies["b"] != `{"id":"b"}` {
@@ -543,7 +569,9 @@ func TestFailedMessageIsRetriedByUs(t *testing.T) {
 	})
 	i := w.start(t)
 	registerShop(t, i)
-	registerHandler(t, i, "books", handler.URL, map[string]any{"max_retry_count": 1, "backoff_base": "10ms", "backoff_cap": "10ms"})
+	registerHandler(t, i, "books", handler.URL, map[string]any{
+		"max_retry_count": 1, "backoff_base": "10ms", "backoff_cap": "10ms",
+	})
 	client := &http.Client{}
 	if status, _, err := postShop(t.Context(), client, i.public, "m1", []byte("{}")); status != http.StatusOK {
 		t.Fatal(status, err)
@@ -552,7 +580,8 @@ func TestFailedMessageIsRetriedByUs(t *testing.T) {
 		return w.count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
 	})
 	// The provider sends it again: a duplicate, and still parked.
-	if status, header, err := postShop(t.Context(), client, i.public, "m1", []byte("{}")); status != http.StatusOK || header.Get("Inbox-Duplicate") == "" {
+	if status, header, err := postShop(t.Context(), client, i.public, "m1", []byte("{}")); status != http.StatusOK ||
+		header.Get("Inbox-Duplicate") == "" {
 		t.Errorf("%d, duplicate %q, %v", status, header.Get("Inbox-Duplicate"), err)
 	}
 	if n := w.count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`); n != 1 {
@@ -561,8 +590,12 @@ func TestFailedMessageIsRetriedByUs(t *testing.T) {
 	mu.Lock()
 	broken = false
 	mu.Unlock()
-	i.call(t, http.MethodPost, "/jobs", map[string]any{"action": "retry", "filter": map[string]any{"handler": "books"}}, nil)
-	eventually(t, "it is DONE", func() bool { return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 1 })
+	i.call(t, http.MethodPost, "/jobs", map[string]any{
+		"action": "retry", "filter": map[string]any{"handler": "books"},
+	}, nil)
+	eventually(t, "it is DONE", func() bool {
+		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 1
+	})
 	w.checkClean(t)
 }
 
@@ -583,7 +616,8 @@ func TestSlowHandlerBlocksNoOther(t *testing.T) {
 	registerHandler(t, i, "quick", quick.URL, nil)
 	client := &http.Client{}
 	for n := range 50 {
-		if status, _, err := postShop(t.Context(), client, i.public, fmt.Sprint("m-", n), []byte("{}")); status != http.StatusOK {
+		if status, _, err := postShop(t.Context(), client, i.public, fmt.Sprint("m-", n),
+			[]byte("{}")); status != http.StatusOK {
 			t.Fatal(status, err)
 		}
 	}

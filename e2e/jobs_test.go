@@ -36,13 +36,16 @@ func (w *world) parkMany(t *testing.T, n int) {
 	w.exec(t, `
 WITH message AS (
     INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
-    SELECT nextval('inbox_message_id'), now(), (SELECT id FROM source), 'm' || n, 'paid', '', '', '{}' FROM generate_series(1, $1) AS n
+    SELECT nextval('inbox_message_id'), now(), (SELECT id FROM source), 'm' || n, 'paid', '', '', '{}'
+    FROM generate_series(1, $1) AS n
     RETURNING id, received_at, source_id, message_id
 ), key AS (
-    INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash) SELECT source_id, message_id, id, received_at, '' FROM message
+    INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash) SELECT source_id, message_id, id,
+           received_at, '' FROM message
 )
 INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, claim_seq, max_retry_count, status)
-SELECT id, (SELECT id FROM handler), source_id, received_at, 'infinity', nextval('claim_fence'), 5, 'MANUAL_REQUIRED' FROM message`, n)
+SELECT id, (SELECT id FROM handler), source_id, received_at, 'infinity', nextval('claim_fence'), 5, 'MANUAL_REQUIRED'
+FROM message`, n)
 	w.exec(t, `ANALYZE delivery, inbox_message`)
 }
 
@@ -58,7 +61,9 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 	const parked = 50_000
 	w.parkMany(t, parked)
 
-	retry := map[string]any{"action": "retry", "filter": map[string]any{"handler": "books"}, "reason": "the kill test", "dry_run": true}
+	retry := map[string]any{
+		"action": "retry", "filter": map[string]any{"handler": "books"}, "reason": "the kill test", "dry_run": true,
+	}
 	var plan client.JobPlan
 	p.call(t, http.MethodPost, "/jobs", retry, &plan)
 	if plan.Deliveries != parked && plan.AtLeast == nil { // planning stops early if it is slow, and reports that
@@ -70,12 +75,14 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 	p.kill()
 	var moved, linked, pending int
 	eventually(t, "the server knows that the process is gone", func() bool {
-		return w.count(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`) == 0
+		return w.count(t,
+			`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`) == 0
 	})
 	moved, linked = w.count(t, `SELECT moved FROM job`), w.count(t, `SELECT count(*) FROM job_delivery`)
 	pending = w.count(t, `SELECT count(*) FROM delivery WHERE status = 'PENDING'`)
 	if moved != linked || moved != pending || moved < 2000 || moved >= parked {
-		t.Fatalf("after the kill: %d moved, %d linked, %d PENDING; want three times one number in the middle", moved, linked, pending)
+		t.Fatalf("after the kill: %d moved, %d linked, %d PENDING; want three times one number in the middle", moved, linked,
+			pending)
 	}
 	t.Logf("killed after %d of %d", moved, parked)
 
@@ -128,13 +135,16 @@ func TestReplayByFilter(t *testing.T) {
 	registerShop(t, i)
 	registerHandler(t, i, "books", handler.URL, nil)
 	for n := range 30 {
-		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m-", n), []byte("{}")); status != http.StatusOK {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m-", n),
+			[]byte("{}")); status != http.StatusOK {
 			t.Fatal(status, err)
 		}
 	}
 	done := func() int { return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) }
 	eventually(t, "all are DONE", func() bool { return done() == 30 })
-	id := makeJob(t, i, map[string]any{"action": "replay", "filter": map[string]any{"handler": "books", "status": "DONE", "message_type": "paid"}})
+	id := makeJob(t, i, map[string]any{
+		"action": "replay", "filter": map[string]any{"handler": "books", "status": "DONE", "message_type": "paid"},
+	})
 	eventually(t, "all are DONE again", func() bool { return done() == 60 })
 	eventually(t, "the job is done", func() bool { return readJob(t, i, id).Status == client.JobDone })
 	if job := readJob(t, i, id); job.Moved != 30 || job.Skipped != 0 {
@@ -167,12 +177,14 @@ func TestJobCommands(t *testing.T) {
 	registerHandler(t, i, "books", "http://127.0.0.1:1", map[string]any{"paused": true})
 	const messages = 60
 	for n := range messages {
-		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m-", n), []byte("{}")); status != http.StatusOK {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprint("m-", n),
+			[]byte("{}")); status != http.StatusOK {
 			t.Fatal(status, err)
 		}
 	}
 	park := func() {
-		w.exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity', claim_seq = nextval('claim_fence')`)
+		w.exec(t,
+			`UPDATE delivery SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity', claim_seq = nextval('claim_fence')`)
 	}
 	park()
 	command := func(want int, args ...string) string {
@@ -180,7 +192,8 @@ func TestJobCommands(t *testing.T) {
 		var out, complaints bytes.Buffer
 		if status := program.Run(t.Context(), append(args, "--url", i.admin, "--token", w.token), &out, &complaints,
 			nil); status != want {
-			t.Fatalf("inboxd %s ended with %d, want %d\n%s%s", strings.Join(args, " "), status, want, out.String(), complaints.String())
+			t.Fatalf("inboxd %s ended with %d, want %d\n%s%s", strings.Join(args, " "), status, want, out.String(),
+				complaints.String())
 		}
 		return out.String()
 	}
@@ -204,7 +217,8 @@ func TestJobCommands(t *testing.T) {
 	} {
 		command(exitUsage, wrong...)
 	}
-	if out := command(0, "parked", "retry", "--handler", "books", "--dry-run"); !regexp.MustCompile(fmt.Sprintf(`books +paid +%d\n`, messages)).MatchString(out) {
+	if out := command(0, "parked", "retry", "--handler", "books",
+		"--dry-run"); !regexp.MustCompile(fmt.Sprintf(`books +paid +%d\n`, messages)).MatchString(out) {
 		t.Errorf("the dry run:\n%s", out)
 	}
 	// A cause is selected by its displayed text.
@@ -245,13 +259,15 @@ SELECT id, handler_id, source_id, now(), 1, gen_random_uuid(), 0, 0, 'timeout' F
 		t.Errorf("the timeline doesn't say who retried it:\n%s", out)
 	}
 	park()
-	if out := command(0, "parked", "retry", "--messages", fmt.Sprintf("%d,%d,999999", message, message+1)); !regexp.MustCompile(`retry .*100% +2 +0`).MatchString(out) {
+	if out := command(0, "parked", "retry", "--messages", fmt.Sprintf("%d,%d,999999", message,
+		message+1)); !regexp.MustCompile(`retry .*100% +2 +0`).MatchString(out) {
 		t.Errorf("the job:\n%s", out)
 	}
 	park()
 	// At one a second it takes a minute, unless it is cancelled.
 	var job client.Job
-	if err := json.Unmarshal([]byte(command(0, "parked", "discard", "--all", "--pace", "1", "--detach", "--json")), &job); err != nil || job.Status != client.JobRunning || job.Pace != 1 {
+	if err := json.Unmarshal([]byte(command(0, "parked", "discard", "--all", "--pace", "1", "--detach", "--json")),
+		&job); err != nil || job.Status != client.JobRunning || job.Pace != 1 {
 		t.Fatalf("the job is %+v, %v", job, err)
 	}
 	if out := command(0, "jobs", "cancel", job.ID, "--reason", "not so"); !strings.Contains(out, "cancelled") {
@@ -270,10 +286,12 @@ SELECT id, handler_id, source_id, now(), 1, gen_random_uuid(), 0, 0, 'timeout' F
 		t.Errorf("the audit of the job, with its beginning and end:\n%s", out)
 	}
 	left := w.count(t, `SELECT count(*) FROM delivery`)
-	if out := command(0, "parked", "done", "--source", "shop"); !regexp.MustCompile(fmt.Sprintf(`100%% +%d +0`, left)).MatchString(out) {
+	if out := command(0, "parked", "done", "--source", "shop"); !regexp.MustCompile(fmt.Sprintf(`100%% +%d +0`,
+		left)).MatchString(out) {
 		t.Errorf("the job:\n%s", out)
 	}
-	if out := command(0, "replay", "--status", "DONE", "--all", "--to-handler", "books"); !regexp.MustCompile(fmt.Sprintf(`replay .*100%% +%d +0`, left)).MatchString(out) {
+	if out := command(0, "replay", "--status", "DONE", "--all", "--to-handler",
+		"books"); !regexp.MustCompile(fmt.Sprintf(`replay .*100%% +%d +0`, left)).MatchString(out) {
 		t.Errorf("the job:\n%s", out)
 	}
 	if out := command(0, "jobs", "list"); strings.Count(out, "\n") != 6 {

@@ -16,8 +16,9 @@ func registerTimedOrders(t *testing.T, i *instance) {
 	i.call(t, http.MethodPost, "/sources", map[string]any{
 		"name": "shop", "provider": "hmac", "secrets": []string{shopSecret},
 		"settings": map[string]any{
-			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"}, "message_type": []string{"{header:X-Type}"},
-			"ordering_key": "{json:order}", "event_time": map[string]any{"from": "{json:at}", "unit": "s"},
+			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"},
+			"message_type": []string{"{header:X-Type}"}, "ordering_key": "{json:order}",
+			"event_time": map[string]any{"from": "{json:at}", "unit": "s"},
 		},
 	}, nil)
 }
@@ -25,7 +26,8 @@ func registerTimedOrders(t *testing.T, i *instance) {
 // postOrderAt sends a message whose event time is the given seconds after a fixed time, and returns its number.
 func postOrderAt(t *testing.T, i *instance, id string, at int) string {
 	t.Helper()
-	status, header, err := postShop(t.Context(), http.DefaultClient, i.public, id, fmt.Appendf(nil, `{"order": 7, "at": %d}`, 1796039995+at))
+	status, header, err := postShop(t.Context(), http.DefaultClient, i.public, id,
+		fmt.Appendf(nil, `{"order": 7, "at": %d}`, 1796039995+at))
 	if err != nil || status != http.StatusOK {
 		t.Fatalf("post %s = %d, %v", id, status, err)
 	}
@@ -59,7 +61,8 @@ func TestLateEventOverwritesNothing(t *testing.T) {
 	eventually(t, "all have the newer one", func() bool { return w.count(t, `SELECT count(*) FROM outcome`) == 3 })
 	older := post("older", 0)
 	eventually(t, "the older one is with two, and held for the third", func() bool {
-		return w.count(t, `SELECT count(*) FROM outcome`) == 5 && w.count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
+		return w.count(t, `SELECT count(*) FROM outcome`) == 5 &&
+			w.count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
 	})
 	for what, want := range map[string]string{
 		"ignore newer": "late:", "mark newer": "late:", "hold newer": "late:",
@@ -72,7 +75,8 @@ func TestLateEventOverwritesNothing(t *testing.T) {
 
 	// Both are seen: in the list by error class, and in the timeline.
 	var held client.DeliveryList
-	if i.call(t, http.MethodGet, "/deliveries?error_class=late", nil, &held); len(held.Items) != 1 || held.Items[0].Handler != "hold" {
+	if i.call(t, http.MethodGet, "/deliveries?error_class=late", nil, &held); len(held.Items) != 1 ||
+		held.Items[0].Handler != "hold" {
 		t.Fatalf("the held deliveries are %+v", held.Items)
 	}
 	var story client.Timeline
@@ -80,14 +84,17 @@ func TestLateEventOverwritesNothing(t *testing.T) {
 	if !tells(story, "done", "late: message "+newer) || !tells(story, "parked", "not sent: message "+newer) {
 		t.Errorf("the events are %+v", story.Events)
 	}
-	for _, line := range []string{`inboxd_late_total{action="marked",handler="mark"} 1`, `inboxd_late_total{action="held",handler="hold"} 1`} {
+	for _, line := range []string{
+		`inboxd_late_total{action="marked",handler="mark"} 1`, `inboxd_late_total{action="held",handler="hold"} 1`,
+	} {
 		if text := scrape(t, i); !strings.Contains(text, line) {
 			t.Errorf("the metrics don't have %s", line)
 		}
 	}
 
 	// An operator can deliver it after checking it.
-	i.call(t, http.MethodPost, "/deliveries/"+held.Items[0].ID+"/retry", map[string]any{"claim_seq": held.Items[0].ClaimSeq}, nil)
+	i.call(t, http.MethodPost, "/deliveries/"+held.Items[0].ID+"/retry",
+		map[string]any{"claim_seq": held.Items[0].ClaimSeq}, nil)
 	eventually(t, "the held one is sent", func() bool { return told("hold older") == "late:msg_"+newer })
 	eventually(t, "all is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
 	w.checkClean(t)

@@ -25,7 +25,8 @@ func TestPagerIsNotified(t *testing.T) {
 	)
 	pager := newDownstream(t, func(_ http.ResponseWriter, r *http.Request, body []byte) {
 		var notice inbox.Notice
-		if err := json.Unmarshal(body, &notice); err != nil || notice.Text == "" || r.Header.Get("Inbox-Message-Type") != string(notice.Type) {
+		if err := json.Unmarshal(body, &notice); err != nil || notice.Text == "" ||
+			r.Header.Get("Inbox-Message-Type") != string(notice.Type) {
 			t.Errorf("the pager got %s, %v", body, err)
 		}
 		mu.Lock()
@@ -53,17 +54,23 @@ func TestPagerIsNotified(t *testing.T) {
 
 	// A token that is limited to some handlers can't read or forward notices about others.
 	var made struct{ Secret string }
-	i.call(t, http.MethodPost, "/tokens", map[string]any{"name": "team", "role": "admin", "handlers": []string{"team-*"}}, &made)
+	i.call(t, http.MethodPost, "/tokens", map[string]any{
+		"name": "team", "role": "admin", "handlers": []string{"team-*"},
+	}, &made)
 	team := operators{url: i.admin, token: made.Secret}
 	var list struct{ Items []struct{ Source string } }
-	if _, err := team.call(t.Context(), http.MethodGet, "/messages", nil, &list); err != nil || len(list.Items) != 1 || list.Items[0].Source != "shop" {
+	if _, err := team.call(t.Context(), http.MethodGet, "/messages", nil, &list); err != nil || len(list.Items) != 1 ||
+		list.Items[0].Source != "shop" {
 		t.Errorf("the team sees %+v, %v; want the order alone", list.Items, err)
 	}
-	handler := map[string]any{"name": "team-pager", "url": pager.URL, "sources": []string{"inboxd"}, "message_types": []string{"*"}}
+	handler := map[string]any{
+		"name": "team-pager", "url": pager.URL, "sources": []string{"inboxd"}, "message_types": []string{"*"},
+	}
 	if status, err := team.call(t.Context(), http.MethodPost, "/handlers", handler, nil); status != http.StatusForbidden {
 		t.Errorf("the team subscribes to what is told of all handlers: %d, %v", status, err)
 	}
-	if status, err := (operators{url: i.admin, token: i.token}).call(t.Context(), http.MethodPost, "/sources", map[string]any{"name": "inboxd", "provider": "none"}, nil); status != http.StatusConflict {
+	if status, err := (operators{url: i.admin, token: i.token}).call(t.Context(), http.MethodPost, "/sources",
+		map[string]any{"name": "inboxd", "provider": "none"}, nil); status != http.StatusConflict {
 		t.Errorf("somebody else takes the name of inboxd's own source: %d, %v", status, err)
 	}
 	w.checkClean(t)
@@ -76,7 +83,9 @@ func TestLeaderNotices(t *testing.T) {
 	i := w.start(t)
 	registerShop(t, i)
 	pager := newDownstream(t, func(http.ResponseWriter, *http.Request, []byte) {})
-	registerHandler(t, i, "pager", pager.URL, map[string]any{"sources": []string{"inboxd"}, "message_types": []string{string(inbox.NoticeSourceSilent)}})
+	registerHandler(t, i, "pager", pager.URL, map[string]any{
+		"sources": []string{"inboxd"}, "message_types": []string{string(inbox.NoticeSourceSilent)},
+	})
 	w.exec(t, `UPDATE source SET created_at = now() - interval '1 hour', silent_after = '1 minute' WHERE name = 'shop'`)
 	eventually(t, "the pager was told of the silent source", func() bool { return pager.distinct() == 1 })
 }

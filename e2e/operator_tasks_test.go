@@ -41,7 +41,8 @@ func TestOperate(t *testing.T) {
 	i.post(t, "order 123", "order 124")
 	eventually(t, "all are parked", func() bool { return parked() == 2 })
 	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"a wrong one"}}, nil)
-	if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, "order 125", []byte("{}")); status != http.StatusUnauthorized {
+	if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, "order 125",
+		[]byte("{}")); status != http.StatusUnauthorized {
 		t.Fatal(status, err)
 	}
 	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{shopSecret}}, nil)

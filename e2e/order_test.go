@@ -21,8 +21,8 @@ func registerOrders(t *testing.T, i *instance) {
 	i.call(t, http.MethodPost, "/sources", map[string]any{
 		"name": "shop", "provider": "hmac", "secrets": []string{shopSecret},
 		"settings": map[string]any{
-			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"}, "message_type": []string{"{header:X-Type}"},
-			"ordering_key": "{json:order}",
+			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"},
+			"message_type": []string{"{header:X-Type}"}, "ordering_key": "{json:order}",
 		},
 	}, nil)
 }
@@ -130,7 +130,10 @@ func TestStuckKeyBlocksNoOther(t *testing.T) {
 		}
 		taken.take(r)
 	})
-	registerHandler(t, i, "books", handler.URL, map[string]any{"ordering": "key", "max_retry_count": 100, "backoff_base": "3s", "backoff_cap": "3s"}) // so they last
+	// so they last
+	registerHandler(t, i, "books", handler.URL, map[string]any{
+		"ordering": "key", "max_retry_count": 100, "backoff_base": "3s", "backoff_cap": "3s",
+	})
 
 	const followers = 1000
 	to := func() string { return i.public }
@@ -156,7 +159,8 @@ func TestStuckKeyBlocksNoOther(t *testing.T) {
 		i.call(t, http.MethodGet, "/handlers/books/blocked", nil, &blocked)
 		return len(blocked.Items) == 1
 	})
-	if k := blocked.Items[0]; k.OrderingKey != "A" || k.Source != "shop" || k.Status != "FAILED" || k.Waiting.Count != followers || k.NextRetryTime == nil {
+	if k := blocked.Items[0]; k.OrderingKey != "A" || k.Source != "shop" || k.Status != "FAILED" ||
+		k.Waiting.Count != followers || k.NextRetryTime == nil {
 		t.Errorf("the blocked key is %+v, want A with %d waiting", k, followers)
 	}
 
@@ -169,8 +173,8 @@ func TestStuckKeyBlocksNoOther(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestOrderAcrossInstances: four instances deliver a hundred keys to a handler that fails now and then, and one of them is killed and
-// comes back.
+// TestOrderAcrossInstances: four instances deliver a hundred keys to a handler that fails now and then, and one of them
+// is killed and comes back.
 func TestOrderAcrossInstances(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -224,11 +228,13 @@ func TestBlockedKeys(t *testing.T) {
 			rw.WriteHeader(http.StatusTeapot)
 		}
 	})
-	i.command(t, 0, "handlers", "create", "books", "--to", handler.URL, "--source", "shop", "--ordering", "key", "--permanent-status", "418")
+	i.command(t, 0, "handlers", "create", "books", "--to", handler.URL, "--source", "shop", "--ordering", "key",
+		"--permanent-status", "418")
 	keys := []string{"A", "B", "C"}
 	for _, key := range keys {
 		for n := range 3 {
-			status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprintf("%s/%d", key, n), fmt.Appendf(nil, `{"order": %q}`, key))
+			status, _, err := postShop(t.Context(), http.DefaultClient, i.public, fmt.Sprintf("%s/%d", key, n),
+				fmt.Appendf(nil, `{"order": %q}`, key))
 			if err != nil || status != http.StatusOK {
 				t.Fatalf("%d, %v", status, err)
 			}
@@ -267,7 +273,9 @@ func TestBlockedKeys(t *testing.T) {
 
 	i.command(t, 0, "parked", "discard", found[0].Delivery, "--claim-seq", fmt.Sprint(found[0].ClaimSeq))
 	i.command(t, 0, "handlers", "change", "books", "--when-parked", "skip")
-	eventually(t, "the keys go on", func() bool { return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 6 })
+	eventually(t, "the keys go on", func() bool {
+		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 6
+	})
 	if n := i.metric(t, "inboxd_lanes_swept_total"); n != 2 {
 		t.Errorf("the leader moved %v keys on, want the two that it found", n)
 	}
@@ -283,7 +291,9 @@ func TestDeletedHandler(t *testing.T) {
 	registerHandler(t, i, "books", newDownstream(t, nil).URL, map[string]any{"ordering": "key", "paused": true})
 	postOrders(t, func() string { return i.public }, []string{"A", "B"}, 3)
 	i.command(t, 0, "handlers", "delete", "books")
-	eventually(t, "all is DISCARDED", func() bool { return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DISCARDED'`) == 6 })
+	eventually(t, "all is DISCARDED", func() bool {
+		return w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DISCARDED'`) == 6
+	})
 	eventually(t, "the metric has all", func() bool { return i.metric(t, "inboxd_orphans_discarded_total") == 6 })
 	w.checkClean(t)
 }

@@ -36,7 +36,8 @@ func openShop(t *testing.T, url string) *shopDatabase {
 	}
 	t.Cleanup(pool.Close)
 	err = pgx.BeginFunc(t.Context(), pool, func(tx pgx.Tx) error {
-		_, err := tx.Exec(t.Context(), `CREATE TABLE IF NOT EXISTS shop_order (id integer PRIMARY KEY, version integer NOT NULL)`)
+		_, err := tx.Exec(t.Context(),
+			`CREATE TABLE IF NOT EXISTS shop_order (id integer PRIMARY KEY, version integer NOT NULL)`)
 		return errors.Join(err, outbox.Migrate(t.Context(), tx))
 	})
 	if err != nil {
@@ -47,7 +48,9 @@ func openShop(t *testing.T, url string) *shopDatabase {
 
 func registerOutbox(t *testing.T, i *instance, name, url string) {
 	t.Helper()
-	i.call(t, http.MethodPost, "/sources", map[string]any{"name": name, "provider": "outbox", "secrets": []string{url}}, nil)
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": name, "provider": "outbox", "secrets": []string{url},
+	}, nil)
 }
 
 // change raises an order's version and writes the event of it, in one transaction.
@@ -58,11 +61,14 @@ func (s *shopDatabase) change(ctx context.Context, order int, before func(), com
 	}
 	defer func() { _ = tx.Rollback(context.WithoutCancel(ctx)) }()
 	err = tx.QueryRow(ctx, `
-INSERT INTO shop_order AS o VALUES ($1, 1) ON CONFLICT (id) DO UPDATE SET version = o.version + 1 RETURNING version`, order).Scan(&version)
+INSERT INTO shop_order AS o VALUES ($1, 1) ON CONFLICT (id) DO UPDATE SET version = o.version + 1 RETURNING version`,
+		order).Scan(&version)
 	if err != nil {
 		return 0, err
 	}
-	event := outbox.Event{Type: "order.changed", OrderingKey: fmt.Sprint(order), Body: fmt.Appendf(nil, "%d/%d", order, version)}
+	event := outbox.Event{
+		Type: "order.changed", OrderingKey: fmt.Sprint(order), Body: fmt.Appendf(nil, "%d/%d", order, version),
+	}
 	if err := outbox.Write(ctx, tx, event); err != nil {
 		return 0, err
 	}
@@ -79,7 +85,8 @@ func (w *world) checkOrders(t *testing.T, shop *shopDatabase) {
 	rows, _ := shop.Query(t.Context(), `SELECT id, version FROM shop_order`)
 	want := make(map[int]int)
 	var order, version int
-	if _, err := pgx.ForEachRow(rows, []any{&order, &version}, func() error { want[order] = version; return nil }); err != nil {
+	if _, err := pgx.ForEachRow(rows, []any{&order, &version},
+		func() error { want[order] = version; return nil }); err != nil {
 		t.Fatal(err)
 	}
 	w.checkVersions(t, want)
@@ -117,12 +124,13 @@ func (s *shopDatabase) relayed(t *testing.T) {
 	t.Helper()
 	eventually(t, "all tasks are relayed", func() bool {
 		var left int
-		return s.QueryRow(t.Context(), `SELECT count(*) FROM outbox_task WHERE status <> 'SUCCESS'`).Scan(&left) == nil && left == 0
+		return s.QueryRow(t.Context(), `SELECT count(*) FROM outbox_task WHERE status <> 'SUCCESS'`).Scan(&left) == nil &&
+			left == 0
 	})
 }
 
-// Transactions commit out of order and some are rolled back, while two instances relay. A handler that wants the order, and fails now
-// and then, gets each order's events one after the other.
+// Transactions commit out of order and some are rolled back, while two instances relay. A handler that wants the order,
+// and fails now and then, gets each order's events one after the other.
 func TestOutbox(t *testing.T) {
 	t.Parallel()
 	w, shop := newWorld(t), openShop(t, pgtest.New(t).URL)
@@ -156,7 +164,8 @@ func TestOutbox(t *testing.T) {
 		writers.Go(func() {
 			for range 40 {
 				order, commit := rand.IntN(8), rand.IntN(5) > 0
-				if _, err := shop.change(t.Context(), order, func() { time.Sleep(rand.N(2 * time.Millisecond)) }, commit); err != nil {
+				if _, err := shop.change(t.Context(), order, func() { time.Sleep(rand.N(2 * time.Millisecond)) },
+					commit); err != nil {
 					t.Error(err)
 				}
 				err := pgx.BeginFunc(t.Context(), shop, func(tx pgx.Tx) error {
@@ -175,7 +184,8 @@ func TestOutbox(t *testing.T) {
 		t.Errorf("%d plain events, want %d", n, 16*40)
 	}
 	eventually(t, "every delivery is DONE", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
-	if done, want := w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`), w.count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'order.changed'`); done != want {
+	if done, want := w.count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`),
+		w.count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'order.changed'`); done != want {
 		t.Errorf("the handler took %d of %d events", done, want)
 	}
 }
@@ -242,7 +252,8 @@ func TestRelayKilledBeforeSuccess(t *testing.T) {
 	registerOutbox(t, &p.instance, "orders", shop.url)
 	// This lock blocks finishing a task, but not claiming one.
 	if _, err := shop.Exec(t.Context(), `
-CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_advisory_xact_lock(1); RETURN old; END $$;
+CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql
+AS $$ BEGIN PERFORM pg_advisory_xact_lock(1); RETURN old; END $$;
 CREATE TRIGGER hold BEFORE DELETE ON outbox_task FOR EACH ROW EXECUTE FUNCTION hold()`); err != nil {
 		t.Fatal(err)
 	}
@@ -256,17 +267,21 @@ CREATE TRIGGER hold BEFORE DELETE ON outbox_task FOR EACH ROW EXECUTE FUNCTION h
 	if _, err := shop.change(t.Context(), 1, func() {}, true); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the event is in the inbox", func() bool { return w.count(t, `SELECT count(*) FROM inbox_message`) == 1 })
+	eventually(t, "the event is in the inbox", func() bool {
+		return w.count(t, `SELECT count(*) FROM inbox_message`) == 1
+	})
 	p.kill()
 	if _, err := shop.Exec(t.Context(), `
-SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'inboxd' AND datname = current_database()`); err != nil {
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'inboxd'
+  AND datname = current_database()`); err != nil {
 		t.Fatal(err)
 	}
 	if err := lock.Rollback(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	var status string
-	if err := shop.QueryRow(t.Context(), `SELECT status FROM outbox_task`).Scan(&status); err != nil || status != "PROCESSING" {
+	if err := shop.QueryRow(t.Context(), `SELECT status FROM outbox_task`).Scan(&status); err != nil ||
+		status != "PROCESSING" {
 		t.Fatalf("the task is %q, %v, want it to be PROCESSING still", status, err)
 	}
 	shop.expireClaims(t)
@@ -303,7 +318,8 @@ func TestOutboxDown(t *testing.T) {
 		t.Helper()
 		eventually(t, "the relay says that it waits: "+why, func() bool {
 			status, text := get(t, i.admin+"/readyz") // which stays ready
-			return status == http.StatusOK && strings.Contains(text, "source orders waits") && strings.Contains(text, why) && i.metric(t, `inboxd_outbox_up{source="orders"}`) == 0
+			return status == http.StatusOK && strings.Contains(text, "source orders waits") && strings.Contains(text, why) &&
+				i.metric(t, `inboxd_outbox_up{source="orders"}`) == 0
 		})
 		if _, text := get(t, i.public+"/readyz"); strings.Contains(text, "orders") {
 			t.Errorf("the public listener says %q", text)
@@ -347,7 +363,8 @@ func TestOutboxDown(t *testing.T) {
 		}
 		defer conn.Close(context.Background())
 		for _, sql := range []string{
-			`SET default_transaction_read_only = off`, `ALTER SYSTEM SET default_transaction_read_only = ` + on, `SELECT pg_reload_conf()`,
+			`SET default_transaction_read_only = off`, `ALTER SYSTEM SET default_transaction_read_only = ` + on,
+			`SELECT pg_reload_conf()`,
 		} {
 			if _, err := conn.Exec(t.Context(), sql); err != nil {
 				t.Fatal(err)
@@ -406,7 +423,10 @@ func TestOutboxSourceChanges(t *testing.T) {
 	if status, _ := get(t, i.public+"/in/orders"); status != http.StatusNotFound {
 		t.Errorf("a request to the source is answered %d, want 404", status)
 	}
-	for _, flag := range []string{"--from=127.0.0.1", "--rate-limit=5", "--rate-burst=5", "--answer-deadline=1s", "--public-url=https://hooks.example/orders"} {
+	for _, flag := range []string{
+		"--from=127.0.0.1", "--rate-limit=5", "--rate-burst=5", "--answer-deadline=1s",
+		"--public-url=https://hooks.example/orders",
+	} {
 		i.command(t, exitUsage, "sources", "change", "orders", flag) // it accepts no requests
 	}
 	i.call(t, http.MethodPatch, "/sources/orders", map[string]any{"enabled": false}, nil)
@@ -470,13 +490,15 @@ func TestRefusedEvent(t *testing.T) {
 	if notice := <-told; notice.Type != inbox.NoticeOutboxParked || notice.Source != "orders" {
 		t.Errorf("the pager was told %+v", notice)
 	}
-	if p := stats.Parking[0]; p.Place != "outbox_parked" || p.Source != "orders" || p.Count.Count != 1 || !slices.Equal(p.Find, []string{"/api/v1/sources/orders/tasks"}) {
+	if p := stats.Parking[0]; p.Place != "outbox_parked" || p.Source != "orders" || p.Count.Count != 1 ||
+		!slices.Equal(p.Find, []string{"/api/v1/sources/orders/tasks"}) {
 		t.Errorf("the parking place is %+v", p)
 	}
 	if n := i.metric(t, `inboxd_outbox_parked{source="orders"}`); n != 1 {
 		t.Errorf("the metric counts %v, want 1", n)
 	}
-	if list := i.command(t, 0, "sources", "tasks", "list", "orders"); !strings.Contains(list, "the inbox can't store the event") {
+	if list := i.command(t, 0, "sources", "tasks", "list", "orders"); !strings.Contains(list,
+		"the inbox can't store the event") {
 		t.Errorf("the list has no reason:\n%s", list)
 	}
 	i.command(t, exitUsage, "sources", "tasks", "retry", "orders")
@@ -490,7 +512,8 @@ func TestRefusedEvent(t *testing.T) {
 	i.expect(t, 1, "sources tasks retry orders 2 --wait", "Task 2 is parked again: the inbox can't store the event")
 	i.command(t, 0, "sources", "tasks", "discard", "orders", "2", "--reason", "nobody needs it")
 	i.command(t, 3, "sources", "tasks", "retry", "orders", "2")
-	if n := w.count(t, `SELECT count(*) FROM audit WHERE action = 'task.discard' AND object = 'orders/2' AND reason = 'nobody needs it'`); n != 1 {
+	if n := w.count(t, `SELECT count(*) FROM audit WHERE action = 'task.discard' AND object = 'orders/2'
+	  AND reason = 'nobody needs it'`); n != 1 {
 		t.Errorf("%d audit entries, want 1", n)
 	}
 	shop.relayed(t)

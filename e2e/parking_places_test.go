@@ -30,7 +30,8 @@ func TestParkingPlacesAreListedAndCounted(t *testing.T) {
 	post("lost")
 	registerHandler(t, i, "paused", "http://127.0.0.1:9", map[string]any{"paused": true})
 	registerHandler(t, i, "parked", "http://127.0.0.1:9", map[string]any{"paused": true})
-	registerHandler(t, i, "mute", "http://127.0.0.1:9", map[string]any{"backoff_base": "1h", "backoff_cap": "1h"}) // parked by the retries' end, its place would be another
+	// parked by the retries' end, its place would be another
+	registerHandler(t, i, "mute", "http://127.0.0.1:9", map[string]any{"backoff_base": "1h", "backoff_cap": "1h"})
 	post("m1")
 	post("m2")
 	forged := shopRequest(t.Context(), i.public, "m3", []byte("{}"))
@@ -41,7 +42,8 @@ func TestParkingPlacesAreListedAndCounted(t *testing.T) {
 	}
 	_ = response.Body.Close()
 	i.quarantined(t, 1)
-	w.exec(t, `UPDATE delivery SET status = 'MANUAL_REQUIRED' WHERE handler_id = (SELECT id FROM handler WHERE name = 'parked')`)
+	w.exec(t,
+		`UPDATE delivery SET status = 'MANUAL_REQUIRED' WHERE handler_id = (SELECT id FROM handler WHERE name = 'parked')`)
 	w.exec(t, `UPDATE handler SET secrets = '{env:NOT_SET_ANYWHERE}' WHERE name = 'mute'`)
 	w.exec(t, `INSERT INTO source (name, provider, enabled) VALUES ('closed', 'none', false)`)
 	w.exec(t, `INSERT INTO source (name, provider, secrets) VALUES ('keyless', 'stripe', '{env:NOT_SET_ANYWHERE}')`)
@@ -68,7 +70,8 @@ FROM erp, generate_series(1, 3) AS n`,
 	i.call(t, http.MethodGet, "/stats?minutes=1", nil, &stats)
 	var got []string
 	for _, p := range stats.Parking {
-		got = append(got, fmt.Sprintf(`inboxd_parking{handler=%q,place=%q,source=%q} %d`, p.Handler, p.Place, p.Source, p.Count.Count))
+		got = append(got, fmt.Sprintf(`inboxd_parking{handler=%q,place=%q,source=%q} %d`, p.Handler, p.Place, p.Source,
+			p.Count.Count))
 		found := 0
 		for _, path := range p.Find {
 			var list struct{ Items []any }

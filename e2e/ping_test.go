@@ -30,7 +30,9 @@ func TestPing(t *testing.T) {
 		_, _ = rw.Write([]byte("seen " + strings.Repeat("x", 2000)))
 	})
 	var created api.CreatedHandler
-	i.call(t, http.MethodPost, "/handlers", map[string]any{"name": "books", "url": handler.URL, "sources": []string{"*"}, "paused": true}, &created)
+	i.call(t, http.MethodPost, "/handlers", map[string]any{
+		"name": "books", "url": handler.URL, "sources": []string{"*"}, "paused": true,
+	}, &created)
 
 	var ping api.Ping
 	i.call(t, http.MethodPost, "/handlers/books/ping", nil, &ping)
@@ -53,7 +55,8 @@ func TestPing(t *testing.T) {
 
 	status, ping = http.StatusTeapot, api.Ping{}
 	i.call(t, http.MethodPost, "/handlers/books/ping", nil, &ping)
-	if ping.OK || ping.ResponseStatus == nil || *ping.ResponseStatus != 418 || ping.Class != "status" || ping.Error != "answered 418" {
+	if ping.OK || ping.ResponseStatus == nil || *ping.ResponseStatus != 418 || ping.Class != "status" ||
+		ping.Error != "answered 418" {
 		t.Errorf("a ping of a teapot = %+v", ping)
 	}
 
@@ -64,7 +67,8 @@ func TestPing(t *testing.T) {
 	if ping.OK || ping.ResponseStatus != nil || ping.Class != "refused" || !strings.Contains(ping.Error, "deny list") {
 		t.Errorf("a ping that the egress rules refuse = %+v", ping)
 	}
-	if n := w.count(t, `SELECT (SELECT count(*) FROM inbox_message) + (SELECT count(*) FROM attempt) + (SELECT count(*) FROM outcome)`); n != 0 {
+	if n := w.count(t, `SELECT (SELECT count(*) FROM inbox_message) + (SELECT count(*) FROM attempt) + (SELECT count(*)
+	FROM outcome)`); n != 0 {
 		t.Errorf("%d rows were stored", n)
 	}
 	_, err = operators{url: i.admin, token: i.token}.call(t.Context(), http.MethodPost, "/handlers/nobody/ping", nil, nil)

@@ -46,13 +46,18 @@ func TestAnswerInTheProvidersWords(t *testing.T) {
 	verifier := i.mock(t, "pay", "adyen", "standard")
 	registerHandler(t, i, "books", newDownstream(t, nil).URL, map[string]any{"message_types": []string{"AUTHORISATION"}})
 	for _, test := range []struct{ name, id, kind string }{
-		{"delivered", "psp1", "AUTHORISATION"}, {"a duplicate", "psp1", "AUTHORISATION"}, {"of a type that nobody knows", "psp2", "SOMETHING_NEW"},
+		{"delivered", "psp1", "AUTHORISATION"}, {"a duplicate", "psp1", "AUTHORISATION"}, {
+			"of a type that nobody knows", "psp2", "SOMETHING_NEW",
+		},
 	} {
-		signed, err := verifier.Sign(providers.Draft{Path: "/in/pay", MessageID: test.id, MessageType: test.kind, Now: time.Now()})
+		signed, err := verifier.Sign(providers.Draft{
+			Path: "/in/pay", MessageID: test.id, MessageType: test.kind, Now: time.Now(),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		request, err := http.NewRequestWithContext(t.Context(), signed.Method, i.public+signed.Path, bytes.NewReader(signed.Body))
+		request, err := http.NewRequestWithContext(t.Context(), signed.Method, i.public+signed.Path,
+			bytes.NewReader(signed.Body))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -39,7 +39,8 @@ func TestProviderOfOnesOwn(t *testing.T) {
 	if err := os.WriteFile(file, []byte(strings.Replace(acme, "hex-upper", "hexx", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out := local(t, 1, "providers", "check", file); !strings.Contains(out, "acme.yaml:5: signature.encoding: must be one of") {
+	if out := local(t, 1, "providers", "check", file); !strings.Contains(out,
+		"acme.yaml:5: signature.encoding: must be one of") {
 		t.Errorf("a mistake is told as %s", out)
 	}
 	if err := os.WriteFile(file, []byte(acme), 0o600); err != nil {
@@ -51,7 +52,8 @@ func TestProviderOfOnesOwn(t *testing.T) {
 	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.ProvidersDir = folder })
 	// Scripts may have --mock by its older name.
 	i.command(t, 0, "sources", "create", "parcels", "--provider", "acme", "--trial", "--providers-dir", folder)
-	sent := local(t, 0, "send", "parcels", "--database-url", w.url, "--secret-keys", testKeys, "--providers-dir", folder, "--to", i.public)
+	sent := local(t, 0, "send", "parcels", "--database-url", w.url, "--secret-keys", testKeys, "--providers-dir", folder,
+		"--to", i.public)
 	if !strings.Contains(sent, "200") {
 		t.Errorf("inboxd send printed %s", sent)
 	}
@@ -65,11 +67,14 @@ func TestProvidersShow(t *testing.T) {
 	if out := local(t, 0, "providers", "list"); !strings.Contains(out, "Stripe") {
 		t.Errorf("providers list:\n%s", out)
 	}
-	if out := local(t, 0, "providers", "show", "shippo"); !strings.Contains(out, "Variant url-token") || !strings.Contains(out, "?token=") {
+	if out := local(t, 0, "providers", "show", "shippo"); !strings.Contains(out, "Variant url-token") ||
+		!strings.Contains(out, "?token=") {
 		t.Errorf("providers show shippo:\n%s", out)
 	}
 	out := local(t, 0, "providers", "show", "stripe")
-	for _, want := range []string{"message_id", "ordering_key", "{json:data.object.id}", "such as payment_intent.succeeded"} {
+	for _, want := range []string{
+		"message_id", "ordering_key", "{json:data.object.id}", "such as payment_intent.succeeded",
+	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("providers show stripe has no %s:\n%s", want, out)
 		}
@@ -112,9 +117,13 @@ func TestDerivedIDIsMarked(t *testing.T) {
 	w := newWorld(t)
 	i := w.start(t)
 	i.call(t, http.MethodPost, "/sources", map[string]any{
-		"name": "open", "provider": "none", "settings": map[string]any{"message_id": []string{"{json:id}", "body:{sha256:body}"}},
+		"name": "open", "provider": "none", "settings": map[string]any{
+			"message_id": []string{"{json:id}", "body:{sha256:body}"},
+		},
 	}, nil)
-	for body, derived := range map[string]bool{`{"id":"a"}`: false, `{"id":""}`: true, `{"id":null}`: true, `{"id":{}}`: true, `{}`: true} {
+	for body, derived := range map[string]bool{
+		`{"id":"a"}`: false, `{"id":""}`: true, `{"id":null}`: true, `{"id":{}}`: true, `{}`: true,
+	} {
 		response, err := http.Post(i.public+"/in/open", "application/json", strings.NewReader(body))
 		if err != nil {
 			t.Fatal(err)

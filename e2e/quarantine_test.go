@@ -68,11 +68,13 @@ func TestQuarantineAfterAWrongSecret(t *testing.T) {
 	w.exec(t, `UPDATE quarantine SET received_at = received_at - interval '3 days'`)
 
 	all := map[string]any{"all": true}
-	if still := i.verify(t, map[string]any{"filter": all}); len(still) != 3 || still[0].Genuine || *still[0].RefusedFor != "signature_mismatch" {
+	if still := i.verify(t, map[string]any{"filter": all}); len(still) != 3 || still[0].Genuine ||
+		*still[0].RefusedFor != "signature_mismatch" {
 		t.Fatalf("with the wrong secret: %+v", still)
 	}
 	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{shopSecret}}, nil)
-	if plan := i.verify(t, map[string]any{"filter": all, "dry_run": true}); len(plan) != 3 || !plan[0].Genuine || len(plan[0].Messages) != 0 {
+	if plan := i.verify(t, map[string]any{"filter": all, "dry_run": true}); len(plan) != 3 || !plan[0].Genuine ||
+		len(plan[0].Messages) != 0 {
 		t.Fatalf("the dry run says %+v", plan)
 	}
 	i.quarantined(t, 3)
@@ -103,7 +105,8 @@ func TestQuarantineAfterAWrongSecret(t *testing.T) {
 	}
 	var list client.MessageList
 	i.call(t, http.MethodGet, "/messages?to="+time.Now().Add(-24*time.Hour).UTC().Format(time.RFC3339), nil, &list)
-	if len(list.Items) != 2 || list.Items[1].MessageID != "m1" || !list.Items[1].ReceivedAt.Equal(refused[2].ReceivedAt.Add(-72*time.Hour)) {
+	if len(list.Items) != 2 || list.Items[1].MessageID != "m1" ||
+		!list.Items[1].ReceivedAt.Equal(refused[2].ReceivedAt.Add(-72*time.Hour)) {
 		t.Errorf("the messages of three days ago are %+v", list.Items)
 	}
 	post("m1", http.StatusOK) // its key is there
@@ -127,12 +130,18 @@ func TestQuarantineKeepsTheOrder(t *testing.T) {
 	i := w.start(t)
 	registerShop(t, i)
 	registerHandler(t, i, "books", newDownstream(t, nil).URL, nil)
-	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"a typing error"}, "settings": map[string]any{
-		"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"}, "message_type": []string{"{header:X-Type}"},
-		"biz_key": map[string]any{"types": []string{"paid"}, "from": "{json:order}"},
-	}}, nil)
+	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{
+		"secrets": []string{"a typing error"},
+		"settings": map[string]any{
+			"signature": map[string]any{"in": "header:X-Signature"}, "message_id": []string{"{header:X-Id}"},
+			"message_type": []string{"{header:X-Type}"}, "biz_key": map[string]any{
+				"types": []string{"paid"}, "from": "{json:order}",
+			},
+		},
+	}, nil)
 	for n, id := range []string{"first", "second"} {
-		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte(`{"order":"1001"}`)); status != http.StatusUnauthorized {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id,
+			[]byte(`{"order":"1001"}`)); status != http.StatusUnauthorized {
 			t.Fatal(status, err)
 		}
 		i.quarantined(t, n+1)
@@ -144,7 +153,8 @@ func TestQuarantineKeepsTheOrder(t *testing.T) {
 	}
 	var list client.MessageList
 	i.call(t, http.MethodGet, "/messages?biz_key=1001", nil, &list)
-	if len(list.Items) != 2 || list.Items[0].Status != "DUPLICATE" || list.Items[0].MessageID != "second" || *list.Items[0].DuplicateOf != list.Items[1].ID {
+	if len(list.Items) != 2 || list.Items[0].Status != "DUPLICATE" || list.Items[0].MessageID != "second" ||
+		*list.Items[0].DuplicateOf != list.Items[1].ID {
 		t.Errorf("the messages are %+v, want the second as a duplicate of the first", list.Items)
 	}
 	eventually(t, "the first is delivered", func() bool { return w.count(t, `SELECT count(*) FROM delivery`) == 0 })
@@ -157,8 +167,12 @@ func TestQuarantineKeepsTheClock(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	i := w.start(t)
-	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "stripe", "provider": "stripe", "secrets": []string{"whsec_official"}}, nil)
-	for _, sent := range []struct{ id, secret string }{{"forged", "whsec_another"}, {"late", "whsec_official"}, {"late too", "whsec_official"}} {
+	i.call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "stripe", "provider": "stripe", "secrets": []string{"whsec_official"},
+	}, nil)
+	for _, sent := range []struct{ id, secret string }{
+		{"forged", "whsec_another"}, {"late", "whsec_official"}, {"late too", "whsec_official"},
+	} {
 		body := []byte(`{"id":"` + sent.id + `","type":"t"}`)
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/stripe", bytes.NewReader(body))
 		request.Header.Set("Stripe-Signature", stripeSignature(sent.secret, time.Now().Add(-time.Hour), body))
@@ -188,7 +202,9 @@ func TestQuarantineOfUnstorableRequests(t *testing.T) {
 	registerShop(t, i)
 	w.exec(t, `ALTER TABLE inbox_message ADD CONSTRAINT no_poison CHECK (message_id <> 'poison')`)
 	for _, id := range []string{"", "", "poison"} {
-		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte(`{"number": `+fmt.Sprint(time.Now().UnixNano())+`}`)); err != nil || status != http.StatusUnprocessableEntity {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id,
+			[]byte(`{"number": `+fmt.Sprint(time.Now().UnixNano())+`}`)); err != nil ||
+			status != http.StatusUnprocessableEntity {
 			t.Fatalf("the id %q was answered %d, %v", id, status, err)
 		}
 	}
@@ -199,7 +215,8 @@ func TestQuarantineOfUnstorableRequests(t *testing.T) {
 	if want := []string{"refused", "no_message_id", "no_message_id"}; !slices.Equal(reasons, want) {
 		t.Fatalf("refused for %v, want %v", reasons, want)
 	}
-	if still := i.verify(t, map[string]any{"filter": map[string]any{"refused_for": "refused"}}); len(still) != 1 || *still[0].RefusedFor != "refused" {
+	if still := i.verify(t, map[string]any{"filter": map[string]any{"refused_for": "refused"}}); len(still) != 1 ||
+		*still[0].RefusedFor != "refused" {
 		t.Fatalf("the poison is %+v", still)
 	}
 	w.exec(t, `ALTER TABLE inbox_message DROP CONSTRAINT no_poison`)
@@ -224,10 +241,12 @@ func TestQuarantineOfUnknownAddresses(t *testing.T) {
 	w := newWorld(t)
 	i := w.start(t)
 	i.call(t, http.MethodPost, "/sources", map[string]any{"name": "carrier", "provider": "none", "access": map[string]any{
-		"networks": []string{"198.51.100.0/24"}, "path_token": "a-token-of-the-carrier", "username": "carrier", "password": "planted",
+		"networks": []string{"198.51.100.0/24"}, "path_token": "a-token-of-the-carrier", "username": "carrier",
+		"password": "planted",
 	}}, nil)
 	for _, password := range []string{"planted", "another"} {
-		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/carrier/a-token-of-the-carrier", strings.NewReader(`{"parcel": 1}`))
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+"/in/carrier/a-token-of-the-carrier",
+			strings.NewReader(`{"parcel": 1}`))
 		request.SetBasicAuth("carrier", password)
 		response, err := http.DefaultClient.Do(request)
 		if err != nil {
@@ -245,17 +264,20 @@ func TestQuarantineOfUnknownAddresses(t *testing.T) {
 	if still := i.verify(t, all); still[0].Genuine || *still[0].RefusedFor != "address" {
 		t.Errorf("with the old list: %+v", still)
 	}
-	i.call(t, http.MethodPatch, "/sources/carrier", map[string]any{"access": map[string]any{"networks": []string{"127.0.0.1"}}}, nil)
+	i.call(t, http.MethodPatch, "/sources/carrier", map[string]any{
+		"access": map[string]any{"networks": []string{"127.0.0.1"}},
+	}, nil)
 	if now := i.verify(t, all); !now[0].Genuine || now[1].Genuine || *now[1].RefusedFor != "basic_auth" {
 		t.Errorf("with the new list: %+v", now)
 	}
-	if rows := w.dump(t); strings.Contains(rows, "a-token-of") || strings.Contains(rows, "planted") || strings.Contains(rows, "Y2Fycmllcjpw") {
+	if rows := w.dump(t); strings.Contains(rows, "a-token-of") || strings.Contains(rows, "planted") ||
+		strings.Contains(rows, "Y2Fycmllcjpw") {
 		t.Error("a row has the token or the password")
 	}
 }
 
-// TestSourcesThatRefuseOrAreSilent: the scheme of a source was guessed wrongly, and another has not been heard for too long.
-// Both raise a metric, whichever instances the requests came to.
+// TestSourcesThatRefuseOrAreSilent: the scheme of a source was guessed wrongly, and another has not been heard for too
+// long. Both raise a metric, whichever instances the requests came to.
 func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -263,7 +285,9 @@ func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 	leader, instances := w.start(t), []*instance{w.start(t, ingress), w.start(t, ingress)}
 	registerShop(t, leader)
 	for name, after := range map[string]string{"quiet": "1ms", "rare": "8760h"} {
-		leader.call(t, http.MethodPost, "/sources", map[string]any{"name": name, "provider": "none", "silent_after": after}, nil)
+		leader.call(t, http.MethodPost, "/sources", map[string]any{
+			"name": name, "provider": "none", "silent_after": after,
+		}, nil)
 	}
 	for n := range 16 {
 		i := instances[n%2]
@@ -281,8 +305,10 @@ func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 		})
 	}
 	want := []string{
-		`inboxd_source_refused_ratio{source="shop"} 0.75`, `inboxd_source_refusing{source="shop"} 1`, `inboxd_source_silent{source="shop"} 0`,
-		`inboxd_source_refusing{source="rare"} 0`, `inboxd_source_silent{source="rare"} 0`, `inboxd_source_silent{source="quiet"} 1`,
+		`inboxd_source_refused_ratio{source="shop"} 0.75`, `inboxd_source_refusing{source="shop"} 1`,
+		`inboxd_source_silent{source="shop"} 0`,
+		`inboxd_source_refusing{source="rare"} 0`, `inboxd_source_silent{source="rare"} 0`,
+		`inboxd_source_silent{source="quiet"} 1`,
 	}
 	text := ""
 	eventually(t, "the leader tells of both", func() bool {
@@ -294,7 +320,8 @@ func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 	}
 	var stats client.Stats
 	instances[1].call(t, http.MethodGet, "/stats", nil, &stats)
-	if len(stats.Sources) != 3 || !stats.Sources[0].Silent || stats.Sources[2].Accepted != 4 || stats.Sources[2].Refused != 12 || stats.Sources[2].LastAccepted == nil {
+	if len(stats.Sources) != 3 || !stats.Sources[0].Silent || stats.Sources[2].Accepted != 4 ||
+		stats.Sources[2].Refused != 12 || stats.Sources[2].LastAccepted == nil {
 		t.Errorf("the statistics have %+v", stats.Sources)
 	}
 }
@@ -318,15 +345,18 @@ func TestQuarantineCommands(t *testing.T) {
 	}
 	i.quarantined(t, 3)
 	var found client.QuarantineList
-	if err := json.Unmarshal([]byte(i.command(t, 0, "quarantine", "list", "--source", "shop", "--refused-for", "malformed_signature", "--json")), &found); err != nil || len(found.Items) != 3 {
+	if err := json.Unmarshal([]byte(i.command(t, 0, "quarantine", "list", "--source", "shop", "--refused-for",
+		"malformed_signature", "--json")), &found); err != nil || len(found.Items) != 3 {
 		t.Fatalf("the list is %+v, %v", found, err)
 	}
 	id := found.Items[0].ID
 	shown := i.command(t, 0, "quarantine", "get", id)
-	if strings.Contains(shown, "planted") || !strings.Contains(shown, "token=***&***") || !strings.Contains(shown, "X-Type") {
+	if strings.Contains(shown, "planted") || !strings.Contains(shown, "token=***&***") ||
+		!strings.Contains(shown, "X-Type") {
 		t.Errorf("the request is shown as\n%s", shown)
 	}
-	if out := i.command(t, 0, "quarantine", "verify", "--source", "shop", "--dry-run"); !strings.Contains(out, "still refused: malformed_signature  3") {
+	if out := i.command(t, 0, "quarantine", "verify", "--source", "shop", "--dry-run"); !strings.Contains(out,
+		"still refused: malformed_signature  3") {
 		t.Errorf("the dry run printed\n%s", out)
 	}
 	i.command(t, 0, "quarantine", "delete", id)
@@ -339,8 +369,8 @@ func TestQuarantineCommands(t *testing.T) {
 	i.quarantined(t, 2)
 }
 
-// A subscription of SNS waits for an operator: its confirmation is answered, shown in quarantine with the URL to open, and
-// never a message. A forged one isn't there to be confirmed.
+// A subscription of SNS waits for an operator: its confirmation is answered, shown in quarantine with the URL to open,
+// and never a message. A forged one isn't there to be confirmed.
 func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -353,9 +383,12 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 		t.Fatal(err)
 	}
 	const link = "https://sns.eu-central-1.amazonaws.com/?Action=ConfirmSubscription&Token=t1"
-	body := `{"Type": "SubscriptionConfirmation", "MessageId": "m1", "Token": "t1", "Message": "You have chosen to subscribe",
-		"TopicArn": "arn:aws:sns:eu-central-1:123456789012:orders", "SubscribeURL": "` + link + `", "Timestamp": "2026-11-30T08:00:00.000Z",
-		"SignatureVersion": "2", "Signature": "$signature", "SigningCertURL": "https://sns.eu-central-1.amazonaws.com/trial.pem"}`
+	body := `{"Type": "SubscriptionConfirmation", "MessageId": "m1", "Token": "t1", "Message": "You have chosen to ` +
+		`subscribe",
+		"TopicArn": "arn:aws:sns:eu-central-1:123456789012:orders", "SubscribeURL": "` + link +
+		`", "Timestamp": "2026-11-30T08:00:00.000Z",
+		"SignatureVersion": "2", "Signature": "$signature", "SigningCertURL": ` +
+		`"https://sns.eu-central-1.amazonaws.com/trial.pem"}`
 	for _, forge := range []bool{true, false} {
 		signed, err := verifier.Sign(providers.Draft{Path: "/in/topic", Body: []byte(body), Now: time.Now(), Forge: forge})
 		if err != nil {
@@ -373,7 +406,9 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 			t.Errorf("the operator sees %s", shown)
 		}
 	}
-	if verified := i.verify(t, map[string]any{"filter": map[string]any{"refused_for": "needs_confirmation"}}); len(verified) != 1 || *verified[0].RefusedFor != "handshake" {
+	if verified := i.verify(t,
+		map[string]any{"filter": map[string]any{"refused_for": "needs_confirmation"}}); len(verified) != 1 ||
+		*verified[0].RefusedFor != "handshake" {
 		t.Errorf("verified again: %+v, want one that is a handshake", verified)
 	}
 	if n := w.count(t, `SELECT count(*) FROM inbox_message`); n != 0 {

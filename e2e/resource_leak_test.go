@@ -26,8 +26,8 @@ func blackHole(t *testing.T) string {
 	return listener.Addr().String()
 }
 
-// TestUnreachableAtStart: an instance starts and works although a handler and a service's database can't be reached, be it that they
-// refuse or that they never answer.
+// TestUnreachableAtStart: an instance starts and works although a handler and a service's database can't be reached, be
+// it that they refuse or that they never answer.
 func TestUnreachableAtStart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -49,8 +49,8 @@ func TestUnreachableAtStart(t *testing.T) {
 	w.checkClean(t)
 }
 
-// TestFailuresLeaveNothingBehind: after many attempts that failed in each way, a process has no more goroutines and no more
-// memory than after some.
+// TestFailuresLeaveNothingBehind: after many attempts that failed in each way, a process has no more goroutines and no
+// more memory than after some.
 func TestFailuresLeaveNothingBehind(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -101,10 +101,11 @@ func TestFailuresLeaveNothingBehind(t *testing.T) {
 		goroutines, heap = min(goroutines, g), min(heap, h)
 	}
 	work(1500)
-	eventually(t, fmt.Sprintf("it has no more than %v goroutines and %.1f MB again, and a little", goroutines, heap/1e6), func() bool {
-		g, h := has()
-		return g <= goroutines+20 && h <= heap+10e6
-	})
+	eventually(t, fmt.Sprintf("it has no more than %v goroutines and %.1f MB again, and a little", goroutines, heap/1e6),
+		func() bool {
+			g, h := has()
+			return g <= goroutines+20 && h <= heap+10e6
+		})
 	w.checkClean(t)
 }
 
@@ -159,7 +160,8 @@ SELECT n, 1, 1, now(), now(), n, 'DONE' FROM generate_series(1, 100000) AS n`)
 	w.pool.Reset()
 	used := func() (transactions, rows int64) {
 		t.Helper()
-		err := outside.QueryRow(t.Context(), `SELECT xact_commit + xact_rollback, tup_returned FROM pg_stat_database WHERE datname = $1`, name).Scan(&transactions, &rows)
+		err := outside.QueryRow(t.Context(), `SELECT xact_commit + xact_rollback, tup_returned FROM pg_stat_database
+		WHERE datname = $1`, name).Scan(&transactions, &rows)
 		if err != nil {
 			t.Fatal(errors.New("the server counts nothing"), err)
 		}

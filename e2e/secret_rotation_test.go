@@ -41,18 +41,21 @@ func TestSecretCommands(t *testing.T) {
 	first := ids("sources", "secrets", "list", "shop")[0]
 	i.command(t, exitConflict, "sources", "secrets", "retire", "shop", first.ID)
 	i.command(t, 1, "sources", "secrets", "add", "shop")
-	i.command(t, 0, "sources", "secrets", "add", "shop", "--secret-file", file("another one\n"), "--reason", "two endpoints")
+	i.command(t, 0, "sources", "secrets", "add", "shop", "--secret-file", file("another one\n"), "--reason",
+		"two endpoints")
 	rotated := ids("sources", "secrets", "rotate", "shop", "--secret-file", file("the next one"), "--overlap", "2h")
 	if len(rotated) != 3 || rotated[0].NotAfter != nil || rotated[1].NotAfter == nil || rotated[1].ID != first.ID {
 		t.Errorf("rotated to %+v", rotated)
 	}
 	i.command(t, 0, "sources", "secrets", "retire", "shop", first.ID)
 	i.command(t, exitNotFound, "sources", "secrets", "retire", "shop", first.ID)
-	if out := i.command(t, 0, "sources", "secrets", "list", "shop"); strings.Contains(out, first.ID) || !strings.Contains(out, rotated[0].ID) || strings.Contains(out, "next one") {
+	if out := i.command(t, 0, "sources", "secrets", "list", "shop"); strings.Contains(out, first.ID) ||
+		!strings.Contains(out, rotated[0].ID) || strings.Contains(out, "next one") {
 		t.Errorf("sources secrets list:\n%s", out)
 	}
 
-	i.command(t, 0, "handlers", "create", "books", "--to", handler.URL, "--source", "*", "--credentials-file", file(`{"bearer": "from-a-file"}`))
+	i.command(t, 0, "handlers", "create", "books", "--to", handler.URL, "--source", "*", "--credentials-file",
+		file(`{"bearer": "from-a-file"}`))
 	i.command(t, 0, "handlers", "ping", "books")
 	out := i.command(t, 0, "handlers", "secrets", "rotate", "books")
 	if !strings.Contains(out, "(shown only once): whsec_") {
@@ -60,7 +63,8 @@ func TestSecretCommands(t *testing.T) {
 	}
 	signing := ids("handlers", "secrets", "list", "books")
 	i.command(t, 0, "handlers", "secrets", "retire", "books", signing[1].ID)
-	if left := ids("handlers", "secrets", "list", "books"); len(signing) != 2 || len(left) != 1 || left[0].ID != signing[0].ID {
+	if left := ids("handlers", "secrets", "list", "books"); len(signing) != 2 || len(left) != 1 ||
+		left[0].ID != signing[0].ID {
 		t.Errorf("of %+v there are left %+v", signing, left)
 	}
 	i.command(t, exitUsage, "handlers", "change", "books", "--to", handler.URL+"/moved")

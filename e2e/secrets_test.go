@@ -127,29 +127,37 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 		operate(http.MethodPost, "/api/v1/handlers/"+name+"/ping", "")
 		operate(http.MethodPatch, "/api/v1/handlers/"+name, `{"url": "https://elsewhere.example"}`)
 		operate(http.MethodGet, "/api/v1/handlers/"+name, "")
-		operate(http.MethodGet, "/api/v1/deliveries/"+fmt.Sprint(w.count(t, `SELECT id::int FROM inbox_message`))+"."+fmt.Sprint(w.count(t, `SELECT id::int FROM handler WHERE name = $1`, name)), "")
-		operate(http.MethodPatch, "/api/v1/handlers/books", `{"credentials": {"bearer": "`+planted["a bearer token"]+`", "basic": {"username": "a:b", "password": "`+planted["a basic password"]+`"}}}`)
+		operate(http.MethodGet, "/api/v1/deliveries/"+fmt.Sprint(w.count(t, `SELECT id::int FROM inbox_message`))+
+			"."+fmt.Sprint(w.count(t, `SELECT id::int FROM handler WHERE name = $1`, name)), "")
+		operate(http.MethodPatch, "/api/v1/handlers/books", `{"credentials": {"bearer": "`+planted["a bearer token"]+
+			`", "basic": {"username": "a:b", "password": "`+planted["a basic password"]+`"}}}`)
 	}
-	if answered := answers.String(); !strings.Contains(answered, "I broke on Bearer ***") || !strings.Contains(answered, "I broke on Basic ***") {
+	if answered := answers.String(); !strings.Contains(answered, "I broke on Bearer ***") ||
+		!strings.Contains(answered, "I broke on Basic ***") {
 		t.Error("the answers of handlers are not kept, or not masked")
 	}
 	id := fmt.Sprint(w.count(t, `SELECT id::int FROM inbox_message`))
 	operate(http.MethodPatch, "/api/v1/sources/shop", `{"secrets": ["`+newSecret+`"]}`)
-	if status := operate(http.MethodPatch, "/api/v1/sources/shop", `{"secrets": ["`+refusedSecret+`"]}`); status != http.StatusUnprocessableEntity {
+	if status := operate(http.MethodPatch, "/api/v1/sources/shop", `{"secrets": ["`+refusedSecret+
+		`"]}`); status != http.StatusUnprocessableEntity {
 		t.Errorf("a secret that begins with sealed: was answered %d", status)
 	}
-	operate(http.MethodPost, "/api/v1/sources", `{"name": "bad", "provider": "standard-webhooks", "secrets": ["`+newSecret+`"]}`)
-	operate(http.MethodPost, "/api/v1/sources", `{"name": "shop", "provider": "stripe", "secrets": ["`+newSecret+`"], "unknown": 1}`)
-	if status := operate(http.MethodPost, "/api/v1/sources/shop/secrets", `{"secret": "`+addedSecret+`"}`); status != http.StatusCreated {
+	operate(http.MethodPost, "/api/v1/sources", `{"name": "bad", "provider": "standard-webhooks", "secrets": ["`+newSecret+
+		`"]}`)
+	operate(http.MethodPost, "/api/v1/sources", `{"name": "shop", "provider": "stripe", "secrets": ["`+newSecret+
+		`"], "unknown": 1}`)
+	if status := operate(http.MethodPost, "/api/v1/sources/shop/secrets",
+		`{"secret": "`+addedSecret+`"}`); status != http.StatusCreated {
 		t.Errorf("a secret was added with %d", status)
 	}
 	operate(http.MethodPost, "/api/v1/sources/shop/secrets", `{"secret": "`+addedSecret+`"}`)
 	operate(http.MethodPost, "/api/v1/sources/shop/secrets/rotate", `{"secret": "`+addedSecret+`", "overlap": "1h"}`)
 	operate(http.MethodPost, "/api/v1/sources/shop/secrets/rotate", `{"secret": "`+refusedSecret+`"}`)
 	for _, path := range []string{
-		"/api/v1/sources", "/api/v1/sources/shop", "/api/v1/sources/shop/secrets", "/api/v1/handlers/books/secrets", "/api/v1/audit",
-		"/api/v1/system", "/api/v1/stats", "/api/v1/attempts", "/api/v1/messages/" + id + "/timeline", "/api/v1/handlers", "/api/v1/handlers/books", "/api/v1/messages",
-		"/api/v1/messages/" + id, "/api/v1/deliveries", "/api/v1/findings", "/metrics", "/readyz", "/nowhere",
+		"/api/v1/sources", "/api/v1/sources/shop", "/api/v1/sources/shop/secrets", "/api/v1/handlers/books/secrets",
+		"/api/v1/audit", "/api/v1/system", "/api/v1/stats", "/api/v1/attempts", "/api/v1/messages/" + id + "/timeline",
+		"/api/v1/handlers", "/api/v1/handlers/books", "/api/v1/messages", "/api/v1/messages/" + id, "/api/v1/deliveries",
+		"/api/v1/findings", "/metrics", "/readyz", "/nowhere",
 	} {
 		operate(http.MethodGet, path, "")
 	}
@@ -174,7 +182,9 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 		}
 	}
 
-	places := map[string]string{"the commands": said.String(), "the answers": answers.String(), "the log": log.String(), "the rows": w.dump(t)}
+	places := map[string]string{
+		"the commands": said.String(), "the answers": answers.String(), "the log": log.String(), "the rows": w.dump(t),
+	}
 	if !strings.Contains(places["the rows"], "sealed:v1:test:") || !strings.Contains(places["the answers"], `"X-Type"`) {
 		t.Fatal("the places looked at don't hold what they should")
 	}
@@ -186,11 +196,12 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 		}
 	}
 	for name, secret := range map[string]string{
-		"the client certificate's key": keyLine(key), "the basic Authorization": base64.StdEncoding.EncodeToString([]byte("me:" + planted["a basic password"])),
-		"the source's added secret": addedSecret, "the database's password": password,
-		"the source's secret": newSecret, "the source's former secret": shopSecret, "a refused secret": refusedSecret,
-		"the handler's secret": made.Secret, "Authorization": authorization, "the cookie": cookie, "the API key": apiKey,
-		"the token": w.token, "the sealing key": testKeys,
+		"the client certificate's key": keyLine(key),
+		"the basic Authorization":      base64.StdEncoding.EncodeToString([]byte("me:" + planted["a basic password"])),
+		"the source's added secret":    addedSecret, "the database's password": password, "the source's secret": newSecret,
+		"the source's former secret": shopSecret, "a refused secret": refusedSecret, "the handler's secret": made.Secret,
+		"Authorization": authorization, "the cookie": cookie, "the API key": apiKey, "the token": w.token,
+		"the sealing key": testKeys,
 	} {
 		for place, text := range places {
 			if strings.Contains(text, secret) {
@@ -248,7 +259,8 @@ func TestFileSecretIsFollowed(t *testing.T) {
 		},
 	}
 	call := operators{url: i.admin, token: i.token}
-	if status, err := call.call(t.Context(), http.MethodPost, "/sources", source, nil); status != http.StatusUnprocessableEntity || !strings.Contains(err.Error(), "file:"+path) {
+	if status, err := call.call(t.Context(), http.MethodPost, "/sources", source,
+		nil); status != http.StatusUnprocessableEntity || !strings.Contains(err.Error(), "file:"+path) {
 		t.Fatalf("a source whose file is missing was answered %d, %v", status, err)
 	}
 	write(shopSecret)
@@ -339,7 +351,8 @@ func TestPauseIsEffectiveEverywhere(t *testing.T) {
 	eventually(t, "deliveries", func() bool { return handler.distinct() > 20 })
 	one.call(t, http.MethodPost, "/handlers/books/pause", nil, nil)
 	eventually(t, "two hundred messages come in and none is delivered", func() bool {
-		return w.count(t, `SELECT count(*) FROM inbox_message WHERE received_at > (SELECT max(claimed_at) FROM outcome)`) > 200
+		return w.count(t,
+			`SELECT count(*) FROM inbox_message WHERE received_at > (SELECT max(claimed_at) FROM outcome)`) > 200
 	})
 	l.stop()
 	before := handler.distinct()
@@ -406,7 +419,8 @@ func TestRotationIsEffectiveEverywhere(t *testing.T) {
 		t.Errorf("after the overlap the timeline says %q", got)
 	}
 	var message struct{ Headers []struct{ Name string } }
-	one.call(t, http.MethodGet, fmt.Sprint("/messages/", w.count(t, `SELECT max(id)::int FROM inbox_message`)), nil, &message)
+	one.call(t, http.MethodGet, fmt.Sprint("/messages/", w.count(t, `SELECT max(id)::int FROM inbox_message`)), nil,
+		&message)
 	if len(message.Headers) == 0 || slices.ContainsFunc(message.Headers, func(h struct{ Name string }) bool {
 		return !strings.Contains("Accept-Encoding User-Agent X-Id X-Signature X-Type", h.Name)
 	}) {
@@ -454,7 +468,8 @@ func verifiedBy(t *testing.T, w *world, i *instance, messageID string) string {
 	var timeline struct {
 		Events []struct{ Kind, Detail string }
 	}
-	i.call(t, http.MethodGet, fmt.Sprint("/messages/", w.count(t, `SELECT id::int FROM inbox_message WHERE message_id = $1`, messageID), "/timeline"), nil, &timeline)
+	i.call(t, http.MethodGet, fmt.Sprint("/messages/",
+		w.count(t, `SELECT id::int FROM inbox_message WHERE message_id = $1`, messageID), "/timeline"), nil, &timeline)
 	for _, event := range timeline.Events {
 		if event.Kind == "verified" {
 			return event.Detail

@@ -110,7 +110,8 @@ func TestUnsignedCarrier(t *testing.T) {
 	post := func(path, from, password string) (status int, header http.Header, text string) {
 		t.Helper()
 		parcels++
-		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+path, strings.NewReader(fmt.Sprintf(`{"parcel": %d}`, parcels)))
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, i.public+path,
+			strings.NewReader(fmt.Sprintf(`{"parcel": %d}`, parcels)))
 		request.Header.Set("X-Forwarded-For", from)
 		request.Header.Set("X-Original-Uri", path)
 		if password != "" {
@@ -135,7 +136,10 @@ func TestUnsignedCarrier(t *testing.T) {
 		{"no token", "/in/carrier", home, password, http.StatusNotFound, "path_token"},
 		{"another token", "/in/carrier/" + next, home, password, http.StatusNotFound, "path_token"},
 		{"another address", "/in/carrier/" + token, stranger, password, http.StatusForbidden, "address"},
-		{"an address that the client has written", "/in/carrier/" + token, home + ", " + stranger, password, http.StatusForbidden, "address"},
+		{
+			"an address that the client has written", "/in/carrier/" + token, home + ", " + stranger, password,
+			http.StatusForbidden, "address",
+		},
 		{"no password", "/in/carrier/" + token, home, "", http.StatusUnauthorized, "basic_auth"},
 		{"another password", "/in/carrier/" + token, home, "x", http.StatusUnauthorized, "basic_auth"},
 	} {
@@ -197,7 +201,8 @@ func TestUnsignedCarrier(t *testing.T) {
 		&out, &out, nil); status != 0 {
 		t.Fatalf("rekey ended with %d: %s", status, out.String())
 	}
-	if n := w.count(t, `SELECT count(*) FROM source, unnest(access_keys) AS key WHERE key LIKE 'sealed:v1:new:%'`); n != 2 {
+	if n := w.count(t,
+		`SELECT count(*) FROM source, unnest(access_keys) AS key WHERE key LIKE 'sealed:v1:new:%'`); n != 2 {
 		t.Errorf("%d access keys are sealed under the new key, want 2", n)
 	}
 	for range 3 {
@@ -215,10 +220,13 @@ func TestUnsignedCarrier(t *testing.T) {
 	defer metrics.Body.Close()
 	series, _ := io.ReadAll(metrics.Body)
 	rows := w.dump(t)
-	if !strings.Contains(rows, "carrier") || !strings.Contains(told.String(), "path token (new)") || !strings.Contains(log.String(), stranger) {
+	if !strings.Contains(rows, "carrier") || !strings.Contains(told.String(), "path token (new)") ||
+		!strings.Contains(log.String(), stranger) {
 		t.Fatal("the places looked at don't hold what they should")
 	}
-	for place, text := range map[string]string{"the log": log.String(), "the rows": rows, "an answer": told.String(), "the metrics": string(series)} {
+	for place, text := range map[string]string{
+		"the log": log.String(), "the rows": rows, "an answer": told.String(), "the metrics": string(series),
+	} {
 		if at := strings.Index(text, "plant"); at >= 0 {
 			t.Errorf("%s has a secret: …%s…", place, text[max(0, at-50):min(len(text), at+50)])
 		}
@@ -247,14 +255,17 @@ func TestAccessFromTheCommandLine(t *testing.T) {
 		"sources", "create", "carrier", "--provider", "none", "--new-path-token", "--from", "127.0.0.0/8,::1",
 		"--username", "carrier", "--password-file", password,
 	}, remote...)...)
-	if !strings.Contains(made, "/in/carrier/") || !strings.Contains(made, "path token, user carrier, from 127.0.0.0/8 ::1/128") {
+	if !strings.Contains(made, "/in/carrier/") ||
+		!strings.Contains(made, "path token, user carrier, from 127.0.0.0/8 ::1/128") {
 		t.Errorf("the new URL and what it needs isn't shown: %s", made)
 	}
 	send := []string{"send", "carrier", "--to", i.public, "--database-url", w.url, "--secret-keys", testKeys}
 	if sent := inboxd(send...); !strings.Contains(sent, "stored as message") {
 		t.Errorf("sent: %s", sent)
 	}
-	inboxd(append([]string{"sources", "change", "carrier", "--no-path-token", "--from", "any", "--username", ""}, remote...)...)
+	inboxd(append([]string{
+		"sources", "change", "carrier", "--no-path-token", "--from", "any", "--username", "",
+	}, remote...)...)
 	var now client.Source
 	i.call(t, http.MethodGet, "/sources/carrier", nil, &now)
 	if a := now.Access; a.PathToken || a.Username != nil || len(a.Networks) != 0 {
@@ -271,10 +282,11 @@ func TestSignedURLBehindAProxy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	var target atomic.Pointer[url.URL]
-	proxy := httptest.NewTLSServer(http.StripPrefix("/hooks", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
-		r.SetURL(target.Load())
-		r.SetXForwarded()
-	}}))
+	proxy := httptest.NewTLSServer(http.StripPrefix("/hooks",
+		&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+			r.SetURL(target.Load())
+			r.SetXForwarded()
+		}}))
 	defer proxy.Close()
 	i := w.start(t, func(cfg *gateway.Config) { cfg.Settings.PublicURL = proxy.URL + "/hooks" })
 	inner, err := url.Parse(i.public)
@@ -303,7 +315,8 @@ func TestSignedURLBehindAProxy(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			request, _ := http.NewRequestWithContext(t.Context(), signed.Method, proxy.URL+"/hooks"+signed.Path+"?"+signed.RawQuery, bytes.NewReader(signed.Body))
+			request, _ := http.NewRequestWithContext(t.Context(), signed.Method, proxy.URL+"/hooks"+signed.Path+
+				"?"+signed.RawQuery, bytes.NewReader(signed.Body))
 			request.Header = signed.Header
 			response, err := proxy.Client().Do(request)
 			if err != nil {
@@ -319,7 +332,9 @@ func TestSignedURLBehindAProxy(t *testing.T) {
 	const token = "a-token-of-the-path"
 	i.call(t, http.MethodPost, "/sources", map[string]any{
 		"name": "shop", "provider": "hmac", "secrets": []string{shopSecret}, "access": map[string]any{"path_token": token},
-		"settings": map[string]any{"signature": map[string]any{"in": "header:X-Signature"}, "signed": "{url}{body}", "message_id": "{json:id}"},
+		"settings": map[string]any{
+			"signature": map[string]any{"in": "header:X-Signature"}, "signed": "{url}{body}", "message_id": "{json:id}",
+		},
 	}, nil)
 	messages := 0
 	post := func(signed, host string) int {
@@ -328,7 +343,8 @@ func TestSignedURLBehindAProxy(t *testing.T) {
 		body := fmt.Sprintf(`{"id": "m%d"}`, messages)
 		mac := hmac.New(sha256.New, []byte(shopSecret))
 		mac.Write([]byte(signed + body))
-		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, proxy.URL+"/hooks/in/shop/"+token+"?a=%20b", strings.NewReader(body))
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, proxy.URL+"/hooks/in/shop/"+token+"?a=%20b",
+			strings.NewReader(body))
 		request.Header.Set("X-Signature", hex.EncodeToString(mac.Sum(nil)))
 		if host != "" {
 			request.Host = host

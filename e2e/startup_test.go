@@ -15,7 +15,8 @@ func TestStartReadsNoMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = tx.Rollback(t.Context()) }()
-	if _, err := tx.Exec(t.Context(), `LOCK TABLE inbox_message, inbox_key, inbox_biz_key, delivery, outcome, attempt, quarantine`); err != nil {
+	if _, err := tx.Exec(t.Context(),
+		`LOCK TABLE inbox_message, inbox_key, inbox_biz_key, delivery, outcome, attempt, quarantine`); err != nil {
 		t.Fatal(err)
 	}
 	i := w.start(t) // waits until it is ready

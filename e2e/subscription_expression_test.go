@@ -46,7 +46,8 @@ func TestExpression(t *testing.T) {
 		return s, why
 	}
 
-	large, small, odd := post("m1", `{"amount": 100}`, 200), post("m2", `{"amount": 99}`, 200), post("m3", `{"total": 100}`, 200)
+	large, small, odd := post("m1", `{"amount": 100}`, 200), post("m2", `{"amount": 99}`, 200),
+		post("m3", `{"total": 100}`, 200)
 	if got := fmt.Sprint(handlersOf(large), handlersOf(small), handlersOf(odd)); got != "[large] [] []" {
 		t.Errorf("the messages went to %s, want the first one alone to its handler", got)
 	}
@@ -71,29 +72,37 @@ func TestExpression(t *testing.T) {
 	i.quarantined(t, 3)
 	i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{shopSecret}}, nil)
 	i.verify(t, map[string]any{"filter": map[string]any{"all": true}})
-	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id LIKE 'q%'`); n != 3 || i.metric(t, failures) != 2 {
+	if n := w.count(t, `SELECT count(*) FROM inbox_message WHERE message_id LIKE 'q%'`); n != 3 ||
+		i.metric(t, failures) != 2 {
 		t.Errorf("%d messages came out of quarantine and %v expressions failed, want 3 and 2", n, i.metric(t, failures))
 	}
 	eventually(t, "the large ones are delivered", func() bool { return down.distinct() == 2 })
 
 	// UNROUTED messages are replayed to the handlers that now subscribe to them.
 	replay := func(message string) error {
-		_, err := operators{url: i.admin, token: i.token}.call(t.Context(), http.MethodPost, "/messages/"+message+"/replay", map[string]any{}, nil)
+		_, err := operators{url: i.admin, token: i.token}.call(t.Context(), http.MethodPost, "/messages/"+message+"/replay",
+			map[string]any{}, nil)
 		return err
 	}
 	if err := replay(small); err == nil || !strings.Contains(err.Error(), "409") {
 		t.Errorf("a replay to nobody = %v, want 409", err)
 	}
-	i.call(t, http.MethodPatch, "/handlers/large", map[string]any{"expression": "has(body.amount) && body.amount > 50"}, nil)
+	i.call(t, http.MethodPatch, "/handlers/large", map[string]any{
+		"expression": "has(body.amount) && body.amount > 50",
+	}, nil)
 	if err := replay(small); err != nil {
 		t.Errorf("replay = %v", err)
 	}
-	job := map[string]any{"action": "replay", "filter": map[string]any{"status": "UNROUTED", "source": "shop"}, "dry_run": true}
+	job := map[string]any{
+		"action": "replay", "filter": map[string]any{"status": "UNROUTED", "source": "shop"}, "dry_run": true,
+	}
 	var plan client.JobPlan
 	if i.call(t, http.MethodPost, "/jobs", job, &plan); plan.Deliveries != 0 {
 		t.Errorf("a job would replay %+v, want nothing", plan)
 	}
-	i.call(t, http.MethodPatch, "/handlers/large", map[string]any{"expression": "has(body.total) || has(body.amount)"}, nil)
+	i.call(t, http.MethodPatch, "/handlers/large", map[string]any{
+		"expression": "has(body.total) || has(body.amount)",
+	}, nil)
 	job["dry_run"] = false
 	id := makeJob(t, i, job)
 	eventually(t, "the job is done", func() bool { return readJob(t, i, id).Status == client.JobDone })
@@ -166,7 +175,8 @@ func TestTrySubscription(t *testing.T) {
 			t.Errorf("try %v = %s, want %s", test.body, got, test.want)
 		}
 	}
-	if out := i.command(t, 0, "handlers", "try", "body.amount > 1", "--source", "shop", "--type", "pai?"); !strings.Contains(out, "1 matched, 1 unmatched, 1 failed") {
+	if out := i.command(t, 0, "handlers", "try", "body.amount > 1", "--source", "shop", "--type",
+		"pai?"); !strings.Contains(out, "1 matched, 1 unmatched, 1 failed") {
 		t.Errorf("handlers try:\n%s", out)
 	}
 	// A name that is also a path stays one.
@@ -179,7 +189,9 @@ func TestTrySubscription(t *testing.T) {
 
 	// A token that is limited to some sources tries it only on those.
 	var made client.CreatedToken
-	i.call(t, http.MethodPost, "/tokens", map[string]any{"name": "banker", "role": "operate", "sources": []string{"bank"}}, &made)
+	i.call(t, http.MethodPost, "/tokens", map[string]any{
+		"name": "banker", "role": "operate", "sources": []string{"bank"},
+	}, &made)
 	i.token = made.Secret
 	if got := try(map[string]any{}); got != "0 0 0" {
 		t.Errorf("with a token for another source: %s", got)

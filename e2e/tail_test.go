@@ -96,7 +96,8 @@ func (s *stream) told(t *testing.T, n int) (told []string, events []event) {
 func (i *instance) post(t *testing.T, ids ...string) {
 	t.Helper()
 	for _, id := range ids {
-		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id, []byte(`{"body of":"`+id+`"}`)); status != http.StatusOK {
+		if status, _, err := postShop(t.Context(), http.DefaultClient, i.public, id,
+			[]byte(`{"body of":"`+id+`"}`)); status != http.StatusOK {
 			t.Fatalf("%s: %d %v", id, status, err)
 		}
 	}
@@ -144,13 +145,16 @@ func TestTailStream(t *testing.T) {
 		t.Errorf("from its beginning the stream tells %q", told)
 	}
 	s = i.openTail(t, "?status=DONE&message_type=&since="+time.Now().Add(-time.Hour).UTC().Format(time.RFC3339), "")
-	if told, _ := s.told(t, 4); !slices.Equal(told, []string{"first stored", "second stored", "first DONE", "second DONE"}) {
+	if told, _ := s.told(t, 4); !slices.Equal(told, []string{
+		"first stored", "second stored", "first DONE", "second DONE",
+	}) {
 		t.Errorf("since an hour ago the stream tells %q", told)
 	}
 
 	for query, want := range map[string]int{
-		"?source=shop&status=DONE": http.StatusBadRequest, "?since=yesterday": http.StatusBadRequest, "?limit=5": http.StatusBadRequest,
-		"?source=none": http.StatusUnprocessableEntity, "?status=NONE": http.StatusUnprocessableEntity,
+		"?source=shop&status=DONE": http.StatusBadRequest, "?since=yesterday": http.StatusBadRequest,
+		"?limit=5": http.StatusBadRequest, "?source=none": http.StatusUnprocessableEntity,
+		"?status=NONE": http.StatusUnprocessableEntity,
 	} {
 		if s := i.openTail(t, query, events[0].id); s.StatusCode != want {
 			t.Errorf("GET /tail%s = %s, want %d", query, s.Status, want)
@@ -172,7 +176,9 @@ func TestTailLimit(t *testing.T) {
 	t.Parallel()
 	i := newWorld(t).start(t)
 	var made struct{ Secret string }
-	i.call(t, http.MethodPost, "/tokens", map[string]any{"name": "some", "role": "read", "sources": []string{"shop"}}, &made)
+	i.call(t, http.MethodPost, "/tokens", map[string]any{
+		"name": "some", "role": "read", "sources": []string{"shop"},
+	}, &made)
 	some := *i
 	some.token = made.Secret
 	var streams []*stream
@@ -187,7 +193,8 @@ func TestTailLimit(t *testing.T) {
 				continue
 			}
 			text, _ := io.ReadAll(s.Body)
-			if s.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(text), "too-many-streams") || s.Header.Get("Retry-After") == "" {
+			if s.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(text), "too-many-streams") ||
+				s.Header.Get("Retry-After") == "" {
 				t.Errorf("one stream more than there are = %s %s", s.Status, text)
 			}
 			if n != test.most {
@@ -276,7 +283,8 @@ func TestTailCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	stop := errors.New("enough")
-	if err := api.Follow(ctx, client.TailParams{Since: new(time.Now().Add(-time.Hour))}, func(error) {}, func(client.TailEvent) error { return stop }); !errors.Is(err, stop) {
+	if err := api.Follow(ctx, client.TailParams{Since: new(time.Now().Add(-time.Hour))}, func(error) {},
+		func(client.TailEvent) error { return stop }); !errors.Is(err, stop) {
 		t.Errorf("Follow = %v, want %v", err, stop)
 	}
 }

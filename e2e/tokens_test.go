@@ -19,7 +19,8 @@ func TestTokensCommand(t *testing.T) {
 		var out, complaints bytes.Buffer
 		if status := program.Run(t.Context(), append(append([]string{"tokens"}, args...), "--database-url", w.url), &out,
 			&complaints, nil); status != want {
-			t.Fatalf("inboxd tokens %s ended with %d, want %d\n%s%s", strings.Join(args, " "), status, want, out.String(), complaints.String())
+			t.Fatalf("inboxd tokens %s ended with %d, want %d\n%s%s", strings.Join(args, " "), status, want, out.String(),
+				complaints.String())
 		}
 		return strings.TrimSpace(out.String())
 	}
@@ -41,7 +42,8 @@ func TestTokensCommand(t *testing.T) {
 	plain := command(0, "create", "plain") // reads, and no more
 	admin := command(0, "create", "boss", "--role", "admin", "--expires", "90d")
 	command(0, "create", "some", "--role", "operate", "--source", "shop-*", "--source", "bank", "--handler", "books")
-	if got := []int{status("GET", "/sources", plain), status("POST", "/handlers/x/pause", plain), status("GET", "/tokens", plain), status("GET", "/tokens", admin)}; got[0] != 200 || got[1] != 403 || got[2] != 403 || got[3] != 200 {
+	if got := []int{status("GET", "/sources", plain), status("POST", "/handlers/x/pause", plain), status("GET", "/tokens",
+		plain), status("GET", "/tokens", admin)}; got[0] != 200 || got[1] != 403 || got[2] != 403 || got[3] != 200 {
 		t.Errorf("the tokens were answered %v, want 200 403 403 200", got)
 	}
 	for _, wrong := range [][]string{

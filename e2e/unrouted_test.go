@@ -8,8 +8,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 )
 
-// TestUnroutedIsSeenAndReplayed: a message that no handler wants is acknowledged, and kept where an operator finds it, sees
-// why, and can deliver it once a handler is there.
+// TestUnroutedIsSeenAndReplayed: a message that no handler wants is acknowledged, and kept where an operator finds it,
+// sees why, and can deliver it once a handler is there.
 func TestUnroutedIsSeenAndReplayed(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -53,13 +53,15 @@ func TestUnroutedIsSeenAndReplayed(t *testing.T) {
 		for _, n := range s.NotRouted {
 			reasons[n.Handler] = n.Reason
 		}
-		if !strings.Contains(reasons["refunds"], `"paid"`) || !strings.Contains(reasons["elsewhere"], "source shop") || len(reasons) != 2 {
+		if !strings.Contains(reasons["refunds"], `"paid"`) || !strings.Contains(reasons["elsewhere"], "source shop") ||
+			len(reasons) != 2 {
 			t.Errorf("message %s: the handlers didn't get it because of %q", id, reasons)
 		}
 	}
 
 	// A replay has no handler yet, and reports that.
-	if _, err := (operators{url: i.admin, token: i.token}).call(t.Context(), http.MethodPost, "/messages/"+alone+"/replay", map[string]any{}, nil); err == nil {
+	if _, err := (operators{url: i.admin, token: i.token}).call(t.Context(), http.MethodPost, "/messages/"+alone+"/replay",
+		map[string]any{}, nil); err == nil {
 		t.Error("a message was replayed to nobody")
 	}
 	handler := newDownstream(t, nil)

@@ -17,7 +17,10 @@ var hostile = []struct{ name, text, body string }{
 	{"size", `body.l.all(a, size(body.s) > 0)`, long(strings.Repeat("é", 1<<18))},
 	{"compare", `body.l.all(a, body.s == body.s)`, long(strings.Repeat("a", 1<<19))},
 	{"contains", `body.l.all(a, !body.s.contains("` + strings.Repeat("a", 60) + `b"))`, long(strings.Repeat("a", 1<<19))},
-	{"matches", `body.l.all(a, !body.s.matches("(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)[^a]"))`, long(strings.Repeat("a", 1<<12))},
+	{
+		"matches", `body.l.all(a, !body.s.matches("(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)(.*)[^a]"))`,
+		long(strings.Repeat("a", 1<<12)),
+	},
 	{"matches many", `body.l.all(a, !body.s.matches("(a?){24}[^a]"))`, long(strings.Repeat("a", 1<<12))},
 	{"compare optional values", `body.l.all(a, body.?s == body.?s)`, long(strings.Repeat("a", 1<<19))},
 	{"parse JSON", `body.l.all(a, size(parseJSON(body.s)) > 0)`, long("[" + strings.Repeat("{},", 1<<15) + "0]")},
@@ -28,7 +31,8 @@ var hostile = []struct{ name, text, body string }{
 
 func BenchmarkEvaluate(b *testing.B) {
 	e := newEvaluator(b)
-	usual := `{"id": "evt_1", "type": "payment_intent.succeeded", "data": {"object": {"id": "pi_1", "amount": 12000, "currency": "eur", "description": "` +
+	usual := `{"id": "evt_1", "type": "payment_intent.succeeded", "data": {"object": {"id": "pi_1", "amount": 12000, ` +
+		`"currency": "eur", "description": "` +
 		strings.Repeat("x", 1300) + `"}}}`
 	for _, c := range append(hostile, []struct{ name, text, body string }{
 		{"usual type", `message_type != "order.paid"`, usual},

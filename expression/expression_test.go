@@ -24,9 +24,12 @@ var shop = &inbox.Source{Name: "shop"}
 
 func order() *inbox.Message {
 	return &inbox.Message{
-		MessageID: "evt_1", MessageType: "order.paid", BizKey: "order 7", OrderingKey: "customer 3", ContentType: "application/json; charset=utf-8",
-		Headers: []byte(":secret: s1\r\nStripe-Signature: t=1,v1=abc\r\nX-Api-Token: hunter2\r\nX-Proof: abc\r\nX-Region: eu\r\nX-Region: us\r\nX-Topic: Orders\r\n"),
-		Body: []byte(`{"id": 9007199254740993, "huge": 99999999999999999999, "unsigned": 18446744073709551615, "price": 19.5, "count": 20,
+		MessageID: "evt_1", MessageType: "order.paid", BizKey: "order 7", OrderingKey: "customer 3",
+		ContentType: "application/json; charset=utf-8",
+		Headers: []byte(":secret: s1\r\nStripe-Signature: t=1,v1=abc\r\nX-Api-Token: hunter2\r\nX-Proof: abc\r\nX-Region: " +
+			"eu\r\nX-Region: us\r\nX-Topic: Orders\r\n"),
+		Body: []byte(`{"id": 9007199254740993, "huge": 99999999999999999999, "unsigned": 18446744073709551615, "price": ` +
+			`19.5, "count": 20,
 			"twice": 1, "twice": 2, "tags": ["new", "gift"], "lines": [{"sku": "A-1", "count": 2}, {"sku": "B-2", "count": 0}],
 			"note": null, "key": "it is a secret", "customer": {"vip": true}}`),
 	}
@@ -88,7 +91,8 @@ func TestEvaluate(t *testing.T) {
 			continue
 		}
 		answer := e.Evaluate(order(), shop, []string{text})[0]
-		if got := map[bool]string{true: yes, false: no}[answer.Yes]; answer.Failure != want && (got != want || answer.Failure != "") {
+		if got := map[bool]string{true: yes, false: no}[answer.Yes]; answer.Failure != want &&
+			(got != want || answer.Failure != "") {
 			t.Errorf("%s: %+v, want %s", text, answer, want)
 		}
 	}
@@ -164,7 +168,10 @@ func TestCostIsLimited(t *testing.T) {
 // TestManyAtOnce evaluates concurrently for the race detector, because CEL shares some error values.
 func TestManyAtOnce(t *testing.T) {
 	e := newEvaluator(t)
-	texts := []string{`body.tags + 1 == 2`, `body.key > 1`, `body.key.matches("a")`, `body.nothing == 1`, `headers["x"] == ""`, `body.count == 20`}
+	texts := []string{
+		`body.tags + 1 == 2`, `body.key > 1`, `body.key.matches("a")`, `body.nothing == 1`,
+		`headers["x"] == ""`, `body.count == 20`,
+	}
 	want := e.Evaluate(order(), shop, texts)
 	var wg sync.WaitGroup
 	for range 8 {

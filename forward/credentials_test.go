@@ -51,11 +51,17 @@ func TestForwardShowsCredentials(t *testing.T) {
 	}{
 		{"none", inbox.Credentials{}, map[string]string{"Authorization": "", "X-Tenant": "the provider's"}},
 		{"bearer", inbox.Credentials{Bearer: "abc"}, map[string]string{"Authorization": "Bearer abc"}},
-		{"basic", inbox.Credentials{Basic: &inbox.BasicCredential{Username: "Aladdin", Password: "open sesame"}}, // RFC 7617 section 2
-			map[string]string{"Authorization": "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ=="}},
+		// RFC 7617 section 2
+		{
+			"basic",
+			inbox.Credentials{Basic: &inbox.BasicCredential{Username: "Aladdin", Password: "open sesame"}},
+			map[string]string{"Authorization": "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ=="},
+		},
 		{
 			"headers",
-			inbox.Credentials{Headers: []inbox.CredentialHeader{{Name: "x-tenant", Value: "ours"}, {Name: "AUTHORIZATION", Value: "ApiKey k"}}},
+			inbox.Credentials{
+				Headers: []inbox.CredentialHeader{{Name: "x-tenant", Value: "ours"}, {Name: "AUTHORIZATION", Value: "ApiKey k"}},
+			},
 			map[string]string{"Authorization": "ApiKey k", "X-Tenant": "ours", "X-Other": "kept"},
 		},
 	} {
@@ -77,13 +83,15 @@ func TestAnswersAreMasked(t *testing.T) {
 	pad := ""
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusInternalServerError)
-		fmt.Fprint(w, pad, "Authorization: ", r.Header.Get("Authorization"), " X-Key: ", r.Header.Get("X-Key"), strings.Repeat(" and so on", 200))
+		fmt.Fprint(w, pad, "Authorization: ", r.Header.Get("Authorization"), " X-Key: ", r.Header.Get("X-Key"),
+			strings.Repeat(" and so on", 200))
 	}))
 	defer srv.Close()
 	f := newForwarder(t, Config{})
 	c, m := testMessage("{}")
 	h := withCredentials(srv.URL, inbox.Credentials{
-		Basic: &inbox.BasicCredential{Username: "me", Password: "a-long-password"}, Headers: []inbox.CredentialHeader{{Name: "X-Key", Value: "the-planted-key"}},
+		Basic:   &inbox.BasicCredential{Username: "me", Password: "a-long-password"},
+		Headers: []inbox.CredentialHeader{{Name: "X-Key", Value: "the-planted-key"}},
 	})
 	r := f.Forward(t.Context(), h, "shop", c, m)
 	if got := string(r.ResponseBody); !strings.HasPrefix(got, "Authorization: Basic *** X-Key: *** and so on") {
@@ -112,12 +120,13 @@ func TestAnswersAreMaskedInEverySpelling(t *testing.T) {
 		return string(text)
 	}
 	for name, spelling := range map[string]string{
-		"plain":           secret,
-		"JSON":            encode(secret),
-		"JSON of PHP":     strings.ReplaceAll(encode(secret), "/", `\/`),
-		"JSON of .NET":    strings.NewReplacer("+", `\u002B`, "'", `\u0027`).Replace(encode(secret)),
-		"HTML":            html.EscapeString(secret),
-		"HTML, careful":   strings.NewReplacer("/", "&#x2F;", "=", "&#61;", "&#39;", "&apos;", "&#34;", "&quot;").Replace(html.EscapeString(secret)),
+		"plain":        secret,
+		"JSON":         encode(secret),
+		"JSON of PHP":  strings.ReplaceAll(encode(secret), "/", `\/`),
+		"JSON of .NET": strings.NewReplacer("+", `\u002B`, "'", `\u0027`).Replace(encode(secret)),
+		"HTML":         html.EscapeString(secret),
+		"HTML, careful": strings.NewReplacer("/", "&#x2F;", "=", "&#61;", "&#39;", "&apos;", "&#34;",
+			"&quot;").Replace(html.EscapeString(secret)),
 		"URL":             url.QueryEscape(secret),
 		"URL, lower case": strings.ToLower(url.QueryEscape(secret)),
 		"path":            url.PathEscape(secret),
@@ -129,14 +138,18 @@ func TestAnswersAreMaskedInEverySpelling(t *testing.T) {
 		}))
 		f := newForwarder(t, Config{})
 		c, m := testMessage("{}")
-		h := withCredentials(srv.URL, inbox.Credentials{Headers: []inbox.CredentialHeader{{Name: "Authorization", Value: "ApiKey " + secret}}})
+		h := withCredentials(srv.URL, inbox.Credentials{
+			Headers: []inbox.CredentialHeader{{Name: "Authorization", Value: "ApiKey " + secret}},
+		})
 		answer = "there is no key " + spelling + " here"
-		if got := string(f.Forward(t.Context(), h, "shop", c, m).ResponseBody); strings.Contains(got, "pl4nt") || !strings.Contains(got, "***") || !strings.HasSuffix(got, " here") {
+		if got := string(f.Forward(t.Context(), h, "shop", c, m).ResponseBody); strings.Contains(got, "pl4nt") ||
+			!strings.Contains(got, "***") || !strings.HasSuffix(got, " here") {
 			t.Errorf("%s: kept %q", name, got)
 		}
 		for n := 1024 - len(spelling); n < 1024-minSecretLength; n++ { // cut off within it
 			answer = strings.Repeat("-", n) + spelling + " here"
-			if got := string(f.Forward(t.Context(), h, "shop", c, m).ResponseBody); strings.Contains(strings.NewReplacer(`\/`, "/", "&#x2F;", "/", "%2F", "/", "%2f", "/").Replace(got), "pl4nt/") {
+			if got := string(f.Forward(t.Context(), h, "shop", c, m).ResponseBody); strings.Contains(strings.NewReplacer(`\/`,
+				"/", "&#x2F;", "/", "%2F", "/", "%2f", "/").Replace(got), "pl4nt/") {
 				t.Errorf("%s, %d bytes in front: kept %q", name, n, got[n-1:])
 			}
 		}
@@ -232,7 +245,9 @@ func TestForwardClientCertificate(t *testing.T) {
 	t.Parallel()
 	ours, theirs := newAuthority(t, "ours"), newAuthority(t, "theirs")
 	var got atomic.Value
-	url := serveTLS(t, theirs, ours, func(_ http.ResponseWriter, r *http.Request) { got.Store(r.TLS.PeerCertificates[0].Subject.CommonName) })
+	url := serveTLS(t, theirs, ours, func(_ http.ResponseWriter, r *http.Request) {
+		got.Store(r.TLS.PeerCertificates[0].Subject.CommonName)
+	})
 	open := serveTLS(t, theirs, nil, func(http.ResponseWriter, *http.Request) {})
 	cert, key := ours.issue(t, "inboxd")
 	otherCert, otherKey := theirs.issue(t, "stranger")
@@ -254,7 +269,8 @@ func TestForwardClientCertificate(t *testing.T) {
 		{"two CAs", open, &inbox.TLSCredential{CA: ours.pem + theirs.pem}, true},
 	} {
 		r := f.Forward(t.Context(), withCredentials(tc.url, inbox.Credentials{TLS: tc.tls}), "shop", c, m)
-		if (r.Verdict == inbox.VerdictDone) != tc.done || !tc.done && r.Class != inbox.ClassTLS && r.Class != inbox.ClassConnection {
+		if (r.Verdict == inbox.VerdictDone) != tc.done || !tc.done && r.Class != inbox.ClassTLS &&
+			r.Class != inbox.ClassConnection {
 			t.Errorf("%s: %s, want it done: %t", tc.name, show(r), tc.done)
 		}
 	}
@@ -294,7 +310,9 @@ func (e *tokenEndpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(map[string]any{"access_token": fmt.Sprintf("token-number-%d", n), "token_type": "bearer", "expires_in": 3600})
+	_ = json.NewEncoder(w).Encode(map[string]any{
+		"access_token": fmt.Sprintf("token-number-%d", n), "token_type": "bearer", "expires_in": 3600,
+	})
 }
 
 func oauth(url string) inbox.Credentials {
@@ -336,7 +354,8 @@ func TestForwardFetchesOneToken(t *testing.T) {
 	if n := endpoint.asked.Load(); n != 1 || wrong.Load() != 0 {
 		t.Errorf("50 attempts asked for %d tokens, and %d came without the one", n, wrong.Load())
 	}
-	if f := endpoint.form; endpoint.user != "inboxd" || f["grant_type"][0] != "client_credentials" || f["scope"][0] != "events.write x" || f["audience"][0] != "orders" || f["client_secret"] != nil {
+	if f := endpoint.form; endpoint.user != "inboxd" || f["grant_type"][0] != "client_credentials" ||
+		f["scope"][0] != "events.write x" || f["audience"][0] != "orders" || f["client_secret"] != nil {
 		t.Errorf("the endpoint got %v of %q", f, endpoint.user)
 	}
 	inBody := oauth(endpoint.url)
@@ -410,7 +429,9 @@ func TestForwardWithoutToken(t *testing.T) {
 		}, "it answered 400"},
 		{"no JSON", func(w http.ResponseWriter) { fmt.Fprint(w, "<html>"+secret) }, "no token from"},
 		{"no token", func(w http.ResponseWriter) { fmt.Fprint(w, "{}") }, "no token from"},
-		{"a token with a line end", func(w http.ResponseWriter) { fmt.Fprint(w, `{"access_token": "a\r\nX: y"}`) }, "no token from"},
+		{"a token with a line end", func(w http.ResponseWriter) {
+			fmt.Fprint(w, `{"access_token": "a\r\nX: y"}`)
+		}, "no token from"},
 		{"elsewhere", func(w http.ResponseWriter) {
 			w.Header().Set("Location", srv.URL)
 			w.WriteHeader(http.StatusTemporaryRedirect)
@@ -421,7 +442,8 @@ func TestForwardWithoutToken(t *testing.T) {
 		f := newForwarder(t, Config{})
 		c, m := testMessage("{}")
 		r := f.Forward(t.Context(), withCredentials(srv.URL, oauth(endpoint.url)), "shop", c, m)
-		if r.Verdict != inbox.VerdictRetry || r.Class != inbox.ClassToken || !strings.Contains(r.Error, tc.text) || strings.Contains(r.Error, secret) {
+		if r.Verdict != inbox.VerdictRetry || r.Class != inbox.ClassToken || !strings.Contains(r.Error, tc.text) ||
+			strings.Contains(r.Error, secret) {
 			t.Errorf("%s: %s, want class token and %q", tc.name, show(r), tc.text)
 		}
 	}
@@ -451,7 +473,8 @@ func TestTokenEndpointIsGuarded(t *testing.T) {
 	f = newForwarder(t, Config{})
 	h := withCredentials("http://127.0.0.1:9", oauth(endpoint.url))
 	h.Timeout = 50 * time.Millisecond
-	if r := f.Forward(t.Context(), h, "shop", c, m); r.Class != inbox.ClassToken || !strings.Contains(r.Error, "within 50ms") || r.Verdict != inbox.VerdictRetry {
+	if r := f.Forward(t.Context(), h, "shop", c, m); r.Class != inbox.ClassToken ||
+		!strings.Contains(r.Error, "within 50ms") || r.Verdict != inbox.VerdictRetry {
 		t.Errorf("a token endpoint that hangs: %s", show(r))
 	}
 	h.Timeout = time.Minute
@@ -483,7 +506,8 @@ func TestTokenEndpointWithOwnCA(t *testing.T) {
 	credentials := oauth(endpoint.url)
 	credentials.OAuth2.CA = theirs.pem
 	h.Credentials = &credentials
-	if r := f.Forward(t.Context(), h, "shop", c, m); r.Verdict != inbox.VerdictDone || (<-requests).header.Get("Authorization") != "Bearer token-number-1" {
+	if r := f.Forward(t.Context(), h, "shop", c, m); r.Verdict != inbox.VerdictDone ||
+		(<-requests).header.Get("Authorization") != "Bearer token-number-1" {
 		t.Errorf("with the CA: %s", show(r))
 	}
 }
@@ -508,19 +532,45 @@ func TestCheckCredentials(t *testing.T) {
 	}
 	tests := []test{
 		{"none", inbox.Credentials{}, ""},
-		{"all that go together", inbox.Credentials{Headers: []inbox.CredentialHeader{{Name: "X-Key", Value: "k"}, {Name: "Cookie", Value: "a=b"}}, OAuth2: oauth("https://auth.example").OAuth2, TLS: &inbox.TLSCredential{Certificate: cert, Key: key, CA: a.pem}}, ""},
+		{
+			"all that go together",
+			inbox.Credentials{Headers: []inbox.CredentialHeader{
+				{Name: "X-Key", Value: "k"},
+				{Name: "Cookie", Value: "a=b"},
+			}, OAuth2: oauth("https://auth.example").OAuth2, TLS: &inbox.TLSCredential{Certificate: cert, Key: key, CA: a.pem}},
+			"",
+		},
 		{"a blank value", header("X-Key", " "), "credentials.headers[0].value"},
 		{"a value with a line end", header("X-Key", "a\r\nHost: b"), "credentials.headers[0].value"},
-		{"twice", inbox.Credentials{Headers: []inbox.CredentialHeader{{Name: "X-Key", Value: "k"}, {Name: "x-key", Value: "k"}}}, "credentials.headers[1].name"},
+		{"twice", inbox.Credentials{Headers: []inbox.CredentialHeader{
+			{Name: "X-Key", Value: "k"},
+			{Name: "x-key", Value: "k"},
+		}}, "credentials.headers[1].name"},
 		{"two kinds", inbox.Credentials{Bearer: "b", Basic: &inbox.BasicCredential{Username: "u"}}, "credentials"},
-		{"bearer and header", inbox.Credentials{Bearer: "b", Headers: []inbox.CredentialHeader{{Name: "authorization", Value: "k"}}}, "credentials"},
+		{"bearer and header", inbox.Credentials{
+			Bearer: "b", Headers: []inbox.CredentialHeader{{Name: "authorization", Value: "k"}},
+		}, "credentials"},
 		{"bearer with a line end", inbox.Credentials{Bearer: "b\n"}, "credentials.bearer"},
-		{"a colon", inbox.Credentials{Basic: &inbox.BasicCredential{Username: "a:b", Password: "c"}}, "credentials.basic.username"},
+		{
+			"a colon",
+			inbox.Credentials{Basic: &inbox.BasicCredential{Username: "a:b", Password: "c"}},
+			"credentials.basic.username",
+		},
 		{"token URL", edit(func(o *inbox.OAuth2Credential) { o.TokenURL = "ftp://x" }), "credentials.oauth2.token_url"},
-		{"token URL with a user", edit(func(o *inbox.OAuth2Credential) { o.TokenURL = "https://a:b@x" }), "credentials.oauth2.token_url"},
+		{
+			"token URL with a user", edit(func(o *inbox.OAuth2Credential) { o.TokenURL = "https://a:b@x" }),
+			"credentials.oauth2.token_url",
+		},
 		{"no client", edit(func(o *inbox.OAuth2Credential) { o.ClientID = "" }), "credentials.oauth2.client_id"},
-		{"no client secret", edit(func(o *inbox.OAuth2Credential) { o.ClientSecret = "" }), "credentials.oauth2.client_secret"},
-		{"a parameter of OAuth's own", edit(func(o *inbox.OAuth2Credential) { o.Params = map[string]inbox.Secret{"scope": "x"} }), "credentials.oauth2.params"},
+		{
+			"no client secret", edit(func(o *inbox.OAuth2Credential) { o.ClientSecret = "" }),
+			"credentials.oauth2.client_secret",
+		},
+		{
+			"a parameter of OAuth's own",
+			edit(func(o *inbox.OAuth2Credential) { o.Params = map[string]inbox.Secret{"scope": "x"} }),
+			"credentials.oauth2.params",
+		},
 		{"CA of the token endpoint", edit(func(o *inbox.OAuth2Credential) { o.CA = "x" }), "credentials.oauth2.ca"},
 		{"empty TLS", inbox.Credentials{TLS: &inbox.TLSCredential{}}, "credentials.tls"},
 		{"no key", inbox.Credentials{TLS: &inbox.TLSCredential{Certificate: cert}}, "credentials.tls.key"},
@@ -529,8 +579,9 @@ func TestCheckCredentials(t *testing.T) {
 		{"no CA in PEM", inbox.Credentials{TLS: &inbox.TLSCredential{CA: "x"}}, "credentials.tls.ca"},
 	}
 	for _, name := range []string{
-		"Host", "content-length", "Content-Type", "Transfer-Encoding", "Connection", "webhook-id", "Webhook-Signature", "webhook-x", "inbox-fence",
-		"Inbox_Fence", "traceparent", "User-Agent", "Proxy-Authorization", "Te", "idempotency-key", "X Key", "", "X:Key",
+		"Host", "content-length", "Content-Type", "Transfer-Encoding", "Connection", "webhook-id", "Webhook-Signature",
+		"webhook-x", "inbox-fence", "Inbox_Fence", "traceparent", "User-Agent", "Proxy-Authorization", "Te",
+		"idempotency-key", "X Key", "", "X:Key",
 	} {
 		tests = append(tests, test{"header " + name, header(name, "planted value"), "credentials.headers[0].name"})
 	}
@@ -551,7 +602,9 @@ func TestCheckCredentials(t *testing.T) {
 	if leaf := Certificate(&inbox.TLSCredential{Certificate: cert}); leaf == nil || leaf.Subject.CommonName != "inboxd" {
 		t.Errorf("Certificate = %v", leaf)
 	}
-	if !slices.Equal(tests[1].credentials.Kinds(), []string{"header X-Key", "header Cookie", "oauth2 inboxd at https://auth.example", "client certificate", "own CA"}) {
+	if !slices.Equal(tests[1].credentials.Kinds(), []string{
+		"header X-Key", "header Cookie", "oauth2 inboxd at https://auth.example", "client certificate", "own CA",
+	}) {
 		t.Errorf("Kinds = %q", tests[1].credentials.Kinds())
 	}
 }

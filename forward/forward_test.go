@@ -122,7 +122,8 @@ func TestForwardHeaders(t *testing.T) {
 		"User-Agent: Shopify/1\r\n")
 
 	r := f.Forward(t.Context(), h, "shop", c, m)
-	if r.Verdict != inbox.VerdictDone || r.ResponseStatus != 204 || r.Class != "" || r.Error != "" || r.Claim != c || r.Duration <= 0 {
+	if r.Verdict != inbox.VerdictDone || r.ResponseStatus != 204 || r.Class != "" || r.Error != "" || r.Claim != c ||
+		r.Duration <= 0 {
 		t.Fatalf("result = %s", show(r))
 	}
 	got := <-requests
@@ -148,7 +149,8 @@ func TestForwardHeaders(t *testing.T) {
 	if err := verify(t, h.Secrets[0], got.header, got.body); err != nil {
 		t.Error(err)
 	}
-	if at, err := strconv.ParseInt(got.header.Get("webhook-timestamp"), 10, 64); err != nil || time.Since(time.Unix(at, 0)).Abs() > time.Minute {
+	if at, err := strconv.ParseInt(got.header.Get("webhook-timestamp"), 10, 64); err != nil ||
+		time.Since(time.Unix(at, 0)).Abs() > time.Minute {
 		t.Errorf("webhook-timestamp = %d, %v, want now", at, err)
 	}
 
@@ -156,7 +158,9 @@ func TestForwardHeaders(t *testing.T) {
 	c.RetryCount, c.ReplayNo, c.ClaimSeq, m.BizKey, m.MessageType, m.ContentType = 0, 0, 99, "", "", ""
 	f.Forward(t.Context(), h, "shop", c, m)
 	got = <-requests
-	for name, want := range map[string]string{"webhook-id": "msg_7", "inbox-attempt": "1", "inbox-fence": "99", "inbox-replay": "0"} {
+	for name, want := range map[string]string{
+		"webhook-id": "msg_7", "inbox-attempt": "1", "inbox-fence": "99", "inbox-replay": "0",
+	} {
 		if value := got.header.Get(name); value != want {
 			t.Errorf("%s = %q, want %q", name, value, want)
 		}
@@ -271,7 +275,10 @@ func TestForwardBodies(t *testing.T) {
 		{"form", "application/x-www-form-urlencoded", "", "a=1&a=2&b="},
 		{"gzip", "application/json", "Content-Encoding: gzip\r\n", zipped.String()},
 		{"NUL and invalid UTF-8", "application/octet-stream", "", "\x00\xff\xfe{\"a\":\"\\u0000\"}\x00"},
-		{"multipart", `multipart/form-data; boundary="x"`, "", "--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n1\r\n--x--\r\n"},
+		{
+			"multipart", `multipart/form-data; boundary="x"`, "",
+			"--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n1\r\n--x--\r\n",
+		},
 		{"spaces in JSON", "application/json; charset=utf-8", "", "{ \"b\" : 1 ,\r\n\"a\":1.0 }\n"},
 		{"empty", "", "", ""},
 		{"large", "text/plain", "", strings.Repeat("0123456789abcdef", 1<<17)},
@@ -292,7 +299,8 @@ func TestForwardBodies(t *testing.T) {
 			if got.header.Get("content-type") != tc.contentType {
 				t.Errorf("content-type = %q, want %q", got.header.Get("content-type"), tc.contentType)
 			}
-			if want := strings.HasPrefix(tc.headers, "Content-Encoding: gzip"); (got.header.Get("content-encoding") == "gzip") != want {
+			if want := strings.HasPrefix(tc.headers,
+				"Content-Encoding: gzip"); (got.header.Get("content-encoding") == "gzip") != want {
 				t.Errorf("content-encoding = %q", got.header.Get("content-encoding"))
 			}
 			if err := verify(t, h.Secrets[0], got.header, got.body); err != nil {
@@ -434,7 +442,8 @@ func TestForwardVerdicts(t *testing.T) {
 		{"503, seconds", 503, "120", inbox.VerdictRetry, inbox.ClassStatus, 2 * time.Minute, 2 * time.Minute},
 		{"500, seconds", 500, "120", inbox.VerdictRetry, inbox.ClassStatus, backoff, backoff},
 		{"at once", 429, "0", inbox.VerdictRetry, inbox.ClassStatus, backoff, backoff},
-		{"date", 503, later(50 * time.Minute), inbox.VerdictRetry, inbox.ClassStatus, time.Minute, 50 * time.Minute}, // until it is its turn
+		// until it is its turn
+		{"date", 503, later(50 * time.Minute), inbox.VerdictRetry, inbox.ClassStatus, time.Minute, 50 * time.Minute},
 		{"date over", 503, later(-10 * time.Minute), inbox.VerdictRetry, inbox.ClassStatus, backoff, backoff},
 		{"date beyond the cap", 503, later(48 * time.Hour), inbox.VerdictRetry, inbox.ClassStatus, time.Hour, time.Hour},
 		{"beyond the cap", 429, "86400", inbox.VerdictRetry, inbox.ClassStatus, time.Hour, time.Hour},
@@ -466,7 +475,8 @@ func TestForwardVerdicts(t *testing.T) {
 			if failed := tc.verdict != inbox.VerdictDone; failed != (r.Error != "") {
 				t.Errorf("error = %q", r.Error)
 			}
-			if want := tc.verdict != inbox.VerdictDone && tc.status != 304; want != (string(r.ResponseBody) == "because\x00\xff") {
+			if want := tc.verdict != inbox.VerdictDone &&
+				tc.status != 304; want != (string(r.ResponseBody) == "because\x00\xff") {
 				t.Errorf("response body = %q", r.ResponseBody)
 			}
 		})
@@ -488,15 +498,39 @@ func TestHandlerSaysWhatItMeans(t *testing.T) {
 		error             string
 	}{
 		{"done all the same", 500, "done", "", "", inbox.VerdictDone, "", 0, 0, ""},
-		{"not yet", 200, "retry", "", "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff, "answered 200, inbox-result retry: the order is locked"},
-		{"not yet, though 422 is permanent", 422, "retry", "", "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff, "answered 422, inbox-result retry: the order is locked"},
-		{"tomorrow", 202, "retry", in(24 * time.Hour), "", inbox.VerdictRetry, inbox.ClassResult, 23 * time.Hour, 24 * time.Hour, "answered 202, inbox-result retry: the order is locked"},
-		{"in a year", 200, "retry", in(8760 * time.Hour), "", inbox.VerdictRetry, inbox.ClassResult, 168 * time.Hour, 168 * time.Hour, "answered 200, inbox-result retry: the order is locked"},
-		{"yesterday", 200, "retry", in(-24 * time.Hour), "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff, "answered 200, inbox-result retry: the order is locked"},
-		{"a time alone", 503, "", in(2 * time.Hour), "60", inbox.VerdictRetry, inbox.ClassStatus, time.Hour, 2 * time.Hour, "answered 503: the order is locked"},
+		{
+			"not yet", 200, "retry", "", "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff,
+			"answered 200, inbox-result retry: the order is locked",
+		},
+		{
+			"not yet, though 422 is permanent", 422, "retry", "", "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff,
+			"answered 422, inbox-result retry: the order is locked",
+		},
+		{
+			"tomorrow", 202, "retry", in(24 * time.Hour), "", inbox.VerdictRetry, inbox.ClassResult, 23 * time.Hour,
+			24 * time.Hour, "answered 202, inbox-result retry: the order is locked",
+		},
+		{
+			"in a year", 200, "retry", in(8760 * time.Hour), "", inbox.VerdictRetry, inbox.ClassResult, 168 * time.Hour,
+			168 * time.Hour, "answered 200, inbox-result retry: the order is locked",
+		},
+		{
+			"yesterday", 200, "retry", in(-24 * time.Hour), "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff,
+			"answered 200, inbox-result retry: the order is locked",
+		},
+		{
+			"a time alone", 503, "", in(2 * time.Hour), "60", inbox.VerdictRetry, inbox.ClassStatus, time.Hour, 2 * time.Hour,
+			"answered 503: the order is locked",
+		},
 		{"a time for what is done", 200, "", in(2 * time.Hour), "", inbox.VerdictDone, "", 0, 0, ""},
-		{"never", 200, "permanent", in(2 * time.Hour), "", inbox.VerdictPermanent, inbox.ClassResult, 0, 0, "answered 200, inbox-result permanent: the order is locked"},
-		{"a slip", 200, "Retry!", "", "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff, "answered 200 with an inbox-result other than done, retry and permanent: the order is locked"},
+		{
+			"never", 200, "permanent", in(2 * time.Hour), "", inbox.VerdictPermanent, inbox.ClassResult, 0, 0,
+			"answered 200, inbox-result permanent: the order is locked",
+		},
+		{
+			"a slip", 200, "Retry!", "", "", inbox.VerdictRetry, inbox.ClassResult, backoff, backoff,
+			"answered 200 with an inbox-result other than done, retry and permanent: the order is locked",
+		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
@@ -513,7 +547,8 @@ func TestHandlerSaysWhatItMeans(t *testing.T) {
 			defer srv.Close()
 			r := forward(t, handlerAt(srv.URL))
 			if r.Verdict != tc.verdict || r.Class != tc.class || r.Error != tc.error || r.Delay < tc.min || r.Delay > tc.max {
-				t.Errorf("result = %s after %s, want verdict %d, class %q, error %q, delay %s to %s", show(r), r.Delay, tc.verdict, tc.class, tc.error, tc.min, tc.max)
+				t.Errorf("result = %s after %s, want verdict %d, class %q, error %q, delay %s to %s", show(r), r.Delay, tc.verdict,
+					tc.class, tc.error, tc.min, tc.max)
 			}
 		})
 	}
@@ -572,7 +607,8 @@ func TestForwardRedirect(t *testing.T) {
 		}))
 		r := forward(t, handlerAt(srv.URL))
 		srv.Close()
-		if r.Verdict != inbox.VerdictRetry || r.Class != inbox.ClassRedirect || r.ResponseStatus != status || strings.Contains(r.Error, "s3cret") {
+		if r.Verdict != inbox.VerdictRetry || r.Class != inbox.ClassRedirect || r.ResponseStatus != status ||
+			strings.Contains(r.Error, "s3cret") {
 			t.Errorf("%d: result = %s", status, show(r))
 		}
 	}
@@ -637,7 +673,10 @@ func TestForwardBrokenAnswers(t *testing.T) {
 		status  int
 		body    string
 	}{
-		{"closed", func(conn net.Conn, _ *http.Request) { _ = conn.Close() }, inbox.VerdictRetry, inbox.ClassConnection, 0, ""},
+		{
+			"closed", func(conn net.Conn, _ *http.Request) { _ = conn.Close() }, inbox.VerdictRetry, inbox.ClassConnection, 0,
+			"",
+		},
 		{"reset", func(conn net.Conn, _ *http.Request) { reset(conn) }, inbox.VerdictRetry, inbox.ClassConnection, 0, ""},
 		{"reset within the headers", func(conn net.Conn, _ *http.Request) {
 			write(conn, "HTTP/1.1 200 OK\r\nX-A")
@@ -686,8 +725,10 @@ func TestForwardBrokenAnswers(t *testing.T) {
 			defer f.Close()
 			c, m := testMessage(`{"p":"PAYLOAD"}`)
 			r := f.Forward(t.Context(), handlerAt(url+"/hook?token=QUERY"), "shop", c, m)
-			if r.Verdict != tc.verdict || r.Class != tc.class || r.ResponseStatus != tc.status || string(r.ResponseBody) != tc.body {
-				t.Errorf("result = %s, want verdict %d, class %q, status %d, body %q", show(r), tc.verdict, tc.class, tc.status, tc.body)
+			if r.Verdict != tc.verdict || r.Class != tc.class || r.ResponseStatus != tc.status ||
+				string(r.ResponseBody) != tc.body {
+				t.Errorf("result = %s, want verdict %d, class %q, status %d, body %q", show(r), tc.verdict, tc.class, tc.status,
+					tc.body)
 			}
 			if strings.Contains(r.Error, "QUERY") || strings.Contains(r.Error, "PAYLOAD") || strings.Contains(r.Error, "hook") {
 				t.Errorf("error = %q", r.Error)
@@ -768,9 +809,20 @@ func TestForwardNoConnection(t *testing.T) {
 		class     inbox.Class
 		text      string
 	}{
-		{"nobody listens", "http://" + closed + "/?QUERY", nil, inbox.ClassConnection, "dial " + closed + ": connection refused"},
-		{"metadata", "http://169.254.169.254/latest?QUERY", nil, inbox.ClassRefused, "the egress rules don't allow 169.254.169.254: metadata services, link-local, multicast and reserved addresses are never allowed"},
-		{"metadata as IPv6", "http://[::ffff:a9fe:a9fe]/?QUERY", nil, inbox.ClassRefused, "the egress rules don't allow 169.254.169.254: metadata services, link-local, multicast and reserved addresses are never allowed"},
+		{
+			"nobody listens", "http://" + closed + "/?QUERY", nil, inbox.ClassConnection,
+			"dial " + closed + ": connection refused",
+		},
+		{
+			"metadata", "http://169.254.169.254/latest?QUERY", nil, inbox.ClassRefused,
+			"the egress rules don't allow 169.254.169.254: metadata services, link-local, multicast and reserved addresses " +
+				"are never allowed",
+		},
+		{
+			"metadata as IPv6", "http://[::ffff:a9fe:a9fe]/?QUERY", nil, inbox.ClassRefused,
+			"the egress rules don't allow 169.254.169.254: metadata services, link-local, multicast and reserved addresses " +
+				"are never allowed",
+		},
 		{"denied by the operator", "http://" + closed + "/?QUERY", egress.New(egress.Policy{
 			Deny: local,
 		}).DialContext, inbox.ClassRefused, "the egress rules don't allow 127.0.0.1: it is on the deny list"},
@@ -796,7 +848,8 @@ func TestForwardNoConnection(t *testing.T) {
 			if r.Verdict != inbox.VerdictRetry || r.Delay != 8 || r.Class != tc.class || r.Error != tc.text {
 				t.Errorf("result = %s, want class %q, error %q", show(r), tc.class, tc.text)
 			}
-			if len(r.Error) > 1024 || !utf8.ValidString(r.Error) || strings.Contains(r.Error, "QUERY") || strings.Contains(r.Error, "\x00") {
+			if len(r.Error) > 1024 || !utf8.ValidString(r.Error) || strings.Contains(r.Error, "QUERY") ||
+				strings.Contains(r.Error, "\x00") {
 				t.Errorf("error = %q", r.Error)
 			}
 		})
@@ -829,7 +882,8 @@ func TestForwardUserinfo(t *testing.T) {
 	h := handlerAt(strings.Replace(url, "http://", "http://me:pass%21@", 1) + "/x#fragment")
 	newForwarder(t, Config{}).Forward(t.Context(), h, "shop", c, m)
 	got := <-requests
-	if user, password, _ := (&http.Request{Header: got.header}).BasicAuth(); user != "me" || password != "pass!" || got.path != "POST /x" {
+	if user, password, _ := (&http.Request{Header: got.header}).BasicAuth(); user != "me" || password != "pass!" ||
+		got.path != "POST /x" {
 		t.Errorf("%s with user %q, password %q", got.path, user, password)
 	}
 }
@@ -879,7 +933,10 @@ func TestForwardTLS(t *testing.T) {
 		{"unknown CA", srv.URL, nil, inbox.ClassTLS, "unknown authority"},
 		{"another name", strings.Replace(srv.URL, "127.0.0.1", "localhost", 1), roots, inbox.ClassTLS, "not localhost"},
 		{"old version", old.URL, roots, inbox.ClassTLS, "version"},
-		{"no TLS", strings.Replace(plain.URL, "http://", "https://", 1), roots, inbox.ClassTLS, "does not look like a TLS handshake"},
+		{
+			"no TLS", strings.Replace(plain.URL, "http://", "https://", 1), roots, inbox.ClassTLS,
+			"does not look like a TLS handshake",
+		},
 		{"hangs up", "https://" + hangUp.Addr().String(), roots, inbox.ClassConnection, "during the TLS handshake"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -994,8 +1051,10 @@ func TestForwardTime(t *testing.T) {
 				f := inMemory(t, tc.answer)
 				c, m := testMessage("{}")
 				r := f.Forward(t.Context(), handlerAt("http://handler.test/"), "shop", c, m)
-				if r.Verdict != tc.verdict || r.Class != tc.class || r.ResponseStatus != tc.status || string(r.ResponseBody) != tc.body {
-					t.Errorf("result = %s, want verdict %d, class %q, status %d, body %q", show(r), tc.verdict, tc.class, tc.status, tc.body)
+				if r.Verdict != tc.verdict || r.Class != tc.class || r.ResponseStatus != tc.status ||
+					string(r.ResponseBody) != tc.body {
+					t.Errorf("result = %s, want verdict %d, class %q, status %d, body %q", show(r), tc.verdict, tc.class, tc.status,
+						tc.body)
 				}
 				if r.Duration != tc.duration || r.Delay != tc.delay {
 					t.Errorf("took %v, delay %v, want %v, %v", r.Duration, r.Delay, tc.duration, tc.delay)
@@ -1016,7 +1075,8 @@ func TestForwardConnectTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, m := testMessage("{}")
 		r := newForwarder(t, Config{Dial: hangingDial}).Forward(t.Context(), handlerAt("http://handler.test"), "shop", c, m)
-		if r.Verdict != inbox.VerdictRetry || r.Class != inbox.ClassTimeout || r.Error != "no connection within 30s" || r.Duration != 30*time.Second {
+		if r.Verdict != inbox.VerdictRetry || r.Class != inbox.ClassTimeout || r.Error != "no connection within 30s" ||
+			r.Duration != 30*time.Second {
 			t.Errorf("result = %s", show(r))
 		}
 	})
@@ -1066,7 +1126,8 @@ func TestForwardStopped(t *testing.T) {
 				r := tc.forward(t).Forward(ctx, handlerAt("http://handler.test"), "shop", c, m)
 				synctest.Wait()
 				if r.Verdict != tc.verdict || r.Class != tc.class || r.Duration != tc.stop || requests != tc.requests {
-					t.Errorf("result = %s after %d requests, want verdict %d, class %q, %d requests", show(r), requests, tc.verdict, tc.class, tc.requests)
+					t.Errorf("result = %s after %d requests, want verdict %d, class %q, %d requests", show(r), requests, tc.verdict,
+						tc.class, tc.requests)
 				}
 				if tc.verdict == inbox.VerdictRelease && (r.Delay != 0 || r.Error != "") {
 					t.Errorf("result = %s, want a bare release", show(r))
@@ -1191,7 +1252,9 @@ func FuzzHeader(f *testing.F) {
 		if !errors.Is(err, io.ErrNoProgress) {
 			t.Errorf("the transport refuses it: %v", err)
 		}
-		for _, name := range []string{"Authorization", "Cookie", "Connection", "Transfer-Encoding", "Host", "Content-Length"} {
+		for _, name := range []string{
+			"Authorization", "Cookie", "Connection", "Transfer-Encoding", "Host", "Content-Length",
+		} {
 			if _, ok := header[name]; ok {
 				t.Errorf("%s was passed on", name)
 			}

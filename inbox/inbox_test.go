@@ -98,7 +98,8 @@ func TestSecretIsNeverPrinted(t *testing.T) {
 	}
 	for _, text := range []string{
 		fmt.Sprint(secret), fmt.Sprintf("%v %+v %#v %s %q %x %d", secret, secret, secret, secret, secret, secret, secret),
-		fmt.Sprintf("%v %+v %#v", source, source, source), string(asJSON), fmt.Errorf("a %w of %v", errors.New("x"), secret).Error(),
+		fmt.Sprintf("%v %+v %#v", source, source, source), string(asJSON), fmt.Errorf("a %w of %v", errors.New("x"),
+			secret).Error(),
 	} {
 		if strings.Contains(text, "hunter2") || strings.Contains(text, "68756e74657232") {
 			t.Errorf("printed %q", text)
@@ -128,7 +129,10 @@ func TestSourceURL(t *testing.T) {
 	for _, test := range []struct{ server, own, path, query, want string }{
 		{"", "", "/in/shop", "a=1", ""},
 		{"https://hooks.example.com", "", "/in/shop", "", "https://hooks.example.com/in/shop"},
-		{"https://hooks.example.com:8443/base/", "", "/in/shop/a-token", "a=%20&b", "https://hooks.example.com:8443/base/in/shop/a-token?a=%20&b"},
+		{
+			"https://hooks.example.com:8443/base/", "", "/in/shop/a-token", "a=%20&b",
+			"https://hooks.example.com:8443/base/in/shop/a-token?a=%20&b",
+		},
 		{"", own, "/in/shop", "", own},
 		{"https://hooks.example.com", own, "/in/shop/a-token", "a=%20&b", own + "/a-token?a=%20&b"},
 		{"https://hooks.example.com", "", "/in/shop/", "", "https://hooks.example.com/in/shop/"},
@@ -148,7 +152,8 @@ func TestSourceURL(t *testing.T) {
 	} {
 		source := &inbox.Source{Name: "shop", PublicURL: test.own}
 		if got := source.URL(test.server, test.path, test.query); got != test.want {
-			t.Errorf("URL(%q, %q, %q) of a source with %q = %q, want %q", test.server, test.path, test.query, test.own, got, test.want)
+			t.Errorf("URL(%q, %q, %q) of a source with %q = %q, want %q", test.server, test.path, test.query, test.own, got,
+				test.want)
 		}
 	}
 }
@@ -164,10 +169,14 @@ func TestReplaceAccessKey(t *testing.T) {
 		overlap time.Duration
 		want    []inbox.AccessKey
 	}{
-		{"with an overlap", next, time.Hour, []inbox.AccessKey{next, {Secret: "token", NotAfter: now.Add(time.Hour)}, password, had[2]}},
+		{"with an overlap", next, time.Hour, []inbox.AccessKey{
+			next, {Secret: "token", NotAfter: now.Add(time.Hour)}, password, had[2],
+		}},
 		{"at once", next, 0, []inbox.AccessKey{next, password}},
 		{"by the same", had[0], time.Hour, had},
-		{"the other kind", inbox.AccessKey{Username: "bob", Secret: "password"}, 0, []inbox.AccessKey{{Username: "bob", Secret: "password"}, had[0], had[2]}},
+		{"the other kind", inbox.AccessKey{Username: "bob", Secret: "password"}, 0, []inbox.AccessKey{
+			{Username: "bob", Secret: "password"}, had[0], had[2],
+		}},
 	} {
 		if got := inbox.ReplaceAccessKey(had, test.next, now, test.overlap); !slices.Equal(got, test.want) {
 			t.Errorf("replaced %s: %d keys %+v, want %d %+v", test.name, len(got), got, len(test.want), test.want)

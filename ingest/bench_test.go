@@ -41,12 +41,16 @@ func BenchmarkServe(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	signed, err := verifier.Sign(providers.Draft{Path: "/in/shop", URL: "https://hooks.example.com/in/shop", Now: time.Now()})
+	signed, err := verifier.Sign(providers.Draft{
+		Path: "/in/shop", URL: "https://hooks.example.com/in/shop", Now: time.Now(),
+	})
 	if err != nil {
 		b.Fatal(err)
 	}
 	server := New(Config{
-		Store: instantStore{}, Snapshots: &fakeSnapshots{current: &inbox.Snapshot{Version: 1, Sources: []*inbox.Source{source}}},
+		Store: instantStore{}, Snapshots: &fakeSnapshots{
+			current: &inbox.Snapshot{Version: 1, Sources: []*inbox.Source{source}},
+		},
 		Configure: catalog.Configure, Registerer: prometheus.NewRegistry(),
 	})
 	router := chi.NewRouter()
@@ -59,7 +63,8 @@ func BenchmarkServe(b *testing.B) {
 	go func() { _ = httpserver.Serve(b.Context(), httpserver.Config{Listener: listener, Handler: router}) }()
 
 	var request bytes.Buffer
-	r, err := http.NewRequestWithContext(b.Context(), http.MethodPost, "http://shop.test/in/shop", bytes.NewReader(signed.Body))
+	r, err := http.NewRequestWithContext(b.Context(), http.MethodPost, "http://shop.test/in/shop",
+		bytes.NewReader(signed.Body))
 	if err != nil {
 		b.Fatal(err)
 	}

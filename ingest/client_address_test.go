@@ -15,22 +15,36 @@ func TestClientAddress(t *testing.T) {
 		want       string // "" if it isn't known
 	}{
 		{"no proxy", "192.0.2.7:4711", nil, "192.0.2.7"},
-		{"a stranger who plays one", "192.0.2.7:4711", http.Header{legacy: {"198.51.100.1"}, standard: {"for=198.51.100.1"}}, "192.0.2.7"},
+		{"a stranger who plays one", "192.0.2.7:4711", http.Header{
+			legacy: {"198.51.100.1"}, standard: {"for=198.51.100.1"},
+		}, "192.0.2.7"},
 		{"one proxy", "10.0.0.1:4711", http.Header{legacy: {"198.51.100.1"}}, "198.51.100.1"},
 		{"a proxy that says nothing", "10.0.0.1:4711", nil, ""},
 		{"what the client has written", "10.0.0.1:4711", http.Header{legacy: {"203.0.113.9, 198.51.100.1"}}, "198.51.100.1"},
-		{"more proxies, and a line each", "10.0.0.1:4711", http.Header{legacy: {"203.0.113.9", "198.51.100.1, 10.2.2.2", "2001:db8::2"}}, "198.51.100.1"},
+		{"more proxies, and a line each", "10.0.0.1:4711", http.Header{
+			legacy: {"203.0.113.9", "198.51.100.1, 10.2.2.2", "2001:db8::2"},
+		}, "198.51.100.1"},
 		{"proxies alone", "10.0.0.1:4711", http.Header{legacy: {"10.0.0.3, 10.0.0.2"}}, ""},
 		{"no address", "10.0.0.1:4711", http.Header{legacy: {"198.51.100.1, unknown"}}, ""},
 		{"with a port", "10.0.0.1:4711", http.Header{legacy: {"198.51.100.1:80, [2001:db8::2]:81"}}, "198.51.100.1"},
-		{"IPv4 in IPv6", "[::ffff:10.0.0.1]:4711", http.Header{legacy: {"::ffff:198.51.100.1, ::ffff:10.0.0.2"}}, "198.51.100.1"},
+		{"IPv4 in IPv6", "[::ffff:10.0.0.1]:4711", http.Header{
+			legacy: {"::ffff:198.51.100.1, ::ffff:10.0.0.2"},
+		}, "198.51.100.1"},
 		{"a proxy with a zone", "[2001:db8::1%eth0]:4711", http.Header{legacy: {"2001:470::1"}}, "2001:470::1"},
 
-		{"Forwarded", "10.0.0.1:4711", http.Header{standard: {`for=203.0.113.9;proto=http, For="[2001:470::1]:80" ; by=10.0.0.2`, "for=10.0.0.2"}}, "2001:470::1"},
+		{"Forwarded", "10.0.0.1:4711", http.Header{
+			standard: {`for=203.0.113.9;proto=http, For="[2001:470::1]:80" ; by=10.0.0.2`, "for=10.0.0.2"},
+		}, "2001:470::1"},
 		{"Forwarded without an address", "10.0.0.1:4711", http.Header{standard: {"for=198.51.100.1, for=_hidden"}}, ""},
-		{"a comma in a text", "10.0.0.1:4711", http.Header{standard: {`for=198.51.100.1;host="a, for=203.0.113.9"`}}, "198.51.100.1"},
-		{"a text that a client began", "10.0.0.1:4711", http.Header{standard: {`for="x`, `for=198.51.100.1;host=",for=203.0.113.9;x="`}}, ""},
-		{"both, and they agree", "10.0.0.1:4711", http.Header{legacy: {"198.51.100.1"}, standard: {"for=198.51.100.1"}}, "198.51.100.1"},
+		{"a comma in a text", "10.0.0.1:4711", http.Header{
+			standard: {`for=198.51.100.1;host="a, for=203.0.113.9"`},
+		}, "198.51.100.1"},
+		{"a text that a client began", "10.0.0.1:4711", http.Header{
+			standard: {`for="x`, `for=198.51.100.1;host=",for=203.0.113.9;x="`},
+		}, ""},
+		{"both, and they agree", "10.0.0.1:4711", http.Header{
+			legacy: {"198.51.100.1"}, standard: {"for=198.51.100.1"},
+		}, "198.51.100.1"},
 		{
 			"both, and one names nobody", "10.0.0.1:4711",
 			http.Header{legacy: {"198.51.100.1"}, standard: {"proto=https;host=shop.test"}},
@@ -99,7 +113,9 @@ func TestClientAddress(t *testing.T) {
 func TestForgetToken(t *testing.T) {
 	const token = "a-token-of-the-path"
 	h := http.Header{
-		"X-Original-Uri": {"/in/shop/" + token}, "X-Forwarded-Uri": {"https%3a%2f%2fhooks.example.com%2fin%2fshop%2f" + token + "%3fa=1"},
+		"X-Original-Uri": {"/in/shop/" + token}, "X-Forwarded-Uri": {
+			"https%3a%2f%2fhooks.example.com%2fin%2fshop%2f" + token + "%3fa=1",
+		},
 		"Referer":     {"https://example.com/?key=" + token + "&to=/in/shop/" + token},
 		"X-Signature": {token}, "X-Id": {"/in/shop"},
 	}

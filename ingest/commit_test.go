@@ -237,7 +237,9 @@ func TestLargeBodiesTravelAlone(t *testing.T) {
 
 func TestStaleSnapshotIsRoutedAgain(t *testing.T) {
 	before := &inbox.Snapshot{Version: 1}
-	after := &inbox.Snapshot{Version: 2, Handlers: []*inbox.Handler{{ID: 7, Sources: []string{"shop"}, MessageTypes: []string{"*"}}}}
+	after := &inbox.Snapshot{
+		Version: 2, Handlers: []*inbox.Handler{{ID: 7, Sources: []string{"shop"}, MessageTypes: []string{"*"}}},
+	}
 	snapshots := &fakeSnapshots{current: before, refresh: func() *inbox.Snapshot { return after }}
 	store := &fakeStore{keys: map[string]int64{}, version: 2}
 	c := newTestCommitter(store, snapshots)
@@ -253,7 +255,8 @@ func TestStaleSnapshotIsRoutedAgain(t *testing.T) {
 
 	// The new snapshot can't be read from the database. That is a server error, not a duplicate.
 	snapshots.current, snapshots.refresh = before, nil
-	if a := submitAll(t, newTestCommitter(store, snapshots), store, messagesOf("m"))[0]; !errors.Is(a.err, inbox.ErrUnavailable) {
+	if a := submitAll(t, newTestCommitter(store, snapshots), store, messagesOf("m"))[0]; !errors.Is(a.err,
+		inbox.ErrUnavailable) {
 		t.Errorf("got %+v, %v, want ErrUnavailable", a.stored, a.err)
 	}
 }
@@ -264,7 +267,9 @@ func TestFailedCommits(t *testing.T) {
 		lost bool // the commit succeeded, but its response was lost
 	}{{"not stored", false}, {"stored but reported lost", true}} {
 		t.Run(test.name, func(t *testing.T) {
-			store := &fakeStore{keys: map[string]int64{}, lost: test.lost, fail: func([]inbox.Message) error { return inbox.ErrUnavailable }}
+			store := &fakeStore{
+				keys: map[string]int64{}, lost: test.lost, fail: func([]inbox.Message) error { return inbox.ErrUnavailable },
+			}
 			snapshots := &fakeSnapshots{current: &inbox.Snapshot{}}
 			for _, a := range submitAll(t, newTestCommitter(store, snapshots), store, messagesOf("a"), messagesOf("b")) {
 				if !errors.Is(a.err, inbox.ErrUnavailable) {
@@ -332,7 +337,9 @@ func TestExpressionHoldsUpNobodyElse(t *testing.T) {
 			{ID: 8, Sources: []string{"shop"}, MessageTypes: []string{"*"}},
 		}}
 		store := &fakeStore{keys: map[string]int64{}, version: 2, hold: make(chan struct{})}
-		c := newTestCommitter(store, &fakeSnapshots{current: &inbox.Snapshot{Version: 1}, refresh: func() *inbox.Snapshot { return after }})
+		c := newTestCommitter(store, &fakeSnapshots{
+			current: &inbox.Snapshot{Version: 1}, refresh: func() *inbox.Snapshot { return after },
+		})
 		ctx, cancel := context.WithCancel(context.Background())
 		var running, waiting sync.WaitGroup
 		running.Go(func() { c.run(ctx) })

@@ -59,8 +59,8 @@ func (f *fakeQuarantine) set(fail error) (kept, writes int) {
 func newTestQuarantine(f *fakeQuarantine) *quarantine {
 	f.trimmed = make(map[int64]int)
 	return &quarantine{
-		store: f, limits: inbox.QuarantineLimits{Count: 10, Bytes: queueBytes}, metrics: newMetrics(prometheus.NewRegistry()), log: zerolog.Nop(),
-		clock: time.Now, samplers: make(map[sampleKey]*rate.Limiter),
+		store: f, limits: inbox.QuarantineLimits{Count: 10, Bytes: queueBytes}, metrics: newMetrics(prometheus.NewRegistry()),
+		log: zerolog.Nop(), clock: time.Now, samplers: make(map[sampleKey]*rate.Limiter),
 	}
 }
 
@@ -155,7 +155,10 @@ func TestQuarantineWithoutDatabase(t *testing.T) {
 func TestHead(t *testing.T) {
 	request := &providers.Request{
 		Path: "/in/shop%2F", RawQuery: "token=a?b&c",
-		Header: http.Header{"X-Two": {"a", ""}, "Authorization": {"Basic eA=="}, "X-Odd": {"\xff: \x00"}, "X-Proof": {"p"}, "X-Hub-Signature": {"s"}},
+		Header: http.Header{
+			"X-Two": {"a", ""}, "Authorization": {"Basic eA=="}, "X-Odd": {"\xff: \x00"}, "X-Proof": {"p"},
+			"X-Hub-Signature": {"s"},
+		},
 	}
 	path, query, header := parseHead(formatHead(request))
 	if path != request.Path || query != request.RawQuery || !reflect.DeepEqual(header, request.Header) {
@@ -179,11 +182,15 @@ func TestUnknownKeysAreKept(t *testing.T) {
 	s := &Server{quarantine: newTestQuarantine(f), metrics: newMetrics(prometheus.NewRegistry()), log: zerolog.Nop()}
 	in := newTestIngress(t)
 	in.traffic = new(counter)
-	for reason, want := range map[providers.Reason]int{providers.UnknownKey: http.StatusUnauthorized, providers.KeyUnavailable: http.StatusServiceUnavailable} {
+	for reason, want := range map[providers.Reason]int{
+		providers.UnknownKey: http.StatusUnauthorized, providers.KeyUnavailable: http.StatusServiceUnavailable,
+	} {
 		w := httptest.NewRecorder()
-		s.reject(w, httptest.NewRequest(http.MethodPost, "/in/shop", nil), in, &providers.Request{Now: time.Now()}, &providers.RejectError{Reason: reason})
+		s.reject(w, httptest.NewRequest(http.MethodPost, "/in/shop", nil), in, &providers.Request{Now: time.Now()},
+			&providers.RejectError{Reason: reason})
 		kept := s.quarantine.waiting[len(s.quarantine.waiting)-1]
-		if w.Code != want || (w.Header().Get("Retry-After") != "") != (want == http.StatusServiceUnavailable) || kept.RefusedFor != string(reason) {
+		if w.Code != want || (w.Header().Get("Retry-After") != "") != (want == http.StatusServiceUnavailable) ||
+			kept.RefusedFor != string(reason) {
 			t.Errorf("%s is answered %d, %v, and kept as %q; want %d", reason, w.Code, w.Header(), kept.RefusedFor, want)
 		}
 	}

@@ -42,7 +42,9 @@ func TestNoSecretIsKept(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				request, err := verifier.Sign(providers.Draft{Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: time.Now()})
+				request, err := verifier.Sign(providers.Draft{
+					Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: time.Now(),
+				})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -81,7 +81,8 @@ func TestLeaderReclaimsWhateverElse(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				f := &leaderFake{trouble: trouble}
 				l := New(Config{
-					Store: f, Snapshots: fixed{&inbox.Snapshot{}}, Owner: "me", Registerer: prometheus.NewRegistry(), Logger: zerolog.Nop(), RefusedRatio: 1,
+					Store: f, Snapshots: fixed{&inbox.Snapshot{}}, Owner: "me", Registerer: prometheus.NewRegistry(),
+					Logger: zerolog.Nop(), RefusedRatio: 1,
 				})
 				ctx, stop := context.WithCancel(t.Context())
 				done := make(chan error)
@@ -106,7 +107,8 @@ func TestPartitionsAreMadeAhead(t *testing.T) {
 		f := &leaderFake{}
 		f.days.Store(3)
 		l := New(Config{
-			Store: f, Snapshots: fixed{&inbox.Snapshot{}}, Owner: "me", Registerer: prometheus.NewRegistry(), Logger: zerolog.Nop(), RefusedRatio: 1,
+			Store: f, Snapshots: fixed{&inbox.Snapshot{}}, Owner: "me", Registerer: prometheus.NewRegistry(),
+			Logger: zerolog.Nop(), RefusedRatio: 1,
 		})
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error)
@@ -125,7 +127,8 @@ func TestPartitionsAreMadeAhead(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Error(err)
 		}
-		if want := []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 14}; f.days.Load() != 14 || !slices.Equal(f.ahead, want) {
+		if want := []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 14}; f.days.Load() != 14 ||
+			!slices.Equal(f.ahead, want) {
 			t.Errorf("there are %d days, and those asked for were %v, want 14 and %v", f.days.Load(), f.ahead, want)
 		}
 	})

@@ -125,7 +125,8 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 			time.Sleep(time.Until(f.start.Add(time.Duration(minute * float64(time.Minute)))))
 			synctest.Wait()
 			if got := testutil.ToFloat64(v.held); f.vacuumed != vacuumed || got != held.Seconds() {
-				t.Errorf("after %g minutes there were %d vacuums, and a snapshot is held for %g s; want %d and %s", minute, f.vacuumed, got, vacuumed, held)
+				t.Errorf("after %g minutes there were %d vacuums, and a snapshot is held for %g s; want %d and %s", minute,
+					f.vacuumed, got, vacuumed, held)
 			}
 		}
 		at(1.05, 6, 0)
@@ -143,7 +144,8 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 
 // expiredDay returns a removable day in January: m1 for messages, o1 for a ledger.
 func expiredDay(name string) inbox.ExpiredDay {
-	day := inbox.ExpiredDay{Table: inbox.MessageTable, Partition: name, Day: time.Date(2026, 1, int(name[1]-'0'), 0, 0, 0, 0, time.UTC), Whole: true, Attached: true}
+	day := inbox.ExpiredDay{Table: inbox.MessageTable, Partition: name, Day: time.Date(2026, 1, int(name[1]-'0'), 0, 0, 0,
+		0, time.UTC), Whole: true, Attached: true}
 	if name[0] == 'o' {
 		day.Table = "outcome"
 	}

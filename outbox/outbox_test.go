@@ -66,7 +66,10 @@ func TestWrite(t *testing.T) {
 		}
 		later := time.Now().Add(time.Hour).Truncate(time.Microsecond)
 		events := []outbox.Event{
-			{Type: "order.paid", BizKey: "payment-1", OrderingKey: "order-1", Headers: map[string]string{"X-Tenant": "7"}, ContentType: "text/plain", Body: []byte("a\x00\xff"), NotBefore: later},
+			{
+				Type: "order.paid", BizKey: "payment-1", OrderingKey: "order-1", Headers: map[string]string{"X-Tenant": "7"},
+				ContentType: "text/plain", Body: []byte("a\x00\xff"), NotBefore: later,
+			},
 			{},
 		}
 		for _, e := range events {
@@ -86,13 +89,18 @@ func TestWrite(t *testing.T) {
 			path        string
 		)
 		err := conn.QueryRow(ctx, `
-SELECT count(*) FILTER (WHERE message_type = 'order.paid' AND biz_key = 'payment-1' AND ordering_key = 'order-1' AND headers = '{"X-Tenant": "7"}'
-                          AND content_type = 'text/plain' AND body = '\x6100ff' AND next_retry_time = $1 AND status = 'INIT'),
-       count(*) FILTER (WHERE message_type = '' AND biz_key IS NULL AND ordering_key IS NULL AND headers = '{}' AND content_type = 'application/json'
-                          AND body = '' AND next_retry_time <= clock_timestamp()), count(DISTINCT message_id), current_setting('search_path')
+SELECT count(*) FILTER (WHERE message_type = 'order.paid' AND biz_key = 'payment-1' AND ordering_key = 'order-1'
+  AND headers = '{"X-Tenant": "7"}'
+                          AND content_type = 'text/plain' AND body = '\x6100ff' AND next_retry_time = $1
+                            AND status = 'INIT'),
+       count(*) FILTER (WHERE message_type = '' AND biz_key IS NULL AND ordering_key IS NULL AND headers = '{}'
+         AND content_type = 'application/json'
+                          AND body = '' AND next_retry_time <= clock_timestamp()), count(DISTINCT message_id),
+                                 current_setting('search_path')
 FROM "Shop ""A""".outbox_task`, later).Scan(&full, &empty, &ids, &path)
 		if err != nil || full != 1 || empty != 1 || ids != 2 {
-			t.Errorf("%d full and %d empty events are as they were written, with %d ids, %v; want 1, 1 and 2", full, empty, ids, err)
+			t.Errorf("%d full and %d empty events are as they were written, with %d ids, %v; want 1, 1 and 2", full, empty, ids,
+				err)
 		}
 	})
 }
@@ -100,7 +108,8 @@ FROM "Shop ""A""".outbox_task`, later).Scan(&full, &empty, &ids, &path)
 func TestRollbackLeavesNoEvent(t *testing.T) {
 	t.Parallel()
 	both(t, func(t *testing.T, conn *pgx.Conn, tx any, _, rollback func() error) {
-		if err := pgx.BeginFunc(t.Context(), conn, func(tx pgx.Tx) error { return outbox.Migrate(t.Context(), tx) }); err != nil {
+		if err := pgx.BeginFunc(t.Context(), conn,
+			func(tx pgx.Tx) error { return outbox.Migrate(t.Context(), tx) }); err != nil {
 			t.Fatal(err)
 		}
 		if err := outbox.Write(t.Context(), tx, outbox.Event{Type: "order.paid"}); err != nil {
@@ -118,7 +127,10 @@ func TestRollbackLeavesNoEvent(t *testing.T) {
 
 func TestQueue(t *testing.T) {
 	t.Parallel()
-	paid := outbox.Event{Type: "order.paid", BizKey: "payment-1", OrderingKey: "order-1", Headers: map[string]string{"X-Tenant": "7"}, Body: []byte("{}")}
+	paid := outbox.Event{
+		Type: "order.paid", BizKey: "payment-1", OrderingKey: "order-1",
+		Headers: map[string]string{"X-Tenant": "7"}, Body: []byte("{}"),
+	}
 	refused := outbox.Event{Type: "order\x00paid"}
 	for _, test := range []struct {
 		name     string
@@ -130,12 +142,22 @@ func TestQueue(t *testing.T) {
 	}{
 		{"committed", []outbox.Event{paid, {}}, `SELECT 1`, false, nil, true},
 		{"rolled back", []outbox.Event{paid}, `SELECT 1`, true, nil, false},
-		{"told before", []outbox.Event{paid, paid}, `SELECT 1`, false, func(err error) bool { return errors.Is(err, outbox.ErrDuplicate) }, true},
+		{
+			"told before",
+			[]outbox.Event{paid, paid},
+			`SELECT 1`, false,
+			func(err error) bool { return errors.Is(err, outbox.ErrDuplicate) }, true,
+		},
 		{"refused by the database", []outbox.Event{paid, refused}, `SELECT 1`, false, func(err error) bool {
 			pgErr, ok := errors.AsType[*pgconn.PgError](err)
 			return ok && pgErr.Code == "22021"
 		}, false},
-		{"told before, and then a failure", []outbox.Event{paid, paid}, `SELECT 1/0`, false, func(err error) bool { return errors.Is(err, outbox.ErrDuplicate) }, false},
+		{
+			"told before, and then a failure",
+			[]outbox.Event{paid, paid},
+			`SELECT 1/0`, false,
+			func(err error) bool { return errors.Is(err, outbox.ErrDuplicate) }, false,
+		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
@@ -170,7 +192,9 @@ func TestQueue(t *testing.T) {
 				t.Errorf("the transaction ends with %v", err)
 			}
 			var changes, events int
-			if err := conn.QueryRow(ctx, `SELECT (SELECT count(*) FROM shop.paid), (SELECT count(*) FROM shop.outbox_task)`).Scan(&changes, &events); err != nil {
+			if err := conn.QueryRow(ctx,
+				`SELECT (SELECT count(*) FROM shop.paid), (SELECT count(*) FROM shop.outbox_task)`).Scan(&changes,
+				&events); err != nil {
 				t.Fatal(err)
 			}
 			if (changes > 0) != test.commits || (events > 0) != test.commits {

@@ -73,14 +73,17 @@ func TestRecipes(t *testing.T) {
 
 	// Write the same event with the package.
 	err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
-		return outbox.Write(ctx, tx, outbox.Event{Type: "order.paid", OrderingKey: "order-17", Body: []byte(`{"name": "Zoë \\"}`)})
+		return outbox.Write(ctx, tx, outbox.Event{
+			Type: "order.paid", OrderingKey: "order-17", Body: []byte(`{"name": "Zoë \\"}`),
+		})
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var events, kinds int
 	err = conn.QueryRow(ctx, `
-SELECT count(*), count(DISTINCT (message_type, headers, content_type, body, status)) FROM outbox_task WHERE ordering_key = 'order-17'`).Scan(&events, &kinds)
+SELECT count(*), count(DISTINCT (message_type, headers, content_type, body, status)) FROM outbox_task
+WHERE ordering_key = 'order-17'`).Scan(&events, &kinds)
 	if err != nil || events != 5 || kinds != 1 {
 		t.Errorf("%d events of %d kinds, %v; want 5 that are alike", events, kinds, err)
 	}

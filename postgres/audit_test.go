@@ -84,7 +84,8 @@ func TestAuditMasksSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	entries := f.AuditEntries(t, inbox.AuditFilter{Object: "audited"})
-	if len(entries) != 3 || entries[0].Action != inbox.SourceDelete || entries[1].Action != inbox.SourceChange || entries[2].Action != inbox.SourceCreate {
+	if len(entries) != 3 || entries[0].Action != inbox.SourceDelete || entries[1].Action != inbox.SourceChange ||
+		entries[2].Action != inbox.SourceCreate {
 		t.Fatalf("the audit has %+v, want delete, change, create", entries)
 	}
 	var before, after struct {
@@ -97,7 +98,8 @@ func TestAuditMasksSecrets(t *testing.T) {
 	if err := json.Unmarshal(entries[1].After, &after); err != nil {
 		t.Fatal(err)
 	}
-	if !before.Enabled || after.Enabled || !slices.Equal(before.Secrets, []string{"*** " + id}) || len(after.Secrets) != 2 ||
+	if !before.Enabled || after.Enabled || !slices.Equal(before.Secrets, []string{"*** " + id}) ||
+		len(after.Secrets) != 2 ||
 		after.Secrets[0] != "*** "+id || !strings.HasSuffix(after.Secrets[1], " (new)") {
 		t.Errorf("the change went from %+v to %+v", before, after)
 	}

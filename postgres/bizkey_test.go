@@ -113,7 +113,8 @@ func TestBizKeyInOneBatch(t *testing.T) {
 func TestBizKeyWhileWaiting(t *testing.T) {
 	t.Parallel()
 	const (
-		take   = `INSERT INTO inbox_biz_key SELECT source_id::text, message_type, biz_key, id, received_at FROM inbox_message WHERE id = $1`
+		take = `INSERT INTO inbox_biz_key SELECT source_id::text, message_type, biz_key, id, received_at FROM inbox_message
+		WHERE id = $1`
 		giveUp = `DELETE FROM inbox_biz_key WHERE id = $1`
 	)
 	for _, test := range []struct {
@@ -276,7 +277,8 @@ func TestBizKeyGivenUp(t *testing.T) {
 		t.Errorf("the third is %+v, and the key is %d's", third, holder())
 	}
 	_, err := f.Replay(t.Context(), storetest.Operator, winner, nil)
-	if conflict, ok := errors.AsType[*inbox.ConflictError](err); !ok || !strings.Contains(conflict.Detail, fmt.Sprint("Message ", third.ID)) {
+	if conflict, ok := errors.AsType[*inbox.ConflictError](err); !ok ||
+		!strings.Contains(conflict.Detail, fmt.Sprint("Message ", third.ID)) {
 		t.Errorf("Replay = %v, want a conflict with message %d", err, third.ID)
 	}
 	if replayed, err := f.Replay(t.Context(), storetest.Operator, loser.ID, nil); err != nil || len(replayed) != 2 ||

@@ -82,7 +82,8 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	const backlog = `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
+	const backlog = `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status,
+	       max_retry_count)
 SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 30000) AS n`
 	f.Exec(t, backlog, f.HandlerID, f.SourceID)
 	f.Exec(t, `ANALYZE delivery`)

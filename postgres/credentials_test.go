@@ -55,7 +55,8 @@ func TestCredentialsAreSealed(t *testing.T) {
 	clean := func() {
 		t.Helper()
 		var rows string
-		err := v.pool.QueryRow(t.Context(), `SELECT coalesce(string_agg(h::text, ' '), '') || (SELECT string_agg(a::text, ' ') FROM audit AS a) FROM handler AS h`).Scan(&rows)
+		err := v.pool.QueryRow(t.Context(), `SELECT coalesce(string_agg(h::text, ' '), '') || (SELECT string_agg(a::text, ' ')
+		FROM audit AS a) FROM handler AS h`).Scan(&rows)
 		if err != nil || strings.Contains(rows, "planted") {
 			t.Errorf("the rows hold a secret: %v %s", err, rows)
 		}
@@ -97,7 +98,8 @@ func TestCredentialsAreSealed(t *testing.T) {
 	}
 
 	// Another handler's are of no use.
-	if _, err := v.pool.Exec(t.Context(), `UPDATE handler SET credentials = (SELECT credentials FROM handler WHERE name = 'books') WHERE name = 'plain'`); err != nil {
+	if _, err := v.pool.Exec(t.Context(), `UPDATE handler SET credentials = (SELECT credentials FROM handler
+	WHERE name = 'books') WHERE name = 'plain'`); err != nil {
 		t.Fatal(err)
 	}
 	if h, err := two.Handler(t.Context(), "plain"); err != nil || h.Credentials.Sealed == "" || h.SecretFault == "" {
@@ -109,7 +111,8 @@ func TestCredentialsAreSealed(t *testing.T) {
 		}
 	}
 	// A build without support for credentials leaves them behind when it deletes a handler. Rekey removes them.
-	if _, err := v.pool.Exec(t.Context(), `UPDATE handler SET credentials = 'sealed:v1:lost:' WHERE name = 'books'`); err != nil {
+	if _, err := v.pool.Exec(t.Context(),
+		`UPDATE handler SET credentials = 'sealed:v1:lost:' WHERE name = 'books'`); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := two.Rekey(t.Context(), storetest.Operator); err != nil {
@@ -162,7 +165,8 @@ func TestCredentialsMayRefer(t *testing.T) {
 	if h := look(); h.Credentials != nil || h.SecretFault != "file:/token is missing" {
 		t.Errorf("after the file went away the fault is %q", h.SecretFault)
 	}
-	if h, err := db.Handler(t.Context(), "books"); err != nil || h.Credentials.Bearer.Reveal() != "file:/token" || h.SecretFault == "" {
+	if h, err := db.Handler(t.Context(), "books"); err != nil || h.Credentials.Bearer.Reveal() != "file:/token" ||
+		h.SecretFault == "" {
 		t.Errorf("Handler = %v, %v; it must have the reference and the fault", h, err)
 	}
 }

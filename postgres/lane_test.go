@@ -48,20 +48,26 @@ func TestLanes(t *testing.T) {
 		{"7 success", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Done(c))
 		}, "DONE PENDING WAITING"},
-		{"7 success, with the guard against late arrivals", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			r := storetest.Done(c)
-			r.InOrder = inbox.InOrder{Key: "a", EventTime: time.Now()}
-			f.MustRecord(t, r)
-		}, "DONE PENDING WAITING"},
+		{
+			"7 success, with the guard against late arrivals", inbox.WhenParkedBlock,
+			func(t *testing.T, f *fixture, c inbox.Claim) {
+				r := storetest.Done(c)
+				r.InOrder = inbox.InOrder{Key: "a", EventTime: time.Now()}
+				f.MustRecord(t, r)
+			}, "DONE PENDING WAITING",
+		},
 		{"7 success that a lost commit had recorded", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Done(c))
 			f.MustRecord(t, storetest.Done(c))
 		}, "DONE PENDING WAITING"},
-		{"7 a function that ends in its own transaction", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			if err := f.FinishWith(t.Context(), storetest.Done(c), func(pgx.Tx) error { return nil }); err != nil {
-				t.Error(err)
-			}
-		}, "DONE PENDING WAITING"},
+		{
+			"7 a function that ends in its own transaction", inbox.WhenParkedBlock,
+			func(t *testing.T, f *fixture, c inbox.Claim) {
+				if err := f.FinishWith(t.Context(), storetest.Done(c), func(pgx.Tx) error { return nil }); err != nil {
+					t.Error(err)
+				}
+			}, "DONE PENDING WAITING",
+		},
 		{"7 a function whose claim was lost", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			c.Token = storetest.NewToken()
 			if err := f.FinishWith(t.Context(), storetest.Done(c), func(pgx.Tx) error {
@@ -130,10 +136,13 @@ func TestLanes(t *testing.T) {
 			f.MustRecord(t, storetest.Permanent(c))
 			retry(t, f, c)
 		}, "PENDING WAITING WAITING"},
-		{"14 retried at skip, while a later one is under way", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.MustRecord(t, storetest.Permanent(c))
-			retry(t, f, c)
-		}, "WAITING PENDING WAITING"},
+		{
+			"14 retried at skip, while a later one is under way", inbox.WhenParkedSkip,
+			func(t *testing.T, f *fixture, c inbox.Claim) {
+				f.MustRecord(t, storetest.Permanent(c))
+				retry(t, f, c)
+			}, "WAITING PENDING WAITING",
+		},
 		{"14 and is the next then", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Permanent(c))
 			retry(t, f, c)
@@ -174,14 +183,17 @@ func TestLanes(t *testing.T) {
 			f.MustRecord(t, storetest.Permanent(c))
 			f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobDiscard}).ID, 10)
 		}, "DISCARDED PENDING WAITING"},
-		{"17 replayed behind another, and before those that came later", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.MustRecord(t, storetest.Done(c))
-			if made, err := f.Replay(t.Context(), storetest.Operator, c.Message, nil); err != nil || len(made) != 1 ||
-				made[0].Status != inbox.Waiting {
-				t.Errorf("Replay = %+v, %v, want one that waits", made, err)
-			}
-			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
-		}, "PENDING DONE WAITING"},
+		{
+			"17 replayed behind another, and before those that came later", inbox.WhenParkedBlock,
+			func(t *testing.T, f *fixture, c inbox.Claim) {
+				f.MustRecord(t, storetest.Done(c))
+				if made, err := f.Replay(t.Context(), storetest.Operator, c.Message, nil); err != nil || len(made) != 1 ||
+					made[0].Status != inbox.Waiting {
+					t.Errorf("Replay = %+v, %v, want one that waits", made, err)
+				}
+				f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
+			}, "PENDING DONE WAITING",
+		},
 		{"17 by a job", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Done(c))
 			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
@@ -194,25 +206,34 @@ func TestLanes(t *testing.T) {
 			f.MustRecord(t, storetest.Permanent(c))
 			f.discardOrphans(t, 3)
 		}, "DISCARDED DISCARDED DISCARDED no lane"},
-		{"19 the handler is deleted while one is under way", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.discardOrphans(t, 2)
-			f.MustRecord(t, storetest.Done(c))
-			f.discardOrphans(t, 0)
-		}, "DONE DISCARDED DISCARDED no lane"},
-		{"the handler skips what is parked from now on", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.MustRecord(t, storetest.Permanent(c))
-			f.KeepOrder(t, inbox.WhenParkedSkip)
-			sweep(t, f, 1)
-		}, "MANUAL_REQUIRED PENDING WAITING"},
-		{"the release before, which knows no lanes, has ended one", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			c.OrderingKey = ""
-			f.MustRecord(t, storetest.Done(c))
-			if got := f.LaneStatuses(t, "a"); got != "DONE WAITING WAITING" {
-				t.Errorf("without a sweep: %s", got)
-			}
-			sweep(t, f, 1)
-			sweep(t, f, 0)
-		}, "DONE PENDING WAITING"},
+		{
+			"19 the handler is deleted while one is under way", inbox.WhenParkedBlock,
+			func(t *testing.T, f *fixture, c inbox.Claim) {
+				f.discardOrphans(t, 2)
+				f.MustRecord(t, storetest.Done(c))
+				f.discardOrphans(t, 0)
+			}, "DONE DISCARDED DISCARDED no lane",
+		},
+		{
+			"the handler skips what is parked from now on", inbox.WhenParkedBlock,
+			func(t *testing.T, f *fixture, c inbox.Claim) {
+				f.MustRecord(t, storetest.Permanent(c))
+				f.KeepOrder(t, inbox.WhenParkedSkip)
+				sweep(t, f, 1)
+			}, "MANUAL_REQUIRED PENDING WAITING",
+		},
+		{
+			"the release before, which knows no lanes, has ended one", inbox.WhenParkedBlock,
+			func(t *testing.T, f *fixture, c inbox.Claim) {
+				c.OrderingKey = ""
+				f.MustRecord(t, storetest.Done(c))
+				if got := f.LaneStatuses(t, "a"); got != "DONE WAITING WAITING" {
+					t.Errorf("without a sweep: %s", got)
+				}
+				sweep(t, f, 1)
+				sweep(t, f, 0)
+			}, "DONE PENDING WAITING",
+		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()

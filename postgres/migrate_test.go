@@ -37,7 +37,8 @@ func emptyDatabase(t *testing.T) (string, *pgx.Conn) {
 func tables(t *testing.T, conn *pgx.Conn) int {
 	t.Helper()
 	var n int
-	err := conn.QueryRow(t.Context(), `SELECT count(*) FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p')`).Scan(&n)
+	err := conn.QueryRow(t.Context(),
+		`SELECT count(*) FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p')`).Scan(&n)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +102,8 @@ func TestMigrateInterrupted(t *testing.T) {
 			t.Parallel()
 			url, conn := emptyDatabase(t)
 			// The first migration's last statement needs this lock to create partitions, so it blocks there.
-			if _, err := conn.Exec(t.Context(), `SELECT pg_advisory_lock(hashtextextended('inboxd.make_partition', 0))`); err != nil {
+			if _, err := conn.Exec(t.Context(),
+				`SELECT pg_advisory_lock(hashtextextended('inboxd.make_partition', 0))`); err != nil {
 				t.Fatal(err)
 			}
 			ctx, cancel := context.WithCancel(t.Context())
@@ -176,7 +178,8 @@ func TestMigrateBesideWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = reader.Rollback(context.WithoutCancel(t.Context())) }()
-	if _, err := reader.Exec(t.Context(), `LOCK TABLE inbox_message, delivery, outcome IN ACCESS SHARE MODE`); err != nil { // as pg_dump does
+	// as pg_dump does
+	if _, err := reader.Exec(t.Context(), `LOCK TABLE inbox_message, delivery, outcome IN ACCESS SHARE MODE`); err != nil {
 		t.Fatal(err)
 	}
 	migrated := make(chan error, 1)
@@ -186,7 +189,8 @@ ALTER TABLE inbox_message ADD COLUMN next integer;
 ALTER TABLE delivery ADD COLUMN next integer NOT NULL DEFAULT 1;
 ALTER TABLE outcome ADD COLUMN next integer;`))
 	}()
-	const waits = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd migrate' AND wait_event_type = 'Lock'`
+	const waits = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()
+	  AND application_name = 'inboxd migrate' AND wait_event_type = 'Lock'`
 	for n := range 3 {
 		for f.Value(t, waits) == 0 {
 			if len(migrated) > 0 {
@@ -273,7 +277,8 @@ func TestMigrationStatus(t *testing.T) {
 		t.Fatalf("Migrate = %v", err)
 	}
 	// A newer release has been here.
-	if _, err := conn.Exec(t.Context(), `INSERT INTO goose_db_version (version_id, is_applied) VALUES (90000, true)`); err != nil {
+	if _, err := conn.Exec(t.Context(),
+		`INSERT INTO goose_db_version (version_id, is_applied) VALUES (90000, true)`); err != nil {
 		t.Fatal(err)
 	}
 	if err := postgres.Migrate(t.Context(), url); err != nil {

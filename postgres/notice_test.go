@@ -42,7 +42,8 @@ func TestParkedIsAnnounced(t *testing.T) {
 	f.MustRecord(t, results...)
 	told := f.Notices(t)
 	if len(told) != 2 || told[0].Handler != "books" || len(told[0].Deliveries) != 2 || told[1].Handler != "shop" ||
-		!slices.Equal(told[1].Deliveries, []string{claims[2].String()}) || !strings.Contains(told[1].Text, "answered 500") || told[1].At.IsZero() {
+		!slices.Equal(told[1].Deliveries, []string{claims[2].String()}) || !strings.Contains(told[1].Text, "answered 500") ||
+		told[1].At.IsZero() {
 		t.Fatalf("told %+v, want of two deliveries to books and one to shop", told)
 	}
 	if f.MustRecord(t, results...); len(f.Notices(t)) != 2 {

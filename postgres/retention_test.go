@@ -17,7 +17,8 @@ import (
 func (f *fixture) oldPartitions(t *testing.T) int64 {
 	t.Helper()
 	return f.Value(t, `
-SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relname ~ '_[0-9]{8}$' AND to_date(right(relname, 8), 'YYYYMMDD') < (now() AT TIME ZONE 'UTC')::date - 31`)
+SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relname ~ '_[0-9]{8}$'
+  AND to_date(right(relname, 8), 'YYYYMMDD') < (now() AT TIME ZONE 'UTC')::date - 31`)
 }
 
 // TestRetentionKeepsUnfinishedWork: a day is removed as a whole, except for unfinished deliveries. They keep their
@@ -66,7 +67,8 @@ func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	claims := f.MustClaim(t, 1)
-	if messages, err := f.Messages(t.Context(), claims); err != nil || string(messages[parked.Message].Body) != "body of parked" {
+	if messages, err := f.Messages(t.Context(), claims); err != nil ||
+		string(messages[parked.Message].Body) != "body of parked" {
 		t.Fatalf("the message that was kept is %+v, %v", messages, err)
 	}
 	f.MustRecord(t, storetest.Done(claims[0]))
@@ -146,7 +148,10 @@ func TestRetentionIsResumed(t *testing.T) {
 	if _, err := reader.Exec(t.Context(), `SELECT FROM inbox_message`); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.RemoveDay(t.Context(), &inbox.ExpiredDay{Table: day.Table, Partition: day.Partition, Day: day.Day, Attached: true}); !errors.Is(err, inbox.ErrBusy) {
+	if _, err := f.RemoveDay(t.Context(), &inbox.ExpiredDay{
+		Table: day.Table, Partition: day.Partition, Day: day.Day,
+		Attached: true,
+	}); !errors.Is(err, inbox.ErrBusy) {
 		t.Errorf("RemoveDay = %v while somebody reads, want %v", err, inbox.ErrBusy)
 	}
 
@@ -189,7 +194,8 @@ func TestPartitionsBesideAReader(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = reader.Rollback(context.WithoutCancel(t.Context())) }()
-	if _, err := reader.Exec(t.Context(), `LOCK TABLE inbox_message, outcome, attempt IN ACCESS SHARE MODE`); err != nil { // as pg_dump does
+	// as pg_dump does
+	if _, err := reader.Exec(t.Context(), `LOCK TABLE inbox_message, outcome, attempt IN ACCESS SHARE MODE`); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

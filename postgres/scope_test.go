@@ -46,7 +46,8 @@ func TestListsWithinReach(t *testing.T) {
 			{HandlerID: f.HandlerID},
 		}
 		for _, status := range inbox.Statuses() {
-			filters = append(filters, inbox.Filter{Status: status}, inbox.Filter{Status: status, MessageType: "refunded"}, inbox.Filter{Status: status, BizKey: "order 1"})
+			filters = append(filters, inbox.Filter{Status: status}, inbox.Filter{Status: status, MessageType: "refunded"},
+				inbox.Filter{Status: status, BizKey: "order 1"})
 		}
 		for _, filter := range filters {
 			// Filter the unrestricted list, then restrict it. A status depends on the remaining rows, so the test applies it.
@@ -64,9 +65,12 @@ func TestListsWithinReach(t *testing.T) {
 				if !chosen[m.ID] || !reach.Source(m.SourceID) {
 					continue
 				}
-				status := filter.Status == "" || m.Status == filter.Status || filter.Status == inbox.Discarded && m.Status == inbox.Done && m.Discarded
+				status := filter.Status == "" || m.Status == filter.Status || filter.Status == inbox.Discarded &&
+					m.Status == inbox.Done && m.Discarded
 				if filter.HandlerID != 0 {
-					status = slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool { return d.DeliveryID.Handler == filter.HandlerID })
+					status = slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
+						return d.DeliveryID.Handler == filter.HandlerID
+					})
 				}
 				if status {
 					messages = append(messages, fmt.Sprintf("%d %s", m.ID, m.Status))
@@ -167,7 +171,8 @@ func TestRareSourceAmongMany(t *testing.T) {
 		`INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
 SELECT n, now(), CASE WHEN n % 9000 = 7 THEN $1::bigint ELSE $2 END, n, 'paid', '', '', '' `+
 			`FROM generate_series(1, 20000) AS n`, bank, f.SourceID)
-	page, err := f.ListMessages(t.Context(), inbox.Filter{Within: &inbox.Reach{Sources: []int64{bank}}}, inbox.DeliveryID{}, 50)
+	page, err := f.ListMessages(t.Context(), inbox.Filter{Within: &inbox.Reach{Sources: []int64{bank}}},
+		inbox.DeliveryID{}, 50)
 	if err != nil || len(page.Items) != 3 || page.Next.Message != 0 {
 		t.Errorf("ListMessages = %d items, next %v, %v, want all 3 on one page", len(page.Items), page.Next, err)
 	}

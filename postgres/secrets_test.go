@@ -101,7 +101,8 @@ func TestSecretsAreSealedAndSealedAgain(t *testing.T) {
 	}
 
 	// A secret that an earlier release stored unencrypted still works, and is sealed with the other secrets.
-	if _, err := v.pool.Exec(t.Context(), `INSERT INTO source (name, provider, secrets) VALUES ('old', 'stripe', '{a plain text}')`); err != nil {
+	if _, err := v.pool.Exec(t.Context(),
+		`INSERT INTO source (name, provider, secrets) VALUES ('old', 'stripe', '{a plain text}')`); err != nil {
 		t.Fatal(err)
 	}
 	both := v.open(t, ring(t, key[1], key[0]))
@@ -152,7 +153,8 @@ func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 		t.Errorf("Rekey = %d, %v, want %v", n, err, seal.ErrUnknownKey)
 	}
 	// Another row's secret is of no use.
-	if _, err := v.pool.Exec(t.Context(), `UPDATE source SET secrets = (SELECT secrets FROM source WHERE name = 'other') WHERE name = 'shop'`); err != nil {
+	if _, err := v.pool.Exec(t.Context(),
+		`UPDATE source SET secrets = (SELECT secrets FROM source WHERE name = 'other') WHERE name = 'shop'`); err != nil {
 		t.Fatal(err)
 	}
 	if s := loaded(t, one); len(s.Secrets) != 0 || s.SecretFault == "" {
@@ -182,7 +184,8 @@ func TestWithoutKeyNoSecretIsStored(t *testing.T) {
 	if !errors.Is(err, inbox.ErrNoSealingKey) {
 		t.Fatalf("CreateSource = %v, want %v", err, inbox.ErrNoSealingKey)
 	}
-	if _, err := v.pool.Exec(t.Context(), `INSERT INTO source (name, provider, secrets) VALUES ('shop', 'stripe', '{old}')`); err != nil {
+	if _, err := v.pool.Exec(t.Context(),
+		`INSERT INTO source (name, provider, secrets) VALUES ('shop', 'stripe', '{old}')`); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := db.ChangeSource(t.Context(), storetest.Operator, "shop", func(s *inbox.Source, _ time.Time) error {
@@ -276,7 +279,8 @@ func TestSecretEnds(t *testing.T) {
 			return nil
 		})
 	if err != nil || len(source.SecretInfo) != 2 || !source.SecretInfo[0].NotAfter.IsZero() ||
-		source.SecretInfo[1].NotAfter.Sub(source.SecretInfo[0].AddedAt) != time.Hour || source.SecretInfo[0].ID == source.SecretInfo[1].ID {
+		source.SecretInfo[1].NotAfter.Sub(source.SecretInfo[0].AddedAt) != time.Hour ||
+		source.SecretInfo[0].ID == source.SecretInfo[1].ID {
 		t.Fatalf("ChangeSourceSecrets = %+v, %v, want two secrets, the second for an hour", source.SecretInfo, err)
 	}
 	_, err = db.ChangeHandlerSecrets(t.Context(), storetest.Operator, inbox.HandlerSecretRotate, "books",
@@ -294,7 +298,8 @@ func TestSecretEnds(t *testing.T) {
 		t.Fatalf("Rekey = %d, %v, want 4 secrets and 2 access keys", n, err)
 	}
 	db = v.open(t, ring(t, key[1]))
-	if again, err := db.Source(t.Context(), "shop"); err != nil || len(again.SecretInfo) != 2 || again.SecretInfo[1].ID != source.SecretInfo[1].ID ||
+	if again, err := db.Source(t.Context(), "shop"); err != nil || len(again.SecretInfo) != 2 ||
+		again.SecretInfo[1].ID != source.SecretInfo[1].ID ||
 		again.SecretInfo[1].NotAfter.IsZero() || again.SecretInfo[1].Kind != inbox.SecretSealed {
 		t.Fatalf("after Rekey, Source = %+v, %v", again, err)
 	}
@@ -324,12 +329,14 @@ func TestSecretEnds(t *testing.T) {
 	for _, table := range []string{"source", "handler"} {
 		// The trigger would create a new version.
 		_, err := v.pool.Exec(t.Context(), `ALTER TABLE `+table+` DISABLE TRIGGER bump;
-UPDATE `+table+` SET secret_info = jsonb_set(secret_info, '{1,not_after}', to_jsonb(now())); ALTER TABLE `+table+` ENABLE TRIGGER bump`)
+UPDATE `+table+` SET secret_info = jsonb_set(secret_info, '{1,not_after}', to_jsonb(now())); ALTER TABLE `+table+
+			` ENABLE TRIGGER bump`)
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := v.pool.Exec(t.Context(), `UPDATE source SET access_info = jsonb_set(access_info, '{1,not_after}', to_jsonb(now()))`); err != nil {
+	if _, err := v.pool.Exec(t.Context(),
+		`UPDATE source SET access_info = jsonb_set(access_info, '{1,not_after}', to_jsonb(now()))`); err != nil {
 		t.Fatal(err)
 	}
 	version++ // by the trigger, this time
@@ -349,7 +356,8 @@ UPDATE `+table+` SET secret_info = jsonb_set(secret_info, '{1,not_after}', to_js
 		t.Fatal(err)
 	}
 	var left int
-	if err := v.pool.QueryRow(t.Context(), `SELECT cardinality(secrets) + jsonb_array_length(secret_info) + cardinality(access_keys) FROM source`).Scan(&left); err != nil || left != 3 {
+	if err := v.pool.QueryRow(t.Context(), `SELECT cardinality(secrets) + jsonb_array_length(secret_info) + `+
+		`cardinality(access_keys) FROM source`).Scan(&left); err != nil || left != 3 {
 		t.Errorf("%d elements are left, %v, want one secret, its info, and one access key", left, err)
 	}
 }
@@ -367,7 +375,9 @@ func TestSecretEndsInMemory(t *testing.T) {
 			s.AccessKeys = inbox.ReplaceAccessKey(s.AccessKeys, inbox.AccessKey{Secret: "new"}, now, overlap)
 		},
 	} {
-		source := &inbox.Source{Name: name, Provider: "stripe", Secrets: []inbox.Secret{"old"}, AccessKeys: []inbox.AccessKey{{Secret: "old"}}}
+		source := &inbox.Source{
+			Name: name, Provider: "stripe", Secrets: []inbox.Secret{"old"}, AccessKeys: []inbox.AccessKey{{Secret: "old"}},
+		}
 		if err := db.CreateSource(t.Context(), storetest.Operator, source); err != nil {
 			t.Fatal(err)
 		}
@@ -391,7 +401,8 @@ func TestSecretEndsInMemory(t *testing.T) {
 			}
 			time.Sleep(20 * time.Millisecond) // poll interval; the loop checks the condition
 		}
-		if s := snapshots.Current().Source(name); (s.Secrets[0] == "new") == (s.AccessKeys[0].Secret == "new") || len(s.SecretInfo) != 1 {
+		if s := snapshots.Current().Source(name); (s.Secrets[0] == "new") == (s.AccessKeys[0].Secret == "new") ||
+			len(s.SecretInfo) != 1 {
 			t.Errorf("the %s that is left is not the new one: %+v", name, s.SecretInfo)
 		}
 	}
@@ -411,21 +422,26 @@ func TestSecretsOfAnEarlierBuild(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, err := db.Source(t.Context(), "shop")
-	if err != nil || len(s.SecretInfo) != 2 || s.SecretInfo[0].ID != "unnamed-1" || s.SecretInfo[1].Kind != inbox.SecretPlain || s.SecretInfo[1].AddedAt.IsZero() {
+	if err != nil || len(s.SecretInfo) != 2 || s.SecretInfo[0].ID != "unnamed-1" ||
+		s.SecretInfo[1].Kind != inbox.SecretPlain || s.SecretInfo[1].AddedAt.IsZero() {
 		t.Fatalf("Source = %+v, %v", s, err)
 	}
 	s, err = db.ChangeSource(t.Context(), storetest.Operator, "shop", func(s *inbox.Source, _ time.Time) error {
 		s.Secrets = append(s.Secrets[1:], "b") // reversed: the ids stay with their secrets
 		return nil
 	})
-	if err != nil || s.SecretInfo[0].ID != "unnamed-2" || s.SecretInfo[1].ID != "unnamed-1" || s.SecretInfo[0].Kind != inbox.SecretSealed {
+	if err != nil || s.SecretInfo[0].ID != "unnamed-2" || s.SecretInfo[1].ID != "unnamed-1" ||
+		s.SecretInfo[0].Kind != inbox.SecretSealed {
 		t.Errorf("ChangeSource = %+v, %v", s, err)
 	}
 }
 
 func newHandler(name string, secret inbox.Secret) *inbox.Handler {
 	return &inbox.Handler{
-		Name: name, URL: "http://127.0.0.1:9", Sources: []string{"*"}, MessageTypes: []string{"*"}, Secrets: []inbox.Secret{secret},
-		Concurrency: 1, Timeout: time.Second, Backoff: inbox.Backoff{Base: time.Second, Cap: time.Second},
+		Name: name, URL: "http://127.0.0.1:9", Sources: []string{"*"}, MessageTypes: []string{"*"},
+		Secrets: []inbox.Secret{secret}, Concurrency: 1, Timeout: time.Second, Backoff: inbox.Backoff{
+			Base: time.Second,
+			Cap:  time.Second,
+		},
 	}
 }

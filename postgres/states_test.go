@@ -21,7 +21,8 @@ func (f *fixture) setRetries(t *testing.T, c inbox.Claim, n int) inbox.Claim {
 		f.Exec(t,
 			`INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, `+
 				`retry_count, class)
-VALUES ($1, $2, $3, now() - interval '1 minute', 0, gen_random_uuid(), 0, $4, 'status')`, c.Message, c.Handler, c.SourceID, i)
+VALUES ($1, $2, $3, now() - interval '1 minute', 0, gen_random_uuid(), 0, $4, 'status')`, c.Message, c.Handler,
+			c.SourceID, i)
 	}
 	c.RetryCount = n
 	return c
@@ -494,7 +495,8 @@ func TestStoredAsClaimed(t *testing.T) {
 		batch[2].Routes = slices.Clone(m.Routes)
 		stored := f.MustInsert(t, batch...)
 		claimed := batch[1].Routes[0]
-		if claimed.ClaimSeq == 0 || batch[1].Routes[1].ClaimSeq != 0 || batch[0].Routes[0].ClaimSeq != 0 || batch[2].Routes[0].ClaimSeq != 0 {
+		if claimed.ClaimSeq == 0 || batch[1].Routes[1].ClaimSeq != 0 || batch[0].Routes[0].ClaimSeq != 0 ||
+			batch[2].Routes[0].ClaimSeq != 0 {
 			t.Fatalf("business key %q: claims are %+v; want one, of the first route of the second message", bizKey, batch)
 		}
 		id := inbox.DeliveryID{Message: stored[1].ID, Handler: f.HandlerID}

@@ -41,21 +41,26 @@ func TestStats(t *testing.T) {
 		t.Fatal(err)
 	}
 	for what, r := range map[string][2]inbox.Rate{
-		"received": {s.Received, {PerMinute: 5.5}}, "attempts": {s.Attempts, {PerMinute: 2}}, "failed": {s.Failed, {PerMinute: 1}}, "ended": {s.Ended, {PerMinute: 1.5}},
+		"received": {s.Received, {PerMinute: 5.5}}, "attempts": {s.Attempts, {PerMinute: 2}},
+		"failed": {s.Failed, {PerMinute: 1}}, "ended": {s.Ended, {PerMinute: 1.5}},
 	} {
 		if r[0] != r[1] {
 			t.Errorf("%s = %+v, want %+v", what, r[0], r[1])
 		}
 	}
-	if s.Unfinished != (inbox.Count{N: 9}) || s.Backlog[inbox.ManualRequired] != (inbox.Count{N: 1}) || s.Backlog[inbox.Pending] != (inbox.Count{N: 4}) {
+	if s.Unfinished != (inbox.Count{N: 9}) || s.Backlog[inbox.ManualRequired] != (inbox.Count{N: 1}) ||
+		s.Backlog[inbox.Pending] != (inbox.Count{N: 4}) {
 		t.Errorf("unfinished %+v, backlog %+v", s.Unfinished, s.Backlog)
 	}
 	if len(s.Handlers) != 2 {
 		t.Fatalf("handlers %+v", s.Handlers)
 	}
 	h := s.Handlers[0]
-	if h.Handler != "books" || !h.Paused || h.Done.PerMinute != 1 || h.Failed.PerMinute != 1 || h.Backlog[inbox.Failed].N != 1 || h.Backlog[inbox.Processing].N != 3 ||
-		h.OldestDue.IsZero() || h.OldestParked.IsZero() || h.EndToEnd != (inbox.Percentiles{Sample: 2, P50: 2 * time.Second, P95: 2 * time.Second, P99: 2 * time.Second}) ||
+	if h.Handler != "books" || !h.Paused || h.Done.PerMinute != 1 || h.Failed.PerMinute != 1 ||
+		h.Backlog[inbox.Failed].N != 1 || h.Backlog[inbox.Processing].N != 3 ||
+		h.OldestDue.IsZero() || h.OldestParked.IsZero() || h.EndToEnd != (inbox.Percentiles{
+		Sample: 2, P50: 2 * time.Second, P95: 2 * time.Second, P99: 2 * time.Second,
+	}) ||
 		h.Attempt.P99 != 80*time.Millisecond {
 		t.Errorf("books = %+v", h)
 	}
@@ -99,14 +104,16 @@ SELECT n, $1, now(), now() - interval '1 hour', 'UNROUTED' FROM generate_series(
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Backlog[inbox.Pending] != (inbox.Count{N: 60000, AtLeast: true}) || !s.Unfinished.Estimated || s.Unfinished.N < 61000 {
+	if s.Backlog[inbox.Pending] != (inbox.Count{N: 60000, AtLeast: true}) || !s.Unfinished.Estimated ||
+		s.Unfinished.N < 61000 {
 		t.Errorf("backlog %+v, unfinished %+v", s.Backlog, s.Unfinished)
 	}
 	// One per millisecond, plus the time since they were created.
 	if !s.Ended.Estimated || s.Ended.PerMinute > 60_001 || s.Ended.PerMinute <= 0 || s.Received.Estimated {
 		t.Errorf("ended %+v, received %+v", s.Ended, s.Received)
 	}
-	if last := s.Parking[len(s.Parking)-1]; last.Place != inbox.PlaceUnrouted || last.Count != (inbox.Count{N: 1000, AtLeast: true}) {
+	if last := s.Parking[len(s.Parking)-1]; last.Place != inbox.PlaceUnrouted ||
+		last.Count != (inbox.Count{N: 1000, AtLeast: true}) {
 		t.Errorf("the last place is %+v", last)
 	}
 }
@@ -143,13 +150,16 @@ func TestSystem(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.PostgreSQL == "" || s.Schema.Applied != s.Schema.Known || s.Schema.Known == 0 || s.Leader.Owner != "the leader" || s.Leader.Term != 1 || !s.Leader.ExpiresAt.After(s.At) {
+	if s.PostgreSQL == "" || s.Schema.Applied != s.Schema.Known || s.Schema.Known == 0 || s.Leader.Owner != "the leader" ||
+		s.Leader.Term != 1 || !s.Leader.ExpiresAt.After(s.At) {
 		t.Errorf("System = %+v", s)
 	}
-	if want := (inbox.Instance{Owner: "the leader", Leading: true}); len(s.Instances) != 2 || s.Instances[0] != want || s.Instances[1].Claims.N != 1 {
+	if want := (inbox.Instance{Owner: "the leader", Leading: true}); len(s.Instances) != 2 || s.Instances[0] != want ||
+		s.Instances[1].Claims.N != 1 {
 		t.Errorf("instances %+v", s.Instances)
 	}
-	if s.Oldest == nil || s.Oldest.Kind != "session" || !strings.HasSuffix(s.Oldest.Name, fmt.Sprintf("pid %d", pid)) || s.Oldest.Age < 1 || s.Oldest.Open <= 0 {
+	if s.Oldest == nil || s.Oldest.Kind != "session" || !strings.HasSuffix(s.Oldest.Name, fmt.Sprintf("pid %d", pid)) ||
+		s.Oldest.Age < 1 || s.Oldest.Open <= 0 {
 		t.Errorf("the oldest snapshot is %+v, want that of pid %d", s.Oldest, pid)
 	}
 	f.Exec(t, `ANALYZE`)
@@ -161,7 +171,8 @@ func TestSystem(t *testing.T) {
 		tables[table.Name] = table
 	}
 	m := tables["inbox_message"]
-	if len(m.Partitions) < 3 || m.Rows.N < 3 || !m.Rows.Estimated || m.Bytes == 0 || !m.Until.Equal(m.Partitions[len(m.Partitions)-1].To) ||
+	if len(m.Partitions) < 3 || m.Rows.N < 3 || !m.Rows.Estimated || m.Bytes == 0 ||
+		!m.Until.Equal(m.Partitions[len(m.Partitions)-1].To) ||
 		m.Partitions[0].To.Sub(m.Partitions[0].From) != 24*time.Hour || !m.Partitions[1].From.Equal(m.Partitions[0].To) {
 		t.Errorf("inbox_message = %+v", m)
 	}

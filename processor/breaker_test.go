@@ -43,12 +43,15 @@ func newQueue(handler int64, n int) *queue {
 func (q *queue) add(handler int64, n int) {
 	for i := range n {
 		q.waiting = append(q.waiting, inbox.Claim{
-			DeliveryID: inbox.DeliveryID{Message: int64(i + 1), Handler: handler}, MaxRetryCount: 3, ReceivedAt: time.Now(), NextRetryTime: time.Now(),
+			DeliveryID: inbox.DeliveryID{Message: int64(i + 1), Handler: handler}, MaxRetryCount: 3, ReceivedAt: time.Now(),
+			NextRetryTime: time.Now(),
 		})
 	}
 }
 
-func (q *queue) Claim(_ context.Context, _ string, token inbox.Token, wants []inbox.Want) (claims []inbox.Claim, _ time.Time, _ error) {
+func (q *queue) Claim(
+	_ context.Context, _ string, token inbox.Token, wants []inbox.Want,
+) (claims []inbox.Claim, _ time.Time, _ error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.claims++
@@ -167,7 +170,9 @@ func (q *queue) finished() (done, parked int) {
 // carrierFunc is a handler.
 type carrierFunc func(ctx context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result
 
-func (f carrierFunc) Forward(ctx context.Context, h *inbox.Handler, _ string, c inbox.Claim, _ *inbox.Message) inbox.Result {
+func (f carrierFunc) Forward(
+	ctx context.Context, h *inbox.Handler, _ string, c inbox.Claim, _ *inbox.Message,
+) inbox.Result {
 	return f(ctx, h, c)
 }
 
@@ -193,14 +198,18 @@ func processOf(t *testing.T, q *queue, carrier carrierFunc, snapshots Snapshots)
 func answer(status int, h *inbox.Handler, c inbox.Claim) inbox.Result {
 	r := inbox.Result{Claim: c, Verdict: inbox.VerdictDone, ResponseStatus: status, Duration: time.Millisecond}
 	if status != 200 {
-		r.Verdict, r.Class, r.Error, r.Delay = inbox.VerdictRetry, inbox.ClassStatus, "answered", h.Backoff.Delay(c.RetryCount)
+		r.Verdict, r.Class, r.Error, r.Delay = inbox.VerdictRetry, inbox.ClassStatus, "answered",
+			h.Backoff.Delay(c.RetryCount)
 	}
 	return r
 }
 
 func books(b inbox.Breaker) *inbox.Handler {
 	return &inbox.Handler{
-		ID: 7, Name: "books", Concurrency: 10, Timeout: time.Second, Backoff: inbox.Backoff{Base: time.Second, Cap: time.Minute}, Breaker: b,
+		ID: 7, Name: "books", Concurrency: 10, Timeout: time.Second, Backoff: inbox.Backoff{
+			Base: time.Second,
+			Cap:  time.Minute,
+		}, Breaker: b,
 	}
 }
 

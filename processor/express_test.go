@@ -46,7 +46,8 @@ func TestExpressFillsFreeSlots(t *testing.T) {
 		h := books(inbox.Breaker{})
 		h.Concurrency = 4
 		q := newQueue(h.ID, 0)
-		p := process(t, q, func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result { return answer(200, h, c) }, h)
+		p := process(t, q, func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result { return answer(200, h, c) },
+			h)
 		synctest.Wait()
 		for range 3 {
 			messages := incoming(10, h)
@@ -78,7 +79,11 @@ func TestExpressFillsFreeSlots(t *testing.T) {
 func TestStopDoesntWaitForExpress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := books(inbox.Breaker{})
-		p := process(t, newQueue(h.ID, 0), func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result { return answer(200, h, c) }, h)
+		p := process(t, newQueue(h.ID, 0), func(_ context.Context, h *inbox.Handler,
+			c inbox.Claim,
+		) inbox.Result {
+			return answer(200, h, c)
+		}, h)
 		synctest.Wait()
 		p.openExpress(t.Context(), false)
 		messages := incoming(1, h)
@@ -124,7 +129,11 @@ func TestExpressLeavesRoom(t *testing.T) {
 func TestExpressKeepsTheRules(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := books(inbox.Breaker{Failures: 1, Pause: time.Hour})
-		p := process(t, newQueue(h.ID, 0), func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result { return answer(500, h, c) }, h)
+		p := process(t, newQueue(h.ID, 0), func(_ context.Context, h *inbox.Handler,
+			c inbox.Claim,
+		) inbox.Result {
+			return answer(500, h, c)
+		}, h)
 		synctest.Wait()
 		try := func(change func(*inbox.Handler, *inbox.Route)) (holds int) {
 			changed := *h

@@ -121,7 +121,8 @@ func TestLargeMessagesAreRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(7, 10)
 		q.read = 2 * time.Second
-		process(t, q, func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result { return answer(200, h, c) }, books(inbox.Breaker{}))
+		process(t, q, func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result { return answer(200, h, c) },
+			books(inbox.Breaker{}))
 		later(2 * time.Minute)
 		if done, _ := q.finished(); done != 10 {
 			t.Errorf("%d are done after two minutes, want all 10", done)

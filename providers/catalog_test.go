@@ -23,16 +23,22 @@ func TestLoadMistakes(t *testing.T) {
 		{"unknown keys", "name: acme\nabout: x\nsignature:\n  scheme: hmac\n  algoritm: sha256\nmesage_id: x\n", []string{
 			"acme.yaml:5: signature.algoritm: unknown key; the keys are algorithm, ", "acme.yaml:6: mesage_id: unknown key",
 		}},
-		{"an unknown key of a variant", "name: acme\nabout: x\nvariants:\n  v1:\n    signed: \"{body}\"\n    sighature: {}\n", []string{
-			"acme.yaml:6: variants.v1.sighature: unknown key",
-		}},
+		{
+			"an unknown key of a variant", "name: acme\nabout: x\nvariants:\n  v1:\n    signed: \"{body}\"\n    sighature: {}\n",
+			[]string{
+				"acme.yaml:6: variants.v1.sighature: unknown key",
+			},
+		},
 		{"an unknown word", "name: acme\nabout: x\nsignature:\n  scheme: hmac\n  algorithm: md4\n", []string{
 			"acme.yaml:5: signature.algorithm: must be one of md5, sha1, sha256, sha512",
 		}},
-		{"a place that isn't one", "name: acme\nabout: x\nsignature: {in: \"cookie:x\"}\nsigned: \"{fresh}{body}\"\n", []string{
-			"acme.yaml:3: signature.in: expected a place of one of these kinds: header, headers, query, form, json",
-			"acme.yaml:4: signed: {fresh}: expected a place of one of these kinds",
-		}},
+		{
+			"a place that isn't one", "name: acme\nabout: x\nsignature: {in: \"cookie:x\"}\nsigned: \"{fresh}{body}\"\n",
+			[]string{
+				"acme.yaml:3: signature.in: expected a place of one of these kinds: header, headers, query, form, json",
+				"acme.yaml:4: signed: {fresh}: expected a place of one of these kinds",
+			},
+		},
 		{"a template that isn't one", "name: acme\nabout: x\nsigned: \"{body\"\nmessage_id: \"json:id}\"\n", []string{
 			"acme.yaml:3: signed: has a { without its }", "acme.yaml:4: message_id: has a } without its {",
 		}},
@@ -42,7 +48,8 @@ func TestLoadMistakes(t *testing.T) {
 		{"an id of parts without a separator", "name: acme\nabout: x\nmessage_id: \"{json:a}{json:b}\"\n", []string{
 			"acme.yaml:3: message_id: needs a separator between two places",
 		}},
-		{"a condition without a text", "name: acme\nabout: x\nmessage_id:\n  - when: [{value: \"{json:a}\", present: \"true\"}]\nmessage_type: {fields: [\"json:a\"]}\n", []string{
+		{"a condition without a text", "name: acme\nabout: x\nmessage_id:\n  - when: [{value: \"{json:a}\", present: " +
+			"\"true\"}]\nmessage_type: {fields: [\"json:a\"]}\n", []string{
 			"acme.yaml:4: message_id[0]: needs text or, in an id or a key, fields",
 			"acme.yaml:5: message_type.fields: unknown key; the keys are text, when",
 		}},
@@ -67,8 +74,13 @@ func TestLoadMistakes(t *testing.T) {
 			"an unknown default", "name: acme\nabout: x\nvariants: {v1: {}}\ndefault: v2\n",
 			[]string{"acme.yaml:1: default is not the name of a variant"},
 		},
-		{"no check under another name", "name: acme\nabout: x\nsignature: {scheme: none}\n", []string{`variant "" verifies nothing`}},
-		{"an answer that isn't a success", "name: acme\nabout: x\nanswer: {status: 302}\n", []string{"acme.yaml:3: answer.status: must be a status from 200 to 299"}},
+		{
+			"no check under another name", "name: acme\nabout: x\nsignature: {scheme: none}\n",
+			[]string{`variant "" verifies nothing`},
+		},
+		{"an answer that isn't a success", "name: acme\nabout: x\nanswer: {status: 302}\n", []string{
+			"acme.yaml:3: answer.status: must be a status from 200 to 299",
+		}},
 		{"nothing", "", []string{"acme.yaml: expected exactly one YAML document"}},
 		{"a list", "- a\n", []string{"acme.yaml:1: is a list; expected an object"}},
 		{"not YAML", "a: [\n", []string{"acme.yaml: "}},
@@ -155,14 +167,19 @@ biz_key: {types: [paid], from: "{json:order}"}
 		{"not asked for", `{}`, "", ""},
 		{"of other types", `{"biz_key": {"types": ["refunded"]}}`, "", ""},
 		{"as the sheet suggests", `{"biz_key": {"types": ["p*"]}}`, "1001", ""},
-		{"another one", `{"biz_key": {"types": ["paid"], "from": "{json:order}/{json:state}", "scope": "shops"}}`, "1001/full", "shops"},
+		{
+			"another one", `{"biz_key": {"types": ["paid"], "from": "{json:order}/{json:state}", "scope": "shops"}}`,
+			"1001/full", "shops",
+		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			v, err := c.Configure(&inbox.Source{Provider: "none", Settings: []byte(tt.settings)})
 			if err != nil {
 				t.Fatal(err)
 			}
-			items, err := v.Verify(&Request{Method: "POST", Body: []byte(`{"id": "1", "type": "paid", "order": 1001, "state": "full"}`), Now: time.Now()})
+			items, err := v.Verify(&Request{
+				Method: "POST", Body: []byte(`{"id": "1", "type": "paid", "order": 1001, "state": "full"}`), Now: time.Now(),
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -243,7 +260,8 @@ items: {in: "json:parcels", ordering_key: "{json:number}", biz_key: {from: "{jso
 	}
 	for _, tt := range []struct{ name, settings, order, key string }{
 		{"as the sheet says", `{"items": {"split": true}, "biz_key": {"types": ["*"]}}`, "1001", "1001/full"},
-		{"as the source says", `{"items": {"split": true}, "ordering_key": "{json:state}", "biz_key": {"types": ["*"], "from": "{json:state}"}}`, "full", "full"},
+		{"as the source says", `{"items": {"split": true}, "ordering_key": "{json:state}", "biz_key": {"types": ["*"], ` +
+			`"from": "{json:state}"}}`, "full", "full"},
 		{"of the request as a whole", `{"ordering_key": "{json:shop}"}`, "7", ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -251,7 +269,9 @@ items: {in: "json:parcels", ordering_key: "{json:number}", biz_key: {from: "{jso
 			if err != nil {
 				t.Fatal(err)
 			}
-			items, err := v.Verify(&Request{Method: "POST", Body: []byte(`{"shop": 7, "parcels": [{"number": 1001, "state": "full"}]}`), Now: time.Now()})
+			items, err := v.Verify(&Request{
+				Method: "POST", Body: []byte(`{"shop": 7, "parcels": [{"number": 1001, "state": "full"}]}`), Now: time.Now(),
+			})
 			if err != nil {
 				t.Fatal(err)
 			}

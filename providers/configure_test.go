@@ -24,30 +24,54 @@ func TestConfigureMistakes(t *testing.T) {
 			inbox.Source{Provider: "stripe", Variant: "v0", Secrets: secrets{"x"}},
 			[]string{`variant "v0" is not a variant of stripe; its variants are: objects, thin, v1`},
 		},
-		{"no variant where there are two", inbox.Source{Provider: "shippo", Secrets: secrets{"x"}}, []string{"variant ", "hmac, url-token"}},
+		{
+			"no variant where there are two",
+			inbox.Source{Provider: "shippo", Secrets: secrets{"x"}},
+			[]string{"variant ", "hmac, url-token"},
+		},
 		{"no secret", inbox.Source{Provider: "stripe"}, []string{"secrets are missing"}},
 		{"an empty secret", inbox.Source{Provider: "stripe", Secrets: secrets{""}}, []string{"secrets[0] is empty"}},
 		{"a blank secret", inbox.Source{Provider: "stripe", Secrets: secrets{" \n\t"}}, []string{"secrets[0] is empty"}},
-		{"a blank secret beside a good one", inbox.Source{Provider: "stripe", Secrets: secrets{"x", " "}}, []string{"secrets[1] is empty"}},
-		{"a blank token", inbox.Source{Provider: "shippo", Variant: "url-token", Secrets: secrets{" "}}, []string{"secrets[0] is empty"}},
+		{
+			"a blank secret beside a good one",
+			inbox.Source{Provider: "stripe", Secrets: secrets{"x", " "}},
+			[]string{"secrets[1] is empty"},
+		},
+		{
+			"a blank token",
+			inbox.Source{Provider: "shippo", Variant: "url-token", Secrets: secrets{" "}},
+			[]string{"secrets[0] is empty"},
+		},
 		{
 			"a prefix alone",
 			inbox.Source{Provider: "standard-webhooks", Secrets: secrets{"whsec_"}},
 			[]string{"secrets[0] is empty"},
 		},
-		{"a secret that isn't base64", inbox.Source{Provider: "standard-webhooks", Secrets: secrets{hush}}, []string{"secrets[0] is not base64"}},
-		{"a public key where a secret is expected", inbox.Source{Provider: "standard-webhooks", Secrets: secrets{"whpk_1SiA4o9hyqTCpIqC5V9HUakiiaeACeqfZTInDBbOir4="}}, []string{
+		{
+			"a secret that isn't base64",
+			inbox.Source{Provider: "standard-webhooks", Secrets: secrets{hush}},
+			[]string{"secrets[0] is not base64"},
+		},
+		{"a public key where a secret is expected", inbox.Source{
+			Provider: "standard-webhooks", Secrets: secrets{"whpk_1SiA4o9hyqTCpIqC5V9HUakiiaeACeqfZTInDBbOir4="},
+		}, []string{
 			"secrets[0] is not base64", "need another variant",
 		}},
-		{"a secret where a public key is expected", inbox.Source{Provider: "standard-webhooks", Variant: "v1a", Secrets: secrets{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}}, []string{
+		{"a secret where a public key is expected", inbox.Source{
+			Provider: "standard-webhooks", Variant: "v1a", Secrets: secrets{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"},
+		}, []string{
 			"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_",
 		}},
-		{"a public key that is too short", inbox.Source{Provider: "standard-webhooks", Variant: "v1a", Secrets: secrets{"whpk_1SiA"}}, []string{
+		{"a public key that is too short", inbox.Source{
+			Provider: "standard-webhooks", Variant: "v1a", Secrets: secrets{"whpk_1SiA"},
+		}, []string{
 			"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_",
 		}},
 		{"a private key whose public half is another's", inbox.Source{
 			Provider: "standard-webhooks", Variant: "v1a",
-			Secrets: secrets{"whsk_" + "c2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZA=="},
+			Secrets: secrets{
+				"whsk_" + "c2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZHNlZWRzZWVkc2VlZA==",
+			},
 		}, []string{"secrets[0] is not a key: expected an Ed25519 key, in hex or with the prefix whpk_"}},
 		{
 			"secrets for none",
@@ -55,22 +79,45 @@ func TestConfigureMistakes(t *testing.T) {
 			[]string{"secrets are not used, because nothing is verified"},
 		},
 
-		{"an unknown setting", inbox.Source{Provider: "stripe", Settings: []byte(`{"tolerance": "1m"}`), Secrets: secrets{"x"}}, []string{
+		{"an unknown setting", inbox.Source{
+			Provider: "stripe", Settings: []byte(`{"tolerance": "1m"}`), Secrets: secrets{"x"},
+		}, []string{
 			"settings.tolerance unknown key; the keys are biz_key, config, duplicate, items, ordering_key, timestamp",
 		}},
-		{"a setting that the provider fixes", inbox.Source{Provider: "stripe", Settings: []byte(`{"signed": "{body}", "signature": {"scheme": "none"}, "timestamp": {"unit": "ms"}}`), Secrets: secrets{"x"}}, []string{
+		{"a setting that the provider fixes", inbox.Source{Provider: "stripe", Settings: []byte(`{"signed": "{body}", ` +
+			`"signature": {"scheme": "none"}, "timestamp": {"unit": "ms"}}`), Secrets: secrets{"x"}}, []string{
 			"settings.signed is fixed by the provider", "settings.signature is fixed", "settings.timestamp.unit is fixed",
 		}},
-		{"a scheme for hmac", inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"scheme": "none"}}`)}, []string{"settings.signature.scheme is fixed"}},
-		{"a key twice", inbox.Source{Provider: "none", Settings: []byte(`{"items": "json:a", "items": "json:b"}`)}, []string{"settings.items is set twice"}},
-		{"settings that are not JSON", inbox.Source{Provider: "none", Settings: []byte(`{"items": `)}, []string{"settings.items is not JSON"}},
+		{
+			"a scheme for hmac",
+			inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"scheme": "none"}}`)},
+			[]string{"settings.signature.scheme is fixed"},
+		},
+		{
+			"a key twice",
+			inbox.Source{Provider: "none", Settings: []byte(`{"items": "json:a", "items": "json:b"}`)},
+			[]string{"settings.items is set twice"},
+		},
+		{
+			"settings that are not JSON",
+			inbox.Source{Provider: "none", Settings: []byte(`{"items": `)},
+			[]string{"settings.items is not JSON"},
+		},
 		{
 			"settings that are a list",
 			inbox.Source{Provider: "none", Settings: []byte(`[]`)},
 			[]string{"settings is a list; expected an object"},
 		},
-		{"two settings", inbox.Source{Provider: "none", Settings: []byte(`{} {}`)}, []string{"settings more than one JSON value"}},
-		{"settings without end", inbox.Source{Provider: "none", Settings: []byte(strings.Repeat("[", 100_000))}, []string{"nested too deeply"}},
+		{
+			"two settings",
+			inbox.Source{Provider: "none", Settings: []byte(`{} {}`)},
+			[]string{"settings more than one JSON value"},
+		},
+		{
+			"settings without end",
+			inbox.Source{Provider: "none", Settings: []byte(strings.Repeat("[", 100_000))},
+			[]string{"nested too deeply"},
+		},
 		{
 			"a second key format that isn't one of an HMAC",
 			inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"key": ["utf8", "userpass"]}}`)},
@@ -102,18 +149,29 @@ func TestConfigureMistakes(t *testing.T) {
 			"answer.text unknown key",
 			"secrets[0] is empty",
 		}},
-		{"a pair without pairs", inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"in": "header:X-Sig"}, "signed": "{pair:t}.{body}", "message_id": "{json:id}"}`), Secrets: secrets{"x"}}, []string{
+		{"a pair without pairs", inbox.Source{Provider: "hmac", Settings: []byte(`{"signature": {"in": "header:X-Sig"}, ` +
+			`"signed": "{pair:t}.{body}", "message_id": "{json:id}"}`), Secrets: secrets{"x"}}, []string{
 			"signed uses a pair, but signature.pairs is not set",
 		}},
-		{"a header's id for all items", inbox.Source{Provider: "none", Settings: []byte(`{"items": "json:events", "message_id": "{header:X-Id}"}`)}, []string{
+		{"a header's id for all items", inbox.Source{
+			Provider: "none", Settings: []byte(`{"items": "json:events", "message_id": "{header:X-Id}"}`),
+		}, []string{
 			"message_id must contain a json place or sha256:body",
 		}},
-		{"a biz_key without types", inbox.Source{Provider: "stripe", Settings: []byte(`{"biz_key": {"from": "{json:data.id}"}}`), Secrets: secrets{"x"}}, []string{"biz_key needs types"}},
-		{"a biz_key of nothing", inbox.Source{Provider: "stripe", Settings: []byte(`{"biz_key": {}}`), Secrets: secrets{"x"}}, []string{"biz_key needs types"}},
+		{"a biz_key without types", inbox.Source{Provider: "stripe", Settings: []byte(`{"biz_key": {"from": ` +
+			`"{json:data.id}"}}`), Secrets: secrets{"x"}}, []string{"biz_key needs types"}},
+		{
+			"a biz_key of nothing",
+			inbox.Source{Provider: "stripe", Settings: []byte(`{"biz_key": {}}`), Secrets: secrets{"x"}},
+			[]string{"biz_key needs types"},
+		},
 		{"a scope that could be a source's number", inbox.Source{
-			Provider: "stripe", Settings: []byte(`{"biz_key": {"types": ["*"], "from": "{json:id}", "scope": "7"}}`), Secrets: secrets{"x"},
+			Provider: "stripe", Settings: []byte(`{"biz_key": {"types": ["*"], "from": "{json:id}", "scope": "7"}}`),
+			Secrets: secrets{"x"},
 		}, []string{"biz_key.scope must be"}},
-		{"a key that isn't hex", inbox.Source{Provider: "hmac", Settings: settings(`"key": "hex"`, ""), Secrets: secrets{"abc", hush}}, []string{
+		{"a key that isn't hex", inbox.Source{
+			Provider: "hmac", Settings: settings(`"key": "hex"`, ""), Secrets: secrets{"abc", hush},
+		}, []string{
 			"secrets[0] is not hex", "secrets[1] is not hex",
 		}},
 		{"a key of another scheme", inbox.Source{
@@ -146,5 +204,6 @@ func settings(signature, others string) []byte {
 	if others != "" {
 		others = ", " + others
 	}
-	return fmt.Appendf(nil, `{"signature": {"in": "header:X-Signature"%s}, "message_id": ["{json:id}"]%s}`, signature, others)
+	return fmt.Appendf(nil, `{"signature": {"in": "header:X-Signature"%s}, "message_id": ["{json:id}"]%s}`, signature,
+		others)
 }

@@ -21,9 +21,11 @@ func FuzzSheet(f *testing.F) {
 		if err != nil {
 			f.Fatal(err)
 		}
-		f.Add(text, `{"biz_key": {"types": ["*"], "from": "{json:id}"}, "timestamp": {"tolerance": "1m"}}`, []byte(`{"id": 1}`))
+		f.Add(text, `{"biz_key": {"types": ["*"], "from": "{json:id}"}, "timestamp": {"tolerance": "1m"}}`,
+			[]byte(`{"id": 1}`))
 	}
-	f.Add([]byte("name: a\nabout: b\nsettings: [signature, signed]\nsignature: {scheme: hmac}\n"), `{"signature": {"in": "query:a", "key": "hex"}}`, []byte("a=b&c"))
+	f.Add([]byte("name: a\nabout: b\nsettings: [signature, signed]\nsignature: {scheme: hmac}\n"),
+		`{"signature": {"in": "query:a", "key": "hex"}}`, []byte("a=b&c"))
 
 	f.Fuzz(func(t *testing.T, text []byte, settings string, body []byte) {
 		line, _, _ := strings.Cut(string(text), "\n")

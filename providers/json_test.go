@@ -75,7 +75,8 @@ func TestScanInvalid(t *testing.T) {
 	for _, doc := range []string{
 		``, ` `, `{"id":"a"`, `{"id":"a"} x`, `{"id":"a"}{}`, `{"id":"a",}`, `{"id":"a"}]`, `{"id":"a","x":[1,]}`,
 		`{"id":"a","x":01}`, `{"id":"a","x":+1}`, `{"id":"a","x":.5}`, `{"id":"a","x":1.}`, `{"id":"a","x":1e}`,
-		`{"id":"a","x":tru}`, `{"id":"a","x":"\x"}`, `{"id":"a","x":"\u12g4"}`, `{"id":"a","x":"\u12`, "{\"id\":\"a\",\"x\":\"\n\"}",
+		`{"id":"a","x":tru}`, `{"id":"a","x":"\x"}`, `{"id":"a","x":"\u12g4"}`, `{"id":"a","x":"\u12`,
+		"{\"id\":\"a\",\"x\":\"\n\"}",
 		`{"id":"a" "x":1}`, `{"id"}`, `{id:"a"}`, `{"id":"a",'x':1}`,
 		"\ufeff\ufeff{\"id\":\"a\"}", " \ufeff{\"id\":\"a\"}", "{\"id\":\"a\"}\x00", `-`, `"`, `"\`,
 		`{"id":"a","x":` + strings.Repeat("[", maxDepth) + strings.Repeat("]", maxDepth) + `}`,
@@ -89,7 +90,10 @@ func TestScanInvalid(t *testing.T) {
 
 // The scanner accepts the same documents as encoding/json, and reads the same text for a unique name.
 func FuzzScan(f *testing.F) {
-	for _, doc := range []string{`{"id":"a"}`, `{"id":-1.5e3,"x":[{"id":null}]}`, "{\"id\":\"\\ud83d\\ude00\"}", `[]`, `{"id":"a"`, "{\"id\":\"\xff\"}"} {
+	for _, doc := range []string{
+		`{"id":"a"}`, `{"id":-1.5e3,"x":[{"id":null}]}`, "{\"id\":\"\\ud83d\\ude00\"}", `[]`,
+		`{"id":"a"`, "{\"id\":\"\xff\"}",
+	} {
 		f.Add([]byte(doc))
 	}
 	f.Fuzz(func(t *testing.T, doc []byte) {
@@ -138,7 +142,9 @@ func TestElements(t *testing.T) {
 }
 
 func TestParsePathInvalid(t *testing.T) {
-	for _, path := range []string{".", "a.", ".a", "a..b", "a[", "a[]", "a[-1]", "a[x]", "a[1]b", "[1].", "a[99999999999]"} {
+	for _, path := range []string{
+		".", "a.", ".a", "a..b", "a[", "a[]", "a[-1]", "a[x]", "a[1]b", "[1].", "a[99999999999]",
+	} {
 		if steps, err := parsePath(path); err == nil {
 			t.Errorf("parsePath(%q) = %v, want an error", path, steps)
 		}
@@ -158,7 +164,10 @@ func TestReadJSON(t *testing.T) {
 			t.Errorf("ReadJSON(%s) = %#v, %t, want %#v", doc, got, ok, want)
 		}
 	}
-	for _, doc := range []string{"", "{", `{"a"}`, `{"a" 1}`, `{"a": 1,}`, `{a: 1}`, "[1,]", "[1 2]", "[1}", "1 2", "01", "tru", `"`, strings.Repeat("[", 1<<16)} {
+	for _, doc := range []string{
+		"", "{", `{"a"}`, `{"a" 1}`, `{"a": 1,}`, `{a: 1}`, "[1,]", "[1 2]", "[1}", "1 2", "01",
+		"tru", `"`, strings.Repeat("[", 1<<16),
+	} {
 		if _, ok := ReadJSON([]byte(doc)); ok {
 			t.Errorf("ReadJSON takes %.20q, which is no JSON", doc)
 		}

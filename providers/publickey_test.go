@@ -31,7 +31,8 @@ func TestPublishedKeys(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(folder, "acme.yaml"), []byte(`
 name: acme
 about: Nothing to do.
-signature: {scheme: rsa, key_id: "header:X-Key", jwks: "https://keys.example.com/jwks", in: "header:X-Signature", encoding: base64}
+signature: {scheme: rsa, key_id: "header:X-Key", jwks: "https://keys.example.com/jwks", in: "header:X-Signature", `+
+		`encoding: base64}
 signed: "{body}"
 message_id: "{json:id}"
 sample: {body: '{"id": "$id"}'}
@@ -114,7 +115,9 @@ func remote(t *testing.T, answer http.HandlerFunc) *keys.Remote {
 	t.Cleanup(server.Close)
 	roots := x509.NewCertPool()
 	roots.AddCert(server.Certificate())
-	r := keys.NewRemote(keys.RemoteConfig{Roots: roots, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+	r := keys.NewRemote(keys.RemoteConfig{Roots: roots, Dial: func(ctx context.Context, network, _ string) (net.Conn,
+		error,
+	) {
 		return new(net.Dialer).DialContext(ctx, network, server.Listener.Addr().String())
 	}})
 	t.Cleanup(r.Close)
@@ -154,10 +157,12 @@ func TestAlipayFieldInsideValue(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := configure(t, source)
-	for subject, fine := range map[string]bool{"shoes & socks, size=9": true, "shoes&trade_status=TRADE_SUCCESS&x=": false} {
+	for subject, fine := range map[string]bool{
+		"shoes & socks, size=9": true, "shoes&trade_status=TRADE_SUCCESS&x=": false,
+	} {
 		form := url.Values{
-			"app_id": {"2021000000000001"}, "notify_id": {"1"}, "notify_type": {"trade_status_sync"}, "sign": {"$signature"}, "sign_type": {"RSA2"},
-			"subject": {subject}, "trade_status": {"WAIT_BUYER_PAY"},
+			"app_id": {"2021000000000001"}, "notify_id": {"1"}, "notify_type": {"trade_status_sync"}, "sign": {"$signature"},
+			"sign_type": {"RSA2"}, "subject": {subject}, "trade_status": {"WAIT_BUYER_PAY"},
 		}
 		body := strings.ReplaceAll(form.Encode(), "%24signature", "$signature")
 		if _, err := v.Sign(providers.Draft{Now: now, Body: []byte(body)}); (err == nil) != fine {
@@ -173,8 +178,10 @@ func TestSNSConfirmation(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := configure(t, source)
-	const body = `{"Type": "SubscriptionConfirmation", "MessageId": "1", "Token": "t", "TopicArn": "arn:aws:sns:eu-central-1:123456789012:orders", "Message": "Confirm",
-		"SubscribeURL": "https://sns.eu-central-1.amazonaws.com/?Action=ConfirmSubscription&Token=t", "Timestamp": "2026-11-30T12:00:00Z", "SignatureVersion": "1",
+	const body = `{"Type": "SubscriptionConfirmation", "MessageId": "1", "Token": "t", "TopicArn": ` +
+		`"arn:aws:sns:eu-central-1:123456789012:orders", "Message": "Confirm",
+		"SubscribeURL": "https://sns.eu-central-1.amazonaws.com/?Action=ConfirmSubscription&Token=t", "Timestamp": ` +
+		`"2026-11-30T12:00:00Z", "SignatureVersion": "1",
 		"Signature": "$signature", "SigningCertURL": "https://sns.eu-central-1.amazonaws.com/trial.pem"}`
 	r, err := v.Sign(providers.Draft{Now: now, Body: []byte(body)})
 	if err != nil {

@@ -25,8 +25,10 @@ func TestStrangers(t *testing.T) {
 	}{
 		{
 			"a table that doesn't keep updated_at", "supabase", "db-webhook-header", "",
-			`{"type":"UPDATE","schema":"public","table":"orders","record":{"id":7,"updated_at":"2026-11-30"},"old_record":{"id":7,"updated_at":"2026-11-30"}}`,
-			`{"type":"UPDATE","schema":"public","table":"orders","record":{"id":7,"updated_at":"2026-11-30"},"old_record":{"id":7,"updated_at":"2026-11-30"}}`, false,
+			`{"type":"UPDATE","schema":"public","table":"orders","record":{"id":7,"updated_at":"2026-11-30"},` +
+				`"old_record":{"id":7,"updated_at":"2026-11-30"}}`,
+			`{"type":"UPDATE","schema":"public","table":"orders","record":{"id":7,"updated_at":"2026-11-30"},` +
+				`"old_record":{"id":7,"updated_at":"2026-11-30"}}`, false,
 		},
 		{
 			"a table without updated_at", "supabase", "db-webhook-header", "",
@@ -43,17 +45,21 @@ func TestStrangers(t *testing.T) {
 		},
 		{
 			"two links of a mail in one second", "postmark", "header", "",
-			`{"RecordType":"Click","MessageID":"m1","Recipient":"a@b.c","ReceivedAt":"2026-11-30T08:00:00Z","UserAgent":"x","OriginalLink":"https://a"}`,
-			`{"RecordType":"Click","MessageID":"m1","Recipient":"a@b.c","ReceivedAt":"2026-11-30T08:00:00Z","UserAgent":"x","OriginalLink":"https://b"}`, false,
+			`{"RecordType":"Click","MessageID":"m1","Recipient":"a@b.c","ReceivedAt":"2026-11-30T08:00:00Z","UserAgent":"x",` +
+				`"OriginalLink":"https://a"}`,
+			`{"RecordType":"Click","MessageID":"m1","Recipient":"a@b.c","ReceivedAt":"2026-11-30T08:00:00Z","UserAgent":"x",` +
+				`"OriginalLink":"https://b"}`, false,
 		},
 		{
 			"a mail's delivery, told again", "postmark", "header", "",
 			`{"RecordType":"Delivery","MessageID":"m1","Recipient":"a@b.c","DeliveredAt":"2026-11-30T08:00:00Z"}`,
-			`{"RecordType":"Delivery","MessageID":"m1","Recipient":"a@b.c","DeliveredAt":"2026-11-30T08:00:00Z","Details":"again"}`, true,
+			`{"RecordType":"Delivery","MessageID":"m1","Recipient":"a@b.c","DeliveredAt":"2026-11-30T08:00:00Z",` +
+				`"Details":"again"}`, true,
 		},
 		{
 			"publishers who count", "azure-event-grid", "header", "",
-			`[{"id":"1","topic":"/shop/orders","eventType":"paid"}]`, `[{"id":"1","topic":"/shop/returns","eventType":"paid"}]`, false,
+			`[{"id":"1","topic":"/shop/orders","eventType":"paid"}]`, `[{"id":"1","topic":"/shop/returns","eventType":"paid"}]`,
+			false,
 		},
 		{
 			"requests that begin with the same log entry", "auth0", "", "",
@@ -65,7 +71,8 @@ func TestStrangers(t *testing.T) {
 		},
 		{
 			"an event of a batch, tried again", "hubspot", "v3", "",
-			`[{"portalId":1,"subscriptionId":2,"eventId":3,"objectId":4,"occurredAt":5,"attemptNumber":0},{"portalId":1,"eventId":6,"occurredAt":7}]`,
+			`[{"portalId":1,"subscriptionId":2,"eventId":3,"objectId":4,"occurredAt":5,"attemptNumber":0},{"portalId":1,` +
+				`"eventId":6,"occurredAt":7}]`,
 			`[{"portalId":1,"subscriptionId":2,"eventId":3,"objectId":4,"occurredAt":5,"attemptNumber":1}]`, true,
 		},
 		{
@@ -84,7 +91,9 @@ func TestStrangers(t *testing.T) {
 			v := configure(t, source)
 			var ids []string
 			for _, body := range []string{tt.first, tt.second} {
-				r, err := v.Sign(providers.Draft{Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: now, MessageID: "one", Body: []byte(body)})
+				r, err := v.Sign(providers.Draft{
+					Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: now, MessageID: "one", Body: []byte(body),
+				})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -184,11 +193,16 @@ func eachValue(in any, path string, visit func(path string, set func(any))) {
 // Supabase's dashboard shows a secret with the signature's version in front.
 func TestVersionBeforeSecret(t *testing.T) {
 	const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
-	r, err := configure(t, &inbox.Source{Provider: "supabase", Variant: "auth-hook", Secrets: []inbox.Secret{secret}}).Sign(providers.Draft{Now: now})
+	r, err := configure(t, &inbox.Source{
+		Provider: "supabase", Variant: "auth-hook",
+		Secrets: []inbox.Secret{secret},
+	}).Sign(providers.Draft{Now: now})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := configure(t, &inbox.Source{Provider: "supabase", Variant: "auth-hook", Secrets: []inbox.Secret{"v1," + secret}}).Verify(r); err != nil {
+	if _, err := configure(t, &inbox.Source{
+		Provider: "supabase", Variant: "auth-hook", Secrets: []inbox.Secret{"v1," + secret},
+	}).Verify(r); err != nil {
 		t.Errorf("Verify = %v", err)
 	}
 }
@@ -268,7 +282,9 @@ func TestHubSpotContinuedDigest(t *testing.T) {
 	const secret, body = "yyyyyyyy-yyyy-yyyy-yyyy-yyyyyyyyyyyy", `[{"eventId":1}]`
 	v := configure(t, &inbox.Source{Provider: "hubspot", Variant: "v1", Secrets: []inbox.Secret{secret}})
 	request := func(digest []byte, body string) *providers.Request {
-		return &providers.Request{Header: http.Header{"X-Hubspot-Signature": {hex.EncodeToString(digest)}}, Body: []byte(body), Now: now}
+		return &providers.Request{
+			Header: http.Header{"X-Hubspot-Signature": {hex.EncodeToString(digest)}}, Body: []byte(body), Now: now,
+		}
 	}
 	seen := sha256.Sum256([]byte(secret + body))
 	if _, err := v.Verify(request(seen[:], body)); err != nil {
@@ -286,7 +302,8 @@ func TestHubSpotContinuedDigest(t *testing.T) {
 		t.Fatal(err)
 	}
 	more.Write([]byte("more"))
-	if _, err := v.Verify(request(more.Sum(nil), body+string(padding)+"more")); reasonOf(err) != providers.RequirementFailed {
+	if _, err := v.Verify(request(more.Sum(nil),
+		body+string(padding)+"more")); reasonOf(err) != providers.RequirementFailed {
 		t.Errorf("Verify = %v, want %s", err, providers.RequirementFailed)
 	}
 }
@@ -299,7 +316,9 @@ func TestTwitchRevocation(t *testing.T) {
 	}
 	v := configure(t, source)
 	for status, want := range map[string]string{"enabled": "channel.follow", "authorization_revoked": "revocation"} {
-		r, err := v.Sign(providers.Draft{Now: now, Body: []byte(`{"subscription":{"type":"channel.follow","status":"` + status + `"}}`)})
+		r, err := v.Sign(providers.Draft{
+			Now: now, Body: []byte(`{"subscription":{"type":"channel.follow","status":"` + status + `"}}`),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

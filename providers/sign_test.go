@@ -25,14 +25,16 @@ var whsk = inbox.Secret("whsk_" + base64.StdEncoding.EncodeToString([]byte(strin
 
 // signers has a source of each provider and variant that can sign.
 var signers = map[string]*inbox.Source{
-	"stripe":                {Provider: "stripe", Secrets: []inbox.Secret{"whsec_new", "whsec_old"}},
-	"easypost v1":           {Provider: "easypost", Secrets: []inbox.Secret{"sécret"}},
-	"easypost v2":           {Provider: "easypost", Variant: "v2", Secrets: []inbox.Secret{"sécret"}},
-	"shippo hmac":           {Provider: "shippo", Variant: "hmac", Secrets: []inbox.Secret{"secret"}},
-	"meta":                  {Provider: "meta", Secrets: []inbox.Secret{"secret"}},
-	"uber-direct":           {Provider: "uber-direct", Secrets: []inbox.Secret{"secret"}},
-	"shippo url-token":      {Provider: "shippo", Variant: "url-token", Secrets: []inbox.Secret{"tok&en 1"}},
-	"standard-webhooks v1":  {Provider: "standard-webhooks", Secrets: []inbox.Secret{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}},
+	"stripe":           {Provider: "stripe", Secrets: []inbox.Secret{"whsec_new", "whsec_old"}},
+	"easypost v1":      {Provider: "easypost", Secrets: []inbox.Secret{"sécret"}},
+	"easypost v2":      {Provider: "easypost", Variant: "v2", Secrets: []inbox.Secret{"sécret"}},
+	"shippo hmac":      {Provider: "shippo", Variant: "hmac", Secrets: []inbox.Secret{"secret"}},
+	"meta":             {Provider: "meta", Secrets: []inbox.Secret{"secret"}},
+	"uber-direct":      {Provider: "uber-direct", Secrets: []inbox.Secret{"secret"}},
+	"shippo url-token": {Provider: "shippo", Variant: "url-token", Secrets: []inbox.Secret{"tok&en 1"}},
+	"standard-webhooks v1": {
+		Provider: "standard-webhooks", Secrets: []inbox.Secret{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"},
+	},
 	"standard-webhooks v1a": {Provider: "standard-webhooks", Variant: "v1a", Secrets: []inbox.Secret{whsk}},
 	"hmac":                  {Provider: "hmac", Settings: []byte(hmacSettings), Secrets: []inbox.Secret{"secret"}},
 	"shipengine":            {Provider: "shipengine", Secrets: []inbox.Secret{inbox.Secret(keys.Mock(keys.RS256))}},

@@ -14,7 +14,8 @@ import (
 // The signature covers the received bytes. An equivalent body with different bytes has a different signature.
 func TestBytesAsTheyCame(t *testing.T) {
 	bodies := []string{
-		`{"object":"page","entry":[{"id":"1","text":"\ud83d\ude00 caf\u00e9","url":"https:\/\/x.example"}]}`, // as Meta escapes
+		// as Meta escapes
+		`{"object":"page","entry":[{"id":"1","text":"\ud83d\ude00 caf\u00e9","url":"https:\/\/x.example"}]}`,
 		`{"object":"page","entry":[{"id":"1","text":"😀 café","url":"https://x.example"}]}`,
 		"{ \"entry\" : [ {\"url\":\"https://x.example\", \"text\":\"😀 café\", \"id\":\"1\"} ],\r\n  \"object\":\"page\" }\n",
 		`{"entry":{},"object":"page","list":[]}`,
@@ -25,7 +26,9 @@ func TestBytesAsTheyCame(t *testing.T) {
 		for j, sent := range bodies {
 			r := &providers.Request{
 				Method: http.MethodPost, Body: []byte(sent), Now: now,
-				Header: http.Header{"Content-Type": {"application/json"}, "X-Hub-Signature-256": {"sha256=" + hexMAC("secret", signed)}},
+				Header: http.Header{
+					"Content-Type": {"application/json"}, "X-Hub-Signature-256": {"sha256=" + hexMAC("secret", signed)},
+				},
 			}
 			if _, err := v.Verify(r); (err == nil) != (i == j) {
 				t.Errorf("the signature of body %d with body %d: Verify = %v", i, j, err)
@@ -39,9 +42,13 @@ func TestSignatureInTheBody(t *testing.T) {
 	v := configure(t, &inbox.Source{Provider: "mailgun", Variant: "json", Secrets: []inbox.Secret{"secret"}})
 	unix := strconv.FormatInt(now.Unix(), 10)
 	for token, want := range map[string]providers.Reason{"t1": "", "t2": providers.SignatureMismatch} {
-		r := &providers.Request{Method: http.MethodPost, Header: http.Header{"Content-Type": {"application/json"}}, Now: now, Body: []byte(
-			`{"event-data": {"id": "e1", "event": "delivered"}, "signature": {"token": "` + token + `", "timestamp": "` + unix + `", "signature": "` + hexMAC("secret", unix+"t1") + `"}}`,
-		)}
+		r := &providers.Request{
+			Method: http.MethodPost, Header: http.Header{"Content-Type": {"application/json"}}, Now: now,
+			Body: []byte(
+				`{"event-data": {"id": "e1", "event": "delivered"}, "signature": {"token": "` + token + `", "timestamp": "` + unix +
+					`", "signature": "` + hexMAC("secret", unix+"t1") + `"}}`,
+			),
+		}
 		if _, err := v.Verify(r); reasonOf(err) != want {
 			t.Errorf("with the token %s Verify = %v, want %q", token, err, want)
 		}
@@ -60,7 +67,9 @@ func TestRotationOnBothSides(t *testing.T) {
 			for _, secret := range theirs {
 				header += ";h1=" + hexMAC(secret, unix+":"+body)
 			}
-			_, err := v.Verify(&providers.Request{Method: http.MethodPost, Header: http.Header{"Paddle-Signature": {header}}, Body: []byte(body), Now: now})
+			_, err := v.Verify(&providers.Request{
+				Method: http.MethodPost, Header: http.Header{"Paddle-Signature": {header}}, Body: []byte(body), Now: now,
+			})
 			if (err == nil) != (ours[0] != "other") {
 				t.Errorf("our secrets %v, theirs %v: Verify = %v", len(ours), theirs, err)
 			}
@@ -91,7 +100,9 @@ func TestNothingIsVerifiedWithNothing(t *testing.T) {
 			}
 		}
 	}
-	for _, source := range []inbox.Source{{Provider: "nobody"}, {Provider: ""}, {Provider: "stripe", Variant: "none", Secrets: []inbox.Secret{"x"}}} {
+	for _, source := range []inbox.Source{
+		{Provider: "nobody"}, {Provider: ""}, {Provider: "stripe", Variant: "none", Secrets: []inbox.Secret{"x"}},
+	} {
 		if _, err := catalog.Configure(&source); err == nil {
 			t.Errorf("%+v is configured", source)
 		}

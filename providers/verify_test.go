@@ -47,8 +47,10 @@ func TestHMAC(t *testing.T) {
 		{name: "defaults", header: map[string]string{"X-Signature": hexMAC("secret", body)}},
 		{name: "upper-case hex", header: map[string]string{"X-Signature": strings.ToUpper(hexMAC("secret", body))}},
 		{
-			name: "upper-case hex where lower case is sent", settings: `{"signature": {"in": "header:X-Signature", "encoding": "hex-lower"}, "message_id": "{json:id}"}`,
-			header: map[string]string{"X-Signature": strings.ToUpper(hexMAC("secret", body))}, want: providers.MalformedSignature,
+			name:     "upper-case hex where lower case is sent",
+			settings: `{"signature": {"in": "header:X-Signature", "encoding": "hex-lower"}, "message_id": "{json:id}"}`,
+			header:   map[string]string{"X-Signature": strings.ToUpper(hexMAC("secret", body))},
+			want:     providers.MalformedSignature,
 		},
 		{
 			name: "sha1", settings: string(settings(`"algorithm": "sha1"`, "")),
@@ -71,15 +73,17 @@ func TestHMAC(t *testing.T) {
 			header: map[string]string{"X-Signature": base64.URLEncoding.EncodeToString(mac(sha256.New, "secret", body))},
 		},
 		{
-			name: "hex key", settings: string(settings(`"key": "hex"`, "")), secret: inbox.Secret(hex.EncodeToString([]byte(key))),
+			name: "hex key", settings: string(settings(`"key": "hex"`, "")),
+			secret: inbox.Secret(hex.EncodeToString([]byte(key))), header: map[string]string{"X-Signature": hexMAC(key, body)},
+		},
+		{
+			name: "base64 key", settings: string(settings(`"key": "base64"`, "")),
+			secret: inbox.Secret(base64.StdEncoding.EncodeToString([]byte(key))),
 			header: map[string]string{"X-Signature": hexMAC(key, body)},
 		},
 		{
-			name: "base64 key", settings: string(settings(`"key": "base64"`, "")), secret: inbox.Secret(base64.StdEncoding.EncodeToString([]byte(key))),
-			header: map[string]string{"X-Signature": hexMAC(key, body)},
-		},
-		{
-			name: "whsec key", settings: string(settings(`"key": "whsec-base64"`, "")), secret: inbox.Secret("whsec_" + base64.StdEncoding.EncodeToString([]byte(key))),
+			name: "whsec key", settings: string(settings(`"key": "whsec-base64"`, "")),
+			secret: inbox.Secret("whsec_" + base64.StdEncoding.EncodeToString([]byte(key))),
 			header: map[string]string{"X-Signature": hexMAC(key, body)},
 		},
 		{
@@ -91,12 +95,17 @@ func TestHMAC(t *testing.T) {
 			header: map[string]string{"X-Signature": hexMAC("secret", body)}, want: providers.MalformedSignature,
 		},
 		{
-			name: "in the query", settings: `{"signature": {"in": "query:sig", "encoding": "base64"}, "message_id": "{json:id}"}`,
-			query: url.Values{"sig": {base64.StdEncoding.EncodeToString(mac(sha256.New, "secret", body))}}.Encode(),
+			name:     "in the query",
+			settings: `{"signature": {"in": "query:sig", "encoding": "base64"}, "message_id": "{json:id}"}`, query: url.Values{
+				"sig": {base64.StdEncoding.EncodeToString(mac(sha256.New, "secret", body))},
+			}.Encode(),
 		},
 		{
-			name: "in the query, with a line end", settings: `{"signature": {"in": "query:sig", "encoding": "base64"}, "message_id": "{json:id}"}`,
-			query: url.Values{"sig": {base64.StdEncoding.EncodeToString(mac(sha256.New, "secret", body)) + "\n"}}.Encode(), want: providers.MalformedSignature,
+			name:     "in the query, with a line end",
+			settings: `{"signature": {"in": "query:sig", "encoding": "base64"}, "message_id": "{json:id}"}`, query: url.Values{
+				"sig": {base64.StdEncoding.EncodeToString(mac(sha256.New, "secret", body)) + "\n"},
+			}.Encode(),
+			want: providers.MalformedSignature,
 		},
 		{
 			name: "twice in the query", settings: `{"signature": {"in": "query:sig"}, "message_id": "{json:id}"}`,
@@ -119,24 +128,31 @@ func TestHMAC(t *testing.T) {
 			header:   map[string]string{"X-Signature": hexMAC("secret", body)}, want: providers.SignedPartMissing,
 		},
 		{
-			name:     "time in seconds",
-			settings: string(settings("", `"signed": "{header:X-Time}:{body}", "timestamp": {"in": "header:X-Time", "unit": "s", "tolerance": "90s"}`)),
-			header:   map[string]string{"X-Time": unix, "X-Signature": hexMAC("secret", unix+":"+body)},
+			name: "time in seconds",
+			settings: string(settings("",
+				`"signed": "{header:X-Time}:{body}", "timestamp": {"in": "header:X-Time", "unit": "s", "tolerance": "90s"}`)),
+			header: map[string]string{"X-Time": unix, "X-Signature": hexMAC("secret", unix+":"+body)},
 		},
 		{
-			name:     "time in milliseconds, in the query",
-			settings: string(settings("", `"signed": "{query:ts}:{body}", "timestamp": {"in": "query:ts", "unit": "ms", "tolerance": "90s"}`)),
-			query:    "ts=" + unix + "000", header: map[string]string{"X-Signature": hexMAC("secret", unix+"000:"+body)},
+			name: "time in milliseconds, in the query",
+			settings: string(settings("",
+				`"signed": "{query:ts}:{body}", "timestamp": {"in": "query:ts", "unit": "ms", "tolerance": "90s"}`)),
+			query: "ts=" + unix + "000", header: map[string]string{"X-Signature": hexMAC("secret", unix+"000:"+body)},
 		},
 		{
-			name:     "seconds read as milliseconds",
-			settings: string(settings("", `"signed": "{header:X-Time}:{body}", "timestamp": {"in": "header:X-Time", "unit": "ms", "tolerance": "90s"}`)),
-			header:   map[string]string{"X-Time": unix, "X-Signature": hexMAC("secret", unix+":"+body)}, want: providers.TimestampTooOld,
+			name: "seconds read as milliseconds",
+			settings: string(settings("",
+				`"signed": "{header:X-Time}:{body}", "timestamp": {"in": "header:X-Time", "unit": "ms", "tolerance": "90s"}`)),
+			header: map[string]string{"X-Time": unix, "X-Signature": hexMAC("secret", unix+":"+body)},
+			want:   providers.TimestampTooOld,
 		},
 		{
-			name:     "time as a date",
-			settings: string(settings("", `"signed": "{header:Date}:{body}", "timestamp": {"in": "header:Date", "unit": "date", "tolerance": "90s"}`)),
-			header:   map[string]string{"Date": now.Format(http.TimeFormat), "X-Signature": hexMAC("secret", now.Format(http.TimeFormat)+":"+body)},
+			name: "time as a date",
+			settings: string(settings("",
+				`"signed": "{header:Date}:{body}", "timestamp": {"in": "header:Date", "unit": "date", "tolerance": "90s"}`)),
+			header: map[string]string{
+				"Date": now.Format(http.TimeFormat), "X-Signature": hexMAC("secret", now.Format(http.TimeFormat)+":"+body),
+			},
 		},
 		{
 			name:     "pairs in any order, with spaces",
@@ -152,7 +168,9 @@ func TestHMAC(t *testing.T) {
 				tt.secret = " secret\n" // as it is copied
 			}
 			v := configure(t, &inbox.Source{Provider: "hmac", Settings: []byte(tt.settings), Secrets: []inbox.Secret{tt.secret}})
-			r := &providers.Request{Method: "POST", Path: "/in/shop", RawQuery: tt.query, Header: http.Header{}, Body: []byte(body), Now: now}
+			r := &providers.Request{
+				Method: "POST", Path: "/in/shop", RawQuery: tt.query, Header: http.Header{}, Body: []byte(body), Now: now,
+			}
 			for name, text := range tt.header {
 				r.Header.Set(name, text)
 			}
@@ -192,13 +210,25 @@ func TestStripeHeader(t *testing.T) {
 		{"one of another's", []string{"t=" + fresh + ",v1=" + sign("other", fresh) + ",v1=" + sign("new", fresh)}, ""},
 		{"one that isn't hex", []string{"t=" + fresh + ",v1=zz,v1=" + sign("new", fresh)}, ""},
 		{"300 s old", []string{"t=" + at(-300*time.Second) + ",v1=" + sign("new", at(-300*time.Second))}, ""},
-		{"301 s old", []string{"t=" + at(-301*time.Second) + ",v1=" + sign("new", at(-301*time.Second))}, providers.TimestampTooOld},
+		{"301 s old", []string{
+			"t=" + at(-301*time.Second) + ",v1=" + sign("new", at(-301*time.Second)),
+		}, providers.TimestampTooOld},
 		{"300 s ahead", []string{"t=" + at(300*time.Second) + ",v1=" + sign("new", at(300*time.Second))}, ""},
-		{"301 s ahead", []string{"t=" + at(301*time.Second) + ",v1=" + sign("new", at(301*time.Second))}, providers.TimestampTooNew},
+		{"301 s ahead", []string{
+			"t=" + at(301*time.Second) + ",v1=" + sign("new", at(301*time.Second)),
+		}, providers.TimestampTooNew},
 		{"in the year 9999", []string{"t=253402300799,v1=" + sign("new", "253402300799")}, providers.TimestampTooNew},
-		{"in the year 292277026596", []string{"t=9223372036854775807,v1=" + sign("new", "9223372036854775807")}, providers.TimestampMalformed},
+		{
+			"in the year 292277026596",
+			[]string{"t=9223372036854775807,v1=" + sign("new", "9223372036854775807")},
+			providers.TimestampMalformed,
+		},
 		{"signed with another's secret", []string{"t=" + fresh + ",v1=" + sign("other", fresh)}, providers.SignatureMismatch},
-		{"a fresh time put on it", []string{"t=" + at(-time.Second) + ",v1=" + sign("new", fresh)}, providers.SignatureMismatch},
+		{
+			"a fresh time put on it",
+			[]string{"t=" + at(-time.Second) + ",v1=" + sign("new", fresh)},
+			providers.SignatureMismatch,
+		},
 		{"cut", []string{"t=" + fresh + ",v1=" + sign("new", fresh)[:62]}, providers.SignatureMismatch},
 		{"v0 alone", []string{"t=" + fresh + ",v0=" + sign("new", fresh)}, providers.NoSignature},
 		{"no header", nil, providers.NoSignature},
@@ -210,7 +240,11 @@ func TestStripeHeader(t *testing.T) {
 		{"empty v1", []string{"t=" + fresh + ",v1="}, providers.MalformedSignature},
 		{"no pair", []string{good + ",x"}, providers.MalformedSignature},
 		{"three parts", []string{good + ",x=y=z"}, providers.MalformedSignature},
-		{"too many", []string{"t=" + fresh + strings.Repeat(",v1=00", 32) + ",v1=" + sign("new", fresh)}, providers.MalformedSignature},
+		{
+			"too many",
+			[]string{"t=" + fresh + strings.Repeat(",v1=00", 32) + ",v1=" + sign("new", fresh)},
+			providers.MalformedSignature,
+		},
 		{"no time", []string{"v1=" + sign("new", fresh)}, providers.TimestampMissing},
 		{"empty time", []string{"t=,v1=" + sign("new", fresh)}, providers.TimestampMissing},
 		{"two times", []string{"t=" + fresh + "," + good}, providers.TimestampMissing},
@@ -251,7 +285,9 @@ func TestStandardWebhooksID(t *testing.T) {
 			unix := strconv.FormatInt(now.Unix(), 10)
 			signature := mac(sha256.New, string(key), tt.id+"."+unix+"."+body)
 			r := &providers.Request{Header: http.Header{
-				"Webhook-Id": {tt.id}, "Webhook-Timestamp": {unix}, "Webhook-Signature": {"v1," + base64.StdEncoding.EncodeToString(signature)},
+				"Webhook-Id": {tt.id}, "Webhook-Timestamp": {unix}, "Webhook-Signature": {
+					"v1," + base64.StdEncoding.EncodeToString(signature),
+				},
 			}, Body: []byte(body), Now: now}
 			if tt.again != "" {
 				r.Header.Add("Webhook-Id", tt.again)
@@ -303,28 +339,50 @@ func TestIdentity(t *testing.T) {
 		{"cut off", `"{json:id}"`, `{"id":"a"`, "", providers.MalformedBody},
 		{"the second choice", `["{json:id}", "{json:uuid}"]`, `{"id":null,"uuid":"u"}`, "u", ""},
 		{"the second choice is not taken", `["{json:id}", "{json:uuid}"]`, `{"id":"a","uuid":"u"}`, "a", ""},
-		{"the hash where the id is missing", `["{json:id}", "body:{sha256:body}"]`, `{}`, "body:44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a", ""},
-		{"the hash where the body isn't JSON", `["{json:id}", "body:{sha256:body}"]`, "\x1f\x8b\x00", "body:4f49dc02c9600234c87f9cd67a65bba18e1ec8bab309c4a720971b25d21f144a", ""},
-		{"several parts", `"{json:code}:{json:ref}:{json:ok}"`, `{"code":"AUTH","ref":"r:1","ok":true}`, "", providers.NoMessageID},
-		{"several parts, apart", `"{json:code}:{json:ref}:{json:ok}"`, `{"code":"AUTH","ref":"r1","ok":true}`, "AUTH:r1:true", ""},
+		{
+			"the hash where the id is missing", `["{json:id}", "body:{sha256:body}"]`, `{}`,
+			"body:44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a", "",
+		},
+		{
+			"the hash where the body isn't JSON", `["{json:id}", "body:{sha256:body}"]`, "\x1f\x8b\x00",
+			"body:4f49dc02c9600234c87f9cd67a65bba18e1ec8bab309c4a720971b25d21f144a", "",
+		},
+		{
+			"several parts", `"{json:code}:{json:ref}:{json:ok}"`, `{"code":"AUTH","ref":"r:1","ok":true}`, "",
+			providers.NoMessageID,
+		},
+		{
+			"several parts, apart", `"{json:code}:{json:ref}:{json:ok}"`, `{"code":"AUTH","ref":"r1","ok":true}`, "AUTH:r1:true",
+			"",
+		},
 		{"a part is missing", `"{json:code}:{json:ref}"`, `{"code":"AUTH"}`, "", providers.NoMessageID},
-		{"an id that others share", `{"text": "{json:id}", "apart": "{sha256:body}"}`, `{"id":"a"}`, "a~8489a5deb454a360345c7868bca8672de92b446caf3d3b014af6a56e3d549d30", ""},
+		{
+			"an id that others share", `{"text": "{json:id}", "apart": "{sha256:body}"}`, `{"id":"a"}`,
+			"a~8489a5deb454a360345c7868bca8672de92b446caf3d3b014af6a56e3d549d30", "",
+		},
 		{"a header", `"{header:X-Id}"`, "\x00not JSON", "h1", ""},
 		{"a header twice", `"{header:X-Twice}"`, `{}`, "", providers.NoMessageID},
 		{"a header by its first name", `"{header:x-id|x-twice}"`, `{}`, "h1", ""},
 		{"a header by its other name", `"{header:x-none|x-id}"`, `{}`, "h1", ""},
 		{"a header by no name", `"{header:x-none|x-no}"`, `{}`, "", providers.NoMessageID},
-		{"a condition that holds", `[{"text": "{json:id}", "when": [{"value": "{json:kind}", "equals": "event"}]}, "{header:X-Id}"]`, `{"id":"a","kind":"event"}`, "a", ""},
-		{"a condition that doesn't", `[{"text": "{json:id}", "when": [{"value": "{json:kind}", "equals": "event"}]}, "{header:X-Id}"]`, `{"id":"a","kind":"ticket"}`, "h1", ""},
-		{"a condition on fields", `[{"fields": ["json:id"], "when": [{"value": "{json:kind}", "present": "true"}]}, "{header:X-Id}"]`, `{"id":"a"}`, "h1", ""},
-		{"a boolean under a condition", `{"text": "{json:id}", "when": [{"value": "{json:id}", "present": "true"}]}`, `{"id":true}`, "", providers.NoMessageID},
+		{"a condition that holds", `[{"text": "{json:id}", "when": [{"value": "{json:kind}", "equals": "event"}]}, ` +
+			`"{header:X-Id}"]`, `{"id":"a","kind":"event"}`, "a", ""},
+		{"a condition that doesn't", `[{"text": "{json:id}", "when": [{"value": "{json:kind}", "equals": "event"}]}, ` +
+			`"{header:X-Id}"]`, `{"id":"a","kind":"ticket"}`, "h1", ""},
+		{"a condition on fields", `[{"fields": ["json:id"], "when": [{"value": "{json:kind}", "present": "true"}]}, ` +
+			`"{header:X-Id}"]`, `{"id":"a"}`, "h1", ""},
+		{
+			"a boolean under a condition", `{"text": "{json:id}", "when": [{"value": "{json:id}", "present": "true"}]}`,
+			`{"id":true}`, "", providers.NoMessageID,
+		},
 		{"the query", `"{query:id}"`, `{}`, "q1", ""},
 		{"the query twice", `"{query:twice}"`, `{}`, "", providers.NoMessageID},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			v := configure(t, &inbox.Source{Provider: "none", Settings: []byte(`{"message_id": ` + tt.messageID + `}`)})
 			items, err := v.Verify(&providers.Request{
-				RawQuery: "id=q1&twice=1&twice=2", Header: http.Header{"X-Id": {"h1"}, "X-Twice": {"1", "2"}}, Body: []byte(tt.body), Now: now,
+				RawQuery: "id=q1&twice=1&twice=2", Header: http.Header{"X-Id": {"h1"}, "X-Twice": {"1", "2"}},
+				Body: []byte(tt.body), Now: now,
 			})
 			if tt.reason != "" {
 				if reasonOf(err) != tt.reason || v.Refusal(tt.reason).Status != http.StatusUnprocessableEntity {
@@ -360,7 +418,8 @@ func TestFields(t *testing.T) {
 		}
 		return items[0]
 	}
-	item := sign(`{"id":"evt_1","type":"payment_intent.succeeded","created":1796039995,"data":{"object":{"id":"pi_1","status":"succeeded"}}}`)
+	item := sign(`{"id":"evt_1","type":"payment_intent.succeeded","created":1796039995,"data":{"object":{"id":"pi_1",` +
+		`"status":"succeeded"}}}`)
 	want := providers.Item{
 		MessageID: "evt_1", MessageType: "payment_intent.succeeded", OrderingKey: "pi_1", BizKey: "pi_1/succeeded",
 		EventTime: time.Unix(1796039995, 0),
@@ -404,15 +463,19 @@ func TestSheetFields(t *testing.T) {
 		want         providers.Item
 	}{
 		{
-			"easypost v1", `{"id":"evt_1","description":"tracker.updated","created_at":"2026-11-30T08:00:00.000Z","result":{"id":"trk_1"}}`,
+			"easypost v1",
+			`{"id":"evt_1","description":"tracker.updated","created_at":"2026-11-30T08:00:00.000Z","result":{"id":"trk_1"}}`,
 			providers.Item{MessageType: "tracker.updated", OrderingKey: "trk_1", EventTime: at},
 		},
 		{
-			"shippo hmac", `{"event":"track_updated","data":{"carrier":"usps","tracking_number":"92","tracking_status":{"status_date":"2026-11-30T08:00:00Z"}}}`,
+			"shippo hmac",
+			`{"event":"track_updated","data":{"carrier":"usps","tracking_number":"92",` +
+				`"tracking_status":{"status_date":"2026-11-30T08:00:00Z"}}}`,
 			providers.Item{MessageType: "track_updated", OrderingKey: "usps/92", EventTime: at},
 		},
 		{
-			"shippo url-token", `{"event":"transaction_updated","data":{"object_id":"tx1","object_updated":"2026-11-30T08:00:00Z"}}`,
+			"shippo url-token",
+			`{"event":"transaction_updated","data":{"object_id":"tx1","object_updated":"2026-11-30T08:00:00Z"}}`,
 			providers.Item{MessageType: "transaction_updated", OrderingKey: "tx1", EventTime: at},
 		},
 		{
@@ -465,9 +528,13 @@ func TestSameWords(t *testing.T) {
 		duplicate            bool
 	}{
 		{"dropbox", "an account", `{"list_folder":{"accounts":["dbid:a"]}}`, false},
-		{"microsoft-graph", "a drive", `{"value":[{"clientState":"$signature","changeType":"updated","resource":"me/drive/root","resourceData":{}}]}`, false},
+		{"microsoft-graph", "a drive", `{"value":[{"clientState":"$signature","changeType":"updated",` +
+			`"resource":"me/drive/root","resourceData":{}}]}`, false},
 		{"google-pubsub", "data without its wrapper and metadata", `{"order": "1001"}`, false},
-		{"microsoft-graph", "a message", `{"value":[{"clientState":"$signature","changeType":"created","resourceData":{"id":"a"}}]}`, true},
+		{
+			"microsoft-graph", "a message",
+			`{"value":[{"clientState":"$signature","changeType":"created","resourceData":{"id":"a"}}]}`, true,
+		},
 	} {
 		t.Run(tt.provider+" "+tt.name, func(t *testing.T) {
 			source, err := embedded(t).Mock(tt.provider, "")
@@ -517,7 +584,9 @@ func TestEventTime(t *testing.T) {
 		{"utc+5:30", "2026-11-30 13:30:00.0"},
 		{"utc+3", "20261130110000"},
 	} {
-		v := configure(t, &inbox.Source{Provider: "none", Settings: []byte(`{"event_time": {"from": "{json:at}", "unit": "` + tt.unit + `"}}`)})
+		v := configure(t, &inbox.Source{
+			Provider: "none", Settings: []byte(`{"event_time": {"from": "{json:at}", "unit": "` + tt.unit + `"}}`),
+		})
 		items, err := v.Verify(&providers.Request{Body: []byte(`{"at": "` + tt.text + `"}`), Now: now})
 		if err != nil {
 			t.Fatal(err)
@@ -575,7 +644,8 @@ func TestNoTime(t *testing.T) {
 }
 
 func equal(a, b providers.Item) bool {
-	return a.MessageID == b.MessageID && a.MessageType == b.MessageType && a.BizKey == b.BizKey && a.OrderingKey == b.OrderingKey &&
+	return a.MessageID == b.MessageID && a.MessageType == b.MessageType && a.BizKey == b.BizKey &&
+		a.OrderingKey == b.OrderingKey &&
 		a.EventTime.Equal(b.EventTime) && bytes.Equal(a.Body, b.Body)
 }
 
@@ -586,10 +656,20 @@ func TestItems(t *testing.T) {
 		bodies            []string
 		want              providers.Reason
 	}{
-		{"in a member", "json:events", "{\"events\": [ {\"id\": 1 } ,\n{\"id\":\"b\"}]}", []string{"1", "b"}, []string{`{"id": 1 }`, `{"id":"b"}`}, ""},
+		{
+			"in a member", "json:events", "{\"events\": [ {\"id\": 1 } ,\n{\"id\":\"b\"}]}",
+			[]string{"1", "b"},
+			[]string{`{"id": 1 }`, `{"id":"b"}`},
+			"",
+		},
 		{"the body itself", "json:$", `[{"id":"a"}]`, []string{"a"}, []string{`{"id":"a"}`}, ""},
 		{"one without an id", "json:events", `{"events":[{"id":"a"},{}]}`, nil, nil, providers.NoMessageID},
-		{"none, so it is the request", "json:events", `{"id":"r","events":[]}`, []string{"r"}, []string{`{"id":"r","events":[]}`}, ""},
+		{
+			"none, so it is the request", "json:events", `{"id":"r","events":[]}`,
+			[]string{"r"},
+			[]string{`{"id":"r","events":[]}`},
+			"",
+		},
 		{"none, and no id", "json:events", `{"events":[]}`, nil, nil, providers.NoMessageID},
 		{"one without its array", "json:events", `{"events":{"id":"a"}}`, []string{"a"}, []string{`{"id":"a"}`}, ""},
 		{"no array", "json:events", `{"events":"a"}`, nil, nil, providers.MalformedBody},
@@ -598,7 +678,9 @@ func TestItems(t *testing.T) {
 		{"not JSON", "json:events", `{"events":[{"id":"a"}]`, nil, nil, providers.MalformedBody},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			v := configure(t, &inbox.Source{Provider: "none", Settings: []byte(`{"items": "` + tt.items + `", "message_id": "{json:id}"}`)})
+			v := configure(t, &inbox.Source{
+				Provider: "none", Settings: []byte(`{"items": "` + tt.items + `", "message_id": "{json:id}"}`),
+			})
 			items, err := v.Verify(&providers.Request{Body: []byte(tt.body), Now: now})
 			if reasonOf(err) != tt.want {
 				t.Fatalf("Verify = %v, want %q", err, tt.want)
@@ -622,7 +704,8 @@ func TestAnyBody(t *testing.T) {
 	_ = w.Close()
 	v := configure(t, signers["standard-webhooks v1"])
 	for name, body := range map[string][]byte{
-		"empty": {}, "NUL": []byte("a\x00b"), "not UTF-8": {0xff, 0xfe}, "form": []byte("a=1&a=2&b="), "XML": []byte("<a/>\r\n"), "gzip": zipped.Bytes(),
+		"empty": {}, "NUL": []byte("a\x00b"), "not UTF-8": {0xff, 0xfe}, "form": []byte("a=1&a=2&b="),
+		"XML": []byte("<a/>\r\n"), "gzip": zipped.Bytes(),
 	} {
 		r, err := v.Sign(providers.Draft{Now: now, Body: body})
 		if err != nil {
@@ -642,9 +725,11 @@ func TestAnswer(t *testing.T) {
 		t.Errorf("Answer = %+v, want 200 without a body", answer)
 	}
 	answer = configure(t, &inbox.Source{
-		Provider: "none", Settings: []byte(`{"answer": {"status": 202, "content_type": "text/plain", "body": "[accepted]", "deadline": "2500ms"}}`),
+		Provider: "none", Settings: []byte(`{"answer": {"status": 202, "content_type": "text/plain", "body": "[accepted]", ` +
+			`"deadline": "2500ms"}}`),
 	}).Answer()
-	if answer.Status != 202 || answer.ContentType != "text/plain" || string(answer.Body) != "[accepted]" || answer.Deadline != 2500*time.Millisecond {
+	if answer.Status != 202 || answer.ContentType != "text/plain" || string(answer.Body) != "[accepted]" ||
+		answer.Deadline != 2500*time.Millisecond {
 		t.Errorf("Answer = %+v, want 202 with [accepted] within 2.5 s", answer)
 	}
 }
@@ -690,7 +775,8 @@ func embedded(t testing.TB) *providers.Catalog {
 // The answer matches Braintree's library (braintree_node 3.40.0), and can't be used to forge a notification.
 func TestBraintreeChallenge(t *testing.T) {
 	v := configure(t, &inbox.Source{
-		Provider: "braintree", Secrets: []inbox.Secret{"vector_private_key"}, Settings: []byte(`{"config": {"public_key": "vector_public_key"}}`),
+		Provider: "braintree", Secrets: []inbox.Secret{"vector_private_key"},
+		Settings: []byte(`{"config": {"public_key": "vector_public_key"}}`),
 	})
 	const challenge, answer = "deadbeefdeadbeefdead", "vector_public_key|17059faa88805cc9c86d7898d5ceeec9b18cd12a"
 	greeting, err := v.Handshake(&providers.Request{Method: "GET", RawQuery: "bt_challenge=" + challenge, Now: now})
@@ -704,7 +790,9 @@ func TestBraintreeChallenge(t *testing.T) {
 		}
 	}
 	form := url.Values{"bt_signature": {answer}, "bt_payload": {challenge}}
-	items, err := v.Verify(&providers.Request{Method: "POST", Header: http.Header{}, Body: []byte(form.Encode()), Now: now})
+	items, err := v.Verify(&providers.Request{
+		Method: "POST", Header: http.Header{}, Body: []byte(form.Encode()), Now: now,
+	})
 	if reasonOf(err) != providers.RequirementFailed {
 		t.Errorf("Verify a challenge as a notification = %+v, %v", items, err)
 	}
@@ -712,11 +800,15 @@ func TestBraintreeChallenge(t *testing.T) {
 
 // Xero's intent to receive has no events, also for a source that splits them.
 func TestXeroSplit(t *testing.T) {
-	v := configure(t, &inbox.Source{Provider: "xero", Secrets: []inbox.Secret{"key"}, Settings: []byte(`{"items": {"split": true}}`)})
+	v := configure(t, &inbox.Source{
+		Provider: "xero", Secrets: []inbox.Secret{"key"}, Settings: []byte(`{"items": {"split": true}}`),
+	})
 	for body, want := range map[string][]string{
 		`{"events":[],"firstEventSequence":0,"lastEventSequence":0,"entropy":"a"}`: {"intent-to-receive"},
-		`{"events":[{"tenantId":"t","eventCategory":"CONTACT","resourceId":"1","eventType":"CREATE","eventDateUtc":"2026-11-30T08:00:00.000"},
-			{"tenantId":"t","eventCategory":"INVOICE","resourceId":"2","eventType":"UPDATE","eventDateUtc":"2026-11-30T08:00:00.000"}]}`: {"CONTACT", "INVOICE"},
+		`{"events":[{"tenantId":"t","eventCategory":"CONTACT","resourceId":"1","eventType":"CREATE",` +
+			`"eventDateUtc":"2026-11-30T08:00:00.000"},
+			{"tenantId":"t","eventCategory":"INVOICE","resourceId":"2","eventType":"UPDATE",` +
+			`"eventDateUtc":"2026-11-30T08:00:00.000"}]}`: {"CONTACT", "INVOICE"},
 	} {
 		r, err := v.Sign(providers.Draft{Body: []byte(body), Now: now})
 		if err != nil {
@@ -740,11 +832,26 @@ func TestSheetIDs(t *testing.T) {
 		provider, variant, first, second string
 		same                             bool
 	}{
-		{"chargebee", "", `{"id":"ev_1","webhook_status":"scheduled"}`, `{"id":"ev_1","webhook_status":"re_scheduled"}`, true},
-		{"coinbase-commerce", "", `{"id":"1","attempt_number":1,"event":{"id":"e"}}`, `{"id":"2","attempt_number":2,"event":{"id":"e"}}`, true},
-		{"paystack", "", `{"event":"charge.success","data":{"id":1,"reference":"r","log":null}}`, `{"event":"charge.success","data":{"id":1,"reference":"r"}}`, true},
-		{"paystack", "", `{"event":"charge.dispute.remind","data":{"id":1,"dueAt":"a"}}`, `{"event":"charge.dispute.remind","data":{"id":1,"dueAt":"b"}}`, false},
-		{"flutterwave", "v3", `{"event":"e","data":{"id":1,"status":"pending"}}`, `{"event":"e","data":{"id":1,"status":"successful"}}`, false},
+		{
+			"chargebee", "", `{"id":"ev_1","webhook_status":"scheduled"}`, `{"id":"ev_1","webhook_status":"re_scheduled"}`,
+			true,
+		},
+		{
+			"coinbase-commerce", "", `{"id":"1","attempt_number":1,"event":{"id":"e"}}`,
+			`{"id":"2","attempt_number":2,"event":{"id":"e"}}`, true,
+		},
+		{
+			"paystack", "", `{"event":"charge.success","data":{"id":1,"reference":"r","log":null}}`,
+			`{"event":"charge.success","data":{"id":1,"reference":"r"}}`, true,
+		},
+		{
+			"paystack", "", `{"event":"charge.dispute.remind","data":{"id":1,"dueAt":"a"}}`,
+			`{"event":"charge.dispute.remind","data":{"id":1,"dueAt":"b"}}`, false,
+		},
+		{
+			"flutterwave", "v3", `{"event":"e","data":{"id":1,"status":"pending"}}`,
+			`{"event":"e","data":{"id":1,"status":"successful"}}`, false,
+		},
 		{"quickbooks", "", `[{"id":"a"},{"id":"b"}]`, `[{"id":"a"},{"id":"c"}]`, false},
 		{"mollie", "classic", `id=tr_1234`, `id=tr_1234`, false},
 	} {

@@ -48,8 +48,8 @@ func delivery(t *testing.T, key string, at time.Time, replay int) *http.Request 
 	}
 	r.Header = signed.Header
 	for name, value := range map[string]string{
-		"inbox-source": "shop", "inbox-message-id": "evt_1", "inbox-message-type": "paid", "inbox-attempt": "2", "inbox-fence": "41", "inbox-late": "msg_9",
-		"inbox-replay": strconv.Itoa(replay),
+		"inbox-source": "shop", "inbox-message-id": "evt_1", "inbox-message-type": "paid", "inbox-attempt": "2",
+		"inbox-fence": "41", "inbox-late": "msg_9", "inbox-replay": strconv.Itoa(replay),
 	} {
 		r.Header.Set(name, value)
 	}
@@ -70,8 +70,16 @@ func TestRead(t *testing.T) {
 		{"another's secret", nil, now, []string{other}, receiver.ErrSignature},
 		{"no secret", nil, now, nil, receiver.ErrSignature},
 		{"another body", func(r *http.Request) { r.Body = http.NoBody }, now, []string{secret}, receiver.ErrSignature},
-		{"no signature", func(r *http.Request) { r.Header.Del("webhook-signature") }, now, []string{secret}, receiver.ErrSignature},
-		{"another id", func(r *http.Request) { r.Header.Set("webhook-id", "msg_8") }, now, []string{secret}, receiver.ErrSignature},
+		{
+			"no signature", func(r *http.Request) { r.Header.Del("webhook-signature") }, now,
+			[]string{secret},
+			receiver.ErrSignature,
+		},
+		{
+			"another id", func(r *http.Request) { r.Header.Set("webhook-id", "msg_8") }, now,
+			[]string{secret},
+			receiver.ErrSignature,
+		},
 		{"too old", nil, now.Add(-6 * time.Minute), []string{secret}, receiver.ErrTimestamp},
 		{"ahead", nil, now.Add(6 * time.Minute), []string{secret}, receiver.ErrTimestamp},
 	} {
@@ -84,7 +92,8 @@ func TestRead(t *testing.T) {
 			if !errors.Is(err, tt.want) {
 				t.Fatalf("Read = %v, want %v", err, tt.want)
 			}
-			if err == nil && (d.ID != "msg_7" || d.Fence != 41 || d.Attempt != 2 || d.MessageID != "evt_1" || d.Late != "msg_9" || string(d.Body) != `{"order": "1001"}`) {
+			if err == nil && (d.ID != "msg_7" || d.Fence != 41 || d.Attempt != 2 || d.MessageID != "evt_1" ||
+				d.Late != "msg_9" || string(d.Body) != `{"order": "1001"}`) {
 				t.Errorf("Read = %+v", d)
 			}
 		})

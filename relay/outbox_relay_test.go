@@ -31,7 +31,9 @@ type fakeOutbox struct {
 	counts  int
 }
 
-func (f *fakeOutbox) Claim(_ context.Context, _ string, token inbox.Token, wants []inbox.Want) ([]inbox.Claim, time.Time, error) {
+func (f *fakeOutbox) Claim(
+	_ context.Context, _ string, token inbox.Token, wants []inbox.Want,
+) ([]inbox.Claim, time.Time, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var claims []inbox.Claim
@@ -39,7 +41,9 @@ func (f *fakeOutbox) Claim(_ context.Context, _ string, token inbox.Token, wants
 		for w.HandlerID == inbox.OrderedTasks && len(claims) < w.Free && len(f.waiting) > 0 {
 			m := f.waiting[0]
 			f.waiting, f.claimed[m.ID] = f.waiting[1:], m
-			claims = append(claims, inbox.Claim{DeliveryID: inbox.DeliveryID{Message: m.ID, Handler: w.HandlerID}, Token: token, MaxRetryCount: 5})
+			claims = append(claims, inbox.Claim{
+				DeliveryID: inbox.DeliveryID{Message: m.ID, Handler: w.HandlerID}, Token: token, MaxRetryCount: 5,
+			})
 		}
 	}
 	if len(claims) == 0 {
@@ -169,10 +173,14 @@ func (f *fakeInbox) of(key string) string {
 func startRelay(t *testing.T, outbox *fakeOutbox, to *fakeInbox, batch string) *Relays {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
-	source := &inbox.Source{ID: 1, Name: "orders", Provider: inbox.ProviderOutbox, Enabled: true, Settings: json.RawMessage(`{"batch":` + batch + `}`)}
+	source := &inbox.Source{
+		ID: 1, Name: "orders", Provider: inbox.ProviderOutbox, Enabled: true,
+		Settings: json.RawMessage(`{"batch":` + batch + `}`),
+	}
 	relays := New(Config{
 		Open: func(context.Context, *inbox.Source) (Store, error) { return outbox, nil }, Inbox: to, States: outbox,
-		Snapshots: fixed{&inbox.Snapshot{Version: 1, Sources: []*inbox.Source{source}}}, Owner: "me", Registerer: prometheus.NewRegistry(), Logger: zerolog.Nop(),
+		Snapshots: fixed{&inbox.Snapshot{Version: 1, Sources: []*inbox.Source{source}}}, Owner: "me",
+		Registerer: prometheus.NewRegistry(), Logger: zerolog.Nop(),
 	})
 	done := make(chan error)
 	go func() { done <- relays.Run(ctx) }()
@@ -213,7 +221,8 @@ func TestOrderedBatchesFollowEachOther(t *testing.T) {
 		startRelay(t, outbox, to, "2")
 		later(time.Second)
 		if outbox.claims != 1 || to.of("b") != "b1" {
-			t.Fatalf("%d batches were claimed and %q stored while the first was under way, want 1 and b1", outbox.claims, to.stored)
+			t.Fatalf("%d batches were claimed and %q stored while the first was under way, want 1 and b1", outbox.claims,
+				to.stored)
 		}
 		close(slow)
 		later(time.Second)
@@ -235,7 +244,8 @@ func TestRelayLeavesOutWhatIsRefused(t *testing.T) {
 		outbox.write("a1", "a2", "a3", "b1")
 		startRelay(t, outbox, to, "10")
 		later(time.Second)
-		if to.of("a") != "a1 a3" || to.of("b") != "b1" || outbox.ended[2] != inbox.VerdictPermanent || outbox.ended[3] != inbox.VerdictDone {
+		if to.of("a") != "a1 a3" || to.of("b") != "b1" || outbox.ended[2] != inbox.VerdictPermanent ||
+			outbox.ended[3] != inbox.VerdictDone {
 			t.Errorf("stored %q, ended as %v; want all but a2, which is parked", to.stored, outbox.ended)
 		}
 	})

@@ -37,7 +37,8 @@ func TestRun(t *testing.T) {
 	}
 	defer conn.Close(t.Context())
 	var left int
-	if err := conn.QueryRow(t.Context(), `SELECT count(*) FROM pg_class WHERE relname LIKE 'river%'`).Scan(&left); err != nil {
+	if err := conn.QueryRow(t.Context(),
+		`SELECT count(*) FROM pg_class WHERE relname LIKE 'river%'`).Scan(&left); err != nil {
 		t.Fatal(err)
 	}
 	if left != 0 {

@@ -27,7 +27,8 @@ BEGIN
     IF random() < 0.1 THEN RAISE EXCEPTION 'the test rolls this back'; END IF;
     RETURN NULL;
 END $$;
-CREATE CONSTRAINT TRIGGER trouble AFTER INSERT ON outbox_task DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION trouble()`
+CREATE CONSTRAINT TRIGGER trouble AFTER INSERT ON outbox_task DEFERRABLE INITIALLY DEFERRED
+FOR EACH ROW EXECUTE FUNCTION trouble()`
 
 // Each process is killed while orders are paid, and transactions end late or not at all. The books balance.
 func TestKilledInTurn(t *testing.T) {
@@ -73,7 +74,8 @@ func TestKilledInTurn(t *testing.T) {
 	if err := s.balance(ctx, t.Output()); err != nil {
 		t.Error(err)
 	}
-	if status := program.Run(ctx, []string{"check", "--database-url", urls["inboxd"]}, t.Output(), t.Output(), nil); status != 0 {
+	if status := program.Run(ctx, []string{"check", "--database-url", urls["inboxd"]}, t.Output(), t.Output(),
+		nil); status != 0 {
 		t.Errorf("inboxd check ended with %d", status)
 	}
 }

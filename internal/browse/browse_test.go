@@ -90,7 +90,8 @@ func TestLedgersWalkInSteps(t *testing.T) {
 	f := newFixture(t)
 	f.Exec(t,
 		`INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, result, response_status)
-SELECT n, 1, 1, now(), now() - n * interval '1 millisecond', n, 'DONE', CASE WHEN n % 9999 = 0 THEN 202 ELSE 200 END FROM generate_series(1, 30000) AS n`)
+SELECT n, 1, 1, now(), now() - n * interval '1 millisecond', n, 'DONE', CASE WHEN n % 9999 = 0 THEN 202 ELSE 200 END
+FROM generate_series(1, 30000) AS n`)
 	var got []int64
 	var after inbox.LedgerPosition
 	pages := 0
@@ -218,7 +219,8 @@ func TestTimeline(t *testing.T) {
 		`INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, timeout, max_retry_count, `+
 			`backoff_base, backoff_cap)
 SELECT name, 'http://127.0.0.1:1', sources::text[], types::text[], '{x}', 1, '5 s', 2, '1 s', '1 h'
-FROM (VALUES ('a-elsewhere', '{bank}', '{*}'), ('b-refunds', '{shop}', '{refunded}'), ('c-late', '{shop}', '{*}')) AS h (name, sources, types)`)
+FROM (VALUES ('a-elsewhere', '{bank}', '{*}'), ('b-refunds', '{shop}', '{refunded}'), ('c-late', '{shop}', '{*}'))
+AS h (name, sources, types)`)
 	step := func(want string) *inbox.Timeline {
 		t.Helper()
 		got, line := kinds(t, f, id)

@@ -21,7 +21,8 @@ paths:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     put:
       operationId: PutBook
-      parameters: [{name: copies, in: query, schema: {type: integer, maximum: 3}, x-oapi-codegen-extra-tags: {validate: "max=4"}}]
+      parameters: [{name: copies, in: query, schema: {type: integer, maximum: 3}, x-oapi-codegen-extra-tags: ` +
+	`{validate: "max=4"}}]
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Book"}}}
@@ -62,26 +63,50 @@ func TestTransport(t *testing.T) {
 		kind, text        string
 		want              string // part of what is reported
 	}{
-		{"right", "?copies=1", `{"title": "Emma"}`, 200, "application/json", `{"title": "Emma", "author": {"name": "Austen"}, "printed": "1815-12-23T00:00:00Z"}`, ""},
+		{
+			"right", "?copies=1", `{"title": "Emma"}`, 200, "application/json",
+			`{"title": "Emma", "author": {"name": "Austen"}, "printed": "1815-12-23T00:00:00Z"}`, "",
+		},
 		{"nothing", "", `{"title": "Emma"}`, 204, "", "", ""},
 		{"refused without need", "", `{"title": "Emma"}`, 404, "application/problem+json", `{"status": 404}`, ""},
-		{"accepted against the document", "", `{"title": 1}`, 200, "application/json", `{"title": "Emma"}`, "the request was accepted"},
-		{"accepted with a parameter against the document", "?copies=4", `{"title": "Emma"}`, 200, "application/json", `{"title": "Emma"}`, "the request was accepted"},
+		{
+			"accepted against the document", "", `{"title": 1}`, 200, "application/json", `{"title": "Emma"}`,
+			"the request was accepted",
+		},
+		{
+			"accepted with a parameter against the document", "?copies=4", `{"title": "Emma"}`, 200, "application/json",
+			`{"title": "Emma"}`, "the request was accepted",
+		},
 		{"a field is missing", "", `{"title": "Emma"}`, 200, "application/json", `{}`, "the answer"},
-		{"a field that isn't told", "", `{"title": "Emma"}`, 200, "application/json", `{"title": "Emma", "year": 1815}`, "the answer"},
-		{"a field within that isn't told", "", `{"title": "Emma"}`, 200, "application/json", `{"title": "Emma", "author": {"age": 7}}`, "the answer"},
-		{"no time", "", `{"title": "Emma"}`, 200, "application/json", `{"title": "Emma", "printed": "long ago"}`, "the answer"},
+		{
+			"a field that isn't told", "", `{"title": "Emma"}`, 200, "application/json", `{"title": "Emma", "year": 1815}`,
+			"the answer",
+		},
+		{
+			"a field within that isn't told", "", `{"title": "Emma"}`, 200, "application/json",
+			`{"title": "Emma", "author": {"age": 7}}`, "the answer",
+		},
+		{
+			"no time", "", `{"title": "Emma"}`, 200, "application/json", `{"title": "Emma", "printed": "long ago"}`,
+			"the answer",
+		},
 		{"too long", "", `{"title": "Emma"}`, 200, "application/json", `{"title": "Mansfield Park"}`, "the answer"},
 		{"another status", "", `{"title": "Emma"}`, 201, "application/json", `{"title": "Emma"}`, "status is not supported"},
 		{"another type", "", `{"title": "Emma"}`, 200, "text/html", `{"title": "Emma"}`, "text/html"},
 		{"no JSON", "", `{"title": "Emma"}`, 200, "application/json", `Emma`, "the answer"},
-		{"a problem of another status", "", `{"title": "Emma"}`, 404, "application/problem+json", `{"status": 400}`, "status 400"},
+		{
+			"a problem of another status", "", `{"title": "Emma"}`, 404, "application/problem+json", `{"status": 400}`,
+			"status 400",
+		},
 	} {
 		kind, text, status = test.kind, test.text, test.status
 		var found error
 		var seen contract.Exchange
-		client := &http.Client{Transport: c.Transport(http.DefaultTransport, func(e contract.Exchange, err error) { seen, found = e, err })}
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodPut, server.URL+"/v1/books/1"+test.query, strings.NewReader(test.sent))
+		client := &http.Client{
+			Transport: c.Transport(http.DefaultTransport, func(e contract.Exchange, err error) { seen, found = e, err }),
+		}
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodPut, server.URL+"/v1/books/1"+test.query,
+			strings.NewReader(test.sent))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,7 +139,9 @@ func TestBadRequests(t *testing.T) {
 			t.Errorf("the body over the limit has %d bytes, want 101", len(bad.Body))
 		}
 	}
-	for _, want := range []string{"copies is too much", "copies twice", "no body", "title is missing", "title is too long", "title is 7", "author is x"} {
+	for _, want := range []string{
+		"copies is too much", "copies twice", "no body", "title is missing", "title is too long", "title is 7", "author is x",
+	} {
 		if !slices.Contains(names, want) {
 			t.Errorf("there is no request %q among %q", want, names)
 		}

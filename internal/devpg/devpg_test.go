@@ -128,7 +128,9 @@ func serverPid(dir string) int {
 func TestStartAndStop(t *testing.T) {
 	t.Parallel()
 	dir := testDir(t)
-	c := start(t, Options{Dir: dir, Settings: map[string]string{"shared_buffers": "16MB", "work_mem": "5MB"}, Database: `in"box`})
+	c := start(t, Options{
+		Dir: dir, Settings: map[string]string{"shared_buffers": "16MB", "work_mem": "5MB"}, Database: `in"box`,
+	})
 
 	for setting, want := range map[string]string{
 		"fsync": "on", "synchronous_commit": "on", "full_page_writes": "on", "max_connections": "200",
@@ -356,7 +358,8 @@ func TestStalePidFile(t *testing.T) {
 		_ = other.Process.Kill()
 		_ = other.Wait()
 	})
-	stale := fmt.Sprintf("%d\n%s\n1700000000\n5432\n%s\n\n  1234567    654321\nready   \n", other.Process.Pid, filepath.Join(dir, dataName), dir)
+	stale := fmt.Sprintf("%d\n%s\n1700000000\n5432\n%s\n\n  1234567    654321\nready   \n", other.Process.Pid,
+		filepath.Join(dir, dataName), dir)
 	if err := os.WriteFile(pidPath(dir), []byte(stale), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -43,8 +43,8 @@ func lookIn(dir string) func(string) (string, error) {
 func TestFindOrder(t *testing.T) {
 	root := t.TempDir()
 	for dir, version := range map[string]string{
-		"lib/9": "9.6.24", "lib/15": "15.18 (Debian 15.18-0+deb12u1)", "lib/17": "17.5", "lib/16": "16.9", "lib/20": "20devel",
-		"brew/postgresql@14": "14.2", "path": "15.1", "config": "18.0",
+		"lib/9": "9.6.24", "lib/15": "15.18 (Debian 15.18-0+deb12u1)", "lib/17": "17.5", "lib/16": "16.9",
+		"lib/20": "20devel", "brew/postgresql@14": "14.2", "path": "15.1", "config": "18.0",
 	} {
 		fakePrograms(t, filepath.Join(root, dir, "bin"), version)
 	}
@@ -245,7 +245,9 @@ func TestClosedParent(t *testing.T) {
 	rootData = testDir(t)
 	defer func() { rootData = old }()
 	var said []string
-	url, stop, err := Ensure(t.Context(), Options{Dir: dir, Settings: throwaway, Log: func(line string) { said = append(said, line) }})
+	url, stop, err := Ensure(t.Context(), Options{
+		Dir: dir, Settings: throwaway, Log: func(line string) { said = append(said, line) },
+	})
 	if err != nil {
 		t.Fatalf("Ensure = %v", err)
 	}

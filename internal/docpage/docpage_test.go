@@ -30,7 +30,8 @@ paths:
       tags: [books]
       summary: A book
       parameters: [{name: q, in: query, required: true, schema: {type: string, enum: ["a b", c]}}]
-      responses: {"200": {description: It., content: {application/json: {schema: {$ref: "#/components/schemas/Book"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: It., content: {application/json: {schema: {$ref: ` +
+	`"#/components/schemas/Book"}}}}, default: {$ref: "#/components/responses/Problem"}}
     put:
       operationId: PutBook
       tags: [books]
@@ -44,7 +45,8 @@ paths:
       summary: A shelf
       responses: {"204": {description: Done.}}
 components:
-  responses: {Problem: {description: Whatever went wrong., headers: {Retry-After: {schema: {type: integer}, description: When.}}}}
+  responses: {Problem: {description: Whatever went wrong., headers: {Retry-After: {schema: {type: integer}, ` +
+	`description: When.}}}}
   schemas:
     Book:
       type: object
@@ -53,7 +55,8 @@ components:
         title: {type: string, minLength: 1, maxLength: 9, examples: ["It's"]}
         pages: {type: integer, minimum: 2, default: 3}
         kind: {allOf: [{$ref: "#/components/schemas/Kind"}]}
-        author: {type: object, properties: {names: {type: array, maxItems: 5, items: {type: [string, "null"], maxLength: 4}}}}
+        author: {type: object, properties: {names: {type: array, maxItems: 5, items: {type: [string, "null"], ` +
+	`maxLength: 4}}}}
         parts: {type: array, items: {type: object, properties: {n: {type: integer}}}}
     Kind: {type: string, enum: [novel, poem]}
 `
@@ -71,14 +74,18 @@ func TestPage(t *testing.T) {
 	text, _ := newPage(t, document)
 	for _, want := range []string{
 		`<h1>A &lt;shelf&gt;</h1>`, `<p>First.</p><p>Second, with <code>code</code> &amp; more.</p>`,
-		`<article id="FindBook">`, `<li><a href="#PutBook" title="PUT /v1/books/{id}">Put it</a></li>`, `for the role <code>admin</code>`,
+		`<article id="FindBook">`, `<li><a href="#PutBook" title="PUT /v1/books/{id}">Put it</a></li>`,
+		`for the role <code>admin</code>`,
 		`<section id="tag-other">`, `<a href="#schema-Book">Book</a> <span class="required">required</span>`,
-		`<tr id="schema-Book.title"><th scope="row"><code>title</code> <span class="required">required</span></th><td>string</td>`,
+		`<tr id="schema-Book.title"><th scope="row"><code>title</code> <span ` +
+			`class="required">required</span></th><td>string</td>`,
 		`<code>1</code> to <code>9</code> characters`, `at least <code>2</code>; default <code>3</code>`,
 		`<tr id="schema-Book.kind"><th scope="row"><code>kind</code></th><td><a href="#schema-Kind">Kind</a></td>`,
-		`<tr id="schema-Book.author.names">`, `array of string or null of at most <code>4</code> characters`, `at most <code>5</code> items`,
+		`<tr id="schema-Book.author.names">`, `array of string or null of at most <code>4</code> characters`,
+		`at most <code>5</code> items`,
 		`<tr id="schema-Book.parts[].n">`, `<p>string one of <code>novel</code>, <code>poem</code></p>`,
-		`<a href="#answer-Problem">Problem</a>`, `<article id="answer-Problem">`, `Header <code>Retry-After</code> (integer): When.`,
+		`<a href="#answer-Problem">Problem</a>`, `<article id="answer-Problem">`,
+		`Header <code>Retry-After</code> (integer): When.`,
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page doesn't have %s", want)
@@ -90,7 +97,8 @@ func TestPage(t *testing.T) {
 	}
 	want := []string{
 		"curl -H \"Authorization: Bearer $TOKEN\" \\\n  \"$URL/v1/books/7?q=a+b\"",
-		"curl -X PUT -H \"Authorization: Bearer $TOKEN\" -H 'Content-Type: application/json' \\\n  -d '{\"title\":\"It'\\''s\",\"pages\":3}' \\\n  \"$URL/v1/books/7\"",
+		"curl -X PUT -H \"Authorization: Bearer $TOKEN\" -H 'Content-Type: application/json' \\\n  -d " +
+			"'{\"title\":\"It'\\''s\",\"pages\":3}' \\\n  \"$URL/v1/books/7\"",
 		"curl -X POST -H \"Authorization: Bearer $TOKEN\" \\\n  \"$URL/v1/shelves\"",
 	}
 	if !slices.Equal(commands, want) {
@@ -163,7 +171,8 @@ func TestValid(t *testing.T) {
 			}
 		}
 		sum := sha256.Sum256([]byte(style))
-		if want := "default-src 'none'; style-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "';"; style == "" || !strings.HasPrefix(page.Policy, want) {
+		if want := "default-src 'none'; style-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "';"; style == "" ||
+			!strings.HasPrefix(page.Policy, want) {
 			t.Errorf("%s: the policy is %s, want %s", name, page.Policy, want)
 		}
 		for _, m := range regexp.MustCompile(`-d (&#39;.*?&#39;) \\`).FindAllStringSubmatch(text, -1) {

@@ -207,7 +207,8 @@ func TestRebinding(t *testing.T) {
 	if _, err := d.DialContext(t.Context(), "tcp", "rebind.test:"+port); !errors.Is(err, egress.ErrDenied) {
 		t.Errorf("after = %v, want ErrDenied", err)
 	}
-	if _, err := d.DialContext(t.Context(), "tcp", "rebind.test:80"); err == nil || !strings.Contains(err.Error(), "169.254.169.254") {
+	if _, err := d.DialContext(t.Context(), "tcp", "rebind.test:80"); err == nil ||
+		!strings.Contains(err.Error(), "169.254.169.254") {
 		t.Errorf("error = %v, want one that names the address", err)
 	}
 }

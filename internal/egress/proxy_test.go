@@ -84,13 +84,18 @@ func TestProxy(t *testing.T) {
 		if encrypted {
 			roots.AddCert(p.Certificate())
 		}
-		handler := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.WriteString(w, r.Host) }))
+		handler := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			_, _ = io.WriteString(w,
+				r.Host)
+		}))
 		defer handler.Close()
 		_, port, _ := net.SplitHostPort(handler.Listener.Addr().String())
 		d := egress.New(egress.Policy{
 			Proxy: p.url(t, "me:pass%21@"), ProxyRoots: roots, Deny: rules(t, "10.0.0.0/8"),
 			Resolver: fakeDNS(func() []netip.Addr {
-				return []netip.Addr{netip.MustParseAddr("10.1.2.3"), netip.MustParseAddr("169.254.169.254"), netip.MustParseAddr("127.0.0.1")}
+				return []netip.Addr{
+					netip.MustParseAddr("10.1.2.3"), netip.MustParseAddr("169.254.169.254"), netip.MustParseAddr("127.0.0.1"),
+				}
 			}),
 		})
 		client := http.Client{Transport: &http.Transport{DialContext: d.DialContext}}
@@ -124,7 +129,8 @@ func TestProxyDenied(t *testing.T) {
 		Resolver: fakeDNS(func() []netip.Addr { return []netip.Addr{netip.MustParseAddr(addr.Load().(string))} }),
 	})
 	p.status.Store(http.StatusForbidden)
-	if _, err := d.DialContext(t.Context(), "tcp", "books.example:80"); errors.Is(err, egress.ErrDenied) || len(p.asked) != 1 {
+	if _, err := d.DialContext(t.Context(), "tcp", "books.example:80"); errors.Is(err, egress.ErrDenied) ||
+		len(p.asked) != 1 {
 		t.Errorf("an address that is allowed = %v, asked %d times", err, len(p.asked))
 	}
 	<-p.asked
@@ -135,7 +141,9 @@ func TestProxyDenied(t *testing.T) {
 		}
 	}
 	addr.Store("192.0.2.1")
-	for _, host := range []string{"films.example", "169.254.169.254", "127.0.0.1", "[::ffff:127.0.0.1]", "2852039166", "0251.0376.0251.0376", "0x7f.1"} {
+	for _, host := range []string{
+		"films.example", "169.254.169.254", "127.0.0.1", "[::ffff:127.0.0.1]", "2852039166", "0251.0376.0251.0376", "0x7f.1",
+	} {
 		if _, err := d.DialContext(t.Context(), "tcp", host+":80"); !errors.Is(err, egress.ErrDenied) {
 			t.Errorf("%s = %v, want ErrDenied", host, err)
 		}
@@ -149,7 +157,10 @@ func TestProxyDenied(t *testing.T) {
 func TestProxyFails(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ name, answer, want string }{
-		{"refuses", "HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 6\r\n\r\nSECRET", "the proxy answered 407"},
+		{
+			"refuses", "HTTP/1.1 407 Proxy Authentication Required\r\nContent-Length: 6\r\n\r\nSECRET",
+			"the proxy answered 407",
+		},
 		{"no HTTP", "SECRET\r\n\r\n", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
 		{"hangs up", "", "the proxy can't be used: its response to CONNECT is incomplete or not HTTP"},
 		{
@@ -179,7 +190,9 @@ func TestProxyFails(t *testing.T) {
 				_, _ = io.WriteString(conn, tc.answer)
 			}()
 			defer func() { _ = ln.Close(); <-done }()
-			d := egress.New(egress.Policy{Proxy: &url.URL{Scheme: "http", Host: ln.Addr().String(), User: url.UserPassword("me", "SECRET")}})
+			d := egress.New(egress.Policy{
+				Proxy: &url.URL{Scheme: "http", Host: ln.Addr().String(), User: url.UserPassword("me", "SECRET")},
+			})
 			_, err = d.DialContext(t.Context(), "tcp", "192.0.2.1:80")
 			proxyErr, ok := errors.AsType[*egress.ProxyError](err)
 			if !ok || proxyErr.Error() != tc.want || errors.Is(err, egress.ErrDenied) {
@@ -191,15 +204,21 @@ func TestProxyFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := egress.New(egress.Policy{Proxy: &url.URL{Scheme: "http", Host: nobody.String(), User: url.UserPassword("me", "SECRET")}})
-	if _, err := d.DialContext(t.Context(), "tcp", "192.0.2.1:80"); err == nil || strings.Contains(err.Error(), "SECRET") || !strings.Contains(err.Error(), "connection refused") {
+	d := egress.New(egress.Policy{
+		Proxy: &url.URL{Scheme: "http", Host: nobody.String(), User: url.UserPassword("me", "SECRET")},
+	})
+	if _, err := d.DialContext(t.Context(), "tcp", "192.0.2.1:80"); err == nil ||
+		strings.Contains(err.Error(), "SECRET") || !strings.Contains(err.Error(), "connection refused") {
 		t.Errorf("nobody there = %v", err)
 	}
 }
 
 func TestParseProxy(t *testing.T) {
 	t.Parallel()
-	for _, text := range []string{"", "proxy:3128", "socks5://proxy", "http://", "http://SECRET@", "http://me:SECRET@proxy/path", "http://proxy?SECRET", "http://me:SECRET\x7f@proxy"} {
+	for _, text := range []string{
+		"", "proxy:3128", "socks5://proxy", "http://", "http://SECRET@",
+		"http://me:SECRET@proxy/path", "http://proxy?SECRET", "http://me:SECRET\x7f@proxy",
+	} {
 		if _, err := egress.ParseProxy(text); err == nil || strings.Contains(err.Error(), "SECRET") {
 			t.Errorf("ParseProxy(%q) = %v", text, err)
 		}

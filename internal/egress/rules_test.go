@@ -11,14 +11,17 @@ import (
 func TestParseRules(t *testing.T) {
 	t.Parallel()
 	for _, entry := range []string{
-		"", " ", "10.0.0.0/33", "10.0.0", "2852039166", "0xa9fea9fe", "a..b", "*", "*.", "a*.example", "books.*", "-a.example",
-		"https://books.example", "books.example:443", "bücher.example", "fe80::1%eth0", "[::1]", "example.0x1f",
+		"", " ", "10.0.0.0/33", "10.0.0", "2852039166", "0xa9fea9fe", "a..b", "*", "*.", "a*.example", "books.*",
+		"-a.example", "https://books.example", "books.example:443", "bücher.example", "fe80::1%eth0", "[::1]", "example.0x1f",
 	} {
-		if _, err := egress.ParseRules([]string{"10.0.0.0/8", entry}); err == nil || !strings.Contains(err.Error(), `"`+entry+`"`) {
+		if _, err := egress.ParseRules([]string{"10.0.0.0/8", entry}); err == nil ||
+			!strings.Contains(err.Error(), `"`+entry+`"`) {
 			t.Errorf("ParseRules(%q) = %v, want an error that names it", entry, err)
 		}
 	}
-	if _, err := egress.ParseRules([]string{" 10.0.0.0/8 ", "Books.Example.", "*.example", "::1", "private", "_a.xn--bcher-kva.example", "2001:db8::/32"}); err != nil {
+	if _, err := egress.ParseRules([]string{
+		" 10.0.0.0/8 ", "Books.Example.", "*.example", "::1", "private", "_a.xn--bcher-kva.example", "2001:db8::/32",
+	}); err != nil {
 		t.Error(err)
 	}
 }
@@ -26,7 +29,8 @@ func TestParseRules(t *testing.T) {
 // TestLists checks hosts before they are resolved, and addresses where the host is one.
 func TestLists(t *testing.T) {
 	t.Parallel()
-	const always, denied, unlisted, spelling = "never allowed", "on the deny list", "not on the allow list", "four decimal numbers"
+	const always, denied, unlisted, spelling = "never allowed", "on the deny list", "not on the allow list",
+		"four decimal numbers"
 	for _, tc := range []struct {
 		name, host  string
 		allow, deny []string
@@ -73,7 +77,8 @@ func TestLists(t *testing.T) {
 			t.Parallel()
 			d := egress.New(egress.Policy{Allow: rules(t, tc.allow...), Deny: rules(t, tc.deny...)})
 			err := d.CheckHost(tc.host)
-			if (err != nil) != (tc.why != "") || err != nil && (!errors.Is(err, egress.ErrDenied) || !strings.Contains(err.Error(), tc.why)) {
+			if (err != nil) != (tc.why != "") || err != nil && (!errors.Is(err, egress.ErrDenied) ||
+				!strings.Contains(err.Error(), tc.why)) {
 				t.Errorf("CheckHost(%q) = %v, want %q", tc.host, err, tc.why)
 			}
 		})

@@ -20,7 +20,9 @@ import (
 
 func newTransport(t *testing.T) *http1.Transport {
 	t.Helper()
-	transport := &http1.Transport{Dial: new(net.Dialer).DialContext, MaxHeader: 64 << 10, MaxIdle: 2, IdleTime: time.Minute}
+	transport := &http1.Transport{
+		Dial: new(net.Dialer).DialContext, MaxHeader: 64 << 10, MaxIdle: 2, IdleTime: time.Minute,
+	}
 	t.Cleanup(transport.CloseIdleConnections)
 	return transport
 }
@@ -59,7 +61,9 @@ func serve(t *testing.T, answer func(net.Conn, *http.Request)) (url string, acce
 	return "http://" + listener.Addr().String(), accepted
 }
 
-func post(ctx context.Context, t *testing.T, transport http.RoundTripper, url, body string) (status int, answer string, err error) {
+func post(
+	ctx context.Context, t *testing.T, transport http.RoundTripper, url, body string,
+) (status int, answer string, err error) {
 	t.Helper()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader(body))
 	if err != nil {
@@ -78,22 +82,26 @@ func post(ctx context.Context, t *testing.T, transport http.RoundTripper, url, b
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	for name, raw := range map[string]string{
-		"length":              "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntext",
-		"chunks":              "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nTrailer: A\r\n\r\n2\r\nte\r\n2\r\nxt\r\n0\r\nA: b\r\n\r\n",
-		"no body":             "HTTP/1.1 204 No Content\r\n\r\n",
-		"interim":             "HTTP/1.1 102 Processing\r\n\r\nHTTP/1.1 103 Early Hints\r\nA: b\r\n\r\nHTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n",
-		"to the end":          "HTTP/1.1 200 OK\r\n\r\ntext",
-		"asks to close":       "HTTP/1.1 500 Oh\r\nConnection: close\r\nContent-Length: 4\r\n\r\ntext",
-		"HTTP/1.0":            "HTTP/1.0 200 OK\r\nContent-Length: 4\r\n\r\ntext",
-		"HTTP/1.0 kept":       "HTTP/1.0 200 OK\r\nConnection: keep-alive\r\nContent-Length: 4\r\n\r\ntext",
-		"more than was asked": "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntextHTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nfalse",
-		"cut off":             "HTTP/1.1 200 OK\r\nContent-Length: 40\r\n\r\ntext",
-		"no HTTP":             "SSH-2.0-OpenSSH_9.2\r\n",
-		"long headers":        "HTTP/1.1 200 OK\r\nA: " + strings.Repeat("b", 70<<10) + "\r\nContent-Length: 0\r\n\r\n",
+		"length": "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntext",
+		"chunks": "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nTrailer: A\r\n\r\n2\r\nte\r\n2\r\nxt\r\n" +
+			"0\r\nA: b\r\n\r\n",
+		"no body": "HTTP/1.1 204 No Content\r\n\r\n",
+		"interim": "HTTP/1.1 102 Processing\r\n\r\nHTTP/1.1 103 Early Hints\r\nA: b\r\n\r\nHTTP/1.1 202 " +
+			"Accepted\r\nContent-Length: 0\r\n\r\n",
+		"to the end":    "HTTP/1.1 200 OK\r\n\r\ntext",
+		"asks to close": "HTTP/1.1 500 Oh\r\nConnection: close\r\nContent-Length: 4\r\n\r\ntext",
+		"HTTP/1.0":      "HTTP/1.0 200 OK\r\nContent-Length: 4\r\n\r\ntext",
+		"HTTP/1.0 kept": "HTTP/1.0 200 OK\r\nConnection: keep-alive\r\nContent-Length: 4\r\n\r\ntext",
+		"more than was asked": "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntextHTTP/1.1 200 OK\r\nContent-Length: 5\r\n" +
+			"\r\nfalse",
+		"cut off":      "HTTP/1.1 200 OK\r\nContent-Length: 40\r\n\r\ntext",
+		"no HTTP":      "SSH-2.0-OpenSSH_9.2\r\n",
+		"long headers": "HTTP/1.1 200 OK\r\nA: " + strings.Repeat("b", 70<<10) + "\r\nContent-Length: 0\r\n\r\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			whole := !strings.Contains(raw, "Content-Length") && !strings.Contains(raw, "chunked") && !strings.Contains(raw, "204") || name == "cut off"
+			whole := !strings.Contains(raw, "Content-Length") && !strings.Contains(raw, "chunked") &&
+				!strings.Contains(raw, "204") || name == "cut off"
 			url, accepted := serve(t, func(conn net.Conn, _ *http.Request) {
 				_, _ = io.WriteString(conn, raw)
 				if whole {
@@ -163,7 +171,8 @@ func TestEarlyAnswer(t *testing.T) {
 	}()
 	transport := newTransport(t)
 	for range 2 { // the second request must not use the connection that the first still writes to
-		if status, _, err := post(t.Context(), t, transport, "http://"+listener.Addr().String(), strings.Repeat("x", 16<<20)); status != http.StatusRequestEntityTooLarge {
+		if status, _, err := post(t.Context(), t, transport, "http://"+listener.Addr().String(),
+			strings.Repeat("x", 16<<20)); status != http.StatusRequestEntityTooLarge {
 			t.Errorf("status %d, %v", status, err)
 		}
 	}
@@ -172,7 +181,10 @@ func TestEarlyAnswer(t *testing.T) {
 // The end of the context aborts an exchange at any stage.
 func TestStopped(t *testing.T) {
 	t.Parallel()
-	for name, raw := range map[string]string{"before the answer": "", "within the headers": "HTTP/1.1 200 OK\r\n", "within the body": "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\ntext"} {
+	for name, raw := range map[string]string{
+		"before the answer": "", "within the headers": "HTTP/1.1 200 OK\r\n",
+		"within the body": "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\ntext",
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithCancel(t.Context())

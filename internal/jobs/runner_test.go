@@ -101,7 +101,9 @@ func newJobFake(messages int64) *jobFake {
 
 func newTestJobs(f *jobFake, leading func() bool) (jobs *Runner, ready *int) {
 	ready = new(int)
-	return NewRunner(Config{Store: f, Leading: leading, Ready: func() { *ready++ }, Registerer: prometheus.NewRegistry()}), ready
+	return NewRunner(Config{
+		Store: f, Leading: leading, Ready: func() { *ready++ }, Registerer: prometheus.NewRegistry(),
+	}), ready
 }
 
 func yes() bool { return true }
@@ -120,7 +122,8 @@ func TestJobsMoveEverythingOnce(t *testing.T) {
 	for range 4 {
 		jobs.turn(t.Context())
 	}
-	if f.job.Status != inbox.JobEnded || !slices.Equal(f.moved, upTo(1234)) || !slices.Equal(f.pages, []int{500, 500, 234}) || *ready != 3 {
+	if f.job.Status != inbox.JobEnded || !slices.Equal(f.moved, upTo(1234)) ||
+		!slices.Equal(f.pages, []int{500, 500, 234}) || *ready != 3 {
 		t.Errorf("the job is %+v after pages of %v; Ready was called %d times", f.job, f.pages, *ready)
 	}
 	if n := testutil.ToFloat64(jobs.deliveries.WithLabelValues("retry", "moved")); n != 1234 {

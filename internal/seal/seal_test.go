@@ -52,7 +52,10 @@ func TestSealedTextOpensOnlyWhereItWasSealed(t *testing.T) {
 		{"key gone", newRing(t, two), sealed, "source secret/shop", seal.ErrUnknownKey},
 		{"no keys", nil, sealed, "source secret/shop", seal.ErrUnknownKey},
 		{"another key of the id", newRing(t, newEntry(t, "one")), sealed, "source secret/shop", seal.ErrBroken},
-		{"a key id put on it", newRing(t, one, strings.Replace(one, "one:", "two:", 1)), strings.Replace(sealed, ":one:", ":two:", 1), "source secret/shop", seal.ErrBroken},
+		{
+			"a key id put on it", newRing(t, one, strings.Replace(one, "one:", "two:", 1)),
+			strings.Replace(sealed, ":one:", ":two:", 1), "source secret/shop", seal.ErrBroken,
+		},
 		{"changed", newRing(t, one), string(changed), "source secret/shop", seal.ErrBroken},
 		{"cut", newRing(t, one), "sealed:v1:one:AAAA", "source secret/shop", seal.ErrBroken},
 		{"plain", newRing(t, one), "the text", "source secret/shop", seal.ErrBroken},
@@ -72,7 +75,9 @@ func TestSealedTextOpensOnlyWhereItWasSealed(t *testing.T) {
 func TestParseRefusesWithoutRepeatingTheKey(t *testing.T) {
 	short := base64.StdEncoding.EncodeToString([]byte("a short key"))
 	entry := newEntry(t, "one")
-	for _, text := range []string{short, "one:" + short, "one", ":" + short, "o ne:" + short, entry + "," + entry, entry + ","} {
+	for _, text := range []string{
+		short, "one:" + short, "one", ":" + short, "o ne:" + short, entry + "," + entry, entry + ",",
+	} {
 		_, err := seal.Parse(text)
 		if err == nil {
 			t.Errorf("Parse(%q) took it", text)

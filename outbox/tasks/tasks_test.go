@@ -327,7 +327,8 @@ func testParkedTasks(t *testing.T, s *service) {
 	claims, _ := r.claim(t, inbox.PlainTasks, 5, time.Time{})
 	r.record(t, claims, inbox.VerdictPermanent)
 	state, err := r.State(t.Context(), 10)
-	if err != nil || state.Parked.N != 2 || state.Pending.N != 1 || state.OldestDue.IsZero() || state.OldestParked.IsZero() {
+	if err != nil || state.Parked.N != 2 || state.Pending.N != 1 || state.OldestDue.IsZero() ||
+		state.OldestParked.IsZero() {
 		t.Errorf("State = %+v, %v; want 2 parked and 1 pending", state, err)
 	}
 	parked, err := r.Parked(t.Context(), 0, 10)
@@ -377,11 +378,14 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		if _, err := s.Exec(context.Background(), test.sql); err != nil {
 			t.Fatal(err)
 		}
-		_, _, err := r.Claim(t.Context(), "one", inbox.Token{1}, []inbox.Want{{HandlerID: inbox.PlainTasks, Free: 1, Lease: lease}})
+		_, _, err := r.Claim(t.Context(), "one", inbox.Token{1}, []inbox.Want{
+			{HandlerID: inbox.PlainTasks, Free: 1, Lease: lease},
+		})
 		if !errors.Is(err, inbox.ErrUnavailable) || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("after %s: %v, want it to say %q", test.sql, err, test.want)
 		}
-		if _, err := s.Exec(context.Background(), `ALTER DATABASE `+pgx.Identifier{s.Config().ConnConfig.Database}.Sanitize()+` RESET default_transaction_read_only`); err != nil {
+		if _, err := s.Exec(context.Background(), `ALTER DATABASE `+pgx.Identifier{s.Config().ConnConfig.Database}.Sanitize()+
+			` RESET default_transaction_read_only`); err != nil {
 			t.Fatal(err)
 		}
 		s.Reset()
@@ -400,7 +404,8 @@ func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const backlog = `INSERT INTO shop.outbox_task (body) SELECT convert_to(repeat('x', 1500), 'UTF8') FROM generate_series(1, 5000)`
+	const backlog = `INSERT INTO shop.outbox_task (body) SELECT convert_to(repeat('x', 1500), 'UTF8')
+	FROM generate_series(1, 5000)`
 	run(backlog)
 	run(`ANALYZE shop.outbox_task`)
 	run(`TRUNCATE shop.outbox_task`)
@@ -415,7 +420,8 @@ func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 	}
 	r.Close()
 	for read := 0; read == 0; { // a connection reports its statistics on close
-		if err := s.QueryRow(t.Context(), `SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'outbox_task_ready'`).Scan(&read); err != nil {
+		if err := s.QueryRow(t.Context(),
+			`SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'outbox_task_ready'`).Scan(&read); err != nil {
 			t.Fatal(err)
 		}
 		if read > 100 {
@@ -481,11 +487,13 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 		r.Close()
 		for sessions := 1; sessions > 0; { // a closed session has reported its statistics
 			if err := s.QueryRow(t.Context(), `
-SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`).Scan(&sessions); err != nil {
+SELECT count(*) FROM pg_stat_activity
+WHERE datname = current_database() AND application_name = 'inboxd'`).Scan(&sessions); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := s.QueryRow(t.Context(), `SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'outbox_task_ready'`).Scan(&total); err != nil {
+		if err := s.QueryRow(t.Context(),
+			`SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'outbox_task_ready'`).Scan(&total); err != nil {
 			t.Fatal(err)
 		}
 		return total - before
@@ -494,7 +502,8 @@ SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND app
 	var bound time.Time
 	read(func(r *relay) {
 		for range rounds {
-			if _, err := s.Exec(t.Context(), `INSERT INTO shop.outbox_task (body) SELECT '' FROM generate_series(1, $1::integer)`, batch); err != nil {
+			if _, err := s.Exec(t.Context(),
+				`INSERT INTO shop.outbox_task (body) SELECT '' FROM generate_series(1, $1::integer)`, batch); err != nil {
 				t.Fatal(err)
 			}
 			claims, now := r.claim(t, inbox.PlainTasks, batch, bound)

@@ -123,7 +123,8 @@ func TestTemplateInterrupted(t *testing.T) {
 	if got := value[int64](t, db.URL, countSources); got != 0 {
 		t.Errorf("%d sources, want 0", got)
 	}
-	names := value[string](t, c.URL(""), `SELECT string_agg(datname, ' ') FROM pg_database WHERE starts_with(datname, $1)`, templatePrefix)
+	names := value[string](t, c.URL(""), `SELECT string_agg(datname, ' ') FROM pg_database WHERE starts_with(datname, $1)`,
+		templatePrefix)
 	if strings.Contains(names, stale) || !strings.Contains(names, day(-1)) || strings.Contains(names, "_new") {
 		t.Errorf("the templates are %s, want today's and yesterday's", names)
 	}

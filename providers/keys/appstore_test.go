@@ -37,7 +37,8 @@ func appleChain(rootKey crypto.Signer, issuerMark, leafMark []pkix.Extension) []
 	issuer := issue(&x509.Certificate{
 		Subject: pkix.Name{CommonName: "Issuer"}, IsCA: true, KeyUsage: x509.KeyUsageCertSign, ExtraExtensions: issuerMark,
 	}, issuerKey(), root, rootKey)
-	leaf := issue(&x509.Certificate{Subject: pkix.Name{CommonName: "Leaf"}, ExtraExtensions: leafMark}, ecKey(), issuer, issuerKey())
+	leaf := issue(&x509.Certificate{Subject: pkix.Name{CommonName: "Leaf"}, ExtraExtensions: leafMark}, ecKey(), issuer,
+		issuerKey())
 	return []*x509.Certificate{leaf, issuer, root}
 }
 

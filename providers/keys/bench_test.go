@@ -18,7 +18,8 @@ func BenchmarkVerify(b *testing.B) {
 		signer crypto.Signer
 	}{{keys.RS256, rsaKey()}, {keys.ES256, ecKey()}, {keys.EdDSA, edKey()}} {
 		b.Run(string(bench.alg), func(b *testing.B) {
-			key, signature, d := parse(b, jwk(bench.signer.Public(), ""), bench.alg), sign(b, bench.signer, bench.alg, text), keys.NewDigest(bench.alg)
+			key, signature, d := parse(b, jwk(bench.signer.Public(), ""), bench.alg), sign(b, bench.signer, bench.alg, text),
+				keys.NewDigest(bench.alg)
 			signed := []byte(text)
 			b.ReportAllocs()
 			for b.Loop() {
@@ -40,7 +41,8 @@ func BenchmarkVerifyToken(b *testing.B) {
 	}{{keys.RS256, jwk(rsaKey(), "k")}, {keys.ES256, jwk(ecKey(), "k")}, {keys.HS256, strings.Repeat("x", 32)}} {
 		b.Run(string(bench.alg), func(b *testing.B) {
 			key := parse(b, bench.text, bench.alg)
-			token := must(key.SignToken(bench.alg, []byte(`{"iss":"https://accounts.google.com","aud":"https://hooks.example.com/in/a","email_verified":true}`)))
+			token := must(key.SignToken(bench.alg,
+				[]byte(`{"iss":"https://accounts.google.com","aud":"https://hooks.example.com/in/a","email_verified":true}`)))
 			b.ReportAllocs()
 			for b.Loop() {
 				if _, _, err := keys.VerifyToken(token, bench.alg, keys.Set{key}, now, 0); err != nil {
@@ -54,7 +56,9 @@ func BenchmarkVerifyToken(b *testing.B) {
 // BenchmarkPayPal checks a certificate and its chain.
 func BenchmarkPayPal(b *testing.B) {
 	root := authority("Root", rsaKey())
-	leaf := issue(&x509.Certificate{Subject: pkix.Name{CommonName: "messageverificationcerts.paypal.com"}}, otherRSA(), root, rsaKey())
+	leaf := issue(&x509.Certificate{
+		Subject: pkix.Name{CommonName: "messageverificationcerts.paypal.com"},
+	}, otherRSA(), root, rsaKey())
 	key := parse(b, block("CERTIFICATE", leaf.Raw), keys.RS256)
 	roots := trust(root)
 	b.ReportAllocs()

@@ -19,7 +19,9 @@ const (
 func TestPublisherURLs(t *testing.T) {
 	t.Parallel()
 	root := authority("Root", rsaKey())
-	leaf := issue(&x509.Certificate{Subject: pkix.Name{CommonName: "messageverificationcerts.paypal.com"}}, otherRSA(), root, rsaKey())
+	leaf := issue(&x509.Certificate{
+		Subject: pkix.Name{CommonName: "messageverificationcerts.paypal.com"},
+	}, otherRSA(), root, rsaKey())
 	key := parse(t, block("CERTIFICATE", leaf.Raw), keys.RS256)
 	for _, tt := range []struct {
 		publisher *keys.Publisher
@@ -67,9 +69,12 @@ func TestPublisherCertificates(t *testing.T) {
 	t.Parallel()
 	const name = "messageverificationcerts.sandbox.paypal.com"
 	root := authority("Root", rsaKey())
-	issuer := issue(&x509.Certificate{Subject: pkix.Name{CommonName: "Issuer"}, IsCA: true, KeyUsage: x509.KeyUsageCertSign}, ecKey(), root, rsaKey())
+	issuer := issue(&x509.Certificate{
+		Subject: pkix.Name{CommonName: "Issuer"}, IsCA: true, KeyUsage: x509.KeyUsageCertSign,
+	}, ecKey(), root, rsaKey())
 	leaf := func(name string) string {
-		return block("CERTIFICATE", issue(&x509.Certificate{Subject: pkix.Name{CommonName: name}}, otherRSA(), issuer, ecKey()).Raw)
+		return block("CERTIFICATE", issue(&x509.Certificate{Subject: pkix.Name{CommonName: name}}, otherRSA(), issuer,
+			ecKey()).Raw)
 	}
 	alone := block("CERTIFICATE", issue(&x509.Certificate{Subject: pkix.Name{CommonName: name}}, otherRSA(), nil, nil).Raw)
 	chain := block("CERTIFICATE", issuer.Raw)
@@ -90,8 +95,14 @@ func TestPublisherCertificates(t *testing.T) {
 		{"ended", keys.PayPal, leaf(name) + chain, trust(root), now.Add(year), false},
 		{"not valid yet", keys.PayPal, leaf(name) + chain, trust(root), now.Add(-year), false},
 		{"PayPal's web site", keys.PayPal, leaf("www.paypal.com") + chain, trust(root), now, false},
-		{"a name that ends otherwise", keys.PayPal, leaf("messageverificationcerts.paypal.com.example.net") + chain, trust(root), now, false},
-		{"a name that begins otherwise", keys.PayPal, leaf("x.messageverificationcerts.paypal.com") + chain, trust(root), now, false},
+		{
+			"a name that ends otherwise", keys.PayPal, leaf("messageverificationcerts.paypal.com.example.net") + chain,
+			trust(root), now, false,
+		},
+		{
+			"a name that begins otherwise", keys.PayPal, leaf("x.messageverificationcerts.paypal.com") + chain, trust(root), now,
+			false,
+		},
 		{"a key without certificate", keys.PayPal, jwk(otherRSA().Public(), ""), trust(root), now, false},
 		{"SNS trusts the URL", keys.SNS, alone, nil, now, true},
 		{"SNS, ended", keys.SNS, alone, nil, now.Add(year), false},

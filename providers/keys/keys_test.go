@@ -29,7 +29,10 @@ var (
 	rsaKey   = sync.OnceValue(func() crypto.Signer { return must(rsa.GenerateKey(rand.Reader, 2048)) })
 	otherRSA = sync.OnceValue(func() crypto.Signer { return must(rsa.GenerateKey(rand.Reader, 2048)) })
 	ecKey    = sync.OnceValue(func() crypto.Signer { return must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader)) })
-	edKey    = sync.OnceValue(func() crypto.Signer { _, private, err := ed25519.GenerateKey(nil); return must(private, err) })
+	edKey    = sync.OnceValue(func() crypto.Signer {
+		_, private, err := ed25519.GenerateKey(nil)
+		return must(private, err)
+	})
 )
 
 func must[T any](value T, err error) T {
@@ -40,7 +43,9 @@ func must[T any](value T, err error) T {
 }
 
 // issue creates a certificate from the template. parent and signer are nil for a self-signed certificate.
-func issue(template *x509.Certificate, own crypto.Signer, parent *x509.Certificate, signer crypto.Signer) *x509.Certificate {
+func issue(
+	template *x509.Certificate, own crypto.Signer, parent *x509.Certificate, signer crypto.Signer,
+) *x509.Certificate {
 	if parent == nil {
 		parent, signer = template, own
 	}
@@ -55,7 +60,9 @@ func issue(template *x509.Certificate, own crypto.Signer, parent *x509.Certifica
 }
 
 func authority(name string, own crypto.Signer) *x509.Certificate {
-	return issue(&x509.Certificate{Subject: pkix.Name{CommonName: name}, IsCA: true, KeyUsage: x509.KeyUsageCertSign}, own, nil, nil)
+	return issue(&x509.Certificate{
+		Subject: pkix.Name{CommonName: name}, IsCA: true, KeyUsage: x509.KeyUsageCertSign,
+	}, own, nil, nil)
 }
 
 func trust(certificate *x509.Certificate) *x509.CertPool {
@@ -77,7 +84,8 @@ var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 // TestParse parses each key format, and verifies a signature of the original key with it. Private keys also sign.
 func TestParse(t *testing.T) {
 	t.Parallel()
-	rsaPrivate, ecPrivate, edPrivate := rsaKey().(*rsa.PrivateKey), ecKey().(*ecdsa.PrivateKey), edKey().(ed25519.PrivateKey)
+	rsaPrivate, ecPrivate, edPrivate := rsaKey().(*rsa.PrivateKey), ecKey().(*ecdsa.PrivateKey),
+		edKey().(ed25519.PrivateKey)
 	edPublic := edPrivate.Public().(ed25519.PublicKey)
 	spki := must(x509.MarshalPKIXPublicKey(rsaPrivate.Public()))
 	encoded := base64.StdEncoding.EncodeToString(spki)
@@ -92,29 +100,56 @@ func TestParse(t *testing.T) {
 		signs      bool
 	}{
 		{"SPKI", block("PUBLIC KEY", spki), keys.RS256, rsaPrivate, "", false},
-		{"PKCS #1", block("RSA PUBLIC KEY", x509.MarshalPKCS1PublicKey(&rsaPrivate.PublicKey)), keys.RS256, rsaPrivate, "", false},
-		{"PKCS #1 with the label of SPKI", block("PUBLIC KEY", x509.MarshalPKCS1PublicKey(&rsaPrivate.PublicKey)), keys.RS256, rsaPrivate, "", false},
+		{
+			"PKCS #1", block("RSA PUBLIC KEY", x509.MarshalPKCS1PublicKey(&rsaPrivate.PublicKey)), keys.RS256, rsaPrivate, "",
+			false,
+		},
+		{
+			"PKCS #1 with the label of SPKI", block("PUBLIC KEY", x509.MarshalPKCS1PublicKey(&rsaPrivate.PublicKey)), keys.RS256,
+			rsaPrivate, "", false,
+		},
 		{"id and SPKI", "PUB_KEY_ID_0114 " + block("PUBLIC KEY", spki), keys.RS256, rsaPrivate, "PUB_KEY_ID_0114", false},
-		{"id on a line of its own", "\n PUB_KEY_ID_0114\r\n" + block("PUBLIC KEY", spki), keys.RS256, rsaPrivate, "PUB_KEY_ID_0114", false},
+		{
+			"id on a line of its own", "\n PUB_KEY_ID_0114\r\n" + block("PUBLIC KEY", spki), keys.RS256, rsaPrivate,
+			"PUB_KEY_ID_0114", false,
+		},
 		{"base64", encoded, keys.RS256, rsaPrivate, "", false},
 		{"base64 in lines", encoded[:64] + "\n" + encoded[64:] + "\n", keys.RS256, rsaPrivate, "", false},
 		{"id and base64 in lines", "key-1 " + encoded[:64] + "\n" + encoded[64:], keys.RS256, rsaPrivate, "key-1", false},
 		{"certificate", block("CERTIFICATE", certificate.Raw), keys.RS256, rsaPrivate, "0ABC", false},
-		{"certificate with its issuer", block("CERTIFICATE", certificate.Raw) + block("CERTIFICATE", issuer.Raw), keys.RS256, rsaPrivate, "0ABC", false},
+		{
+			"certificate with its issuer", block("CERTIFICATE", certificate.Raw) + block("CERTIFICATE", issuer.Raw), keys.RS256,
+			rsaPrivate, "0ABC", false,
+		},
 		{"certificate in base64", base64.StdEncoding.EncodeToString(certificate.Raw), keys.RS256, rsaPrivate, "0ABC", false},
-		{"URL and certificate", "https://example.com/c.pem " + block("CERTIFICATE", certificate.Raw), keys.RS256, rsaPrivate, "https://example.com/c.pem", false},
-		{"certificate with its private key", block("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(rsaPrivate))) + block("CERTIFICATE", certificate.Raw), keys.RS256, rsaPrivate, "0ABC", true},
+		{
+			"URL and certificate", "https://example.com/c.pem " + block("CERTIFICATE", certificate.Raw), keys.RS256, rsaPrivate,
+			"https://example.com/c.pem", false,
+		},
+		{"certificate with its private key", block("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(rsaPrivate))) +
+			block("CERTIFICATE", certificate.Raw), keys.RS256, rsaPrivate, "0ABC", true},
 		{"PKCS #8", block("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(rsaPrivate))), keys.RS256, rsaPrivate, "", true},
-		{"private PKCS #1", block("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(rsaPrivate)), keys.RS256, rsaPrivate, "", true},
-		{"openssl ecparam", block("EC PARAMETERS", []byte{6, 1, 42}) + block("EC PRIVATE KEY", must(x509.MarshalECPrivateKey(ecPrivate))), keys.ES256, ecPrivate, "", true},
-		{"public key on a curve", base64.StdEncoding.EncodeToString(must(x509.MarshalPKIXPublicKey(ecPrivate.Public()))), keys.ES256, ecPrivate, "", false},
+		{
+			"private PKCS #1", block("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(rsaPrivate)), keys.RS256, rsaPrivate, "",
+			true,
+		},
+		{"openssl ecparam", block("EC PARAMETERS", []byte{6, 1, 42}) + block("EC PRIVATE KEY",
+			must(x509.MarshalECPrivateKey(ecPrivate))), keys.ES256, ecPrivate, "", true},
+		{
+			"public key on a curve", base64.StdEncoding.EncodeToString(must(x509.MarshalPKIXPublicKey(ecPrivate.Public()))),
+			keys.ES256, ecPrivate, "", false,
+		},
 		{"JWK", jwk(rsaPrivate.Public(), "k1"), keys.RS256, rsaPrivate, "k1", false},
 		{"private JWK", jwk(ecPrivate, "k1"), keys.ES256, ecPrivate, "k1", true},
-		{"JWK set", `{"keys": [{"kty": "new"}, ` + jwk(ecPrivate.Public(), "k0") + "," + encrypts + "," + jwk(rsaPrivate.Public(), "k1") + "]}", keys.RS256, rsaPrivate, "k1", false},
+		{"JWK set", `{"keys": [{"kty": "new"}, ` + jwk(ecPrivate.Public(), "k0") + "," + encrypts + "," +
+			jwk(rsaPrivate.Public(), "k1") + "]}", keys.RS256, rsaPrivate, "k1", false},
 		{"hex", hex.EncodeToString(edPublic), keys.EdDSA, edPrivate, "", false},
 		{"id and hex", "app " + hex.EncodeToString(edPublic), keys.EdDSA, edPrivate, "app", false},
 		{"whpk_", "whpk_" + base64.StdEncoding.EncodeToString(edPublic), keys.EdDSA, edPrivate, "", false},
-		{"whsk_ and the seed", "whsk_" + base64.StdEncoding.EncodeToString(edPrivate.Seed()), keys.EdDSA, edPrivate, "", true},
+		{
+			"whsk_ and the seed", "whsk_" + base64.StdEncoding.EncodeToString(edPrivate.Seed()), keys.EdDSA, edPrivate, "",
+			true,
+		},
 		{"whsk_ and both", "whsk_" + base64.StdEncoding.EncodeToString(edPrivate), keys.EdDSA, edPrivate, "", true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -161,10 +196,16 @@ func TestParseMistakes(t *testing.T) {
 		{"a broken block before a good one", "-----BEGIN PUBLIC KEY-----\nMIIB\n" + public, keys.RS256, "is not a key"},
 		{"a sentence before it", "My PayPal key: " + public, keys.RS256, "one word"},
 		{"two keys", public + private, keys.RS256, "several keys"},
-		{"an id before a set", `id {"keys": [` + jwk(rsaPrivate.Public(), "a") + "," + jwk(rsaPrivate.Public(), "b") + "]}", keys.RS256, "several keys"},
+		{
+			"an id before a set", `id {"keys": [` + jwk(rsaPrivate.Public(), "a") + "," + jwk(rsaPrivate.Public(), "b") + "]}",
+			keys.RS256, "several keys",
+		},
 		{"another's certificate", private + certificate, keys.RS256, "doesn't match the certificate"},
 		{"the wrong kind", public, keys.ES256, "an ECDSA key on P-256"},
-		{"a curve of another size", jwk(must(ecdsa.GenerateKey(elliptic.P384(), rand.Reader)), ""), keys.ES256, "an ECDSA key on P-256"},
+		{
+			"a curve of another size", jwk(must(ecdsa.GenerateKey(elliptic.P384(), rand.Reader)), ""), keys.ES256,
+			"an ECDSA key on P-256",
+		},
 		{"a short key", jwk(short, ""), keys.RS256, "at least 2048 bits"},
 		{"a symmetric JWK", jwk([]byte("secret"), "k"), keys.RS256, "is not a key"},
 		{"31 bytes", "whpk_" + base64.StdEncoding.EncodeToString(make([]byte, 31)), keys.EdDSA, "is not a key"},
@@ -211,7 +252,9 @@ func TestVerify(t *testing.T) {
 			if !key.Verify(used, signature) {
 				t.Error("a Digest that is used again is another one")
 			}
-			for _, wrong := range [][]byte{nil, {}, signature[1:], append([]byte{0}, signature...), make([]byte, len(signature))} {
+			for _, wrong := range [][]byte{
+				nil, {}, signature[1:], append([]byte{0}, signature...), make([]byte, len(signature)),
+			} {
 				if key.Verify(digest(tt.alg, "text"), wrong) {
 					t.Errorf("a wrong signature of %d bytes fits", len(wrong))
 				}
@@ -245,7 +288,9 @@ func parse(t testing.TB, text string, alg keys.Algorithm) *keys.Key {
 // sign signs with the standard library alone.
 func sign(t testing.TB, signer crypto.Signer, alg keys.Algorithm, text string) []byte {
 	t.Helper()
-	hash := map[keys.Algorithm]crypto.Hash{keys.RS256: crypto.SHA256, keys.ES256: crypto.SHA256, keys.RS1: crypto.SHA1}[alg]
+	hash := map[keys.Algorithm]crypto.Hash{
+		keys.RS256: crypto.SHA256, keys.ES256: crypto.SHA256, keys.RS1: crypto.SHA1,
+	}[alg]
 	message := []byte(text)
 	if hash != 0 {
 		h := hash.New()

@@ -284,7 +284,10 @@ func TestFetchFaults(t *testing.T) {
 func TestGuarded(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, publish("", "a"))
-	for _, url := range []string{"http://keys.example.com/jwks", "keys.example.com/jwks", "https://", "https://a@keys.example.com/", "file:///etc/passwd", ":"} {
+	for _, url := range []string{
+		"http://keys.example.com/jwks", "keys.example.com/jwks", "https://",
+		"https://a@keys.example.com/", "file:///etc/passwd", ":",
+	} {
 		if _, err := s.JWKS(url); err == nil {
 			t.Errorf("JWKS takes %q", url)
 		}
@@ -318,7 +321,9 @@ func payPal(leaf, issuer *x509.Certificate) http.HandlerFunc {
 func TestRemoteCertificates(t *testing.T) {
 	t.Parallel()
 	root := authority("Root", rsaKey())
-	issuer := issue(&x509.Certificate{Subject: pkix.Name{CommonName: "Issuer"}, IsCA: true, KeyUsage: x509.KeyUsageCertSign}, ecKey(), root, rsaKey())
+	issuer := issue(&x509.Certificate{
+		Subject: pkix.Name{CommonName: "Issuer"}, IsCA: true, KeyUsage: x509.KeyUsageCertSign,
+	}, ecKey(), root, rsaKey())
 	leaf := issue(&x509.Certificate{
 		Subject:               pkix.Name{CommonName: "messageverificationcerts.paypal.com"},
 		IssuingCertificateURL: []string{"http://cacerts.digicert.com/Issuer.crt"},
@@ -340,7 +345,9 @@ func TestRemoteCertificates(t *testing.T) {
 	}
 	s.want(t, 2, "the certificate and its issuer")
 
-	for _, url := range []string{"", "https://example.net/x.pem", snsURL, payPalURL + "?x", "http" + strings.TrimPrefix(payPalURL, "https")} {
+	for _, url := range []string{
+		"", "https://example.net/x.pem", snsURL, payPalURL + "?x", "http" + strings.TrimPrefix(payPalURL, "https"),
+	} {
 		find(t, finder, url, keys.ErrUnknownKey)
 	}
 	s.want(t, 0, "URLs that aren't PayPal's")
@@ -350,7 +357,9 @@ func TestRemoteCertificates(t *testing.T) {
 func TestIssuerElsewhere(t *testing.T) {
 	t.Parallel()
 	root := authority("Root", rsaKey())
-	leaf := issue(&x509.Certificate{IssuingCertificateURL: []string{"http://metadata.internal/Issuer.crt"}}, otherRSA(), root, rsaKey())
+	leaf := issue(&x509.Certificate{
+		IssuingCertificateURL: []string{"http://metadata.internal/Issuer.crt"},
+	}, otherRSA(), root, rsaKey())
 	s := newSite(t, payPal(leaf, root))
 	if _, err := s.Certificates(keys.PayPal).Find(payPalURL); err != nil {
 		t.Fatal(err)

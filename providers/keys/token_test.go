@@ -18,7 +18,9 @@ func TestVerifyToken(t *testing.T) {
 	t.Parallel()
 	const leeway = time.Minute
 	private := parse(t, jwk(rsaKey(), "k1"), keys.RS256)
-	set := keys.Set{parse(t, jwk(rsaKey().Public(), "k1"), keys.RS256), parse(t, jwk(otherRSA().Public(), "k2"), keys.RS256)}
+	set := keys.Set{
+		parse(t, jwk(rsaKey().Public(), "k1"), keys.RS256), parse(t, jwk(otherRSA().Public(), "k2"), keys.RS256),
+	}
 	nameless := keys.Set{parse(t, jwk(rsaKey().Public(), ""), keys.RS256)}
 	secret := keys.Set{parse(t, "webh_0123456789abcdef0123456789abcdef", keys.HS256)}
 	curve := keys.Set{parse(t, jwk(ecKey(), ""), keys.ES256)}
@@ -49,17 +51,36 @@ func TestVerifyToken(t *testing.T) {
 		{"by a key without an id", fine, keys.RS256, nameless, nil},
 		{"by a secret", signed(secret[0], keys.HS256, `{}`), keys.HS256, secret, nil},
 		{"on a curve", signed(curve[0], keys.ES256, `{}`), keys.ES256, curve, nil},
-		{"within all times", signed(private, keys.RS256, times(`{"iat":%d,`, 0)+times(`"nbf":%d,`, 0)+times(`"exp":%d}`, 0)), keys.RS256, set, nil},
+		{
+			"within all times", signed(private, keys.RS256, times(`{"iat":%d,`, 0)+times(`"nbf":%d,`, 0)+times(`"exp":%d}`, 0)),
+			keys.RS256, set, nil,
+		},
 		{"ended within the leeway", signed(private, keys.RS256, times(`{"exp":%d}`, -leeway)), keys.RS256, set, nil},
 		{"ended", signed(private, keys.RS256, times(`{"exp":%d}`, -leeway-time.Second)), keys.RS256, set, keys.ErrTooOld},
-		{"not valid yet", signed(private, keys.RS256, times(`{"nbf":%d}`, leeway+time.Second)), keys.RS256, set, keys.ErrTooNew},
-		{"from the future", signed(private, keys.RS256, times(`{"iat":%d}`, leeway+time.Second)), keys.RS256, set, keys.ErrTooNew},
+		{
+			"not valid yet", signed(private, keys.RS256, times(`{"nbf":%d}`, leeway+time.Second)), keys.RS256, set,
+			keys.ErrTooNew,
+		},
+		{
+			"from the future", signed(private, keys.RS256, times(`{"iat":%d}`, leeway+time.Second)), keys.RS256, set,
+			keys.ErrTooNew,
+		},
 		{"a time that is a text", signed(private, keys.RS256, `{"exp":"never"}`), keys.RS256, set, keys.ErrMalformed},
 		{"no object", signed(private, keys.RS256, `[]`), keys.RS256, set, keys.ErrMalformed},
-		{"of another key with its id", signed(parse(t, jwk(otherRSA(), "k1"), keys.RS256), keys.RS256, `{}`), keys.RS256, set, keys.ErrSignature},
-		{"of an unknown key", signed(parse(t, jwk(rsaKey(), "k3"), keys.RS256), keys.RS256, `{}`), keys.RS256, set, keys.ErrUnknownKey},
-		{"of another secret", signed(parse(t, strings.Repeat("x", 32), keys.HS256), keys.HS256, `{}`), keys.HS256, secret, keys.ErrSignature},
-		{"other claims", head + "." + base64.RawURLEncoding.EncodeToString([]byte(`{"a":2}`)) + fine[strings.LastIndex(fine, "."):], keys.RS256, set, keys.ErrSignature},
+		{
+			"of another key with its id", signed(parse(t, jwk(otherRSA(), "k1"), keys.RS256), keys.RS256, `{}`), keys.RS256, set,
+			keys.ErrSignature,
+		},
+		{
+			"of an unknown key", signed(parse(t, jwk(rsaKey(), "k3"), keys.RS256), keys.RS256, `{}`), keys.RS256, set,
+			keys.ErrUnknownKey,
+		},
+		{
+			"of another secret", signed(parse(t, strings.Repeat("x", 32), keys.HS256), keys.HS256, `{}`), keys.HS256, secret,
+			keys.ErrSignature,
+		},
+		{"other claims", head + "." + base64.RawURLEncoding.EncodeToString([]byte(`{"a":2}`)) +
+			fine[strings.LastIndex(fine, "."):], keys.RS256, set, keys.ErrSignature},
 		{"unsigned", none, keys.RS256, set, keys.ErrMalformed},
 		{"signed with the public key as a secret", confused, keys.RS256, nameless, keys.ErrMalformed},
 		{"a public key where a secret is wanted", confused, keys.HS256, nameless, keys.ErrSignature},

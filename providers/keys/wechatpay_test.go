@@ -10,7 +10,8 @@ import (
 
 func TestOpenWeChatPay(t *testing.T) {
 	t.Parallel()
-	key, nonce, associated, text := []byte("0123456789abcdef0123456789abcdef"), "abcdefghijkl", "transaction", `{"out_trade_no":"1"}`
+	key, nonce, associated, text := []byte("0123456789abcdef0123456789abcdef"), "abcdefghijkl", "transaction",
+		`{"out_trade_no":"1"}`
 	sealed, err := keys.SealWeChatPay(key, nonce, associated, []byte(text))
 	if err != nil {
 		t.Fatal(err)
@@ -23,11 +24,13 @@ func TestOpenWeChatPay(t *testing.T) {
 			return keys.OpenWeChatPay([]byte(strings.Repeat("x", 32)), nonce, associated, sealed)
 		},
 		"a key of another length": func() ([]byte, error) { return keys.OpenWeChatPay(key[:31], nonce, associated, sealed) },
-		"another nonce":           func() ([]byte, error) { return keys.OpenWeChatPay(key, "ABCDEFGHIJKL", associated, sealed) },
-		"a nonce too short":       func() ([]byte, error) { return keys.OpenWeChatPay(key, "abc", associated, sealed) },
-		"other associated data":   func() ([]byte, error) { return keys.OpenWeChatPay(key, nonce, "", sealed) },
-		"no base64":               func() ([]byte, error) { return keys.OpenWeChatPay(key, nonce, associated, "*") },
-		"nothing":                 func() ([]byte, error) { return keys.OpenWeChatPay(key, nonce, associated, "") },
+		"another nonce": func() ([]byte, error) {
+			return keys.OpenWeChatPay(key, "ABCDEFGHIJKL", associated, sealed)
+		},
+		"a nonce too short":     func() ([]byte, error) { return keys.OpenWeChatPay(key, "abc", associated, sealed) },
+		"other associated data": func() ([]byte, error) { return keys.OpenWeChatPay(key, nonce, "", sealed) },
+		"no base64":             func() ([]byte, error) { return keys.OpenWeChatPay(key, nonce, associated, "*") },
+		"nothing":               func() ([]byte, error) { return keys.OpenWeChatPay(key, nonce, associated, "") },
 	} {
 		if _, err := open(); !errors.Is(err, keys.ErrSignature) {
 			t.Errorf("%s: %v, want %v", name, err, keys.ErrSignature)

@@ -58,7 +58,8 @@ func verdict(ok bool, err error) error {
 	return err
 }
 
-// longerECDSA matches the base64 of a signature of 70 or 71 bytes (MEQ, MEU) that has more bits than these, and any that is shorter or longer than usual.
+// longerECDSA matches the base64 of a signature of 70 or 71 bytes (MEQ, MEU) that has more bits than these, and any
+// that is shorter or longer than usual.
 const longerECDSA = `^.{0,95}$|^.{97,}$|^MEQ.*[^=]=?$|^MEQ.*[^AQgw]==$|^MEU.*[^=]$|^MEU.*[^AEIMQUYcgkosw048]=$`
 
 // publicKey returns the public half of a mock's private key.
@@ -98,7 +99,10 @@ func svixLapses(prefix string) []lapse {
 		{providers.TimestampMalformed, prefix + "-Timestamp", `^\+`, rewritten},
 		{providers.SignatureMismatch, prefix + "-Timestamp", `^\+?0`, rewritten},
 		{providers.MalformedSignature, prefix + "-Signature", `,.*,`, "what follows a second comma is left out"},
-		{providers.RequirementFailed, prefix + "-Id", `\.`, "with a full stop in the id, the signed bytes can be read in two ways"},
+		{
+			providers.RequirementFailed, prefix + "-Id", `\.`,
+			"with a full stop in the id, the signed bytes can be read in two ways",
+		},
 	}
 }
 
@@ -109,7 +113,9 @@ var oracles = []oracle{
 			return webhook.ValidatePayload(r.Body, r.Header.Get("Stripe-Signature"), secret)
 		},
 		sign: func(secret string, r *providers.Request) {
-			signed := webhook.GenerateTestSignedPayload(&webhook.UnsignedPayload{Payload: r.Body, Secret: secret, Timestamp: r.Now})
+			signed := webhook.GenerateTestSignedPayload(&webhook.UnsignedPayload{
+				Payload: r.Body, Secret: secret, Timestamp: r.Now,
+			})
 			r.Header.Set("Stripe-Signature", signed.Header)
 		},
 		laxer: []lapse{
@@ -203,12 +209,19 @@ var oracles = []oracle{
 	{
 		provider: "sendgrid", // official
 		verify: func(secret string, r *providers.Request) error {
-			signature, timestamp := r.Header.Get(eventwebhook.VerificationHTTPHeader), r.Header.Get(eventwebhook.TimestampHTTPHeader)
+			signature, timestamp := r.Header.Get(eventwebhook.VerificationHTTPHeader),
+				r.Header.Get(eventwebhook.TimestampHTTPHeader)
 			return verdict(eventwebhook.VerifySignature(publicKey(secret).(*ecdsa.PublicKey), r.Body, signature, timestamp))
 		},
 		laxer: []lapse{
-			{providers.SignatureMismatch, eventwebhook.VerificationHTTPHeader, longerECDSA, "what stands behind the signature is ignored"},
-			{providers.MalformedSignature, eventwebhook.VerificationHTTPHeader, longerECDSA, "what stands behind the signature is ignored"},
+			{
+				providers.SignatureMismatch, eventwebhook.VerificationHTTPHeader, longerECDSA,
+				"what stands behind the signature is ignored",
+			},
+			{
+				providers.MalformedSignature, eventwebhook.VerificationHTTPHeader, longerECDSA,
+				"what stands behind the signature is ignored",
+			},
 		},
 	},
 	{

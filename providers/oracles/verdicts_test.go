@@ -102,7 +102,8 @@ func spellOut(r *providers.Request) *providers.Request {
 // doubt returns the reason why Verify doesn't authenticate the request, or "". It ignores errors about the content.
 func doubt(v *providers.Verifier, r *providers.Request) providers.Reason {
 	_, err := v.Verify(r)
-	if rejected, ok := errors.AsType[*providers.RejectError](err); ok && rejected.Reason != providers.MalformedBody && rejected.Reason != providers.NoMessageID {
+	if rejected, ok := errors.AsType[*providers.RejectError](err); ok && rejected.Reason != providers.MalformedBody &&
+		rejected.Reason != providers.NoMessageID {
 		return rejected.Reason
 	}
 	return ""
@@ -116,7 +117,9 @@ func draw(t *testing.T, v *providers.Verifier, at time.Time) *providers.Request 
 	if err != nil {
 		t.Fatal(err)
 	}
-	others := []string{`{"x":"é😀\u00e9\/",`, "\r\n{ \"x\" : \"\xff\",", `{"x":"` + strings.Repeat("x", rand.IntN(1<<14)) + `",`}
+	others := []string{
+		`{"x":"é😀\u00e9\/",`, "\r\n{ \"x\" : \"\xff\",", `{"x":"` + strings.Repeat("x", rand.IntN(1<<14)) + `",`,
+	}
 	draft.Body = []byte(strings.Replace(string(r.Body), "{", others[rand.IntN(len(others))], 1))
 	if r.Header.Get("Content-Type") == "application/x-www-form-urlencoded" {
 		more := url.Values{}
@@ -141,7 +144,10 @@ func spoil(r *providers.Request) {
 	for range 1 + rand.IntN(3) {
 		i := rand.IntN(len(texts))
 		text := texts[i]
-		pieces := []string{"", " ", ",", ";", "=", "|", ".", "0", "1", "a", "A", "+", "%", "&", "\t", "v0", "t=", "ts=", "v1=", "h1=", "v1,", text, strings.ToUpper(text)}
+		pieces := []string{
+			"", " ", ",", ";", "=", "|", ".", "0", "1", "a", "A", "+", "%", "&", "\t", "v0", "t=", "ts=",
+			"v1=", "h1=", "v1,", text, strings.ToUpper(text),
+		}
 		from := rand.IntN(len(text) + 1)
 		texts[i] = text[:from] + pieces[rand.IntN(len(pieces))] + text[min(len(text), from+rand.IntN(3)):]
 	}
