@@ -51,7 +51,9 @@ func (db *DB) openAccess(name string, texts []string, info []storedAccess, now t
 
 // accessInForce returns the keys that have not expired.
 func accessInForce(keys []inbox.AccessKey, now time.Time) []inbox.AccessKey {
-	return slices.DeleteFunc(slices.Clone(keys), func(k inbox.AccessKey) bool { return !k.NotAfter.IsZero() && !k.NotAfter.After(now) })
+	return slices.DeleteFunc(slices.Clone(keys), func(k inbox.AccessKey) bool {
+		return !k.NotAfter.IsZero() && !k.NotAfter.After(now)
+	})
 }
 
 // resolveAccess is like resolve, for access keys.

@@ -18,13 +18,16 @@ const exportPage = 200
 
 // exportDay reads messages with their outcomes, except erased ones. Any new column of inbox_message must be added here.
 const exportDay = `
-SELECT m.id, s.name, u.unfinished, to_jsonb(r), CASE WHEN NOT u.unfinished THEN m.headers END, CASE WHEN NOT u.unfinished THEN m.body END,
-       coalesce((SELECT jsonb_agg(to_jsonb(o) ORDER BY o.finished_at) FROM outcome AS o WHERE o.id = m.id AND o.finished_at >= @since), '[]')
+SELECT m.id, s.name, u.unfinished, to_jsonb(r),
+       CASE WHEN NOT u.unfinished THEN m.headers END, CASE WHEN NOT u.unfinished THEN m.body END,
+       coalesce((SELECT jsonb_agg(to_jsonb(o) ORDER BY o.finished_at) FROM outcome AS o
+                 WHERE o.id = m.id AND o.finished_at >= @since), '[]')
 FROM %s AS m
 JOIN source AS s ON s.id = m.source_id
 CROSS JOIN LATERAL (SELECT EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id) AS unfinished) AS u
 CROSS JOIN LATERAL (
-    SELECT m.id, m.received_at, m.source_id, m.message_id, m.message_type, m.event_time, m.biz_key, m.biz_scope, m.ordering_key, m.content_type
+    SELECT m.id, m.received_at, m.source_id, m.message_id, m.message_type, m.event_time, m.biz_key,
+           m.biz_scope, m.ordering_key, m.content_type
 ) AS r
 WHERE m.id > @after AND (@sources::bigint[] IS NULL OR m.source_id = ANY (@sources))
   AND NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = m.id)
@@ -36,7 +39,9 @@ ORDER BY m.id LIMIT @page`
 func (db *DB) ExportDay(
 	ctx context.Context, day *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (more bool, err error),
 ) (next int64, unfinished []int64, err error) {
-	args := pgx.StrictNamedArgs{"after": after, "page": exportPage, "since": day.Day.Add(-pg.LedgerSlack), "sources": day.Sources}
+	args := pgx.StrictNamedArgs{
+		"after": after, "page": exportPage, "since": day.Day.Add(-pg.LedgerSlack), "sources": day.Sources,
+	}
 	if day.Whole {
 		args["sources"] = nil
 	}
@@ -78,13 +83,15 @@ WITH archived AS (
     SELECT r.*, a.source, a.outcomes, a.query_hash
     FROM unnest(@rows::jsonb[], @headers::bytea[], @bodies::bytea[], @sources::text[], @outcomes::jsonb[],
                 @query_hashes::bytea[]) AS a (row, headers, body, source, outcomes, query_hash)
-    CROSS JOIN LATERAL jsonb_populate_record(NULL::inbox_message, a.row || jsonb_build_object('headers', a.headers, 'body', a.body)) AS r
+    CROSS JOIN LATERAL jsonb_populate_record(NULL::inbox_message,
+                                             a.row || jsonb_build_object('headers', a.headers, 'body', a.body)) AS r
     WHERE NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = r.id)
 )`
 
 	// foreignRow finds a message that was archived from another database, where the ids have different meanings.
 	foreignRow = archivedRows + `
-SELECT a.source FROM archived AS a WHERE NOT EXISTS (SELECT FROM source AS s WHERE (s.id, s.name) = (a.source_id, a.source)) LIMIT 1`
+SELECT a.source FROM archived AS a
+WHERE NOT EXISTS (SELECT FROM source AS s WHERE (s.id, s.name) = (a.source_id, a.source)) LIMIT 1`
 
 	restoreDays = archivedRows + `, day AS (
     SELECT DISTINCT 'inbox_message' AS parent, (received_at AT TIME ZONE 'UTC')::date AS day, source_id FROM archived
@@ -95,7 +102,8 @@ SELECT a.source FROM archived AS a WHERE NOT EXISTS (SELECT FROM source AS s WHE
     SELECT make_partition(parent, day) FROM (SELECT DISTINCT parent, day FROM day ORDER BY parent, day) AS d
 )
 INSERT INTO partition_expiry (partition, source_id, again_at)
-SELECT parent || to_char(day, '_YYYYMMDD'), source_id, now() + @keep::interval FROM day, (SELECT count(*) FROM made) AS m
+SELECT parent || to_char(day, '_YYYYMMDD'), source_id, now() + @keep::interval
+FROM day, (SELECT count(*) FROM made) AS m
 ORDER BY 1, 2
 ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
 
@@ -112,24 +120,30 @@ SELECT`
 	restoreBizKeys = archivedRows + `
 INSERT INTO inbox_biz_key (scope, message_type, biz_key, id, received_at)
 SELECT coalesce(biz_scope, source_id::text), message_type, biz_key, id, received_at FROM archived AS a
-WHERE biz_key IS NOT NULL AND outcomes @> '[{"result": "DONE"}]' AND NOT EXISTS (SELECT FROM inbox_biz_key AS b WHERE b.id = a.id)
+WHERE biz_key IS NOT NULL AND outcomes @> '[{"result": "DONE"}]'
+  AND NOT EXISTS (SELECT FROM inbox_biz_key AS b WHERE b.id = a.id)
 ORDER BY 1, 2, 3
 ON CONFLICT DO NOTHING`
 
 	// restoreRows skips messages that already exist, and messages that were received again after their key expired.
 	restoreRows = archivedRows + `, wanted AS MATERIALIZED (
-    SELECT a.* FROM archived AS a JOIN inbox_key AS k ON (k.source_id, k.message_id, k.id) = (a.source_id, a.message_id, a.id)
+    SELECT a.* FROM archived AS a
+    JOIN inbox_key AS k ON (k.source_id, k.message_id, k.id) = (a.source_id, a.message_id, a.id)
     WHERE NOT EXISTS (SELECT FROM inbox_message AS m WHERE m.id = a.id AND m.received_at = a.received_at)
-      AND (biz_key IS NULL OR NOT outcomes @> '[{"result": "DONE"}]' OR EXISTS (SELECT FROM inbox_biz_key AS b WHERE b.id = a.id))
+      AND (biz_key IS NULL OR NOT outcomes @> '[{"result": "DONE"}]'
+           OR EXISTS (SELECT FROM inbox_biz_key AS b WHERE b.id = a.id))
 ), message AS (
-    INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, event_time, biz_key, biz_scope, ordering_key,
-                               content_type, headers, body)
-    SELECT id, received_at, source_id, message_id, message_type, event_time, biz_key, biz_scope, ordering_key, content_type, headers, body
+    INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, event_time, biz_key,
+                               biz_scope, ordering_key, content_type, headers, body)
+    SELECT id, received_at, source_id, message_id, message_type, event_time, biz_key,
+           biz_scope, ordering_key, content_type, headers, body
     FROM wanted
 ), ledger AS (
     INSERT INTO outcome
     SELECT o.* FROM wanted AS w CROSS JOIN LATERAL jsonb_populate_recordset(NULL::outcome, w.outcomes) AS o
-    WHERE NOT EXISTS (SELECT FROM outcome AS h WHERE h.id = o.id AND h.handler_id IS NOT DISTINCT FROM o.handler_id AND h.replay_no = o.replay_no)
+    WHERE NOT EXISTS (SELECT FROM outcome AS h
+                      WHERE h.id = o.id AND h.handler_id IS NOT DISTINCT FROM o.handler_id
+                        AND h.replay_no = o.replay_no)
 )
 SELECT id FROM wanted ORDER BY id`
 )
@@ -137,7 +151,9 @@ SELECT id FROM wanted ORDER BY id`
 // Restore inserts archived messages and their outcomes, and keeps them for at least keep. It returns the ids of the
 // messages that it inserted. It skips messages that already exist, that were erased, or that were received again after
 // their key expired. It returns ErrConflict if the archive comes from another database.
-func (db *DB) Restore(ctx context.Context, messages []*inbox.ArchivedMessage, keep time.Duration) (restored []int64, err error) {
+func (db *DB) Restore(
+	ctx context.Context, messages []*inbox.ArchivedMessage, keep time.Duration,
+) (restored []int64, err error) {
 	args := pgx.StrictNamedArgs{
 		"rows":     pg.Column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Row }),
 		"headers":  pg.Column(messages, func(m **inbox.ArchivedMessage) []byte { return pg.OrEmpty((*m).Headers) }),

@@ -63,7 +63,8 @@ func maskAccess(keys, had []inbox.AccessKey) []string {
 		if !key.NotAfter.IsZero() {
 			masked[i] += " until " + key.NotAfter.UTC().Format(time.RFC3339)
 		}
-		if !slices.ContainsFunc(had, func(h inbox.AccessKey) bool { return h.Username == key.Username && h.Secret == key.Secret }) {
+		same := func(h inbox.AccessKey) bool { return h.Username == key.Username && h.Secret == key.Secret }
+		if !slices.ContainsFunc(had, same) {
 			masked[i] += " (new)"
 		}
 	}

@@ -71,7 +71,8 @@ const insertKeyed = takeKeys + `, taken AS (
     RETURNING id, handler_id, claim_seq
 ), unrouted AS (` + makeUnrouted + `
 )
-SELECT version.ok, coalesce(i.no, 0), coalesce(i.id, 0), key.id IS NULL, now(), r.handler_id, r.claim_seq, loser.id IS NOT NULL
+SELECT version.ok, coalesce(i.no, 0), coalesce(i.id, 0), key.id IS NULL, now(),
+       r.handler_id, r.claim_seq, loser.id IS NOT NULL
 FROM version LEFT JOIN incoming AS i ON true LEFT JOIN key USING (id) LEFT JOIN loser USING (id) ` + joinClaims
 
 // insertDuplicates records DUPLICATE outcomes for the messages whose business key was taken. It is a separate
@@ -80,7 +81,8 @@ const insertDuplicates = `
 INSERT INTO outcome (id, source_id, received_at, finished_at, result, dup_of)
 SELECT m.id, m.source_id, m.received_at, now(), 'DUPLICATE', k.id
 FROM inbox_message AS m
-JOIN inbox_biz_key AS k ON (k.scope, k.message_type, k.biz_key) = (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key)
+JOIN inbox_biz_key AS k
+  ON (k.scope, k.message_type, k.biz_key) = (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key)
 WHERE m.id = ANY (@ids) AND m.received_at = now()
 RETURNING id, dup_of`
 

@@ -63,7 +63,8 @@ SELECT next_retry_time, id FROM waiting ORDER BY next_retry_time, id OFFSET @pag
 
 	allowTrials = `
 INSERT INTO handler_pace AS p (handler_id, given_until, trial_at)
-SELECT handler_id, '-infinity', now() + pause FROM unnest(@handlers::bigint[], @pauses::interval[]) AS t (handler_id, pause)
+SELECT handler_id, '-infinity', now() + pause
+FROM unnest(@handlers::bigint[], @pauses::interval[]) AS t (handler_id, pause)
 ORDER BY handler_id
 ON CONFLICT (handler_id) DO UPDATE SET trial_at = excluded.trial_at
 WHERE p.trial_at <= now() OR p.trial_at > excluded.trial_at + ` + pg.ClockSlack + `
@@ -109,7 +110,9 @@ func (db *DB) ReportBreakers(ctx context.Context, owner string, open []inbox.Ope
 	return closed, nil
 }
 
-func (db *DB) reportBreakers(ctx context.Context, tx pgx.Tx, owner string, open []inbox.OpenBreaker) (closed []int64, err error) {
+func (db *DB) reportBreakers(
+	ctx context.Context, tx pgx.Tx, owner string, open []inbox.OpenBreaker,
+) (closed []int64, err error) {
 	// Serialize the reports. Otherwise two instances that open a breaker together would both send a notice.
 	if _, err := tx.Exec(ctx, `LOCK TABLE breaker IN SHARE ROW EXCLUSIVE MODE`); err != nil {
 		return nil, err

@@ -64,7 +64,9 @@ SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan'
 //
 // After ErrUnavailable, the claims may have been committed. The next call releases them. If there is no next call,
 // their leases expire.
-func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants []inbox.Want) ([]inbox.Claim, time.Time, error) {
+func (db *DB) Claim(
+	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want,
+) ([]inbox.Claim, time.Time, error) {
 	var (
 		handlers = make([]int64, len(wants))
 		free     = make([]int32, len(wants))
@@ -93,8 +95,8 @@ func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants 
 		}
 		c := inbox.Claim{
 			DeliveryID: inbox.DeliveryID{Message: *id, Handler: *handler}, SourceID: *source, Token: token, ClaimSeq: *seq,
-			ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount, MaxRetryCount: *maxRetryCount, ReplayNo: *replays,
-			Installation: installation,
+			ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount, MaxRetryCount: *maxRetryCount,
+			ReplayNo: *replays, Installation: installation,
 		}
 		if orderingKey != nil {
 			c.OrderingKey = *orderingKey
@@ -109,8 +111,8 @@ func (db *DB) Claim(ctx context.Context, owner string, token inbox.Token, wants 
 		batch.Queue(releaseFailedClaims, pgx.StrictNamedArgs{"tokens": failed})
 	}
 	batch.Queue(claimReady, pgx.StrictNamedArgs{
-		"handlers": handlers, "free": free, "bounds": bounds, "leases": leases, "token": pgtype.UUID{Bytes: token, Valid: true},
-		"owner": owner,
+		"handlers": handlers, "free": free, "bounds": bounds, "leases": leases,
+		"token": pgtype.UUID{Bytes: token, Valid: true}, "owner": owner,
 	}).Query(func(rows pgx.Rows) error {
 		_, err := pgx.ForEachRow(rows, []any{
 			&now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,

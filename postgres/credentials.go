@@ -73,8 +73,8 @@ func (db *DB) sealCredentials(binding string, c, had *inbox.Credentials) (*strin
 	}
 	if o := c.OAuth2; o != nil {
 		stored.OAuth2 = &storedOAuth2{
-			TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret.Reveal(), Scopes: o.Scopes, InBody: o.InBody, CA: o.CA.Reveal(),
-			Params: make(map[string]string, len(o.Params)),
+			TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret.Reveal(), Scopes: o.Scopes,
+			InBody: o.InBody, CA: o.CA.Reveal(), Params: make(map[string]string, len(o.Params)),
 		}
 		for name, value := range o.Params {
 			stored.OAuth2.Params[name] = value.Reveal()
@@ -113,8 +113,9 @@ func (db *DB) openCredentials(binding string, sealed *string) *inbox.Credentials
 	}
 	if o := stored.OAuth2; o != nil {
 		c.OAuth2 = &inbox.OAuth2Credential{
-			TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: inbox.Secret(o.ClientSecret), Scopes: slices.Clone(o.Scopes),
-			InBody: o.InBody, CA: inbox.Secret(o.CA), Params: make(map[string]inbox.Secret, len(o.Params)),
+			TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: inbox.Secret(o.ClientSecret),
+			Scopes: slices.Clone(o.Scopes), InBody: o.InBody, CA: inbox.Secret(o.CA),
+			Params: make(map[string]inbox.Secret, len(o.Params)),
 		}
 		for name, value := range o.Params {
 			c.OAuth2.Params[name] = inbox.Secret(value)
@@ -122,7 +123,8 @@ func (db *DB) openCredentials(binding string, sealed *string) *inbox.Credentials
 	}
 	if stored.TLS != nil {
 		c.TLS = &inbox.TLSCredential{
-			Certificate: inbox.Secret(stored.TLS.Certificate), Key: inbox.Secret(stored.TLS.Key), CA: inbox.Secret(stored.TLS.CA),
+			Certificate: inbox.Secret(stored.TLS.Certificate), Key: inbox.Secret(stored.TLS.Key),
+			CA: inbox.Secret(stored.TLS.CA),
 		}
 	}
 	return c

@@ -113,7 +113,8 @@ const tryCommit = `SELECT guard_sequences(), (SELECT count(*) FROM (` + pg.Await
 // Ready returns nil if the database responds and confirms commits. Otherwise it returns ErrUnavailable.
 func (db *DB) Ready(ctx context.Context) error {
 	var readOnly bool
-	err := db.pool.QueryRow(ctx, `SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'`).Scan(&readOnly)
+	err := db.pool.QueryRow(ctx, `SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'`).
+		Scan(&readOnly)
 	if err == nil && !readOnly && !db.readOnlyOK {
 		_, err = db.pool.Exec(ctx, tryCommit, pg.Planned)
 	}

@@ -69,7 +69,8 @@ WHERE h.deleted_at IS NULL AND (@handlers::bigint[] IS NULL OR h.id = ANY (@hand
 
 // LatestFailures returns each handler's most recently failed deliveries.
 func (db *DB) LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.LatestFailure, error) {
-	rows, _ := db.pool.Query(ctx, readLatestFailures, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{"look": statsLeast}))
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"look": statsLeast})
+	rows, _ := db.pool.Query(ctx, readLatestFailures, pg.Planned, args)
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.LatestFailure])
 	if err != nil {
 		return nil, fmt.Errorf("read the latest failures: %w", pg.MapError(err))

@@ -26,15 +26,18 @@ WITH parked AS (
       AND EXISTS (SELECT FROM handler AS h WHERE h.id = d.handler_id AND h.deleted_at IS NULL)
     FOR UPDATE
 ), moved AS (
-    UPDATE delivery AS d SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0,
-                           next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END
+    UPDATE delivery AS d
+    SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0,
+        next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END
     FROM parked AS p WHERE d.id = p.id AND d.handler_id = p.handler_id
     RETURNING d.id
 )` + pg.AuditParked + `WHERE EXISTS (SELECT FROM moved)`
 
 // Retry makes a parked or FAILED delivery ready again and resets its retry count. The last error is kept until another
 // attempt fails. Retry returns ErrConflict if the delivery has another status or another claim_seq.
-func (db *DB) Retry(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64) (inbox.DeliveryState, error) {
+func (db *DB) Retry(
+	ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64,
+) (inbox.DeliveryState, error) {
 	args := pgx.StrictNamedArgs{
 		"id": id.Message, "handler": id.Handler, "claim_seq": claimSeq, "result": string(inbox.Pending),
 		"action": string(inbox.DeliveryRetry), "job": nil,
@@ -61,7 +64,9 @@ FROM parked`
 
 // Finish ends a parked delivery as DONE or DISCARDED. The actor's reason replaces the last error in the outcome; the
 // attempts keep their errors. Finish returns ErrConflict as Retry does.
-func (db *DB) Finish(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status) (inbox.DeliveryState, error) {
+func (db *DB) Finish(
+	ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status,
+) (inbox.DeliveryState, error) {
 	action := inbox.DeliveryDiscard
 	if result == inbox.Done {
 		action = inbox.DeliveryDone
@@ -75,7 +80,9 @@ func (db *DB) Finish(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, c
 
 // act runs a statement on one parked or failed delivery and returns the delivery's new state. If the statement changed
 // nothing, the error explains why.
-func (db *DB) act(ctx context.Context, what string, id inbox.DeliveryID, claimSeq int64, statement string, args pgx.StrictNamedArgs) (inbox.DeliveryState, error) {
+func (db *DB) act(
+	ctx context.Context, what string, id inbox.DeliveryID, claimSeq int64, statement string, args pgx.StrictNamedArgs,
+) (inbox.DeliveryState, error) {
 	var changed int64
 	err := db.pool.Persist(ctx, func(conn pg.Session) error {
 		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
@@ -130,7 +137,8 @@ const (
 	// message has neither.
 	insertReplay = `
 WITH ended AS (
-    SELECT DISTINCT ON (h.id) h.id AS handler_id, h.max_retry_count, coalesce(o.replay_no, 0) AS replay_no, coalesce(o.claim_seq, 0) AS claim_seq,
+    SELECT DISTINCT ON (h.id) h.id AS handler_id, h.max_retry_count,
+           coalesce(o.replay_no, 0) AS replay_no, coalesce(o.claim_seq, 0) AS claim_seq,
            CASE WHEN h.id = ANY (@in_order) THEN @ordering_key::text END AS ordering_key
     FROM handler AS h
     LEFT JOIN outcome AS o ON o.id = @id AND (o.handler_id = h.id OR o.handler_id IS NULL) AND o.finished_at >= @since
@@ -139,8 +147,9 @@ WITH ended AS (
 ), replayed AS (
     INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, claim_seq, max_retry_count,
                           replay_no, status, ordering_key)
-    SELECT @id, handler_id, @source, @received_at, CASE WHEN ordering_key IS NULL THEN now() ELSE 'infinity' END, claim_seq,
-           max_retry_count, replay_no + 1, CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key
+    SELECT @id, handler_id, @source, @received_at, CASE WHEN ordering_key IS NULL THEN now() ELSE 'infinity' END,
+           claim_seq, max_retry_count, replay_no + 1,
+           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key
     FROM ended AS e
     WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = @id AND d.handler_id = e.handler_id)
     RETURNING *
@@ -159,7 +168,9 @@ FROM replayed AS r`
 //
 // It returns ErrNotFound if the message doesn't exist. It returns ErrConflict and changes nothing if a given handler's
 // delivery is unfinished, if there is nothing to replay, or if another message now owns the business key.
-func (db *DB) Replay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error) {
+func (db *DB) Replay(
+	ctx context.Context, by inbox.Actor, message int64, handlers []int64,
+) ([]inbox.DeliveryState, error) {
 	return db.replay(ctx, by, message, handlers, nil)
 }
 
@@ -167,12 +178,16 @@ func (db *DB) Replay(ctx context.Context, by inbox.Actor, message int64, handler
 var errDryRun = errors.New("dry run")
 
 // PlanReplay returns what Replay would return now, but changes nothing.
-func (db *DB) PlanReplay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error) {
+func (db *DB) PlanReplay(
+	ctx context.Context, by inbox.Actor, message int64, handlers []int64,
+) ([]inbox.DeliveryState, error) {
 	return db.replay(ctx, by, message, handlers, errDryRun)
 }
 
 // replay implements Replay and PlanReplay. If end is not nil, the transaction is rolled back.
-func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handlers []int64, end error) (made []inbox.DeliveryState, err error) {
+func (db *DB) replay(
+	ctx context.Context, by inbox.Actor, message int64, handlers []int64, end error,
+) (made []inbox.DeliveryState, err error) {
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, lockReplay, pgx.StrictNamedArgs{"id": message}); err != nil {
 			return err
@@ -207,7 +222,9 @@ func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handler
 		if m, err = browse.MessageState(ctx, tx, message); err != nil {
 			return err
 		}
-		made = slices.DeleteFunc(m.Deliveries, func(d inbox.DeliveryState) bool { return !slices.Contains(handlers, d.DeliveryID.Handler) })
+		made = slices.DeleteFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
+			return !slices.Contains(handlers, d.DeliveryID.Handler)
+		})
 		return end
 	})
 	switch {
@@ -223,7 +240,9 @@ func (db *DB) replay(ctx context.Context, by inbox.Actor, message int64, handler
 }
 
 // makeReplay inserts the new deliveries. Deliveries in lanes start as WAITING.
-func makeReplay(ctx context.Context, tx pgx.Tx, by inbox.Actor, m *inbox.Message, handlers []int64, lanes []inbox.Lane) error {
+func makeReplay(
+	ctx context.Context, tx pgx.Tx, by inbox.Actor, m *inbox.Message, handlers []int64, lanes []inbox.Lane,
+) error {
 	taken, err := takeBizKeysAgain(ctx, tx, pg.IDSpan{IDs: []int64{m.ID}, First: m.ReceivedAt, Last: m.ReceivedAt})
 	if err != nil {
 		return err
@@ -245,7 +264,9 @@ func makeReplay(ctx context.Context, tx pgx.Tx, by inbox.Actor, m *inbox.Message
 }
 
 // replayTargets returns the handlers for a replay, or an error that explains why the replay isn't possible.
-func replayTargets(m *inbox.MessageState, registered []*inbox.Handler, named []int64, subscribers func() ([]*inbox.Handler, error)) ([]int64, error) {
+func replayTargets(
+	m *inbox.MessageState, registered []*inbox.Handler, named []int64, subscribers func() ([]*inbox.Handler, error),
+) ([]int64, error) {
 	deliveries := make(map[int64]inbox.DeliveryState, len(m.Deliveries))
 	for _, d := range m.Deliveries {
 		deliveries[d.DeliveryID.Handler] = d

@@ -82,7 +82,9 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 		if err := subscribeToOwn(ctx, tx, h.Sources); err != nil {
 			return err
 		}
-		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.HandlerCreate, Object: h.Name, Handler: h.ID, After: auditHandler(h, nil, nil)})
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.HandlerCreate, Object: h.Name, Handler: h.ID, After: auditHandler(h, nil, nil),
+		})
 	})
 	if err != nil {
 		return fmt.Errorf("create handler %q: %w", h.Name, pg.MapError(err))
@@ -98,13 +100,18 @@ WHERE id = @id
 RETURNING updated_at`
 
 // ChangeHandler is like ChangeSource, for a handler.
-func (db *DB) ChangeHandler(ctx context.Context, by inbox.Actor, name string, edit func(*inbox.Handler) error) (*inbox.Handler, error) {
-	return db.changeHandler(ctx, by, inbox.HandlerChange, name, func(h *inbox.Handler, _ time.Time) error { return edit(h) })
+func (db *DB) ChangeHandler(
+	ctx context.Context, by inbox.Actor, name string, edit func(*inbox.Handler) error,
+) (*inbox.Handler, error) {
+	return db.changeHandler(ctx, by, inbox.HandlerChange, name, func(h *inbox.Handler, _ time.Time) error {
+		return edit(h)
+	})
 }
 
 // ChangeHandlerSecrets is like ChangeSourceSecrets, for a handler.
 func (db *DB) ChangeHandlerSecrets(
-	ctx context.Context, by inbox.Actor, action inbox.Action, name string, edit func(h *inbox.Handler, now time.Time) error,
+	ctx context.Context, by inbox.Actor, action inbox.Action, name string,
+	edit func(h *inbox.Handler, now time.Time) error,
 ) (*inbox.Handler, error) {
 	return db.changeHandler(ctx, by, action, name, edit)
 }
@@ -213,7 +220,8 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 			return err
 		}
 		return pg.Audit(ctx, tx, by, pg.Change{
-			Action: inbox.HandlerDelete, Object: name, Handler: handler.ID, Before: auditHandler(handler, handler.SecretInfo, handler.Credentials),
+			Action: inbox.HandlerDelete, Object: name, Handler: handler.ID,
+			Before: auditHandler(handler, handler.SecretInfo, handler.Credentials),
 		})
 	})
 	if refused != nil {

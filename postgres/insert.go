@@ -53,12 +53,16 @@ WITH version AS MATERIALIZED (
 
 	// A delivery with a lease is inserted as already claimed.
 	claimFields = `claim_seq, claim_token, claimed_at, lease_until, owner`
-	claimValues = `CASE WHEN r.lease IS NULL THEN 0 ELSE nextval('claim_fence') END, CASE WHEN r.lease IS NOT NULL THEN $17::uuid END,
-           CASE WHEN r.lease IS NOT NULL THEN now() END, now() + r.lease, CASE WHEN r.lease IS NOT NULL THEN $18::text END`
+	claimValues = `CASE WHEN r.lease IS NULL THEN 0 ELSE nextval('claim_fence') END,
+           CASE WHEN r.lease IS NOT NULL THEN $17::uuid END,
+           CASE WHEN r.lease IS NOT NULL THEN now() END, now() + r.lease,
+           CASE WHEN r.lease IS NOT NULL THEN $18::text END`
 
 	makeDeliveries = `
-    INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, max_retry_count, status, ` + claimFields + `)
-    SELECT i.id, r.handler_id, i.source_id, now(), now(), r.max_retry_count, CASE WHEN r.lease IS NULL THEN 'PENDING' ELSE 'PROCESSING' END,
+    INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, max_retry_count, status,
+                          ` + claimFields + `)
+    SELECT i.id, r.handler_id, i.source_id, now(), now(), r.max_retry_count,
+           CASE WHEN r.lease IS NULL THEN 'PENDING' ELSE 'PROCESSING' END,
            ` + claimValues + `
     FROM unnest((SELECT $13::bigint[]), (SELECT $14::bigint[]), (SELECT $15::integer[]), (SELECT $16::interval[]))
          AS r (no, handler_id, max_retry_count, lease)
@@ -204,7 +208,9 @@ var binary1 = []int16{pgx.BinaryFormatCode} // a single format code applies to a
 // insert stores a batch that has no business keys and no lanes.
 func insert(ctx context.Context, conn *pgx.Conn, p *params, batch []inbox.Message) ([]inbox.Stored, error) {
 	stored := make([]inbox.Stored, len(batch))
-	return stored, runInsert(ctx, conn, "inboxd_insert", insertMessages, p, func(row [][]byte) { readStored(row, batch, stored) })
+	return stored, runInsert(ctx, conn, "inboxd_insert", insertMessages, p, func(row [][]byte) {
+		readStored(row, batch, stored)
+	})
 }
 
 // readStored decodes a result row of insertMessages or insertKeyed, and returns the index of its message.

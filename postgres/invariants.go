@@ -77,7 +77,8 @@ SELECT min(id) || '.' || handler_id FROM delivery
 WHERE ordering_key IS NOT NULL AND status IN ('PENDING', 'FAILED', 'PROCESSING')
 GROUP BY handler_id, source_id, ordering_key HAVING count(*) > 1`},
 	{"(f) a WAITING delivery is behind another delivery in its lane", `
-SELECT min(w.id) || '.' || w.handler_id FROM delivery AS w JOIN handler AS h ON h.id = w.handler_id AND h.deleted_at IS NULL
+SELECT min(w.id) || '.' || w.handler_id FROM delivery AS w
+JOIN handler AS h ON h.id = w.handler_id AND h.deleted_at IS NULL
 WHERE w.status = 'WAITING' AND NOT EXISTS (
     SELECT FROM lane AS l JOIN delivery AS d ON (d.id, d.handler_id) = (l.head, l.handler_id) AND d.status <> 'WAITING'
     WHERE (l.handler_id, l.source_id, l.ordering_key) = (w.handler_id, w.source_id, w.ordering_key) AND l.next <= w.id)
@@ -90,7 +91,8 @@ WHERE NOT EXISTS (SELECT FROM inbox_message AS m WHERE m.id = k.id)
                   AND e.partition = 'inbox_message' || to_char(k.received_at AT TIME ZONE 'UTC', '_YYYYMMDD'))`},
 	{"(g) each message has its deduplication key", `
 SELECT m.id::text FROM inbox_message AS m
-WHERE NOT EXISTS (SELECT FROM inbox_key AS k WHERE (k.source_id, k.message_id) = (m.source_id, m.message_id) AND k.id = m.id)`},
+WHERE NOT EXISTS (SELECT FROM inbox_key AS k
+                  WHERE (k.source_id, k.message_id) = (m.source_id, m.message_id) AND k.id = m.id)`},
 	{"(h) an unfinished delivery has its message and its deduplication key", `
 SELECT d.id || '.' || d.handler_id FROM delivery AS d
 WHERE NOT EXISTS (SELECT FROM inbox_message AS m JOIN inbox_key AS k USING (source_id, message_id)
@@ -101,7 +103,8 @@ LEFT JOIN (SELECT job_id, count(*) AS moved FROM job_delivery GROUP BY job_id) A
 WHERE j.moved <> coalesce(d.moved, 0)`},
 	{"(j) a stored business key matches its message", `
 SELECT k.id::text FROM inbox_biz_key AS k JOIN inbox_message AS m USING (id)
-WHERE (k.scope, k.message_type, k.biz_key) IS DISTINCT FROM (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key)`},
+WHERE (k.scope, k.message_type, k.biz_key)
+      IS DISTINCT FROM (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key)`},
 	{"(j) a business key exists only while its message's deduplication key does", `
 SELECT b.id::text FROM inbox_biz_key AS b WHERE NOT EXISTS (SELECT FROM inbox_key AS k WHERE k.id = b.id)`},
 	{"(j) only one message per business key reaches handlers; the rest are duplicates", `
@@ -138,8 +141,9 @@ func (db *DB) Check(ctx context.Context) ([]CheckCount, []CheckViolation, error)
 		}
 		for _, i := range invariants {
 			v := CheckViolation{Invariant: i.text}
-			err := tx.QueryRow(ctx, `SELECT count(*), coalesce((array_agg(id ORDER BY id))[1:5], '{}') FROM (`+i.statement+`) AS broken (id)`).
-				Scan(&v.Rows, &v.Examples)
+			query := `SELECT count(*), coalesce((array_agg(id ORDER BY id))[1:5], '{}') FROM (` +
+				i.statement + `) AS broken (id)`
+			err := tx.QueryRow(ctx, query).Scan(&v.Rows, &v.Examples)
 			if err != nil {
 				return fmt.Errorf("check %q: %w", i.text, err)
 			}

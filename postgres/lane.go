@@ -22,7 +22,8 @@ import (
 const (
 	givenLanes = `
 SELECT DISTINCT handler_id, source_id, ordering_key
-FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[])) AS g (handler_id, source_id, ordering_key)`
+FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]))
+     AS g (handler_id, source_id, ordering_key)`
 
 	// lockLanes locks the lanes and creates missing ones. An update whose condition is false locks the row without
 	// writing it. @again makes a lane rescan all its waiting deliveries, because a message with a lower id may join.
@@ -36,7 +37,8 @@ ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET next = 0 WHERE @
     SELECT FROM delivery AS d
     WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.ordering_key = l.ordering_key
       AND (d.status IN ('PENDING', 'FAILED', 'PROCESSING')
-           OR d.status = 'MANUAL_REQUIRED' AND (SELECT h.when_parked FROM handler AS h WHERE h.id = l.handler_id) = 'block'))`
+           OR d.status = 'MANUAL_REQUIRED'
+              AND (SELECT h.when_parked FROM handler AS h WHERE h.id = l.handler_id) = 'block'))`
 
 	// waitingInLane uses a range on the key, so that only the index of waiting deliveries provides the order. With an
 	// equality, the planner might choose the primary key and scan the deliveries of all other lanes.
@@ -65,10 +67,12 @@ WITH free AS MATERIALIZED (
 ), moved AS (
     UPDATE lane AS l SET head = f.id, next = f.id + 1
     FROM free AS f
-    WHERE l.handler_id = ANY (ARRAY [f.handler_id]) AND (l.source_id, l.ordering_key) = (f.source_id, f.ordering_key) AND f.id IS NOT NULL
+    WHERE l.handler_id = ANY (ARRAY [f.handler_id]) AND (l.source_id, l.ordering_key) = (f.source_id, f.ordering_key)
+      AND f.id IS NOT NULL
 )
 DELETE FROM lane AS l USING free AS f
-WHERE l.handler_id = ANY (ARRAY [f.handler_id]) AND (l.source_id, l.ordering_key) = (f.source_id, f.ordering_key) AND f.id IS NULL`
+WHERE l.handler_id = ANY (ARRAY [f.handler_id]) AND (l.source_id, l.ordering_key) = (f.source_id, f.ordering_key)
+  AND f.id IS NULL`
 )
 
 // laneArrival says which ids the deliveries that join a lane can have.
@@ -135,7 +139,9 @@ func lanesOfMessages(batch []inbox.Message) (lanes []inbox.Lane) {
 	for i := range batch {
 		for _, r := range batch[i].Routes {
 			if r.InOrder && r.ClaimSeq == 0 {
-				lanes = append(lanes, inbox.Lane{HandlerID: r.HandlerID, SourceID: batch[i].SourceID, OrderingKey: batch[i].OrderingKey})
+				lanes = append(lanes, inbox.Lane{
+					HandlerID: r.HandlerID, SourceID: batch[i].SourceID, OrderingKey: batch[i].OrderingKey,
+				})
 			}
 		}
 	}
@@ -229,15 +235,16 @@ const (
 // listBlocked also returns the last lane of a full page, even if it isn't blocked, as the cursor.
 const listBlocked = `
 WITH blocked AS MATERIALIZED (
-    SELECT l.handler_id, l.source_id, l.ordering_key, l.next, l.more, d.id, d.claim_seq, d.status, d.received_at, d.next_retry_time,
-           d.last_error
+    SELECT l.handler_id, l.source_id, l.ordering_key, l.next, l.more,
+           d.id, d.claim_seq, d.status, d.received_at, d.next_retry_time, d.last_error
     FROM (` + walkLanes + `) AS l
-    LEFT JOIN delivery AS d ON (d.id, d.handler_id) = (l.head, l.handler_id) AND d.status IN ('FAILED', 'MANUAL_REQUIRED')
+    LEFT JOIN delivery AS d
+         ON (d.id, d.handler_id) = (l.head, l.handler_id) AND d.status IN ('FAILED', 'MANUAL_REQUIRED')
     WHERE l.handler_id = @handler AND (d.id IS NOT NULL OR l.more)
     ORDER BY l.source_id, l.ordering_key LIMIT @limit
 )
-SELECT l.source_id, l.ordering_key, l.more, s.name, l.id, coalesce(l.claim_seq, 0), coalesce(l.status, ''), l.received_at,
-       CASE WHEN l.status = 'FAILED' THEN l.next_retry_time END, coalesce(l.last_error, ''),
+SELECT l.source_id, l.ordering_key, l.more, s.name, l.id, coalesce(l.claim_seq, 0), coalesce(l.status, ''),
+       l.received_at, CASE WHEN l.status = 'FAILED' THEN l.next_retry_time END, coalesce(l.last_error, ''),
        (SELECT count(*) FROM (SELECT FROM delivery WHERE ` + waitingInLane + ` LIMIT @count) AS w)
 FROM blocked AS l JOIN source AS s ON s.id = l.source_id
 ORDER BY l.source_id, l.ordering_key`
@@ -245,9 +252,12 @@ ORDER BY l.source_id, l.ordering_key`
 // BlockedKeys returns a page of a handler's ordering keys that are blocked by a failed delivery, sorted by source and
 // key, and the cursor for the next page. The zero Lane is the cursor before the first key and after the last. A page
 // can be short even though more pages follow.
-func (db *DB) BlockedKeys(ctx context.Context, within *inbox.Reach, handler int64, after inbox.Lane, limit int) (keys []inbox.BlockedKey, next inbox.Lane, err error) {
+func (db *DB) BlockedKeys(
+	ctx context.Context, within *inbox.Reach, handler int64, after inbox.Lane, limit int,
+) (keys []inbox.BlockedKey, next inbox.Lane, err error) {
 	args := pg.WithReach(within, pgx.StrictNamedArgs{
-		"handler": handler, "source": after.SourceID, "key": after.OrderingKey, "step": blockedStep, "limit": limit, "count": blockedCount,
+		"handler": handler, "source": after.SourceID, "key": after.OrderingKey,
+		"step": blockedStep, "limit": limit, "count": blockedCount,
 	})
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, listBlocked, pg.Planned, args)
@@ -259,12 +269,14 @@ func (db *DB) BlockedKeys(ctx context.Context, within *inbox.Reach, handler int6
 			head          *int64
 			received, due *time.Time
 		)
-		err := row.Scan(&k.SourceID, &k.OrderingKey, &more, &k.Source, &head, &k.ClaimSeq, &k.Status, &received, &due, &k.LastError, &k.Waiting.N)
+		err := row.Scan(&k.SourceID, &k.OrderingKey, &more, &k.Source,
+			&head, &k.ClaimSeq, &k.Status, &received, &due, &k.LastError, &k.Waiting.N)
 		if looked++; more || looked == limit {
 			next = k.Lane
 		}
 		if err == nil && head != nil {
-			k.Head, k.ReceivedAt, k.NextRetryTime, k.Waiting.AtLeast = *head, *received, pg.OrZero(due), k.Waiting.N == blockedCount
+			k.Head, k.ReceivedAt, k.NextRetryTime = *head, *received, pg.OrZero(due)
+			k.Waiting.AtLeast = k.Waiting.N == blockedCount
 			keys = append(keys, k)
 		}
 		return struct{}{}, err

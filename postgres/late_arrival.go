@@ -25,8 +25,9 @@ const isPlausible = ` < now() + interval '1 day'`
 // recordDoneInOrder is like recordDone, for handlers that detect late arrivals.
 const recordDoneInOrder = `
 WITH result AS (
-    SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]), (SELECT @statuses::integer[]),
-                         (SELECT @durations::interval[]), (SELECT @keys::text[]), (SELECT @event_times::timestamptz[]))
+    SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
+                         (SELECT @statuses::integer[]), (SELECT @durations::interval[]), (SELECT @keys::text[]),
+                         (SELECT @event_times::timestamptz[]))
          AS r (id, handler_id, token, response_status, duration, key, event_time)
 ), finished AS (
     DELETE FROM delivery AS d USING result AS r
@@ -34,7 +35,8 @@ WITH result AS (
     RETURNING d.*, r.response_status, r.duration, r.key, r.event_time
 ), ledger AS (
     INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claimed_at, claim_seq, claim_token,
-                         replay_no, attempts, max_retry_count, response_status, duration, result, ordering_key, late_after)
+                         replay_no, attempts, max_retry_count, response_status, duration, result,
+                         ordering_key, late_after)
     SELECT id, handler_id, source_id, received_at, now(), claimed_at, claim_seq, claim_token, replay_no,
            retry_count + 1, max_retry_count, response_status, duration, 'DONE', ordering_key,
            (SELECT l.id FROM last_delivered AS l
@@ -64,7 +66,8 @@ func doneInOrderArgs(results []inbox.Result) pgx.StrictNamedArgs {
 const readOvertaken = `
 SELECT e.id, e.handler_id, l.id,
        EXISTS (SELECT FROM attempt AS a
-               WHERE (a.id, a.handler_id) = (e.id, e.handler_id) AND a.class = 'late' AND NOT a.stale AND a.finished_at >= @since)
+               WHERE (a.id, a.handler_id) = (e.id, e.handler_id)
+                 AND a.class = 'late' AND NOT a.stale AND a.finished_at >= @since)
 FROM unnest(@ids::bigint[], @handlers::bigint[], @sources::bigint[], @keys::text[], @event_times::timestamptz[])
      AS e (id, handler_id, source_id, key, event_time)
 CROSS JOIN LATERAL (
@@ -75,13 +78,16 @@ WHERE l.event_time > e.event_time AND l.event_time` + isPlausible
 
 // Overtaken returns the claimed deliveries that are late, because their handler has already accepted a message with
 // the same ordering key and a later event time.
-func (db *DB) Overtaken(ctx context.Context, claims []inbox.Claim, events []inbox.InOrder) (map[inbox.DeliveryID]inbox.Overtaken, error) {
+func (db *DB) Overtaken(
+	ctx context.Context, claims []inbox.Claim, events []inbox.InOrder,
+) (map[inbox.DeliveryID]inbox.Overtaken, error) {
 	since := claims[0].ReceivedAt
 	args := pgx.StrictNamedArgs{}
 	ids, handlers, sources := make([]int64, len(claims)), make([]int64, len(claims)), make([]int64, len(claims))
 	keys, times := make([]string, len(claims)), make([]time.Time, len(claims))
 	for i, c := range claims {
-		ids[i], handlers[i], sources[i], keys[i], times[i] = c.Message, c.Handler, c.SourceID, events[i].Key, events[i].EventTime
+		ids[i], handlers[i], sources[i] = c.Message, c.Handler, c.SourceID
+		keys[i], times[i] = events[i].Key, events[i].EventTime
 		if c.ReceivedAt.Before(since) {
 			since = c.ReceivedAt
 		}

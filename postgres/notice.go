@@ -21,7 +21,8 @@ INSERT INTO source (name, provider, enabled, deleted_at) VALUES (@name, @name, f
 ON CONFLICT (name) WHERE deleted_at = 'infinity' DO NOTHING`
 
 	readOwnSource = `
-SELECT now(), version, coalesce((SELECT id FROM source WHERE name = @name AND deleted_at = 'infinity'), 0) FROM snapshot_version`
+SELECT now(), version, coalesce((SELECT id FROM source WHERE name = @name AND deleted_at = 'infinity'), 0)
+FROM snapshot_version`
 
 	// readParked omits the deliveries of notices, because notices about parked notices could loop forever.
 	readParked = `
@@ -73,7 +74,8 @@ func (db *DB) notify(ctx context.Context, tx pgx.Tx, notices ...inbox.Notice) {
 	if len(notices) == 0 {
 		return
 	}
-	if err := pgx.BeginFunc(ctx, tx, func(savepoint pgx.Tx) error { return db.store(ctx, savepoint, notices) }); err != nil {
+	store := func(savepoint pgx.Tx) error { return db.store(ctx, savepoint, notices) }
+	if err := pgx.BeginFunc(ctx, tx, store); err != nil {
 		db.lostNotices.Add(int64(len(notices)))
 	}
 }
@@ -81,7 +83,8 @@ func (db *DB) notify(ctx context.Context, tx pgx.Tx, notices ...inbox.Notice) {
 func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) error {
 	for range 3 {
 		var version, source int64
-		err := tx.QueryRow(ctx, readOwnSource, pgx.StrictNamedArgs{"name": inbox.OwnSource}).Scan(&notices[0].At, &version, &source)
+		args := pgx.StrictNamedArgs{"name": inbox.OwnSource}
+		err := tx.QueryRow(ctx, readOwnSource, args).Scan(&notices[0].At, &version, &source)
 		if err != nil {
 			return err
 		}
@@ -104,7 +107,9 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 			}
 		}
 		// Drop a notice that has no route left. Keep one on which an expression failed, which has a note.
-		messages = slices.DeleteFunc(messages, func(m inbox.Message) bool { return len(m.Routes) == 0 && len(m.Headers) == 0 })
+		messages = slices.DeleteFunc(messages, func(m inbox.Message) bool {
+			return len(m.Routes) == 0 && len(m.Headers) == 0
+		})
 		if len(messages) == 0 {
 			return nil
 		}
@@ -140,7 +145,8 @@ func (db *DB) notifyParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.De
 	if len(ids) == 0 || !db.hasSubscriber(inbox.NoticeParked) {
 		return nil
 	}
-	rows, _ := tx.Query(ctx, readParked, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "name": inbox.OwnSource})
+	args := pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "name": inbox.OwnSource}
+	rows, _ := tx.Query(ctx, readParked, pg.Planned, args)
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p parked, err error) {
 		err = row.Scan(&p.Message, &p.Handler, &p.handler, &p.claimSeq, &p.reason)
 		return p, err
@@ -155,7 +161,8 @@ func (db *DB) notifyParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.De
 			n++
 		}
 		notice := inbox.Notice{
-			ID: fmt.Sprintf("%s/%s/%d", inbox.NoticeParked, first.DeliveryID, first.claimSeq), Type: inbox.NoticeParked, Handler: first.handler,
+			ID:   fmt.Sprintf("%s/%s/%d", inbox.NoticeParked, first.DeliveryID, first.claimSeq),
+			Type: inbox.NoticeParked, Handler: first.handler,
 			Text: fmt.Sprintf("%d deliveries to %s are parked. The first: %s", n, first.handler, first.reason),
 		}
 		if n == 1 {

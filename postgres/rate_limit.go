@@ -19,18 +19,23 @@ WITH held AS (
            greatest(CASE WHEN p.given_until > now() + ` + pg.ClockSlack + ` THEN now() ELSE p.given_until END,
                     now() - make_interval(secs => 0.25 + 1 / a.rate)) AS since
     FROM handler_pace AS p
-    JOIN unnest(@handlers::bigint[], @wanted::integer[], @rates::double precision[]) AS a (handler_id, n, rate) USING (handler_id)
+    JOIN unnest(@handlers::bigint[], @wanted::integer[], @rates::double precision[])
+         AS a (handler_id, n, rate) USING (handler_id)
     ORDER BY p.handler_id FOR UPDATE OF p
 ), given AS (
     -- The 0.001 keeps a rounding error of a microsecond from costing an attempt.
-    SELECT handler_id, rate, since, greatest(least(n, floor(extract(epoch FROM now() - since)::double precision * rate + 0.001)), 0) AS n FROM held
+    SELECT handler_id, rate, since,
+           greatest(least(n, floor(extract(epoch FROM now() - since)::double precision * rate + 0.001)), 0) AS n
+    FROM held
 )
 UPDATE handler_pace AS p SET given_until = g.since + make_interval(secs => g.n / g.rate)
 FROM given AS g WHERE p.handler_id = g.handler_id
 RETURNING p.handler_id, g.n::integer, greatest(p.given_until + make_interval(secs => 1 / g.rate) - now(), '0')`
 
 	beginPace = `
-INSERT INTO handler_pace (handler_id, given_until) SELECT unnest(@handlers::bigint[]), '-infinity' ON CONFLICT DO NOTHING`
+INSERT INTO handler_pace (handler_id, given_until)
+SELECT unnest(@handlers::bigint[]), '-infinity'
+ON CONFLICT DO NOTHING`
 )
 
 // Pace grants attempts to handlers that have a rate limit. The limit applies to all instances together.
@@ -40,7 +45,8 @@ func (db *DB) Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, err
 		handlers[i], wanted[i], rates[i] = a.HandlerID, int32(a.Wanted), a.Rate
 	}
 	for {
-		rows, _ := db.pool.Query(ctx, giveAttempts, pg.Planned, pgx.StrictNamedArgs{"handlers": handlers, "wanted": wanted, "rates": rates})
+		args := pgx.StrictNamedArgs{"handlers": handlers, "wanted": wanted, "rates": rates}
+		rows, _ := db.pool.Query(ctx, giveAttempts, pg.Planned, args)
 		given, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p inbox.Pace, err error) {
 			err = row.Scan(&p.HandlerID, &p.Given, &p.Next)
 			return p, err

@@ -25,8 +25,9 @@ const (
 	// recordDone finishes deliveries. It replaces each row by its outcome in one statement.
 	recordDone = `
 WITH result AS (
-    SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]), (SELECT @statuses::integer[]),
-                         (SELECT @durations::interval[])) AS r (id, handler_id, token, response_status, duration)
+    SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
+                         (SELECT @statuses::integer[]), (SELECT @durations::interval[]))
+         AS r (id, handler_id, token, response_status, duration)
 ), finished AS (
     DELETE FROM delivery AS d USING result AS r
     WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.claim_token = r.token
@@ -47,8 +48,8 @@ WITH result AS (
     SELECT *
     FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
                 (SELECT @permanent::boolean[]), (SELECT @uncounted::boolean[]), (SELECT @delays::interval[]),
-                (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]), (SELECT @durations::interval[]),
-                (SELECT @errors::text[]), (SELECT @bodies::bytea[]))
+                (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]),
+                (SELECT @durations::interval[]), (SELECT @errors::text[]), (SELECT @bodies::bytea[]))
          AS r (id, handler_id, token, permanent, uncounted, delay, tried, class, response_status, duration, error, body)
 ), moved AS (
     UPDATE delivery AS d
@@ -67,7 +68,8 @@ WITH result AS (
 ), ledger AS (
     INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, retry_count,
                          response_status, duration, class, error, owner, response_body)
-    SELECT id, handler_id, source_id, now(), claim_seq, token, replay_no, tried, response_status, duration, class, error, @owner, body
+    SELECT id, handler_id, source_id, now(), claim_seq, token, replay_no, tried,
+           response_status, duration, class, error, @owner, body
     FROM moved
 )
 SELECT id, handler_id, status FROM moved`
@@ -77,7 +79,8 @@ SELECT id, handler_id, status FROM moved`
 UPDATE delivery AS d
 SET status = CASE WHEN d.retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END, next_retry_time = now(),
     claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
-FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[])) AS r (id, handler_id, token)
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
+     AS r (id, handler_id, token)
 WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.claim_token = r.token
 RETURNING d.id, d.handler_id, d.status`
 
@@ -87,8 +90,9 @@ RETURNING d.id, d.handler_id, d.status`
 	recordLost = `
 WITH result AS (
     SELECT *
-    FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]), (SELECT @sources::bigint[]), (SELECT @seqs::bigint[]),
-                (SELECT @replays::integer[]), (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]),
+    FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
+                (SELECT @sources::bigint[]), (SELECT @seqs::bigint[]), (SELECT @replays::integer[]),
+                (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]),
                 (SELECT @durations::interval[]), (SELECT @errors::text[]), (SELECT @bodies::bytea[]))
          AS r (id, handler_id, token, source_id, claim_seq, replay_no, retry_count, class, response_status,
                duration, error, body)
@@ -238,7 +242,9 @@ func record(
 			{recordReleased, released, claimArgs},
 		} {
 			if len(part.results) > 0 {
-				batch.Queue(part.statement, part.args(part.results)).Query(func(rows pgx.Rows) error { return readStatuses(rows, at) })
+				batch.Queue(part.statement, part.args(part.results)).Query(func(rows pgx.Rows) error {
+					return readStatuses(rows, at)
+				})
 			}
 		}
 	})

@@ -38,7 +38,8 @@ WITH day AS (
 ), rule AS (
     SELECT s.id, t.parent,
            CASE WHEN t.parent = 'inbox_message' THEN (s.deleted_at AT TIME ZONE 'UTC')::date + 1 END AS last,
-           CASE WHEN t.parent = 'inbox_message' THEN nullif(s.message_days, 0) ELSE nullif(s.outcome_days, 0) + 1 END AS days
+           CASE WHEN t.parent = 'inbox_message' THEN nullif(s.message_days, 0)
+                ELSE nullif(s.outcome_days, 0) + 1 END AS days
     FROM source AS s CROSS JOIN unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t (parent)
 ), ruled AS (
     SELECT d.*, r.id AS source_id, coalesce(d.day + 1 + r.days <= (now() AT TIME ZONE 'UTC')::date, false) AS past,
@@ -80,11 +81,15 @@ FROM (SELECT id FROM delivery WHERE id BETWEEN (SELECT min(id) FROM %[1]s) AND (
 CROSS JOIN LATERAL (SELECT * FROM %[1]s WHERE id = d.id OFFSET 0) AS r
 LIMIT %[2]d`
 
-	countRows = `SELECT count(*), count(*) FILTER (WHERE EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id)) FROM (SELECT id FROM %s LIMIT %d) AS r`
+	countRows = `
+SELECT count(*), count(*) FILTER (WHERE EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id))
+FROM (SELECT id FROM %s LIMIT %d) AS r`
 
 	markExpired = `
 INSERT INTO partition_expiry (partition, source_id, again_at)
-SELECT @partition, s.id, coalesce(now() + @after::interval, 'infinity') FROM unnest(@sources::bigint[]) AS s (id) ORDER BY s.id
+SELECT @partition, s.id, coalesce(now() + @after::interval, 'infinity')
+FROM unnest(@sources::bigint[]) AS s (id)
+ORDER BY s.id
 ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
 )
 
@@ -125,14 +130,16 @@ func (db *DB) removeDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64,
 			return err
 		}
 		if rows > 0 { // a quarantined request was accepted after the partition was emptied
-			_, err := tx.Exec(ctx, fmt.Sprintf(`ALTER TABLE %s ATTACH PARTITION %s FOR VALUES FROM ('%s') TO ('%s')`, table, partition,
-				day.Day.Format(utcDay), day.Day.AddDate(0, 0, 1).Format(utcDay)))
+			attach := fmt.Sprintf(`ALTER TABLE %s ATTACH PARTITION %s FOR VALUES FROM ('%s') TO ('%s')`,
+				table, partition, day.Day.Format(utcDay), day.Day.AddDate(0, 0, 1).Format(utcDay))
+			_, err := tx.Exec(ctx, attach)
 			return err
 		}
 		if _, err := tx.Exec(ctx, `DROP TABLE `+partition); err != nil {
 			return err
 		}
-		_, err := tx.Exec(ctx, `DELETE FROM partition_expiry WHERE partition = @partition`, pgx.StrictNamedArgs{"partition": day.Partition})
+		args := pgx.StrictNamedArgs{"partition": day.Partition}
+		_, err := tx.Exec(ctx, `DELETE FROM partition_expiry WHERE partition = @partition`, args)
 		return err
 	})
 }
@@ -145,7 +152,8 @@ const utcDay = "2006-01-02 00:00:00+00"
 func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
 	partition := quoteName(day.Partition)
 	var rows int64
-	if err := db.pool.QueryRow(ctx, fmt.Sprintf(countRows, partition, inbox.MaxUnfinished+1)).Scan(&rows, &kept); err != nil || rows == kept {
+	count := fmt.Sprintf(countRows, partition, inbox.MaxUnfinished+1)
+	if err := db.pool.QueryRow(ctx, count).Scan(&rows, &kept); err != nil || rows == kept {
 		return kept, err
 	}
 	err = db.withDayLocked(ctx, partition, func(tx pgx.Tx) error {
@@ -155,7 +163,8 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 		if _, err := tx.Exec(ctx, `CREATE TEMP TABLE kept (LIKE `+partition+`) ON COMMIT DROP`); err != nil {
 			return err
 		}
-		tag, err := tx.Exec(ctx, fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1), pg.Planned, pgx.StrictNamedArgs{"keep": day.Keep})
+		keep := fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1)
+		tag, err := tx.Exec(ctx, keep, pg.Planned, pgx.StrictNamedArgs{"keep": day.Keep})
 		if kept = tag.RowsAffected(); err != nil {
 			return err
 		}
@@ -192,12 +201,14 @@ func (db *DB) withDayLocked(ctx context.Context, partition string, run func(pgx.
 
 const readRestored = `
 SELECT EXISTS (SELECT FROM partition_expiry
-               WHERE partition = @partition AND again_at > now() AND again_at < 'infinity' AND (@whole OR source_id = ANY (@sources)))`
+               WHERE partition = @partition AND again_at > now() AND again_at < 'infinity'
+                 AND (@whole OR source_id = ANY (@sources)))`
 
 // stillExpired returns ErrBusy if rows of the day were restored after it was listed, which may be hours ago.
 func stillExpired(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay) error {
 	restored := false
-	err := tx.QueryRow(ctx, readRestored, pgx.StrictNamedArgs{"partition": day.Partition, "whole": day.Whole, "sources": day.Sources}).Scan(&restored)
+	args := pgx.StrictNamedArgs{"partition": day.Partition, "whole": day.Whole, "sources": day.Sources}
+	err := tx.QueryRow(ctx, readRestored, args).Scan(&restored)
 	if err == nil && restored {
 		err = inbox.ErrBusy
 	}
@@ -207,7 +218,8 @@ func stillExpired(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay) error {
 // markDay records that the day's remaining rows for its sources belong to unfinished deliveries, and when to check
 // them again. after is nil if no rows remain.
 func markDay(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay, after *time.Duration) error {
-	_, err := tx.Exec(ctx, markExpired, pgx.StrictNamedArgs{"partition": day.Partition, "sources": day.Sources, "after": after})
+	args := pgx.StrictNamedArgs{"partition": day.Partition, "sources": day.Sources, "after": after}
+	_, err := tx.Exec(ctx, markExpired, args)
 	return err
 }
 
@@ -265,7 +277,9 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 }
 
 // nextBlocks advances a sweep by one page, adds the page's bounds to args, and reports whether it is the last page.
-func nextBlocks(ctx context.Context, tx pgx.Tx, table string, sweep *inbox.Sweep, args pgx.NamedArgs) (last bool, err error) {
+func nextBlocks(
+	ctx context.Context, tx pgx.Tx, table string, sweep *inbox.Sweep, args pgx.NamedArgs,
+) (last bool, err error) {
 	var blocks int64
 	if err := tx.QueryRow(ctx, readBlocks, pgx.StrictNamedArgs{"table": table}).Scan(&blocks); err != nil {
 		return false, err
@@ -286,7 +300,8 @@ SELECT EXISTS (SELECT FROM source WHERE key_days > 0 AND created_at < now() - ma
 WITH gone AS (
     DELETE FROM inbox_key AS k
     WHERE ` + inBlocks + `
-      AND received_at < (SELECT now() - make_interval(days => key_days) FROM source WHERE id = k.source_id AND key_days > 0)
+      AND received_at < (SELECT now() - make_interval(days => key_days) FROM source
+                         WHERE id = k.source_id AND key_days > 0)
       AND (SELECT true FROM inbox_message AS m WHERE m.id = k.id AND m.received_at = k.received_at) IS NULL
     RETURNING id
 ), fact AS (
@@ -315,7 +330,9 @@ SELECT count(*) FROM gone`},
 	inbox.SweptLate: {`
 SELECT EXISTS (SELECT FROM last_delivered WHERE day < (now() AT TIME ZONE 'UTC')::date - @days::integer)`, `
 WITH gone AS (
-    DELETE FROM last_delivered WHERE ` + inBlocks + ` AND day < (now() AT TIME ZONE 'UTC')::date - @days::integer RETURNING id
+    DELETE FROM last_delivered
+    WHERE ` + inBlocks + ` AND day < (now() AT TIME ZONE 'UTC')::date - @days::integer
+    RETURNING id
 )
 SELECT count(*) FROM gone`},
 

@@ -59,7 +59,9 @@ type storedSecrets struct {
 
 // openSecrets decrypts a row's unexpired secrets. References stay unresolved. A secret that can't be decrypted keeps
 // its stored form, so that changing another field doesn't lose it; resolve rejects such a secret.
-func (db *DB) openSecrets(kind, name string, stored storedSecrets, updated time.Time) ([]inbox.Secret, []inbox.SecretInfo) {
+func (db *DB) openSecrets(
+	kind, name string, stored storedSecrets, updated time.Time,
+) ([]inbox.Secret, []inbox.SecretInfo) {
 	secrets := make([]inbox.Secret, 0, len(stored.texts))
 	info := make([]inbox.SecretInfo, 0, len(stored.texts))
 	for i, text := range stored.texts {
@@ -113,7 +115,9 @@ func kindOf(text string) inbox.SecretKind {
 }
 
 // storeInfo completes the metadata of secrets that are about to be stored as texts, and also returns its stored form.
-func storeInfo(secrets []inbox.Secret, known []inbox.SecretInfo, texts []string, now time.Time) ([]inbox.SecretInfo, []storedInfo) {
+func storeInfo(
+	secrets []inbox.Secret, known []inbox.SecretInfo, texts []string, now time.Time,
+) ([]inbox.SecretInfo, []storedInfo) {
 	info := inbox.DescribeSecrets(secrets, known, now)
 	stored := make([]storedInfo, len(info))
 	for i := range info {
@@ -251,8 +255,10 @@ const (
 	lockHandlerSecrets  = `SELECT name, secrets FROM handler WHERE id = @id AND deleted_at IS NULL FOR UPDATE`
 	writeHandlerSecrets = `UPDATE handler SET secrets = @secrets WHERE id = @id`
 
-	listCredentials  = `SELECT id FROM handler WHERE deleted_at IS NULL AND credentials IS NOT NULL ORDER BY id`
-	lockCredentials  = `SELECT name, ARRAY[credentials] FROM handler WHERE id = @id AND deleted_at IS NULL AND credentials IS NOT NULL FOR UPDATE`
+	listCredentials = `SELECT id FROM handler WHERE deleted_at IS NULL AND credentials IS NOT NULL ORDER BY id`
+	lockCredentials = `
+SELECT name, ARRAY[credentials] FROM handler
+WHERE id = @id AND deleted_at IS NULL AND credentials IS NOT NULL FOR UPDATE`
 	writeCredentials = `UPDATE handler SET credentials = (@secrets::text[])[1] WHERE id = @id`
 
 	listQueueCredentials = `SELECT id FROM source WHERE deleted_at IS NULL AND credentials IS NOT NULL ORDER BY id`
@@ -314,7 +320,9 @@ func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err erro
 	return resealed, nil
 }
 
-func (db *DB) rekeyRow(ctx context.Context, by inbox.Actor, kind, lock, write string, id int64) (resealed int, err error) {
+func (db *DB) rekeyRow(
+	ctx context.Context, by inbox.Actor, kind, lock, write string, id int64,
+) (resealed int, err error) {
 	var broken error
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var (
@@ -350,7 +358,9 @@ func (db *DB) rekeyRow(ctx context.Context, by inbox.Actor, kind, lock, write st
 		if _, err = tx.Exec(ctx, write, pgx.StrictNamedArgs{"id": id, "secrets": texts}); err != nil {
 			return err
 		}
-		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.SecretsRekey, Object: kind + name, After: map[string]int{"sealed": resealed}})
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.SecretsRekey, Object: kind + name, After: map[string]int{"sealed": resealed},
+		})
 	})
 	if broken != nil {
 		return 0, broken

@@ -29,7 +29,8 @@ const expiredGrace = time.Minute
 
 // sampleMessages samples the newest messages of the window. @first is approximately the window's first id.
 const sampleMessages = `
-SELECT now(), count(*), min(received_at), count(*) FILTER (WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources))
+SELECT now(), count(*), min(received_at),
+       count(*) FILTER (WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources))
 FROM (SELECT received_at, source_id FROM inbox_message
       WHERE id >= @first AND received_at > now() - @window::interval
       ORDER BY id DESC LIMIT @sample) AS m`
@@ -48,7 +49,8 @@ WITH ended AS MATERIALIZED (
 SELECT seen, coalesce(handler_id, 0), min(finished_at), count(*), count(*) FILTER (WHERE result = 'DONE'),
        count(*) FILTER (WHERE result = 'DISCARDED'), count(*) FILTER (WHERE tried),
        count(*) FILTER (WHERE tried AND replay_no = 0),
-       percentile_disc(ARRAY [0.5, 0.95, 0.99]) WITHIN GROUP (ORDER BY extract(epoch FROM finished_at - received_at)::float8)
+       percentile_disc(ARRAY [0.5, 0.95, 0.99])
+           WITHIN GROUP (ORDER BY extract(epoch FROM finished_at - received_at)::float8)
            FILTER (WHERE tried AND replay_no = 0),
        count(*) FILTER (WHERE tried AND duration IS NOT NULL),
        percentile_disc(ARRAY [0.5, 0.95, 0.99]) WITHIN GROUP (ORDER BY extract(epoch FROM duration)::float8)
@@ -82,7 +84,8 @@ WITH claimed AS MATERIALIZED (
 ), share AS MATERIALIZED (
     SELECT greatest(@least::bigint, @cap / greatest(count(*), 1)) AS n FROM handler
 )
-SELECT h.id, h.name, h.paused, h.deleted_at IS NOT NULL, ready.pending, ready.failed, ready.looked >= share.n, ready.due, ready.oldest,
+SELECT h.id, h.name, h.paused, h.deleted_at IS NOT NULL,
+       ready.pending, ready.failed, ready.looked >= share.n, ready.due, ready.oldest,
        coalesce(claimed.n, 0), coalesce(claimed.expired, 0), claimed.oldest, waiting.n, waiting.looked >= share.n,
        parked.n, parked.looked >= share.n, parked.oldest, parked.blocked, parked.oldest_blocked
 FROM share
@@ -91,8 +94,10 @@ LEFT JOIN claimed ON claimed.handler_id = h.id
 CROSS JOIN LATERAL (
     SELECT count(*) AS looked, count(*) FILTER (WHERE seen AND status = 'PENDING') AS pending,
            count(*) FILTER (WHERE seen AND status = 'FAILED') AS failed,
-           min(next_retry_time) FILTER (WHERE seen AND next_retry_time <= now()) AS due, min(received_at) FILTER (WHERE seen) AS oldest
-    FROM (SELECT status, next_retry_time, received_at, @sources::bigint[] IS NULL OR source_id = ANY (@sources) AS seen FROM delivery
+           min(next_retry_time) FILTER (WHERE seen AND next_retry_time <= now()) AS due,
+           min(received_at) FILTER (WHERE seen) AS oldest
+    FROM (SELECT status, next_retry_time, received_at, @sources::bigint[] IS NULL OR source_id = ANY (@sources) AS seen
+          FROM delivery
           WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
           ORDER BY next_retry_time, id LIMIT share.n) AS d
 ) AS ready
@@ -102,11 +107,14 @@ CROSS JOIN LATERAL (
 ) AS waiting
 CROSS JOIN LATERAL (
     SELECT count(*) AS looked, count(*) FILTER (WHERE seen) AS n, min(received_at) FILTER (WHERE seen) AS oldest,
-           count(*) FILTER (WHERE seen AND head) AS blocked, min(received_at) FILTER (WHERE seen AND head) AS oldest_blocked
+           count(*) FILTER (WHERE seen AND head) AS blocked,
+           min(received_at) FILTER (WHERE seen AND head) AS oldest_blocked
     FROM (SELECT received_at, @sources::bigint[] IS NULL OR source_id = ANY (@sources) AS seen,
                  CASE WHEN ordering_key IS NOT NULL THEN EXISTS (
                      SELECT FROM lane AS l
-                     WHERE (l.handler_id, l.source_id, l.ordering_key) = (h.id, delivery.source_id, delivery.ordering_key) AND l.head = delivery.id) END AS head
+                     WHERE (l.handler_id, l.source_id, l.ordering_key)
+                           = (h.id, delivery.source_id, delivery.ordering_key)
+                       AND l.head = delivery.id) END AS head
           FROM delivery WHERE handler_id = ANY (ARRAY [h.id]) AND status = 'MANUAL_REQUIRED'
           ORDER BY handler_id, id LIMIT share.n) AS d
 ) AS parked
@@ -143,7 +151,8 @@ func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, 
 			oldestBlocked                                   *time.Time
 		)
 		err = row.Scan(&w.HandlerID, &w.Handler, &w.Paused, &w.Deleted, &pending, &failed, &manyReady, &due, &oldest,
-			&claims, &expired, &oldestExpired, &waits, &manyWait, &parked, &manyParked, &oldestParked, &w.blocked, &oldestBlocked)
+			&claims, &expired, &oldestExpired, &waits, &manyWait,
+			&parked, &manyParked, &oldestParked, &w.blocked, &oldestBlocked)
 		w.Backlog = map[inbox.Status]inbox.Count{
 			inbox.Pending:        {N: pending, AtLeast: manyReady},
 			inbox.Failed:         {N: failed, AtLeast: manyReady},
@@ -291,7 +300,8 @@ func (db *DB) sampleEnded(ctx context.Context, within *inbox.Reach, s *inbox.Sta
 	args := pg.WithReach(within, pgx.StrictNamedArgs{"window": s.Window, "sample": statsSample})
 	rows, _ := db.pool.Query(ctx, sampleOutcomes, pg.Planned, args)
 	outcomes, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (e ended, err error) {
-		err = row.Scan(&e.seen, &e.handler, &e.first, &e.all, &e.done, &e.discarded, &e.tried, &e.endToEndN, &e.endToEnd, &e.durations, &e.duration)
+		err = row.Scan(&e.seen, &e.handler, &e.first, &e.all, &e.done, &e.discarded, &e.tried,
+			&e.endToEndN, &e.endToEnd, &e.durations, &e.duration)
 		return e, err
 	})
 	if err != nil {
@@ -364,7 +374,9 @@ WITH newest AS MATERIALIZED (
                              AND finished_at >= (SELECT min(finished_at) FROM newest)
 )
 SELECT count(*), count(*) FILTER (WHERE lost), min(finished_at) FILTER (WHERE lost)
-FROM (SELECT finished_at, (@sources::bigint[] IS NULL OR source_id = ANY (@sources)) AND id NOT IN (SELECT id FROM replayed) AS lost FROM newest) AS u`
+FROM (SELECT finished_at,
+             (@sources::bigint[] IS NULL OR source_id = ANY (@sources)) AND id NOT IN (SELECT id FROM replayed) AS lost
+      FROM newest) AS u`
 
 // countQuarantine counts each source's oldest quarantined requests. A deleted source's requests stay until they
 // expire. Queue messages are counted separately, because they never expire.
@@ -432,14 +444,18 @@ func (db *DB) parking(
 		cantSign[h.ID] = h.SecretFault != ""
 	}
 	for _, w := range list {
-		unsent := inbox.Count{N: w.Backlog[inbox.Pending].N + w.Backlog[inbox.Failed].N, AtLeast: w.Backlog[inbox.Pending].AtLeast}.Add(w.Backlog[inbox.Waiting])
+		ready := inbox.Count{
+			N: w.Backlog[inbox.Pending].N + w.Backlog[inbox.Failed].N, AtLeast: w.Backlog[inbox.Pending].AtLeast,
+		}
+		unsent := ready.Add(w.Backlog[inbox.Waiting])
 		add(inbox.PlaceParked, w.Handler, w.Backlog[inbox.ManualRequired], w.OldestParked)
 		add(inbox.PlaceLeaseExpired, w.Handler, w.ExpiredLease, w.oldestExpired)
 		if w.Deleted {
 			add(inbox.PlaceHandlerDeleted, w.Handler, unsent, w.oldest)
 			continue
 		}
-		add(inbox.PlaceBlocked, w.Handler, inbox.Count{N: w.blocked, AtLeast: w.Backlog[inbox.ManualRequired].AtLeast}, w.oldestBlocked)
+		blocked := inbox.Count{N: w.blocked, AtLeast: w.Backlog[inbox.ManualRequired].AtLeast}
+		add(inbox.PlaceBlocked, w.Handler, blocked, w.oldestBlocked)
 		if w.Paused {
 			add(inbox.PlacePaused, w.Handler, unsent, w.oldest)
 		}
@@ -474,7 +490,9 @@ func (db *DB) parking(
 			places = append(places, inbox.ParkingPlace{Place: inbox.PlaceOutboxAway, Source: o.Source})
 		}
 		if o.Parked.N > 0 {
-			places = append(places, inbox.ParkingPlace{Place: inbox.PlaceOutboxParked, Source: o.Source, Count: o.Parked, Oldest: o.OldestParked})
+			places = append(places, inbox.ParkingPlace{
+				Place: inbox.PlaceOutboxParked, Source: o.Source, Count: o.Parked, Oldest: o.OldestParked,
+			})
 		}
 	}
 	queues, err := db.QueueStates(ctx, within)

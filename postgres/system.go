@@ -166,7 +166,8 @@ func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
 		parent      string
 		from, to    *time.Time
 	)
-	_, err = pgx.ForEachRow(rows, []any{&p.Name, &partitioned, &parent, &p.Rows.N, &p.Bytes, &p.Default, &from, &to}, func() error {
+	scans := []any{&p.Name, &partitioned, &parent, &p.Rows.N, &p.Bytes, &p.Default, &from, &to}
+	_, err = pgx.ForEachRow(rows, scans, func() error {
 		p.Rows.Estimated, p.From, p.To = true, pg.OrZero(from), pg.OrZero(to)
 		i := slices.IndexFunc(tables, func(t inbox.Table) bool { return t.Name == parent })
 		if parent == "" || i < 0 {

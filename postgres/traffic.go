@@ -50,7 +50,8 @@ GROUP BY 1 ORDER BY 1`
 	// one slot more than the window has minutes, so a slot that is still being read is not reused.
 	countRequests = `
 INSERT INTO source_traffic AS t (source_id, slot, minute, accepted, refused, accepted_at)
-SELECT c.source_id, extract(epoch FROM m.minute)::bigint / 60 % @slots, m.minute, c.accepted, c.refused, CASE WHEN c.accepted > 0 THEN now() END
+SELECT c.source_id, extract(epoch FROM m.minute)::bigint / 60 % @slots, m.minute, c.accepted, c.refused,
+       CASE WHEN c.accepted > 0 THEN now() END
 FROM unnest(@sources::bigint[], @accepted::bigint[], @refused::bigint[]) AS c (source_id, accepted, refused)
 CROSS JOIN (SELECT date_trunc('minute', now()) AS minute) AS m
 ORDER BY c.source_id
@@ -73,7 +74,8 @@ SELECT s.id, s.name, coalesce(t.accepted, 0), coalesce(t.refused, 0), greatest(t
 FROM source AS s
 CROSS JOIN LATERAL (
     SELECT sum(accepted) FILTER (WHERE minute > now() - @window::interval)::bigint AS accepted,
-           sum(refused) FILTER (WHERE minute > now() - @window::interval)::bigint AS refused, max(accepted_at) AS accepted_at
+           sum(refused) FILTER (WHERE minute > now() - @window::interval)::bigint AS refused,
+           max(accepted_at) AS accepted_at
     FROM source_traffic WHERE source_id = s.id
 ) AS t
 LEFT JOIN LATERAL (

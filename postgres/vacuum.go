@@ -15,7 +15,8 @@ const readHorizon = `
 SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint,
        coalesce((SELECT array_agg(relname::text ORDER BY relname)
                  FROM pg_stat_user_tables
-                 WHERE relid = ANY (@tables::text[]::regclass[]) AND n_dead_tup > @least::bigint + n_live_tup / 5), '{}')`
+                 WHERE relid = ANY (@tables::text[]::regclass[])
+                   AND n_dead_tup > @least::bigint + n_live_tup / 5), '{}')`
 
 // hotTables have constant inserts and deletes.
 var hotTables = []string{"delivery", "lane"}
@@ -26,7 +27,8 @@ const hotDead = 10_000
 // Horizon reports which dead rows VACUUM could remove, and which hot tables need it.
 func (db *DB) Horizon(ctx context.Context) (*inbox.Horizon, error) {
 	var h inbox.Horizon
-	err := db.pool.QueryRow(ctx, readHorizon, pg.Planned, pgx.StrictNamedArgs{"tables": hotTables, "least": hotDead}).Scan(&h.Next, &h.Dirty)
+	args := pgx.StrictNamedArgs{"tables": hotTables, "least": hotDead}
+	err := db.pool.QueryRow(ctx, readHorizon, pg.Planned, args).Scan(&h.Next, &h.Dirty)
 	if err == nil {
 		h.Oldest, err = db.oldestHolder(ctx)
 	}

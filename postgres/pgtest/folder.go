@@ -98,7 +98,11 @@ func (f folder) lock(name string) (unlock func(), err error) {
 const supervisor = `
 folder=$2 servers=
 ours() { # process
-	if [ -d /proc/self ]; then args=$(tr '\0' ' ' <"/proc/$1/cmdline"); else args=$(ps -ww -o args= -p "$1"); fi 2>/dev/null
+	if [ -d /proc/self ]; then
+		args=$(tr '\0' ' ' <"/proc/$1/cmdline")
+	else
+		args=$(ps -ww -o args= -p "$1")
+	fi 2>/dev/null
 	case $args in *"$folder/"*) return 0 ;; esac
 	return 1
 }
