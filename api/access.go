@@ -22,7 +22,9 @@ func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.T
 		}
 	}
 	drop := func(basic bool) {
-		source.AccessKeys = slices.DeleteFunc(slices.Clone(source.AccessKeys), func(k inbox.AccessKey) bool { return k.Basic() == basic })
+		source.AccessKeys = slices.DeleteFunc(slices.Clone(source.AccessKeys), func(k inbox.AccessKey) bool {
+			return k.Basic() == basic
+		})
 	}
 	replace := func(field string, key inbox.AccessKey) error {
 		if err := checkNewSecret(ctx, field, key.Secret.Reveal()); err != nil {
@@ -59,7 +61,9 @@ func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.T
 // showAccess returns the source's access restrictions without their secrets.
 func showAccess(s *inbox.Source) ShownAccess {
 	username, _ := s.BasicAuth()
-	shown := ShownAccess{Networks: make([]string, len(s.Networks)), PathToken: s.PathToken() != "", Username: orNil(username)}
+	shown := ShownAccess{
+		Networks: make([]string, len(s.Networks)), PathToken: s.PathToken() != "", Username: orNil(username),
+	}
 	for i, n := range s.Networks {
 		shown.Networks[i] = n.String()
 	}

@@ -11,7 +11,9 @@ import (
 )
 
 // ListBlockedKeys handles GET /handlers/{name}/blocked.
-func (s *server) ListBlockedKeys(ctx context.Context, request ListBlockedKeysRequestObject) (ListBlockedKeysResponseObject, error) {
+func (s *server) ListBlockedKeys(
+	ctx context.Context, request ListBlockedKeysRequestObject,
+) (ListBlockedKeysResponseObject, error) {
 	after, err := parseLaneCursor(request.Name, request.Params.Cursor)
 	if err != nil {
 		return nil, err
@@ -27,8 +29,9 @@ func (s *server) ListBlockedKeys(ctx context.Context, request ListBlockedKeysReq
 	list := ListBlockedKeys200JSONResponse{Items: make([]BlockedKey, len(keys))}
 	for i, k := range keys {
 		list.Items[i] = BlockedKey{
-			Source: k.Source, OrderingKey: k.OrderingKey, Delivery: inbox.DeliveryID{Message: k.Head, Handler: h.ID}.String(), ClaimSeq: k.ClaimSeq,
-			Status: BlockedKeyStatus(k.Status), ReceivedAt: k.ReceivedAt.UTC(), NextRetryTime: someTime(k.NextRetryTime), LastError: some(k.LastError), Waiting: showCount(k.Waiting),
+			Source: k.Source, OrderingKey: k.OrderingKey, Delivery: inbox.DeliveryID{Message: k.Head, Handler: h.ID}.String(),
+			ClaimSeq: k.ClaimSeq, Status: BlockedKeyStatus(k.Status), ReceivedAt: k.ReceivedAt.UTC(),
+			NextRetryTime: someTime(k.NextRetryTime), LastError: some(k.LastError), Waiting: showCount(k.Waiting),
 		}
 	}
 	if next != (inbox.Lane{}) {
@@ -47,7 +50,8 @@ func parseLaneCursor(handler string, text *string) (after inbox.Lane, err error)
 	}
 	source, key, _ := strings.Cut(position, " ")
 	after.OrderingKey = key
-	if after.SourceID, err = strconv.ParseInt(source, 10, 64); err != nil || key == "" || !utf8.ValidString(key) || strings.Contains(key, "\x00") {
+	if after.SourceID, err = strconv.ParseInt(source, 10, 64); err != nil ||
+		key == "" || !utf8.ValidString(key) || strings.Contains(key, "\x00") {
 		return after, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	return after, nil

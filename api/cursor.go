@@ -33,7 +33,8 @@ func parseCursor(list string, f inbox.Filter, text *string) (position inbox.Deli
 	if err != nil {
 		return position, err
 	}
-	if _, err := fmt.Sscanf(rest, "%d.%d", &position.Message, &position.Handler); err != nil || position.String() != rest ||
+	_, err = fmt.Sscanf(rest, "%d.%d", &position.Message, &position.Handler)
+	if err != nil || position.String() != rest ||
 		position.Message <= 0 || position.Message == math.MaxInt64 || position.Handler < 0 {
 		return inbox.DeliveryID{}, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
@@ -96,7 +97,8 @@ func parseLedgerCursor(list string, f inbox.LedgerFilter, text *string) (positio
 	_, err = fmt.Sscanf(rest, "%d.%d.%d.%d", &micro, &position.Message, &position.Handler, &position.ClaimSeq)
 	// PostgreSQL accepts later times, but JSON can't represent a year after 9999.
 	position.FinishedAt = time.UnixMicro(micro).UTC()
-	if err != nil || ledgerPosition(position) != rest || micro <= 0 || position.FinishedAt.Year() > 9999 || position.Message <= 0 {
+	if err != nil || ledgerPosition(position) != rest || micro <= 0 ||
+		position.FinishedAt.Year() > 9999 || position.Message <= 0 {
 		return inbox.LedgerPosition{}, badCursor("isn't a valid cursor; use the next value of the previous page")
 	}
 	return position, nil

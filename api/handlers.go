@@ -36,7 +36,9 @@ func (s *server) ListHandlers(ctx context.Context, _ ListHandlersRequestObject) 
 }
 
 // CreateHandler handles POST /handlers.
-func (s *server) CreateHandler(ctx context.Context, request CreateHandlerRequestObject) (CreateHandlerResponseObject, error) {
+func (s *server) CreateHandler(
+	ctx context.Context, request CreateHandlerRequestObject,
+) (CreateHandlerResponseObject, error) {
 	in := request.Body
 	secret := newSigningSecret()
 	h := newHandler(in.Name)
@@ -110,7 +112,9 @@ func (s *server) GetHandler(ctx context.Context, request GetHandlerRequestObject
 }
 
 // ChangeHandler handles PATCH /handlers/{name}.
-func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequestObject) (ChangeHandlerResponseObject, error) {
+func (s *server) ChangeHandler(
+	ctx context.Context, request ChangeHandlerRequestObject,
+) (ChangeHandlerResponseObject, error) {
 	in := request.Body
 	if err := checkCredentials(ctx, toCredentials(in.Credentials)); err != nil {
 		return nil, err
@@ -183,7 +187,9 @@ func (s *server) ChangeHandler(ctx context.Context, request ChangeHandlerRequest
 }
 
 // DeleteHandler handles DELETE /handlers/{name}.
-func (s *server) DeleteHandler(ctx context.Context, request DeleteHandlerRequestObject) (DeleteHandlerResponseObject, error) {
+func (s *server) DeleteHandler(
+	ctx context.Context, request DeleteHandlerRequestObject,
+) (DeleteHandlerResponseObject, error) {
 	if h, err := s.cfg.Store.Handler(ctx, request.Name); err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
 	} else if err := checkSubscriptions(scope(ctx), h.Sources); err != nil {
@@ -197,13 +203,17 @@ func (s *server) DeleteHandler(ctx context.Context, request DeleteHandlerRequest
 }
 
 // PauseHandler handles POST /handlers/{name}/pause.
-func (s *server) PauseHandler(ctx context.Context, request PauseHandlerRequestObject) (PauseHandlerResponseObject, error) {
+func (s *server) PauseHandler(
+	ctx context.Context, request PauseHandlerRequestObject,
+) (PauseHandlerResponseObject, error) {
 	view, err := s.pause(ctx, request.Body, request.Name, true)
 	return PauseHandler200JSONResponse(view), err
 }
 
 // ResumeHandler handles POST /handlers/{name}/resume.
-func (s *server) ResumeHandler(ctx context.Context, request ResumeHandlerRequestObject) (ResumeHandlerResponseObject, error) {
+func (s *server) ResumeHandler(
+	ctx context.Context, request ResumeHandlerRequestObject,
+) (ResumeHandlerResponseObject, error) {
 	view, err := s.pause(ctx, request.Body, request.Name, false)
 	return ResumeHandler200JSONResponse(view), err
 }

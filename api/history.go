@@ -10,16 +10,25 @@ import (
 
 // LedgerStore reads history: attempts, outcomes, the timeline of a message, and the messages with a given key.
 type LedgerStore interface {
-	ListAttempts(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.AttemptEntry], error)
-	ListOutcomes(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.OutcomeEntry], error)
+	ListAttempts(
+		ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int,
+	) (inbox.LedgerPage[inbox.AttemptEntry], error)
+	ListOutcomes(
+		ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int,
+	) (inbox.LedgerPage[inbox.OutcomeEntry], error)
 	Timeline(ctx context.Context, message int64) (*inbox.Timeline, error)
-	LookUp(ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int) (inbox.Page[*inbox.MessageState], error)
+	LookUp(
+		ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int,
+	) (inbox.Page[*inbox.MessageState], error)
 }
 
 // ListAttempts handles GET /attempts.
-func (s *server) ListAttempts(ctx context.Context, request ListAttemptsRequestObject) (ListAttemptsResponseObject, error) {
+func (s *server) ListAttempts(
+	ctx context.Context, request ListAttemptsRequestObject,
+) (ListAttemptsResponseObject, error) {
 	p := request.Params
-	filter, err := s.ledgerFilter(ctx, p.Message, filterParams{source: p.Source, handler: p.Handler, from: p.From, to: p.To})
+	params := filterParams{source: p.Source, handler: p.Handler, from: p.From, to: p.To}
+	filter, err := s.ledgerFilter(ctx, p.Message, params)
 	if err != nil {
 		return nil, err
 	}
@@ -32,7 +41,9 @@ func (s *server) ListAttempts(ctx context.Context, request ListAttemptsRequestOb
 	if err != nil {
 		return nil, err
 	}
-	list := ListAttempts200JSONResponse{Items: make([]AttemptEntry, len(page.Items)), Next: formatLedgerCursor("attempts", filter, page.Next)}
+	list := ListAttempts200JSONResponse{
+		Items: make([]AttemptEntry, len(page.Items)), Next: formatLedgerCursor("attempts", filter, page.Next),
+	}
 	for i, a := range page.Items {
 		list.Items[i] = AttemptEntry{
 			Delivery: a.DeliveryID.String(), Message: inbox.FormatMessage(a.Message), Handler: a.Handler, Source: a.Source,
@@ -43,9 +54,12 @@ func (s *server) ListAttempts(ctx context.Context, request ListAttemptsRequestOb
 }
 
 // ListOutcomes handles GET /outcomes.
-func (s *server) ListOutcomes(ctx context.Context, request ListOutcomesRequestObject) (ListOutcomesResponseObject, error) {
+func (s *server) ListOutcomes(
+	ctx context.Context, request ListOutcomesRequestObject,
+) (ListOutcomesResponseObject, error) {
 	p := request.Params
-	filter, err := s.ledgerFilter(ctx, p.Message, filterParams{source: p.Source, handler: p.Handler, from: p.From, to: p.To})
+	params := filterParams{source: p.Source, handler: p.Handler, from: p.From, to: p.To}
+	filter, err := s.ledgerFilter(ctx, p.Message, params)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +72,9 @@ func (s *server) ListOutcomes(ctx context.Context, request ListOutcomesRequestOb
 	if err != nil {
 		return nil, err
 	}
-	list := ListOutcomes200JSONResponse{Items: make([]OutcomeEntry, len(page.Items)), Next: formatLedgerCursor("outcomes", filter, page.Next)}
+	list := ListOutcomes200JSONResponse{
+		Items: make([]OutcomeEntry, len(page.Items)), Next: formatLedgerCursor("outcomes", filter, page.Next),
+	}
 	for i, o := range page.Items {
 		list.Items[i] = showOutcomeEntry(o)
 	}
@@ -67,10 +83,11 @@ func (s *server) ListOutcomes(ctx context.Context, request ListOutcomesRequestOb
 
 func showOutcomeEntry(o inbox.OutcomeEntry) OutcomeEntry {
 	return OutcomeEntry{
-		Delivery: someDelivery(o.DeliveryID), Message: inbox.FormatMessage(o.Message), Handler: some(o.Handler), Source: o.Source,
-		ReceivedAt: o.ReceivedAt.UTC(), ClaimedAt: someTime(o.ClaimedAt), FinishedAt: o.FinishedAt.UTC(), Result: Status(o.Result),
-		ReplayNo: o.ReplayNo, ClaimSeq: o.ClaimSeq, Attempts: o.Attempts, MaxRetryCount: o.MaxRetryCount,
-		ResponseStatus: some(o.ResponseStatus), Duration: someDuration(o.Duration), LastError: some(o.LastError),
+		Delivery: someDelivery(o.DeliveryID), Message: inbox.FormatMessage(o.Message), Handler: some(o.Handler),
+		Source: o.Source, ReceivedAt: o.ReceivedAt.UTC(), ClaimedAt: someTime(o.ClaimedAt),
+		FinishedAt: o.FinishedAt.UTC(), Result: Status(o.Result), ReplayNo: o.ReplayNo, ClaimSeq: o.ClaimSeq,
+		Attempts: o.Attempts, MaxRetryCount: o.MaxRetryCount, ResponseStatus: some(o.ResponseStatus),
+		Duration: someDuration(o.Duration), LastError: some(o.LastError),
 		DuplicateOf: someMessage(o.DupOf), LateAfter: someMessage(o.LateAfter),
 	}
 }
@@ -102,7 +119,9 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 	if err != nil {
 		return nil, err
 	}
-	list := LookUp200JSONResponse{Items: make([]Found, len(page.Items)), Next: formatCursor("lookup "+p.Key, inbox.Filter{}, page.Next)}
+	list := LookUp200JSONResponse{
+		Items: make([]Found, len(page.Items)), Next: formatCursor("lookup "+p.Key, inbox.Filter{}, page.Next),
+	}
 	for i, m := range page.Items {
 		list.Items[i] = Found{Message: showMessage(m), Deliveries: showDeliveries(m.Deliveries)}
 	}
@@ -125,11 +144,11 @@ func (s *server) GetTimeline(ctx context.Context, request GetTimelineRequestObje
 	}
 	for i, e := range t.Events {
 		timeline.Events[i] = Event{
-			At: e.At.UTC().Truncate(time.Microsecond), Kind: EventKind(e.Kind), Delivery: someDelivery(e.Delivery), Handler: some(e.Handler),
-			Detail: some(e.Detail), ClaimSeq: some(e.ClaimSeq), ReplayNo: some(e.ReplayNo), ResponseStatus: some(e.ResponseStatus),
-			Duration: someDuration(e.Duration), Class: some(string(e.Class)), Owner: some(e.Owner),
-			ResponseBody: some(strings.ToValidUTF8(string(e.ResponseBody), "\uFFFD")),
-			Actor:        some(e.Actor.Name), Reason: some(e.Actor.Reason), Note: some(e.Actor.Note),
+			At: e.At.UTC().Truncate(time.Microsecond), Kind: EventKind(e.Kind), Delivery: someDelivery(e.Delivery),
+			Handler: some(e.Handler), Detail: some(e.Detail), ClaimSeq: some(e.ClaimSeq), ReplayNo: some(e.ReplayNo),
+			ResponseStatus: some(e.ResponseStatus), Duration: someDuration(e.Duration), Class: some(string(e.Class)),
+			Owner: some(e.Owner), ResponseBody: some(strings.ToValidUTF8(string(e.ResponseBody), "\uFFFD")),
+			Actor: some(e.Actor.Name), Reason: some(e.Actor.Reason), Note: some(e.Actor.Note),
 			Job:      someNumber(e.Job),
 			SentBody: some(strings.ToValidUTF8(string(e.SentBody), "")), SentSize: some(e.SentSize),
 		}

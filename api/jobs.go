@@ -76,7 +76,9 @@ func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 		return nil, invalid("filter.all", "can't be combined with other conditions")
 	}
 	filter.Status = inbox.Status(or(f.Status, ""))
-	job := &inbox.Job{Action: inbox.JobAction(in.Action), Pace: or(in.Pace, 0), Source: or(f.Source, ""), Handler: or(f.Handler, "")}
+	job := &inbox.Job{
+		Action: inbox.JobAction(in.Action), Pace: or(in.Pace, 0), Source: or(f.Source, ""), Handler: or(f.Handler, ""),
+	}
 	if job.Action != inbox.JobReplay {
 		if in.ToHandler != nil {
 			return nil, invalid("to_handler", "is allowed only for a replay")
@@ -130,7 +132,8 @@ func (s *server) checkReplay(ctx context.Context, in *NewJob, job *inbox.Job) er
 	}
 	if f.Missed || f.Status == inbox.Unrouted || f.Status == inbox.Duplicate {
 		for field, given := range map[string]bool{
-			"filter.handler": f.HandlerID != 0, "filter.error_class": f.ErrorClass != "", "filter.response_status": f.ResponseStatus != 0,
+			"filter.handler": f.HandlerID != 0, "filter.error_class": f.ErrorClass != "",
+			"filter.response_status": f.ResponseStatus != 0,
 		} {
 			if given {
 				return invalid(field, "selects deliveries, but this replay selects messages; use to_handler to choose "+
@@ -238,8 +241,9 @@ func jobNumber(text string) (int64, error) {
 func showJob(j *inbox.Job) Job {
 	f := j.Filter
 	filter := JobFilter{
-		Status: some(JobFilterStatus(f.Status)), Source: some(j.Source), Handler: some(j.Handler), MessageType: some(f.MessageType),
-		MessageID: some(f.MessageID), BizKey: some(f.BizKey), OrderingKey: some(f.OrderingKey), ErrorClass: some(JobFilterErrorClass(f.ErrorClass)),
+		Status: some(JobFilterStatus(f.Status)), Source: some(j.Source), Handler: some(j.Handler),
+		MessageType: some(f.MessageType), MessageID: some(f.MessageID), BizKey: some(f.BizKey),
+		OrderingKey: some(f.OrderingKey), ErrorClass: some(JobFilterErrorClass(f.ErrorClass)),
 		LastErrorClass:     some(JobFilterLastErrorClass(f.LastClass)),
 		LastResponseStatus: showResponseStatusFilter(f.LastResponseStatus),
 		ResponseStatus:     some(f.ResponseStatus), From: bodyTime(f.From), To: bodyTime(f.To),
@@ -250,10 +254,10 @@ func showJob(j *inbox.Job) Job {
 	}
 	filter.All = some(reflect.DeepEqual(filter, JobFilter{Status: filter.Status, Failed: filter.Failed}))
 	return Job{
-		ID: strconv.FormatInt(j.ID, 10), Action: JobAction(j.Action), ToHandler: some(j.ToHandlerName), Pace: j.Pace, Status: JobStatus(j.Status),
-		Error: some(j.Error), CreatedAt: j.CreatedAt.UTC(), FinishedAt: someTime(j.FinishedAt), By: j.By.Name, Reason: some(j.By.Reason),
-		Note: some(j.By.Note), Selected: j.Selected, Moved: j.Moved, Skipped: j.Skipped, Progress: j.Progress(),
-		Filter: filter,
+		ID: strconv.FormatInt(j.ID, 10), Action: JobAction(j.Action), ToHandler: some(j.ToHandlerName), Pace: j.Pace,
+		Status: JobStatus(j.Status), Error: some(j.Error), CreatedAt: j.CreatedAt.UTC(),
+		FinishedAt: someTime(j.FinishedAt), By: j.By.Name, Reason: some(j.By.Reason), Note: some(j.By.Note),
+		Selected: j.Selected, Moved: j.Moved, Skipped: j.Skipped, Progress: j.Progress(), Filter: filter,
 	}
 }
 

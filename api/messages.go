@@ -14,7 +14,9 @@ import (
 )
 
 // ListMessages handles GET /messages.
-func (s *server) ListMessages(ctx context.Context, request ListMessagesRequestObject) (ListMessagesResponseObject, error) {
+func (s *server) ListMessages(
+	ctx context.Context, request ListMessagesRequestObject,
+) (ListMessagesResponseObject, error) {
 	p := request.Params
 	filter, err := s.filter(ctx, filterParams{
 		source: p.Source, handler: p.Handler, messageType: p.MessageType, messageID: p.MessageID, bizKey: p.BizKey,
@@ -206,9 +208,10 @@ func messageNumber(text string) (int64, error) {
 
 func showMessage(m *inbox.MessageState) Message {
 	message := Message{
-		ID: inbox.FormatMessage(m.ID), ReceivedAt: m.ReceivedAt.UTC(), Source: m.Source, MessageID: m.MessageID, MessageType: m.MessageType,
-		EventTime: someTime(m.EventTime), BizKey: some(m.BizKey), OrderingKey: some(m.OrderingKey), ContentType: m.ContentType,
-		BodySize: m.BodySize, Status: Status(m.Status), Discarded: m.Discarded,
+		ID: inbox.FormatMessage(m.ID), ReceivedAt: m.ReceivedAt.UTC(), Source: m.Source, MessageID: m.MessageID,
+		MessageType: m.MessageType, EventTime: someTime(m.EventTime), BizKey: some(m.BizKey),
+		OrderingKey: some(m.OrderingKey), ContentType: m.ContentType, BodySize: m.BodySize,
+		Status: Status(m.Status), Discarded: m.Discarded,
 	}
 	message.DuplicateOf, message.Test, message.ErasedAt = someMessage(m.DupOf), m.Test, someTime(m.ErasedAt)
 	at := make([]HandlerStatus, len(m.Deliveries))

@@ -18,10 +18,14 @@ type QuarantineStore interface {
 }
 
 // Recheck verifies quarantined requests again, as ingest.Recheck does.
-type Recheck func(ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool) ([]inbox.Verification, error)
+type Recheck func(
+	ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool,
+) ([]inbox.Verification, error)
 
 // ListQuarantine handles GET /quarantine.
-func (s *server) ListQuarantine(ctx context.Context, request ListQuarantineRequestObject) (ListQuarantineResponseObject, error) {
+func (s *server) ListQuarantine(
+	ctx context.Context, request ListQuarantineRequestObject,
+) (ListQuarantineResponseObject, error) {
 	p := request.Params
 	filter, err := s.quarantineFilter(ctx, filterParams{source: p.Source, from: p.From, to: p.To}, p.RefusedFor, p.Held)
 	if err != nil {
@@ -99,7 +103,9 @@ func parseQuarantineCursor(list string, f inbox.QuarantineFilter, text *string) 
 }
 
 // GetQuarantined handles GET /quarantine/{id}.
-func (s *server) GetQuarantined(ctx context.Context, request GetQuarantinedRequestObject) (GetQuarantinedResponseObject, error) {
+func (s *server) GetQuarantined(
+	ctx context.Context, request GetQuarantinedRequestObject,
+) (GetQuarantinedResponseObject, error) {
 	id, err := messageNumber(request.ID)
 	if err != nil {
 		return nil, orNotFound(err, refusedRequest, request.ID)
@@ -127,7 +133,9 @@ func (s *server) checkQuarantineReach(ctx context.Context, id int64) error {
 }
 
 // DeleteQuarantined handles DELETE /quarantine/{id}.
-func (s *server) DeleteQuarantined(ctx context.Context, request DeleteQuarantinedRequestObject) (DeleteQuarantinedResponseObject, error) {
+func (s *server) DeleteQuarantined(
+	ctx context.Context, request DeleteQuarantinedRequestObject,
+) (DeleteQuarantinedResponseObject, error) {
 	id, err := messageNumber(request.ID)
 	if err == nil {
 		err = s.cfg.Store.DeleteQuarantined(ctx, actor(ctx), id)
@@ -139,7 +147,9 @@ func (s *server) DeleteQuarantined(ctx context.Context, request DeleteQuarantine
 }
 
 // VerifyQuarantine handles POST /quarantine/verify.
-func (s *server) VerifyQuarantine(ctx context.Context, request VerifyQuarantineRequestObject) (VerifyQuarantineResponseObject, error) {
+func (s *server) VerifyQuarantine(
+	ctx context.Context, request VerifyQuarantineRequestObject,
+) (VerifyQuarantineResponseObject, error) {
 	in := request.Body
 	f := in.Filter
 	chosen := filterParams{source: f.Source, from: f.From.std(), to: f.To.std()}
@@ -183,8 +193,9 @@ func (s *server) VerifyQuarantine(ctx context.Context, request VerifyQuarantineR
 
 func showQuarantined(q *inbox.Quarantined) Quarantined {
 	shown := Quarantined{
-		ID: inbox.FormatMessage(q.ID), Source: q.Source, ReceivedAt: q.ReceivedAt.UTC(), RefusedFor: q.RefusedFor, Client: q.Client,
-		Method: q.Method, BodySize: q.BodySize, Held: q.Held, Detail: some(strings.Join(q.Headers.Remarks(), "; ")),
+		ID: inbox.FormatMessage(q.ID), Source: q.Source, ReceivedAt: q.ReceivedAt.UTC(), RefusedFor: q.RefusedFor,
+		Client: q.Client, Method: q.Method, BodySize: q.BodySize, Held: q.Held,
+		Detail: some(strings.Join(q.Headers.Remarks(), "; ")),
 	}
 	if len(q.Differences) > 0 {
 		from := make([]string, len(q.Differences))
@@ -197,7 +208,10 @@ func showQuarantined(q *inbox.Quarantined) Quarantined {
 }
 
 func showVerified(v *inbox.Verification) Verified {
-	shown := Verified{Request: showQuarantined(&v.Quarantined), Genuine: v.Refused == "", RefusedFor: some(v.Refused), Duplicate: len(v.Stored) > 0}
+	shown := Verified{
+		Request: showQuarantined(&v.Quarantined), Genuine: v.Refused == "",
+		RefusedFor: some(v.Refused), Duplicate: len(v.Stored) > 0,
+	}
 	shown.Detail = some(v.RefusedDetail)
 	for _, stored := range v.Stored {
 		shown.Messages = append(shown.Messages, inbox.FormatMessage(stored.ID))

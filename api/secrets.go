@@ -18,7 +18,9 @@ const (
 )
 
 // ListSourceSecrets handles GET /sources/{name}/secrets.
-func (s *server) ListSourceSecrets(ctx context.Context, request ListSourceSecretsRequestObject) (ListSourceSecretsResponseObject, error) {
+func (s *server) ListSourceSecrets(
+	ctx context.Context, request ListSourceSecretsRequestObject,
+) (ListSourceSecretsResponseObject, error) {
 	source, err := s.cfg.Store.Source(ctx, request.Name)
 	if err != nil {
 		return nil, orNotFound(err, "source", request.Name)
@@ -27,20 +29,23 @@ func (s *server) ListSourceSecrets(ctx context.Context, request ListSourceSecret
 }
 
 // AddSourceSecret handles POST /sources/{name}/secrets.
-func (s *server) AddSourceSecret(ctx context.Context, request AddSourceSecretRequestObject) (AddSourceSecretResponseObject, error) {
+func (s *server) AddSourceSecret(
+	ctx context.Context, request AddSourceSecretRequestObject,
+) (AddSourceSecretResponseObject, error) {
 	in := request.Body
 	if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
 		return nil, err
 	}
 	secret := inbox.Secret(*in.Secret)
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
-	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretAdd, request.Name, func(source *inbox.Source, _ time.Time) error {
-		if at := slices.Index(source.Secrets, secret); at >= 0 {
-			return conflict("The source already has this secret, with the id %s.", source.SecretInfo[at].ID)
-		}
-		source.Secrets = append(source.Secrets, secret)
-		return nil
-	})
+	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretAdd, request.Name,
+		func(source *inbox.Source, _ time.Time) error {
+			if at := slices.Index(source.Secrets, secret); at >= 0 {
+				return conflict("The source already has this secret, with the id %s.", source.SecretInfo[at].ID)
+			}
+			source.Secrets = append(source.Secrets, secret)
+			return nil
+		})
 	if err != nil {
 		return nil, err
 	}
@@ -48,17 +53,21 @@ func (s *server) AddSourceSecret(ctx context.Context, request AddSourceSecretReq
 }
 
 // RotateSourceSecret handles POST /sources/{name}/secrets/rotate.
-func (s *server) RotateSourceSecret(ctx context.Context, request RotateSourceSecretRequestObject) (RotateSourceSecretResponseObject, error) {
+func (s *server) RotateSourceSecret(
+	ctx context.Context, request RotateSourceSecretRequestObject,
+) (RotateSourceSecretResponseObject, error) {
 	in := request.Body
 	if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
 		return nil, err
 	}
 	overlap := duration(or(in.Overlap, defaultOverlap))
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
-	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretRotate, request.Name, func(source *inbox.Source, now time.Time) error {
-		source.Secrets, source.SecretInfo = inbox.RotateSecrets(source.Secrets, source.SecretInfo, inbox.Secret(*in.Secret), now, overlap)
-		return nil
-	})
+	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretRotate, request.Name,
+		func(source *inbox.Source, now time.Time) error {
+			source.Secrets, source.SecretInfo = inbox.RotateSecrets(source.Secrets, source.SecretInfo,
+				inbox.Secret(*in.Secret), now, overlap)
+			return nil
+		})
 	if err != nil {
 		return nil, err
 	}
@@ -66,11 +75,14 @@ func (s *server) RotateSourceSecret(ctx context.Context, request RotateSourceSec
 }
 
 // RetireSourceSecret handles DELETE /sources/{name}/secrets/{secret}.
-func (s *server) RetireSourceSecret(ctx context.Context, request RetireSourceSecretRequestObject) (RetireSourceSecretResponseObject, error) {
-	_, err := s.changeSourceSecrets(ctx, actor(ctx), inbox.SourceSecretRetire, request.Name, func(source *inbox.Source, _ time.Time) (err error) {
-		source.Secrets, err = retire(source.Secrets, source.SecretInfo, request.Secret)
-		return err
-	})
+func (s *server) RetireSourceSecret(
+	ctx context.Context, request RetireSourceSecretRequestObject,
+) (RetireSourceSecretResponseObject, error) {
+	_, err := s.changeSourceSecrets(ctx, actor(ctx), inbox.SourceSecretRetire, request.Name,
+		func(source *inbox.Source, _ time.Time) (err error) {
+			source.Secrets, err = retire(source.Secrets, source.SecretInfo, request.Secret)
+			return err
+		})
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +138,9 @@ func (s *server) changeSourceSecrets(
 func secretField(i int) string { return fmt.Sprintf("secrets[%d]", i) }
 
 // ListHandlerSecrets handles GET /handlers/{name}/secrets.
-func (s *server) ListHandlerSecrets(ctx context.Context, request ListHandlerSecretsRequestObject) (ListHandlerSecretsResponseObject, error) {
+func (s *server) ListHandlerSecrets(
+	ctx context.Context, request ListHandlerSecretsRequestObject,
+) (ListHandlerSecretsResponseObject, error) {
 	h, err := s.cfg.Store.Handler(ctx, request.Name)
 	if err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
@@ -135,7 +149,9 @@ func (s *server) ListHandlerSecrets(ctx context.Context, request ListHandlerSecr
 }
 
 // RotateHandlerSecret handles POST /handlers/{name}/secrets/rotate.
-func (s *server) RotateHandlerSecret(ctx context.Context, request RotateHandlerSecretRequestObject) (RotateHandlerSecretResponseObject, error) {
+func (s *server) RotateHandlerSecret(
+	ctx context.Context, request RotateHandlerSecretRequestObject,
+) (RotateHandlerSecretResponseObject, error) {
 	in := or(request.Body, HandlerSecretRotation{})
 	var generated *string
 	if in.Secret == nil {
@@ -146,10 +162,11 @@ func (s *server) RotateHandlerSecret(ctx context.Context, request RotateHandlerS
 	secret := inbox.Secret(or(in.Secret, or(generated, "")))
 	overlap := duration(or(in.Overlap, defaultOverlap))
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
-	h, err := s.changeHandlerSecrets(ctx, by, inbox.HandlerSecretRotate, request.Name, func(h *inbox.Handler, now time.Time) error {
-		h.Secrets, h.SecretInfo = inbox.RotateSecrets(h.Secrets, h.SecretInfo, secret, now, overlap)
-		return nil
-	})
+	h, err := s.changeHandlerSecrets(ctx, by, inbox.HandlerSecretRotate, request.Name,
+		func(h *inbox.Handler, now time.Time) error {
+			h.Secrets, h.SecretInfo = inbox.RotateSecrets(h.Secrets, h.SecretInfo, secret, now, overlap)
+			return nil
+		})
 	if err != nil {
 		return nil, err
 	}
@@ -157,11 +174,14 @@ func (s *server) RotateHandlerSecret(ctx context.Context, request RotateHandlerS
 }
 
 // RetireHandlerSecret handles DELETE /handlers/{name}/secrets/{secret}.
-func (s *server) RetireHandlerSecret(ctx context.Context, request RetireHandlerSecretRequestObject) (RetireHandlerSecretResponseObject, error) {
-	_, err := s.changeHandlerSecrets(ctx, actor(ctx), inbox.HandlerSecretRetire, request.Name, func(h *inbox.Handler, _ time.Time) (err error) {
-		h.Secrets, err = retire(h.Secrets, h.SecretInfo, request.Secret)
-		return err
-	})
+func (s *server) RetireHandlerSecret(
+	ctx context.Context, request RetireHandlerSecretRequestObject,
+) (RetireHandlerSecretResponseObject, error) {
+	_, err := s.changeHandlerSecrets(ctx, actor(ctx), inbox.HandlerSecretRetire, request.Name,
+		func(h *inbox.Handler, _ time.Time) (err error) {
+			h.Secrets, err = retire(h.Secrets, h.SecretInfo, request.Secret)
+			return err
+		})
 	if err != nil {
 		return nil, err
 	}

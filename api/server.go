@@ -154,7 +154,8 @@ func New(c Config) http.Handler {
 		s.fail(w, r, &apiError{kind: ProblemNotFound, detail: "There is no such path. See /docs for the list of paths."})
 	})
 	r.MethodNotAllowed(func(w http.ResponseWriter, request *http.Request) {
-		allowed := slices.DeleteFunc([]string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPatch, http.MethodDelete}, func(method string) bool {
+		methods := []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPatch, http.MethodDelete}
+		allowed := slices.DeleteFunc(methods, func(method string) bool {
 			return !r.Match(chi.NewRouteContext(), method, request.URL.Path)
 		})
 		w.Header().Set("Allow", strings.Join(allowed, ", "))

@@ -44,7 +44,9 @@ func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (L
 }
 
 // CreateSource handles POST /sources.
-func (s *server) CreateSource(ctx context.Context, request CreateSourceRequestObject) (CreateSourceResponseObject, error) {
+func (s *server) CreateSource(
+	ctx context.Context, request CreateSourceRequestObject,
+) (CreateSourceResponseObject, error) {
 	in := request.Body
 	source := newSource(in.Name)
 	source.Secrets, source.Credentials = toSecrets(in.Secrets), toCredentials(in.Credentials)
@@ -140,7 +142,9 @@ func (s *server) refusals(ctx context.Context, of *inbox.Reach) (map[int64]*Refu
 }
 
 // ChangeSource handles PATCH /sources/{name}.
-func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestObject) (ChangeSourceResponseObject, error) {
+func (s *server) ChangeSource(
+	ctx context.Context, request ChangeSourceRequestObject,
+) (ChangeSourceResponseObject, error) {
 	in := request.Body
 	if err := checkNewSecrets(ctx, in.Secrets); err != nil {
 		return nil, err
@@ -207,7 +211,9 @@ func (s *server) ChangeSource(ctx context.Context, request ChangeSourceRequestOb
 }
 
 // DeleteSource handles DELETE /sources/{name}.
-func (s *server) DeleteSource(ctx context.Context, request DeleteSourceRequestObject) (DeleteSourceResponseObject, error) {
+func (s *server) DeleteSource(
+	ctx context.Context, request DeleteSourceRequestObject,
+) (DeleteSourceResponseObject, error) {
 	if err := s.cfg.Store.DeleteSource(ctx, actor(ctx), request.Name); err != nil {
 		return nil, orNotFound(err, "source", request.Name)
 	}

@@ -23,7 +23,9 @@ func (s *server) checkExpression(text string) error {
 }
 
 // TrySubscription handles POST /handlers/try.
-func (s *server) TrySubscription(ctx context.Context, request TrySubscriptionRequestObject) (TrySubscriptionResponseObject, error) {
+func (s *server) TrySubscription(
+	ctx context.Context, request TrySubscriptionRequestObject,
+) (TrySubscriptionResponseObject, error) {
 	in := request.Body
 	h := &inbox.Handler{Sources: in.Sources, MessageTypes: in.MessageTypes, Expression: or(in.Expression, "")}
 	h.Transform = or(in.Transform, "")
@@ -85,7 +87,9 @@ func (s *server) TrySubscription(ctx context.Context, request TrySubscriptionReq
 		if h.Subscribes(m.Source, m.MessageType) {
 			answer = inbox.Ask(s.cfg.Expressions, registered[m.SourceID], &m.Message, []*inbox.Handler{h})[h.ID]
 		}
-		item := TriedMessage{Message: inbox.FormatMessage(m.ID), ReceivedAt: m.ReceivedAt.UTC(), Source: m.Source, MessageType: m.MessageType}
+		item := TriedMessage{
+			Message: inbox.FormatMessage(m.ID), ReceivedAt: m.ReceivedAt.UTC(), Source: m.Source, MessageType: m.MessageType,
+		}
 		reason := h.Declines(m, answer)
 		switch {
 		case reason == "":

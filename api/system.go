@@ -26,16 +26,20 @@ func (s *server) GetSystem(ctx context.Context, _ GetSystemRequestObject) (GetSy
 	}
 	for i, t := range system.Tables {
 		answer.Tables[i] = Table{
-			Name: t.Name, Rows: showCount(t.Rows), Bytes: t.Bytes, Until: someTime(t.Until), Partitions: make([]Partition, len(t.Partitions)),
+			Name: t.Name, Rows: showCount(t.Rows), Bytes: t.Bytes, Until: someTime(t.Until),
+			Partitions: make([]Partition, len(t.Partitions)),
 		}
 		for j, p := range t.Partitions {
 			answer.Tables[i].Partitions[j] = Partition{
-				Name: p.Name, Default: some(p.Default), From: someTime(p.From), To: someTime(p.To), Rows: showCount(p.Rows), Bytes: p.Bytes,
+				Name: p.Name, Default: some(p.Default), From: someTime(p.From),
+				To: someTime(p.To), Rows: showCount(p.Rows), Bytes: p.Bytes,
 			}
 		}
 	}
 	if h := system.Oldest; h != nil {
-		answer.OldestSnapshot = &Holder{Kind: HolderKind(h.Kind), Name: h.Name, Transactions: h.Age, Open: someDuration(h.Open)}
+		answer.OldestSnapshot = &Holder{
+			Kind: HolderKind(h.Kind), Name: h.Name, Transactions: h.Age, Open: someDuration(h.Open),
+		}
 	}
 	return answer, nil
 }

@@ -57,8 +57,9 @@ func (s *server) ListTasks(ctx context.Context, request ListTasksRequestObject) 
 	}
 	for _, t := range found {
 		list.Items = append(list.Items, Task{
-			ID: inbox.FormatMessage(t.ID), MessageID: t.MessageID, MessageType: t.MessageType, BizKey: some(t.BizKey), OrderingKey: some(t.OrderingKey),
-			CreatedAt: t.CreatedAt.UTC(), RetryCount: t.RetryCount, LastError: t.LastError, BodySize: t.BodySize,
+			ID: inbox.FormatMessage(t.ID), MessageID: t.MessageID, MessageType: t.MessageType, BizKey: some(t.BizKey),
+			OrderingKey: some(t.OrderingKey), CreatedAt: t.CreatedAt.UTC(), RetryCount: t.RetryCount,
+			LastError: t.LastError, BodySize: t.BodySize,
 		})
 	}
 	return list, nil
@@ -85,11 +86,13 @@ func (s *server) RetryTask(ctx context.Context, request RetryTaskRequestObject) 
 
 // DiscardTask handles POST /sources/{name}/tasks/{id}/discard.
 func (s *server) DiscardTask(ctx context.Context, request DiscardTaskRequestObject) (DiscardTaskResponseObject, error) {
-	return DiscardTask204Response{}, s.changeTask(ctx, request.Name, request.ID, inbox.TaskDiscard, request.Body, Tasks.Discard)
+	err := s.changeTask(ctx, request.Name, request.ID, inbox.TaskDiscard, request.Body, Tasks.Discard)
+	return DiscardTask204Response{}, err
 }
 
 func (s *server) changeTask(
-	ctx context.Context, name, number string, action inbox.Action, why *Reason, change func(Tasks, context.Context, int64) error,
+	ctx context.Context, name, number string, action inbox.Action, why *Reason,
+	change func(Tasks, context.Context, int64) error,
 ) error {
 	id, err := messageNumber(number)
 	if err != nil {

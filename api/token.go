@@ -91,7 +91,9 @@ func (s *server) ListTokens(ctx context.Context, _ ListTokensRequestObject) (Lis
 // CreateToken handles POST /tokens.
 func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObject) (CreateTokenResponseObject, error) {
 	in := request.Body
-	t := &inbox.OperatorToken{Name: in.Name, Role: inbox.Role(in.Role), Scope: inbox.Everything(), ExpiresAt: or(in.ExpiresAt, Time{}).Time}
+	t := &inbox.OperatorToken{
+		Name: in.Name, Role: inbox.Role(in.Role), Scope: inbox.Everything(), ExpiresAt: or(in.ExpiresAt, Time{}).Time,
+	}
 	if in.Sources != nil {
 		t.Scope.Sources = in.Sources
 	}
@@ -124,7 +126,8 @@ func (s *server) RevokeToken(ctx context.Context, request RevokeTokenRequestObje
 func showToken(t *inbox.OperatorToken) TokenView {
 	view := TokenView{
 		Name: t.Name, Role: Role(t.Role), Sources: t.Scope.Sources, Handlers: t.Scope.Handlers,
-		CreatedAt: t.CreatedAt.UTC(), ExpiresAt: someTime(t.ExpiresAt), RevokedAt: someTime(t.RevokedAt), Valid: t.Valid(time.Now()),
+		CreatedAt: t.CreatedAt.UTC(), ExpiresAt: someTime(t.ExpiresAt),
+		RevokedAt: someTime(t.RevokedAt), Valid: t.Valid(time.Now()),
 	}
 	if t.Role == inbox.RolePull {
 		view.Role, view.Pull = RoleRead, new(t.PullHandler()) // released clients know only three roles

@@ -43,7 +43,9 @@ type writer struct {
 }
 
 func (a *Archive) newWriter(day time.Time) (*writer, error) {
-	w := &writer{archive: a, manifest: Manifest{Format: format, Day: day.UTC().Format(time.DateOnly), Sources: make(map[string]int)}}
+	w := &writer{archive: a, manifest: Manifest{
+		Format: format, Day: day.UTC().Format(time.DateOnly), Sources: make(map[string]int),
+	}}
 	var err error
 	w.encoder, err = zstd.NewWriter(&w.part, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
 	return w, err
@@ -148,7 +150,9 @@ func readLines(content []byte, each func(*inbox.ArchivedMessage) error) error {
 		} else if err != nil {
 			return err
 		}
-		m := &inbox.ArchivedMessage{Source: l.Source, Row: l.Message, Headers: l.HeadersRaw, Body: l.BodyRaw, Outcomes: l.Outcomes}
+		m := &inbox.ArchivedMessage{
+			Source: l.Source, Row: l.Message, Headers: l.HeadersRaw, Body: l.BodyRaw, Outcomes: l.Outcomes,
+		}
 		if l.Headers != "" {
 			m.Headers = []byte(l.Headers)
 		}

@@ -12,7 +12,9 @@ type Store interface {
 	// ExportDay calls each for the messages of an expired day whose numbers are greater than after, until each returns
 	// false. It returns the value of after for the next call, or 0 at the end. Messages with unfinished deliveries
 	// stay in the database: they are skipped, and their numbers are returned in unfinished.
-	ExportDay(ctx context.Context, day *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (more bool, err error)) (next int64, unfinished []int64, err error)
+	ExportDay(
+		ctx context.Context, day *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (more bool, err error),
+	) (next int64, unfinished []int64, err error)
 }
 
 // Exporter writes the expired messages of a day to an archive.

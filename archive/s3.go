@@ -25,7 +25,8 @@ func newS3(u *url.URL) (*bucket, error) {
 	endpoint := &url.URL{Scheme: "https", Host: "s3.amazonaws.com"}
 	if text := query.Get("endpoint"); text != "" {
 		var err error
-		if endpoint, err = url.Parse(text); err != nil || endpoint.Host == "" || endpoint.Scheme != "https" && endpoint.Scheme != "http" {
+		if endpoint, err = url.Parse(text); err != nil || endpoint.Host == "" ||
+			endpoint.Scheme != "https" && endpoint.Scheme != "http" {
 			return nil, errors.New("endpoint must be a URL such as https://storage.example:9000")
 		}
 	}
@@ -36,7 +37,9 @@ func newS3(u *url.URL) (*bucket, error) {
 			"credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
 	client, err := minio.New(endpoint.Host, &minio.Options{
-		Creds:  credentials.NewChainCredentials([]credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}, &credentials.IAM{}}),
+		Creds: credentials.NewChainCredentials([]credentials.Provider{
+			&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}, &credentials.IAM{},
+		}),
 		Secure: endpoint.Scheme == "https", Region: region,
 	})
 	if err != nil {
@@ -52,7 +55,8 @@ func newS3(u *url.URL) (*bucket, error) {
 // put uploads the file in a single request. A killed process would leave a multipart upload incomplete, and its parts
 // would be invisible but still billed.
 func (b *bucket) put(ctx context.Context, name string, content []byte) error {
-	_, err := b.client.PutObject(ctx, b.name, b.prefix+name, bytes.NewReader(content), int64(len(content)), minio.PutObjectOptions{
+	size := int64(len(content))
+	_, err := b.client.PutObject(ctx, b.name, b.prefix+name, bytes.NewReader(content), size, minio.PutObjectOptions{
 		ContentType: "application/octet-stream", DisableMultipart: true,
 		SendContentMd5: true, // so that the storage rejects data that was corrupted in transit
 	})
@@ -84,7 +88,8 @@ func (b *bucket) get(ctx context.Context, name string, limit int64) ([]byte, err
 }
 
 func (b *bucket) list(ctx context.Context, folder string) (names []string, err error) {
-	for object := range b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix + folder, Recursive: true}) {
+	options := minio.ListObjectsOptions{Prefix: b.prefix + folder, Recursive: true}
+	for object := range b.client.ListObjects(ctx, b.name, options) {
 		if object.Err != nil {
 			return nil, object.Err
 		}

@@ -44,7 +44,8 @@ func (c *Client) Follow(
 		if stop, ok := errors.AsType[*fatalError](err); ok {
 			return stop.err
 		}
-		if refusal, ok := errors.AsType[*Error](err); !begun || ok && refusal.Status < 500 && refusal.Status != http.StatusTooManyRequests {
+		if refusal, ok := errors.AsType[*Error](err); !begun ||
+			ok && refusal.Status < 500 && refusal.Status != http.StatusTooManyRequests {
 			return err
 		}
 		interrupted(err)
@@ -73,7 +74,8 @@ func (c *Client) follow(ctx context.Context, params *TailParams, handle func(Tai
 	if err != nil {
 		return err
 	}
-	if response.StatusCode != http.StatusOK || !strings.HasPrefix(response.Header.Get("Content-Type"), "text/event-stream") {
+	if response.StatusCode != http.StatusOK ||
+		!strings.HasPrefix(response.Header.Get("Content-Type"), "text/event-stream") {
 		if _, err := Read[struct{}](response, nil); err != nil {
 			return err
 		}

@@ -33,8 +33,9 @@ const (
 // some read files and some modify a shared error value. Macros that build lists are omitted too.
 var functions = []string{
 	operators.Conditional, operators.LogicalAnd, operators.LogicalOr, operators.LogicalNot, operators.NotStrictlyFalse,
-	operators.Equals, operators.NotEquals, operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals,
-	operators.Subtract, operators.Multiply, operators.Divide, operators.Modulo, operators.Negate, operators.In, operators.Index,
+	operators.Equals, operators.NotEquals, operators.Less, operators.LessEquals, operators.Greater,
+	operators.GreaterEquals, operators.Subtract, operators.Multiply, operators.Divide, operators.Modulo,
+	operators.Negate, operators.In, operators.Index,
 	"contains", "startsWith", "endsWith", "size", "int", "uint", "double", "string", "bool",
 }
 

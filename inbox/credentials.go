@@ -51,7 +51,8 @@ type TLSCredential struct {
 
 // Empty reports whether no credentials are set.
 func (c *Credentials) Empty() bool {
-	return c == nil || len(c.Headers) == 0 && c.Bearer == "" && c.Basic == nil && c.OAuth2 == nil && c.TLS == nil && c.Sealed == ""
+	return c == nil ||
+		len(c.Headers) == 0 && c.Bearer == "" && c.Basic == nil && c.OAuth2 == nil && c.TLS == nil && c.Sealed == ""
 }
 
 // Equal reports whether c and other contain the same credentials.
@@ -68,7 +69,8 @@ func (c *OAuth2Credential) equal(other *OAuth2Credential) bool {
 		return c == other
 	}
 	return c.TokenURL == other.TokenURL && c.ClientID == other.ClientID && c.ClientSecret == other.ClientSecret &&
-		slices.Equal(c.Scopes, other.Scopes) && maps.Equal(c.Params, other.Params) && c.InBody == other.InBody && c.CA == other.CA
+		slices.Equal(c.Scopes, other.Scopes) && maps.Equal(c.Params, other.Params) &&
+		c.InBody == other.InBody && c.CA == other.CA
 }
 
 func equal[T comparable](a, b *T) bool {

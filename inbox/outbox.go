@@ -50,7 +50,9 @@ func ReadOutboxSettings(s *Source) (OutboxSettings, error) {
 	keep, err := time.ParseDuration(given.Keep)
 	switch {
 	case err != nil || keep < 0 || keep > 366*24*time.Hour:
-		return OutboxSettings{}, &InvalidError{Field: "settings.keep", Detail: "must be a duration from 0s to 8784h, such as 24h"}
+		return OutboxSettings{}, &InvalidError{
+			Field: "settings.keep", Detail: "must be a duration from 0s to 8784h, such as 24h",
+		}
 	case given.Batch < 1 || given.Batch > 1000:
 		return OutboxSettings{}, &InvalidError{Field: "settings.batch", Detail: "must be from 1 to 1000"}
 	case len(given.Schema) > 63:

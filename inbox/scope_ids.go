@@ -47,6 +47,8 @@ func (m *MessageState) Limit(r *Reach) {
 // NotRouted by name against s.
 func (t *Timeline) Limit(r *Reach, s Scope) {
 	t.Message.Limit(r)
-	t.Events = slices.DeleteFunc(t.Events, func(e Event) bool { return e.Delivery.Handler != 0 && !r.Handler(e.Delivery.Handler) })
+	t.Events = slices.DeleteFunc(t.Events, func(e Event) bool {
+		return e.Delivery.Handler != 0 && !r.Handler(e.Delivery.Handler)
+	})
 	t.NotRouted = slices.DeleteFunc(t.NotRouted, func(n NotRouted) bool { return !s.Handler(n.Handler) })
 }

@@ -33,7 +33,9 @@ func NewSecretID() string { return strings.ToLower(rand.Text()[:10]) }
 // RotateSecrets returns the secrets with next in first place and without an expiry. The other secrets expire after
 // overlap at the latest. If overlap is zero, they are removed. If next is already in the list, it is moved to the
 // front.
-func RotateSecrets(secrets []Secret, info []SecretInfo, next Secret, now time.Time, overlap time.Duration) ([]Secret, []SecretInfo) {
+func RotateSecrets(
+	secrets []Secret, info []SecretInfo, next Secret, now time.Time, overlap time.Duration,
+) ([]Secret, []SecretInfo) {
 	info, end := slices.Clone(info), now.Add(overlap)
 	for i := range info {
 		switch {

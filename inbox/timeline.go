@@ -71,7 +71,9 @@ type Timeline struct {
 
 // NewTimeline builds a message's timeline from its state, its attempts, outcomes and audit entries (each oldest
 // first), and the current snapshot. An outcome with handler id 0 means that the message reached no handler.
-func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEntry, acts []AuditEntry, now *Snapshot) *Timeline {
+func NewTimeline(
+	m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEntry, acts []AuditEntry, now *Snapshot,
+) *Timeline {
 	t := &Timeline{Message: m}
 	at := m.ReceivedAt
 	received := "at source " + m.Source
@@ -128,8 +130,9 @@ func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEnt
 	}
 	for _, a := range attempts {
 		e := Event{
-			At: a.FinishedAt, Kind: EventFailed, Delivery: a.DeliveryID, Handler: a.Handler, Detail: a.Error, ClaimSeq: a.ClaimSeq,
-			ReplayNo: a.ReplayNo, ResponseStatus: a.ResponseStatus, Duration: a.Duration, Class: a.Class, Owner: a.Owner, ResponseBody: a.ResponseBody,
+			At: a.FinishedAt, Kind: EventFailed, Delivery: a.DeliveryID, Handler: a.Handler, Detail: a.Error,
+			ClaimSeq: a.ClaimSeq, ReplayNo: a.ReplayNo, ResponseStatus: a.ResponseStatus, Duration: a.Duration,
+			Class: a.Class, Owner: a.Owner, ResponseBody: a.ResponseBody,
 		}
 		if a.Stale {
 			e.Kind = EventStale
@@ -143,9 +146,10 @@ func NewTimeline(m *MessageState, attempts []AttemptEntry, outcomes []OutcomeEnt
 		t.addActedOn(act, attempts)
 	}
 	t.sort()
-	answers := Ask(now.Expressions, now.SourceByID(m.SourceID), &m.Message, slices.DeleteFunc(slices.Clone(now.Handlers), func(h *Handler) bool {
-		return runs[h.ID] || !h.Subscribes(m.Source, m.MessageType)
-	}))
+	answers := Ask(now.Expressions, now.SourceByID(m.SourceID), &m.Message,
+		slices.DeleteFunc(slices.Clone(now.Handlers), func(h *Handler) bool {
+			return runs[h.ID] || !h.Subscribes(m.Source, m.MessageType)
+		}))
 	for _, h := range now.Handlers {
 		if !runs[h.ID] {
 			t.NotRouted = append(t.NotRouted, NotRouted{Handler: h.Name, Reason: whyNot(m, h, answers)})
@@ -184,7 +188,8 @@ func (a *AuditEntry) acceptedFrom() string {
 		RefusedFor string `json:"refused_for"`
 		Duplicate  bool
 	}
-	if a.Action != QuarantineAccept || json.Unmarshal(a.Before, &was) != nil || json.Unmarshal(a.After, &was) != nil || was.Duplicate {
+	if a.Action != QuarantineAccept || json.Unmarshal(a.Before, &was) != nil ||
+		json.Unmarshal(a.After, &was) != nil || was.Duplicate {
 		return ""
 	}
 	return was.RefusedFor
@@ -223,7 +228,9 @@ func (t *Timeline) AddDifferent(all DifferentBodies, kept []Quarantined) {
 
 // addRuns adds an event for the start of each run of each delivery: either the initial routing or a replay. It returns
 // the set of handlers that had a run.
-func (t *Timeline) addRuns(m *MessageState, stored time.Time, attempts []AttemptEntry, outcomes []OutcomeEntry) map[int64]bool {
+func (t *Timeline) addRuns(
+	m *MessageState, stored time.Time, attempts []AttemptEntry, outcomes []OutcomeEntry,
+) map[int64]bool {
 	type run struct {
 		id DeliveryID
 		no int
@@ -236,7 +243,10 @@ func (t *Timeline) addRuns(m *MessageState, stored time.Time, attempts []Attempt
 		handlers[id.Handler] = true
 		r := run{id, no}
 		if e, ok := begun[r]; !ok || !by.IsZero() && by.Before(e.At) {
-			begun[r] = Event{At: by, Kind: EventReplayed, Delivery: id, Handler: handler, ReplayNo: no, Detail: "at this time or shortly before"}
+			begun[r] = Event{
+				At: by, Kind: EventReplayed, Delivery: id, Handler: handler,
+				ReplayNo: no, Detail: "at this time or shortly before",
+			}
 		}
 	}
 	for _, a := range attempts {
@@ -276,8 +286,8 @@ func (t *Timeline) addRuns(m *MessageState, stored time.Time, attempts []Attempt
 
 func (t *Timeline) addOutcome(o OutcomeEntry) {
 	e := Event{
-		At: o.FinishedAt, Delivery: o.DeliveryID, Handler: o.Handler, Detail: o.LastError, ClaimSeq: o.ClaimSeq, ReplayNo: o.ReplayNo,
-		ResponseStatus: o.ResponseStatus, Duration: o.Duration,
+		At: o.FinishedAt, Delivery: o.DeliveryID, Handler: o.Handler, Detail: o.LastError, ClaimSeq: o.ClaimSeq,
+		ReplayNo: o.ReplayNo, ResponseStatus: o.ResponseStatus, Duration: o.Duration,
 	}
 	switch o.Result {
 	case Unrouted:
@@ -294,7 +304,8 @@ func (t *Timeline) addOutcome(o OutcomeEntry) {
 	}
 	if !o.ClaimedAt.IsZero() {
 		claimed := e
-		claimed.At, claimed.Kind, claimed.Detail, claimed.ResponseStatus, claimed.Duration = o.ClaimedAt, EventClaimed, "", 0, 0
+		claimed.At, claimed.Kind = o.ClaimedAt, EventClaimed
+		claimed.Detail, claimed.ResponseStatus, claimed.Duration = "", 0, 0
 		t.add(claimed)
 	}
 	t.add(e)
@@ -329,7 +340,10 @@ func (t *Timeline) addActedOn(a AuditEntry, attempts []AttemptEntry) {
 	if a.HandlerID == 0 || json.Unmarshal(a.Before, &was) != nil || was.Status != ManualRequired {
 		return
 	}
-	t.addParked(Event{Delivery: DeliveryID{Message: a.Message, Handler: a.HandlerID}, Handler: t.handler(a.HandlerID), Detail: was.LastError, ClaimSeq: was.ClaimSeq}, attempts)
+	t.addParked(Event{
+		Delivery: DeliveryID{Message: a.Message, Handler: a.HandlerID}, Handler: t.handler(a.HandlerID),
+		Detail: was.LastError, ClaimSeq: was.ClaimSeq,
+	}, attempts)
 }
 
 // addParked adds an EventParked at the end of the attempt that caused the parking.

@@ -305,5 +305,7 @@ func (s *submission) route(snapshot *inbox.Snapshot) {
 // needsExpressions reports whether the submission was routed with a different snapshot, and routing it with this
 // snapshot requires evaluating expressions.
 func (s *submission) needsExpressions(snapshot *inbox.Snapshot) bool {
-	return s.version != snapshot.Version && slices.ContainsFunc(s.messages, func(m inbox.Message) bool { return snapshot.Asks(s.source.Name, m.MessageType) })
+	return s.version != snapshot.Version && slices.ContainsFunc(s.messages, func(m inbox.Message) bool {
+		return snapshot.Asks(s.source.Name, m.MessageType)
+	})
 }

@@ -55,7 +55,9 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			Name: "inboxd_intake_bytes", Help: "Bytes reserved for requests that are not answered yet.",
 		}),
 	}
-	r.MustRegister(m.accepted, m.duplicates, m.sameFact, m.rejected, m.leftOut, m.handshakes, m.latency, m.batchSize, m.intake)
+	r.MustRegister(
+		m.accepted, m.duplicates, m.sameFact, m.rejected, m.leftOut, m.handshakes, m.latency, m.batchSize, m.intake,
+	)
 	return m
 }
 

@@ -50,7 +50,9 @@ const (
 //
 // Requests that were quarantined for inbox.DifferentBody are skipped unless the filter selects them by id or by that
 // reason. In that case their messages are stored in addition to the messages that have the same ids.
-func (c *Recheck) Run(ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool) ([]inbox.Verification, error) {
+func (c *Recheck) Run(
+	ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool,
+) ([]inbox.Verification, error) {
 	// The operator may have just fixed the secret through another instance.
 	if err := c.Snapshots.Refresh(ctx); err != nil {
 		return nil, err

@@ -66,7 +66,8 @@ func (t *traffic) flush(ctx context.Context) {
 	var counts []inbox.Traffic
 	t.mu.Lock()
 	for source, c := range t.counters {
-		if n := (inbox.Traffic{SourceID: source, Accepted: c.accepted.Swap(0), Refused: c.refused.Swap(0)}); n.Accepted+n.Refused > 0 {
+		n := inbox.Traffic{SourceID: source, Accepted: c.accepted.Swap(0), Refused: c.refused.Swap(0)}
+		if n.Accepted+n.Refused > 0 {
 			counts = append(counts, n)
 		}
 	}

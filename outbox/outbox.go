@@ -74,8 +74,10 @@ const (
 
 	// Omitted values are passed as NULL and replaced by the columns' defaults; greatest ignores NULL. The id is generated
 	// in Go, because generating a random id in PostgreSQL takes longer than updating an index.
-	insertTask = `outbox_task (message_id, message_type, biz_key, ordering_key, headers, content_type, body, next_retry_time)
-VALUES ($1, $2, $3, $4, coalesce($5::jsonb, '{}'), coalesce($6, 'application/json'), $7, greatest($8::timestamptz, clock_timestamp()))
+	insertTask = `outbox_task (message_id, message_type, biz_key, ordering_key,
+    headers, content_type, body, next_retry_time)
+VALUES ($1, $2, $3, $4, coalesce($5::jsonb, '{}'), coalesce($6, 'application/json'), $7,
+        greatest($8::timestamptz, clock_timestamp()))
 ON CONFLICT (message_type, biz_key) WHERE biz_key IS NOT NULL DO NOTHING`
 )
 
@@ -146,7 +148,9 @@ func (in In) Migrate(ctx context.Context, tx any) error {
 		name := pgx.Identifier{string(in)}.Sanitize()
 		statements = []string{
 			statements[0], `CREATE SCHEMA IF NOT EXISTS ` + name,
-			`SELECT set_config('outbox.search_path', current_setting('search_path'), true)`, `SET LOCAL search_path = ` + name, Schema,
+			`SELECT set_config('outbox.search_path', current_setting('search_path'), true)`,
+			`SET LOCAL search_path = ` + name,
+			Schema,
 			`SELECT set_config('search_path', current_setting('outbox.search_path'), true)`,
 		}
 	}

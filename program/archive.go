@@ -161,7 +161,8 @@ func (cmd *archiveSelection) selects(m *inbox.ArchivedMessage) (id int64, ok boo
 	if err := json.Unmarshal(m.Row, &row); err != nil {
 		return 0, false, fmt.Errorf("read an archived message: %w", err)
 	}
-	named := len(cmd.Message) == 0 || slices.Contains(cmd.Message, row.MessageID) || slices.Contains(cmd.Message, strconv.FormatInt(row.ID, 10))
+	named := len(cmd.Message) == 0 || slices.Contains(cmd.Message, row.MessageID) ||
+		slices.Contains(cmd.Message, strconv.FormatInt(row.ID, 10))
 	return row.ID, named && (cmd.Source == "" || cmd.Source == m.Source), nil
 }
 
@@ -191,7 +192,10 @@ func (cmd *archiveReplay) Run(ctx context.Context, c *commandIO) error {
 	}
 	defer db.Close()
 	day, _ := time.Parse(time.DateOnly, cmd.Day) // restore reports an invalid date
-	job := &inbox.Job{Action: inbox.JobReplay, Pace: cmd.Pace, Filter: inbox.Filter{Status: inbox.Done, From: day, To: day.AddDate(0, 0, 1)}}
+	job := &inbox.Job{
+		Action: inbox.JobReplay, Pace: cmd.Pace,
+		Filter: inbox.Filter{Status: inbox.Done, From: day, To: day.AddDate(0, 0, 1)},
+	}
 	if cmd.ToHandler != "" {
 		if job.ToHandler, err = db.HandlerNamed(ctx, cmd.ToHandler); err != nil {
 			return err

@@ -239,7 +239,9 @@ func findFlag(node *kong.Node, name string) *kong.Flag {
 }
 
 func findChild(node *kong.Node, name string) *kong.Node {
-	i := slices.IndexFunc(node.Children, func(child *kong.Node) bool { return child.Name == name || slices.Contains(child.Aliases, name) })
+	i := slices.IndexFunc(node.Children, func(child *kong.Node) bool {
+		return child.Name == name || slices.Contains(child.Aliases, name)
+	})
 	if i < 0 {
 		return nil
 	}

@@ -43,8 +43,9 @@ func collectDeliveries(
 // jobFilter converts the flags to the filter of a job.
 func (f *deliveryFilter) jobFilter() client.JobFilter {
 	return client.JobFilter{
-		Source: f.Source, Handler: f.Handler, MessageType: f.Type, MessageID: f.MessageID, BizKey: f.BizKey, OrderingKey: f.OrderingKey,
-		ErrorClass: (*client.JobFilterErrorClass)(f.ErrorClass), ResponseStatus: f.ResponseStatus, From: f.From, To: f.To,
+		Source: f.Source, Handler: f.Handler, MessageType: f.Type, MessageID: f.MessageID, BizKey: f.BizKey,
+		OrderingKey: f.OrderingKey, ErrorClass: (*client.JobFilterErrorClass)(f.ErrorClass),
+		ResponseStatus: f.ResponseStatus, From: f.From, To: f.To,
 	}
 }
 

@@ -469,13 +469,16 @@ func startEcho() (*echo, error) {
 		return nil, fmt.Errorf("start the echo handler: %w", err)
 	}
 	e := &echo{url: "http://" + listener.Addr().String() + "/echo", ids: make(chan string, 16)}
-	e.server = &http.Server{ReadHeaderTimeout: 5 * time.Second, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(w, r.Body)
-		select {
-		case e.ids <- r.Header.Get("Webhook-Id"):
-		default: // the demonstration has ended, so ids has no reader
-		}
-	})}
+	e.server = &http.Server{
+		ReadHeaderTimeout: 5 * time.Second,
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			_, _ = io.Copy(w, r.Body)
+			select {
+			case e.ids <- r.Header.Get("Webhook-Id"):
+			default: // the demonstration has ended, so ids has no reader
+			}
+		}),
+	}
 	go func() { _ = e.server.Serve(listener) }()
 	return e, nil
 }

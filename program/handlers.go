@@ -361,7 +361,8 @@ func (cmd *handlersBlocked) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	found, err := collect(c, cmd.pageFlags, func(cursor *string, limit int) ([]client.BlockedKey, *string, error) {
-		page, err := client.Read[client.BlockedKeyList](api.ListBlockedKeys(ctx, cmd.Name, &client.ListBlockedKeysParams{Cursor: cursor, Limit: &limit}))
+		params := &client.ListBlockedKeysParams{Cursor: cursor, Limit: &limit}
+		page, err := client.Read[client.BlockedKeyList](api.ListBlockedKeys(ctx, cmd.Name, params))
 		return page.Items, page.Next, err
 	})
 	if err != nil {

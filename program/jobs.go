@@ -29,7 +29,8 @@ func (cmd *jobsList) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	found, err := collect(c, cmd.pageFlags, func(cursor *string, limit int) ([]client.Job, *string, error) {
-		page, err := client.Read[client.JobList](api.ListJobs(ctx, &client.ListJobsParams{Status: cmd.Status, Cursor: cursor, Limit: &limit}))
+		params := &client.ListJobsParams{Status: cmd.Status, Cursor: cursor, Limit: &limit}
+		page, err := client.Read[client.JobList](api.ListJobs(ctx, params))
 		return page.Items, page.Next, err
 	})
 	if err != nil {

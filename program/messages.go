@@ -216,7 +216,8 @@ func (cmd *lookupCommand) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	found, err := collect(c, cmd.pageFlags, func(cursor *string, limit int) ([]client.Found, *string, error) {
-		page, err := client.Read[client.FoundList](api.LookUp(ctx, &client.LookUpParams{Key: cmd.Key, Cursor: cursor, Limit: &limit}))
+		params := &client.LookUpParams{Key: cmd.Key, Cursor: cursor, Limit: &limit}
+		page, err := client.Read[client.FoundList](api.LookUp(ctx, params))
 		return page.Items, page.Next, err
 	})
 	if err != nil {

@@ -42,7 +42,8 @@ func (cmd *providersList) Run(c *commandIO) error {
 	return cmd.show(c, all, func(w io.Writer) {
 		fmt.Fprintln(w, "NAME\tVENDOR\tCATEGORY\tVARIANTS\tCHECKED AGAINST VENDOR")
 		for _, p := range all.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", p.Name, p.Facts.Vendor, p.Facts.Category, strings.Join(p.VariantNames(), ", "), p.Facts.Sure)
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
+				p.Name, p.Facts.Vendor, p.Facts.Category, strings.Join(p.VariantNames(), ", "), p.Facts.Sure)
 		}
 	})
 }

@@ -107,7 +107,9 @@ func (cmd *sourceSecretsAdd) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
-	added, err := client.Read[client.Secret](api.AddSourceSecret(ctx, cmd.Name, client.NewSecret{Secret: secret, Reason: cmd.Reason}))
+	added, err := client.Read[client.Secret](api.AddSourceSecret(ctx, cmd.Name, client.NewSecret{
+		Secret: secret, Reason: cmd.Reason,
+	}))
 	if err != nil {
 		return err
 	}
@@ -131,7 +133,9 @@ func (cmd *sourceSecretsRotate) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	return cmd.run(c, func(api *client.Client) (*http.Response, error) {
-		return api.RotateSourceSecret(ctx, cmd.Name, client.SecretRotation{Secret: secret, Overlap: cmd.Overlap, Reason: cmd.Reason})
+		return api.RotateSourceSecret(ctx, cmd.Name, client.SecretRotation{
+			Secret: secret, Overlap: cmd.Overlap, Reason: cmd.Reason,
+		})
 	})
 }
 

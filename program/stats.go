@@ -48,7 +48,8 @@ func (cmd *statsCommand) Run(ctx context.Context, c *commandIO) error {
 			fmt.Fprintln(w, "\nOUTBOX\tPENDING\tOLDEST DUE\tPARKED\tPROBLEM")
 		}
 		for _, o := range found.Outboxes {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", o.Source, count(o.Pending), stampOrDash(o.OldestDue), count(o.Parked), orDash(o.Problem))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
+				o.Source, count(o.Pending), stampOrDash(o.OldestDue), count(o.Parked), orDash(o.Problem))
 		}
 		if len(found.Queues) > 0 {
 			fmt.Fprintln(w, "\nQUEUE\tLAG\tOLDEST\tHELD\tPROBLEM")
@@ -139,7 +140,8 @@ func (cmd *systemCommand) Run(ctx context.Context, c *commandIO) error {
 		}
 		fmt.Fprintf(w, "leader\t%s\n", leader)
 		if s := found.OldestSnapshot; s != nil {
-			fmt.Fprintf(w, "oldest snapshot\t%s %s, open for %s, %d transactions since\n", s.Kind, s.Name, orDash(s.Open), s.Transactions)
+			fmt.Fprintf(w, "oldest snapshot\t%s %s, open for %s, %d transactions since\n",
+				s.Kind, s.Name, orDash(s.Open), s.Transactions)
 		}
 		fmt.Fprintln(w, "\nINSTANCE\tLEADER\tCLAIMS")
 		for _, i := range found.Instances {

@@ -41,7 +41,9 @@ func (cmd *tokensCreate) Validate() error {
 }
 
 func (cmd *tokensCreate) Run(ctx context.Context, c *commandIO) error {
-	token := &inbox.OperatorToken{Name: cmd.Name, Role: inbox.Role(cmd.Role), Scope: inbox.Scope{Sources: cmd.Sources, Handlers: cmd.Handlers}}
+	token := &inbox.OperatorToken{
+		Name: cmd.Name, Role: inbox.Role(cmd.Role), Scope: inbox.Scope{Sources: cmd.Sources, Handlers: cmd.Handlers},
+	}
 	if err := token.Scope.Check(); err != nil {
 		return err
 	}
@@ -99,8 +101,8 @@ func (cmd *tokensList) Run(ctx context.Context, c *commandIO) error {
 		case !t.ExpiresAt.IsZero():
 			state = "until " + stamp(t.ExpiresAt)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", t.Name, t.Role, strings.Join(t.Scope.Sources, " "), strings.Join(t.Scope.Handlers, " "),
-			stamp(t.CreatedAt), state)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", t.Name, t.Role, strings.Join(t.Scope.Sources, " "),
+			strings.Join(t.Scope.Handlers, " "), stamp(t.CreatedAt), state)
 	}
 	return table.Flush()
 }

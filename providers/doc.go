@@ -79,9 +79,9 @@
 //
 //	name, about       the provider's name, and one or two lines on how an operator sets it up
 //	facts             shown in docs/providers.md: vendor, timeout, retries, pitfalls, sources,
-//	                  category (payment, subscription, logistics, platform, generic), sure (verified, partly, unverified),
-//	                  checked (date and against: when the sheet was read against all of the vendor's notifications, and
-//	                  the documents and libraries that were read)
+//	                  category (payment, subscription, logistics, platform, generic), sure (verified, partly,
+//	                  unverified), checked (date and against: when the sheet was read against all of the vendor's
+//	                  notifications, and the documents and libraries that were read)
 //	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
 //	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced.
 //	                  A new default must replace the former one, so that an update without a variant keeps that one

@@ -120,7 +120,9 @@ func (h *handshakeSpec) compile(b *compiler) handshake {
 		when: compileAll(b, h.when), required: compileAll(b, h.require), signed: h.signed, confirm: h.confirm,
 		grant: grants,
 		answer: func(c *requestState) (Answer, bool) {
-			answer := Answer{Status: h.status, ContentType: h.contentType, Headers: map[string]string{"X-Content-Type-Options": "nosniff"}}
+			answer := Answer{
+				Status: h.status, ContentType: h.contentType, Headers: map[string]string{"X-Content-Type-Options": "nosniff"},
+			}
 			size := 0
 			for _, header := range headers {
 				text, ok := header.read(c)

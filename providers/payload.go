@@ -35,8 +35,9 @@ type xmlText struct {
 
 // payloadEncodings are the decoders for a payload's text.
 var payloadEncodings = map[string]func(string) ([]byte, error){
-	"plain":     func(text string) ([]byte, error) { return []byte(text), nil },
-	"base64":    func(text string) ([]byte, error) { return base64.StdEncoding.DecodeString(text) }, // line ends are skipped
+	"plain": func(text string) ([]byte, error) { return []byte(text), nil },
+	// Line ends are skipped.
+	"base64":    func(text string) ([]byte, error) { return base64.StdEncoding.DecodeString(text) },
 	"base64url": base64.RawURLEncoding.DecodeString,
 }
 

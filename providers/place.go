@@ -57,7 +57,8 @@ var (
 		inPath, inURL, ofHeaders, inConfig, inSecret, ofSHA256, ofCRC32, ofTrim, ofLower,
 	}
 	requiredPlaces = []placeKind{
-		inHeader, inQuery, inForm, inJSON, inPayload, inOpened, inPair, inMethod, inPath, inURL, inConfig, ofSHA256, ofTrim, ofLower,
+		inHeader, inQuery, inForm, inJSON, inPayload, inOpened, inPair, inMethod,
+		inPath, inURL, inConfig, ofSHA256, ofTrim, ofLower,
 	}
 	identityPlaces = []placeKind{
 		inHeader, inQuery, inForm, inJSON, inEvent, inPayload, inOpened, ofSHA256, ofTrim, ofLower, isFresh,

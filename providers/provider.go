@@ -102,11 +102,11 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 		v := Variant{
 			Name: name, Scheme: spec.signature.scheme, Unsigned: spec.unsigned || spec.signature.scheme == "none" ||
 				spec.signature.isBearer(),
-			MessageID: alternatives(identity.messageID), MessageType: alternatives(identity.messageType), OrderingKey: alternatives(identity.orderingKey),
-			BizKey: alternatives(identity.bizKey.from), BizKeyTypes: identity.bizKey.types, BodyLimit: int64(spec.bodyLimit),
-			Tolerance: spec.timestamp.String(),
-			Answer:    strings.TrimSpace(fmt.Sprintf("%d %s", spec.answer.Status, spec.answer.Body)),
-			Warnings:  spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
+			MessageID: alternatives(identity.messageID), MessageType: alternatives(identity.messageType),
+			OrderingKey: alternatives(identity.orderingKey), BizKey: alternatives(identity.bizKey.from),
+			BizKeyTypes: identity.bizKey.types, BodyLimit: int64(spec.bodyLimit), Tolerance: spec.timestamp.String(),
+			Answer:   strings.TrimSpace(fmt.Sprintf("%d %s", spec.answer.Status, spec.answer.Body)),
+			Warnings: spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
 		}
 		if identity.duplicate != nil {
 			v.Duplicate = identity.duplicate.String()

@@ -256,7 +256,8 @@ func (c *Catalog) Mock(provider, variant string) (*inbox.Source, error) {
 	if len(config) > 0 {
 		source.Settings, _ = json.Marshal(map[string]any{"config": config}) // can't fail for strings
 	}
-	if slices.ContainsFunc(spec.signed, func(t template) bool { return t.has(func(p place) bool { return p.kind == inURL }) }) {
+	isURL := func(p place) bool { return p.kind == inURL }
+	if slices.ContainsFunc(spec.signed, func(t template) bool { return t.has(isURL) }) {
 		source.PublicURL = "https://mock.example/in/mock"
 	}
 	return source, nil

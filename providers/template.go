@@ -186,7 +186,8 @@ func (t template) identifies() error {
 		return errors.New("must contain a place: with a fixed text, all messages would get the same value")
 	}
 	for i, part := range t {
-		if part.place.kind == ofFields && !slices.ContainsFunc(part.place.fields, func(f keyField) bool { return !f.optional }) {
+		if part.place.kind == ofFields &&
+			!slices.ContainsFunc(part.place.fields, func(f keyField) bool { return !f.optional }) {
 			return errors.New("needs a required field; otherwise all messages without these fields get the same value")
 		}
 		if part.optional != nil {

@@ -13,10 +13,12 @@ var books = []struct{ name, database, count string }{
 	{"orders paid", "orders", `SELECT count(*) FROM customer_order WHERE status = 'PAID'`},
 	{"events written", "orders", `SELECT count(*) FROM outbox_task`}, // having a biz_key, they stay there for a day
 	{"events arrived", "inboxd", `SELECT count(*) FROM inbox_message WHERE message_type = 'order.paid'`},
-	// A customer's events are numbered. One that is lost, comes twice or out of order, or was rolled back, is out of its place.
+	// A customer's events are numbered. One that is lost, comes twice or out of order, or was rolled back, is out of
+	// its place.
 	{"  in their order", "inboxd", `
 SELECT count(*) FILTER (WHERE nth = place)
-FROM (SELECT (convert_from(body, 'UTF8')::json ->> 'nth')::integer AS nth, row_number() OVER (PARTITION BY ordering_key ORDER BY id) AS place
+FROM (SELECT (convert_from(body, 'UTF8')::json ->> 'nth')::integer AS nth,
+             row_number() OVER (PARTITION BY ordering_key ORDER BY id) AS place
       FROM inbox_message WHERE message_type = 'order.paid') AS event`},
 	{"stock moved", "stock", `SELECT sum(sold) FROM stock`},
 	{"notifications sent", "notifications", `SELECT count(*) FROM notification`},

@@ -11,10 +11,11 @@ import (
 )
 
 const notificationsSchema = `
-CREATE TABLE notification (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, customer text NOT NULL, text text NOT NULL);`
+CREATE TABLE notification (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+                           customer text NOT NULL, text text NOT NULL);`
 
-// notify writes to the customer. No transaction takes a mail back, so this one only puts it into the table that mails are
-// sent from.
+// notify writes to the customer. No transaction takes a mail back, so this one only puts it into the table that
+// mails are sent from.
 func notify(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error {
 	var paid orderPaid
 	if err := json.Unmarshal(d.Body, &paid); err != nil {

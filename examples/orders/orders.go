@@ -47,7 +47,8 @@ func pay(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error {
 	}
 	event := orderPaid{Order: payment.Data.Object.Metadata.Order}
 
-	err := tx.QueryRow(ctx, `UPDATE customer_order SET status = 'PAID' WHERE id = $1 AND status = 'OPEN' RETURNING customer, article`,
+	err := tx.QueryRow(ctx,
+		`UPDATE customer_order SET status = 'PAID' WHERE id = $1 AND status = 'OPEN' RETURNING customer, article`,
 		event.Order).Scan(&event.Customer, &event.Article)
 	if err != nil {
 		return fmt.Errorf("mark order %d paid: %w", event.Order, err)

@@ -28,7 +28,9 @@ func (s *stage) collect(ctx context.Context, orders int) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(8)
 	for order := 1; order <= orders; order++ {
-		event := fmt.Appendf(nil, `{"id": "evt_%d", "type": "payment_intent.succeeded", "data": {"object": {"metadata": {"order": "%d"}}}}`, order, order)
+		event := fmt.Appendf(nil,
+			`{"id": "evt_%d", "type": "payment_intent.succeeded", "data": {"object": {"metadata": {"order": "%d"}}}}`,
+			order, order)
 		times := 1
 		if order%10 == 0 {
 			times = 2

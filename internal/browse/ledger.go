@@ -28,7 +28,8 @@ type entry[T any] struct {
 }
 
 // walkLedger reads a page with a statement that takes the arguments of ledgerArgs.
-func walkLedger[T any](ctx context.Context, db *DB, statement string, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int,
+func walkLedger[T any](
+	ctx context.Context, db *DB, statement string, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int,
 	scan pgx.RowToFunc[entry[T]],
 ) (page inbox.LedgerPage[T], err error) {
 	step := ledgerStep
@@ -66,8 +67,9 @@ func ledgerArgs(f inbox.LedgerFilter, after inbox.LedgerPosition, step int) pgx.
 		after.FinishedAt = f.To
 	}
 	return pg.WithReach(f.Within, pgx.StrictNamedArgs{
-		"at": pg.OrInfinity(after.FinishedAt, pgtype.Infinity), "id": after.Message, "delivery_handler": after.DeliveryID.Handler,
-		"claim_seq": after.ClaimSeq, "from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
+		"at": pg.OrInfinity(after.FinishedAt, pgtype.Infinity), "id": after.Message,
+		"delivery_handler": after.DeliveryID.Handler, "claim_seq": after.ClaimSeq,
+		"from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 		"message": f.Message, "source": f.SourceID, "handler": f.HandlerID, "response_status": f.ResponseStatus,
 		"kind": string(f.Class) + string(f.Result), "step": step,
 	})
@@ -83,7 +85,8 @@ FROM (
            (@source::bigint = 0 OR source_id = @source) AND (@handler::bigint = 0 OR handler_id = @handler)
            AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
            AND (@handlers::bigint[] IS NULL OR handler_id = ANY (@handlers))
-           AND (@kind::text = '' OR class = @kind) AND (@response_status::int = 0 OR response_status = @response_status) AS wanted
+           AND (@kind::text = '' OR class = @kind)
+           AND (@response_status::int = 0 OR response_status = @response_status) AS wanted
     FROM (SELECT * FROM attempt
           WHERE finished_at <= @at AND finished_at >= @from AND finished_at < @to
             AND (finished_at, id, handler_id, claim_seq) < (@at, @id, @delivery_handler, @claim_seq)
@@ -94,7 +97,9 @@ WHERE l.wanted OR l.n = @step
 ORDER BY l.n`
 
 // ListAttempts returns a page of failed attempts, newest first.
-func (db *DB) ListAttempts(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.AttemptEntry], error) {
+func (db *DB) ListAttempts(
+	ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int,
+) (inbox.LedgerPage[inbox.AttemptEntry], error) {
 	page, err := walkLedger(ctx, db, listAttempts, f, after, limit, scanAttemptEntry)
 	if err != nil {
 		return page, fmt.Errorf("list attempts: %w", pg.MapError(err))
@@ -108,8 +113,9 @@ func scanAttemptEntry(row pgx.CollectableRow) (e entry[inbox.AttemptEntry], err 
 		duration *time.Duration
 		class    string
 	)
-	err = row.Scan(&a.Message, &a.DeliveryID.Handler, &a.Handler, &a.Source, &a.FinishedAt, &a.ClaimSeq, &a.ReplayNo, &a.RetryCount,
-		&a.Stale, &a.ResponseStatus, &duration, &class, &a.Error, &a.Owner, &a.ResponseBody, &e.number, &e.wanted)
+	err = row.Scan(&a.Message, &a.DeliveryID.Handler, &a.Handler, &a.Source, &a.FinishedAt,
+		&a.ClaimSeq, &a.ReplayNo, &a.RetryCount, &a.Stale, &a.ResponseStatus, &duration, &class,
+		&a.Error, &a.Owner, &a.ResponseBody, &e.number, &e.wanted)
 	a.Duration, a.Class = pg.OrZero(duration), inbox.Class(class)
 	e.at = inbox.LedgerPosition{FinishedAt: a.FinishedAt, DeliveryID: a.DeliveryID, ClaimSeq: a.ClaimSeq}
 	return e, err
@@ -118,14 +124,16 @@ func scanAttemptEntry(row pgx.CollectableRow) (e entry[inbox.AttemptEntry], err 
 const listOutcomes = `
 SELECT l.id, coalesce(l.handler_id, 0), coalesce((SELECT name FROM handler AS h WHERE h.id = l.handler_id), ''),
        coalesce((SELECT name FROM source AS s WHERE s.id = l.source_id), ''),
-       l.received_at, l.claimed_at, coalesce(l.dup_of, 0), l.finished_at, l.result, l.replay_no, l.claim_seq, l.attempts,
-       l.max_retry_count, l.response_status, l.duration, coalesce(l.last_error, ''), coalesce(l.late_after, 0), l.n, l.wanted
+       l.received_at, l.claimed_at, coalesce(l.dup_of, 0), l.finished_at, l.result, l.replay_no,
+       l.claim_seq, l.attempts, l.max_retry_count, l.response_status, l.duration,
+       coalesce(l.last_error, ''), coalesce(l.late_after, 0), l.n, l.wanted
 FROM (
     SELECT *, row_number() OVER (ORDER BY finished_at DESC, id DESC, coalesce(handler_id, 0) DESC, claim_seq DESC) AS n,
            (@source::bigint = 0 OR source_id = @source) AND (@handler::bigint = 0 OR handler_id = @handler IS TRUE)
            AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
            AND (@handlers::bigint[] IS NULL OR handler_id IS NULL OR handler_id = ANY (@handlers))
-           AND (@kind::text = '' OR result = @kind) AND (@response_status::int = 0 OR response_status = @response_status) AS wanted
+           AND (@kind::text = '' OR result = @kind)
+           AND (@response_status::int = 0 OR response_status = @response_status) AS wanted
     FROM (SELECT * FROM outcome
           WHERE finished_at <= @at AND finished_at >= @from AND finished_at < @to
             AND (finished_at, id) <= (@at, @id)
@@ -137,7 +145,9 @@ WHERE l.wanted OR l.n = @step
 ORDER BY l.n`
 
 // ListOutcomes returns a page of outcomes, newest first.
-func (db *DB) ListOutcomes(ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int) (inbox.LedgerPage[inbox.OutcomeEntry], error) {
+func (db *DB) ListOutcomes(
+	ctx context.Context, f inbox.LedgerFilter, after inbox.LedgerPosition, limit int,
+) (inbox.LedgerPage[inbox.OutcomeEntry], error) {
 	page, err := walkLedger(ctx, db, listOutcomes, f, after, limit, scanOutcomeEntry)
 	if err != nil {
 		return page, fmt.Errorf("list outcomes: %w", pg.MapError(err))
@@ -152,9 +162,9 @@ func scanOutcomeEntry(row pgx.CollectableRow) (e entry[inbox.OutcomeEntry], err 
 		duration  *time.Duration
 		result    string
 	)
-	err = row.Scan(&o.Message, &o.DeliveryID.Handler, &o.Handler, &o.Source, &o.ReceivedAt, &claimedAt, &o.DupOf, &o.FinishedAt,
-		&result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus, &duration, &o.LastError, &o.LateAfter,
-		&e.number, &e.wanted)
+	err = row.Scan(&o.Message, &o.DeliveryID.Handler, &o.Handler, &o.Source, &o.ReceivedAt, &claimedAt, &o.DupOf,
+		&o.FinishedAt, &result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus, &duration,
+		&o.LastError, &o.LateAfter, &e.number, &e.wanted)
 	o.ClaimedAt, o.Duration, o.Result = pg.OrZero(claimedAt), pg.OrZero(duration), inbox.Status(result)
 	e.at = inbox.LedgerPosition{FinishedAt: o.FinishedAt, DeliveryID: o.DeliveryID, ClaimSeq: o.ClaimSeq}
 	return e, err

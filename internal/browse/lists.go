@@ -44,7 +44,9 @@ func rangeAfter(f inbox.Filter, after inbox.DeliveryID) (first, before int64) {
 }
 
 // ListDeliveries returns the page of deliveries that follows the cursor after, newest message first.
-func (db *DB) ListDeliveries(ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int) (inbox.Page[inbox.DeliveryState], error) {
+func (db *DB) ListDeliveries(
+	ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int,
+) (inbox.Page[inbox.DeliveryState], error) {
 	var page inbox.Page[inbox.DeliveryState]
 	before := after.Message
 	switch {

@@ -28,7 +28,9 @@ const lookUpQueries = 10
 
 // LookUp returns a page of the messages whose business key, ordering key or message id equals key, newest first, with
 // their deliveries. It searches all sources that within allows.
-func (db *DB) LookUp(ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int) (page inbox.Page[*inbox.MessageState], err error) {
+func (db *DB) LookUp(
+	ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int,
+) (page inbox.Page[*inbox.MessageState], err error) {
 	page.Next = after
 	for range lookUpQueries {
 		messages, next, err := db.lookUp(ctx, key, page.Next.Message, limit-len(page.Items))
@@ -49,7 +51,9 @@ func (db *DB) LookUp(ctx context.Context, within *inbox.Reach, key string, after
 }
 
 // lookUp reads the next messages with ids below before. It returns the id to continue below, or 0 at the end.
-func (db *DB) lookUp(ctx context.Context, key string, before int64, limit int) (messages []*inbox.MessageState, next int64, err error) {
+func (db *DB) lookUp(
+	ctx context.Context, key string, before int64, limit int,
+) (messages []*inbox.MessageState, next int64, err error) {
 	if before == 0 {
 		before = math.MaxInt64
 	}

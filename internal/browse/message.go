@@ -168,7 +168,8 @@ func addDeliveries(ctx context.Context, conn pg.Conn, messages []*inbox.MessageS
 			since = m.ReceivedAt
 		}
 	}
-	rows, _ := conn.Query(ctx, readDeliveries, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-pg.LedgerSlack)})
+	args := pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-pg.LedgerSlack)}
+	rows, _ := conn.Query(ctx, readDeliveries, pg.Planned, args)
 	deliveries, err := pgx.CollectRows(rows, scanDelivery)
 	if err != nil {
 		return err

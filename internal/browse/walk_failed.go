@@ -30,7 +30,8 @@ func failedMatch(f inbox.Filter, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 // the filter's time range.
 const walkFailed = `
 SELECT id, max(finished_at),
-       bool_or((@class::text = '' OR class = @class) AND (@response_status::int = 0 OR response_status = @response_status)
+       bool_or((@class::text = '' OR class = @class)
+               AND (@response_status::int = 0 OR response_status = @response_status)
                AND (@handler::bigint = 0 OR handler_id = @handler)
                AND (@handlers::bigint[] IS NULL OR handler_id = ANY (@handlers))
                AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))),
@@ -98,13 +99,16 @@ func (db *DB) keepFailed(ctx context.Context, f inbox.Filter, messages []*inbox.
 			since = m.ReceivedAt
 		}
 	}
-	rows, _ := db.pool.Query(ctx, readFailed, pg.Planned, failedMatch(f, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-pg.LedgerSlack)}))
+	args := failedMatch(f, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-pg.LedgerSlack)})
+	rows, _ := db.pool.Query(ctx, readFailed, pg.Planned, args)
 	failed, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
 	if err != nil {
 		return err
 	}
 	for _, m := range messages {
-		m.Deliveries = slices.DeleteFunc(m.Deliveries, func(d inbox.DeliveryState) bool { return !slices.Contains(failed, d.DeliveryID) })
+		m.Deliveries = slices.DeleteFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
+			return !slices.Contains(failed, d.DeliveryID)
+		})
 	}
 	return nil
 }

@@ -51,7 +51,10 @@ func (c *Contract) BadRequests(o Operation, bodyLimit int) []Bad {
 	return append(append(
 		list,
 		Bad{Name: "a body over the limit", Body: `{"` + filler + `":1}`, Statuses: []int{http.StatusRequestEntityTooLarge}},
-		Bad{Name: "a form", Body: "a=1", ContentType: "application/x-www-form-urlencoded", Statuses: []int{http.StatusUnsupportedMediaType}},
+		Bad{
+			Name: "a form", Body: "a=1", ContentType: "application/x-www-form-urlencoded",
+			Statuses: []int{http.StatusUnsupportedMediaType},
+		},
 		Bad{Name: "JSON as text", Body: "{}", ContentType: "text/plain", Statuses: []int{http.StatusUnsupportedMediaType}},
 		Bad{Name: "JSON of no type", Body: "{}", ContentType: "-", Statuses: []int{http.StatusUnsupportedMediaType}},
 	), badObjects("", body.Content["application/json"].Schema.Value, func(value any) any { return value })...)
@@ -117,7 +120,8 @@ func badValues(schema *openapi3.Schema) []badValue {
 	add := func(name string, value any) { list = append(list, badValue{name, value, false}) }
 	switch {
 	case schema.Type.Is("integer"), schema.Type.Is("number"):
-		list = append(list, badValue{"is a word", "ten", true}, badValue{"is huge", json.RawMessage("99999999999999999999"), true})
+		list = append(list, badValue{"is a word", "ten", true},
+			badValue{"is huge", json.RawMessage("99999999999999999999"), true})
 		if schema.Type.Is("integer") {
 			list = append(list, badValue{"is a fraction", json.RawMessage("1.5"), true})
 		}
@@ -170,7 +174,8 @@ func badObjects(prefix string, schema *openapi3.Schema, within func(any) any) []
 		list = append(list, Bad{Name: prefix + name, Body: string(text), Field: field, Statuses: statuses})
 	}
 	if schema.AdditionalProperties.Has != nil && !*schema.AdditionalProperties.Has {
-		add("no_such_field is unknown", prefix+"no_such_field", []int{http.StatusBadRequest}, map[string]any{"no_such_field": 1})
+		add("no_such_field is unknown", prefix+"no_such_field", []int{http.StatusBadRequest},
+			map[string]any{"no_such_field": 1})
 	}
 	for _, name := range schema.Required {
 		others := make(map[string]any)
@@ -223,7 +228,8 @@ func isOf(schema *openapi3.Schema, value any) bool {
 	case bool:
 		return schema.Type.Is("boolean")
 	case []any:
-		return schema.Type.Is("array") && value[0] != nil && (schema.Items.Value.Type.Is("integer") || schema.Items.Value.Type.Is("number"))
+		return schema.Type.Is("array") && value[0] != nil &&
+			(schema.Items.Value.Type.Is("integer") || schema.Items.Value.Type.Is("number"))
 	}
 	return schema.Type.Is("object")
 }

@@ -42,7 +42,8 @@ func Parse(document []byte) (*Contract, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the document: %w", err)
 	}
-	if err := doc.Validate(context.Background(), openapi3.EnableExamplesValidation(), openapi3.EnableSchemaFormatValidation()); err != nil {
+	err = doc.Validate(context.Background(), openapi3.EnableExamplesValidation(), openapi3.EnableSchemaFormatValidation())
+	if err != nil {
 		return nil, fmt.Errorf("check the document: %w", err)
 	}
 	// The document allows extra fields in responses, because clients must tolerate them. In tests, an undocumented

@@ -464,7 +464,8 @@ func (c *Cluster) ensureDatabase(ctx context.Context) error {
 		return fmt.Errorf("connect to the PostgreSQL just started: %w", err)
 	}
 	defer conn.Close(context.WithoutCancel(ctx))
-	res := conn.ExecParams(ctx, `SELECT 1 FROM pg_database WHERE datname = $1`, [][]byte{[]byte(c.database)}, nil, nil, nil).Read()
+	args := [][]byte{[]byte(c.database)}
+	res := conn.ExecParams(ctx, `SELECT 1 FROM pg_database WHERE datname = $1`, args, nil, nil, nil).Read()
 	if res.Err != nil {
 		return fmt.Errorf("look for database %s: %w", c.database, res.Err)
 	}

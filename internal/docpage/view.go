@@ -76,7 +76,10 @@ var methods = []string{"get", "post", "put", "patch", "delete"}
 
 func (d *document) view(cfg Config) (*view, error) {
 	info := d.root.object("info")
-	v := &view{Title: info.text("title"), Version: info.text("version"), Description: info.text("description"), Source: cfg.Source}
+	v := &view{
+		Title: info.text("title"), Version: info.text("version"),
+		Description: info.text("description"), Source: cfg.Source,
+	}
 	at := make(map[string]int)
 	for i, t := range d.root.list("tags") {
 		v.Tags = append(v.Tags, tag{Name: asObject(t).text("name"), Description: asObject(t).text("description")})

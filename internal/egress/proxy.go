@@ -115,7 +115,8 @@ func (d *Dialer) connect(ctx context.Context, address string) (_ net.Conn, err e
 		return nil, &ProxyError{Err: err}
 	}
 	reader := bufio.NewReader(io.LimitReader(conn, proxyAnswerLimit))
-	answer, err := http.ReadResponse(reader, &http.Request{Method: http.MethodConnect}) //nolint:bodyclose // it is the tunnel, or goes with the connection
+	//nolint:bodyclose // it is the tunnel, or goes with the connection
+	answer, err := http.ReadResponse(reader, &http.Request{Method: http.MethodConnect})
 	if err != nil {
 		// Drop the error, because it may quote the response.
 		return nil, &ProxyError{Err: errors.New("its response to CONNECT is incomplete or not HTTP")}

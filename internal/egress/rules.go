@@ -21,12 +21,14 @@ const Private = "private"
 
 var private = []netip.Prefix{
 	netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128"), // loopback
-	netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("192.168.0.0/16"), // RFC 1918
-	netip.MustParsePrefix("100.64.0.0/10"), // shared address space, RFC 6598
-	netip.MustParsePrefix("192.0.0.0/24"),  // protocol assignments, RFC 6890
-	netip.MustParsePrefix("198.18.0.0/15"), // benchmarks, RFC 2544
-	netip.MustParsePrefix("fc00::/7"),      // unique local, RFC 4193
-	netip.MustParsePrefix("fec0::/10"),     // site-local, RFC 3879
+	netip.MustParsePrefix("10.0.0.0/8"),     // RFC 1918
+	netip.MustParsePrefix("172.16.0.0/12"),  // RFC 1918
+	netip.MustParsePrefix("192.168.0.0/16"), // RFC 1918
+	netip.MustParsePrefix("100.64.0.0/10"),  // shared address space, RFC 6598
+	netip.MustParsePrefix("192.0.0.0/24"),   // protocol assignments, RFC 6890
+	netip.MustParsePrefix("198.18.0.0/15"),  // benchmarks, RFC 2544
+	netip.MustParsePrefix("fc00::/7"),       // unique local, RFC 4193
+	netip.MustParsePrefix("fec0::/10"),      // site-local, RFC 3879
 }
 
 var namePattern = regexp.MustCompile(`^(\*\.)?[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$`)
@@ -48,7 +50,8 @@ func ParseRules(entries []string) (Rules, error) {
 		}
 		name := strings.TrimSuffix(text, ".")
 		if !namePattern.MatchString(name) || endsInNumber(name) {
-			return Rules{}, fmt.Errorf("%q is neither a network (10.0.0.0/8), an address, a host name (books.example, *.example) nor the word %s", entry, Private)
+			return Rules{}, fmt.Errorf("%q is neither a network (10.0.0.0/8), an address, a host name "+
+				"(books.example, *.example) nor the word %s", entry, Private)
 		}
 		rules.names = append(rules.names, name)
 	}

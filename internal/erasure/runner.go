@@ -24,8 +24,8 @@ const poll = 2 * time.Second
 // stepTimeout limits one step of one erasure.
 const stepTimeout = 30 * time.Second
 
-// Runner runs erasures while this instance is the leader. Like the runner of jobs, it runs one step of each, and then pauses for
-// as long as that took. All fields except Logger are required.
+// Runner runs erasures while this instance is the leader. Like the runner of jobs, it runs one step of each, and
+// then pauses for as long as that took. All fields except Logger are required.
 type Runner struct {
 	Store   Store
 	Leading func() bool // reports whether this instance is the leader

@@ -139,7 +139,9 @@ func (db *DB) DismissGaps(ctx context.Context, by inbox.Actor, source *inbox.Sou
 			return err
 		}
 		n, after["events"] = tag.RowsAffected(), tag.RowsAffected()
-		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.GapsDismiss, Object: source.Name, Source: source.ID, After: after})
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.GapsDismiss, Object: source.Name, Source: source.ID, After: after,
+		})
 	})
 	if err != nil {
 		return 0, fmt.Errorf("dismiss missing events: %w", pg.MapError(err))

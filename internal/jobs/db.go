@@ -1,5 +1,5 @@
-// Package jobs runs operators' actions on many deliveries: it stores a job, selects its deliveries page by page, changes
-// them, and reports the outcome.
+// Package jobs runs operators' actions on many deliveries: it stores a job, selects its deliveries page by page,
+// changes them, and reports the outcome.
 package jobs
 
 import (

@@ -58,8 +58,10 @@ SELECT count(*), count(*) FILTER (WHERE token_id = @token)
 FROM (SELECT token_id FROM job WHERE status = 'running' LIMIT @limit) AS j`
 
 	insertJob = `
-INSERT INTO job (action, filter, to_handler, pace, actor, token_id, reason, note, created_at, fence, top, bottom, cursor)
-VALUES (@action, @filter, @to_handler, @pace, @actor, @token, @reason, @note, @created_at, @fence, @top, @bottom, 0)
+INSERT INTO job (action, filter, to_handler, pace, actor, token_id, reason, note,
+                 created_at, fence, top, bottom, cursor)
+VALUES (@action, @filter, @to_handler, @pace, @actor, @token, @reason, @note,
+        @created_at, @fence, @top, @bottom, 0)
 RETURNING id`
 )
 
@@ -95,7 +97,9 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 			return err
 		}
 		if by.Within != nil && own >= maxScopedJobs {
-			return &inbox.ConflictError{Detail: fmt.Sprintf("%d jobs of this token are running. Wait for one to end, or cancel one.", own)}
+			return &inbox.ConflictError{
+				Detail: fmt.Sprintf("%d jobs of this token are running. Wait for one to end, or cancel one.", own),
+			}
 		}
 		if running >= pg.MaxRunningJobs {
 			return &inbox.ConflictError{Detail: fmt.Sprintf("%d jobs are running. Wait for one to end, or cancel one.", running)}
@@ -116,8 +120,8 @@ func (db *DB) CreateJob(ctx context.Context, by inbox.Actor, j *inbox.Job) error
 			return err
 		}
 		return pg.Audit(ctx, tx, by, pg.Change{
-			Action: inbox.JobCreate, Object: strconv.FormatInt(j.ID, 10), Source: j.Filter.SourceID, Handler: cmp.Or(j.Filter.HandlerID, j.ToHandler),
-			Job: j.ID, After: pg.AuditJob(j),
+			Action: inbox.JobCreate, Object: strconv.FormatInt(j.ID, 10), Source: j.Filter.SourceID,
+			Handler: cmp.Or(j.Filter.HandlerID, j.ToHandler), Job: j.ID, After: pg.AuditJob(j),
 		})
 	})
 	if err != nil && !errors.Is(err, inbox.ErrConflict) {
@@ -183,7 +187,10 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 		plan.Groups = append(plan.Groups, inbox.JobGroup{Handler: g.handler, MessageType: g.messageType, Deliveries: n})
 	}
 	slices.SortFunc(plan.Groups, func(a, b inbox.JobGroup) int {
-		return cmp.Or(cmp.Compare(b.Deliveries, a.Deliveries), cmp.Compare(a.Handler, b.Handler), cmp.Compare(a.MessageType, b.MessageType))
+		return cmp.Or(
+			cmp.Compare(b.Deliveries, a.Deliveries), cmp.Compare(a.Handler, b.Handler),
+			cmp.Compare(a.MessageType, b.MessageType),
+		)
 	})
 	if len(plan.Groups) > planGroups {
 		plan.Groups = plan.Groups[:planGroups]
@@ -247,8 +254,8 @@ const (
             THEN greatest(next_at - now(), '0') ELSE '0' END`
 
 	jobColumns = `
-SELECT id, action, filter, coalesce(to_handler, 0), pace, actor, coalesce(token_id, 0), reason, note, status, error, created_at,
-       finished_at, selected, moved, skipped, fence, top, bottom, cursor,
+SELECT id, action, filter, coalesce(to_handler, 0), pace, actor, coalesce(token_id, 0), reason, note, status, error,
+       created_at, finished_at, selected, moved, skipped, fence, top, bottom, cursor,
        ` + jobWait + `,
        coalesce((SELECT name FROM source AS s WHERE s.id = (j.filter ->> 'SourceID')::bigint), ''),
        coalesce((SELECT name FROM handler AS h WHERE h.id = (j.filter ->> 'HandlerID')::bigint), ''),
@@ -264,7 +271,8 @@ CROSS JOIN LATERAL (
 ) AS gap
 `
 	readJob  = jobColumns + `WHERE id = @id`
-	listJobs = jobColumns + `WHERE id < @before AND (@status::text = '' OR status = @status) AND (@token::bigint = 0 OR token_id = @token)
+	listJobs = jobColumns + `WHERE id < @before AND (@status::text = '' OR status = @status)
+  AND (@token::bigint = 0 OR token_id = @token)
 ORDER BY id DESC LIMIT @limit`
 	runningJobs = jobColumns + `WHERE status = 'running' ORDER BY id LIMIT @limit`
 )
@@ -275,9 +283,9 @@ func scanJob(row pgx.CollectableRow) (inbox.Job, error) {
 		filter   []byte
 		finished *time.Time
 	)
-	err := row.Scan(&j.ID, &j.Action, &filter, &j.ToHandler, &j.Pace, &j.By.Name, &j.By.TokenID, &j.By.Reason, &j.By.Note, &j.Status,
-		&j.Error, &j.CreatedAt, &finished, &j.Selected, &j.Moved, &j.Skipped, &j.Fence, &j.Top, &j.Bottom, &j.Cursor, &j.Wait,
-		&j.Source, &j.Handler, &j.ToHandlerName, &j.Gap, &j.GapPassed)
+	err := row.Scan(&j.ID, &j.Action, &filter, &j.ToHandler, &j.Pace, &j.By.Name, &j.By.TokenID, &j.By.Reason,
+		&j.By.Note, &j.Status, &j.Error, &j.CreatedAt, &finished, &j.Selected, &j.Moved, &j.Skipped, &j.Fence, &j.Top,
+		&j.Bottom, &j.Cursor, &j.Wait, &j.Source, &j.Handler, &j.ToHandlerName, &j.Gap, &j.GapPassed)
 	if err != nil {
 		return j, err
 	}
@@ -301,11 +309,14 @@ func (db *DB) Job(ctx context.Context, id int64) (inbox.Job, error) {
 
 // ListJobs returns up to limit jobs, newest first, continuing after the given id (0 for the first page). It filters by
 // status unless that is "", and by the creating token unless that is 0.
-func (db *DB) ListJobs(ctx context.Context, status inbox.JobStatus, token, after int64, limit int) ([]inbox.Job, error) {
+func (db *DB) ListJobs(
+	ctx context.Context, status inbox.JobStatus, token, after int64, limit int,
+) ([]inbox.Job, error) {
 	if after == 0 {
 		after = math.MaxInt64
 	}
-	rows, _ := db.pool.Query(ctx, listJobs, pg.Planned, pgx.StrictNamedArgs{"before": after, "status": string(status), "token": token, "limit": limit})
+	args := pgx.StrictNamedArgs{"before": after, "status": string(status), "token": token, "limit": limit}
+	rows, _ := db.pool.Query(ctx, listJobs, pg.Planned, args)
 	jobs, err := pgx.CollectRows(rows, scanJob)
 	if err != nil {
 		return nil, fmt.Errorf("list jobs: %w", pg.MapError(err))
@@ -333,7 +344,8 @@ func (db *DB) CancelJob(ctx context.Context, by inbox.Actor, id int64) (inbox.Jo
 		}
 		return pg.Audit(ctx, tx, by, pg.Change{
 			Action: inbox.JobCancel, Object: strconv.FormatInt(id, 10), Job: id,
-			Before: map[string]any{"status": inbox.JobRunning}, After: map[string]any{"status": inbox.JobCancelled, "moved": moved},
+			Before: map[string]any{"status": inbox.JobRunning},
+			After:  map[string]any{"status": inbox.JobCancelled, "moved": moved},
 		})
 	})
 	if err != nil {
@@ -341,7 +353,9 @@ func (db *DB) CancelJob(ctx context.Context, by inbox.Actor, id int64) (inbox.Jo
 	}
 	j, err := db.Job(ctx, id)
 	if err == nil && ended {
-		err = fmt.Errorf("cancel job %d: %w", id, &inbox.ConflictError{Detail: fmt.Sprintf("The job isn't running: it is %s.", j.Status)})
+		err = fmt.Errorf("cancel job %d: %w", id, &inbox.ConflictError{
+			Detail: fmt.Sprintf("The job isn't running: it is %s.", j.Status),
+		})
 	}
 	return j, err
 }

@@ -38,7 +38,9 @@ func (db *DB) SelectForJob(ctx context.Context, j *inbox.Job, limit int) (inbox.
 	return selection, nil
 }
 
-func (db *DB) selectForJob(ctx context.Context, j *inbox.Job, limit int, registered []*inbox.Handler) (s inbox.JobSelection, err error) {
+func (db *DB) selectForJob(
+	ctx context.Context, j *inbox.Job, limit int, registered []*inbox.Handler,
+) (s inbox.JobSelection, err error) {
 	n := 0
 	var failed error
 	first, before := j.Cursor+1, j.Top
@@ -77,7 +79,9 @@ func (db *DB) selectForJob(ctx context.Context, j *inbox.Job, limit int, registe
 }
 
 // jobItems returns the deliveries of one candidate message that the job acts on. It skips deleted handlers.
-func (db *DB) jobItems(ctx context.Context, j *inbox.Job, m *inbox.MessageState, registered []*inbox.Handler) ([]inbox.JobItem, error) {
+func (db *DB) jobItems(
+	ctx context.Context, j *inbox.Job, m *inbox.MessageState, registered []*inbox.Handler,
+) ([]inbox.JobItem, error) {
 	var items []inbox.JobItem
 	if j.Filter.Status == inbox.Unrouted || j.Filter.Status == inbox.Duplicate {
 		if !m.CameToNone || m.Status != j.Filter.Status {
@@ -107,14 +111,18 @@ func (db *DB) jobItems(ctx context.Context, j *inbox.Job, m *inbox.MessageState,
 		}
 		if j.ToHandler != 0 && j.ToHandler != id {
 			// Replay the message to ToHandler instead, unless that handler has already had it.
-			had := slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool { return d.DeliveryID.Handler == j.ToHandler })
+			had := slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
+				return d.DeliveryID.Handler == j.ToHandler
+			})
 			if j.Filter.HandlerID == 0 || had {
 				continue
 			}
 			id, replayNo = j.ToHandler, inbox.NeverHad
 		}
 		if at := slices.IndexFunc(registered, func(h *inbox.Handler) bool { return h.ID == id }); at >= 0 {
-			items = append(items, inbox.JobItem{HandlerID: id, ClaimSeq: d.ClaimSeq, ReplayNo: replayNo, OrderingKey: laneKey(registered[at], &m.Message)})
+			items = append(items, inbox.JobItem{
+				HandlerID: id, ClaimSeq: d.ClaimSeq, ReplayNo: replayNo, OrderingKey: laneKey(registered[at], &m.Message),
+			})
 		}
 	}
 	return items, nil
@@ -135,7 +143,8 @@ const (
 	// chosenParked locks the selected deliveries that are unchanged. Any new failure would have changed claim_seq.
 	chosenParked = `
 WITH chosen AS (
-    SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @seqs::bigint[])) AS c (id, handler_id, claim_seq)
+    SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @seqs::bigint[]))
+                  AS c (id, handler_id, claim_seq)
 ), parked AS (
     SELECT d.* FROM chosen AS c JOIN delivery AS d ON (d.id, d.handler_id) = (c.id, c.handler_id)
     WHERE d.status IN ('MANUAL_REQUIRED', 'FAILED') AND d.claim_seq = c.claim_seq
@@ -151,8 +160,9 @@ WITH chosen AS (
 
 	// retryChosen is transition 14 of docs/design/states.md.
 	retryChosen = chosenParked + `, moved AS (
-    UPDATE delivery AS d SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0,
-                           next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END
+    UPDATE delivery AS d
+    SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0,
+        next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END
     FROM parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
     RETURNING d.*
 )` + linkMoved + `, audited AS (` + pg.AuditParked + `)
@@ -177,8 +187,9 @@ SELECT count(*) FROM moved`
 	replayChosen = `
 WITH chosen AS (
     SELECT *
-    FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @replays::integer[]), (SELECT @sources::bigint[]),
-                (SELECT @received::timestamptz[]), (SELECT @keys::text[])) AS c (id, handler_id, replay_no, source_id, received_at, ordering_key)
+    FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @replays::integer[]),
+                (SELECT @sources::bigint[]), (SELECT @received::timestamptz[]), (SELECT @keys::text[]))
+         AS c (id, handler_id, replay_no, source_id, received_at, ordering_key)
 ), ended AS (
     SELECT c.id, c.handler_id, c.source_id, c.received_at, coalesce(o.claim_seq, 0) AS claim_seq, h.max_retry_count,
            greatest(c.replay_no, 0) AS replay_no, nullif(c.ordering_key, '') AS ordering_key
@@ -189,7 +200,8 @@ WITH chosen AS (
         WHERE o.id = c.id AND (o.handler_id = c.handler_id OR o.handler_id IS NULL) AND o.finished_at >= @since
         ORDER BY o.handler_id NULLS LAST, o.replay_no DESC LIMIT 1
     ) AS o ON true
-    WHERE CASE c.replay_no WHEN @never_had THEN o.handler_id IS NULL ELSE o.replay_no = c.replay_no AND o.result = @status AND o.finished_at <= @created_at END
+    WHERE CASE c.replay_no WHEN @never_had THEN o.handler_id IS NULL
+                           ELSE o.replay_no = c.replay_no AND o.result = @status AND o.finished_at <= @created_at END
       AND (SELECT true FROM inbox_message AS m
            WHERE m.id = c.id AND m.received_at = c.received_at AND m.received_at BETWEEN @first AND @last)
       AND NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = c.id)
@@ -197,13 +209,16 @@ WITH chosen AS (
 ), moved AS (
     INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, claim_seq, max_retry_count,
                           replay_no, status, ordering_key)
-    SELECT id, handler_id, source_id, received_at, CASE WHEN ordering_key IS NULL THEN now() ELSE 'infinity' END, claim_seq,
-           max_retry_count, replay_no + 1, CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key
+    SELECT id, handler_id, source_id, received_at, CASE WHEN ordering_key IS NULL THEN now() ELSE 'infinity' END,
+           claim_seq, max_retry_count, replay_no + 1,
+           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key
     FROM ended
     RETURNING *
 )` + linkMoved + `, audited AS (
-    INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, message, job_id, reason, note, before, after)
-    SELECT @actor, @token, @action, m.id || '.' || m.handler_id, m.source_id, m.handler_id, m.id, @job, @reason, @note, NULL,
+    INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, message, job_id,
+                       reason, note, before, after)
+    SELECT @actor, @token, @action, m.id || '.' || m.handler_id, m.source_id, m.handler_id, m.id, @job,
+           @reason, @note, NULL,
            jsonb_build_object('status', m.status, 'replay_no', m.replay_no)
     FROM moved AS m
 )
@@ -333,7 +348,9 @@ func (db *DB) moveChosen(
 	for _, m := range messages {
 		for _, item := range m.Items {
 			ids, handlers, seqs = append(ids, m.ID), append(handlers, item.HandlerID), append(seqs, item.ClaimSeq)
-			replays, sources, received = append(replays, int32(item.ReplayNo)), append(sources, m.SourceID), append(received, m.ReceivedAt)
+			replays = append(replays, int32(item.ReplayNo))
+			sources = append(sources, m.SourceID)
+			received = append(received, m.ReceivedAt)
 			keys = append(keys, item.OrderingKey)
 		}
 	}
@@ -352,8 +369,10 @@ func (db *DB) moveChosen(
 		args["error"] = inbox.ErrorText(j.By.Reason)
 	default:
 		statement = replayChosen
-		args["action"], args["replays"], args["sources"], args["received"] = string(inbox.DeliveryReplay), replays, sources, received
-		args["since"], args["status"], args["created_at"] = all.First.Add(-pg.LedgerSlack), string(j.Filter.Status), j.CreatedAt
+		args["action"], args["replays"] = string(inbox.DeliveryReplay), replays
+		args["sources"], args["received"] = sources, received
+		args["since"] = all.First.Add(-pg.LedgerSlack)
+		args["status"], args["created_at"] = string(j.Filter.Status), j.CreatedAt
 		args["first"], args["last"], args["keys"], args["never_had"] = all.First, all.Last, keys, inbox.NeverHad
 	}
 	err = tx.QueryRow(ctx, statement, pg.Planned, args).Scan(&moved)
@@ -365,7 +384,8 @@ func (db *DB) moveChosen(
 }
 
 const failJob = `
-UPDATE job SET status = 'failed', error = @error, finished_at = now(), updated_at = now() WHERE id = @id AND status = 'running'`
+UPDATE job SET status = 'failed', error = @error, finished_at = now(), updated_at = now()
+WHERE id = @id AND status = 'running'`
 
 // FailJob marks a running job as failed, with the reason.
 func (db *DB) FailJob(ctx context.Context, id int64, why string) error {

@@ -22,9 +22,9 @@ type AuditedJob struct {
 func AuditJob(j *inbox.Job) *AuditedJob {
 	f := j.Filter
 	filter := map[string]string{
-		"status": string(f.Status), "source": j.Source, "handler": j.Handler, "message_type": f.MessageType, "message_id": f.MessageID,
-		"biz_key": f.BizKey, "ordering_key": f.OrderingKey, "error_class": string(f.ErrorClass),
-		"last_error_class": string(f.LastClass),
+		"status": string(f.Status), "source": j.Source, "handler": j.Handler, "message_type": f.MessageType,
+		"message_id": f.MessageID, "biz_key": f.BizKey, "ordering_key": f.OrderingKey,
+		"error_class": string(f.ErrorClass), "last_error_class": string(f.LastClass),
 	}
 	if f.ResponseStatus != 0 {
 		filter["response_status"] = strconv.Itoa(f.ResponseStatus)

@@ -166,7 +166,8 @@ const (
 WITH kept AS (
     SELECT id, source_id, size,
            greatest(row_number() OVER newest / @count::float8, sum(size) OVER newest / @bytes::float8) AS share
-    FROM (SELECT id, source_id, refused_for, octet_length(body) + octet_length(headers) + coalesce(octet_length(sealed), 0) AS size
+    FROM (SELECT id, source_id, refused_for,
+                 octet_length(body) + octet_length(headers) + coalesce(octet_length(sealed), 0) AS size
           FROM quarantine WHERE source_id = ANY (@sources) AND NOT held) AS q
     WINDOW newest AS (PARTITION BY source_id, refused_for ORDER BY id DESC)
 ), counted AS (
@@ -188,7 +189,8 @@ const trimPage = 1000
 // old.
 func (db *DB) TrimQuarantine(ctx context.Context, sources []int64, limits inbox.QuarantineLimits) error {
 	if len(sources) > 0 {
-		_, err := db.pool.Exec(ctx, trimSources, pg.Planned, pgx.StrictNamedArgs{"sources": sources, "count": limits.Count, "bytes": limits.Bytes})
+		args := pgx.StrictNamedArgs{"sources": sources, "count": limits.Count, "bytes": limits.Bytes}
+		_, err := db.pool.Exec(ctx, trimSources, pg.Planned, args)
 		if err != nil {
 			return fmt.Errorf("trim the quarantine: %w", pg.MapError(err))
 		}
@@ -208,7 +210,9 @@ const (
 	listSealedHeads = `
 SELECT id, source_id, sealed FROM quarantine WHERE sealed IS NOT NULL AND id > @after ORDER BY id LIMIT @page`
 	writeSealedHeads = `
-UPDATE quarantine AS q SET sealed = n.sealed FROM unnest(@ids::bigint[], @sealed::text[]) AS n (id, sealed) WHERE q.id = n.id`
+UPDATE quarantine AS q SET sealed = n.sealed
+FROM unnest(@ids::bigint[], @sealed::text[]) AS n (id, sealed)
+WHERE q.id = n.id`
 )
 
 // Rekey re-encrypts the heads with the first key. A head that can't be decrypted is left unchanged.
@@ -249,8 +253,8 @@ func Rekey(ctx context.Context, db *DB) error {
 }
 
 const quarantineColumns = `
-SELECT id, source_id, coalesce((SELECT name FROM source AS s WHERE s.id = q.source_id), ''), received_at, refused_for, client, method,
-       query, octet_length(body), coalesce(different_from, '{}'), held`
+SELECT id, source_id, coalesce((SELECT name FROM source AS s WHERE s.id = q.source_id), ''), received_at,
+       refused_for, client, method, query, octet_length(body), coalesce(different_from, '{}'), held`
 
 const (
 	listQuarantine     = listedColumns + quarantineFilter + `AND id < @after ORDER BY id DESC LIMIT @limit`
@@ -272,7 +276,9 @@ WHERE (@ids::bigint[] IS NULL OR id = ANY (@ids)) AND (@source::bigint = 0 OR so
 
 // ListQuarantine returns quarantined requests without their headers and bodies, newest first. It continues below the
 // id after, or starts at the newest if after is 0.
-func (db *DB) ListQuarantine(ctx context.Context, f inbox.QuarantineFilter, after int64, limit int) ([]inbox.Quarantined, error) {
+func (db *DB) ListQuarantine(
+	ctx context.Context, f inbox.QuarantineFilter, after int64, limit int,
+) ([]inbox.Quarantined, error) {
 	if after == 0 {
 		after = math.MaxInt64
 	}
@@ -280,7 +286,9 @@ func (db *DB) ListQuarantine(ctx context.Context, f inbox.QuarantineFilter, afte
 }
 
 // ListQuarantineFrom is like ListQuarantine, but lists the oldest first, above the id after.
-func (db *DB) ListQuarantineFrom(ctx context.Context, f inbox.QuarantineFilter, after int64, limit int) ([]inbox.Quarantined, error) {
+func (db *DB) ListQuarantineFrom(
+	ctx context.Context, f inbox.QuarantineFilter, after int64, limit int,
+) ([]inbox.Quarantined, error) {
 	return db.listQuarantine(ctx, listQuarantineFrom, f, 0, after, limit)
 }
 
@@ -333,8 +341,10 @@ func (db *DB) Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, er
 		from   []int64
 		sealed string
 	)
-	err := db.pool.QueryRow(ctx, readQuarantined, pg.Planned, pgx.StrictNamedArgs{"id": id}).Scan(&q.ID, &q.SourceID, &q.Source, &q.ReceivedAt,
-		&q.RefusedFor, &q.Client, &q.Method, &q.Query, &q.BodySize, &from, &q.Held, (*[]byte)(&q.Headers), &q.Body, &sealed)
+	err := db.pool.QueryRow(ctx, readQuarantined, pg.Planned, pgx.StrictNamedArgs{"id": id}).Scan(
+		&q.ID, &q.SourceID, &q.Source, &q.ReceivedAt, &q.RefusedFor, &q.Client, &q.Method, &q.Query, &q.BodySize,
+		&from, &q.Held, (*[]byte)(&q.Headers), &q.Body, &sealed,
+	)
 	if err != nil {
 		return nil, fmt.Errorf("read quarantined request %d: %w", id, pg.MapError(err))
 	}
@@ -367,10 +377,13 @@ func (db *DB) DeleteQuarantined(ctx context.Context, by inbox.Actor, id int64) e
 		if _, err := tx.Exec(ctx, releaseHeld, pgx.StrictNamedArgs{"id": id}); err != nil {
 			return err
 		}
-		if err := tx.QueryRow(ctx, deleteQuarantined, pgx.StrictNamedArgs{"id": id}).Scan(&source, &was.RefusedFor, &was.ReceivedAt); err != nil {
+		row := tx.QueryRow(ctx, deleteQuarantined, pgx.StrictNamedArgs{"id": id})
+		if err := row.Scan(&source, &was.RefusedFor, &was.ReceivedAt); err != nil {
 			return err
 		}
-		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.QuarantineDelete, Object: strconv.FormatInt(id, 10), Source: source, Before: was})
+		return pg.Audit(ctx, tx, by, pg.Change{
+			Action: inbox.QuarantineDelete, Object: strconv.FormatInt(id, 10), Source: source, Before: was,
+		})
 	})
 	if err != nil {
 		return fmt.Errorf("delete quarantined request %d: %w", id, pg.MapError(err))

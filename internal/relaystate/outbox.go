@@ -14,8 +14,10 @@ import (
 
 const (
 	saveOutboxState = `
-INSERT INTO outbox_state AS o (source_id, counted_at, pending, more_pending, oldest_due, parked, more_parked, oldest_parked)
-VALUES (@source, now(), @pending, @more_pending, @oldest_due, @parked, @more_parked, @oldest_parked)
+INSERT INTO outbox_state AS o (source_id, counted_at, pending, more_pending, oldest_due,
+                               parked, more_parked, oldest_parked)
+VALUES (@source, now(), @pending, @more_pending, @oldest_due,
+        @parked, @more_parked, @oldest_parked)
 ON CONFLICT (source_id) DO UPDATE
 SET counted_at = now(), pending = @pending, more_pending = @more_pending, oldest_due = @oldest_due, parked = @parked,
     more_parked = @more_parked, oldest_parked = @oldest_parked, problem = '', count_error = ''`
@@ -34,7 +36,8 @@ WHERE o.problem <> @problem AND coalesce(o.counted_at, '-infinity') < now() - @r
 SELECT s.name, o.counted_at, o.pending, o.more_pending, o.oldest_due, o.parked, o.more_parked, o.oldest_parked,
        o.problem, o.count_error
 FROM outbox_state AS o JOIN source AS s ON s.id = o.source_id
-WHERE s.deleted_at IS NULL AND s.enabled AND s.provider = @provider AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
+WHERE s.deleted_at IS NULL AND s.enabled AND s.provider = @provider
+  AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
 ORDER BY s.name`
 )
 
@@ -49,8 +52,9 @@ WHERE source_id = @source AND (exposed_to, revoke_sql) <> (@roles, @revoke)`
 // only if no instance has counted the outbox recently.
 func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.OutboxState) error {
 	statement, args := saveOutboxState, pgx.StrictNamedArgs{
-		"source": sourceID, "pending": o.Pending.N, "more_pending": o.Pending.AtLeast, "oldest_due": pg.OrNullTime(o.OldestDue),
-		"parked": o.Parked.N, "more_parked": o.Parked.AtLeast, "oldest_parked": pg.OrNullTime(o.OldestParked),
+		"source": sourceID, "pending": o.Pending.N, "more_pending": o.Pending.AtLeast,
+		"oldest_due": pg.OrNullTime(o.OldestDue), "parked": o.Parked.N, "more_parked": o.Parked.AtLeast,
+		"oldest_parked": pg.OrNullTime(o.OldestParked),
 	}
 	if o.Problem != "" {
 		statement, args = saveOutboxProblem, pgx.StrictNamedArgs{
@@ -87,7 +91,9 @@ func OutboxStates(ctx context.Context, conn pg.Conn, within *inbox.Reach) ([]inb
 
 // AuditTask records an operator's action on a parked outbox task. The task is in another database, so call this first.
 // Then an entry may exist without its change, but never a change without its entry.
-func (db *DB) AuditTask(ctx context.Context, by inbox.Actor, action inbox.Action, source *inbox.Source, task int64) error {
+func (db *DB) AuditTask(
+	ctx context.Context, by inbox.Actor, action inbox.Action, source *inbox.Source, task int64,
+) error {
 	object := source.Name + "/" + strconv.FormatInt(task, 10)
 	return pg.AuditAlone(ctx, db.pool, by, pg.Change{Action: action, Object: object, Source: source.ID})
 }

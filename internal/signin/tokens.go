@@ -54,7 +54,9 @@ type auditedToken struct {
 }
 
 func auditToken(t *inbox.OperatorToken) *auditedToken {
-	return &auditedToken{Role: t.Role, ExpiresAt: pg.OrNullTime(t.ExpiresAt), Sources: t.Scope.Sources, Handlers: t.Scope.Handlers}
+	return &auditedToken{
+		Role: t.Role, ExpiresAt: pg.OrNullTime(t.ExpiresAt), Sources: t.Scope.Sources, Handlers: t.Scope.Handlers,
+	}
 }
 
 const (
@@ -93,7 +95,8 @@ func (db *DB) Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error
 		return nil, nil
 	}
 	hasOwn := false
-	if err := db.pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM source WHERE deleted_at = 'infinity')`).Scan(&hasOwn); err != nil {
+	row := db.pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM source WHERE deleted_at = 'infinity')`)
+	if err := row.Scan(&hasOwn); err != nil {
 		return nil, fmt.Errorf("resolve a token's scope: %w", pg.MapError(err))
 	}
 	reach := &inbox.Reach{}
@@ -130,7 +133,8 @@ func (db *DB) Reach(ctx context.Context, scope inbox.Scope) (*inbox.Reach, error
 
 // SourceOf returns the id of a message's source, or ErrNotFound.
 func (db *DB) SourceOf(ctx context.Context, message int64) (id int64, err error) {
-	err = db.pool.QueryRow(ctx, `SELECT source_id FROM inbox_message WHERE id = @id`, pg.Planned, pgx.StrictNamedArgs{"id": message}).Scan(&id)
+	args := pgx.StrictNamedArgs{"id": message}
+	err = db.pool.QueryRow(ctx, `SELECT source_id FROM inbox_message WHERE id = @id`, pg.Planned, args).Scan(&id)
 	if err != nil {
 		return 0, fmt.Errorf("find the source of message %d: %w", message, pg.MapError(err))
 	}

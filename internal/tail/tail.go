@@ -90,7 +90,8 @@ var snapshotPattern = regexp.MustCompile(`^[0-9]{1,19}:[0-9]{1,19}:([0-9]{1,19}(
 
 func parseTailPosition(text string) (p tailPosition, err error) {
 	if json.Unmarshal([]byte(text), &p) != nil || !snapshotPattern.MatchString(p.Seen.Snapshot) ||
-		p.Span != nil && (!snapshotPattern.MatchString(p.Span.Until.Snapshot) || p.Span.Table < 0 || p.Span.Table >= len(tailTables)) {
+		p.Span != nil && (!snapshotPattern.MatchString(p.Span.Until.Snapshot) ||
+			p.Span.Table < 0 || p.Span.Table >= len(tailTables)) {
 		return tailPosition{}, fmt.Errorf("read the position: %w", inbox.ErrRefused)
 	}
 	return p, nil

@@ -34,7 +34,8 @@ var tailTables = []func(ctx context.Context, db *DB, f inbox.Filter, seen tailVi
 // tailNew is true for a row that the later snapshot shows and the earlier one doesn't. A row stores only the low 32
 // bits of its transaction id, and tailWriter restores the rest.
 const tailNew = `
-    pg_visible_in_snapshot(w.writer, @until::text::pg_snapshot) AND NOT pg_visible_in_snapshot(w.writer, @seen::text::pg_snapshot)`
+    pg_visible_in_snapshot(w.writer, @until::text::pg_snapshot)
+    AND NOT pg_visible_in_snapshot(w.writer, @seen::text::pg_snapshot)`
 
 const tailWriter = `
 CROSS JOIN (SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint AS latest) AS l
@@ -51,7 +52,9 @@ SELECT id, received_at, n, wanted FROM (
 WHERE wanted OR n = @step
 ORDER BY n`
 
-func tailMessages(ctx context.Context, db *DB, f inbox.Filter, seen tailView, span *tailSpan) (part tailPart, err error) {
+func tailMessages(
+	ctx context.Context, db *DB, f inbox.Filter, seen tailView, span *tailSpan,
+) (part tailPart, err error) {
 	rows, _ := db.pool.Query(ctx, newMessages, pg.Planned, pgx.StrictNamedArgs{
 		"source": f.SourceID, "until": span.Until.Snapshot, "seen": seen.Snapshot, "after": max(span.After.ID, span.From.ID),
 		"last": span.To.ID, "step": tailStep, "since": pg.OrInfinity(seen.Since, pgtype.NegativeInfinity),
@@ -92,7 +95,8 @@ SELECT id, handler_id, coalesce((SELECT name FROM handler AS h WHERE h.id = c.ha
        finished_at, claim_seq, replay_no, retry_count, response_status, duration, error, n, wanted
 FROM (
     SELECT *, row_number() OVER (ORDER BY finished_at, id, handler_id, claim_seq) AS n,
-           NOT stale AND (@source::bigint = 0 OR source_id = @source) AND (@handler::bigint = 0 OR handler_id = @handler)
+           NOT stale AND (@source::bigint = 0 OR source_id = @source)
+           AND (@handler::bigint = 0 OR handler_id = @handler)
            AND` + tailNew + ` AS wanted
     FROM (SELECT *, xmin AS xid FROM attempt
           WHERE finished_at >= @at AND finished_at <= @last
@@ -106,11 +110,13 @@ ORDER BY n`
 const newOutcomes = `
 SELECT id, coalesce(handler_id, 0), coalesce((SELECT name FROM handler AS h WHERE h.id = c.handler_id), ''),
        source_id, coalesce((SELECT name FROM source AS s WHERE s.id = c.source_id), ''),
-       finished_at, claim_seq, replay_no, greatest(attempts - 1, 0), response_status, duration, coalesce(last_error, ''),
-       result, max_retry_count, received_at, claimed_at, coalesce(ordering_key, ''), n, wanted
+       finished_at, claim_seq, replay_no, greatest(attempts - 1, 0), response_status,
+       duration, coalesce(last_error, ''), result, max_retry_count, received_at,
+       claimed_at, coalesce(ordering_key, ''), n, wanted
 FROM (
     SELECT *, row_number() OVER (ORDER BY finished_at, id, coalesce(handler_id, 0), claim_seq) AS n,
-           handler_id IS NOT NULL AND (@source::bigint = 0 OR source_id = @source) AND (@handler::bigint = 0 OR handler_id = @handler)
+           handler_id IS NOT NULL AND (@source::bigint = 0 OR source_id = @source)
+           AND (@handler::bigint = 0 OR handler_id = @handler)
            AND` + tailNew + ` AS wanted
     FROM (SELECT *, xmin AS xid FROM outcome
           WHERE finished_at >= @at AND finished_at <= @last
@@ -133,8 +139,8 @@ func scanNewAttempt(row pgx.CollectableRow) (*ledgerRow, error) {
 		r        ledgerRow
 		duration *time.Duration
 	)
-	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq, &r.ReplayNo,
-		&r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &r.no, &r.isWanted)
+	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq,
+		&r.ReplayNo, &r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &r.no, &r.isWanted)
 	r.Duration = pg.OrZero(duration)
 	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq
 	return &r, err
@@ -147,9 +153,11 @@ func scanNewOutcome(row pgx.CollectableRow) (*ledgerRow, error) {
 		claimedAt *time.Time
 		result    string
 	)
-	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq, &r.ReplayNo,
-		&r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &result, &r.MaxRetryCount, &r.ReceivedAt, &claimedAt, &r.OrderingKey, &r.no, &r.isWanted)
-	r.Duration, r.ClaimedAt, r.Status, r.FinishedAt = pg.OrZero(duration), pg.OrZero(claimedAt), inbox.Status(result), r.key.At
+	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq,
+		&r.ReplayNo, &r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &result, &r.MaxRetryCount, &r.ReceivedAt,
+		&claimedAt, &r.OrderingKey, &r.no, &r.isWanted)
+	r.Duration, r.ClaimedAt = pg.OrZero(duration), pg.OrZero(claimedAt)
+	r.Status, r.FinishedAt = inbox.Status(result), r.key.At
 	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq
 	return &r, err
 }
@@ -162,14 +170,18 @@ func tailOutcomes(ctx context.Context, db *DB, f inbox.Filter, seen tailView, sp
 	return tailLedger(ctx, db, newOutcomes, scanNewOutcome, f, seen, span)
 }
 
-func tailLedger(ctx context.Context, db *DB, statement string, scan pgx.RowToFunc[*ledgerRow], f inbox.Filter, seen tailView, span *tailSpan) (part tailPart, err error) {
+func tailLedger(
+	ctx context.Context, db *DB, statement string, scan pgx.RowToFunc[*ledgerRow],
+	f inbox.Filter, seen tailView, span *tailSpan,
+) (part tailPart, err error) {
 	after := span.After
 	if after.At.IsZero() {
 		after.At = span.From.At
 	}
 	rows, _ := db.pool.Query(ctx, statement, pg.Planned, pgx.StrictNamedArgs{
-		"source": f.SourceID, "handler": f.HandlerID, "until": span.Until.Snapshot, "seen": seen.Snapshot, "at": after.At, "id": after.ID,
-		"delivery_handler": after.Handler, "claim_seq": after.ClaimSeq, "last": span.To.At, "step": tailStep,
+		"source": f.SourceID, "handler": f.HandlerID, "until": span.Until.Snapshot,
+		"seen": seen.Snapshot, "at": after.At, "id": after.ID, "delivery_handler": after.Handler,
+		"claim_seq": after.ClaimSeq, "last": span.To.At, "step": tailStep,
 	})
 	found, err := pgx.CollectRows(rows, scan)
 	if err != nil {

@@ -27,7 +27,8 @@ WITH result AS (
     RETURNING t.id
 ), kept AS (
     UPDATE outbox_task AS t
-    SET status = 'SUCCESS', finished_at = now(), headers = '{}', body = '', claim_token = NULL, claimed_at = NULL, lease_until = NULL
+    SET status = 'SUCCESS', finished_at = now(), headers = '{}', body = '',
+        claim_token = NULL, claimed_at = NULL, lease_until = NULL
     FROM result AS r WHERE t.id = ANY (ARRAY [r.id]) AND t.claim_token = r.token AND t.biz_key IS NOT NULL
     RETURNING t.id
 )
@@ -40,8 +41,8 @@ SET status = CASE WHEN r.permanent OR t.retry_count >= t.max_retry_count THEN 'M
     retry_count = CASE WHEN r.permanent THEN t.retry_count ELSE least(t.retry_count::bigint + 1, t.max_retry_count) END,
     next_retry_time = CASE WHEN t.ordering_key IS NULL THEN now() + r.delay ELSE t.next_retry_time END,
     last_error = r.error, claim_token = NULL, claimed_at = NULL, lease_until = NULL, finished_at = NULL
-FROM unnest((SELECT @ids::bigint[]), (SELECT @tokens::uuid[]), (SELECT @permanent::boolean[]), (SELECT @delays::interval[]),
-            (SELECT @errors::text[])) AS r (id, token, permanent, delay, error)
+FROM unnest((SELECT @ids::bigint[]), (SELECT @tokens::uuid[]), (SELECT @permanent::boolean[]),
+            (SELECT @delays::interval[]), (SELECT @errors::text[])) AS r (id, token, permanent, delay, error)
 WHERE t.id = ANY (ARRAY [r.id]) AND coalesce(t.claim_token, '00000000-0000-0000-0000-000000000000') = r.token
 RETURNING t.id, t.status`
 

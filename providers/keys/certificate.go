@@ -26,7 +26,8 @@ var (
 	// certificate without its chain.
 	PayPal = &Publisher{
 		// Real certificates are under certs/, but PayPal's published example is not.
-		urls:    regexp.MustCompile(`^https://api(-m)?(\.sandbox)?\.paypal\.com(:443)?/v1/notifications/[A-Za-z0-9/_-]{1,200}$`),
+		urls: regexp.MustCompile(`^https://api(-m)?(\.sandbox)?\.paypal\.com(:443)?` +
+			`/v1/notifications/[A-Za-z0-9/_-]{1,200}$`),
 		name:    regexp.MustCompile(`^messageverificationcerts(\.[a-z0-9-]+)*\.paypal\.com$`),
 		roots:   digicertRoots,
 		issuers: regexp.MustCompile(`^http://cacerts\.digicert\.com/[A-Za-z0-9-]{1,100}\.crt$`),
@@ -49,7 +50,8 @@ func (p *Publisher) Check(url string, key *Key, roots *x509.CertPool, at time.Ti
 	}
 	leaf := key.Chain[0]
 	if at.Before(leaf.NotBefore) || at.After(leaf.NotAfter) {
-		return fmt.Errorf("%w: it is valid from %s to %s", ErrUnknownKey, leaf.NotBefore.Format(time.DateOnly), leaf.NotAfter.Format(time.DateOnly))
+		return fmt.Errorf("%w: it is valid from %s to %s", ErrUnknownKey,
+			leaf.NotBefore.Format(time.DateOnly), leaf.NotAfter.Format(time.DateOnly))
 	}
 	if p.name != nil && !p.name.MatchString(leaf.Subject.CommonName) {
 		return fmt.Errorf("%w: it was issued for a different name", ErrUnknownKey)

@@ -37,7 +37,8 @@ func MockAppStore() string {
 	first := certify("Mock Root", root, nil, root)
 	second := certify("Mock Issuer", issuer, first, root, appStoreIssuer)
 	third := certify("Mock", leaf, second, issuer, appStoreLeaf)
-	return block("PRIVATE KEY", encode(leaf)) + block("CERTIFICATE", third) + block("CERTIFICATE", second) + block("CERTIFICATE", first)
+	return block("PRIVATE KEY", encode(leaf)) +
+		block("CERTIFICATE", third) + block("CERTIFICATE", second) + block("CERTIFICATE", first)
 }
 
 // generate creates a private key. It can't fail, because crypto/rand doesn't.
@@ -64,9 +65,12 @@ func block(label string, der []byte) string {
 }
 
 // certify signs a certificate that never expires. parent is nil for a self-signed certificate.
-func certify(name string, own crypto.Signer, parent []byte, signer crypto.Signer, marks ...asn1.ObjectIdentifier) []byte {
+func certify(
+	name string, own crypto.Signer, parent []byte, signer crypto.Signer, marks ...asn1.ObjectIdentifier,
+) []byte {
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC),
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name},
+		NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC),
 		BasicConstraintsValid: true, IsCA: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature,
 	}
 	for _, mark := range marks {

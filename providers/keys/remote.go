@@ -149,7 +149,8 @@ func (r *Remote) Certificates(p *Publisher) Finder {
 // addIssuer fetches the issuer of a certificate that came alone, unless the issuer is already trusted.
 func (r *Remote) addIssuer(ctx context.Context, p *Publisher, key *Key) error {
 	leaf := key.Chain[0]
-	if p.issuers == nil || len(key.Chain) > 1 || len(leaf.IssuingCertificateURL) == 0 || !p.issuers.MatchString(leaf.IssuingCertificateURL[0]) {
+	if p.issuers == nil || len(key.Chain) > 1 || len(leaf.IssuingCertificateURL) == 0 ||
+		!p.issuers.MatchString(leaf.IssuingCertificateURL[0]) {
 		return nil
 	}
 	if _, err := leaf.Verify(x509.VerifyOptions{Roots: p.roots(), CurrentTime: leaf.NotBefore}); err == nil {

@@ -16,7 +16,9 @@ import (
 // time at, give or take leeway. The caller must check the issuer and the audience.
 //
 // It can return any of the package's errors for requests.
-func VerifyToken(token string, alg Algorithm, finder Finder, at time.Time, leeway time.Duration) (claims []byte, key *Key, err error) {
+func VerifyToken(
+	token string, alg Algorithm, finder Finder, at time.Time, leeway time.Duration,
+) (claims []byte, key *Key, err error) {
 	jws, err := jose.ParseSignedCompact(token, []jose.SignatureAlgorithm{jose.SignatureAlgorithm(alg)})
 	if err != nil {
 		return nil, nil, ErrMalformed

@@ -222,7 +222,8 @@ func (v *Vector) checkAnswer(got providers.Answer) error {
 		return fmt.Errorf("the answer is %q, want %q", got.Body, *want.BodyText)
 	case !bytes.Contains(got.Body, []byte(want.BodyContains)):
 		return fmt.Errorf("the answer is %q, which lacks %q", got.Body, want.BodyContains)
-	case want.BodyJSON != nil && (json.Unmarshal(got.Body, &document) != nil || !reflect.DeepEqual(document, want.BodyJSON)):
+	case want.BodyJSON != nil &&
+		(json.Unmarshal(got.Body, &document) != nil || !reflect.DeepEqual(document, want.BodyJSON)):
 		return fmt.Errorf("the answer is %q, want %v", got.Body, want.BodyJSON)
 	}
 	return nil
@@ -239,7 +240,10 @@ func sameValue(name, got, want string) bool {
 }
 
 func (v *Vector) request() (*providers.Request, error) {
-	r := &providers.Request{Method: v.Method, Path: v.Path, RawQuery: v.Query, URL: v.text("url"), Header: http.Header{}, Body: v.Body, Now: time.Now()}
+	r := &providers.Request{
+		Method: v.Method, Path: v.Path, RawQuery: v.Query, URL: v.text("url"),
+		Header: http.Header{}, Body: v.Body, Now: time.Now(),
+	}
 	if r.URL == "" {
 		r.URL = v.text("notification_url")
 	}
