@@ -68,6 +68,20 @@ func (s *server) signatureLifetime(source *inbox.Source) *string {
 	return nil
 }
 
+// checkTestEvent keeps all but admins from sending a sample that an app would take for the provider's own event.
+func (s *server) checkTestEvent(ctx context.Context, source string) error {
+	if isAdmin(ctx) || s.cfg.AsProvider == nil {
+		return nil
+	}
+	if slices.ContainsFunc(s.cfg.AsProvider.Snapshot().Handlers, func(h *inbox.Handler) bool {
+		return h.AsProvider && h.SubscribesTo(source)
+	}) {
+		return forbidden("A test event for this source needs the role admin, because a handler with as_provider would " +
+			"take it for a real event.")
+	}
+	return nil
+}
+
 // checkListenerAsProvider refuses a listener that can't get signed requests, and returns its warnings.
 func (s *server) checkListenerAsProvider(ctx context.Context, l *inbox.Listener) ([]string, error) {
 	if s.cfg.AsProvider == nil {

@@ -239,16 +239,19 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 	if err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
 	}
-	h.Timeout = min(h.Timeout, pingTimeout)
-	r := s.cfg.Ping(ctx, h)
 	var note *string
 	if h.AsProvider && s.cfg.AsProvider != nil {
+		if checkSubscriptions(scope(ctx), h.Sources) != nil {
+			return nil, forbidden("The handler's ping is signed with the secret of a source outside the token's scope.")
+		}
 		note = new(s.cfg.AsProvider.DescribePing(h))
 	}
+	h.Timeout = min(h.Timeout, pingTimeout)
+	r := s.cfg.Ping(ctx, h)
 	return PingHandler200JSONResponse{
-		Note: note,
-		OK:   r.Verdict == inbox.VerdictDone, ResponseStatus: some(r.ResponseStatus), Duration: r.Duration.String(),
+		OK: r.Verdict == inbox.VerdictDone, ResponseStatus: some(r.ResponseStatus), Duration: r.Duration.String(),
 		Class: string(r.Class), Error: r.Error, ResponseBody: strings.ToValidUTF8(string(r.ResponseBody), "\uFFFD"),
+		Note: note,
 	}, nil
 }
 

@@ -232,6 +232,9 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 	}
 	in := or(request.Body, SourceTest{})
 	event := inbox.TestEvent{MessageType: or(in.MessageType, ""), Forge: or(in.Forge, false)}
+	if err := s.checkTestEvent(ctx, source.Name); err != nil {
+		return nil, err
+	}
 	if in.BodyBase64 != nil {
 		if !isAdmin(ctx) {
 			return nil, forbidden("A test event with its own body needs the role admin, because handlers trust its content.")

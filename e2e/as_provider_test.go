@@ -287,6 +287,7 @@ func TestAsProviderChoosesTheSecret(t *testing.T) {
 			if got := next(); test.verify(got) != nil || live.verify(got) == nil {
 				t.Errorf("a message of the test mode is signed with the live secret, or not with its own")
 			}
+			i.call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": live.secrets}, nil)
 			number := live.send(t, i, time.Now())
 			next()
 			i.call(t, http.MethodPost, "/sources/shop/secrets/rotate",
@@ -364,6 +365,8 @@ func TestAsProviderKeepsSignaturesFromOthers(t *testing.T) {
 	i.expect(t, 0, "handlers change b-app --as-provider")
 	teamB.expect(t, exitRefused, "handlers change b-app --to http://127.0.0.1:9")
 	teamB.expect(t, exitRefused, "handlers change b-app --source b-shop")
+	teamB.expect(t, exitRefused, "handlers ping b-app")
+	operator.expect(t, exitRefused, "sources test a-shop", "needs the role admin")
 
 	number := ours.send(t, i, time.Now().Add(-time.Hour))
 	_, signature, _ := strings.Cut(next().Header.Get("Stripe-Signature"), "v1=")
@@ -434,7 +437,8 @@ func TestAsProviderSignsOnlyVerifiedMessages(t *testing.T) {
 func TestFindingSuggestsAsProvider(t *testing.T) {
 	t.Parallel()
 	w, i := startWithPublicURL(t)
-	stripe := registerMock(t, i, "shop", "stripe", "", nil)
+	lenient := map[string]any{"timestamp": map[string]any{"tolerance": "24h"}} // the app's library isn't
+	stripe := registerMock(t, i, "shop", "stripe", "", lenient)
 	url, _ := newRecorder(t, func(received) int { return http.StatusBadRequest })
 	i.expect(t, 0, "handlers create app --max-retry-count 0 --source shop --to "+url)
 	stripe.send(t, i, time.Now())

@@ -13,14 +13,16 @@ import (
 )
 
 // judge reads the handler's response and sets the verdict, error and retry delay in r. token is the OAuth 2 token that
-// was sent with the request, or "". signatures are those that inboxd made as the provider. An error page may repeat
+// was sent with the request, or "". signatures are the provider's, for as_provider. An error page may repeat
 // either, so they are masked.
 func (t *httpTarget) judge(
 	h *inbox.Handler, p *prepared, token string, signatures []string, resp *http.Response, r *inbox.Result,
 ) {
 	mask := func(text []byte) []byte {
 		for _, signature := range signatures {
-			text = maskSecret(text, signature)
+			if len(signature) >= minSecretLength {
+				text = maskSecret(text, signature)
+			}
 		}
 		return p.auth.mask(text, token)
 	}

@@ -157,7 +157,7 @@ func (h Headers) QueryHash() []byte {
 }
 
 // Envelope returns the JSON of the batch in which the message arrived, on one line, with a tab in place of its items.
-// It returns "" for a whole request, and for an item whose envelope wasn't stored.
+// It returns "" for a whole request, and for an item that an earlier release stored.
 func (h Headers) Envelope() string { return h.note(noteEnvelope) }
 
 // IsDerived reports whether inboxd derived the message's id from the request.

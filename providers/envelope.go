@@ -10,16 +10,16 @@ import (
 
 const (
 	envelopeItem = "\t"    // marks the place of the item
-	maxEnvelope  = 1 << 10 // bytes; each item has a copy, so a larger envelope isn't stored
+	maxEnvelope  = 1 << 10 // bytes; each item has a copy, so a larger envelope is stored without its fields
 )
 
 // oneLine removes characters that valid JSON has only as white space.
 var oneLine = strings.NewReplacer("\t", "", "\r", "", "\n", "")
 
-// envelopeOf returns the envelope of a document's items, which are an array or one object.
-func envelopeOf(document []byte, items value) string {
+// envelopeOf returns the envelope of a document's items, which are an array or one object at the path.
+func envelopeOf(document []byte, items value, path []step) string {
 	if document = trimBOM(document); len(document)-len(items.raw) > maxEnvelope {
-		return ""
+		return bareEnvelope(path)
 	}
 	at, item := offsetIn(document, items.raw), envelopeItem
 	if items.kind == valueArray {
@@ -28,22 +28,27 @@ func envelopeOf(document []byte, items value) string {
 	return oneLine.Replace(string(document[:at])) + item + oneLine.Replace(string(document[at+len(items.raw):]))
 }
 
+// bareEnvelope returns an envelope that has only the array at the path.
+func bareEnvelope(path []step) string {
+	envelope := "[" + envelopeItem + "]"
+	for _, step := range slices.Backward(path) {
+		if step.index >= 0 {
+			envelope = "[" + strings.Repeat("null,", step.index) + envelope + "]"
+		} else {
+			envelope = `{"` + quotings["json"](step.name) + `":` + envelope + "}"
+		}
+	}
+	return envelope
+}
+
 func (s *resigner) Batch(body []byte, envelope string) []byte {
+	// Earlier releases stored an item without an envelope. A body that has the array is a whole batch.
+	if items := s.v.spec.items; envelope == "" && items.split &&
+		valueAt(body, nil).kind != valueMissing && valueAt(body, items.in.path).kind != valueArray {
+		envelope = bareEnvelope(items.in.path)
+	}
 	if before, after, ok := strings.Cut(envelope, envelopeItem); ok {
 		return slices.Concat([]byte(before), body, []byte(after))
 	}
-	items := s.v.spec.items
-	if !items.split || valueAt(body, nil).kind == valueMissing || valueAt(body, items.in.path).kind == valueArray {
-		return body
-	}
-	// Without its envelope, the batch lacks the fields beside its array.
-	before, after := "[", "]"
-	for _, step := range slices.Backward(items.in.path) {
-		if step.index >= 0 {
-			before, after = "["+strings.Repeat("null,", step.index)+before, after+"]"
-		} else {
-			before, after = `{"`+quotings["json"](step.name)+`":`+before, after+"}"
-		}
-	}
-	return slices.Concat([]byte(before), body, []byte(after))
+	return body
 }

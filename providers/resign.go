@@ -17,7 +17,14 @@ func (c *Catalog) ResignScheme(src *inbox.Source) (resign.Scheme, error) {
 		return resign.Scheme{}, nil
 	}
 	configured, _, err := c.configured(src)
-	return configured.resignScheme(), err
+	if err != nil {
+		return resign.Scheme{}, err
+	}
+	scheme := configured.resignScheme()
+	if _, sheet, _ := c.variant(src.Provider, src.Variant); sheet.timestamp.in != nil {
+		scheme.Lifetime = sheet.timestamp.tolerance // the source's own tolerance says nothing about the app's
+	}
+	return scheme, nil
 }
 
 func (s *spec) resignScheme() resign.Scheme {
@@ -26,7 +33,7 @@ func (s *spec) resignScheme() resign.Scheme {
 		SignsURL: slices.ContainsFunc(s.signedPlaces(), func(p place) bool { return p.kind == inURL }),
 	}
 	if scheme.HasTime {
-		scheme.Lifetime = s.timestamp.tolerance // it is kept if a source turns its own check off
+		scheme.Lifetime = s.timestamp.tolerance
 	}
 	switch sig := &s.signature; {
 	case sig.scheme == "none", sig.scheme == "":

@@ -62,31 +62,33 @@ func (s *resigner) signedBy(r *resign.Request, keys []signingKey) *signingKey {
 
 // chooseSecrets returns the secrets that the app may have. That is the secret that verified the message, because a
 // source's other secrets may belong to other endpoints, such as that of a test mode. If it has been removed, it is the
-// source's first secret. During a rotation the other side of the rotation follows, since the app may have either.
+// source's first secret. If a source's only other secret is the other side of a rotation, the app may have either.
 func (s *resigner) chooseSecrets(verified int) []int {
-	hasKey := func(secret int) bool {
-		return slices.ContainsFunc(s.keys, func(k signingKey) bool { return k.secret == secret })
-	}
-	expires := func(secret int) bool { return secret < len(s.secrets) && !s.secrets[secret].NotAfter.IsZero() }
-	first := s.keys[0].secret
-	if !hasKey(verified) {
-		verified = first
-	}
-	chosen := []int{verified}
-	for secret := range s.secrets {
-		if secret != verified && hasKey(secret) &&
-			(verified == first && expires(secret) || secret == first && expires(verified)) {
-			chosen = append(chosen, secret)
+	var all []int
+	for _, key := range s.keys {
+		if !slices.Contains(all, key.secret) {
+			all = append(all, key.secret)
 		}
 	}
-	return chosen
+	if !slices.Contains(all, verified) {
+		verified = all[0]
+	}
+	if len(all) != 2 || all[1] >= len(s.secrets) || s.secrets[all[1]].NotAfter.IsZero() {
+		return []int{verified}
+	}
+	if verified != all[0] {
+		slices.Reverse(all)
+	}
+	return all
 }
 
 // chooseKeys returns the keys for an attempt. Each element makes one signature, with the first of its keys whose
 // template has a value.
 func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry int) ([][]signingKey, error) {
 	verified := slices.IndexFunc(s.secrets, func(info inbox.SecretInfo) bool { return info.ID == original.SecretID })
-	trusted := original.Trusted || original.SecretID != ""
+	// Where each item has its own signature, the rest of a message is unsigned, and may contain forged items. So unless
+	// the message is known to be the verified item, all signatures in it must still be valid.
+	trusted := original.Trusted || original.SecretID != "" && (s.v.spec.signature.each == nil || original.IsItem)
 	used := &signingKey{reading: -1}
 	if !trusted || len(s.keys) > 1 {
 		// The original signature shows how the provider reads the secret, and which template it signs.

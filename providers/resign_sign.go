@@ -45,7 +45,7 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 	}
 	field := s.readField(r)
 	if !s.setTime(r, field, now) && len(keys) == 1 && s.signedBy(r, keys[0]) != nil {
-		return nil, nil // the provider would send the same signature again
+		return s.presentSignatures(r), nil // the provider would send the same signature again
 	}
 	sig := &s.v.spec.signature
 	if id := keys[0][0].id; sig.keyID != nil && id != "" {
@@ -79,9 +79,26 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 			r.Body = replaceAt(r.Body, offsetIn(body, part), len(part), setJSON(part, sig.in.path, texts[i]))
 		} else {
 			sig.in.set(r, texts[i])
+			for _, also := range sig.also {
+				if also.kind == inJSON || also.kind == inHeader && r.Header[also.name] != nil {
+					also.set(r, texts[i])
+				}
+			}
 		}
 	}
 	return made, nil
+}
+
+// presentSignatures returns the signatures that the request has.
+func (s *resigner) presentSignatures(r *resign.Request) (texts []string) {
+	s.readParts(r, func(c *requestState, _ []byte) bool {
+		s.candidates(c)
+		for _, candidate := range c.candidates {
+			texts = append(texts, encodings[s.v.spec.signature.encoding].encode(candidate))
+		}
+		return true
+	})
+	return texts
 }
 
 var errResignedPart = errors.New("the message lacks a value that its provider signs")
@@ -183,7 +200,9 @@ func (s *resigner) readField(r *resign.Request) *signatureField {
 	if f.name == anyPair {
 		f.name, f.pairs = append(f.pairs, pair{name: "1"})[0].name, nil
 	}
-	f.pairs = slices.DeleteFunc(f.pairs, func(p pair) bool { return p.name == f.name || versionedPair.MatchString(p.name) })
+	f.pairs = slices.DeleteFunc(f.pairs, func(p pair) bool {
+		return p.name == f.name || versionedPair.MatchString(p.name)
+	})
 	for _, p := range s.v.spec.signedPlaces() {
 		if p.kind == ofHeaders && f.pair(p.name) < 0 {
 			f.pairs = append(f.pairs, pair{p.name, "content-type"})

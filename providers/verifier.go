@@ -237,7 +237,7 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 		return v.single(c)
 	}
 	items, decoded := make([]Item, len(bodies)), c.isDecoded()
-	envelope := envelopeOf(c.document(), found[v.arrayAt])
+	envelope := envelopeOf(c.document(), found[v.arrayAt], v.spec.items.in.path)
 	for i, body := range bodies {
 		if decoded {
 			body = bytes.Clone(body) // otherwise the item keeps the whole decoded body in memory

@@ -49,7 +49,7 @@ type Attempt struct {
 // Request is what the provider would send.
 type Request struct {
 	resign.Request
-	// Signatures are the signatures that inboxd has made. Only the app and admins of the source may see them.
+	// Signatures were made with the source's secret. Only the app and admins of the source may see them.
 	Signatures []string
 	// Unsigned says why the request has no new signature although the app may need one, or is "".
 	Unsigned string
@@ -86,7 +86,7 @@ func (b *Builder) Build(sourceID int64, m *inbox.Message, a Attempt) (*Request, 
 	default:
 		r.Signatures, err = signer.Sign(&r.Request, resign.Original{
 			URL:      source.URL(b.PublicURL, inbox.SourcePath(source.Name), m.Headers.Query()),
-			SecretID: m.Headers.SecretID(), Trusted: host != "",
+			SecretID: m.Headers.SecretID(), IsItem: m.Headers.Envelope() != "", Trusted: host != "",
 		}, a.Retry, b.Clock())
 	}
 	if errors.Is(err, resign.ErrUnverified) {

@@ -20,6 +20,7 @@ type Request struct {
 type Original struct {
 	URL      string // the URL that the provider called, with its query; "" if it is unknown
 	SecretID string // the secret that verified the request; "" if none did, or if it is unknown
+	IsItem   bool   // the message is known to be one item of a batch
 	Trusted  bool   // the request has no signature, because inboxd has fetched it from the provider or made it itself
 }
 
@@ -36,7 +37,7 @@ type Signer interface {
 	Batch(body []byte, envelope string) []byte
 	// Ping returns the sheet's ping, which still needs its signature. The scheme must have a ping.
 	Ping(url string, now time.Time) *Request
-	// Sign gives the request the time now and a matching signature, and returns the signatures that it made. The scheme
+	// Sign gives the request the time now and a matching signature, and returns its signatures. The scheme
 	// must use a shared secret. retry is the number of failed attempts, which selects the secret during a rotation.
 	Sign(r *Request, original Original, retry int, now time.Time) (signatures []string, err error)
 }

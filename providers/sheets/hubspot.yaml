@@ -30,8 +30,8 @@ variants:
       in: header:X-HubSpot-Signature-v3
       encoding: base64
     signed:
-      - "{method}{url}{body}{header:X-HubSpot-Request-Timestamp}"
       - "{method}{url:decoded}{body}{header:X-HubSpot-Request-Timestamp}"
+      - "{method}{url}{body}{header:X-HubSpot-Request-Timestamp}"
     timestamp: {in: "header:X-HubSpot-Request-Timestamp", unit: ms, tolerance: 5m}
     items:
       split: true
@@ -47,8 +47,8 @@ variants:
       encoding: base64
     # Some characters of the URL are signed unescaped, although they arrive escaped.
     signed:
-      - "{method}{url}{body}{header:X-HubSpot-Request-Timestamp}"
       - "{method}{url:decoded}{body}{header:X-HubSpot-Request-Timestamp}"
+      - "{method}{url}{body}{header:X-HubSpot-Request-Timestamp}"
     timestamp: {in: "header:X-HubSpot-Request-Timestamp", unit: ms, tolerance: 5m}
   v2:
     signed: "{secret}{method}{url}{body}"

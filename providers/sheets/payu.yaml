@@ -97,6 +97,7 @@ variants:
       in: header:OpenPayu-Signature|X-OpenPayU-Signature
       pairs: {between: ";", within: "=", name: signature}
     ping:
+      headers: {OpenPayu-Signature: "sender=checkout;algorithm=MD5;content=DOCUMENT"}
       body: |-
         {"order": {"status": "$type"}}
   europe-sha256:
@@ -105,6 +106,7 @@ variants:
       in: header:OpenPayu-Signature|X-OpenPayU-Signature
       pairs: {between: ";", within: "=", name: signature}
     ping:
+      headers: {OpenPayu-Signature: "sender=checkout;algorithm=SHA-256;content=DOCUMENT"}
       body: |-
         {"order": {"status": "$type"}}
 default: india-txnid

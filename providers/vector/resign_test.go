@@ -61,7 +61,7 @@ func resignVector(t *testing.T, catalog *providers.Catalog, v *Vector) bool {
 
 	for name, app := range map[string]*inbox.Source{"the same secret": source, "a new secret": &rotated} {
 		for _, item := range items {
-			original := resign.Original{URL: request.URL}
+			original := resign.Original{URL: request.URL, IsItem: item.Part}
 			if item.Secret >= 0 {
 				original.SecretID = source.SecretInfo[item.Secret].ID
 			}
