@@ -44,8 +44,9 @@ func isZeroHash(hash []byte) bool { return bytes.Equal(hash, make([]byte, len(ha
 
 // hasOtherQuery reports whether the duplicate m has another query than its original.
 func (f *originalKey) hasOtherQuery(m *inbox.Message) bool {
-	// If the original's query is unknown, m is taken for a retry. A blank body is no evidence of that.
-	if isZeroHash(f.hash) || isZeroHash(m.BodyHash[:]) || f.query == nil && !m.HasBlankBody() {
+	// If the original's query is unknown, m is taken for a retry. A blank body or a derived id is no evidence of that.
+	isRetry := f.query == nil && !m.HasBlankBody() && !m.Headers.IsDerived()
+	if isRetry || isZeroHash(f.hash) || isZeroHash(m.BodyHash[:]) {
 		return false
 	}
 	return !bytes.Equal(f.query, m.Headers.QueryHash())

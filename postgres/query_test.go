@@ -77,3 +77,18 @@ func TestRestoreBringsBackTheQuery(t *testing.T) {
 		t.Errorf("Insert = %+v, want a plain duplicate and one with another query", got)
 	}
 }
+
+// The key of an earlier release has no query hash. With a derived id, an equal body doesn't show that this is a retry.
+func TestDerivedIDWithAnUnknownQuery(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.MustInsert(t, f.withQuery("m", "paid", ""))
+	f.Exec(t, `UPDATE inbox_key SET query_hash = NULL`)
+	for hash, want := range map[string]bool{"": false, "02": true} {
+		m := f.withQuery("m", "paid", "")
+		m.Headers = inbox.NewHeaders(inbox.Notes{Derived: true, QueryHash: hash}, nil, nil)
+		if got := f.MustInsert(t, m)[0]; !got.Duplicate || got.DifferentBody != want || got.DifferentQuery != want {
+			t.Errorf("query hash %q: Insert = %+v, want a duplicate with a difference: %t", hash, got, want)
+		}
+	}
+}
