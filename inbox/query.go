@@ -14,15 +14,28 @@ type QueryParameter struct {
 	Name, Value string // decoded
 }
 
-// ParseQuery splits a query into its parameters, in their order. Unlike url.ParseQuery, it loses nothing: a semicolon
-// or a malformed escape is ordinary text.
+// ParseQuery splits a query into its parameters, in their order. Unlike url.ParseQuery, it loses nothing: a malformed
+// escape is ordinary text. So is a semicolon, unless a credential follows it, which then starts a new parameter.
 func ParseQuery(query string) []QueryParameter {
 	var parameters []QueryParameter
 	for part := range strings.SplitSeq(query, "&") {
-		name, value, _ := strings.Cut(part, "=")
-		parameters = append(parameters, QueryParameter{escapeUnprintable(part), formDecode(name), formDecode(value)})
+		start, at := 0, 0
+		for piece := range strings.SplitSeq(part, ";") {
+			if at > 0 {
+				if p := parseParameter(piece); p.IsCredential() || p.MayBeCredential() {
+					parameters, start = append(parameters, parseParameter(part[start:at-1])), at
+				}
+			}
+			at += len(piece) + 1
+		}
+		parameters = append(parameters, parseParameter(part[start:]))
 	}
 	return parameters
+}
+
+func parseParameter(text string) QueryParameter {
+	name, value, _ := strings.Cut(text, "=")
+	return QueryParameter{escapeUnprintable(text), formDecode(name), formDecode(value)}
 }
 
 // escapeUnprintable makes a part of a query safe for a header, a URL and JSON. Go's server accepts bytes beyond ASCII
@@ -64,10 +77,21 @@ var credentialParameter = regexp.MustCompile(`(secret|password|passwd|passphrase
 
 // IsCredential reports whether the parameter's name is that of a credential or a signature.
 func (p QueryParameter) IsCredential() bool {
-	letters := strings.Join(alphanumerics.FindAllString(strings.ToLower(p.Name), -1), "")
 	return p.Value != "" &&
-		(credentialParameter.MatchString(letters) || IsCredentialHeader(textproto.CanonicalMIMEHeaderKey(p.Name)))
+		(credentialParameter.MatchString(p.plainName()) || IsCredentialHeader(textproto.CanonicalMIMEHeaderKey(p.Name)))
 }
+
+// plainName returns the parameter's name in lower case and without punctuation.
+func (p QueryParameter) plainName() string {
+	return strings.Join(alphanumerics.FindAllString(strings.ToLower(p.Name), -1), "")
+}
+
+// Any token or key may be a credential, unless its name says which business object it identifies.
+var (
+	tokenOrKey         = regexp.MustCompile(`(token|key)[0-9]*$`)
+	businessTokenOrKey = regexp.MustCompile(`(order|payment|transaction|purchase|checkout|cart|invoice|product|item|` +
+		`issue|project|object|partition|idempotency|page|continuation|sync)(token|key)[0-9]*$`)
+)
 
 // minKeyInCode is the length from which a parameter named code is taken for a key, as in Azure Functions.
 const minKeyInCode = 40
@@ -75,13 +99,11 @@ const minKeyInCode = 40
 // MayBeCredential reports whether the parameter's name usually means a credential, although some providers identify a
 // payment with it.
 func (p QueryParameter) MayBeCredential() bool {
-	switch strings.ToLower(p.Name) {
-	case "token", "key":
-		return p.Value != ""
-	case "code":
+	name := p.plainName()
+	if name == "code" {
 		return len(p.Value) >= minKeyInCode
 	}
-	return false
+	return p.Value != "" && tokenOrKey.MatchString(name) && !businessTokenOrKey.MatchString(name)
 }
 
 // minSecretPart is the length from which a secret is also recognized inside a longer value. A shorter one could be

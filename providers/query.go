@@ -110,9 +110,9 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 				p.Name = "a parameter" // the name is the secret
 			}
 			dropped = append(dropped, p.Name)
-		case !isData && p.IsCredential():
+		case !isData && p.IsCredential() && !strings.Contains(p.Raw, ";"): // data may follow a semicolon
 			dropped = append(dropped, p.Name)
-		case !isData && p.MayBeCredential():
+		case !isData && (p.IsCredential() || p.MayBeCredential()):
 			if dropped = append(dropped, p.Name); isCompared {
 				doubtful = append(doubtful, p)
 			}
@@ -123,14 +123,15 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 		}
 	}
 	query, remarks, inID := strings.Join(stored, "&"), droppedRemarks(dropped), q.hashForID(compared, c)
-	if (&inbox.Message{Body: c.req.Body}).HasBlankBody() {
-		// A token may be all that distinguishes two payments. Then the second must be quarantined, not forgotten.
-		compared = append(compared, doubtful...)
-	}
-	hash := hashParameters(compared)
+	hash, hashWithDoubtful := hashParameters(compared), hashParameters(append(compared, doubtful...))
+	isBlank := (&inbox.Message{Body: c.req.Body}).HasBlankBody()
 	for i := range items {
 		item := &items[i]
 		item.Query, item.QueryHash, item.Remarks = query, hash, append(item.Remarks, remarks...)
+		if item.Derived || isBlank {
+			// A token may be all that distinguishes two payments. Then the second must be quarantined, not forgotten.
+			item.QueryHash = hashWithDoubtful
+		}
 		if item.Derived && inID != "" {
 			item.extendID("~q" + inID)
 		}
