@@ -112,15 +112,27 @@ func (e *eraser) plan(ctx context.Context, conn pg.Conn, messages, requests []in
 }
 
 // readCopies finds the quarantined requests that have a message's id and a different body, or the message's own body.
-// A provider sends the same body again after a refusal. A request whose content is in its query is no copy; see
-// isOnlyQuery.
+// A provider sends the same body again after a refusal. Two kinds of request are no copies:
+//   - One whose content is in its query; see isOnlyQuery.
+//   - One that has the body of the message that it differs from, so that only its query differs. That body may be an
+//     object in the request's batch. If the message is erased already, its key still has the body's hash.
 const readCopies = `
+WITH related AS (
+    SELECT id FROM quarantine WHERE different_from && @ids::bigint[] AND (query = '' OR octet_length(body) > @blank)
+    UNION
+    SELECT q.id FROM inbox_message AS m JOIN quarantine AS q ON q.source_id = m.source_id AND q.body = m.body
+    WHERE m.id = ANY (@ids) AND octet_length(m.body) > 0
+      AND (q.query = '' OR octet_length(q.body) > @blank AND q.different_from IS NULL)
+)
 SELECT unnest(@requests::bigint[])
 UNION
-SELECT id FROM quarantine WHERE different_from && @ids::bigint[] AND (query = '' OR octet_length(body) > @blank)
-UNION
-SELECT q.id FROM inbox_message AS m JOIN quarantine AS q ON q.source_id = m.source_id AND q.body = m.body
-WHERE m.id = ANY (@ids) AND octet_length(m.body) > 0 AND (q.query = '' OR octet_length(q.body) > @blank)
+SELECT q.id FROM related JOIN quarantine AS q USING (id)
+WHERE NOT EXISTS (
+    SELECT FROM inbox_message AS m JOIN inbox_key AS k USING (source_id, message_id)
+    WHERE m.id = ANY (q.different_from)
+      AND (k.body_hash = substring(sha256(q.body) FOR 16)
+           OR q.query <> '' AND substring(m.body FOR 1) IN ('{', '') AND position(m.body IN q.body) > 0)
+)
 ORDER BY 1`
 
 // decide divides the targets into those that are erased and those that are left, and fills in the report.
@@ -312,7 +324,8 @@ func lockUnfinishedOf(ctx context.Context, tx pgx.Tx, messages []*inbox.MessageS
 
 const (
 	readTargets = `
-SELECT m.id, m.received_at, m.source_id, s.name, m.message_id, m.message_type, m.headers, octet_length(m.body)
+SELECT m.id, m.received_at, m.source_id, s.name, m.message_id, m.message_type, m.headers, octet_length(m.body),
+       (SELECT body_hash FROM inbox_key WHERE source_id = m.source_id AND message_id = m.message_id)
 FROM inbox_message AS m JOIN source AS s ON s.id = m.source_id
 WHERE m.id = ANY (@ids) ORDER BY m.id`
 
@@ -346,9 +359,16 @@ func withRelatives(ctx context.Context, conn pg.Conn, ids []int64) ([]*inbox.Mes
 		return nil, err
 	}
 	all, err := readTargetsOf(ctx, conn, slices.Concat(ids, firsts, apart))
+	// A relative with the body of a given message was stored for its other query, so it is another event.
+	hasOtherQuery := func(m *inbox.MessageState) bool {
+		return m.BodyHash != [16]byte{} && slices.ContainsFunc(given, func(g *inbox.MessageState) bool {
+			return g.BodyHash == m.BodyHash && firstWithID(&g) == firstWithID(&m)
+		})
+	}
 	// A provider's own id can look like one that inboxd has generated.
 	return slices.DeleteFunc(all, func(m *inbox.MessageState) bool {
-		return !slices.Contains(firsts, firstWithID(&m)) || isOnlyQuery(m) && !slices.Contains(ids, m.ID)
+		return !slices.Contains(firsts, firstWithID(&m)) ||
+			!slices.Contains(ids, m.ID) && (isOnlyQuery(m) || hasOtherQuery(m))
 	}), err
 }
 
@@ -364,9 +384,13 @@ func isOnlyQuery(m *inbox.MessageState) bool {
 func readTargetsOf(ctx context.Context, conn pg.Conn, ids []int64) ([]*inbox.MessageState, error) {
 	rows, _ := conn.Query(ctx, readTargets, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (*inbox.MessageState, error) {
-		var m inbox.MessageState
+		var (
+			m    inbox.MessageState
+			hash []byte
+		)
 		err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.Source, &m.MessageID, &m.MessageType,
-			(*[]byte)(&m.Headers), &m.BodySize)
+			(*[]byte)(&m.Headers), &m.BodySize, &hash)
+		copy(m.BodyHash[:], hash)
 		return &m, err
 	})
 }
