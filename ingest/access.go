@@ -3,6 +3,7 @@ package ingest
 import (
 	"crypto/sha256"
 	"crypto/subtle"
+	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -147,16 +148,48 @@ func stripToken(h http.Header, token string) { stripHeaders(h, "/"+token, "%2F"+
 
 // stripParameter is like stripToken for a secret in the named query parameter.
 func stripParameter(h http.Header, query, name string) {
-	for part := range strings.SplitSeq(query, "&") {
-		written, value, _ := strings.Cut(part, "=")
-		if read, _ := url.QueryUnescape(written); read != name || value == "" {
-			continue
-		}
-		stripHeaders(h, part, url.QueryEscape(part), written+"%3d"+value)
-		if plain, err := url.QueryUnescape(value); err == nil {
-			stripHeaders(h, name+"="+plain) // Azure App Service copies the parameter unescaped
+	for _, p := range inbox.ParseQuery(query) {
+		if p.Name == name && p.Value != "" {
+			stripCopies(h, p)
 		}
 	}
+}
+
+// stripCopies removes the headers that repeat a query parameter, escaped or not.
+func stripCopies(h http.Header, p inbox.QueryParameter) {
+	stripHeaders(h, p.Raw, url.QueryEscape(p.Raw), strings.Replace(p.Raw, "=", "%3d", 1),
+		p.Name+"="+p.Value) // Azure App Service copies the parameter unescaped
+}
+
+// withoutDropped returns the headers of a verified request, except those that repeat a parameter that is missing in
+// the stored query. The request stays unchanged, because the quarantine may have to verify it again.
+func withoutDropped(r *providers.Request, stored string) http.Header {
+	if r.RawQuery == stored {
+		return r.Header
+	}
+	h, kept := maps.Clone(r.Header), strings.Split(stored, "&")
+	for _, p := range inbox.ParseQuery(r.RawQuery) {
+		if len(kept) > 0 && kept[0] == p.Raw {
+			kept = kept[1:]
+		} else if p.Raw != "" {
+			stripCopies(h, p)
+		}
+	}
+	return h
+}
+
+// withoutQueryCredentials is like withoutDropped for a request that may not be verified.
+func withoutQueryCredentials(r *providers.Request, secrets []inbox.Secret) http.Header {
+	if r.RawQuery == "" {
+		return r.Header
+	}
+	h := maps.Clone(r.Header)
+	for _, p := range inbox.ParseQuery(r.RawQuery) {
+		if p.IsCredential() || p.MayBeCredential() || p.HasSecret(secrets) {
+			stripCopies(h, p)
+		}
+	}
+	return h
 }
 
 // stripHeaders removes the headers that contain any of the texts.

@@ -114,7 +114,8 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 	kept := inbox.Quarantined{
 		SourceID: in.source.ID, ReceivedAt: request.Now, RefusedFor: reason, Method: request.Method,
 		Query: maskQuery(request.RawQuery), Body: request.Body, Items: in.verifier.Count(request.Body),
-		Headers: allHeaders(request).Masked(in.signature), Head: formatHead(request),
+		Headers: allHeaders(withoutQueryCredentials(request, in.source.Secrets)).Masked(in.signature),
+		Head:    formatHead(request),
 	}
 	switch providers.Reason(reason) {
 	case providers.MalformedBody, providers.NoMessageID, providers.TooLarge:
@@ -232,11 +233,11 @@ func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 
 // formatHead serializes a request's path and query as one line, followed by its headers.
 func formatHead(r *providers.Request) []byte {
-	return slices.Concat([]byte(r.Path+"?"+r.RawQuery+"\r\n"), allHeaders(r))
+	return slices.Concat([]byte(r.Path+"?"+r.RawQuery+"\r\n"), allHeaders(r.Header))
 }
 
-func allHeaders(r *providers.Request) inbox.Headers {
-	return inbox.NewHeaders(inbox.Notes{}, r.Header, func(string) bool { return true })
+func allHeaders(h http.Header) inbox.Headers {
+	return inbox.NewHeaders(inbox.Notes{}, h, func(string) bool { return true })
 }
 
 // parseHead is the inverse of formatHead.

@@ -1,8 +1,14 @@
 package ingest
 
 import (
+	"bytes"
 	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"net/url"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/providers"
@@ -18,6 +24,40 @@ func TestLargeRequestWithAnotherQuery(t *testing.T) {
 		s := newSubmission(&inbox.Source{}, http.Header{}, []providers.Item{{MessageID: "1", QueryHash: tt.hash}})
 		if _, again := large.join(s); again != tt.again {
 			t.Errorf("the request with the query %s is a retry: %t, want %t", tt.hash, again, tt.again)
+		}
+	}
+}
+
+// Proxies repeat the URL in headers, which must not keep what was dropped from the query.
+func TestDroppedQueryIsNotInHeaders(t *testing.T) {
+	server, _ := newTestServer(t, &inbox.Source{ID: 1, Name: "x", Provider: "none", Enabled: true})
+	snapshot := server.cfg.Snapshots.Current()
+	in := server.ingresses(snapshot)["x"]
+	var committer sync.WaitGroup
+	committer.Go(func() { server.committer.run(t.Context()) })
+	t.Cleanup(committer.Wait)
+	for _, query := range []string{"api_key=planted", "id=1&app_key=planted%2B", "id=1;token=planted&"} {
+		uri := "/in/x?" + query
+		r := httptest.NewRequest(http.MethodPost, uri, nil)
+		r.Header = http.Header{
+			"X-Original-Uri": {uri}, "Referer": {"/?to=" + url.QueryEscape(uri)}, "X-Id": {"/in/x?id=1"},
+		}
+		request := newRequest(r, in, "", []byte("paid"), time.Now())
+		items, err := in.verifier.Verify(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		submitted, err := server.store(r, &arrival{in: in, request: request, reserved: 1 << 20}, items, snapshot)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, kept := range map[string]inbox.Headers{
+			"message":    submitted.messages[0].Headers,
+			"quarantine": describe(in, request, netip.Addr{}, inbox.DifferentBody).Headers,
+		} {
+			if bytes.Contains(kept, []byte("planted")) || !bytes.Contains(kept, []byte("X-Id")) {
+				t.Errorf("?%s: the %s has the headers %q", query, name, kept)
+			}
 		}
 	}
 }

@@ -179,7 +179,7 @@ func (c *Recheck) read(snapshot *inbox.Snapshot, q *inbox.Quarantined) (s *submi
 	if err != nil {
 		return nil, string(rejectionReason(err)), rejectionDetail(err)
 	}
-	s = newSubmission(source, header, items)
+	s = newSubmission(source, withoutDropped(request, items[0].Query), items)
 	_, headers, _ := bytes.Cut(head, []byte("\r\n"))
 	s.keepOriginal(inbox.Headers(headers).Original(), q.Body, items)
 	return s, "", ""

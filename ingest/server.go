@@ -292,7 +292,7 @@ func (s *Server) store(
 		}
 		a.reserved += more
 	}
-	submitted := newSubmission(a.in.source, r.Header, items)
+	submitted := newSubmission(a.in.source, withoutDropped(a.request, items[0].Query), items)
 	a.trace.startCommit(submitted.messages)
 	submitted.route(snapshot)
 
