@@ -105,6 +105,9 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 		switch {
 		case slices.Contains(q.signatures, p.Name):
 		case p.HasSecret(q.secrets):
+			if rest := q.withoutSecrets(p); isCompared && strings.Trim(rest.Value, "=") != "" {
+				doubtful = append(doubtful, rest)
+			}
 			name, _, _ := strings.Cut(p.Raw, "=")
 			if strings.Trim(p.Value, "=") == "" || inbox.ParseQuery(name)[0].HasSecret(q.secrets) {
 				p.Name = "a parameter" // the name is the secret
@@ -136,6 +139,17 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 			item.extendID("~q" + inID)
 		}
 	}
+}
+
+// withoutSecrets returns what is left of a parameter without the secrets, so that it is the same after a rotation.
+func (q *queryRules) withoutSecrets(p inbox.QueryParameter) (rest inbox.QueryParameter) {
+	text := p.Name + "=" + p.Value
+	for _, secret := range q.secrets {
+		text = strings.ReplaceAll(text, secret.Reveal(), "")
+		text = strings.ReplaceAll(text, strings.ReplaceAll(secret.Reveal(), "+", " "), "") // if it was sent unescaped
+	}
+	rest.Name, rest.Value, _ = strings.Cut(text, "=")
+	return rest
 }
 
 // hashForID returns the hash of the parameters that belong in a derived id, or "" if there are none.

@@ -181,6 +181,18 @@ func TestQueryTellsRequestsApart(t *testing.T) {
 			[2]string{"token=an+older+token&a=2"},
 			isMessage,
 		},
+		{
+			"data beside a secret", token, body,
+			[2]string{"token=an+older+token&a=1,an+older+token"},
+			[2]string{"token=an+older+token&a=2,an+older+token"},
+			isQuarantined,
+		},
+		{
+			"the same data beside a rotated secret", token, body,
+			[2]string{"token=an+older+token&a=1,an+older+token"},
+			[2]string{"token=an+older+token&a=1," + url.QueryEscape(querySecret)},
+			isDuplicate,
+		},
 		{"a retry with a new signature", inQuery, body, proof("1700000000"), proof("1700000009"), isDuplicate},
 		{
 			"unsigned beside a signed body", signing("{body}"), body,
