@@ -31,7 +31,8 @@ test('an admin is offered alerts until a handler gets notices', async t => {
 
   // The link in the message opens the handler's page.
   await page.goto(/<([^|]+)\|/.exec(slack.received[0].body)?.[1] ?? '')
-  await page.getByText(slack.url + '***').waitFor()
+  await page.getByText(slack.url + '***', { exact: true }).waitFor()
+  await page.getByText(`"${slack.url}***"`).waitFor({ state: 'attached' }) // in the audit entry, which loads later
   assert.doesNotMatch(await page.content(), /the-secret/)
   await look(page, 'alerts-handler')
 
