@@ -374,19 +374,30 @@ func TestKeysOfOtherShapes(t *testing.T) {
 
 // A secret that gives two keys is still one secret of the source.
 func TestSecondKeyFormat(t *testing.T) {
-	secrets := []inbox.Secret{"polar_whs_NotBase64Secret01", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}
+	secrets := []inbox.Secret{
+		"polar_whs_NotBase64Secret01",
+		"whsec_iFOFY3OqnLVczYcpy5/nOsT1nVyvHyaxb1r28BmJ1rc=",
+		"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", // 24 bytes, so Polar uses it as text
+	}
 	polar := configure(t, &inbox.Source{Provider: "polar", Secrets: secrets})
 	for _, tt := range []struct {
-		signer string
-		secret int
-	}{{"polar", 0}, {"polar", 1}, {"standard-webhooks", 1}} {
+		signer  string
+		secret  int
+		refused bool
+	}{
+		{"polar", 0, false},
+		{"polar", 1, false},
+		{"polar", 2, false},
+		{"standard-webhooks", 1, false},
+		{"standard-webhooks", 2, true},
+	} {
 		signer := configure(t, &inbox.Source{Provider: tt.signer, Secrets: secrets[tt.secret:][:1]})
 		r, err := signer.Sign(providers.Draft{Now: now})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if items, err := polar.Verify(r); err != nil || items[0].Secret != tt.secret {
-			t.Errorf("signed as %s: Verify = %+v, %v, want secret %d", tt.signer, items, err, tt.secret)
+		if items, err := polar.Verify(r); (err != nil) != tt.refused || err == nil && items[0].Secret != tt.secret {
+			t.Errorf("%+v: Verify = %+v, %v", tt, items, err)
 		}
 	}
 }
