@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/textproto"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -27,6 +28,7 @@ type mock struct {
 	v       *providers.Verifier
 	genuine *providers.Request
 	forged  *providers.Request // the same, signed with another key
+	random  bool               // the sheet has an id with a random suffix
 }
 
 func (mk *mock) String() string {
@@ -52,6 +54,10 @@ var allMocks = sync.OnceValues(func() ([]*mock, error) {
 	var all []*mock
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
+		sheet, err := os.ReadFile(filepath.Join("sheets", name+".yaml"))
+		if err != nil {
+			return nil, err
+		}
 		for _, variant := range provider.Variants {
 			source, err := catalog.Mock(name, variant.Name)
 			if err != nil {
@@ -63,7 +69,7 @@ var allMocks = sync.OnceValues(func() ([]*mock, error) {
 			if variant.Scheme == "none" {
 				continue
 			}
-			mk := &mock{source: source, variant: variant}
+			mk := &mock{source: source, variant: variant, random: bytes.Contains(sheet, []byte("{fresh}"))}
 			if mk.v, err = catalog.Configure(source); err != nil {
 				return nil, err
 			}
@@ -136,6 +142,9 @@ func FuzzSpoil(f *testing.F) {
 		f.Add(uint(i), uint(0), uint(i*7), uint(1), "\x00")
 		f.Add(uint(i), uint(1), uint(i), uint(0), ",")
 		f.Add(uint(i), uint(2), uint(i), uint(1), "")
+		for header := range len(all[i].genuine.Header) {
+			f.Add(uint(i), uint(2+header), uint(0), uint(1), "\xb6")
+		}
 	}
 	f.Fuzz(func(t *testing.T, which, part, at, cut uint, text string) {
 		mk := all[which%uint(len(all))]
@@ -161,7 +170,8 @@ func FuzzSpoil(f *testing.F) {
 			if reasonOf(err) != reasonOf(errAgain) {
 				t.Fatalf("%s: Verify %+v = %v, then %v", mk, r, err, errAgain)
 			}
-			if !strings.Contains(mk.variant.MessageID, "{fresh}") && !reflect.DeepEqual(steady(items), steady(again)) {
+			isFresh := strings.Contains(mk.variant.MessageID, "{fresh}")
+			if !isFresh && !reflect.DeepEqual(mk.steady(items), mk.steady(again)) {
 				t.Fatalf("%s: Verify %+v = %+v, then %+v", mk, r, items, again)
 			}
 		}
@@ -192,12 +202,15 @@ func withoutMarks(form []byte) []byte {
 }
 
 // steady removes the apart suffixes of ids, which may be random.
-func steady(items []providers.Item) []providers.Item {
+func (mk *mock) steady(items []providers.Item) []providers.Item {
 	items = slices.Clone(items)
 	for i := range items {
 		items[i].FormerID, _, _ = strings.Cut(items[i].FormerID, "~") // its end may be random, as that of an id
 		items[i].MessageID, items[i].Apart = strings.TrimSuffix(items[i].MessageID, items[i].Apart), ""
 		items[i].Compared = nil // functions are never equal
+		if mk.random && strings.HasPrefix(items[i].MessageID, "raw:") {
+			items[i].MessageID = "" // after an unusable choice, the id is a hash that includes the suffix
+		}
 	}
 	return items
 }
