@@ -25,7 +25,11 @@ import (
 func TestModel(t *testing.T) {
 	given := make(map[string]bool)
 	flag.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	for name, value := range map[string]string{"seed": "1", "checks": "50", "steps": "40", "nofailfile": "true"} {
+	checks := "50"
+	if testing.Short() {
+		checks = "250" // rapid then runs a fifth, and fewer than 50 sequences miss a transition
+	}
+	for name, value := range map[string]string{"seed": "1", "checks": checks, "steps": "40", "nofailfile": "true"} {
 		if name = "rapid." + name; !given[name] {
 			if err := flag.Lookup(name).Value.Set(value); err != nil {
 				t.Fatal(err)
