@@ -20,7 +20,9 @@ const (
 	connectionsPerInstance  = 27               // must match docs/install.md
 	shortTimeoutEffect      = "inboxd raises the timeout to 5 s for its own statements. " +
 		"Embedded functions, and VACUUM behind a pooler, can still time out."
-	noWritesEffect = "Providers get 503 and retry later. Nothing is delivered."
+	// Without the database, the checks can't tell which instances have a spool.
+	unlessSpooled  = "An instance with a working spool keeps the requests there. Otherwise providers must retry them."
+	noWritesEffect = "Nothing is committed or delivered. " + unlessSpooled
 )
 
 func (e *examination) clock(at, before, after time.Time) {
@@ -66,7 +68,7 @@ func (e *examination) database(c *inbox.Condition) {
 	if c.Allowed-c.Connections < minFreeConnections {
 		e.report(severityWarning, "connections_short",
 			fmt.Sprintf("%d of PostgreSQL's %d connections are in use.", c.Connections, c.Allowed),
-			fmt.Sprintf("Each instance needs up to %d connections, and responds with 503 if it can't connect. "+
+			fmt.Sprintf("Each instance needs up to %d connections, and can't commit requests without them. "+
 				"Raise max_connections and restart PostgreSQL.",
 				connectionsPerInstance),
 			psql(fmt.Sprintf("ALTER SYSTEM SET max_connections = %d", 2*c.Allowed)))
@@ -140,7 +142,7 @@ func (e *examination) poolFull(err error) bool {
 		return false
 	}
 	e.report(severityError, "pool_full", fmt.Sprintf("The connection pooler's pool seems to be full: %s.", cause),
-		fmt.Sprintf("Requests that need a new connection wait, and then get 503. In session mode, each instance needs "+
+		fmt.Sprintf("Requests that need a new connection aren't committed. In session mode, each instance needs "+
 			"up to %d sessions. Raise the pool size (PgBouncer's default_pool_size is 20 by default), lower "+
 			"--connections, or connect to PostgreSQL directly. SHOW POOLS in PgBouncer's console lists waiting clients.",
 			connectionsPerInstance))
@@ -159,7 +161,7 @@ func (e *examination) system(s *inbox.System) {
 	if s.Schema.Applied < s.Schema.Known {
 		e.report(severityError, "schema_old",
 			fmt.Sprintf("The database has schema %d; this release of inboxd needs %d.", s.Schema.Applied, s.Schema.Known),
-			"Statements fail, and providers may get 503.", "inboxd migrate up")
+			"Statements fail, so requests may not be committed.", "inboxd migrate up")
 	}
 	if !s.Leader.ExpiresAt.After(s.At) {
 		e.report(severityError, "no_leader", "No inboxd instance with the role processor is running.",

@@ -96,7 +96,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 			e.database(condition)
 			if !condition.Migrated {
 				e.report(severityError, "schema_old", "The database doesn't contain inboxd's tables.",
-					"Instances respond to every request with 503.", "inboxd migrate up")
+					noWritesEffect, "inboxd migrate up")
 				return
 			}
 		}
@@ -116,7 +116,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 		if refused != nil && !e.poolFull(refused) {
 			e.report(severityError, "connections_refused",
 				fmt.Sprintf("The database refuses new connections from inboxd: %s.", refused),
-				"Running instances keep using their existing connections. An instance that starts now responds with 503.",
+				"Running instances keep using their existing connections. An instance that starts now can't commit requests.",
 				psql("SELECT 1"))
 		}
 	}

@@ -25,7 +25,7 @@ func (e *examination) instances(v *inbox.Vitals) {
 			severity, effect = severityNote, "It works again."
 		case p.Kind == health.InstanceSilent:
 			severity, effect = severityNote, "It was killed, is frozen, or can't reach the database. Other instances "+
-				"take over its deliveries. Requests that still go to it aren't accepted."
+				"take over its deliveries. It accepts requests only if it still runs and has a spool."
 		case p.Kind == health.InstanceSecrets:
 			severity, effect = severityError, "It answers their requests with 503, and leaves their deliveries to "+
 				"other instances. Give all instances the same --secret-keys, variables and files."

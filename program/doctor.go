@@ -187,7 +187,8 @@ func (cmd *doctorCommand) explain(err error) inbox.Finding {
 		f.Effect = "Upgrade the instance to the release of this command."
 	default:
 		f.Kind, f.Problem = "api_failing", "inboxd's API responds with an error: "+reason+"."
-		f.Effect = "Usually its database is unreachable, read-only or not migrated. In that case, providers get a 503."
+		f.Effect = "Usually its database is unreachable, read-only or not migrated. An instance with a working spool " +
+			"then keeps the requests there. Otherwise providers must retry them."
 	}
 	if cmd.DatabaseURL == "" {
 		f.Effect += " Set INBOXD_DATABASE_URL to let inboxd doctor check the database directly."
