@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/inboxd/inboxd/internal/lib/owned"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/providers/saved"
 )
@@ -33,17 +34,13 @@ func MakeKeys(path, id string) error {
 	if err != nil {
 		return err
 	}
-	written, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*") // with mode 0600
-	if err != nil {
-		return err
+	dir, err := owned.OpenFolder(filepath.Dir(path))
+	if err == nil {
+		defer dir.Close()
+		err = dir.Write(filepath.Base(path), []byte(entry+"\n"), dir.Link)
 	}
-	defer func() { _ = os.Remove(written.Name()) }()
-	_, err = written.WriteString(entry + "\n")
-	if err = errors.Join(err, written.Sync(), written.Close()); err != nil {
-		return err
-	}
-	if err = os.Link(written.Name(), path); errors.Is(err, os.ErrExist) {
+	if errors.Is(err, os.ErrExist) {
 		return nil
 	}
-	return err
+	return owned.Explain(filepath.Dir(path), err)
 }

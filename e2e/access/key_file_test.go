@@ -34,7 +34,7 @@ func TestSecretKeysFile(t *testing.T) {
 	if slices.ContainsFunc(made, func(err error) bool { return err != nil }) {
 		t.Fatal(made)
 	}
-	if others, _ := filepath.Glob(file + ".*"); len(others) > 0 {
+	if others, _ := os.ReadDir(filepath.Dir(file)); len(others) > 1 {
 		t.Errorf("these are left: %v", others)
 	}
 	if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 {

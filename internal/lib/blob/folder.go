@@ -11,13 +11,12 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/lib/owned"
 )
 
 // Folder is a Store on a file system. Its value is an absolute path.
 type Folder string
-
-// partPrefix is the name prefix of files that are still being written.
-const partPrefix = ".part-"
 
 func (f Folder) path(name string) string { return filepath.Join(string(f), filepath.FromSlash(name)) }
 
@@ -27,52 +26,19 @@ func (f Folder) String() string { return "file://" + filepath.ToSlash(string(f))
 // Put implements Store. It returns when the file and its name are on the disk.
 func (f Folder) Put(_ context.Context, name string, content []byte) error {
 	target := f.path(name)
-	if err := makeFolder(filepath.Dir(target)); err != nil {
-		return err
+	dir, err := owned.MakeFolder(filepath.Dir(target))
+	if err == nil {
+		defer dir.Close()
+		err = dir.Write(filepath.Base(target), content, dir.Rename)
 	}
-	file, err := os.CreateTemp(filepath.Dir(target), partPrefix+"*")
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(content)
-	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
-		err = os.Rename(file.Name(), target)
-	}
-	if err != nil {
-		_ = os.Remove(file.Name()) // otherwise RemoveAbandoned finds it
-		return err
-	}
-	return syncFolder(filepath.Dir(target))
-}
-
-// makeFolder is like os.MkdirAll, but also writes the names of new folders to the disk.
-func makeFolder(name string) error {
-	if _, err := os.Stat(name); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	parent := filepath.Dir(name)
-	if err := makeFolder(parent); err != nil {
-		return err
-	}
-	if err := os.Mkdir(name, 0o750); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	return syncFolder(parent)
-}
-
-func syncFolder(name string) error {
-	dir, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return owned.Explain(string(f), err)
 }
 
 // Get implements Store.
 func (f Folder) Get(_ context.Context, name string, limit int64) ([]byte, error) {
-	file, err := os.Open(f.path(name))
+	file, err := owned.Open(f.path(name))
 	if err != nil {
-		return nil, err
+		return nil, owned.Explain(string(f), err)
 	}
 	defer file.Close()
 	return readAll(file, limit)
@@ -80,8 +46,8 @@ func (f Folder) Get(_ context.Context, name string, limit int64) ([]byte, error)
 
 // Delete implements Store.
 func (f Folder) Delete(_ context.Context, name string) error {
-	if err := os.Remove(f.path(name)); !errors.Is(err, fs.ErrNotExist) {
-		return err
+	if err := owned.Remove(f.path(name)); !errors.Is(err, fs.ErrNotExist) {
+		return owned.Explain(string(f), err)
 	}
 	return nil
 }
@@ -91,7 +57,7 @@ func (f Folder) List(_ context.Context, folder string) iter.Seq2[string, error] 
 	return func(yield func(string, error) bool) {
 		names, err := fileNames(f.path(folder))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			yield("", err)
+			yield("", owned.Explain(string(f), err))
 			return
 		}
 		slices.Sort(names)
@@ -130,11 +96,11 @@ func fileNames(folder string) (names []string, err error) {
 func (f Folder) RemoveAbandoned(_ context.Context, folder, _ string, before time.Time) error {
 	var errs []error
 	for _, depth := range []string{"", "*"} {
-		parts, err := filepath.Glob(filepath.Join(f.path(folder), depth, partPrefix+"*"))
+		parts, err := filepath.Glob(filepath.Join(f.path(folder), depth, owned.PartPrefix+"*"))
 		errs = append(errs, err)
 		for _, part := range parts {
 			if info, err := os.Stat(part); err == nil && info.ModTime().Before(before) {
-				errs = append(errs, os.Remove(part))
+				errs = append(errs, owned.Remove(part))
 			}
 		}
 	}
