@@ -12,7 +12,6 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -61,6 +60,9 @@ type Policy struct {
 	// addresses, and then asks the proxy to CONNECT to the checked address. The proxy's own address is not checked.
 	Proxy *url.URL
 
+	// Direct lists the names and networks that are dialled without Proxy. It allows nothing that other rules refuse.
+	Direct Rules
+
 	ProxyRoots *x509.CertPool // the roots for an https proxy's certificate; nil uses the system's
 	Resolver   *net.Resolver  // nil uses the system's resolver
 }
@@ -92,7 +94,7 @@ func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.
 	if err != nil {
 		return nil, err
 	}
-	if d.policy.Proxy != nil {
+	if d.policy.Proxy != nil && !d.policy.Direct.hasName(host) {
 		return d.dialProxy(ctx, network, host, port, named)
 	}
 	dialer := d.dialer
@@ -132,11 +134,10 @@ func (d *Dialer) checkHost(host string) (named bool, err error) {
 	if endsInNumber(host) {
 		return false, &DeniedError{host, whySpelling}
 	}
-	name := strings.TrimSuffix(strings.ToLower(host), ".")
-	if d.policy.Deny.hasName(name) {
+	if d.policy.Deny.hasName(host) {
 		return false, &DeniedError{host, whyDenied}
 	}
-	named = d.policy.Allow.hasName(name)
+	named = d.policy.Allow.hasName(host)
 	if !named && len(d.policy.Allow.networks) == 0 && !d.policy.Allow.empty() {
 		return false, &DeniedError{host, whyUnlisted}
 	}

@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"strings"
 	"time"
@@ -45,7 +46,7 @@ func ParseProxy(text string) (*url.URL, error) {
 	return u, nil
 }
 
-// dialProxy resolves the host and connects through the proxy to the first allowed address that works.
+// dialProxy resolves the host and connects to the first allowed address that works.
 func (d *Dialer) dialProxy(ctx context.Context, network, host, port string, named bool) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
@@ -62,7 +63,7 @@ func (d *Dialer) dialProxy(ctx context.Context, network, host, port string, name
 		err := d.checkAddr(addr, named)
 		if err == nil {
 			var conn net.Conn
-			if conn, err = d.connect(ctx, net.JoinHostPort(addr.Unmap().String(), port)); err == nil {
+			if conn, err = d.connect(ctx, addr.Unmap(), port); err == nil {
 				return conn, nil
 			}
 		}
@@ -74,8 +75,12 @@ func (d *Dialer) dialProxy(ctx context.Context, network, host, port string, name
 	return nil, first
 }
 
-// connect returns a tunnel to "ip:port" through the proxy, RFC 9110 section 9.3.6.
-func (d *Dialer) connect(ctx context.Context, address string) (_ net.Conn, err error) {
+// connect returns a tunnel through the proxy, RFC 9110 section 9.3.6, unless the address is exempt from it.
+func (d *Dialer) connect(ctx context.Context, addr netip.Addr, addrPort string) (_ net.Conn, err error) {
+	address := net.JoinHostPort(addr.String(), addrPort)
+	if d.policy.Direct.has(addr) {
+		return d.dialer.DialContext(ctx, "tcp", address)
+	}
 	proxy := d.policy.Proxy
 	port := proxy.Port()
 	if port == "" {

@@ -224,3 +224,33 @@ func TestParseProxy(t *testing.T) {
 		}
 	}
 }
+
+// TestDirect: an exception avoids the proxy, but not the rules.
+func TestDirect(t *testing.T) {
+	t.Parallel()
+	p, handler := newProxy(t, false), httptest.NewServer(http.NotFoundHandler())
+	defer handler.Close()
+	p.status.Store(http.StatusForbidden)
+	_, port, _ := net.SplitHostPort(handler.Listener.Addr().String())
+	for _, c := range []struct{ host, direct, allow, deny, want string }{
+		{"127.0.0.1", "127.0.0.1", "", "", ""},
+		{"books.example", "private", "", "", ""},
+		{"Books.Example.", "*.example", "", "", ""},
+		{"books.example", "crm.example", "", "", "the proxy answered 403"},
+		{"books.example", "books.example", "", "private", "deny list"},
+		{"books.example", "private", "", "127.0.0.1", "deny list"},
+		{"books.example", "private", "127.0.0.2", "", "allow list"},
+	} {
+		conn, err := egress.New(egress.Policy{
+			Proxy: p.url(t, ""), Direct: rules(t, c.direct),
+			Allow: rules(t, strings.Fields(c.allow)...), Deny: rules(t, strings.Fields(c.deny)...),
+			Resolver: fakeDNS(func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("127.0.0.1")} }),
+		}).DialContext(t.Context(), "tcp", net.JoinHostPort(c.host, port))
+		if err == nil {
+			_ = conn.Close()
+		}
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}

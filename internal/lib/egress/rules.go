@@ -65,8 +65,9 @@ func (r Rules) has(addr netip.Addr) bool {
 	return network.Contain(r.networks, addr)
 }
 
-// hasName reports whether a rule matches the name, which must be in lower case and have no trailing dot.
+// hasName reports whether a rule matches the name. Case and a trailing dot don't matter.
 func (r Rules) hasName(name string) bool {
+	name = strings.TrimSuffix(strings.ToLower(name), ".")
 	return slices.ContainsFunc(r.names, func(rule string) bool {
 		if below, ok := strings.CutPrefix(rule, "*"); ok {
 			return strings.HasSuffix(name, below) && len(name) > len(below)
