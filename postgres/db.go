@@ -8,10 +8,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -64,8 +66,10 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	cfg.MaxConnLifetime = min(cfg.MaxConnLifetime, maxConnLifetime)
 	db := &DB{server: &server{}, settings: ownSettings, password: dsn.PasswordOf(ctx)}
 	db.sessions.Store(int32(sessions))
+	_, logins := dberr.WithLogins(ctx)
 	keep := cfg.ConnConfig.OnPgError
 	cfg.ConnConfig.OnPgError = func(conn *pgconn.PgConn, err *pgconn.PgError) bool {
+		logins.Note(err)
 		if err.Code == "25006" || db.seesPooler(err) {
 			db.reconnect()
 		}
@@ -81,7 +85,12 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	for _, option := range options {
 		option(db)
 	}
-	cfg.AfterConnect, cfg.ShouldPing, cfg.BeforeClose = db.connected, db.server.shouldPing, db.server.closing
+	cfg.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
+		err := db.connected(ctx, conn)
+		logins.Note(err)
+		return err
+	}
+	cfg.ShouldPing, cfg.BeforeClose = db.server.shouldPing, db.server.closing
 	cfg.PingTimeout = cmp.Or(cfg.PingTimeout, pingTimeout)
 	pool, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {

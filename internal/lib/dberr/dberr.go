@@ -27,6 +27,7 @@ type Error struct {
 	err      error
 	rejected bool
 	poolFull bool
+	badLogin bool
 }
 
 // New returns an error whose text is already safe.
@@ -73,7 +74,7 @@ func (a Advice) Wrap(err error) error {
 		sentence := a.postgres(e, postgres)
 		return &Error{
 			text:     fmt.Sprintf("%s (SQLSTATE %s)", sentence, sqlState(e)),
-			rejected: !postgres && rejectsStatement(e), poolFull: sentence == poolerFull,
+			rejected: !postgres && rejectsStatement(e), poolFull: sentence == poolerFull, badLogin: refusesLogin(e),
 		}
 	}
 	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
