@@ -206,7 +206,7 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request, snapshot *inbox.Sn
 		return nil
 	}
 	if in.verifier == nil {
-		s.fail(w, r, in, "misconfigured", inbox.ErrUnavailable)
+		s.fail(w, r, in, "misconfigured", in.fault)
 		return nil
 	}
 	if parameter := in.verifier.TokenParameter(); parameter != "" {

@@ -25,6 +25,7 @@ type compiled struct {
 type ingress struct {
 	source    *inbox.Source
 	verifier  *providers.Verifier // nil if the source's configuration is unusable
+	fault     error               // why verifier is nil
 	signature string              // the header that authenticates its requests; "" if there is none
 	traffic   *counter
 	bodyLimit int64
@@ -79,6 +80,7 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 			// The source was valid when it was saved, with another release or other sheets. The provider gets 503 and retries
 			// until the source is fixed.
 			s.log.Error().Str("source", source.Name).Err(err).Msg("a source can't be used")
+			in.fault = err
 		} else {
 			in.verifier = verifier
 			if in.deadline == 0 {
