@@ -154,6 +154,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 
 // checkArguments refuses or warns of the arguments that would otherwise be ignored.
 func checkArguments(k *kong.Context, stderr io.Writer) error {
+	warnOfComments(selected(k), stderr)
 	return cmp.Or(checkRepeats(k, stderr), checkEmptyValues(k, stderr), checkLists(selected(k), stderr))
 }
 
