@@ -5,9 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"net/http"
 
 	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -20,6 +23,15 @@ func (g *Gateway) Apply(ctx context.Context, actor string, request client.ApplyR
 	// Don't change the database of another installation. The apply reports all other errors of the database.
 	if err := g.snapshots.Refresh(ctx); isWrongName(err) {
 		return client.Applied{}, err
+	}
+	if err := g.settleKeyFile(ctx); errors.Is(err, inbox.ErrUnavailable) {
+		problem := client.Problem{Status: http.StatusServiceUnavailable, Title: err.Error()}
+		return client.Applied{}, &client.Error{Problem: problem}
+	} else if err != nil {
+		return client.Applied{}, err
+	}
+	if err := g.cfg.Settings.keyFileError(); err != nil {
+		return client.Applied{}, fmt.Errorf("%w: %w", inbox.ErrNoSealingKey, err)
 	}
 	in := api.ApplyRequest(request)
 	applied, problem := api.Apply(ctx, g.apiConfig(nil, nil), actor, &in)

@@ -14,6 +14,7 @@ import (
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/erasure"
 	"github.com/inboxd/inboxd/internal/jobs"
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -153,6 +154,8 @@ func (g *Gateway) openReadiness(ctx context.Context) error {
 		return err
 	}
 	g.readiness = &readiness{db: db, snapshots: g.snapshots, log: g.cfg.Log, reporter: g.reporter}
+	_, g.readiness.logins = dberr.WithLogins(ctx)
+	g.readiness.awaitsKey = func() bool { return g.cfg.Settings.keyFileError() != nil && !g.keyFile.needed.Load() }
 	g.readiness.canSpool = g.canSpool
 	g.readiness.isSpooling = func() bool { return g.canSpool() && g.spool.DatabaseDown() }
 	g.readiness.metric = meter.Gauge(g.registry, "inboxd_ready",

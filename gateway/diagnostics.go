@@ -15,13 +15,17 @@ import (
 func (g *Gateway) findings(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 	settings := &g.cfg.Settings
 	known := settings.PublicURL != "" || len(settings.TrustedProxies) > 0
-	return doctor.Examine(ctx, instanceView{g.adminDB, g}, &doctor.Instance{
+	found := doctor.Examine(ctx, instanceView{g.adminDB, g}, &doctor.Instance{
 		ReadOnly:     settings.ReadOnly,
 		Sealing:      settings.hasKeys(),
 		Hidden:       !known && g.public != nil && g.public.local(),
 		RefusedRatio: settings.RefusedRatio,
 		Secrets:      advisor{g.checker(), g},
 	}, within)
+	if within == nil && settings.keyFileError() != nil {
+		found = slices.Insert(found, 0, g.keyFileFinding())
+	}
+	return found
 }
 
 // instanceView wraps the database, and returns sources and handlers as this instance sees them.

@@ -21,6 +21,7 @@ import (
 	"github.com/inboxd/inboxd/ingest"
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -42,6 +43,10 @@ type Config struct {
 
 	// TraceFromEnvironment lets the OTEL_ variables of the process turn tracing on. OpenTelemetry's SDK reads them itself.
 	TraceFromEnvironment bool
+
+	// CreateKeyFile lets the instance start although Settings.SecretKeysFile is missing. It creates that file once the
+	// database has shown that it has no encrypted secrets.
+	CreateKeyFile bool
 }
 
 // Gateway is one instance of inboxd. It uses no global state, so a test can run several in one process.
@@ -63,6 +68,9 @@ type Gateway struct {
 	snapshots *postgres.Snapshots
 	hints     *postgres.Hints
 	readiness *readiness
+
+	scrapeTokens *scrapeTokens
+	keyFile      missingKeyFile
 
 	reporter  *health.Reporter // nil for a read-only instance, like counter and incidents
 	counter   *tally.Counter
@@ -96,6 +104,9 @@ type Gateway struct {
 // New opens the ports and creates the components. It doesn't wait for the database. While the database is
 // unreachable, a gateway without a spool responds with 503 and reports that it is not ready.
 func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
+	if cfg.CreateKeyFile {
+		cfg.Settings.awaitKeyFile()
+	}
 	if err := cfg.Settings.Check(); err != nil {
 		return nil, err
 	}
@@ -110,11 +121,12 @@ func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 	}()
 	g.registry.MustRegister(
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	ctx, _ = dberr.WithLogins(ctx)
 	// The order matters: each step uses the components of earlier steps.
 	for _, open := range []func(context.Context) error{
 		g.openTracing, g.openCatalog, g.openDatabase, g.openReporter, g.openReadiness, g.openForwarder,
 		g.openProcessor, g.openLeader, g.openSpool, g.openIngest, g.openRelays, g.openGapChecks, g.openPublic,
-		g.openAdmin,
+		g.openAdmin, g.openKeyFile,
 	} {
 		if err := open(ctx); err != nil {
 			return nil, err
@@ -140,11 +152,15 @@ func (g *Gateway) Close() {
 // commits their messages, finishes and records attempts in flight, and closes the connections.
 func (g *Gateway) Run(ctx context.Context) error {
 	defer g.Close()
+	if err := g.settleKeyFile(ctx); err != nil && !errors.Is(err, inbox.ErrUnavailable) {
+		return err
+	}
 	if err := g.firstRefresh(ctx); isWrongName(err) {
 		return err
 	} else if err != nil {
 		g.cfg.Log.Warn().Err(err).Msg("the database can't be read yet")
 	}
+	g.logFolderWarnings()
 	g.logSecretWarnings(ctx)
 	g.logDatabaseWarnings(ctx)
 	ctx = g.results.Attach(ctx)

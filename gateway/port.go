@@ -8,6 +8,8 @@ import (
 	"net"
 	"strconv"
 	"syscall"
+
+	"github.com/inboxd/inboxd/internal/lib/periodic"
 )
 
 // port accepts connections. It uses TLS if it has a certificate.
@@ -21,7 +23,8 @@ func (g *Gateway) openPublic(context.Context) (err error) {
 		return nil
 	}
 	settings := &g.cfg.Settings
-	if g.public, err = g.openPort("--listen", settings.Listen, settings.TLSCert, settings.TLSKey); err != nil {
+	g.public, err = g.openPort("public", "--listen", settings.Listen, settings.TLSCert, settings.TLSKey)
+	if err != nil {
 		return err
 	}
 	g.readiness.db.Announce(g.PublicURL(), Hostname())
@@ -36,18 +39,24 @@ func (g *Gateway) openAdmin(context.Context) (err error) {
 	if g.signIn, err = settings.signIn(); err != nil {
 		return err
 	}
-	g.admin, err = g.openPort("--admin-listen", settings.AdminListen, settings.AdminTLSCert, settings.AdminTLSKey)
+	g.admin, err = g.openPort("admin", "--admin-listen", settings.AdminListen, settings.AdminTLSCert, settings.AdminTLSKey)
 	if err != nil {
 		return err
 	}
+	g.scrapeTokens = &scrapeTokens{store: g.adminDB, now: g.snapshots.Now}
+	g.tasks = append(g.tasks, periodic.Task{
+		Name: "scrape_tokens", Every: scrapeTokenEvery, Timeout: scrapeTokenTimeout,
+		// Slow lists can occupy the API's pool, and must not keep a revoked token alive.
+		Do: func(ctx context.Context) error { return g.scrapeTokens.forget(ctx, g.db) },
+	})
 	g.components = append(g.components, func(ctx context.Context) error {
 		return g.serve(ctx, g.admin, stripOptionalPrefix(g.adminPrefix(), mux(g.adminRoutes(ctx.Done()))))
 	})
 	return nil
 }
 
-func (g *Gateway) openPort(flag, address, cert, key string) (*port, error) {
-	certificate, err := loadTLS(cert, key)
+func (g *Gateway) openPort(name, flag, address, cert, key string) (*port, error) {
+	certificate, err := g.loadTLS(name+"_certificate", cert, key)
 	if err != nil {
 		return nil, err
 	}

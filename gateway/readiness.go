@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -25,6 +26,10 @@ type readiness struct {
 
 	canSpool   func() bool // reports whether the instance can accept requests without the database
 	isSpooling func() bool // reports whether it does so now
+	awaitsKey  func() bool // reports whether it has yet to create its key file
+
+	// An instance that is locked out probably has wrong settings, so it must not replace working ones in a rollout.
+	logins *dberr.Logins
 
 	log      zerolog.Logger
 	reporter *health.Reporter // nil for a read-only instance
@@ -48,6 +53,7 @@ const (
 var (
 	errDraining = errors.New("draining")
 	errSpooling = errors.New("the database can't be used, so requests go to the spool")
+	errNoKey    = errors.New("the key file isn't created yet; see the log")
 	errUnable   = errors.New("this instance can't use stored secrets, and another instance can")
 )
 
@@ -100,7 +106,7 @@ var livenessProbe = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request
 func (h *readiness) probe(notes func() []string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		err := errSpooling
-		if h.draining.Load() || !h.isSpooling() { // a database that hangs would delay the answer
+		if h.draining.Load() || !h.isSpooling() || h.logins.LockedOut() { // a database that hangs would delay the answer
 			err = h.ready(r.Context())
 		}
 		if err != nil && h.spoolMakesUpFor(err) {
@@ -112,8 +118,11 @@ func (h *readiness) probe(notes func() []string) http.Handler {
 		}
 		if err != nil {
 			text := "the database is unreachable, read-only or not migrated"
+			if h.logins.LockedOut() && notes != nil {
+				text += "\nit refuses this instance's password, role or database name"
+			}
 			switch unable := errors.Is(err, errUnable); {
-			case errors.Is(err, errDraining), unable && notes != nil:
+			case errors.Is(err, errDraining), errors.Is(err, errNoKey), unable && notes != nil:
 				text = err.Error()
 			case unable:
 				text = errUnable.Error()
@@ -134,7 +143,7 @@ func (h *readiness) probe(notes func() []string) http.Handler {
 
 // spoolMakesUpFor reports whether the instance is ready despite an error of ready.
 func (h *readiness) spoolMakesUpFor(err error) bool {
-	return !errors.Is(err, errDraining) && !errors.Is(err, errUnable) && h.canSpool()
+	return !errors.Is(err, errDraining) && !errors.Is(err, errUnable) && !h.logins.LockedOut() && h.canSpool()
 }
 
 // ready checks the database, and caches the result for readyCache.
@@ -153,12 +162,16 @@ func (h *readiness) ready(ctx context.Context) error {
 		if h.err == nil && h.snapshots.Current().Version == 0 {
 			h.err = h.snapshots.Refresh(ctx) // its error explains why there is no snapshot
 		}
+		h.logins.Note(h.err)
 		h.reaches.Store(h.err == nil)
 		if h.reporter != nil {
 			h.reporter.Note(health.TaskDatabase, started, h.err)
 			if err := h.reporter.Unable(); err != nil && h.err == nil {
 				h.err = fmt.Errorf("%w: %w", errUnable, err)
 			}
+		}
+		if h.err == nil && h.awaitsKey() {
+			h.err = errNoKey
 		}
 		h.checked = time.Now()
 		h.metric.Set(meter.OneIf(h.err == nil || h.spoolMakesUpFor(h.err)))

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -76,6 +77,7 @@ func TestProbeThatHangsUp(t *testing.T) {
 	defer db.Close()
 	h := &readiness{db: db, snapshots: db.Snapshots(), metric: prometheus.NewGauge(prometheus.GaugeOpts{})}
 	h.canSpool, h.isSpooling = func() bool { return false }, func() bool { return false }
+	h.awaitsKey, h.logins = func() bool { return false }, &dberr.Logins{}
 	if err := h.snapshots.Refresh(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 		return api.RequireToken(g.adminDB, guesses, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(next))
 	}
 	scrape, detailed := promhttp.HandlerFor(g.registry, promhttp.HandlerOpts{}), g.readiness.probe(g.readinessWarnings)
-	metrics := guard(scrape)
+	metrics := api.RequireToken(g.scrapeTokens, guesses, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(scrape))
 	if g.admin.local() {
 		metrics = g.allowDirect(scrape, metrics)
 	}

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"crypto/rand"
-	"crypto/tls"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -55,16 +54,27 @@ func (f *ArchiveSettings) OpenArchive() (*archive.Archive, error) {
 // SecretSettings provide the keys that encrypt secrets in the database.
 type SecretSettings struct {
 	SecretKeys     string `type:"value" placeholder:"ID:KEY,…" help:"Keys that encrypt secrets in the database. The first key encrypts; all keys decrypt. Without a key, secrets can't be stored. Generate one with inboxd secrets key. Prefer the environment variable to the flag."`
-	SecretKeysFile string `placeholder:"F" help:"File with encryption keys, used in addition to --secret-keys. If the file is missing and --secret-keys is empty, inboxd serve creates it with a new key. Back it up: stored secrets can't be read without it."`
+	SecretKeysFile string `placeholder:"F" help:"File with encryption keys, one per line, used in addition to --secret-keys. If the file is missing and --secret-keys is empty, inboxd serve creates it with a new key, unless encrypted secrets are already stored. Back it up: stored secrets can't be read without it."`
+
+	awaited *seal.Keyring // nil unless an instance has started without the file
 }
 
 // keys returns the keys from the flag and from the file.
 func (f *SecretSettings) keys() (*seal.Keyring, error) {
+	if f.awaited != nil {
+		return f.awaited, nil
+	}
 	text := f.SecretKeys
 	if f.SecretKeysFile != "" {
 		more, err := ReadKeys(f.SecretKeysFile)
-		if err != nil && (f.SecretKeys == "" || !errors.Is(err, os.ErrNotExist)) {
+		if missing := errors.Is(err, os.ErrNotExist); missing && f.SecretKeys == "" {
+			return nil, fmt.Errorf("--secret-keys-file: %w; correct the path or restore the file, or if the key is lost, "+
+				"make a new one as inboxd's user: %s", err, f.newKeyCommand())
+		} else if err != nil && !missing {
 			return nil, fmt.Errorf("--secret-keys-file: %w", err)
+		}
+		if _, err := seal.Parse(strings.Trim(more, ",")); err != nil {
+			return nil, fmt.Errorf("--secret-keys-file: %s: %w; separate keys with commas or lines", f.SecretKeysFile, err)
 		}
 		text = strings.Trim(text+","+more, ",")
 	}
@@ -195,6 +205,8 @@ type Settings struct {
 	EgressAllow []string `group:"Requests to handlers" placeholder:"CIDR|NAME,…" help:"Allow handlers only at these networks, IP addresses and host names, such as *.example.com. If empty, all destinations that are not denied are allowed."`
 	EgressDeny  []string `group:"Requests to handlers" placeholder:"CIDR|NAME,…" help:"Networks and host names at which handlers are forbidden. The value private means loopback and all private networks. Link-local and cloud metadata addresses are forbidden as well. Takes precedence over --egress-allow."`
 	EgressProxy string   `type:"url" group:"Requests to handlers" placeholder:"URL" help:"HTTP CONNECT proxy for requests to handlers: http:// or https://[user:password@]host:port. inboxd still resolves and checks host names itself. If the URL contains a password, prefer the environment variable."`
+
+	EgressDirect []string `group:"Requests to handlers" placeholder:"CIDR|NAME,…" help:"Networks and host names that inboxd reaches without --egress-proxy, such as private or *.corp.example. --egress-allow and --egress-deny still apply. NO_PROXY is ignored."`
 
 	CredentialRefs []string `group:"Requests to handlers" placeholder:"GLOB,…" help:"Files and environment variables that handlers' credentials may refer to, such as file:/run/secrets/handlers/* or env:HANDLER_*. If empty, no references are allowed. Anyone who can create a handler can read these values."`
 	NetHTTP        bool     `name:"net-http" group:"Requests to handlers" help:"Use Go's standard HTTP client for http:// handlers too, instead of inboxd's own client, which uses less CPU. Try this if other programs can reach such a handler but inboxd can't."`
@@ -349,24 +361,15 @@ func (f *Settings) egress() (policy egress.Policy, err error) {
 	if policy.Deny, err = egress.ParseRules(f.EgressDeny); err != nil {
 		errs = append(errs, fmt.Errorf("--egress-deny: %w", err))
 	}
+	if policy.Direct, err = egress.ParseRules(f.EgressDirect); err != nil {
+		errs = append(errs, fmt.Errorf("--egress-direct: %w", err))
+	}
 	if f.EgressProxy != "" {
 		if policy.Proxy, err = egress.ParseProxy(f.EgressProxy); err != nil {
 			errs = append(errs, fmt.Errorf("--egress-proxy: %w", err))
 		}
 	}
 	return policy, errors.Join(errs...)
-}
-
-// loadTLS loads a certificate. If cert is empty, it returns nil, which means plain HTTP.
-func loadTLS(cert, key string) (*tls.Config, error) {
-	if cert == "" {
-		return nil, nil
-	}
-	pair, err := tls.LoadX509KeyPair(cert, key)
-	if err != nil {
-		return nil, fmt.Errorf("load the certificate %s and its key: %w", cert, err)
-	}
-	return &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12}, nil
 }
 
 // Logger returns a logger that writes to w at the configured level.

@@ -65,7 +65,9 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 	files := spool.Files{Store: store, Keys: keys}
 	g.spool = spool.New(spool.Config{
 		Files: files, MaxBytes: size, Database: &spool.DB{Watched: probed, Shared: g.db}, Owner: g.owner,
-		Unable: g.reporter.Unable, Registerer: g.registry, Logger: g.cfg.Log,
+		// Without its key, the instance would set all files aside as unreadable, and they would lose their order.
+		Unable:     func() error { return errors.Join(settings.keyFileError(), g.reporter.Unable()) },
+		Registerer: g.registry, Logger: g.cfg.Log,
 		Checked: func(began time.Time, err error) { g.reporter.Note(health.TaskSpoolWrite, began, err) },
 	})
 	g.sourcesCopy = &sourcesCopy{Snapshots: g.snapshots, gateway: g, files: files}
@@ -76,7 +78,8 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 
 // canSpool reports whether the instance can accept requests without the database.
 func (g *Gateway) canSpool() bool {
-	return g.spool != nil && g.spool.Unusable() == nil && g.sourcesCopy.Current().Version != 0
+	return g.spool != nil && g.spool.Unusable() == nil && g.sourcesCopy.Current().Version != 0 &&
+		g.cfg.Settings.keyFileError() == nil
 }
 
 const (

@@ -2,8 +2,15 @@ package gateway
 
 import (
 	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
 
 	"github.com/inboxd/inboxd/doctor"
+	"github.com/inboxd/inboxd/internal/lib/blob"
+	"github.com/inboxd/inboxd/internal/lib/owned"
 )
 
 // logSecretWarnings logs a missing encryption key, and secrets that are unencrypted or unusable.
@@ -47,5 +54,35 @@ func (g *Gateway) logDatabaseWarnings(ctx context.Context) {
 	}
 	for _, risk := range durability.Risks() {
 		g.cfg.Log.Warn().Msg(risk)
+	}
+}
+
+// logFolderWarnings logs a spool or an archive in a folder that is temporary or can't be written. Otherwise an
+// archive's error would show only when the first messages expire.
+func (g *Gateway) logFolderWarnings() {
+	const mayWrite = 2 // W_OK of access(2)
+	temporary := []string{"/tmp", "/var/tmp", "/dev/shm", "/run"}
+	for _, use := range []struct{ flag, role, url string }{
+		{"--spool", "ingest", g.cfg.Settings.Spool}, {"--archive", "processor", g.cfg.Settings.Archive},
+	} {
+		store, _ := blob.Open(use.url)
+		folder, ok := store.(blob.Folder)
+		if !ok || !g.hasRole(use.role) {
+			continue
+		}
+		existing := string(folder)
+		for os.IsNotExist(syscall.Access(existing, mayWrite)) {
+			existing = filepath.Dir(existing)
+		}
+		if err := syscall.Access(existing, mayWrite); err != nil {
+			g.cfg.Log.Error().Err(owned.Explain(string(folder), err)).Msg(use.flag + " can't be written")
+		}
+		resolved, _ := filepath.EvalSymlinks(existing)
+		if slices.ContainsFunc(temporary, func(dir string) bool {
+			return strings.HasPrefix(existing+"/", dir+"/") || strings.HasPrefix(resolved+"/", dir+"/")
+		}) {
+			g.cfg.Log.Warn().Str("folder", string(folder)).Msg(use.flag + " is in a temporary folder, so a restart of " +
+				"the service or the machine can erase its messages; use a folder in /var/lib/inboxd")
+		}
 	}
 }

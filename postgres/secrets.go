@@ -242,6 +242,22 @@ func (db *DB) PlainSecrets(ctx context.Context) (n int, err error) {
 	return n + urls, nil
 }
 
+// findSealed searches whole rows, so that it covers every column of every schema version.
+const findSealed = `
+SELECT EXISTS (SELECT FROM source AS s WHERE deleted_at IS NULL AND s::text ~ 'sealed:v[0-9]+:')
+    OR EXISTS (SELECT FROM handler AS h WHERE deleted_at IS NULL AND h::text ~ 'sealed:v[0-9]+:')`
+
+// HasSealedSecrets reports whether a source or handler has an encrypted secret. A database without tables has none.
+func (db *DB) HasSealedSecrets(ctx context.Context) (found bool, err error) {
+	if err = db.pool.QueryRow(ctx, `SELECT to_regclass('source') IS NOT NULL`).Scan(&found); found {
+		err = db.pool.QueryRow(ctx, findSealed).Scan(&found)
+	}
+	if err != nil {
+		return false, fmt.Errorf("look for encrypted secrets: %w", pg.MapError(err))
+	}
+	return found, nil
+}
+
 const (
 	listSourceSecrets  = `SELECT id FROM source WHERE deleted_at IS NULL ORDER BY id`
 	lockSourceSecrets  = `SELECT name, secrets FROM source WHERE id = @id AND deleted_at IS NULL FOR UPDATE`

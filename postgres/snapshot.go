@@ -28,6 +28,7 @@ type Snapshots struct {
 	sources        rowCache[inbox.Source]
 	handlers       rowCache[inbox.Handler]
 	wasUnreachable bool // the database was unreachable, so it may now be a server with another history
+	hadKeys        bool // the rows were decrypted with the keys, which may arrive after the start
 }
 
 // Snapshots creates a cache with an empty snapshot of version 0. Refresh loads it, and Run keeps it current.
@@ -64,8 +65,12 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 			version, installation, now, err = s.db.readVersion(ctx)
 		}
 	}
-	if err == nil && (version != before.Version || s.wasUnreachable) {
-		version, installation, now, err = s.load(ctx, before.Version)
+	known := before.Version
+	if !s.hadKeys && !s.db.secrets.Keys.Empty() {
+		s.hadKeys, known = true, 0
+	}
+	if err == nil && (version != known || s.wasUnreachable) {
+		version, installation, now, err = s.load(ctx, known)
 	}
 	if s.wasUnreachable = err != nil; s.wasUnreachable {
 		return fmt.Errorf("load sources and handlers: %w", pg.MapError(err))

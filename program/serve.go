@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"text/tabwriter"
 	"time"
 
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -23,18 +26,11 @@ type serveCommand struct {
 
 func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 	log := cmd.Logger(c.err)
-	if cmd.SecretKeysFile != "" && cmd.SecretKeys == "" {
-		if err := gateway.MakeKeys(cmd.SecretKeysFile, "first"); err != nil {
-			return fmt.Errorf("--secret-keys-file: %w", err)
-		}
-	}
-	if err := cmd.Check(); err != nil {
-		return err
-	}
+	ctx, _ = dberr.WithLogins(ctx) // so that readiness learns of a refusal that only isWritable gets
 	// New binds the ports. If they are in use, this fails before the database is changed.
 	g, err := gateway.New(ctx, gateway.Config{
 		DatabaseURL: cmd.DatabaseURL, Settings: cmd.Settings, Version: buildVersion(), Log: log,
-		Functions: functionsOf(c.functions), TraceFromEnvironment: true,
+		Functions: functionsOf(c.functions), TraceFromEnvironment: true, CreateKeyFile: true,
 	})
 	if err != nil {
 		return err
@@ -44,11 +40,13 @@ func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
+	migrated := false
 	prepare := func(ctx context.Context) error {
-		if cmd.MigrateFirst {
+		if cmd.MigrateFirst && !migrated {
 			if err := postgres.Migrate(ctx, cmd.DatabaseURL); err != nil {
 				return err
 			}
+			migrated = true
 		}
 		if file == nil {
 			return nil
@@ -56,9 +54,13 @@ func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 		return file.applyAtStart(ctx, g, log)
 	}
 	if cmd.Spool != "" && (cmd.MigrateFirst || file != nil) && !isWritable(ctx, cmd.DatabaseURL) {
-		return runBeforePrepared(ctx, g, cmd.DatabaseURL, prepare, log)
+		log.Warn().Msg("the database can't be used, so --migrate and --apply wait while requests go to the spool")
+		return runBeforePrepared(ctx, g, cmd.DatabaseURL, prepare)
 	}
-	if err := prepare(ctx); err != nil {
+	if err := prepare(ctx); errors.Is(err, inbox.ErrNoSealingKey) {
+		log.Warn().Msg("--apply waits for the key file")
+		return runBeforePrepared(ctx, g, cmd.DatabaseURL, prepare)
+	} else if err != nil {
 		return err
 	}
 	return g.Run(ctx)

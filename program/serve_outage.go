@@ -2,12 +2,13 @@ package program
 
 import (
 	"context"
+	"errors"
 	"time"
 
-	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -26,12 +27,9 @@ func isWritable(ctx context.Context, url string) bool {
 	return db.Writable(ctx) == nil
 }
 
-// runBeforePrepared runs an instance that starts during an outage, so that it can spool requests. It calls prepare when
-// the database is back, and stops if that fails although the database works.
-func runBeforePrepared(
-	ctx context.Context, g *gateway.Gateway, url string, prepare func(context.Context) error, log zerolog.Logger,
-) error {
-	log.Warn().Msg("the database can't be used, so --migrate and --apply wait while requests go to the spool")
+// runBeforePrepared runs an instance that starts during an outage or without its key file. It calls prepare until the
+// database and the key are there, and stops if that fails although they are.
+func runBeforePrepared(ctx context.Context, g *gateway.Gateway, url string, prepare func(context.Context) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return g.Run(ctx) })
 	group.Go(func() error {
@@ -39,7 +37,7 @@ func runBeforePrepared(
 			if !isWritable(ctx, url) {
 				continue
 			}
-			if err := prepare(ctx); err == nil || isWritable(ctx, url) {
+			if err := prepare(ctx); err == nil || !errors.Is(err, inbox.ErrNoSealingKey) && isWritable(ctx, url) {
 				return err
 			}
 		}

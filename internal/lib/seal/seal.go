@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync/atomic"
 )
 
 // Prefix begins every sealed text: sealed:v1:{key id}:{base64 of nonce and ciphertext}.
@@ -24,6 +25,9 @@ const keySize = 32
 
 var keyID = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,32}$`)
 
+// nextLine matches a line break before an id. Other line breaks may be within a key's base64.
+var nextLine = regexp.MustCompile(`[\s,]*\n\s*([^\s:,]+:)`)
+
 // The errors of Seal and Open. They never contain a key or a text, even when wrapped.
 var (
 	ErrNoKey      = errors.New("there is no encryption key")
@@ -33,7 +37,20 @@ var (
 )
 
 // Keyring is an ordered set of keys. The zero value and nil are empty, and can neither seal nor open.
-type Keyring struct{ keys []key }
+type Keyring struct {
+	File string // the missing file that an empty ring waits for, if any; errors name it
+	keys atomic.Pointer[[]key]
+}
+
+// Fill gives an empty ring the keys of another. The ring may be in use.
+func (r *Keyring) Fill(from *Keyring) { r.keys.CompareAndSwap(nil, from.keys.Load()) }
+
+func (r *Keyring) list() []key {
+	if r.Empty() {
+		return nil
+	}
+	return *r.keys.Load()
+}
 
 type key struct {
 	id   string
@@ -41,13 +58,13 @@ type key struct {
 }
 
 // Parse reads "id:base64[,id:base64…]", where each key has 32 bytes. An empty text is an empty ring. Errors identify
-// an entry by its position, because a mistyped id may be a key.
+// an entry by its position, because a mistyped id may be a key. A line break can replace a comma.
 func Parse(text string) (*Keyring, error) {
 	ring := &Keyring{}
-	if strings.TrimSpace(text) == "" {
+	if text = strings.TrimSpace(text); text == "" {
 		return ring, nil
 	}
-	for i, entry := range strings.Split(text, ",") {
+	for i, entry := range strings.Split(nextLine.ReplaceAllString(text, ",$1"), ",") {
 		id, encoded, ok := strings.Cut(strings.TrimSpace(entry), ":")
 		if !ok || !keyID.MatchString(id) {
 			return nil, fmt.Errorf("key %d is not id:base64, with an id of 1 to 32 letters, digits, dots, - and _", i+1)
@@ -67,7 +84,7 @@ func Parse(text string) (*Keyring, error) {
 		if err != nil {
 			return nil, fmt.Errorf("key %d can't be used", i+1)
 		}
-		ring.keys = append(ring.keys, key{id, aead})
+		ring.keys.Store(new(append(ring.list(), key{id, aead})))
 	}
 	return ring, nil
 }
@@ -83,14 +100,14 @@ func NewKey(id string) (string, error) {
 }
 
 // Empty reports whether the ring can't seal.
-func (r *Keyring) Empty() bool { return r == nil || len(r.keys) == 0 }
+func (r *Keyring) Empty() bool { return r == nil || r.keys.Load() == nil }
 
 // Sealed reports whether the text has the prefix of a sealed text.
 func Sealed(text string) bool { return strings.HasPrefix(text, Prefix) }
 
 // Current reports whether the text is sealed under the first key.
 func (r *Keyring) Current(text string) bool {
-	return !r.Empty() && strings.HasPrefix(text, version+r.keys[0].id+":")
+	return !r.Empty() && strings.HasPrefix(text, version+r.list()[0].id+":")
 }
 
 // Seal encrypts the text with the first key and binds it to a context. Open needs the same context, so a sealed text
@@ -110,7 +127,7 @@ func (r *Keyring) seal(content []byte, context string) (head string, sealed []by
 	if r.Empty() {
 		return "", nil, ErrNoKey
 	}
-	k := r.keys[0]
+	k := r.list()[0]
 	head = version + k.id + ":"
 	nonce := make([]byte, k.aead.NonceSize(), k.aead.NonceSize()+len(content)+k.aead.Overhead())
 	_, _ = rand.Read(nonce) // never fails; 96 random bits allow 2^32 texts per key, NIST SP 800-38D section 8.3
@@ -148,6 +165,9 @@ func (r *Keyring) keyOf(sealed []byte) (_ *key, rest []byte, err error) {
 		return nil, nil, ErrBroken
 	}
 	k := r.find(string(id))
+	if k == nil && r != nil && r.File != "" && r.Empty() {
+		return nil, nil, fmt.Errorf("%w: %s (the key file %q is missing)", ErrUnknownKey, id, r.File)
+	}
 	if k == nil {
 		return nil, nil, fmt.Errorf("%w: %s", ErrUnknownKey, id)
 	}
@@ -167,12 +187,10 @@ func (k *key) open(raw []byte, context string) ([]byte, error) {
 }
 
 func (r *Keyring) find(id string) *key {
-	if r == nil {
-		return nil
-	}
-	for i := range r.keys {
-		if r.keys[i].id == id {
-			return &r.keys[i]
+	keys := r.list()
+	for i := range keys {
+		if keys[i].id == id {
+			return &keys[i]
 		}
 	}
 	return nil
