@@ -118,7 +118,7 @@ test('a source is shown, changed and deleted', async t => {
   })
   await inboxd.call('POST', '/handlers', { name: 'books', url: 'http://127.0.0.1:1', sources: ['shop'], paused: true })
   const admin = await inboxd.token('admin')
-  const allow = /status of 404.*\/sources\/shop$/ // pages go on asking for it when it is deleted
+  const allow = /status of 404.*\/sources\/shop(\/gaps)?$/ // pages go on asking for it when it is deleted
   const page = await open(t, inboxd, { token: admin, at: '/sources', allow })
   await page.getByText('nothing yet').first().waitFor()
   await look(page, 'sources')
