@@ -32,7 +32,7 @@ chaos: ## test a Patroni cluster under faults, with both kinds of replication an
 	go build -o bin/ ./cmd/inboxd ./chaos
 	bin/chaos --inboxd bin/inboxd --replication synchronous
 	bin/chaos --inboxd bin/inboxd --replication asynchronous
-	PATH=$$PATH:/opt/seaweedfs/bin bin/chaos --inboxd bin/inboxd --spool --rate 50 --messages 20000
+	PATH=$$PATH:/opt/seaweedfs/bin bin/chaos --inboxd bin/inboxd --spool --messages 20000
 
 dev: ## run everything on this machine
 	go run ./cmd/inboxd dev

@@ -180,12 +180,16 @@ func (g *Gateway) Run(ctx context.Context) error {
 
 // firstRefresh reads the sources and handlers. An instance that can spool doesn't wait long for a database that hangs.
 func (g *Gateway) firstRefresh(ctx context.Context) error {
-	if g.spool != nil {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, 3*time.Second)
-		defer cancel()
+	if g.spool == nil {
+		return g.snapshots.Refresh(ctx)
 	}
-	return g.snapshots.Refresh(ctx)
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
+	defer cancel()
+	err := g.snapshots.Refresh(ctx)
+	if err == nil {
+		_ = g.spool.CheckOwner(ctx, 0) // so that not even the first request goes to another database's spool
+	}
+	return err
 }
 
 // isWrongName reports whether a snapshot wasn't loaded because --installation-name doesn't fit the database.

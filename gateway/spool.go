@@ -64,11 +64,14 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 	}
 	files := spool.Files{Store: store, Keys: keys}
 	g.spool = spool.New(spool.Config{
-		Files: files, MaxBytes: size, Database: &spool.DB{Watched: probed, Shared: g.db}, Owner: g.owner,
+		Files: files, MaxBytes: size, Database: &spool.DB{Watched: probed, Shared: g.db, URL: g.cfg.DatabaseURL},
 		// Without its key, the instance would set all files aside as unreadable, and they would lose their order.
-		Unable:     func() error { return errors.Join(settings.keyFileError(), g.reporter.Unable()) },
-		Registerer: g.registry, Logger: g.cfg.Log,
-		Checked: func(began time.Time, err error) { g.reporter.Note(health.TaskSpoolWrite, began, err) },
+		Unable: func() error { return errors.Join(settings.keyFileError(), g.reporter.Unable()) },
+		Owner:  g.owner, Registerer: g.registry, Logger: g.cfg.Log,
+		Checked: func(began time.Time, err, unfit error) {
+			g.reporter.Note(health.TaskSpoolWrite, began, err)
+			g.reporter.Note(health.TaskSpoolOrder, began, unfit)
+		},
 	})
 	g.sourcesCopy = &sourcesCopy{Snapshots: g.snapshots, gateway: g, files: files}
 	g.tasks = append(g.tasks,
@@ -118,6 +121,9 @@ func (c *sourcesCopy) update(ctx context.Context) error {
 	switch {
 	case version == 0:
 		return c.load(ctx)
+	case !g.spool.Owned():
+		c.written = 0 // the copy is another database's
+		return periodic.ErrSkipped
 	case version == spool.CopyVersion || g.spool.DatabaseDown():
 		return periodic.ErrSkipped
 	case version != c.written || time.Since(c.writtenAt) > copyRenewal:
@@ -170,7 +176,7 @@ func (g *Gateway) checkSpools(ctx context.Context) (time.Duration, error) {
 	var stuck, held []error
 	for i := range spools {
 		stuck = append(stuck, health.SpoolStuck(&spools[i], g.snapshots.Now()))
-		held = append(held, health.SpoolHeld(&spools[i]))
+		held = append(held, health.SpoolHeld(&spools[i]), health.SpoolUnwatched(&spools[i], g.snapshots.Now()))
 	}
 	g.reporter.Note(health.TaskSpoolEmpty, time.Now(), errors.Join(stuck...))
 	g.reporter.Note(health.TaskSpoolHeld, time.Now(), errors.Join(held...))

@@ -191,7 +191,7 @@ type System struct {
 	Instances  []Instance
 	Tables     []Table
 	Reports    []tally.Instance // of the running instances
-	Spools     []tally.Spool    // those that instances use, and those that were left with files in them
+	Spools     []tally.Spool    // those that instances use, and those that weren't left empty for certain
 	// Oldest holds the oldest database snapshot. VACUUM can't remove rows that were deleted after that snapshot. It is
 	// nil if no snapshot is held.
 	Oldest *Holder

@@ -41,14 +41,16 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 	if !authentic {
 		return
 	}
-	sp, limit := s.cfg.Spool, cmp.Or(in.deadline, s.cfg.CommitTimeout)/3
+	sp, answerBy := s.cfg.Spool, time.Now().Add(cmp.Or(in.deadline, s.cfg.CommitTimeout))
+	limit := time.Until(answerBy) / 3
+	spoolFirst := sp != nil && (sp.DatabaseDown() || sp.MayOvertake(time.Until(answerBy)))
+	limit = min(limit, time.Until(answerBy)/2)
 	toSpool := func() bool {
 		return sp != nil && sp.Write(&spool.Request{
 			SourceID: in.source.ID, Source: in.source.Name, ArrivedAt: arrivedAt, Disabled: position,
 			Head: formatHead(request), Body: body, Client: client.String(),
 		}, limit) == nil
 	}
-	spoolFirst := sp != nil && (sp.DatabaseDown() || sp.MayOvertake(min(maxOrderWait, limit)))
 	if spoolFirst && toSpool() {
 		return
 	}

@@ -16,9 +16,6 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// maxOrderWait limits how long an ordered request waits while the last files of the spool are taken in.
-const maxOrderWait = 500 * time.Millisecond
-
 // commitOrSpool stores a request in the database or in the spool, and reports which. routed is the result of routing
 // it. If the database is tried first, it gets half of the request's time.
 func (s *Server) commitOrSpool(
@@ -30,7 +27,7 @@ func (s *Server) commitOrSpool(
 		left     = func() time.Duration { return time.Until(answerBy) }
 		ordered  = routed == nil && submitted.isOrdered()
 	)
-	if routed != nil || s.prefersSpool(a, submitted) || ordered && sp.MayOvertake(min(maxOrderWait, left()/4)) {
+	if routed != nil || s.prefersSpool(a, submitted) || ordered && sp.MayOvertake(left()) {
 		err := s.spool(r, a, left()*9/10) // a commit is unlikely to work, or may break the order
 		// A full spool gets room as soon as the database works, so order is worth a refusal. A broken one may stay so.
 		if err == nil || routed != nil || ordered && errors.Is(err, spool.ErrFull) {

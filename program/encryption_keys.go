@@ -64,6 +64,9 @@ func (cmd *secretsRekey) rekeySpool(ctx context.Context, c *commandIO, db *postg
 		if err != nil {
 			return err
 		}
+		if err := files.BelongsTo(ctx, &spool.DB{Shared: db, URL: cmd.DatabaseURL}); err != nil {
+			return fmt.Errorf("re-encrypt the spool: %w", err)
+		}
 		resealed, err := files.Rekey(ctx)
 		fmt.Fprintf(c.out, "%d files of the spool re-encrypted\n", resealed)
 		if err != nil {

@@ -155,6 +155,8 @@ var examples = map[string][]string{
 	"spool status":    {"inboxd spool status --spool file:///var/lib/inboxd/spool"},
 	"spool show":      {"inboxd spool show --source shop"},
 	"spool retry":     {"inboxd spool retry --reason unreadable", "inboxd spool retry --source shop --accept"},
+	"spool adopt":     {"inboxd spool adopt --spool file:///var/lib/inboxd/spool --database-url postgres://db2/inboxd"},
+	"spool dismiss":   {"inboxd spool dismiss s3://inboxd-spool/production"},
 	"spool discard":   {"inboxd spool discard --source shop --yes"},
 	"archive list":    {"inboxd archive list 2026-01"},
 	"archive restore": {"inboxd archive restore 2026-01-31 --source shop"},

@@ -18,13 +18,15 @@ import (
 	"github.com/inboxd/inboxd/internal/spool"
 )
 
-// spoolCommand accesses the spool directly, so that it works while the database is down. It needs no API token,
-// because the store's credentials and the keys already give full access.
+// spoolCommand accesses the spool directly, so that most of it works while the database is down. It needs no API
+// token, because the store's credentials and the keys already give full access.
 type spoolCommand struct {
 	Status  spoolStatus  `cmd:"" help:"Show what waits for the database, and list the files that wait for an operator."`
 	Show    spoolShow    `cmd:"" help:"Print the messages of files that wait for an operator, as JSON Lines."`
 	Retry   spoolRetry   `cmd:"" help:"Let the instances take in files that wait for an operator."`
 	Discard spoolDiscard `cmd:"" help:"Delete files that wait for an operator. Their requests are lost."`
+	Adopt   spoolAdopt   `cmd:"" help:"Make the spool belong to this database, after a move. Its instances then take in the requests."`
+	Dismiss spoolDismiss `cmd:"" help:"End the finding about a spool that no instance uses any more. No file is deleted."`
 }
 
 type spoolFlags struct {

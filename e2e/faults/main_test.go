@@ -2,9 +2,17 @@
 package faults_test
 
 import (
+	"errors"
+	"os"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
-func TestMain(m *testing.M) { rig.Main(m) }
+func TestMain(m *testing.M) {
+	// Without credentials, the client for S3 would ask the machine's metadata service.
+	if err := errors.Join(os.Setenv("AWS_ACCESS_KEY_ID", "key"), os.Setenv("AWS_SECRET_ACCESS_KEY", "secret")); err != nil {
+		panic(err)
+	}
+	rig.Main(m)
+}

@@ -43,6 +43,14 @@ func spoolIn(folder string) func(*gateway.Config) {
 // stopDatabase stops PostgreSQL when the spool's copy has the given number of sources.
 func (w *spoolWorld) stopDatabase(t *testing.T, sources int) {
 	t.Helper()
+	w.awaitCopy(t, sources)
+	if err := w.server.Kill(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (w *spoolWorld) awaitCopy(t *testing.T, sources int) {
+	t.Helper()
 	keys, err := seal.Parse(rig.SecretKeys)
 	if err != nil {
 		t.Fatal(err)
@@ -51,9 +59,6 @@ func (w *spoolWorld) stopDatabase(t *testing.T, sources int) {
 		copied, err := spool.Files{Store: blob.Folder(w.folder), Keys: keys}.ReadSources(t.Context())
 		return err == nil && len(copied.Sources) == sources
 	})
-	if err := w.server.Kill(); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func (w *spoolWorld) startDatabase(t *testing.T) {

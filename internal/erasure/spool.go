@@ -23,9 +23,11 @@ SELECT EXISTS (SELECT FROM spool AS s
        EXISTS (SELECT FROM spool)`
 
 	// countSpooled counts a held file as at least one request, because an unreadable one may not say how many it has.
+	// The same goes for a spool that its last instance didn't report on when it stopped.
 	countSpooled = `
 SELECT coalesce(sum(greatest(held_requests, held_files)
-                    + CASE WHEN @all OR NOT ` + isMeasured + ` THEN requests ELSE 0 END), 0)::bigint
+                    + CASE WHEN NOT ` + isMeasured + ` THEN greatest(requests, in_use::int)
+                           WHEN @all THEN requests ELSE 0 END), 0)::bigint
 FROM spool AS s`
 
 	raiseTop = `

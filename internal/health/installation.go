@@ -22,6 +22,7 @@ const (
 	TaskHeartbeat = "call the heartbeat URL"
 
 	TaskSpoolWrite = "write to the spool"
+	TaskSpoolOrder = "rely on the spool's store"
 	TaskSpoolCopy  = "copy the sources to the spool"
 	TaskSpoolEmpty = "empty the spool"
 	TaskSpoolHeld  = "take in all spooled requests"

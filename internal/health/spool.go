@@ -33,6 +33,18 @@ func SpoolStuck(s *tally.Spool, now time.Time) error {
 		s.Location, counted(s.Requests, "request"), formatTime(s.OldestAt), why)
 }
 
+// emptySpoolSilent is spoolSilent for a spool that was empty, which is measured every few seconds.
+const emptySpoolSilent = 45 * time.Second
+
+// SpoolUnwatched returns an error if a spool may have got requests since it was last seen empty.
+func SpoolUnwatched(s *tally.Spool, now time.Time) error {
+	if !s.InUse || s.Files > 0 || now.Sub(s.MeasuredAt) <= emptySpoolSilent {
+		return nil
+	}
+	return fmt.Errorf("%s may have requests, because no instance has reported on it since %s was using it at %s",
+		s.Location, s.Instance, formatTime(s.MeasuredAt))
+}
+
 // SpoolHeld returns an error if files of a spool wait for an operator.
 func SpoolHeld(s *tally.Spool) error {
 	if s.HeldFiles == 0 {

@@ -60,3 +60,28 @@ func TestSpoolThatIsNotEmptied(t *testing.T) {
 		t.Error("a spool that nobody measures isn't stuck")
 	}
 }
+
+// TestSpoolStaysInUse: when one instance leaves a spool empty, another one may still write to it.
+func TestSpoolStaysInUse(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	stays, leaves := &spool.DB{Watched: f.DB, Shared: f.DB}, &spool.DB{Watched: f.DB, Shared: f.DB}
+	report := func(db *spool.DB, id string, inUse bool) {
+		t.Helper()
+		f.Exec(t, `UPDATE spool SET measured_at = measured_at - interval '1 day'`)
+		if err := db.Report(t.Context(), &tally.Spool{ID: id, Location: id, InUse: inUse}, time.Now()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	report(stays, "a", true)
+	report(leaves, "a", false)
+	if _, err := stays.Probe(t.Context(), false); err != nil {
+		t.Fatal(err)
+	}
+	report(leaves, "b", false)
+	report(leaves, "c", false)
+	list, err := spool.Reports(t.Context(), f.DB.Pool())
+	if err != nil || len(list) != 2 || health.SpoolUnwatched(&list[0], list[1].MeasuredAt) == nil {
+		t.Errorf("the reports are %+v, %v; want a as a finding, and c", list, err)
+	}
+}

@@ -22,8 +22,9 @@ const (
 	heldFolder    = "held/"     // files that wait for an operator
 	checkFolder   = "checks/"   // files with which instances test the store
 	sourcesName   = "sources"   // the copy of the sources
+	ownerName     = "database"  // the Identity of the database that the spool belongs to
 	idName        = "id"        // tells a folder from those at the same path on other machines
-	keepName      = ".keep"     // in each folder of a bucket
+	keepName      = ".keep"     // keeps a folder of a bucket from becoming empty
 
 	extension = ".spool"
 )

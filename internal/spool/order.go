@@ -2,6 +2,7 @@ package spool
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -19,6 +20,12 @@ const (
 	waryFor = 30 * time.Second
 	// brokenPatience is how long ordered requests keep trying a store that fails. It covers the loss of a node.
 	brokenPatience = 20 * time.Second
+
+	// orderWait is how long a request waits for a round in a fast store.
+	orderWait    = 500 * time.Millisecond
+	maxOrderWait = 2 * time.Second
+	// latePatience is how long rounds may keep ending too late before that is trouble.
+	latePatience = time.Minute
 )
 
 func (s *Spool) troubled() { s.troubledAt.Store(s.now()) }
@@ -37,29 +44,39 @@ func (s *Spool) DatabaseFailed() {
 func (s *Spool) DatabaseDown() bool { return s.failedAt.Load() > s.workedAt.Load() }
 
 // MayOvertake reports whether a commit that begins now could overtake a request that has been answered from the
-// spool. If only a few files are left, it waits for at most limit until they are taken in. Without that, live traffic
-// would never leave the spool empty. It returns false once the store has failed for a while, because receiving comes
-// first.
-func (s *Spool) MayOvertake(limit time.Duration) bool {
+// spool. If only a few files are left, it waits until they are taken in, for a part of the time that is left to answer.
+// It returns false once the store has failed for a while, because receiving comes first.
+func (s *Spool) MayOvertake(left time.Duration) bool {
 	switch {
-	case !s.wary() || s.brokenFor() > brokenPatience:
+	case !s.wary() || s.foreign() != nil || s.brokenFor() > brokenPatience:
 		return false
 	case s.behind.Load():
 		return true
 	}
-	s.mu.Lock()
-	next := s.round
-	next.awaited = true
-	s.mu.Unlock()
-	s.wakeRounds()
-	timeout := time.NewTimer(limit)
-	defer timeout.Stop()
+	// A request that gives up is spooled, and the next one must wait for that file. So spooling ends only if requests
+	// wait for a whole round, at the store's pace. Enough time must be left for a write.
+	call := s.pace()
+	wait := max(min(orderWait, left/4), min(orderWait+4*call, left-2*call, left*3/5, maxOrderWait))
+	next := s.nextRound()
 	select {
 	case <-next.done:
 		return !next.emptied
-	case <-timeout.C:
+	case <-time.After(wait):
+		if s.since(&s.lateAt) > waryFor {
+			s.lateSince.Store(s.now())
+		}
+		s.lateAt.Store(s.now())
 		return true
 	}
+}
+
+// tooSlow returns an error if spooling doesn't end, because requests keep giving up their wait.
+func (s *Spool) tooSlow() error {
+	if s.since(&s.lateAt) > waryFor || s.since(&s.lateSince)-s.since(&s.lateAt) < latePatience {
+		return nil
+	}
+	return fmt.Errorf("ordered requests keep being spooled, because checking the spool takes too long for their "+
+		"--answer-deadline; a call of the store takes up to %s", s.callTime().Round(time.Millisecond))
 }
 
 // probeTask watches the database. Between two probes it listens on their connection, so that it notices even a restart
@@ -76,7 +93,7 @@ func (s *Spool) probeTask() periodic.Task {
 		}
 		if down {
 			s.cfg.Logger.Info().Msg("the database works again")
-			s.wakeRounds()
+			signal(s.wake)
 		}
 		brokeBefore := broke
 		if down, broke = false, s.cfg.Database.AwaitBreak(ctx, probeEvery) != nil; broke {

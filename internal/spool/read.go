@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -27,11 +28,7 @@ type opened struct {
 
 // open reads files. It fails if the store fails to read one that isn't skipped.
 func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
-	all := make([]opened, len(files))
-	for i, f := range files {
-		all[i].file = f
-	}
-	_ = forEach(all, func(o *opened) error { s.read(ctx, o); return nil })
+	all := s.readAll(ctx, files)
 	// Another instance has probably taken in a missing file. But a store that has lost a node may still list it.
 	isMissing := func(o opened) bool { return errors.Is(o.readErr, fs.ErrNotExist) }
 	var listed map[string]bool
@@ -47,6 +44,9 @@ func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
 		if isMissing(*o) && !listed[o.name] {
 			o.absent, o.readErr = true, nil
 		}
+		if o.readErr != nil {
+			s.reads.Delete(o.name)
+		}
 		if s.noteRead(o.name, o.readErr) {
 			o.absent = true
 		} else if o.readErr != nil && first == nil {
@@ -56,7 +56,44 @@ func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
 	return all, first
 }
 
+// sharedRead is the read of a file, which all rounds of an instance use. Otherwise a store that is slow because it is
+// busy would get more calls.
+type sharedRead struct {
+	opened
+	done chan struct{}
+}
+
+func (s *Spool) readAll(ctx context.Context, files []file) []opened {
+	all := make([]opened, len(files))
+	for i, f := range files {
+		all[i].file = f
+	}
+	_ = forEach(all, func(o *opened) error {
+		name := o.name
+		if o.absent = s.isCommitted(name); o.absent {
+			return nil
+		}
+		found, begun := s.reads.LoadOrStore(name, &sharedRead{*o, make(chan struct{})})
+		shared, _ := found.(*sharedRead)
+		if !begun {
+			s.read(ctx, &shared.opened)
+			close(shared.done)
+			forgetLater(&s.reads, name)
+		}
+		<-shared.done
+		*o = shared.opened
+		return nil
+	})
+	return all
+}
+
+// forgetLater removes a name when no list that is running now can return it any more.
+func forgetLater(from *sync.Map, name string) {
+	time.AfterFunc(listTimeout, func() { from.Delete(name) })
+}
+
 func (s *Spool) read(ctx context.Context, o *opened) {
+	defer s.beginCall(ctx)()
 	ctx, cancel := context.WithTimeout(ctx, readTimeout*time.Duration(1+o.bytes/stepBytes))
 	defer cancel()
 	var content []byte

@@ -6,6 +6,7 @@
 package spool
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -30,6 +32,8 @@ type Database interface {
 	Lease(ctx context.Context, id, owner string, d time.Duration) (bool, error)
 	// Report stores the measurement of a spool that began at the given time.
 	Report(ctx context.Context, s *tally.Spool, began time.Time) error
+	// Identify describes the database to the spool with this id. It fails if the database can't commit.
+	Identify(ctx context.Context, id string) (*Identity, error)
 }
 
 // Config configures a Spool. All fields except Logger are required.
@@ -41,8 +45,9 @@ type Config struct {
 
 	// Unable returns an error if this instance can't use secrets that others can. It then leaves the spool to them.
 	Unable func() error
-	// Checked is called regularly with the result of a test of the store that began at the given time.
-	Checked func(began time.Time, err error)
+	// Checked is called regularly with the result of a test of the store that began at the given time. unfit says
+	// why a store that works isn't good enough for ordered requests.
+	Checked func(began time.Time, err, unfit error)
 
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
@@ -62,13 +67,25 @@ type Spool struct {
 	failedAt   atomic.Int64 // when the database last failed or was late
 	workedAt   atomic.Int64 // when the last successful probe began
 	troubledAt atomic.Int64 // the last sign that an instance may have spooled a request
+	emptyAt    atomic.Int64 // when the last list began that found no file
+	slowCallAt atomic.Int64 // when slowCall was measured
+	lateAt     atomic.Int64 // when a request last gave up waiting for a round
+	lateSince  atomic.Int64 // since when requests have kept doing so
 
-	behind atomic.Bool // the spool has more files than a request waits for
-	wake   chan struct{}
-	bytes  atomic.Int64 // as last measured, with what this instance has written and deleted since
+	slowCall atomic.Int64 // see callTime
+	bytes    atomic.Int64 // as last measured, with what this instance has written and deleted since
+	verdict  atomic.Pointer[verdict]
+
+	behind     atomic.Bool   // the spool has more files than a request waits for
+	wake       chan struct{} // starts a regular round
+	awaited    chan struct{} // starts round
+	round      atomic.Pointer[round]
+	committing sync.Mutex          // lets one round commit at a time
+	committed  sync.Map            // see isCommitted
+	reads      sync.Map            // of *sharedRead, by name
+	calls      *semaphore.Weighted // see beginCall
 
 	mu       sync.Mutex // guards the fields below
-	round    *round     // the next one
 	storeErr error      // why the store can't be used; nil if it can
 	brokenAt time.Time  // when storeErr was first set
 	takeErr  error      // why the last round failed
@@ -80,8 +97,10 @@ func New(cfg Config) *Spool {
 	s := &Spool{
 		cfg: cfg, metrics: newMetrics(cfg.Registerer), started: time.Now(),
 		writes: make(chan *write), stopped: make(chan struct{}), wake: make(chan struct{}, 1),
-		round: newRound(), failing: make(map[string]*failure),
+		awaited: make(chan struct{}, 1), calls: semaphore.NewWeighted(concurrency), failing: make(map[string]*failure),
 	}
+	s.round.Store(newRound())
+	s.verdict.Store(&verdict{err: errUndecided})
 	s.metrics.limit.Set(float64(cfg.MaxBytes))
 	return s
 }
@@ -94,22 +113,27 @@ type Take func(ctx context.Context, requests []*Request) error
 func (s *Spool) Run(ctx context.Context, take Take) {
 	var wg sync.WaitGroup
 	wg.Go(func() { s.runWriter(ctx) })
-	wg.Go(func() { s.runRounds(ctx, take) })
+	wg.Go(func() { s.runRegularRounds(ctx, take) })
+	wg.Go(func() { s.runAwaitedRounds(ctx, take) })
 	// The probe and the check log what their failures mean for requests.
-	defer periodic.Start(ctx, zerolog.Nop(), s.probeTask(), s.checkTask())()
-	periodic.Run(ctx, s.cfg.Logger, s.measureTask())
+	wg.Go(func() { periodic.Run(ctx, zerolog.Nop(), s.probeTask(), s.checkTask()) })
+	periodic.Run(ctx, s.cfg.Logger, s.ownerTask(), s.measureTask())
 	wg.Wait()
+	s.leave(context.WithoutCancel(ctx))
 }
 
 // ErrFull means that the spool has reached its size limit.
 var ErrFull = errors.New("the spool has reached --spool-max-size")
 
 // Unusable returns why a write would probably fail now, or nil.
-func (s *Spool) Unusable() error {
-	if s.bytes.Load() >= s.cfg.MaxBytes {
-		return ErrFull
+func (s *Spool) Unusable() error { return cmp.Or(s.refusal(), s.broken()) }
+
+// refusal returns why no write is tried. Another database would take in the requests of a foreign spool.
+func (s *Spool) refusal() error {
+	if err := s.foreign(); err != nil || s.bytes.Load() < s.cfg.MaxBytes {
+		return err
 	}
-	return s.broken()
+	return ErrFull
 }
 
 func (s *Spool) broken() error {

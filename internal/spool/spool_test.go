@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"iter"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/inboxd/inboxd/internal/lib/blob"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
@@ -38,18 +40,32 @@ func keys(t *testing.T) *seal.Keyring {
 type rig struct {
 	blob.Store // only for the methods that the tests don't reach
 
+	latency  func() time.Duration // of a call of the store
+	putDelay time.Duration        // added to it for a write
+	busyFor  time.Duration        // after each call, in a store that serves one at a time
+
 	mu        sync.Mutex
 	files     map[string][]byte
 	fault     func(operation, name string) error // nil if the store works
 	hidden    string                             // the next list omits this file
+	unsorted  bool
 	down      bool
 	broken    chan struct{} // closed when the database goes down
+	freeAt    time.Time     // when the store has served the calls so far
+	lessee    string
+	leaseEnd  time.Time
 	usedAt    time.Time
 	report    tally.Spool
+	unfit     error
 	committed []string
+	unique    sync.Map
 }
 
-func newRig() *rig { return &rig{files: make(map[string][]byte), broken: make(chan struct{})} }
+func newRig() *rig {
+	return &rig{latency: always(10 * time.Millisecond), files: make(map[string][]byte), broken: make(chan struct{})}
+}
+
+func always(d time.Duration) func() time.Duration { return func() time.Duration { return d } }
 
 func (r *rig) with(do func()) {
 	r.mu.Lock()
@@ -58,7 +74,14 @@ func (r *rig) with(do func()) {
 }
 
 func (r *rig) operate(operation, name string, do func() error) (err error) {
-	time.Sleep(10 * time.Millisecond) // on the virtual clock
+	took := r.latency()
+	r.with(func() {
+		queued := max(time.Until(r.freeAt), 0)
+		took, r.freeAt = took+queued, time.Now().Add(queued+r.busyFor)
+	})
+	before := rand.N(took)
+	time.Sleep(before) // on the virtual clock
+	defer time.Sleep(took - before)
 	r.with(func() {
 		if r.fault != nil {
 			err = r.fault(operation, name)
@@ -72,7 +95,10 @@ func (r *rig) operate(operation, name string, do func() error) (err error) {
 
 func (*rig) String() string { return "s3://test" }
 
-func (r *rig) Put(_ context.Context, name string, content []byte) error {
+func (r *rig) Put(ctx context.Context, name string, content []byte) error {
+	if !periodic.Sleep(ctx, r.putDelay) {
+		return ctx.Err()
+	}
 	return r.operate("put", name, func() error { r.files[name] = content; return nil })
 }
 
@@ -97,6 +123,9 @@ func (r *rig) List(_ context.Context, folder string) iter.Seq2[string, error] {
 			names = slices.DeleteFunc(slices.Sorted(maps.Keys(r.files)), func(name string) bool {
 				return !strings.HasPrefix(name, folder) || name == r.hidden || name == folder+keepName
 			})
+			if r.unsorted {
+				slices.Reverse(names)
+			}
 			if folder == waitingFolder {
 				r.hidden = ""
 			}
@@ -147,11 +176,22 @@ func (r *rig) AwaitBreak(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-func (*rig) Lease(context.Context, string, string, time.Duration) (bool, error) { return true, nil }
+func (r *rig) Lease(_ context.Context, _, owner string, d time.Duration) (ok bool, _ error) {
+	r.with(func() {
+		if ok = r.lessee == owner || time.Now().After(r.leaseEnd); ok {
+			r.lessee, r.leaseEnd = owner, time.Now().Add(d)
+		}
+	})
+	return ok, nil
+}
 
 func (r *rig) Report(_ context.Context, s *tally.Spool, _ time.Time) error {
 	r.with(func() { r.report = *s })
 	return nil
+}
+
+func (*rig) Identify(context.Context, string) (*Identity, error) {
+	return &Identity{Routes: []string{"db"}, At: time.Now()}, nil
 }
 
 // commit stores a name once, as the unique key does.
@@ -159,7 +199,7 @@ func (r *rig) commit(name string) (err error) {
 	r.with(func() {
 		if r.down {
 			err = errDown
-		} else if !slices.Contains(r.committed, name) {
+		} else if _, duplicate := r.unique.LoadOrStore(name, true); !duplicate {
 			r.committed = append(r.committed, name)
 		}
 	})
@@ -179,7 +219,8 @@ func (r *rig) instance(t *testing.T) *Spool {
 	t.Helper()
 	return New(Config{
 		Files: Files{Store: r, Keys: keys(t)}, MaxBytes: 1 << 30, Database: r, Registerer: prometheus.NewRegistry(),
-		Unable: func() error { return nil }, Checked: func(time.Time, error) {},
+		Owner: newID(), Unable: func() error { return nil },
+		Checked: func(_ time.Time, _, unfit error) { r.with(func() { r.unfit = unfit }) },
 	})
 }
 
@@ -205,11 +246,17 @@ func (r *rig) start(t *testing.T) *Spool {
 // send stores an ordered request as ingest does, and reports whether it was spooled.
 func (r *rig) send(t *testing.T, s *Spool, name string) (spooled bool) {
 	t.Helper()
-	if !s.DatabaseDown() && !s.MayOvertake(500*time.Millisecond) && r.commit(name) == nil {
+	return r.sendWithin(t, s, name, 5*time.Second)
+}
+
+func (r *rig) sendWithin(t *testing.T, s *Spool, name string, deadline time.Duration) (spooled bool) {
+	t.Helper()
+	answerBy := time.Now().Add(deadline)
+	if !s.DatabaseDown() && !s.MayOvertake(deadline) && r.commit(name) == nil {
 		return false
 	}
-	if err := s.Write(&Request{Source: name}, time.Minute); err != nil {
-		t.Fatal(err)
+	if err := s.Write(&Request{Source: name}, time.Until(answerBy)); err != nil {
+		t.Error(err)
 	}
 	return true
 }
@@ -269,10 +316,10 @@ func TestListThatMissesAnOlderFile(t *testing.T) {
 		r := newRig()
 		s := r.instance(t)
 		for _, name := range []string{"first", "second"} {
-			s.writeFile(t.Context(), []*write{{&Request{Source: name}, make(chan error, 1)}})
+			s.writeFile(t.Context(), []*write{{&Request{Source: name}, 0, make(chan error, 1)}})
 		}
 		r.hidden = slices.Min(slices.Collect(maps.Keys(r.files)))
-		if _, _, err := s.takeRound(t.Context(), r.take, false); err != nil {
+		if _, err := s.takeRound(t.Context(), r.take, nil); err != nil {
 			t.Fatal(err)
 		}
 		r.want(t, "first", "second")

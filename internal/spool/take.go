@@ -2,18 +2,19 @@ package spool
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 )
 
 const (
-	listEvery     = 5 * time.Second
-	waryListEvery = 500 * time.Millisecond
-	listTimeout   = 10 * time.Second
+	listTimeout = 10 * time.Second
 
 	// The files of one round. S3 lists a thousand in one response, and a folder is always listed whole.
 	bucketPage = 1000
@@ -25,120 +26,79 @@ const (
 	fewFiles    = 32
 	fewRequests = 1000
 	leaseFor    = 10 * time.Second
+	// fewCalls makes a larger spool count as small, if only the store's pace keeps it from being empty: its oldest file
+	// is younger than this many calls.
+	fewCalls = 10
 
 	stepFiles   = 128 // with stepBytes, limits what is in memory
 	stepBytes   = 8 << 20
 	stepTimeout = 2 * time.Minute
-	concurrency = 16 // of reads and deletions
+	concurrency = 24 // of the reads and deletions of all rounds
 )
 
-// round is one look at the spool, which takes in the files that it finds.
-type round struct {
-	awaited bool // a request waits for it; Spool.mu guards it until the round begins
-	done    chan struct{}
-	emptied bool // all that was spooled before the round began is taken in; set before done is closed
-}
-
-func newRound() *round { return &round{done: make(chan struct{})} }
-
-func (s *Spool) wakeRounds() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
+// takeRound takes in the oldest files, and reports whether it found any. awaited ends as soon as they are committed.
+func (s *Spool) takeRound(ctx context.Context, take Take, awaited *round) (took bool, err error) {
+	if s.foreign() != nil || s.DatabaseDown() && s.behind.Load() {
+		return false, nil
 	}
-}
-
-func (s *Spool) runRounds(ctx context.Context, take Take) {
-	for {
-		s.mu.Lock()
-		this := s.round
-		s.round = newRound()
-		s.mu.Unlock()
-		took, emptied, err := s.takeRound(ctx, take, this.awaited)
-		this.emptied = emptied
-		close(this.done)
-		if ctx.Err() != nil {
-			return
-		}
-		s.setTakeErr(err)
-		pause, wake := listEvery, s.wake
-		switch {
-		case took && err == nil:
-			continue
-		case err != nil || s.behind.Load():
-			pause, wake = waryListEvery, nil // otherwise each write would repeat the round
-			s.behind.Store(true)
-		case s.wary():
-			pause = waryListEvery
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-wake:
-		case <-time.After(pause):
-		}
-	}
-}
-
-func (s *Spool) setTakeErr(err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err != nil && s.takeErr == nil {
-		s.cfg.Logger.Warn().Err(err).Msg("the spool can't be emptied")
-	}
-	s.takeErr = err
-}
-
-// takeRound takes in the oldest files. It reports whether it took any, and whether those were all.
-func (s *Spool) takeRound(ctx context.Context, take Take, awaited bool) (took, emptied bool, err error) {
-	if s.DatabaseDown() && s.behind.Load() {
-		return false, false, nil
-	}
-	seen, err := s.oldest(ctx)
+	began := time.Now()
+	seen, whole, err := s.oldest(ctx)
 	if err != nil {
-		return false, false, err
+		return false, err
 	}
-	few := len(seen) <= fewFiles && countRequests(seen) <= fewRequests
+	few := len(seen) <= fewFiles && countRequests(seen) <= fewRequests ||
+		whole && time.Since(seen[0].at).Abs() < fewCalls*s.pace()
 	if s.behind.Store(!few); len(seen) == 0 {
-		return false, true, nil
+		s.emptyAt.Store(int64(began.Sub(s.started)))
+		awaited.end(true)
+		return false, nil
 	}
-	if s.troubled(); s.DatabaseDown() {
+	if s.troubled(); s.DatabaseDown() || !few && awaited != nil {
 		s.behind.Store(true)
-		return false, false, nil
+		return false, nil
 	}
-	if err := s.cfg.Unable(); err != nil {
-		return false, false, err
-	}
-	if ok, err := s.mayTake(ctx, few && awaited); !ok {
-		return false, false, err
+	if ok, err := s.mayTake(ctx, awaited != nil); !ok {
+		return false, err
 	}
 	// A list is not atomic. It may have a file, but lack an older one that was written while it ran. That older one is in
-	// the next list.
-	files, err := s.oldest(ctx)
-	if err != nil {
-		return false, false, err
+	// the next list. The first files are read meanwhile.
+	var reading sync.WaitGroup
+	reading.Go(func() { s.readAll(ctx, nextStep(seen)) })
+	files, _, err := s.oldest(ctx)
+	if reading.Wait(); err != nil {
+		return false, err
 	}
 	last := seen[len(seen)-1].name
 	files = slices.DeleteFunc(files, func(f file) bool { return f.name > last })
-	for len(files) > 0 {
-		step := nextStep(files)
-		if err := s.takeStep(ctx, take, step); err != nil {
-			return took, false, err
-		}
-		if took, files = true, files[len(step):]; len(files) == 0 {
-			break
-		}
-		if ok, err := s.mayTake(ctx, few && awaited); !ok {
-			return took, false, err
-		}
-	}
-	return true, few, nil
+	return s.takeFiles(ctx, take, files, awaited)
 }
 
-// mayTake takes or renews the lease, if one is needed.
+// takeFiles commits files in steps, and removes them.
+func (s *Spool) takeFiles(ctx context.Context, take Take, files []file, awaited *round) (took bool, _ error) {
+	for len(files) > 0 {
+		step := nextStep(files)
+		committed, err := s.commit(ctx, take, step)
+		if err != nil {
+			return false, err
+		}
+		if files = files[len(step):]; len(files) == 0 {
+			awaited.end(true)
+		}
+		if err := s.removeAll(ctx, committed); err != nil || len(files) == 0 {
+			return true, err
+		}
+		if ok, err := s.mayTake(ctx, awaited != nil); !ok {
+			return true, err
+		}
+	}
+	awaited.end(true)
+	return true, nil
+}
+
+// mayTake reports whether this instance may commit files now. It takes or renews the lease, if one is needed.
 func (s *Spool) mayTake(ctx context.Context, withoutLease bool) (bool, error) {
-	if withoutLease {
-		return true, nil
+	if err := errors.Join(s.cfg.Unable(), s.CheckOwner(ctx, verdictValid)); err != nil || withoutLease {
+		return err == nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -149,26 +109,29 @@ func (s *Spool) mayTake(ctx context.Context, withoutLease bool) (bool, error) {
 	return s.cfg.Database.Lease(ctx, id, s.cfg.Owner, leaseFor)
 }
 
-// oldest lists the first files that wait for the database, except those that are skipped.
-func (s *Spool) oldest(ctx context.Context) (files []file, err error) {
+// oldest lists the first files that wait for the database, except those that are skipped. It reports whether these are
+// all.
+func (s *Spool) oldest(ctx context.Context) (files []file, whole bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
+	defer s.timeCall(time.Now())
 	page := bucketPage
 	if s.cfg.isFolder() {
 		page = folderPage
 	}
 	for name, err := range s.cfg.Store.List(ctx, waitingFolder) {
 		if err != nil {
-			return nil, fmt.Errorf("list the spool: %w", err)
+			return nil, false, fmt.Errorf("list the spool: %w", err)
 		}
-		if f := s.failureOf(name); f.skips() && time.Since(f.last) < skipAfter {
+		if f := s.failureOf(name); f.skips() && time.Since(f.last) < skipAfter || s.isCommitted(name) {
 			continue
 		}
 		if files = append(files, parseName(name)); len(files) == page {
 			break
 		}
 	}
-	return files, nil
+	slices.SortFunc(files, func(a, b file) int { return strings.Compare(a.name, b.name) }) // not every store does
+	return files, len(files) < page, nil
 }
 
 func countRequests(files []file) (n int64) {
@@ -186,22 +149,51 @@ func nextStep(files []file) []file {
 	return files[:n]
 }
 
-// takeStep commits the requests of the files in order, and then removes the files.
-func (s *Spool) takeStep(ctx context.Context, take Take, files []file) error {
+// commit commits the requests of the files in order. It returns the files that the caller must remove.
+func (s *Spool) commit(ctx context.Context, take Take, files []file) ([]opened, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	all, err := s.open(ctx, files)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	s.committing.Lock()
+	defer s.committing.Unlock()
+	all = slices.DeleteFunc(all, func(o opened) bool { return o.absent || s.isCommitted(o.name) })
 	var requests []*Request
 	for _, o := range all {
 		requests = append(requests, o.content...)
 	}
-	if err := take(ctx, requests); err != nil {
-		return fmt.Errorf("commit spooled requests: %w", err)
+	if len(requests) > 0 {
+		if err := take(ctx, requests); err != nil {
+			return nil, fmt.Errorf("commit spooled requests: %w", err)
+		}
 	}
-	return forEach(all, func(o *opened) error { return s.remove(ctx, o) })
+	for _, o := range all {
+		s.committed.Store(o.name, true)
+		s.reads.Delete(o.name)
+	}
+	return all, nil
+}
+
+// isCommitted reports whether another round of this instance has just committed a file, and will remove it.
+func (s *Spool) isCommitted(name string) bool {
+	_, found := s.committed.Load(name)
+	return found
+}
+
+func (s *Spool) removeAll(ctx context.Context, all []opened) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	return forEach(all, func(o *opened) error {
+		defer s.beginCall(ctx)()
+		if err := s.remove(ctx, o); err != nil {
+			s.committed.Delete(o.name)
+			return err
+		}
+		forgetLater(&s.committed, o.name)
+		return nil
+	})
 }
 
 func forEach(all []opened, do func(*opened) error) error {
@@ -215,8 +207,8 @@ func forEach(all []opened, do func(*opened) error) error {
 
 // remove deletes a file whose requests are committed, after it has set aside those that aren't.
 func (s *Spool) remove(ctx context.Context, o *opened) error {
-	if o.absent {
-		return nil
+	if o.unreadable != nil || slices.ContainsFunc(o.content, func(r *Request) bool { return r.Held != "" }) {
+		s.used.Store(true) // so that all instances list the held files again
 	}
 	if o.unreadable != nil {
 		s.cfg.Logger.Error().Str("file", o.name).Err(o.unreadable).Msg("a file of the spool waits for an operator")

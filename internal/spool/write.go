@@ -20,11 +20,11 @@ const (
 	bucketGap    = 100 * time.Millisecond
 	folderGap    = 10 * time.Millisecond
 
-	// tryTimeout limits the first try to write a file, and doubles with each try. A store that has lost a node may leave
-	// one connection hanging, and answer on the next.
-	tryTimeout = 2 * time.Second
-	tries      = 4
-	tryPause   = 50 * time.Millisecond
+	// nextTry is when a second try to write a file begins, and doubles with each try. A store that has lost a node may
+	// leave one connection hanging, and answer on the next. The earlier try goes on, because the store may only be busy.
+	nextTry  = 2 * time.Second
+	tries    = 4
+	tryPause = 50 * time.Millisecond
 )
 
 var (
@@ -35,17 +35,18 @@ var (
 // write is a request that waits for its file.
 type write struct {
 	request *Request
+	gap     time.Duration // after the previous file
 	done    chan error
 }
 
 // Write returns nil when the request is durably stored. It waits for at most limit. After an error the request may
 // still be stored. The caller must not change it any more.
 func (s *Spool) Write(r *Request, limit time.Duration) error {
-	if s.bytes.Load() >= s.cfg.MaxBytes {
-		return ErrFull
+	if err := s.refusal(); err != nil {
+		return err
 	}
 	s.troubled()
-	w, timeout := &write{r, make(chan error, 1)}, time.NewTimer(limit)
+	w, timeout := &write{r, s.gap(limit), make(chan error, 1)}, time.NewTimer(limit)
 	defer timeout.Stop()
 	select {
 	case s.writes <- w:
@@ -62,6 +63,14 @@ func (s *Spool) Write(r *Request, limit time.Duration) error {
 	}
 }
 
+// gap is longer in a slow bucket, which may be slow because it gets too many files.
+func (s *Spool) gap(limit time.Duration) time.Duration {
+	if s.cfg.isFolder() {
+		return folderGap
+	}
+	return max(bucketGap, min(s.callTime(), slowestCall, limit/5))
+}
+
 // runWriter groups the waiting requests into files.
 func (s *Spool) runWriter(ctx context.Context) {
 	var (
@@ -70,19 +79,21 @@ func (s *Spool) runWriter(ctx context.Context) {
 		inFlight int
 		batch    []*write
 		size     int
-		gapEnds  <-chan time.Time // nil after the gap
+		gap      time.Duration // the shortest of the batch
+		began    time.Time     // the previous file
 	)
-	gap := bucketGap
-	if s.cfg.isFolder() {
-		gap = folderGap
-	}
 	defer running.Wait()
 	defer close(s.stopped)
 	for {
-		if len(batch) > 0 && inFlight < writers && (gapEnds == nil || len(batch) >= manyRequests || size >= fileBytes) {
+		var gapEnds <-chan time.Time
+		switch rest := gap - time.Since(began); {
+		case len(batch) == 0 || inFlight == writers:
+		case rest > 0 && len(batch) < manyRequests && size < fileBytes:
+			gapEnds = time.After(rest)
+		default:
 			writes := batch
 			running.Go(func() { s.writeFile(ctx, writes); ended <- struct{}{} })
-			inFlight, batch, size, gapEnds = inFlight+1, nil, 0, time.After(gap)
+			inFlight, batch, size, began = inFlight+1, nil, 0, time.Now()
 		}
 		more := s.writes
 		if size >= fileBytes {
@@ -90,9 +101,11 @@ func (s *Spool) runWriter(ctx context.Context) {
 		}
 		select {
 		case w := <-more:
+			if len(batch) == 0 || w.gap < gap {
+				gap = w.gap
+			}
 			batch, size = append(batch, w), size+w.request.size()
 		case <-gapEnds:
-			gapEnds = nil
 		case <-ended:
 			inFlight--
 		case <-ctx.Done():
@@ -132,16 +145,29 @@ func (s *Spool) writeFile(ctx context.Context, writes []*write) {
 	s.used.Store(true)
 	s.troubled()
 	finish(writes, nil)
-	s.wakeRounds()
+	signal(s.wake)
 }
 
 func (s *Spool) putPatiently(ctx context.Context, name func() string, content []byte) (err error) {
+	defer s.timeCall(time.Now())
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := make(chan error, tries)
 	for try := range tries {
-		limited, cancel := context.WithTimeout(ctx, tryTimeout<<try*time.Duration(1+len(content)/(8*fileBytes)))
-		err = s.cfg.Store.Put(limited, name(), content)
-		cancel()
-		if err == nil || !periodic.Sleep(ctx, tryPause) {
-			break
+		running.Go(func() { results <- s.cfg.Store.Put(ctx, name(), content) })
+		var late <-chan time.Time
+		if !s.cfg.isFolder() { // there, a second try would wait for the same disk
+			late = time.After(nextTry << try * time.Duration(1+len(content)/(8*fileBytes)))
+		}
+		select {
+		case err = <-results:
+			if err == nil || !periodic.Sleep(ctx, tryPause) {
+				return err
+			}
+		case <-late:
+			err = errLate
 		}
 	}
 	return err

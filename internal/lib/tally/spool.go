@@ -9,6 +9,7 @@ type Spool struct {
 	Instance string // the one that has measured it
 	MaxBytes int64
 	Error    string // why that instance can't empty it; "" if it can
+	InUse    bool   // instances may write to it after this measurement
 
 	MeasuredAt time.Time
 	GainedAt   time.Time // when it was last empty, or the age of its oldest file last fell

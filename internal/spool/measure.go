@@ -1,15 +1,14 @@
 package spool
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"sync"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
@@ -17,12 +16,9 @@ import (
 const (
 	measureEvery   = 5 * time.Second
 	measureTimeout = time.Minute
-
-	checkEvery       = 30 * time.Second
-	brokenCheckEvery = 2 * time.Second
-	checkTimeout     = 5 * time.Second
-
-	abandonedAfter = time.Hour
+	// While a spool stays empty, the rounds' lists serve as its measurements. Only this often is it listed whole.
+	quietMeasureEvery = 5 * time.Minute
+	leaveTimeout      = 3 * time.Second
 )
 
 // Measure lists the spool, and returns its size and age.
@@ -44,7 +40,7 @@ func (f Files) measure(ctx context.Context, isSkipped func(name string) bool) (t
 				continue
 			}
 			m.Files, m.Requests, m.Bytes = m.Files+1, m.Requests+found.requests, m.Bytes+found.bytes
-			if m.OldestAt.IsZero() {
+			if m.OldestAt.IsZero() || !found.at.IsZero() && found.at.Before(m.OldestAt) {
 				m.OldestAt = found.at
 			}
 		}
@@ -56,23 +52,59 @@ func (f Files) measure(ctx context.Context, isSkipped func(name string) bool) (t
 // to list, so it is measured less often. A measurement from an outage is reported as soon as the database is back.
 func (s *Spool) measureTask() periodic.Task {
 	var (
-		unreported  *tally.Spool
-		began, next time.Time
-		err         error // of the latest measurement or its report
+		last, unreported    *tally.Spool
+		listed, began, next time.Time
+		err                 error // of the latest measurement or its report
 	)
 	return periodic.Task{Name: "spool_measure", Step: func(ctx context.Context) (time.Duration, error) {
-		if now := time.Now(); !now.Before(next) {
-			began = now
-			unreported, err = s.measureNow(ctx)
+		switch now := time.Now(); {
+		case now.Before(next):
+		case s.staysEmpty(last) && now.Sub(listed) < quietMeasureEvery:
+			unreported, began, next = last, now.Add(-s.since(&s.emptyAt)), now.Add(measureEvery)
+		default:
+			last, err = s.measureNow(ctx)
+			unreported, listed, began = last, now, now
 			next = time.Now().Add(min(max(measureEvery, 10*time.Since(began)), measureTimeout))
 		}
-		if unreported != nil && !s.DatabaseDown() {
+		if unreported != nil && !s.DatabaseDown() && s.Owned() {
 			if err = s.report(ctx, unreported, began); err == nil {
 				unreported = nil
 			}
 		}
 		return time.Second, err
 	}}
+}
+
+// staysEmpty reports whether a bucket was empty at the last measurement, and nothing has happened since.
+func (s *Spool) staysEmpty(last *tally.Spool) bool {
+	return !s.cfg.isFolder() && last != nil && last.Files+last.HeldFiles == 0 && !s.wary() &&
+		s.since(&s.emptyAt) < 2*listEvery
+}
+
+// leave logs and reports what the instance leaves behind. Without this report, the spool becomes a finding unless
+// another instance measures it.
+func (s *Spool) leave(ctx context.Context) {
+	if s.foreign() != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
+	defer cancel()
+	began, log := time.Now(), s.cfg.Logger.With().Stringer("spool", s.cfg.Store).Logger()
+	m, err := s.measureNow(ctx)
+	if err != nil {
+		log.Warn().Err(err).Int64("bytes", s.bytes.Load()).
+			Msg("the spool may still have acknowledged requests; an instance with this --spool takes them in")
+		return
+	}
+	if m.Files+m.HeldFiles > 0 {
+		log.Warn().Int64("requests", m.Requests).Int64("held_requests", m.HeldRequests).
+			Msg("acknowledged requests are left in the spool; an instance with this --spool takes them in")
+	}
+	if m.InUse = false; s.Owned() && !s.DatabaseDown() {
+		if err := s.report(ctx, m, began); err != nil {
+			log.Warn().Err(err).Msg("the database wasn't told what is left in the spool")
+		}
+	}
 }
 
 func (s *Spool) measureNow(ctx context.Context) (*tally.Spool, error) {
@@ -97,7 +129,7 @@ func (s *Spool) measureNow(ctx context.Context) (*tally.Spool, error) {
 	if cause := errors.Join(s.takeErr, skipped); cause != nil {
 		m.Error = inbox.ErrorText(cause.Error())
 	}
-	m.MaxBytes, m.Instance = s.cfg.MaxBytes, s.cfg.Owner
+	m.MaxBytes, m.Instance, m.InUse = s.cfg.MaxBytes, s.cfg.Owner, true
 	return &m, nil
 }
 
@@ -111,11 +143,16 @@ func (s *Spool) report(ctx context.Context, m *tally.Spool, began time.Time) (er
 	return s.cfg.Database.Report(ctx, m, began)
 }
 
+// creatingID keeps two tasks from giving a new folder two ids.
+var creatingID sync.Mutex
+
 // ID returns the spool's id in the database. A folder has a random one, which is created if it is missing.
 func (f Files) ID(ctx context.Context) (string, error) {
 	if !f.isFolder() {
 		return f.Store.String(), nil
 	}
+	creatingID.Lock()
+	defer creatingID.Unlock()
 	id, err := f.Store.Get(ctx, idName, 64)
 	if errors.Is(err, fs.ErrNotExist) {
 		id = []byte(newID())
@@ -125,73 +162,4 @@ func (f Files) ID(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("read the spool's id: %w", err)
 	}
 	return inbox.ValidText(string(id)), nil
-}
-
-// checkTask tests the store regularly, so that wrong credentials or a full disk show before an outage.
-func (s *Spool) checkTask() periodic.Task {
-	name := checkFolder + newID()
-	var checked, prepared time.Time
-	return periodic.Task{Name: "spool_check", Step: func(ctx context.Context) (time.Duration, error) {
-		began := time.Now()
-		if s.broken() != nil || began.Sub(checked) >= checkEvery {
-			err := s.check(ctx, name)
-			if ctx.Err() != nil {
-				return 0, err
-			}
-			checked = began
-			s.setBroken(err)
-		}
-		if began.Sub(prepared) >= abandonedAfter && s.broken() == nil && s.prepare(ctx) == nil {
-			prepared = began
-		}
-		err := s.Unusable()
-		s.metrics.usable.Set(meter.OneIf(err == nil))
-		s.cfg.Checked(began, err)
-		return brokenCheckEvery, err
-	}}
-}
-
-// prepare removes the partial files of killed instances from a folder. In a bucket it puts a file that keeps each
-// prefix from becoming empty: SeaweedFS removes an empty folder with whatever is written to it at that moment.
-func (s *Spool) prepare(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
-	defer cancel()
-	if s.cfg.isFolder() {
-		return s.cfg.Store.RemoveAbandoned(ctx, "", extension, time.Now().Add(-abandonedAfter))
-	}
-	for _, folder := range []string{waitingFolder, heldFolder, checkFolder} {
-		if err := s.cfg.Store.Put(ctx, folder+keepName, []byte("\n")); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// check tries each operation that the spool needs.
-func (s *Spool) check(ctx context.Context, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
-	defer cancel()
-	store, content := s.cfg.Store, []byte(newID())
-	if err := s.putPatiently(ctx, func() string { return name }, content); err != nil {
-		return fmt.Errorf("write a file: %w", err)
-	}
-	if read, err := store.Get(ctx, name, int64(len(content))); err != nil {
-		return fmt.Errorf("read a file: %w", err)
-	} else if !bytes.Equal(read, content) {
-		return errors.New("read a file: the store returned other content than was written")
-	}
-	listed := false
-	for found, err := range store.List(ctx, checkFolder) {
-		if err != nil {
-			return fmt.Errorf("list files: %w", err)
-		}
-		listed = listed || found == name
-	}
-	if !listed {
-		return errors.New("list files: the store doesn't list a file that was written")
-	}
-	if err := store.Delete(ctx, name); err != nil {
-		return fmt.Errorf("delete a file: %w", err)
-	}
-	return nil
 }

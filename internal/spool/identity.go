@@ -1,0 +1,103 @@
+package spool
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/internal/lib/dsn"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// Identity tells a database from its copies. A spool stores that of its owner. Its times are the database's.
+type Identity struct {
+	// Run is the same on all routes to a database, until its server restarts.
+	Run string `json:"run"`
+	// Lineage is the same after a restart, and in standbys and other copies of the server's files.
+	Lineage string `json:"lineage"`
+	// Routes are the addresses at which instances reach it, each with the names of the database and the schema.
+	Routes []string `json:"routes"`
+
+	Since      time.Time `json:"-"`           // when inboxd first used it in this run
+	At         time.Time `json:"at"`          // when it was seen working
+	MeasuredAt time.Time `json:"measured_at"` // of the spool's latest measurement in it, which an older copy lacks
+}
+
+var (
+	// ErrForeign means that the spool belongs to another database.
+	ErrForeign = errors.New("the spool belongs to another database")
+	// errUndecided lasts until the owner shows that it still works, or has been silent for long enough.
+	errUndecided = errors.New("another database used the spool a moment ago, so this one waits until that has stopped")
+)
+
+const maxRoutes = 32
+
+func (i *Identity) sharesRoute(other *Identity) bool {
+	return slices.ContainsFunc(i.Routes, func(route string) bool { return slices.Contains(other.Routes, route) })
+}
+
+// continues reports whether i is the owner, perhaps after a restart or a failover.
+func (i *Identity) continues(owner *Identity) bool {
+	return i.Run == owner.Run || i.Lineage == owner.Lineage && i.sharesRoute(owner)
+}
+
+// mayUse returns nil if i is the owner, or has replaced it. An upgraded or restored database has the owner's address,
+// and a promoted standby has its latest data. A copy may have either too, but it works at the same time as the owner.
+func (i *Identity) mayUse(owner *Identity, silence time.Duration) error {
+	upToDate := i.Lineage == owner.Lineage && !i.MeasuredAt.Before(owner.MeasuredAt)
+	switch {
+	case i.continues(owner):
+		return nil
+	case !i.sharesRoute(owner) && !upToDate, owner.At.After(i.Since):
+		return fmt.Errorf("%w, last seen at %q; give this one its own --spool, or run inboxd spool adopt if it has "+
+			"replaced that one", ErrForeign, owner.Routes[0])
+	case i.At.Sub(owner.At) < silence:
+		return errUndecided
+	}
+	return nil
+}
+
+// addRoutes adds the routes of other instances.
+func (i *Identity) addRoutes(routes []string) {
+	for _, route := range routes {
+		if len(i.Routes) < maxRoutes && !slices.Contains(i.Routes, route) {
+			i.Routes = append(i.Routes, route)
+		}
+	}
+}
+
+// The table's oid tells schemas apart, and changes when a dump is restored. The sequences jump at the first use of a
+// copy, and after each restart.
+const readIdentity = `
+SELECT concat_ws('/', extract(epoch FROM pg_postmaster_start_time()), place),
+       concat_ws('/', server_fact('SELECT system_identifier FROM pg_control_system()'), place),
+       current_schema(), greatest(pg_postmaster_start_time(), (SELECT max(at) FROM sequence_jump)), now(),
+       (SELECT measured_at FROM spool WHERE id = $1)
+FROM concat_ws('/', current_database_oid(), 'spool'::regclass::oid) AS place`
+
+// Identify implements Database.
+func (db *DB) Identify(ctx context.Context, id string) (*Identity, error) {
+	cfg, err := dsn.ParsePostgreSQL(db.URL)
+	if err == nil {
+		err = db.Shared.Ready(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	i, schema := &Identity{}, ""
+	if err := db.Shared.Pool().QueryRow(ctx, readIdentity, id).
+		Scan(&i.Run, &i.Lineage, &schema, &i.Since, &i.At, pg.Nullable(&i.MeasuredAt)); err != nil {
+		return nil, fmt.Errorf("identify the database: %w", pg.MapError(err))
+	}
+	conn := cfg.ConnConfig
+	name := cmp.Or(conn.Database, conn.User) // as PostgreSQL does
+	for _, server := range append([]*pgconn.FallbackConfig{{Host: conn.Host, Port: conn.Port}}, conn.Fallbacks...) {
+		i.addRoutes([]string{fmt.Sprintf("%s:%d/%s/%s", server.Host, server.Port, name, schema)})
+	}
+	return i, nil
+}

@@ -1,0 +1,57 @@
+package spool
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestWhichDatabaseMayUseASpool(t *testing.T) {
+	t.Parallel()
+	seen := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	owner := &Identity{Run: "first", Lineage: "same", Routes: []string{"db1", "db2"}, At: seen, MeasuredAt: seen}
+	const before, after = -time.Hour, time.Second
+	for name, c := range map[string]struct {
+		run, lineage, route  string
+		since, measured, now time.Duration // from when the owner was last seen
+		want                 error
+	}{
+		"a pooler":                  {"first", "same", "pooler", before, 0, after, nil},
+		"a failover that lost data": {"next", "same", "db2", after, before, after, nil},
+		"a failover while the old primary lives on": {"next", "same", "db2", before, before, after, nil},
+		"a failover to a new address, at first":     {"next", "same", "new", after, 0, after, errUndecided},
+		"a failover to a new address":               {"next", "same", "new", after, 0, time.Hour, nil},
+		"an upgrade or a restore, at first":         {"next", "other", "db1", after, before, after, errUndecided},
+		"an upgrade or a restore":                   {"next", "other", "db1", after, before, time.Hour, nil},
+		"a dump that starts during an outage":       {"next", "other", "new", after, 0, time.Hour, ErrForeign},
+		"a snapshot that starts during an outage":   {"next", "same", "new", after, before, time.Hour, ErrForeign},
+		"a fresh snapshot beside the owner":         {"next", "same", "new", before, 0, time.Hour, ErrForeign},
+		"a dump with the same URL beside the owner": {"next", "other", "db1", before, 0, time.Hour, ErrForeign},
+	} {
+		i := &Identity{
+			Run: c.run, Lineage: c.lineage, Routes: []string{c.route},
+			Since: seen.Add(c.since), MeasuredAt: seen.Add(c.measured), At: seen.Add(c.now),
+		}
+		if err := i.mayUse(owner, time.Minute); !errors.Is(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
+		}
+	}
+}
+
+// The record shows until when the database worked, although an outage begins long after a renewal.
+func TestOwnerIsRecordedUntilTheOutage(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig()
+		s := r.start(t)
+		time.Sleep(bucketRenewal * 5 / 2)
+		failed := time.Now()
+		r.setDown(true)
+		time.Sleep(time.Minute)
+		owner, err := s.cfg.owner(t.Context())
+		if err != nil || owner.At.After(failed) || failed.Sub(owner.At) > probeValid {
+			t.Errorf("the database failed at %s, and the record is %+v, %v", failed, owner, err)
+		}
+	})
+}
