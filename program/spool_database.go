@@ -32,8 +32,8 @@ func (cmd *spoolAdopt) Run(ctx context.Context, c *commandIO) error {
 	if err := (&spool.DB{Shared: db, URL: cmd.DatabaseURL}).Adopt(ctx, files, commandLineActor()); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(c.out, "%s now belongs to this database, and has %d requests for it\n",
-		files.Store, waiting.Requests)
+	_, err = fmt.Fprintf(c.out, "%s now belongs to this database, and has %s for it\n",
+		files.Store, countOf(waiting.Requests, "request", "requests"))
 	return err
 }
 

@@ -23,7 +23,7 @@ func (w *spoolWorld) startShop(t *testing.T, change ...func(*gateway.Config)) *r
 	rig.RegisterShop(t, i)
 	w.awaitCopy(t, 1)
 	rig.Eventually(t, "the spool has an owner and a row", func() bool {
-		_, err := os.Stat(w.folder + "/database")
+		_, err := os.Stat(w.folder + "/owner/database")
 		return err == nil && w.Count(t, `SELECT count(*) FROM spool WHERE in_use`) == 1
 	})
 	return i

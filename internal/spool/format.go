@@ -21,11 +21,12 @@ const (
 	waitingFolder = "requests/" // files that wait for the database
 	heldFolder    = "held/"     // files that wait for an operator
 	checkFolder   = "checks/"   // files with which instances test the store
+	ownerFolder   = "owner/"    // the Identity of the database that the spool belongs to
 	sourcesName   = "sources"   // the copy of the sources
-	ownerName     = "database"  // the Identity of the database that the spool belongs to
 	idName        = "id"        // tells a folder from those at the same path on other machines
 	keepName      = ".keep"     // keeps a folder of a bucket from becoming empty
 
+	ownerName = ownerFolder + "database"
 	extension = ".spool"
 )
 

@@ -2,6 +2,7 @@ package spool
 
 import (
 	"errors"
+	"io/fs"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,4 +55,22 @@ func TestOwnerIsRecordedUntilTheOutage(t *testing.T) {
 			t.Errorf("the database failed at %s, and the record is %+v, %v", failed, owner, err)
 		}
 	})
+}
+
+// Only a list shows that a spool has no owner.
+func TestOwnerThatCannotBeRead(t *testing.T) {
+	t.Parallel()
+	for _, cause := range []error{errors.New("access denied"), fs.ErrNotExist} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newRig()
+			r.fault = func(operation, _ string) error { return map[string]error{"get": cause}[operation] }
+			if err := r.instance(t).CheckOwner(t.Context(), 0); err != nil {
+				t.Errorf("a new spool can't be used: %v", err)
+			}
+			r.files[ownerName] = []byte(`{"run": "other", "routes": ["other"]}`)
+			if err := r.instance(t).CheckOwner(t.Context(), 0); !errors.Is(err, cause) {
+				t.Errorf("with an owner, the check returns %v, want %v", err, cause)
+			}
+		})
+	}
 }

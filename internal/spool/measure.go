@@ -100,7 +100,7 @@ func (s *Spool) leave(ctx context.Context) {
 		log.Warn().Int64("requests", m.Requests).Int64("held_requests", m.HeldRequests).
 			Msg("acknowledged requests are left in the spool; an instance with this --spool takes them in")
 	}
-	if m.InUse = false; s.Owned() && !s.DatabaseDown() {
+	if m.InUse = false; s.Owned() {
 		if err := s.report(ctx, m, began); err != nil {
 			log.Warn().Err(err).Msg("the database wasn't told what is left in the spool")
 		}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -34,13 +33,22 @@ func (f Files) renewal() time.Duration {
 func (f Files) owner(ctx context.Context) (owner *Identity, _ error) {
 	content, err := f.Store.Get(ctx, ownerName, 1<<20)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	// S3 may answer 403 for a missing file, and a store that has lost a node 404 for an existing one.
+	case err != nil && f.isEmpty(ctx, ownerFolder):
 	case err != nil:
 		return nil, fmt.Errorf("read which database the spool belongs to: %w", err)
 	case json.Unmarshal(content, &owner) != nil || owner == nil || len(owner.Routes) == 0:
 		return nil, fmt.Errorf("the spool's file %q is damaged; inboxd spool adopt replaces it", ownerName)
 	}
 	return owner, nil
+}
+
+// isEmpty returns false if the folder can't be listed.
+func (f Files) isEmpty(ctx context.Context, folder string) bool {
+	for range f.Store.List(ctx, folder) {
+		return false
+	}
+	return true
 }
 
 func (f Files) setOwner(ctx context.Context, owner *Identity) error {
