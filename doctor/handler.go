@@ -56,7 +56,7 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 	}
 	counts := &index.vitals.Counts
 	m.Activity, m.blocked = index.vitals.Activity[h.ID], index.blocked[h.Name]
-	m.OldestWaiting, m.Skipped = counts.OldestWaiting[h.ID], counts.Skipped[h.ID]
+	m.OldestWaiting, m.Skipped, m.Progress = counts.OldestWaiting[h.ID], counts.Skipped[h.ID], counts.Progress[h.ID]
 	m.Sourceless = len(h.Sources) > 0 && !slices.ContainsFunc(h.Sources, func(name string) bool {
 		_, deleted := slices.BinarySearch(counts.DeletedSources, name)
 		return !deleted
@@ -177,6 +177,11 @@ func (v *verdict) handlerNotPolled(h *inbox.Handler, m *handlerVitals) {
 }
 
 func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
+	if m.LongestLease > h.Lease()+time.Minute {
+		v.report(severityWarning, "handler_behind", "The handler "+h.Name+" is behind: deliveries wait for a long job",
+			fmt.Sprintf("%s A worker has extended its lease for %s.", m.waiting(), rounded(m.LongestLease-h.Lease())))
+		return
+	}
 	f := v.report(severityWarning, "handler_behind",
 		fmt.Sprintf("The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
 		m.waiting()+m.latestFailure())
@@ -200,6 +205,10 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	if m.Backlog[inbox.Failed].N+m.Backlog[inbox.Processing].N > 0 {
 		effect = m.waiting() + " inboxd retries them with backoff. " +
 			"After you fix the handler, you can retry them immediately."
+	}
+	if m.Through > 0 && m.Missed > m.Through {
+		effect = fmt.Sprintf("Only %d of %d recent messages got through at the first attempt. %s",
+			m.Through, m.Through+m.Missed, effect)
 	}
 	f := v.report(severityError, "handler_failing",
 		"The handler "+h.Name+" is failing: "+cmp.Or(m.lastError(), "its latest attempts have failed"), effect)

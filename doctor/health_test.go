@@ -30,6 +30,7 @@ func TestHandlerHealth(t *testing.T) {
 	type backlog = map[inbox.Status]inbox.Count
 	failed, pending := backlog{inbox.Failed: {N: 31}}, backlog{inbox.Pending: {N: 1}}
 	pull, nightly := inbox.Handler{Pull: true}, inbox.Handler{Pull: true, PullEvery: 24 * time.Hour}
+	most, extended := tally.Progress{Through: 1, Missed: 31, Stuck: 31}, tally.Progress{LongestLease: 200 * time.Second}
 	polled := func(seconds int) inbox.Activity { return inbox.Activity{PolledAt: ago(seconds)} }
 	results := func(recent string, done, failed int) inbox.Activity {
 		return inbox.Activity{At: ago(min(done, failed)), DoneAt: ago(done), FailedAt: ago(failed), Recent: recent}
@@ -41,13 +42,14 @@ func TestHandlerHealth(t *testing.T) {
 		due, stalledFor int // seconds since a delivery became due, and since the leader saw progress
 		activity        inbox.Activity
 		before          inbox.HealthState
+		progress        tally.Progress
 	}{
 		{name: "never used", want: "idle"},
 		{name: "used lately", want: "healthy", activity: results("+", 60, 9999)},
 		{name: "dead, and nothing is owed", want: "idle", activity: results("---", 9999, 3600)},
 		{
 			name: "an hour after a retry", want: "failing handler_failing",
-			backlog: failed, activity: results("++-", 9999, 3600),
+			backlog: failed, activity: results("++--", 9999, 3600),
 		},
 		{name: "failed before an upgrade", want: "failing handler_failing", backlog: failed},
 		{
@@ -58,7 +60,10 @@ func TestHandlerHealth(t *testing.T) {
 			name: "one failure of many", want: "degraded deliveries_failed",
 			backlog: failed, activity: results("++++-", 1, 0),
 		},
-		{name: "one success of many", want: "failing handler_failing", backlog: failed, activity: results("----+", 0, 1)},
+		{
+			name: "one success of many", want: "failing handler_failing", backlog: failed, activity: results("----+", 0, 1),
+			progress: most,
+		},
 		{
 			name: "a success that lasts", want: "degraded deliveries_failed",
 			backlog: failed, activity: results("---+", 5, 11),
@@ -71,7 +76,7 @@ func TestHandlerHealth(t *testing.T) {
 		},
 		{
 			name: "only retries fail", want: "failing handler_failing",
-			backlog: failed, activity: results("-+rrrrrrrrrr", 99, 200),
+			backlog: failed, activity: results("-+rrrrrrrrrr", 99, 2), progress: most,
 		},
 		{name: "just due", want: "healthy", backlog: pending, due: 2},
 		{name: "due, without a leader", want: "failing handler_stalled", backlog: pending, due: 61},
@@ -120,7 +125,11 @@ func TestHandlerHealth(t *testing.T) {
 		},
 		{name: "pull, just due", want: "healthy", handler: pull, backlog: pending, due: 2, activity: polled(5)},
 		{
-			name: "pull, leases are extended for ever", want: "failing handler_stalled",
+			name: "pull, messages wait for a long job", want: "degraded handler_behind", progress: extended,
+			handler: pull, backlog: backlog{inbox.Processing: {N: 1}, inbox.Waiting: {N: 1}}, stalledFor: 200,
+		},
+		{
+			name: "pull, a lease is extended", want: "healthy", progress: extended,
 			handler: pull, backlog: backlog{inbox.Processing: {N: 1}}, stalledFor: 200, activity: polled(5),
 		},
 		{name: "pull, once a night", want: "healthy", handler: nightly, backlog: pending, due: 80_000},
@@ -167,6 +176,7 @@ func TestHandlerHealth(t *testing.T) {
 		judge := Judge{Handlers: []*inbox.Handler{&test.handler}, Vitals: &inbox.Vitals{
 			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{stats}},
 			Activity: map[int64]inbox.Activity{1: test.activity},
+			Counts:   tally.Counts{Progress: map[int64]tally.Progress{1: test.progress}},
 			Records:  map[inbox.Subject]inbox.HealthRecord{{HandlerID: 1}: record},
 		}}
 		if got := summary(judge.Assess(nil)[0]); got != test.want {
@@ -188,7 +198,11 @@ func TestTroubleOfABadMessage(t *testing.T) {
 			Activity: map[int64]inbox.Activity{1: {DoneAt: ago(1), Recent: "+-r+"}},
 			Counts:   tally.Counts{OldestWaiting: map[int64]time.Time{1: ago(test.age)}},
 		}}
-		if got := judge.Assess(nil)[0].Trouble; got.Severity != test.want {
+		got := judge.Assess(nil)[0].Trouble
+		if got.Unproven { // it opens no incident
+			got.Severity = ""
+		}
+		if got.Severity != test.want {
 			t.Errorf("%+v: the trouble is %+v", test, got)
 		}
 	}

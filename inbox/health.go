@@ -78,7 +78,7 @@ type Vitals struct {
 type Activity struct {
 	At       time.Time // the time of the latest attempt
 	DoneAt   time.Time // the time of the latest success
-	FailedAt time.Time // the time of the latest AttemptFailed
+	FailedAt time.Time // the time of the latest failure
 	PolledAt time.Time // when a worker of a pull handler last called
 	Recent   string    // one character per recent attempt, newest last
 

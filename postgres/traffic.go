@@ -28,7 +28,7 @@ SET accepted = t.accepted + excluded.accepted, refused = t.refused + excluded.re
 	addActivity = `
 INSERT INTO handler_activity AS a (handler_id, attempted_at, done_at, failed_at, recent, unanswered)
 SELECT handler_id, now(), CASE WHEN sum(done) > 0 THEN now() END,
-       CASE WHEN strpos(max(recent), '` + inbox.AttemptFailed + `') > 0 THEN now() END, max(recent),
+       CASE WHEN btrim(max(recent), '` + inbox.AttemptDone + `') <> '' THEN now() END, max(recent),
        bool_or(unanswered)
 FROM unnest(@handlers::bigint[], @done::bigint[], @recent::text[], @unanswered::boolean[])
      AS r (handler_id, done, recent, unanswered)

@@ -6,8 +6,8 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
-// course is what the leader remembers of one subject's trouble. A new leader begins again, which only delays a change.
-type course struct {
+// Course is what the leader remembers of one subject's trouble. A new leader begins again, which only delays a change.
+type Course struct {
 	warning, critical span      // warning includes critical trouble
 	refreshedAt       time.Time // of the stored summary
 }
@@ -32,11 +32,11 @@ func (s *span) hasLasted(t tally.Trouble, now time.Time) bool {
 	return confirmed && t.Until.Sub(earliest(t.Since, s.since)) >= patience
 }
 
-// follow takes the current trouble, and returns the incident to store, if any. open is nil if none is open.
+// Follow takes the current trouble, and returns the incident to store, if any. open is nil if none is open.
 //
 // An incident opens or becomes critical when the trouble has lasted a minute. It becomes a warning or closes when that
 // trouble has been over for a minute. So neither a restart nor a handler that comes and goes wakes anybody twice.
-func (c *course) follow(open *Incident, t tally.Trouble, now time.Time) (next Incident, changed bool) {
+func (c *Course) Follow(open *Incident, t tally.Trouble, now time.Time) (next Incident, changed bool) {
 	if open != nil && c.warning.until.IsZero() { // it is the former leader's
 		c.warning.until, c.critical.until = now, now
 	}
@@ -48,7 +48,7 @@ func (c *course) follow(open *Incident, t tally.Trouble, now time.Time) (next In
 	}
 	lasted := t.Severity != "" && seen.hasLasted(t, now)
 	switch {
-	case open == nil && !lasted:
+	case open == nil && (!lasted || t.Unproven):
 		return next, false
 	case open == nil:
 		next = Incident{BeganAt: earliest(t.Since, c.warning.since), OpenedAt: now}
@@ -58,7 +58,7 @@ func (c *course) follow(open *Incident, t tally.Trouble, now time.Time) (next In
 		return next, true
 	case t.Severity == open.Severity && now.Sub(c.refreshedAt) >= refreshEach,
 		t.Severity == open.Severity && t.Affected > open.Affected,
-		t.Severity == tally.Critical && open.Severity == tally.Warning && lasted,
+		t.Severity == tally.Critical && open.Severity == tally.Warning && lasted && !t.Unproven,
 		t.Severity == tally.Warning && open.Severity == tally.Critical && lasted && t.Until.Sub(c.critical.until) >= patience:
 		next = *open
 	default:

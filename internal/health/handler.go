@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -9,17 +10,17 @@ import (
 )
 
 const (
-	failureDelay  = 30 * time.Second // a few failures after many successes count only when no success follows
-	recoveryDelay = 10 * time.Second // a single success among failures counts only when no failure follows
-	polledWithin  = 30 * time.Second // instances store the time of a worker's call every few seconds, also during a poll
-	longRetry     = 5 * time.Minute
-	longPause     = 4 * time.Hour
+	failureDelay = 30 * time.Second // a failure that a success follows within this time is no sign of trouble
+	polledWithin = 30 * time.Second // instances store the time of a worker's call every few seconds, also during a poll
+	longRetry    = 5 * time.Minute
+	longPause    = 4 * time.Hour
 )
 
 // HandlerFacts are the measurements of one handler.
 type HandlerFacts struct {
 	inbox.HandlerStats
 	inbox.Activity
+	tally.Progress
 	OldestWaiting time.Time   // when the oldest PENDING or FAILED message was received
 	Skipped       tally.Tally // zero if the failures of its expression are intended
 	Sourceless    bool        // all sources that it names were deleted
@@ -28,7 +29,7 @@ type HandlerFacts struct {
 // Handler judges a handler. before is its previous verdict, as the leader has stored it.
 func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.HealthRecord) Verdict {
 	v := begin(now, before)
-	if v.recent(m.DoneAt, activeFor) && !strings.HasSuffix(m.results(), inbox.AttemptFailed) {
+	if v.recent(m.DoneAt, activeFor) && !strings.Contains(m.sinceSuccess(), inbox.AttemptFailed) {
 		v.raise(inbox.HealthHealthy)
 	}
 	switch {
@@ -43,7 +44,7 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 			v.warn(tally.Trouble{})
 		}
 	default:
-		v.successes(h, m)
+		v.deliveries(h, m)
 	}
 	if m.count(inbox.ManualRequired) > 0 || m.Skipped.Total > 0 || m.Sourceless {
 		v.warn(tally.Trouble{})
@@ -60,45 +61,77 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 	return v
 }
 
-// successes judges a handler by how long work has been owed to it without a success.
-func (v *Verdict) successes(h *inbox.Handler, m *HandlerFacts) {
-	failures := m.count(inbox.Failed, inbox.ManualRequired)
-	attemptsFail := failures > 0 && v.attemptsFail(h, m)
-	// It stays failing until a delivery succeeds or nothing is owed.
-	owedSince := v.before.Wait.Since
-	wasFailing := v.before.State == inbox.HealthFailing && !owedSince.IsZero() && !m.DoneAt.After(owedSince) &&
-		(!v.recent(owedSince, patience) || m.failedSinceSuccess())
-	// A bad message is owed nothing, and neither are the messages that wait behind it.
-	unfailed := m.count(inbox.Pending) > 0 || failures == 0 && m.count(inbox.Waiting) > 0
-	delayed := h.Delay > 0 && m.count(inbox.Pending) > 0 // they are owed nothing until one is due
-	owed := m.count(inbox.Processing) > 0 || !m.OldestDue.IsZero() || unfailed && !delayed ||
-		failures > 0 && (attemptsFail || wasFailing)
-	if owed {
-		v.raise(inbox.HealthHealthy)
-		// The oldest due delivery tells the time without a leader, too. A change may have resumed or fixed the handler.
-		since := latest(earliest(earliest(owedSince, m.OldestDue), v.now), m.DoneAt, h.UpdatedAt)
-		v.Wait, v.Waited = inbox.Wait{Since: since, Count: 1}, v.now.Sub(since)
+// deliveries judges a handler by whether its messages get through.
+//
+// Wait.Since is when owed work last made progress. Wait.Oldest is when the handler's attempts began to fail.
+func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
+	before := v.before.Wait
+	failed := m.count(inbox.Failed, inbox.ManualRequired)+m.Retrying > 0
+	// Once it is failing, and attempts have failed, only a success ends that.
+	stays := v.before.State == inbox.HealthFailing && !m.DoneAt.After(before.Since) &&
+		(!before.Oldest.IsZero() || m.FailedAt.After(before.Since))
+	down := failed && (stays || m.isToBlame(h)) || stays && m.hasWork(h)
+	if !down && !m.mostlyFails() && !m.hasWork(h) && m.OpenBreaker == nil {
+		v.delays(h, m)
+		return
 	}
-	failing := owed && (wasFailing || v.Waited > limit(h, m))
-	trouble := tally.Trouble{Since: v.Wait.Since}
-	unpolled := h.Pull && !m.OldestDue.IsZero() && m.count(inbox.Processing) == 0 && !v.recent(m.PolledAt, polledWithin)
+	v.raise(inbox.HealthHealthy)
+	// The oldest due delivery tells the time without a leader, too. A change may have resumed or fixed the handler.
+	since := latest(cmp.Or(before.Since, m.OldestDue, v.now), m.DoneAt, h.UpdatedAt)
 	switch {
-	case unpolled && (failing || attemptsFail):
-		v.fail(NotPolled, trouble)
-	case m.OpenBreaker != nil:
-		v.fail(BreakerOpen, trouble)
-	case attemptsFail, failing && m.failedSinceSuccess():
-		v.fail(AttemptsFail, trouble)
-	case failing:
-		trouble.Shared = true
-		v.fail(Stalled, trouble)
-	case unpolled && h.PullEvery == 0: // a worker may be starting
+	case down:
+	case m.extendedBy(h) > 0:
+		since = v.now
+	default:
+		since = latest(since, m.At) // the rejection of a bad message is progress, too
+	}
+	v.Wait, v.Waited = inbox.Wait{Since: since, Count: 1}, v.now.Sub(since)
+	switch {
+	case m.OpenBreaker != nil,
+		down && (stays || !v.recent(m.DoneAt, failureDelay) || 2*len(m.sinceSuccess()) > len(m.Recent)):
+		v.attemptsFail(h, m, latest(earliest(since.Add(h.PullEvery), m.FailedAt), since.Add(-reportLag)))
+	case m.mostlyFails():
+		v.attemptsFail(h, m, v.now.Add(-failureDelay))
+	case v.Waited <= limit(h, m):
+		v.delays(h, m)
+	case v.unpolled(h, m):
+		v.fail(NotPolled, tally.Trouble{Since: since})
+	default:
+		v.fail(Stalled, tally.Trouble{Since: since, Shared: true})
+	}
+}
+
+// attemptsFail notes that a handler has been failing since began. It may work again while its deliveries wait for a
+// retry, so only a failure or a stall after the first minute is critical.
+func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts, began time.Time) {
+	cause := AttemptsFail
+	if v.unpolled(h, m) {
+		cause = NotPolled
+	} else if m.OpenBreaker != nil {
+		cause = BreakerOpen
+	}
+	began = cmp.Or(v.before.Wait.Oldest, began)
+	v.Wait.Oldest = began
+	stalled := cause != BreakerOpen && m.extendedBy(h) == 0 && v.Waited > limit(h, m) &&
+		v.overdue(m.OldestDue, limit(h, m))
+	unproven := m.FailedAt.Sub(began) < patience && !stalled
+	v.fail(cause, tally.Trouble{Since: began, Unproven: unproven})
+	if unproven && v.overdue(began, 2*patience) { // an earlier warning would precede every page
+		v.Trouble.Severity, v.Trouble.Unproven = tally.Warning, false
+	}
+}
+
+// delays judges a handler that isn't failing.
+func (v *Verdict) delays(h *inbox.Handler, m *HandlerFacts) {
+	switch {
+	case v.unpolled(h, m) && h.PullEvery == 0: // a worker may be starting
 		v.Cause = NotPolled
 		v.raise(inbox.HealthDegraded)
 	case h.TenantRate > 0 && v.overdue(m.OldestDue, longRetry+h.PullEvery):
 		v.Cause = TenantsWait
 		v.warn(tally.Trouble{})
-	case h.TenantRate == 0 && v.overdue(m.OldestDue, patience+h.PullEvery):
+	case h.TenantRate == 0 && v.overdue(m.OldestDue, patience+h.PullEvery),
+		m.count(inbox.Waiting) > 0 && m.extendedBy(h) > patience+h.PullEvery:
 		v.Cause = Behind
 		v.warn(tally.Trouble{Shared: true})
 	case m.count(inbox.Failed) > 0:
@@ -108,13 +141,13 @@ func (v *Verdict) successes(h *inbox.Handler, m *HandlerFacts) {
 		if m.count(inbox.Waiting) > 0 { // it may block its key
 			after = patience
 		}
-		if v.overdue(m.OldestWaiting, after+h.PullEvery+h.Delay) {
-			v.warn(tally.Trouble{Since: m.OldestWaiting})
+		if allowed := h.PullEvery + h.Delay; v.overdue(m.OldestWaiting, allowed+patience) {
+			v.warn(tally.Trouble{Since: m.OldestWaiting, Unproven: v.recent(m.OldestWaiting, allowed+after)})
 		}
 	}
 }
 
-// limit returns how long a working handler can be owed work without a success.
+// limit returns how long a working handler can be owed work without progress.
 func limit(h *inbox.Handler, m *HandlerFacts) time.Duration {
 	limit := patience
 	if m.count(inbox.Processing) > 0 {
@@ -128,31 +161,37 @@ func limit(h *inbox.Handler, m *HandlerFacts) time.Duration {
 	return limit + h.PullEvery
 }
 
-// attemptsFail reports whether the latest attempts show that the fault is the handler's, and not one message's.
-func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts) bool {
-	results := m.results()
-	mostly := 2*strings.Count(results, inbox.AttemptFailed) > len(results)
-	sinceSuccess := len(m.Recent) - 1 - strings.LastIndex(m.Recent, inbox.AttemptDone)
-	manyWait := m.count(inbox.Failed) >= inbox.RefusedRun
-	innocent := m.Unanswered || manyWait || h.Format != "" // the message can't be to blame; an alert is inboxd's own
-	switch inARow := len(results) - len(strings.TrimRight(results, inbox.AttemptFailed)); {
-	case results == "": // its first failures aren't reported yet, or only retries followed them
-		return m.count(inbox.Failed) > 1 && !m.FailedAt.Before(m.DoneAt)
-	case inARow > 1, inARow == 1 && innocent, manyWait && sinceSuccess >= inbox.RecentAttempts/2:
-		return mostly || !v.recent(m.DoneAt, failureDelay)
+func (v *Verdict) unpolled(h *inbox.Handler, m *HandlerFacts) bool {
+	return h.Pull && !m.OldestDue.IsZero() && m.count(inbox.Processing) == 0 && !v.recent(m.PolledAt, polledWithin)
+}
+
+// hasWork reports whether a delivery waits for something other than a retry, an operator or the handler's delay.
+func (m *HandlerFacts) hasWork(h *inbox.Handler) bool {
+	return m.count(inbox.Processing) > 0 || !m.OldestDue.IsZero() || m.count(inbox.Pending) > 0 && h.Delay == 0 ||
+		m.count(inbox.Waiting) > 0 && m.count(inbox.Pending, inbox.Failed, inbox.ManualRequired) == 0
+}
+
+// isToBlame reports whether one bad message can't explain the failures since the last success. An alert is never bad.
+func (m *HandlerFacts) isToBlame(h *inbox.Handler) bool {
+	run := m.sinceSuccess()
+	if m.DoneAt.IsZero() && m.count(inbox.Failed) > 1 { // the rows show that before the results are reported
+		return true
 	}
-	return mostly && len(results) > 1 && v.recent(m.FailedAt, recoveryDelay) &&
-		!strings.HasSuffix(results, strings.Repeat(inbox.AttemptDone, 3))
+	return m.Unanswered || strings.Count(run, inbox.AttemptFailed) > 1 || h.Format != "" && run != ""
 }
 
-// results returns the latest results, without those in which the handler rejected a message that it had rejected
-// before. So each message that it rejects counts once.
-func (m *HandlerFacts) results() string {
-	return strings.ReplaceAll(m.Recent, inbox.AttemptRefused, "")
+// mostlyFails reports whether most recent messages didn't get through, and retries don't make up for that.
+func (m *HandlerFacts) mostlyFails() bool {
+	return m.Missed > m.Through && m.Missed >= inbox.RefusedRun && m.Stuck > 1
 }
 
-func (m *HandlerFacts) failedSinceSuccess() bool {
-	return m.Recent != "" && !strings.HasSuffix(m.results(), inbox.AttemptDone) && !m.FailedAt.Before(m.DoneAt)
+// extendedBy returns for how long a worker has kept extending a lease.
+func (m *HandlerFacts) extendedBy(h *inbox.Handler) time.Duration {
+	return max(m.LongestLease-h.Lease(), 0).Truncate(time.Second)
+}
+
+func (m *HandlerFacts) sinceSuccess() string {
+	return m.Recent[strings.LastIndex(m.Recent, inbox.AttemptDone)+1:]
 }
 
 func (m *HandlerFacts) count(statuses ...inbox.Status) (n int64) {

@@ -71,9 +71,12 @@ func ReadAnswers(
 	return list, err
 }
 
-// Measure adds to v the tallies of handlers and of disabled sources, and the reports of the instances.
-func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach, v *inbox.Vitals) (err error) {
+// Measure adds to v the progress and tallies of handlers, the tallies of disabled sources, and the instances' reports.
+func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vitals) (err error) {
 	if v.Sources, err = ReadAnswers(ctx, conn, within, false, v.Sources); err != nil {
+		return err
+	}
+	if err := measureProgress(ctx, conn, within, v); err != nil {
 		return err
 	}
 	var (

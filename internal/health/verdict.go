@@ -1,8 +1,8 @@
 // Package health decides whether sources, handlers and the installation work, and turns trouble that lasts into
 // incidents. docs/health.md states its rules. The package doctor explains each verdict with findings.
 //
-// The rules look at results and not at causes: a source is judged by its answers, and a handler by its successes. So
-// a fault that nobody has thought of shows like any other.
+// The rules look at results and not at causes: a source is judged by its answers, and a handler by the messages
+// that get through. So a fault that nobody has thought of shows like any other.
 package health
 
 import (
@@ -54,7 +54,7 @@ type Verdict struct {
 	Trouble tally.Trouble
 
 	Wait     inbox.Wait    // to be stored for the next verdict
-	Waited   time.Duration // how long work has been owed without a success
+	Waited   time.Duration // how long work has been owed without progress
 	Refused  Refused       // for NotTaken and Unconfirmed
 	Unstored Refused       // the requests that the database has just failed to store, whatever the cause is
 
@@ -91,10 +91,10 @@ func (v *Verdict) trouble(t tally.Trouble) {
 	}
 }
 
-// worse returns the trouble that is more severe, or else the one that has its own cause, or else a.
+// worse returns the trouble that is more severe, or else proven, or else has its own cause, or else a.
 func worse(a, b tally.Trouble) tally.Trouble {
 	if a.Severity == "" || a.Severity == tally.Warning && b.Severity == tally.Critical ||
-		a.Severity == b.Severity && a.Shared && !b.Shared {
+		a.Severity == b.Severity && (a.Unproven && !b.Unproven || a.Shared && !b.Shared) {
 		return b
 	}
 	return a

@@ -48,7 +48,7 @@ type Watcher struct {
 	assessed chan assessed
 	workedAt atomic.Pointer[time.Time] // by Go's clock; nil if the latest turn has found that inboxd doesn't work
 
-	courses   map[inbox.Subject]*course
+	courses   map[inbox.Subject]*Course
 	discards  []tally.Discard
 	expiredAt time.Time
 	errTidy   error // of the latest turn; it doesn't stop the heartbeat
@@ -68,7 +68,7 @@ const (
 
 // NewWatcher returns a Watcher.
 func NewWatcher(cfg WatcherConfig) *Watcher {
-	return &Watcher{cfg: cfg, assessed: make(chan assessed, 1), courses: make(map[inbox.Subject]*course)}
+	return &Watcher{cfg: cfg, assessed: make(chan assessed, 1), courses: make(map[inbox.Subject]*Course)}
 }
 
 // Observe hands over the leader's assessments of all sources and handlers. It doesn't block.
@@ -139,10 +139,10 @@ func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, er
 	var changed []Incident
 	for _, subject := range slices.SortedFunc(maps.Keys(troubles), compareSubjects) {
 		if w.courses[subject] == nil {
-			w.courses[subject] = &course{}
+			w.courses[subject] = &Course{}
 		}
 		t := troubles[subject]
-		if next, ok := w.courses[subject].follow(open[subject], t.Trouble, w.cfg.Clock()); ok {
+		if next, ok := w.courses[subject].Follow(open[subject], t.Trouble, w.cfg.Clock()); ok {
 			next.Subject, next.Name = subject, t.name
 			changed = append(changed, next)
 		}

@@ -18,8 +18,9 @@ const (
 // debt is a message that a handler was owed: from the sender's 2xx until the handler accepted it.
 type debt struct {
 	Span
-	lane  string // debts of one lane wait for each other
-	calls []Call // those before the end
+	message int
+	lane    string // debts of one lane wait for each other
+	calls   []Call // those before the end
 }
 
 // first returns the time of the first call with one of the results.
@@ -78,6 +79,7 @@ func (h *History) handlerTrouble(handler Handler, owed []Request) []Trouble {
 	)
 	// Stalls are not merged: one success lies between two of them.
 	for _, s := range allowedStalls {
+		critical.Evidence = h.evidence(handler, debts, s, time.Minute-slack)
 		troubles = append(troubles, critical.allowed("work is owed without a success", []Span{s})...)
 		// Workers that have come and failed aren't excused by their interval.
 		if i := slices.IndexFunc(ordered, func(c Call) bool { return c.At > s.From }); i >= 0 && handler.PullEvery > 0 {
@@ -86,11 +88,102 @@ func (h *History) handlerTrouble(handler Handler, owed []Request) []Trouble {
 			troubles = append(troubles, failing.allowed("the workers fail", []Span{{ordered[i].At, s.To}})...)
 		}
 	}
-	for _, s := range clearStalls {
-		troubles = append(troubles, critical.clear("work is owed without a success", []Span{s})...)
+	allowedShares, clearShares := h.shares(owed, calls, debts)
+	for _, s := range allowedShares {
+		critical.Evidence = h.evidence(handler, debts, s, time.Minute-slack)
+		troubles = append(troubles, critical.allowed("many messages don't get through", []Span{s})...)
+	}
+	for _, s := range slices.Concat(clearStalls, clearShares) {
+		proven := critical
+		if first := h.evidence(handler, debts, s, time.Second); first != Never {
+			s.From = first // before that, the messages only waited for a retry
+		}
+		if proven.Evidence = h.evidence(handler, debts, s, time.Minute+slack); proven.Evidence != Never {
+			proven.Limit = max(proven.Limit, proven.Evidence-s.From-slack)
+			troubles = append(troubles, proven.clear("most messages don't get through", []Span{s})...)
+		}
 	}
 	return troubles
 }
+
+// evidence returns the first time in s, after its first part, at which an attempt failed or a message had gone without
+// one for that long. Until then, a handler that works again may only be waiting for retries.
+func (h *History) evidence(handler Handler, debts []debt, s Span, part time.Duration) Time {
+	if h.Blame != BlameSubject { // the retries themselves may be stuck
+		return s.From
+	}
+	first, free := Never, map[string]Time{} // by lane: when its previous message was accepted
+	see := func(at Time) {
+		if at >= s.From+part && at <= min(s.To, h.Now) {
+			first = min(first, at)
+		}
+	}
+	for _, c := range handler.Calls {
+		switch c.Result {
+		case Accepted, Extended:
+		case Hung, Abandoned:
+			see(c.At)
+			see(c.At + handler.Timeout)
+		default:
+			see(c.At)
+		}
+	}
+	for _, d := range debts {
+		called := d.To
+		if len(d.calls) > 0 {
+			called = d.calls[0].At
+		}
+		if due := max(d.From, s.From, free[d.lane]); called-part > due {
+			see(due + part)
+		}
+		free[d.lane] = d.To
+	}
+	return first
+}
+
+// shares finds the times in which many messages, and clearly most, failed or waited although others got through. One
+// bad message doesn't count, however many wait for it.
+func (h *History) shares(owed []Request, calls map[int][]Call, debts []debt) (allowed, clear []Span) {
+	const step = 5 * time.Second
+	waited := map[int]bool{}
+	for _, d := range debts {
+		waited[d.message] = true
+	}
+	for now := step; now <= h.Now; now += step {
+		stuck := 0
+		for _, d := range debts {
+			if d.From < now-30*time.Second && d.To > now && d.first(failures...) < now {
+				stuck++
+			}
+		}
+		var all, missed, lastMinute, missedInIt float64
+		for _, r := range slices.Backward(owed) {
+			if stuck < 2 || r.Answered < now-4*time.Minute {
+				break
+			} else if r.Answered > now {
+				continue
+			}
+			if all++; waited[r.Message] || (debt{calls: calls[r.Message]}).first(failures...) != Never {
+				if missed++; missed >= 4 && missed > 0.45*all {
+					allowed = append(allowed, Span{r.Answered, now + slack})
+				}
+			}
+			if r.Answered > now-time.Minute {
+				lastMinute, missedInIt = all, missed
+			}
+		}
+		allowed = merge(allowed, 0)
+		if stuck > 2 && lastMinute >= 12 && missedInIt > 0.6*lastMinute && missed > 0.6*all {
+			clear = append(clear, Span{now, now + step})
+		}
+	}
+	if last := len(clear) - 1; last >= 0 && clear[last].To > h.Now {
+		clear[last].To = Never
+	}
+	return allowed, merge(clear, 0)
+}
+
+var failures = []Result{Rejected, Refused, Unavailable, Abandoned, Hung}
 
 func byTime(a, b Call) int { return cmp.Compare(a.At, b.At) }
 
@@ -98,7 +191,7 @@ func byTime(a, b Call) int { return cmp.Compare(a.At, b.At) }
 func (h *History) debts(handler Handler, owed []Request, calls map[int][]Call) []debt {
 	var debts []debt
 	for _, r := range owed {
-		d := debt{Span: Span{r.Answered, Never}, lane: strconv.Itoa(r.Message), calls: calls[r.Message]}
+		d := debt{Span: Span{r.Answered, Never}, message: r.Message, lane: strconv.Itoa(r.Message), calls: calls[r.Message]}
 		if handler.Ordered {
 			d.lane = r.Key
 		}
@@ -122,25 +215,28 @@ func (h *History) debts(handler Handler, owed []Request, calls map[int][]Call) [
 	return debts
 }
 
-// stalls finds the times in which work was owed and the handler had no success. One bad message is no stall, and
-// neither are the messages that wait for it. Two bad messages may be one, and three are.
+// stalls finds the times in which work was owed and the handler made no progress. One bad message is no stall, and
+// neither are the messages that wait for it. Two bad messages may be one, and three new ones are.
 func stalls(handler Handler, debts []debt) (allowed, clear []Span) {
 	ends := append([]Time{Never}, handler.Discards...)
 	for _, c := range handler.Calls {
-		if c.Result == Accepted {
+		if c.Result == Accepted || c.Result == Extended {
 			ends = append(ends, c.At)
 		}
 	}
 	slices.Sort(ends)
 	var begin Time
 	for _, end := range ends {
-		var lanes []Time // when each lane began to wait
+		var lanes, fresh []Time // when each lane began to wait; fresh omits those with an earlier bad message
 		seen, innocent := map[string]bool{}, Never
 		for _, d := range debts {
 			if d.From >= end || d.To <= begin || seen[d.lane] {
 				continue
 			}
 			seen[d.lane], lanes = true, append(lanes, max(begin, d.From))
+			if d.first(Rejected, Refused) > begin {
+				fresh = append(fresh, max(begin, d.From))
+			}
 			if d.first(Rejected, Refused) == Never {
 				innocent = min(innocent, max(begin, d.From))
 			}
@@ -150,8 +246,8 @@ func stalls(handler Handler, debts []debt) (allowed, clear []Span) {
 			allowed = append(allowed, Span{lanes[0], end})
 		}
 		from := innocent
-		if len(lanes) >= 3 {
-			from = min(from, lanes[2])
+		if slices.Sort(fresh); len(fresh) >= 3 {
+			from = min(from, fresh[2])
 		}
 		if from != Never {
 			clear = append(clear, Span{from, end})

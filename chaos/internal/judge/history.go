@@ -115,6 +115,8 @@ const (
 	Refused            // the same, and the error is permanent
 	Unavailable        // it gave no answer, or one that says nothing about the message
 	Abandoned          // a worker pulled the message and never reported
+	Hung               // the call ran into the timeout
+	Extended           // a worker extended its lease
 )
 
 // Span is the time from From until To.
@@ -139,6 +141,7 @@ type Trouble struct {
 	What     string
 	Severity Severity
 	Limit    time.Duration // how long it must last to be an incident
+	Evidence Time          // no incident may be critical before this time
 	Clear    bool          // it demands an incident; otherwise it only allows one
 }
 
@@ -163,6 +166,7 @@ type Alert struct {
 	Severity Severity
 	Subject  Subject
 	Text     string
+	Findings []string // the kinds that it announces as new
 }
 
 // after returns the end of the round that is as many rounds after t as d has seconds, or Never if it is still to come.

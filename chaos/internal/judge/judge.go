@@ -186,7 +186,7 @@ func (t *trial) checkAnnounced(trouble Trouble) {
 	}
 	deadline := t.after(trouble.From, trouble.Limit+tolerance)
 	switch {
-	case trouble.From == trouble.To && trouble.Limit == 0: // an event, such as a deletion
+	case trouble.From == trouble.To && slices.Contains(t.Stated, trouble): // an event, such as a deletion
 		if t.alerted(trouble, deadline) {
 			return
 		}
@@ -249,7 +249,7 @@ func (t *trial) checkJustified(i incident) {
 	for _, a := range i {
 		justifies := func(trouble Trouble) bool {
 			concerned := a.Subject == trouble.Subject || a.Subject.isInstallation() && t.Blame != BlameSubject
-			return concerned && trouble.Severity == Critical &&
+			return concerned && trouble.Severity == Critical && a.At >= trouble.Evidence &&
 				min(trouble.To, a.At)-trouble.From >= trouble.Limit-slack &&
 				a.At <= t.after(trouble.To, closing+tolerance)
 		}

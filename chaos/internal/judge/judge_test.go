@@ -213,6 +213,15 @@ func TestJudge(t *testing.T) {
 		{"handler rejects everything", []step{
 			around, each(100, 400, 2, heldUntil(400, judge.Rejected)), incident(books, warning, 170, 470),
 		}, missed},
+		{"a short deploy and a late retry", []step{
+			each(100, 140, 5, heldUntil(400, judge.Unavailable)), incident(books, critical, 170, 470),
+		}, falseAlarm},
+		{"most messages fail", []step{
+			traffic, each(100, 700, 1, heldUntil(700, judge.Rejected)), incident(books, warning, 170, 770),
+		}, missed},
+		{"some messages fail", []step{
+			traffic, each(100, 400, 12, heldUntil(400, judge.Rejected)), incident(books, critical, 250, 470),
+		}, falseAlarm},
 		{"handler paused", []step{
 			booksDown, handler(func(h *judge.Handler) { h.Pauses = []judge.Span{{From: at(99), To: at(399)}} }),
 		}, nil},
@@ -230,7 +239,7 @@ func TestJudge(t *testing.T) {
 		{"a discard, then an outage", []step{
 			each(10, 11, 1, heldUntil(2000, judge.Refused)),
 			handler(func(h *judge.Handler) { h.Discards = []judge.Time{at(100)} }),
-			incident(books, warning, 80, 170), each(200, 205, 1, heldUntil(500, judge.Unavailable)),
+			incident(books, warning, 80, 170), each(200, 300, 20, heldUntil(500, judge.Unavailable)),
 			incident(books, critical, 270, 570),
 		}, nil},
 		{"blocked key", []step{blockedKey, incident(books, warning, 170, 470)}, nil},

@@ -64,9 +64,21 @@ func (a *Answers) Of(kind Kind) *Tally {
 type Counts struct {
 	Skipped        map[int64]Tally     // by handler id
 	OldestWaiting  map[int64]time.Time // by handler id: when its oldest PENDING or FAILED message was received
+	Progress       map[int64]Progress  // by handler id
 	Discards       []Discard           // of the handlers that were deleted recently
 	DeletedSources []string            // sorted; without the names that are in use again
 	Instances      []Instance          // empty for a scoped token
+}
+
+// Progress describes a handler's attempts in flight, and what has become of its recent messages.
+type Progress struct {
+	Retrying     int64         // the attempts in flight that are retries
+	LongestLease time.Duration // from its claim to its end; it hasn't expired
+
+	// These count the messages of the last three minutes, from the first one that was missed.
+	Through int64 // delivered by the first attempt
+	Missed  int64 // an attempt has failed, or they wait behind a delivery that has failed
+	Stuck   int64 // the failed deliveries, older than 30 s, that are among them or block them
 }
 
 // Discard counts the deliveries that a deleted handler never got.
@@ -91,6 +103,7 @@ type Trouble struct {
 	Severity Severity
 	Since    time.Time // zero if only repeated assessments can tell
 	Until    time.Time // the time of the assessment, unless the trouble is over
+	Unproven bool      // it may be over, so it keeps an incident open, but neither opens nor raises one
 	Shared   bool      // it has no cause of its own, so a problem of the installation may explain it
 	Database bool      // it is Shared, and shows that the database has a problem
 	Affected int64     // the number of requests or deliveries

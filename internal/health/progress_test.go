@@ -1,0 +1,61 @@
+package health_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+	"github.com/inboxd/inboxd/internal/testing/storetest"
+)
+
+func progress(t *testing.T, f *storetest.Fixture, within *inbox.Reach) tally.Progress {
+	t.Helper()
+	v, err := f.Vitals(t.Context(), within)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v.Counts.Progress[f.HandlerID]
+}
+
+func TestProgress(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	f.KeepOrder(t, inbox.WhenParkedBlock)
+	for n, result := range []func(inbox.Claim) inbox.Result{
+		storetest.Done, storetest.Permanent, storetest.Done, storetest.Permanent, storetest.Done, nil,
+	} {
+		f.MustInsert(t, f.Ordered(fmt.Sprint("m", n), fmt.Sprint(n)))
+		if c := f.MustClaim(t, 1)[0]; result != nil {
+			f.MustRecord(t, result(c))
+		}
+	}
+	f.MustInsert(t, f.Ordered("behind a failure", "1"), f.Ordered("behind an attempt", "5"))
+	f.Exec(t, `UPDATE outcome SET attempts = 2 WHERE ordering_key = '4'`)
+	f.Exec(t, `UPDATE delivery SET retry_count = 1, lease_until = claimed_at + '1 h' WHERE status = 'PROCESSING'`)
+	f.Exec(t, `UPDATE delivery SET received_at = received_at - interval '40 s'`)
+	defer f.Exec(t, `UPDATE delivery SET received_at = received_at + interval '40 s'`)
+	want := tally.Progress{Retrying: 1, LongestLease: time.Hour, Through: 1, Missed: 4, Stuck: 2}
+	if got := progress(t, f, nil); got != want {
+		t.Errorf("the progress is %+v, want %+v", got, want)
+	}
+	if got := progress(t, f, &inbox.Reach{Sources: []int64{f.SourceID + 1}}); got != (tally.Progress{}) {
+		t.Errorf("another source's team sees %+v", got)
+	}
+}
+
+// Every second message fails, and every second one is in the sample.
+func TestProgressOfManyMessages(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	messages := make([]inbox.Message, 6000)
+	for n := range messages {
+		messages[n] = f.NewMessage(fmt.Sprint(n))
+	}
+	f.MustInsert(t, messages...)
+	f.Exec(t, `UPDATE delivery SET status = 'FAILED', last_class = 'status' WHERE id % 2 = 0`)
+	if got := progress(t, f, nil).Missed; got < 1300 || got > 1700 {
+		t.Errorf("%d messages of the sample were missed, want about 1500", got)
+	}
+}
