@@ -47,6 +47,9 @@ func (a *applier) applyHandler(ctx context.Context, path string, in *NewHandler)
 		a.note(path, "%s", warning)
 	}
 	if before == nil {
+		if after.Format == inbox.FormatPagerDuty {
+			a.note(path, "%s", urgencyWarning)
+		}
 		is := handlerEntry(after, maskForDiff(nil))
 		markURL(is, nil, "url", "", after.SecretURL)
 		a.record(object, nil, is.without(handlerDefaults()), generated)

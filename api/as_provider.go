@@ -38,6 +38,9 @@ func (s *server) checkAsProvider(h *inbox.Handler, sources []*inbox.Source) erro
 func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew bool) HandlerView {
 	shown := s.handlersWithHealth(ctx, h)[0]
 	shown.Warnings = append(typelist.Warnings(h.MessageTypes), s.pacingWarnings(ctx, h)...)
+	if isNew && h.Format == inbox.FormatPagerDuty {
+		shown.Warnings = append(shown.Warnings, urgencyWarning)
+	}
 	if s.cfg.AsProvider == nil {
 		return shown
 	}

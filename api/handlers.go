@@ -346,3 +346,7 @@ func newSigningSecret() string {
 	rand.Read(random[:]) // never fails
 	return "whsec_" + base64.StdEncoding.EncodeToString(random[:])
 }
+
+// urgencyWarning is shown when a handler for PagerDuty is created.
+const urgencyWarning = "PagerDuty gives every alert high urgency, so a warning or a ping wakes somebody. To prevent " +
+	"that, let the service use Dynamic Notifications, which take the urgency from the severity."

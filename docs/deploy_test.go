@@ -113,7 +113,7 @@ func TestAlertsUseExistingMetrics(t *testing.T) {
 					t.Errorf("%s asks %s for the label %s, which it doesn't have", q.name, name, label)
 				}
 				for value := range strings.SplitSeq(values, "|") {
-					if value != "" && !strings.Contains(code, strconv.Quote(value)) {
+					if value != "" && !strings.Contains(code, strconv.Quote(strings.TrimSuffix(value, ".*"))) {
 						t.Errorf("%s asks %s for the %s %q, which never comes", q.name, name, label, value)
 					}
 				}
@@ -144,7 +144,9 @@ func TestAlertsUseExistingMetrics(t *testing.T) {
 func sources(t *testing.T) string {
 	t.Helper()
 	var code strings.Builder
-	for _, folder := range []string{"doctor", "inbox", "ingest", "leader", "processor", "providers"} {
+	for _, folder := range []string{
+		"doctor", "inbox", "ingest", "internal/health", "internal/lib/periodic", "leader", "processor", "providers", "relay",
+	} {
 		files, err := filepath.Glob("../" + folder + "/*.go")
 		if err != nil {
 			t.Fatal(err)

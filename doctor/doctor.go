@@ -134,7 +134,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 			e.growth(system, sources)
 			e.spools(system)
 		}
-		e.instances(vitals)
+		e.instances(vitals, sources, handlers)
 		e.secrets(ctx, store)
 		e.exposures(ctx, store)
 		e.listener(sources, &vitals.Stats)

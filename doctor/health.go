@@ -79,9 +79,6 @@ func (v *verdict) end() inbox.Assessment {
 	return a
 }
 
-// shownCauses is the number of findings that the summary of an incident repeats.
-const shownCauses = 3
-
 // summarized returns the trouble, with the kind and the text of the findings that explain it.
 func (v *verdict) summarized() tally.Trouble {
 	t := v.Trouble
@@ -98,8 +95,8 @@ func (v *verdict) summarized() tally.Trouble {
 	if !t.Database { // otherwise its finding stays first, also as a note after the repair
 		sortFindings(causes)
 	}
-	for _, f := range causes[:min(len(causes), shownCauses)] {
-		texts = append(texts, f.Problem, f.Effect)
+	for _, f := range causes {
+		texts, t.Kinds = append(texts, f.Problem, f.Effect), t.Kinds+" "+f.Kind
 	}
 	if len(causes) == 0 {
 		t.Kind, t.Summary = "health_unknown", "The health of "+v.name+" is "+string(v.State)+"."

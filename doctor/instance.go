@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -16,10 +17,20 @@ const (
 	maxUnregisteredFindings = 5
 )
 
+var instanceAdvice = map[string]string{
+	health.RoleMissing:         "Start an instance that has this role in --roles.",
+	health.TaskFailing:         "Fix the cause. The task is retried at least hourly; see `inboxd system`.",
+	health.HeartbeatUnknown:    "Copy the check's URL from the service to --heartbeat-url again.",
+	health.PartitionsEnding:    "`inboxd system` shows why the task partitions fails.",
+	health.PublicURLFailing:    "Check the URL's name, its certificate, and the proxy in front of inboxd.",
+	health.CertificateExpiring: "Providers will refuse to connect then. Renew the certificate.",
+}
+
 // instances reports the problems of all instances, as they have reported them to the database.
-func (e *examination) instances(v *inbox.Vitals) {
-	for _, p := range health.Installation(v.Counts.Instances, v.At) {
-		severity, effect := severityWarning, "Read that instance's log."
+func (e *examination) instances(v *inbox.Vitals, sources []*inbox.Source, handlers []*inbox.Handler) {
+	all := v.Counts.Instances
+	for _, p := range append(health.MissingRoles(all, sources, handlers, v.At), health.Installation(all, v.At)...) {
+		severity, effect := severityWarning, cmp.Or(instanceAdvice[p.Kind], "Read that instance's log.")
 		switch {
 		case p.Over:
 			severity, effect = severityNote, "It works again."

@@ -62,12 +62,17 @@ func (g *Gateway) report(ctx context.Context) (stop func()) {
 func (g *Gateway) openWatcher() func(*inbox.Snapshot, *inbox.Vitals) []inbox.Assessment {
 	watcher := health.NewWatcher(health.WatcherConfig{
 		Store: g.incidents, Tell: g.leaderDB.Tell, Snapshot: g.snapshots.Current, Leading: g.leading,
-		Clock: g.snapshots.Now, Problems: g.reporter.Problems, Note: g.reporter.Note, Logger: g.cfg.Log,
+		Clock: g.snapshots.Now, Note: g.reporter.Note, Logger: g.cfg.Log,
+		Problems: func() []health.Problem { return g.reporter.Problems(g.snapshots.Current()) },
 	})
 	checks := []periodic.Task{{Name: "spools", Delay: spoolsEvery, Timeout: spoolsEvery, Step: g.checkSpools}}
+	checks = append(checks, watcher.CheckPartitions(g.leaderDB.Pool()))
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
 	if target := g.cfg.Settings.HeartbeatURL; target != "" {
-		client := &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}}
-		checks = append(checks, watcher.Heartbeat(client, target))
+		checks = append(checks, watcher.Heartbeat(&http.Client{Transport: transport}, target))
+	}
+	if g.cfg.Settings.CheckPublicURL {
+		checks = append(checks, watcher.CheckPublicURL(g.leaderDB.Pool(), transport, g.cfg.Settings.PublicURL)...)
 	}
 	g.components = append(g.components, func(ctx context.Context) error { return watcher.Run(ctx, checks...) })
 	return func(snapshot *inbox.Snapshot, vitals *inbox.Vitals) []inbox.Assessment {

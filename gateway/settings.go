@@ -192,7 +192,8 @@ type Settings struct {
 	QuarantineAge   time.Duration `group:"Refused requests" default:"168h" help:"How long refused requests are kept for inspection."`
 	RefusedRatio    float64       `group:"Refused requests" default:"0.2" help:"Fraction of a source's requests that must be refused to set the metric inboxd_source_refusing; 1 means all requests. If the refused requests are authentic, the source is also failing."`
 
-	HeartbeatURL string `group:"Monitoring" type:"url" placeholder:"URL" help:"URL that the leader calls every minute while inboxd works and can store notices. A service such as Healthchecks.io raises the alarm when the calls stop."`
+	HeartbeatURL   string `group:"Monitoring" type:"url" placeholder:"URL" help:"URL that the leader calls every minute while inboxd works and its notices get through. A service such as Healthchecks.io raises the alarm when the calls stop."`
+	CheckPublicURL bool   `group:"Monitoring" help:"Let the leader request --public-url every minute, to find a broken proxy, name or certificate."`
 
 	TraceTrustedSources []string `group:"Tracing" placeholder:"SOURCE,…" help:"Sources whose senders are your own services. inboxd follows the sampling decision in their verified requests, and ignores that of all other requests. To turn tracing on, set OTEL_EXPORTER_OTLP_ENDPOINT."`
 
@@ -284,6 +285,9 @@ func (f *Settings) Check() error {
 	if u, err := url.Parse(f.HeartbeatURL); f.HeartbeatURL != "" &&
 		(err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "") {
 		wrong("--heartbeat-url must be an http or https URL")
+	}
+	if f.CheckPublicURL && f.PublicURL == "" {
+		wrong("--check-public-url needs --public-url")
 	}
 	if f.QuarantineCount < 0 {
 		wrong("--quarantine-count must not be negative; 0 keeps nothing")

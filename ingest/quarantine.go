@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -240,7 +241,8 @@ func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	if q.store.TrimQuarantine(ctx, sources, q.limits) == nil {
+	err := q.store.TrimQuarantine(ctx, sources, q.limits)
+	if periodic.Record(ctx, "quarantine_trim", err); err == nil {
 		clear(touched)
 	}
 }

@@ -44,11 +44,11 @@ FROM (SELECT DISTINCT (t AT TIME ZONE 'UTC')::date AS day FROM unnest(@times::ti
 WHERE day < (now() AT TIME ZONE 'UTC')::date AND to_regclass('inbox_message' || to_char(day, '_YYYYMMDD')) IS NULL`
 
 const noteSpooledIDs = `
-INSERT INTO spooled_ids AS s (stored_at, first_id, last_id, oldest_at)
-VALUES (date_bin('10 s', now(), 'epoch'), @first, @last, @oldest)
+INSERT INTO spooled_ids AS s (stored_at, first_id, last_id, oldest_at, messages)
+VALUES (date_bin('10 s', now(), 'epoch'), @first, @last, @oldest, @messages)
 ON CONFLICT (stored_at) DO UPDATE
 SET first_id = least(s.first_id, excluded.first_id), last_id = greatest(s.last_id, excluded.last_id),
-    oldest_at = least(s.oldest_at, excluded.oldest_at)`
+    oldest_at = least(s.oldest_at, excluded.oldest_at), messages = s.messages + excluded.messages`
 
 // insertSpooled stores a batch that has spooled messages with these times.
 func (db *DB) insertSpooled(
@@ -72,6 +72,7 @@ func (db *DB) insertSpooled(
 		}
 		_, err := tx.Exec(ctx, noteSpooledIDs, pgx.StrictNamedArgs{
 			"first": slices.Min(ids), "last": slices.Max(ids), "oldest": slices.MinFunc(times, time.Time.Compare),
+			"messages": len(ids),
 		})
 		return err
 	})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/budget"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
 )
 
 // The deliveries of a pull handler are claimed by the same loop as all others, but only while a poll waits for them.
@@ -139,7 +140,7 @@ func (p *Processor) beginWorkerCall(ctx context.Context, h *inbox.Handler) (_ co
 // noteWorkers stores which handlers have active workers, and follows the trials of their breakers.
 func (p *Processor) noteWorkers(ctx context.Context) error {
 	handlers := p.polls.toNote(time.Now())
-	if len(handlers) == 0 {
+	if len(handlers) == 0 && !periodic.Failing(ctx, "workers") { // only a statement can end a failure
 		return nil
 	}
 	if err := p.cfg.Pulls.NotePolls(ctx, handlers); err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/shell"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -92,15 +93,10 @@ func (cmd *doctorCommand) fetchFindings(ctx context.Context) (client.FindingList
 	return found, err
 }
 
-// Limits for probing the sources' URLs.
-const (
-	maxProbedURLs = 3
-	probeTimeout  = 4 * time.Second
-)
+const maxProbedURLs = 3
 
 // probeURLs checks whether the URLs that providers call are reachable from this machine. A DNS failure, an expired
-// certificate or a proxy that can't reach inboxd would block providers too. Other responses are ignored, because a
-// proxy may forward only the paths of sources.
+// certificate or a proxy that can't reach inboxd would block providers too.
 func probeURLs(ctx context.Context, api *client.Client) (found []client.Finding) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
@@ -108,8 +104,6 @@ func probeURLs(ctx context.Context, api *client.Client) (found []client.Finding)
 	if err != nil {
 		return nil
 	}
-	noRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	caller := http.Client{Timeout: probeTimeout, CheckRedirect: noRedirect}
 	tried := make(map[string]bool)
 	for _, s := range sources.Items {
 		if s.URL == nil || !s.Enabled {
@@ -123,21 +117,7 @@ func probeURLs(ctx context.Context, api *client.Client) (found []client.Finding)
 			continue
 		}
 		tried[baseURL] = true
-		problem := ""
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL+"/healthz", nil)
-		if err == nil {
-			var answer *http.Response
-			if answer, err = caller.Do(request); err == nil {
-				_ = answer.Body.Close()
-				if answer.StatusCode > http.StatusNotImplemented { // 502 and above: a proxy can't reach inboxd
-					problem = "it responds with " + answer.Status
-				}
-			}
-		}
-		if err != nil {
-			problem = err.Error()
-		}
-		if problem != "" {
+		if _, problem := health.Probe(ctx, http.DefaultTransport, baseURL); problem != nil {
 			found = append(found, client.Finding{
 				Severity: client.SeverityWarning, Kind: "url_unreachable", Source: new(s.Name),
 				Problem:  fmt.Sprintf("The URL of the source %s can't be reached from this machine: %s.", s.Name, problem),

@@ -23,6 +23,8 @@ func with(t traffic, handlers ...handlerSetup) setup {
 var (
 	push = handlerSetup{}
 	pull = handlerSetup{pull: true}
+
+	defaults = handlerSetup{timeout: 30 * time.Second, flags: []string{"--backoff-base=5s", "--backoff-cap=1h"}}
 )
 
 // cases are the fixed scenarios.
@@ -51,7 +53,6 @@ var cases = []plan{
 		handlerHangs, judge.Critical,
 	},
 	{"workers-release", with(slow, pull), workersRelease, judge.Critical},
-	{"workers-extend", with(slow, pull), workersExtend, judge.Critical},
 	{"down-after-discard", with(quiet), fault{name: "a discard, an outage", inject: downAfterDiscard}, judge.Critical},
 	{
 		"locked-lane", with(steady, handlerSetup{pull: true, ordered: true, flags: laneEndsAtOnce}),
@@ -67,8 +68,26 @@ var cases = []plan{
 	{"pruned", with(quiet), fault{name: "apply --prune discards 30 deliveries", inject: prune}, judge.Warning},
 	{"frozen", with(steady), frozenInstance, judge.Critical},
 	{"long-outage", with(steady), databaseDown, judge.Critical},
+	{"spooled-outage", with(quiet), fault{"an outage and a restart", judge.BlameEither, spooledOutage}, judge.None},
+	{"ingest-stopped", with(slow), ingestStopped, judge.Critical},
+	{"upkeep-fails", with(quiet), fault{"upkeep and the heartbeat fail", judge.BlameEither, breakUpkeep}, judge.Warning},
+	{"alerts-fail", with(quiet), fault{"the alert handler answers 503", judge.BlameEither, breakAlerts}, judge.None},
+	{"second-problem", with(slow, push, push), fault{name: "two second problems", inject: secondProblems}, judge.Warning},
+	{"in-turns", with(busy), mostAttemptsFail, judge.Critical},
+	{
+		"most-keys", with(busy, handlerSetup{ordered: true, flags: []string{"--backoff-base=5s", "--backoff-cap=40s"}}),
+		mostKeysFail, judge.Critical,
+	},
+	{
+		"one-hangs", with(quiet, handlerSetup{timeout: 30 * time.Second, flags: []string{"--backoff-base=5s"}}),
+		fault{name: "one message, and a hang", inject: hangOnOne},
+		judge.Critical,
+	},
 
 	// Harmless things, and problems that easily get too many alerts.
+	{"short-deploy", with(quiet, defaults), shortDeploy, judge.None},
+	{"long-job", with(quiet, pull), longJob, judge.None},
+	{"workers-extend", with(slow, pull), workersExtend, judge.None},
 	{"one-422", with(quiet), fault{name: "20 successes, then one 422", inject: refuseOne}, judge.Warning},
 	{"unsigned-after-change", with(quiet), fault{name: "one unsigned request", inject: unsignedAfterChange}, judge.None},
 	{"five-unsigned", with(quiet), fault{name: "five unsigned requests", inject: fiveUnsigned}, judge.None},
@@ -87,12 +106,13 @@ func downAfterDiscard(ctx context.Context, s *scenario) func() {
 	s.send(ctx, 3, nil)
 	s.in.wait(ctx, 2)
 	oneRefusedEvent.inject(ctx, s)
-	s.hold(ctx, 105)
+	s.hold(ctx, 75)
 	s.inboxd(ctx, "parked", "discard", "--handler", h.name, "--reason=a bad message")
 	h.update(func() { h.seen.Discards = append(h.seen.Discards, s.in.now()) })
 	s.recover(ctx, 45)
 	repair := handlerDown.inject(ctx, s)
 	s.send(ctx, 5, nil)
+	s.in.wait(ctx, 30) // a retry must fail well after the first minute
 	return repair
 }
 
@@ -205,7 +225,7 @@ func parkMany(ctx context.Context, s *scenario) func() {
 	repair := handlerDown.inject(ctx, s)
 	for range total {
 		s.send(ctx, 1, nil)
-		s.in.wait(ctx, 1)
+		s.in.wait(ctx, 3)
 	}
 	return func() {
 		defer repair()

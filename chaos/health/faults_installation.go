@@ -153,3 +153,19 @@ func (s *scenario) noFailedAttempts(ctx context.Context) error {
 	}
 	return nil
 }
+
+// restart replaces the instances one by one, with ones that have these flags.
+func (s *scenario) restart(ctx context.Context, flags ...string) {
+	for _, i := range s.in.instances {
+		i.stop(syscall.SIGTERM)
+		i.flags = flags
+		s.must(s.in.serve(ctx, i, s.in.key, "/readyz"))
+	}
+}
+
+var ingestStopped = fault{"no instance has the role ingest", judge.BlameInstallation, stopIngest}
+
+func stopIngest(ctx context.Context, s *scenario) func() {
+	s.restart(ctx, "--roles=processor,admin")
+	return func() { s.restart(ctx) }
+}

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -94,26 +95,30 @@ func handlerFault(name string, react func(event) reaction) fault {
 }
 
 var (
-	handlerDown     = handlerFault("the handler answers 503", always(http.StatusServiceUnavailable))
-	handlerRejects  = handlerFault("the handler answers 500", always(reject))
-	handlerRefuses  = handlerFault("the handler refuses everything for good", always(refuse))
-	handlerGone     = handlerFault("the handler answers 410", always(http.StatusGone))
-	handlerHangs    = handlerFault("the handler never answers", always(hang))
-	handlerHangsUp  = handlerFault("the handler closes connections", always(hangUp))
-	workersRelease  = handlerFault("the workers release everything", always(release))
-	workersExtend   = handlerFault("the workers extend for ever", always(extend))
-	handlerIsFlaky  = fault{name: "every third attempt fails", inject: failEveryThird}
-	oneRefusedEvent = badEvent("one message is refused for good", refuse)
+	handlerDown      = handlerFault("the handler answers 503", always(http.StatusServiceUnavailable))
+	handlerRejects   = handlerFault("the handler answers 500", always(reject))
+	handlerRefuses   = handlerFault("the handler refuses everything for good", always(refuse))
+	handlerGone      = handlerFault("the handler answers 410", always(http.StatusGone))
+	handlerHangs     = handlerFault("the handler never answers", always(hang))
+	handlerHangsUp   = handlerFault("the handler closes connections", always(hangUp))
+	workersRelease   = handlerFault("the workers release everything", always(release))
+	workersExtend    = handlerFault("the workers extend for ever", always(extend))
+	handlerIsFlaky   = failInTurns(1, 3)
+	mostAttemptsFail = failInTurns(15, 20)
+	oneRefusedEvent  = badEvent("one message is refused for good", refuse)
 )
 
-func failEveryThird(ctx context.Context, s *scenario) func() {
-	attempts := 0
-	return handlerFault("", func(event) reaction {
-		if attempts++; attempts%3 == 0 {
-			return reject
-		}
-		return accept
-	}).inject(ctx, s)
+func failInTurns(failures, of int) fault {
+	name := fmt.Sprintf("%d of %d attempts fail", failures, of)
+	return fault{name: name, inject: func(ctx context.Context, s *scenario) func() {
+		attempts := 0
+		return handlerFault(name, func(event) reaction {
+			if attempts++; attempts%of < failures {
+				return reject
+			}
+			return accept
+		}).inject(ctx, s)
+	}}
 }
 
 // ifBad reacts so to bad events, and accepts all others.
@@ -170,3 +175,29 @@ func pauseHandler(ctx context.Context, s *scenario) (resume func()) {
 }
 
 var shortPause = fault{name: "an operator pauses the handler", inject: pauseHandler}
+
+var (
+	mostKeysFail = handlerFault("three of four keys fail", func(e event) reaction {
+		e.Bad = e.Number%4 > 0
+		return ifBad(reject)(e)
+	})
+	longJob = badEvent("a worker extends one job", extend)
+)
+
+// shortDeploy must be short, so the wall clock ends it.
+var shortDeploy = fault{name: "a deploy of 40 s", inject: func(ctx context.Context, s *scenario) func() {
+	defer handlerDown.inject(ctx, s)()
+	s.send(ctx, 1, nil)
+	pause(ctx, 40*time.Second)
+	return func() {}
+}}
+
+// during adds a second fault while the first one goes on.
+func during(first, second fault) fault {
+	return fault{name: first.name + ", then " + second.name, inject: func(ctx context.Context, s *scenario) func() {
+		repairFirst := first.inject(ctx, s)
+		s.in.wait(ctx, 80)
+		repairSecond := second.inject(ctx, s)
+		return func() { repairSecond(); repairFirst() }
+	}}
+}

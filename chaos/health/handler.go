@@ -66,6 +66,8 @@ func (r reaction) result() judge.Result {
 		return judge.Refused
 	case reject:
 		return judge.Rejected
+	case hang:
+		return judge.Hung
 	}
 	return judge.Unavailable
 }
@@ -208,6 +210,7 @@ func (h *handler) process(ctx context.Context, c claim) {
 			h.record(e, judge.Unavailable)
 			return
 		}
+		h.record(e, judge.Extended)
 		reaction = h.reaction(e)
 	}
 	result := map[string]any{"id": c.ID, "claim_token": c.Token}

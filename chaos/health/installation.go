@@ -62,6 +62,7 @@ type installation struct {
 type instance struct {
 	log         string
 	public, api string // addresses
+	flags       []string
 	process     *exec.Cmd
 	ready       atomic.Bool // the latest result of /readyz
 }
@@ -128,7 +129,7 @@ func (in *installation) start(ctx context.Context) error {
 // createAlertHandler creates a handler for notices, which calls the path with its name.
 func (in *installation) createAlertHandler(ctx context.Context, name string) error {
 	args := []string{"handlers", "create", name, "--source=inboxd", "--to=" + in.server.URL + "/" + name}
-	if in.hasIncidents {
+	if args = append(args, "--backoff-cap=15s"); in.hasIncidents {
 		args = append(args, "--incidents")
 	}
 	_, err := in.inboxd(ctx, "", args...)
@@ -147,7 +148,7 @@ func (in *installation) serve(ctx context.Context, i *instance, key, path string
 	if in.hasHeartbeat {
 		cmd.Args = append(cmd.Args, "--heartbeat-url", in.server.URL+"/heartbeat")
 	}
-	cmd.Env = append(cmd.Env, "INBOXD_SECRET_KEYS="+key)
+	cmd.Args, cmd.Env = append(cmd.Args, i.flags...), append(cmd.Env, "INBOXD_SECRET_KEYS="+key)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		return err
@@ -178,7 +179,7 @@ func (i *instance) stop(signal syscall.Signal) {
 }
 
 func (i *instance) probe(ctx context.Context, path string) error {
-	status, _, err := fetch(ctx, 5*time.Second, http.MethodGet, "http://"+i.public+path, nil, nil)
+	status, _, err := fetch(ctx, 5*time.Second, http.MethodGet, "http://"+i.api+path, nil, nil)
 	if err == nil && status != http.StatusOK {
 		return fmt.Errorf("%s answers %d", path, status)
 	}

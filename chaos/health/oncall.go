@@ -9,7 +9,9 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/inboxd/inboxd/chaos/internal/judge"
 )
@@ -17,6 +19,8 @@ import (
 // oncall is an alert handler and the service that watches the heartbeat.
 type oncall struct {
 	*test
+	down         atomic.Bool // the alert handler answers 503
+	unknownCheck atomic.Bool // the service doesn't know the heartbeat's URL
 
 	mu         sync.Mutex
 	seen       map[string]bool // notices by their id
@@ -38,13 +42,18 @@ var (
 	events = []string{"database.recovered", "partition.missing", "snapshot.held"}
 
 	messageNumber = regexp.MustCompile(`\d+$`)
+	newFindings   = regexp.MustCompile(`^There is another problem \((.+?)\)`)
 )
 
 func newOncall(t *test) *oncall {
 	return &oncall{test: t, seen: map[string]bool{}, open: map[pagerKey]string{}}
 }
 
-func (o *oncall) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
+func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if o.down.Load() {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
 	var n notice
 	if json.NewDecoder(r.Body).Decode(&n) != nil {
 		panic(http.ErrAbortHandler) // the instance was stopped while it sent the body
@@ -61,6 +70,9 @@ func (o *oncall) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 		Number: number, At: o.now(), Change: change, Incident: n.Incident, Severity: severities[n.Severity],
 		Subject: judge.Subject{Source: n.Source, Handler: n.Handler}, Text: n.Text,
 	}
+	if added := newFindings.FindStringSubmatch(n.Text); added != nil {
+		a.Findings = strings.Split(added[1], ", ")
+	}
 	switch {
 	case !o.hasIncidents:
 		o.page(n, a)
@@ -71,7 +83,10 @@ func (o *oncall) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (o *oncall) beat(http.ResponseWriter, *http.Request) {
+func (o *oncall) beat(w http.ResponseWriter, _ *http.Request) {
+	if o.unknownCheck.Load() {
+		fmt.Fprint(w, "OK (not found)")
+	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.heartbeats = append(o.heartbeats, o.now())

@@ -38,25 +38,27 @@ func drawHandler(r *rand.Rand) handlerSetup {
 }
 
 func drawFault(r *rand.Rand, s setup) fault {
-	switch r.IntN(10) {
+	switch r.IntN(12) {
 	case 0:
 		return pick(r, noFault, shortPause)
 	case 1, 2:
 		return pick(r, otherSecret, lowBodyLimit, lowRateLimit, disabledSource, wrongIDField, unroutedType)
-	case 3, 4, 5:
+	case 3, 4, 5, 10:
 		faults := []fault{
 			handlerDown, handlerRejects, handlerRefuses, handlerHangs, handlerIsFlaky, oneRefusedEvent, fieldRenamed,
-			fieldPartlyRenamed,
+			fieldPartlyRenamed, mostAttemptsFail, mostKeysFail, shortDeploy,
 		}
 		if s.handlers[0].pull {
-			return pick(r, append(faults, workersAway, workersRelease, workersExtend)...)
+			return pick(r, append(faults, workersAway, workersRelease, workersExtend, longJob)...)
 		}
 		return pick(r, append(faults, handlerGone, handlerHangsUp, backlog)...)
 	case 6:
 		if s.twoInstances {
-			return pick(r, databaseDown, frozenInstance, killedInstance, wrongKey)
+			return pick(r, databaseDown, frozenInstance, killedInstance, wrongKey, ingestStopped)
 		}
-		return pick(r, databaseDown, frozenInstance)
+		return pick(r, databaseDown, frozenInstance, ingestStopped)
+	case 11:
+		return during(pick(r, oneRefusedEvent, unroutedType), pick(r, handlerDown, mostKeysFail, fieldRenamed, otherSecret))
 	}
 	return drawTableFault(r)
 }

@@ -120,7 +120,7 @@ func (s *sender) send(ctx context.Context, alter func(*event)) {
 	s.mu.Unlock()
 	e := event{
 		Number: n, ID: "event-" + strconv.Itoa(n), Order: "order-" + strconv.Itoa(n/4), Type: "order.changed",
-		Key: fmt.Sprint("customer-", n%7), Amount: 100, Filler: strings.Repeat("x", 300),
+		Key: fmt.Sprint("customer-", n%4), Amount: 100, Filler: strings.Repeat("x", 300),
 	}
 	if alter != nil {
 		alter(&e)

@@ -53,10 +53,10 @@ var (
 	rejects  = when("500", judge.Rejected, always)
 	hangs    = when("a hang", judge.Hung, always)
 	stall    = fault{name: "no attempts"}
-	inTurns  = when("15 of 20 attempts fail", judge.Rejected, func(w *world, _ *delivery) bool { return w.attempts%20 < 15 })
+	inTurns  = when("15 of 20 fail", judge.Rejected, func(w *world, _ *delivery) bool { return w.attempts%20 < 15 })
 	mostKeys = when("3 of 4 keys fail", judge.Rejected, func(_ *world, d *delivery) bool { return d.id%keys > 0 })
 	oneKey   = when("1 of 4 keys fails", judge.Rejected, func(_ *world, d *delivery) bool { return d.id%keys == 0 })
-	flaky    = when("few attempts fail", judge.Unavailable, func(w *world, _ *delivery) bool { return w.random.IntN(5) == 0 })
+	flaky    = when("a few fail", judge.Unavailable, func(w *world, _ *delivery) bool { return w.random.IntN(5) == 0 })
 	retried  = when("first attempts fail", judge.Rejected, func(_ *world, d *delivery) bool { return d.failures == 0 })
 	oneBad   = when("a bad message", judge.Rejected, first)
 	longJob  = when("a long job", judge.Extended, first)

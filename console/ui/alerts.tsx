@@ -86,6 +86,9 @@ export function NewAlertHandler(): JSX.Element {
         <NameField />
       </div>
       <p class="hint">inboxd encrypts the {paging ? 'key' : 'URL'}, and never shows it again.</p>
+      {paging ? (
+        <p class="hint">Unless the service uses Dynamic Notifications, a warning or a test wakes somebody.</p>
+      ) : null}
     </CreateHandler>
   )
 }

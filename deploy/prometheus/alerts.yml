@@ -411,3 +411,22 @@ groups:
             The queue won't send these messages again, so they wait in quarantine. To see the reasons, run
             `inboxd quarantine list --held --source {{ $labels.source }}`. After you fix the cause, run
             `inboxd quarantine verify --held --source {{ $labels.source }}`.
+
+      # Outboxes have their own alerts, and so has an instance that isn't ready.
+      - alert: InboxdTaskFails
+        expr: |
+          inboxd_task_timestamp_seconds{event="failing_since", task!~"public_url|partitions_left|outbox/.*"} > 0
+            and on (instance) inboxd_ready == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The task {{ $labels.task }} keeps failing on {{ $labels.instance }}"
+          description: "`inboxd system` shows its error."
+
+      - alert: InboxdCheckFails
+        expr: inboxd_task_timestamp_seconds{event="failing_since", task=~"public_url|partitions_left"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The leader's check {{ $labels.task }} fails"
+          description: "Providers can't reach inboxd, or its partitions are about to end. Run `inboxd doctor`."

@@ -512,3 +512,29 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdSpoolHeld", alertstate="firing", job="inboxd", severity="warning"}', value: 1}
+
+  - name: InboxdTaskFails
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_ready{instance="a"}', values: 1x20}
+      - {series: 'inboxd_task_timestamp_seconds{instance="a", task="retention", event="failing_since"}', values: 0x10 600x10}
+      - {series: 'inboxd_task_timestamp_seconds{instance="a", task="public_url", event="failing_since"}', values: 0x10 600x10}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="InboxdTaskFails", alertstate="firing"}', eval_time: 12m}
+      - expr: ALERTS{alertname="InboxdTaskFails", alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="InboxdTaskFails", alertstate="firing", instance="a", task="retention", event="failing_since", severity="warning"}', value: 1}
+
+  - name: InboxdCheckFails
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_ready{instance="a"}', values: 1x20}
+      - {series: 'inboxd_task_timestamp_seconds{instance="a", task="retention", event="failing_since"}', values: 0x10 600x10}
+      - {series: 'inboxd_task_timestamp_seconds{instance="a", task="public_url", event="failing_since"}', values: 0x10 600x10}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="InboxdCheckFails", alertstate="firing"}', eval_time: 12m}
+      - expr: ALERTS{alertname="InboxdCheckFails", alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="InboxdCheckFails", alertstate="firing", instance="a", task="public_url", event="failing_since", severity="critical"}', value: 1}

@@ -132,7 +132,7 @@ func TestAlertSettings(t *testing.T) {
 	i.Expect(t, 1, create+"slack"+key, "must contain only the handler's URL")
 	i.Expect(t, 2, create+"pagerduty --to http://127.0.0.1:1/v2/enqueue", "routing_key=KEY")
 	i.Expect(t, 2, create+"slack --to http://127.0.0.1:1"+to, "either --to or --to-file")
-	i.Expect(t, 0, create+"pagerduty"+to, "/***", "inboxd handlers ping oncall")
+	i.Expect(t, 0, create+"pagerduty"+to, "/***", "inboxd handlers ping oncall", "Dynamic Notifications")
 	i.Expect(t, 2, "handlers change oncall --source *", "must be only inboxd")
 	i.Expect(t, 2, "handlers change oncall --transform body", "can't be combined with a transform")
 

@@ -1,6 +1,8 @@
 package health
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -8,8 +10,9 @@ import (
 
 // Course is what the leader remembers of one subject's trouble. A new leader begins again, which only delays a change.
 type Course struct {
-	warning, critical span      // warning includes critical trouble
-	refreshedAt       time.Time // of the stored summary
+	warning, critical span                 // warning includes critical trouble
+	refreshedAt       time.Time            // of the stored summary
+	kinds             map[string]time.Time // since when the trouble has had each kind of finding
 }
 
 // span is the time during which the leader has seen trouble.
@@ -47,6 +50,7 @@ func (c *Course) Follow(open *Incident, t tally.Trouble, now time.Time) (next In
 		seen = &c.critical
 	}
 	lasted := t.Severity != "" && seen.hasLasted(t, now)
+	unknown, due := c.newKinds(open, t, now)
 	switch {
 	case open == nil && (!lasted || t.Unproven):
 		return next, false
@@ -56,15 +60,29 @@ func (c *Course) Follow(open *Incident, t tally.Trouble, now time.Time) (next In
 		next = *open
 		next.ClosedAt, next.Summary = now, ""
 		return next, true
-	case t.Severity == open.Severity && now.Sub(c.refreshedAt) >= refreshEach,
-		t.Severity == open.Severity && t.Affected > open.Affected,
+	case t.Severity == open.Severity && (due || now.Sub(c.refreshedAt) >= refreshEach || t.Affected > open.Affected),
 		t.Severity == tally.Critical && open.Severity == tally.Warning && lasted && !t.Unproven,
 		t.Severity == tally.Warning && open.Severity == tally.Critical && lasted && t.Until.Sub(c.critical.until) >= patience:
 		next = *open
 	default:
 		return next, false
 	}
-	c.refreshedAt = now
+	if c.refreshedAt = now; due || next.Severity != t.Severity { // the notice will describe all findings
+		next.kinds += unknown
+	}
 	next.Severity, next.Kind, next.Summary, next.Affected = t.Severity, t.Kind, t.Summary, max(next.Affected, t.Affected)
 	return next, true
+}
+
+// newKinds returns the kinds of finding that the incident hasn't had. They are due when one has lasted 30 s.
+func (c *Course) newKinds(open *Incident, t tally.Trouble, now time.Time) (unknown string, due bool) {
+	before := c.kinds
+	c.kinds = make(map[string]time.Time)
+	for kind := range strings.FieldsSeq(t.Kinds) {
+		if c.kinds[kind].IsZero() && (open == nil || !slices.Contains(strings.Fields(open.kinds), kind)) {
+			c.kinds[kind] = earliest(before[kind], now)
+			unknown, due = unknown+" "+kind, due || !t.Unproven && t.Until.Sub(c.kinds[kind]) >= patience/2
+		}
+	}
+	return unknown, due
 }

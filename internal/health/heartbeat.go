@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -17,20 +18,28 @@ const (
 	heartbeatTimeout = 10 * time.Second
 )
 
-// Heartbeat returns the task that calls target every minute while the Watcher works and notices can be stored. The
+// Heartbeat returns the task that calls target every minute while the Watcher works and notices get through. The
 // service behind target raises the alarm when the calls stop. target is a secret, so no error contains it.
 func (w *Watcher) Heartbeat(client *http.Client, target string) periodic.Task {
 	return periodic.Task{Name: "heartbeat", Step: func(ctx context.Context) (time.Duration, error) {
-		if !w.Works() || limited(ctx, w.cfg.Store.CanStoreNotices) != nil {
+		if !w.Works() || limited(ctx, w.cfg.Store.CanNotify) != nil {
 			return reportEvery, periodic.ErrSkipped
 		}
 		started, err := time.Now(), beat(ctx, client, target)
+		if errors.Is(err, errUnknownCheck) {
+			w.cfg.Note(HeartbeatUnknown, started, err)
+			return heartbeatEvery / 4, err
+		}
+		w.cfg.Note(HeartbeatUnknown, started, nil)
 		if w.cfg.Note(TaskHeartbeat, started, err); err != nil {
 			return heartbeatEvery / 4, err
 		}
 		return heartbeatEvery - time.Since(started), nil
 	}}
 }
+
+// errUnknownCheck is an answer with the status 200, which users of Healthchecks.io report for an unknown check.
+var errUnknownCheck = errors.New(`the heartbeat's service answers "OK (not found)", so nobody watches the calls`)
 
 func beat(ctx context.Context, client *http.Client, target string) error {
 	ctx, cancel := context.WithTimeout(ctx, heartbeatTimeout)
@@ -47,7 +56,9 @@ func beat(ctx context.Context, client *http.Client, target string) error {
 		return err
 	}
 	defer answer.Body.Close()
-	_, _ = io.CopyN(io.Discard, answer.Body, 4096)
+	if body, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)); strings.HasPrefix(string(body), "OK (not found)") {
+		return errUnknownCheck
+	}
 	if answer.StatusCode >= http.StatusMultipleChoices {
 		return fmt.Errorf("it answered %d", answer.StatusCode)
 	}

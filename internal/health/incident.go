@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -30,6 +31,8 @@ type Incident struct {
 	notices      int // the number of notices that were stored
 	toldSeverity tally.Severity
 	toldAt       time.Time
+	kinds        string // of the findings that it has had, separated by spaces; only appended to
+	toldKinds    string
 	settled      bool // it is closed, and no notice is owed
 }
 
@@ -45,7 +48,7 @@ type IncidentFilter struct {
 const (
 	incidentColumns = `
 SELECT id, source_id, handler_id, name, severity, kind, summary, affected, began_at, opened_at, closed_at,
-       notices, told_severity, told_at, settled
+       notices, told_severity, told_at, settled, coalesce(kinds, kind), coalesce(told_kinds, kinds, kind)
 FROM incident`
 
 	listIncidents = incidentColumns + `
@@ -58,8 +61,8 @@ ORDER BY id DESC LIMIT @limit`
 
 	// openIncident does nothing if a former leader has just opened one.
 	openIncident = `
-INSERT INTO incident (source_id, handler_id, name, severity, kind, summary, affected, began_at, opened_at)
-VALUES (@source, @handler, @name, @severity, @kind, coalesce(@summary, ''), @affected, @began, @opened)
+INSERT INTO incident (source_id, handler_id, name, severity, kind, summary, affected, began_at, opened_at, kinds)
+VALUES (@source, @handler, @name, @severity, @kind, coalesce(@summary, ''), @affected, @began, @opened, @kinds)
 ON CONFLICT DO NOTHING`
 
 	// changeIncident doesn't let a former leader reopen an incident, or undo a notice.
@@ -67,13 +70,14 @@ ON CONFLICT DO NOTHING`
 UPDATE incident
 SET severity = @severity, kind = @kind, summary = coalesce(@summary, summary), affected = @affected,
     closed_at = coalesce(closed_at, @closed), notices = @notices, told_severity = @told_severity, told_at = @told,
-    settled = @settled
+    settled = @settled, kinds = @kinds, told_kinds = @told_kinds
 WHERE id = @id AND NOT settled AND notices <= @notices`
 )
 
 func scanIncident(row pgx.CollectableRow) (i Incident, err error) {
 	err = row.Scan(&i.ID, &i.SourceID, &i.HandlerID, &i.Name, &i.Severity, &i.Kind, &i.Summary, &i.Affected, &i.BeganAt,
-		&i.OpenedAt, pg.Nullable(&i.ClosedAt), &i.notices, &i.toldSeverity, pg.Nullable(&i.toldAt), &i.settled)
+		&i.OpenedAt, pg.Nullable(&i.ClosedAt), &i.notices, &i.toldSeverity, pg.Nullable(&i.toldAt), &i.settled,
+		&i.kinds, &i.toldKinds)
 	return i, err
 }
 
@@ -105,6 +109,7 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 	batch := &pgx.Batch{}
 	for _, i := range incidents {
 		args := pgx.StrictNamedArgs{"severity": string(i.Severity), "kind": i.Kind, "affected": i.Affected, "summary": nil}
+		args["kinds"] = i.kinds
 		if i.Summary != "" {
 			args["summary"] = inbox.ValidText(i.Summary)
 		}
@@ -116,6 +121,7 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 		}
 		args["id"], args["closed"], args["settled"] = i.ID, pg.OrNullTime(i.ClosedAt), i.settled
 		args["notices"], args["told_severity"], args["told"] = i.notices, string(i.toldSeverity), pg.OrNullTime(i.toldAt)
+		args["told_kinds"] = i.toldKinds
 		batch.Queue(changeIncident, args)
 	}
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
@@ -124,10 +130,35 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 	return nil
 }
 
-// CanStoreNotices implements IncidentStore. It takes the locks that storing a message needs, and releases them at once.
-func (db *DB) CanStoreNotices(ctx context.Context) error {
+// readUndelivered finds a notice that is 90 s old, has failed, and has reached no handler. A parked one doesn't count
+// after its handler has had a success.
+const readUndelivered = `
+SELECT EXISTS (
+    SELECT FROM handler AS h
+    CROSS JOIN LATERAL (
+        (SELECT * FROM delivery WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
+         ORDER BY next_retry_time DESC, id DESC LIMIT 1000)
+        UNION ALL (SELECT * FROM delivery WHERE handler_id = h.id AND status = 'PROCESSING')
+        UNION ALL (SELECT * FROM delivery WHERE handler_id = ANY (ARRAY [h.id]) AND status = 'MANUAL_REQUIRED'
+                   ORDER BY handler_id DESC, id DESC LIMIT 1000)
+    ) AS d
+    WHERE $1 = ANY (h.sources) AND h.deleted_at IS NULL AND d.source_id IN (SELECT id FROM source WHERE name = $1)
+      AND d.last_class IS NOT NULL AND d.received_at < now() - interval '90 s'
+      AND NOT EXISTS (SELECT FROM outcome WHERE id = d.id AND finished_at >= d.received_at AND result = 'DONE' OFFSET 0)
+      AND NOT EXISTS (SELECT FROM handler_activity
+                      WHERE d.status = 'MANUAL_REQUIRED' AND handler_id = h.id AND done_at > d.received_at))`
+
+// CanNotify implements IncidentStore. It takes the locks that storing a message needs, and releases them at once.
+func (db *DB) CanNotify(ctx context.Context) error {
 	return pg.MapError(pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `LOCK TABLE inbox_key, inbox_message, delivery IN ROW EXCLUSIVE MODE NOWAIT`)
+		if err != nil {
+			return err
+		}
+		var undelivered bool
+		if err = tx.QueryRow(ctx, readUndelivered, pg.Planned, inbox.OwnSource).Scan(&undelivered); undelivered {
+			return errors.New("a notice has failed at all its handlers")
+		}
 		return err
 	}))
 }

@@ -2,9 +2,12 @@ package health
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
@@ -40,7 +43,23 @@ const (
 	InstanceFailing = "instance_failing"
 	InstanceSecrets = "instance_secrets"
 	InstanceSilent  = "instance_silent"
+	TaskFailing     = "task_failing"
+	RoleMissing     = "role_missing"
+
+	HeartbeatUnknown    = "heartbeat_unknown"
+	PartitionsEnding    = "partitions_ending"
+	PublicURLFailing    = "public_url_failing"
+	CertificateExpiring = "certificate_expiring"
 )
+
+// checks has the kinds that the leader's checks report in place of a task, and how long each must last to be a finding.
+var checks = map[string]struct {
+	severity tally.Severity
+	after    time.Duration
+}{
+	HeartbeatUnknown: {tally.Warning, 0}, CertificateExpiring: {tally.Warning, 0},
+	PartitionsEnding: {tally.Critical, settle}, PublicURLFailing: {tally.Critical, 2 * settle},
+}
 
 const (
 	liveFor   = 4 * reportEvery // an instance that has reported within this time is running
@@ -50,7 +69,14 @@ const (
 // Problem is trouble of one instance. Its Summary is a sentence.
 type Problem struct {
 	tally.Trouble
-	Over bool
+	Over  bool
+	Apart bool // it doesn't explain the trouble of sources and handlers
+}
+
+func problem(kind string, severity tally.Severity, since, until time.Time, summary string) Problem {
+	return Problem{Trouble: tally.Trouble{
+		Kind: kind, Kinds: kind, Severity: severity, Since: since, Until: until, Summary: summary,
+	}}
 }
 
 // Installation returns the problems of the instances, as they were at the time now.
@@ -62,42 +88,99 @@ func Installation(instances []tally.Instance, now time.Time) (problems []Problem
 		if silent := now.Sub(in.At); silent >= liveFor {
 			replaced := slices.ContainsFunc(running, func(other tally.Instance) bool { return other.StartedAt.After(in.At) })
 			if silent < silentFor && !replaced {
-				problems = append(problems, Problem{Trouble: tally.Trouble{
-					Severity: tally.Warning, Since: in.At, Until: now, Kind: InstanceSilent,
-					Summary: about + "hasn't reported since " + formatTime(in.At) + ", and didn't shut down.",
-				}})
+				problems = append(problems, problem(InstanceSilent, tally.Warning, in.At, now,
+					about+"hasn't reported since "+formatTime(in.At)+", and didn't shut down."))
 			}
 			continue
 		}
 		for _, f := range in.Failures {
-			if f.Until.Sub(f.Since) >= settle && now.Sub(f.Until) < patience {
-				problems = append(problems, taskProblem(in, f, running))
+			switch check, isCheck := checks[f.Task]; {
+			case now.Sub(f.Until) >= patience:
+			case isCheck && !f.Over && f.Until.Sub(f.Since) >= check.after:
+				p := problem(f.Task, check.severity, f.Since, f.Until, about+"has found that "+f.Error+".")
+				p.Apart = true
+				problems = append(problems, p)
+			case !isCheck && f.Until.Sub(f.Since) >= settle:
+				problems = append(problems, taskProblem(in, inherited(f, in, instances), running))
 			}
 		}
+		problems = append(problems, overdueTasks(in, now)...)
 		// A fault of one source or handler that all instances share is that source's or handler's own problem.
 		faults := needed(in.Faults, in.Roles, "admin")
 		ableElsewhere := slices.ContainsFunc(running, func(other tally.Instance) bool {
 			return other.Faults.Version >= faults.Version && !within(faults, other.Faults)
 		})
 		if ableElsewhere || min(faults.SameCause, len(faults.Sources)+len(faults.Handlers)) > 1 {
-			problems = append(problems, Problem{Trouble: tally.Trouble{
-				Severity: tally.Warning, Until: now, Kind: InstanceSecrets,
-				Summary: fmt.Sprintf("%scan't use the secrets of %d of the sources and handlers: %s.",
-					about, len(faults.Sources)+len(faults.Handlers), faults.Cause),
-			}})
+			problems = append(problems, problem(InstanceSecrets, tally.Warning, time.Time{}, now,
+				fmt.Sprintf("%scan't use the secrets of %d of the sources and handlers: %s.",
+					about, len(faults.Sources)+len(faults.Handlers), faults.Cause)))
 		}
 	}
 	return problems
 }
 
+// overdueTasks returns a problem for each background task that has failed for a minute, unless its error is reported
+// already. A task with a slash in its name belongs to one source, whose health shows its failures.
+func overdueTasks(in *tally.Instance, now time.Time) (problems []Problem) {
+	for _, name := range slices.Sorted(maps.Keys(in.Tasks)) {
+		t := in.Tasks[name]
+		explains := func(f tally.Failure) bool {
+			return f.Task == TaskDatabase && f.Until.Sub(f.Since) >= settle || strings.Contains(t.Error, f.Error)
+		}
+		if t.FailingSince.IsZero() || t.FailedAt.Sub(t.FailingSince) < patience || strings.Contains(name, "/") ||
+			slices.ContainsFunc(in.Failures, explains) || in.Faults.Cause != "" && strings.Contains(t.Error, in.Faults.Cause) {
+			continue
+		}
+		p := problem(TaskFailing, tally.Warning, t.FailingSince, now,
+			fmt.Sprintf("The task %s of the instance %s has been failing since %s: %s.",
+				name, in.Name, formatTime(t.FailingSince), strings.TrimRight(t.Error, ".")))
+		p.Kinds, p.Apart = TaskFailing+"/"+name, true
+		problems = append(problems, p)
+	}
+	return problems
+}
+
+// MissingRoles returns a problem for each role that sources or handlers need and no running instance has. Without the
+// role processor there is no leader, which has its own finding.
+func MissingRoles(
+	instances []tally.Instance, sources []*inbox.Source, handlers []*inbox.Handler, now time.Time,
+) (problems []Problem) {
+	running := live(instances, now)
+	need := func(role, effect string, needed bool) {
+		hasIt := func(in tally.Instance) bool { return slices.Contains(in.Roles, role) }
+		if needed && len(running) > 0 && !slices.ContainsFunc(running, hasIt) { // without any report, nothing is known
+			p := problem(RoleMissing, tally.Critical, time.Time{}, now,
+				"No instance with the role "+role+" is running, so "+effect+".")
+			p.Kinds += "/" + role
+			problems = append(problems, p)
+		}
+	}
+	need("ingest", "no message is received", slices.ContainsFunc(sources, func(s *inbox.Source) bool { return s.Enabled }))
+	need("admin", "no worker can pull deliveries",
+		slices.ContainsFunc(handlers, func(h *inbox.Handler) bool { return h.Pull && !h.Paused }))
+	return problems
+}
+
+// inherited dates back an outage of the database in which the instance has started: to the last report before that.
+func inherited(f tally.Failure, in *tally.Instance, instances []tally.Instance) tally.Failure {
+	var last time.Time
+	for i := range instances {
+		if at := instances[i].At; at.Before(f.Since) {
+			last = latest(last, at)
+		}
+	}
+	if f.Task == TaskDatabase && f.Since.Before(in.StartedAt.Add(reportLag)) {
+		f.Since = earliest(last, f.Since)
+	}
+	return f
+}
+
 // taskProblem is critical if the task is vital, and no other instance has done it meanwhile.
 func taskProblem(in *tally.Instance, f tally.Failure, running []tally.Instance) Problem {
-	p := Problem{Over: f.Over, Trouble: tally.Trouble{
-		Severity: tally.Warning, Since: f.Since, Until: f.Until, Kind: InstanceFailing,
-		Summary: fmt.Sprintf("The instance %s hasn't been able to %s since %s: %s.",
-			in.Name, f.Task, formatTime(f.Since), f.Error),
-	}}
-	if f.Over {
+	p := problem(InstanceFailing, tally.Warning, f.Since, f.Until,
+		fmt.Sprintf("The instance %s hasn't been able to %s since %s: %s.", in.Name, f.Task, formatTime(f.Since), f.Error))
+	if p.Over, p.Database = f.Over, f.Task == TaskDatabase; f.Over {
+		p.Kinds = ""
 		p.Summary = fmt.Sprintf("The instance %s wasn't able to %s from %s to %s: %s.",
 			in.Name, f.Task, formatTime(f.Since), formatTime(f.Until), f.Error)
 	}

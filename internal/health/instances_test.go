@@ -106,7 +106,7 @@ func TestProblemsOfOtherInstances(t *testing.T) {
 				time.Sleep(time.Second) // of the bubble's clock
 			}
 			var got []string
-			for _, p := range asked.Problems() {
+			for _, p := range asked.Problems(&inbox.Snapshot{}) {
 				if !p.Over {
 					got = append(got, p.Kind+" "+string(p.Severity))
 				}
@@ -136,7 +136,7 @@ func (*quiet) Unsettled(context.Context) ([]Incident, error) { return nil, nil }
 func (*quiet) Tidy(context.Context) error                    { return nil }
 func (*quiet) Expire(context.Context) error                  { return nil }
 
-func (q *quiet) CanStoreNotices(context.Context) error {
+func (q *quiet) CanNotify(context.Context) error {
 	return map[bool]error{true: inbox.ErrUnavailable}[q.blocked.Load()]
 }
 

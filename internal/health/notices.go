@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -32,7 +33,7 @@ func (w *Watcher) announce(ctx context.Context, incidents []Incident) (err error
 		for due := i.due(now); heard && err == nil && due != ""; due = i.due(now) {
 			notice := w.notice(&i, due, now)
 			if err = limited(ctx, func(ctx context.Context) error { return w.cfg.Tell(ctx, notice) }); err == nil {
-				i.notices, i.toldSeverity, i.toldAt = i.notices+1, i.Severity, now
+				i.notices, i.toldSeverity, i.toldKinds, i.toldAt = i.notices+1, i.Severity, i.kinds, now
 				i.settled = due == inbox.NoticeIncidentClosed
 			}
 		}
@@ -56,7 +57,7 @@ func (i *Incident) due(now time.Time) inbox.NoticeType {
 		return inbox.NoticeIncidentOpened
 	case !i.ClosedAt.IsZero():
 		return inbox.NoticeIncidentClosed
-	case i.Severity != i.toldSeverity, i.toldAt.Before(reminder) && now.After(reminder),
+	case i.Severity != i.toldSeverity, i.kinds != i.toldKinds, i.toldAt.Before(reminder) && now.After(reminder),
 		now.Sub(i.toldAt) >= laterReminders:
 		return inbox.NoticeIncidentUpdated
 	}
@@ -77,6 +78,9 @@ func (w *Watcher) notice(i *Incident, t inbox.NoticeType, now time.Time) inbox.N
 	case t == inbox.NoticeIncidentOpened:
 	case t == inbox.NoticeIncidentClosed:
 		n.Text = w.closingText(i)
+	case i.Severity == i.toldSeverity && i.kinds != i.toldKinds:
+		added := strings.Fields(strings.TrimPrefix(i.kinds, i.toldKinds))
+		n.Text = "There is another problem (" + strings.Join(added, ", ") + "). " + i.Summary
 	case i.Severity == i.toldSeverity:
 		n.Text = fmt.Sprintf("This has lasted %s. %s", now.Sub(i.BeganAt).Round(time.Minute), i.Summary)
 	case i.Severity == tally.Critical:
@@ -92,11 +96,14 @@ func (w *Watcher) closingText(i *Incident) string {
 	if i.Affected > 0 {
 		text += " At its worst it affected " + count(i.Affected, "message", "messages") + "."
 	}
+	if i.Subject == installation {
+		return strings.TrimSpace(text + " " + w.outage.text())
+	}
 	snapshot := w.cfg.Snapshot()
 	if at := slices.IndexFunc(w.discards, func(d tally.Discard) bool { return d.HandlerID == i.HandlerID }); at >= 0 {
 		return text + " " + discardText(w.discards[at])
 	}
-	if i.Subject != installation && snapshot.SourceByID(i.SourceID) == nil && snapshot.Handler(i.HandlerID) == nil {
+	if snapshot.SourceByID(i.SourceID) == nil && snapshot.Handler(i.HandlerID) == nil {
 		text += " " + i.Name + " was deleted."
 	}
 	return text

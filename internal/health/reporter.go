@@ -141,14 +141,15 @@ func (r *Reporter) describe() tally.Instance {
 }
 
 // Problems returns the problems of all instances. If the others can't be read, it returns those of this one.
-func (r *Reporter) Problems() []Problem {
+func (r *Reporter) Problems(s *inbox.Snapshot) []Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	all := []tally.Instance{r.self}
-	if time.Since(r.reported) < liveFor-reportEvery {
-		all = append(all, slices.DeleteFunc(slices.Clone(r.instances), r.isSelf)...)
+	if time.Since(r.reported) >= liveFor-reportEvery {
+		return Installation(all, r.self.At)
 	}
-	return Installation(all, r.self.At)
+	all = append(all, slices.DeleteFunc(slices.Clone(r.instances), r.isSelf)...)
+	return append(MissingRoles(all, s.Sources, s.Handlers, r.self.At), Installation(all, r.self.At)...)
 }
 
 func (r *Reporter) isSelf(in tally.Instance) bool { return in.Name == r.Name }

@@ -3,7 +3,6 @@ package health
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -23,8 +22,10 @@ type IncidentStore interface {
 	Unsettled(ctx context.Context) ([]Incident, error)
 	// Save opens the incidents that have no id, and updates the others. An empty Summary leaves the stored one.
 	Save(ctx context.Context, incidents []Incident) error
-	// CanStoreNotices returns an error if a lock or a missing privilege would keep a notice from being stored.
-	CanStoreNotices(ctx context.Context) error
+	// CanNotify returns an error if a notice couldn't be stored now, or if one has failed at all its handlers.
+	CanNotify(ctx context.Context) error
+	// Spooled counts the messages that were stored from spools since a time, and the requests that still wait there.
+	Spooled(ctx context.Context, since time.Time) (stored, waiting int64, err error)
 	Tidy(ctx context.Context) error
 	Expire(ctx context.Context) error
 }
@@ -50,6 +51,7 @@ type Watcher struct {
 
 	courses   map[inbox.Subject]*Course
 	discards  []tally.Discard
+	outage    outage
 	expiredAt time.Time
 	errTidy   error // of the latest turn; it doesn't stop the heartbeat
 }
@@ -130,7 +132,12 @@ func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, er
 			open[unsettled[i].Subject] = &unsettled[i]
 		}
 	}
-	troubles := w.troubles(latest, open)
+	problems := w.cfg.Problems()
+	if open[installation] == nil {
+		w.outage = outage{}
+	}
+	w.outage.follow(ctx, w.cfg.Store, problems)
+	troubles := w.troubles(problems, latest, open)
 	for subject := range w.courses {
 		if _, ok := troubles[subject]; !ok && open[subject] == nil && latest != nil {
 			delete(w.courses, subject)
@@ -165,8 +172,11 @@ func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, er
 // tidy removes old counts. It is no task of its own, because it would compete with a turn for their one connection.
 func (w *Watcher) tidy(ctx context.Context) error {
 	err := limited(ctx, w.cfg.Store.Tidy)
-	if time.Since(w.expiredAt) > silentFor {
-		w.expiredAt, err = time.Now(), errors.Join(err, limited(ctx, w.cfg.Store.Expire))
+	// The rows of silent instances tell when an outage began.
+	if err == nil && time.Since(w.expiredAt) > silentFor && w.cfg.Clock().Sub(w.outage.until) > patience {
+		if err = limited(ctx, w.cfg.Store.Expire); err == nil {
+			w.expiredAt = time.Now()
+		}
 	}
 	return err
 }
@@ -181,16 +191,18 @@ type named struct {
 
 // troubles returns the trouble of each subject that has some or that has an open incident.
 //
-// Trouble without a cause of its own belongs to the installation while the installation has a problem or an open
-// incident. So one fault is one incident, however many sources and handlers it affects.
-func (w *Watcher) troubles(latest *assessed, open map[inbox.Subject]*Incident) map[inbox.Subject]named {
+// Trouble without a cause of its own belongs to the installation while the installation has a problem that may
+// explain it, or an incident that is ending. So one fault is one incident, however much it affects.
+func (w *Watcher) troubles(
+	problems []Problem, latest *assessed, open map[inbox.Subject]*Incident,
+) map[inbox.Subject]named {
 	var parts []tally.Trouble
-	for _, p := range w.cfg.Problems() {
+	for _, p := range problems {
 		parts = append(parts, p.Trouble)
 	}
 	troubles := make(map[inbox.Subject]named)
 	if latest == nil {
-		troubles[installation] = named{Trouble: sum(parts)}
+		troubles[installation] = named{Trouble: w.sum(parts)}
 		return troubles
 	}
 	for subject, i := range open {
@@ -202,29 +214,29 @@ func (w *Watcher) troubles(latest *assessed, open map[inbox.Subject]*Incident) m
 			troubles[inbox.Subject{HandlerID: d.HandlerID}] = named{discarded(d), d.Handler}
 		}
 	}
-	explained := len(parts) > 0 || slices.ContainsFunc(latest.all, func(a inbox.Assessment) bool {
-		return a.Trouble.Database
-	})
+	explained := slices.ContainsFunc(problems, func(p Problem) bool { return !p.Apart }) ||
+		slices.ContainsFunc(latest.all, func(a inbox.Assessment) bool { return a.Trouble.Database })
 	for i := range latest.all {
 		switch a := &latest.all[i]; {
 		case a.Trouble.Severity == "":
 		case a.Trouble.Shared && explained && (open[a.Subject] == nil || open[a.Subject].Severity != a.Trouble.Severity):
 			parts = append(parts, a.Trouble)
 			delete(troubles, a.Subject) // an incident about something else stays as it is
-		case !a.Trouble.Shared, open[a.Subject] != nil, open[installation] == nil:
+		case !a.Trouble.Shared, open[a.Subject] != nil, open[installation] == nil, len(problems) > 0:
 			troubles[a.Subject] = named{a.Trouble, a.Name}
 		}
 	}
-	troubles[installation] = named{Trouble: sum(parts)}
+	troubles[installation] = named{Trouble: w.sum(parts)}
 	return troubles
 }
 
-// shownParts is the number of parts that the summary of the installation's incident describes.
+// shownParts is the number of parts that the summary of the installation's incident describes. It also has the
+// first part of each kind.
 const shownParts = 4
 
 // sum returns the installation's trouble. It has the highest severity of the parts, and the times of the parts that
 // have that severity.
-func sum(parts []tally.Trouble) (all tally.Trouble) {
+func (w *Watcher) sum(parts []tally.Trouble) (all tally.Trouble) {
 	for _, t := range parts {
 		all.Severity = worse(tally.Trouble{Severity: all.Severity}, t).Severity
 		all.Affected += t.Affected
@@ -234,15 +246,16 @@ func sum(parts []tally.Trouble) (all tally.Trouble) {
 		if t.Severity == all.Severity {
 			all.Since, all.Until = earliest(all.Since, t.Since), latest(all.Until, t.Until)
 		}
-		if len(texts) < shownParts {
-			texts = append(texts, t.Summary)
+		if len(texts) < shownParts || !strings.Contains(all.Kinds, t.Kinds) {
+			texts, all.Kinds = append(texts, t.Summary), all.Kinds+" "+t.Kinds
 		}
 	}
 	if more := len(parts) - len(texts); more > 0 {
 		texts = append(texts, count(int64(more), "more problem is", "more problems are")+" part of this incident.")
 	}
 	if len(parts) > 0 {
-		all.Kind, all.Summary = parts[0].Kind, strings.Join(texts, " ")
+		all.Kind, all.Summary = parts[0].Kind, w.outage.text()+strings.Join(texts, " ")
+		all.Affected += max(w.outage.stored, w.outage.waiting)
 	}
 	return all
 }

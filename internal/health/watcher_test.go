@@ -21,6 +21,7 @@ type phase struct {
 	books, shop  tally.Trouble
 	problem      tally.Severity // of an instance
 	discards     int64          // of books' deliveries, at the start of the phase
+	apart        bool           // of that problem
 	tellFails    bool
 	newLeader    bool
 	isOver       bool // the trouble has ended with the phase before
@@ -31,8 +32,9 @@ var errLocked = errors.New("the table of messages is locked")
 
 var (
 	critical = tally.Trouble{Severity: tally.Critical, Summary: "It answered 500.", Affected: 28}
-	warning  = tally.Trouble{Severity: tally.Warning, Summary: "One is parked.", Affected: 1}
-	stalled  = tally.Trouble{Severity: tally.Critical, Shared: true}
+	warning  = tally.Trouble{Severity: tally.Warning, Summary: "One is parked.", Affected: 1, Kinds: "parked"}
+	skipping = tally.Trouble{Severity: tally.Warning, Kinds: "parked skipped"}
+	stalled  = tally.Trouble{Severity: tally.Critical, Shared: true, Summary: "28 messages wait."}
 	unstored = tally.Trouble{Severity: tally.Critical, Shared: true, Database: true}
 )
 
@@ -79,6 +81,19 @@ func TestIncidents(t *testing.T) {
 		}},
 		{"the alert follows the repair", "opened critical, closed critical", []phase{
 			{seconds: 200, shop: unstored, tellFails: true, wantCritical: true}, {seconds: 80, tellFails: true}, {seconds: 10},
+		}},
+		{"a second finding", "opened warning books, updated warning books", []phase{
+			{seconds: 80, books: warning},
+			{seconds: 80, books: skipping},
+			{seconds: 80, books: warning},
+			{seconds: 80, books: skipping, newLeader: true},
+		}},
+		{"a second finding that passes", "opened warning books", []phase{
+			{seconds: 80, books: warning}, {seconds: 20, books: skipping}, {seconds: 80, books: warning},
+		}},
+		{"a failing task hides no stall", "opened warning, opened critical books", []phase{
+			{seconds: 80, problem: tally.Warning, apart: true},
+			{seconds: 80, problem: tally.Warning, apart: true, books: stalled},
 		}},
 		{"a deletion discards", "opened warning books, closed warning books", []phase{{seconds: 90, discards: 30}}},
 		{"a failing handler is deleted", outage, []phase{{seconds: 80, books: critical}, {seconds: 90, discards: 28}}},
@@ -127,7 +142,7 @@ func play(t *testing.T, phases []phase) []inbox.Notice {
 			if p.problem == "" {
 				return nil
 			}
-			return []health.Problem{{Trouble: tally.Trouble{Severity: p.problem, Until: now, Summary: "It fails."}}}
+			return []health.Problem{{Trouble: tally.Trouble{Severity: p.problem, Until: now}, Apart: p.apart}}
 		},
 	}
 	w := health.NewWatcher(config)

@@ -227,7 +227,8 @@ func (t *trial) checkKept(trouble Trouble) {
 	}
 }
 
-// checkMessages demands one opening message, updates only for a new severity, and nothing after the closing message.
+// checkMessages demands one opening message, updates only for a new severity or finding, and nothing after the
+// closing message.
 func (t *trial) checkMessages(i incident) {
 	if i[0].Change != Opened {
 		if t.after(i.span().From, tolerance) == Never {
@@ -236,9 +237,13 @@ func (t *trial) checkMessages(i incident) {
 			t.violate(Missed, i.subject(), "incident %s has no opening message", i[0].Incident)
 		}
 	}
+	var told []string
 	for n, a := range i[1:] {
+		repeats := a.Findings == nil ||
+			slices.ContainsFunc(a.Findings, func(f string) bool { return slices.Contains(told, f) })
+		told = append(told, a.Findings...)
 		if before := i[n]; a.Change == Opened || before.Change == Closed ||
-			a.Change == Updated && a.Severity == before.Severity {
+			a.Change == Updated && a.Severity == before.Severity && repeats {
 			t.violate(Duplicate, a.Subject, "incident %s was %s as %s at %s, and %s as %s at %s", a.Incident,
 				before.Change, before.Severity, seconds(before.At), a.Change, a.Severity, seconds(a.At))
 		}
@@ -263,6 +268,9 @@ func (t *trial) checkJustified(i incident) {
 func (t *trial) episodes(subject Subject) []Span {
 	var spans []Span
 	for _, trouble := range t.troubles {
+		if trouble.Evidence != 0 && !trouble.Clear {
+			continue // it may reach back into an earlier episode, and its messages are trouble of their own
+		}
 		if subject.isInstallation() || trouble.Subject.isInstallation() || trouble.Subject == subject {
 			spans = append(spans, trouble.Span)
 		}

@@ -2,6 +2,7 @@
 package periodic
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -29,6 +30,7 @@ var ErrSkipped = errors.New("skipped")
 const (
 	firstRetry = 15 * time.Second // the longest pause after a failure; it doubles with each further one
 	lastRetry  = time.Hour
+	longestRun = time.Hour       // a longer run counts as a failure, but goes on
 	logEvery   = 5 * time.Minute // for the failures of one task
 )
 
@@ -80,9 +82,12 @@ func (t *Task) repeat(ctx context.Context, log zerolog.Logger) {
 		defer func() { _, _ = t.once(work) }()
 	}
 	retry, loggedAt, logged := firstRetry, time.Time{}, false
+	limit := cmp.Or(t.Timeout, max(t.Every, longestRun)) + time.Minute
 	for pause := t.Delay; Sleep(ctx, pause); {
 		var err error
-		if pause, err = t.once(work); ctx.Err() != nil || errors.Is(err, ErrSkipped) {
+		overdue := time.AfterFunc(limit, func() { results.overdue(t.Name, limit) })
+		pause, err = t.once(work)
+		if overdue.Stop(); ctx.Err() != nil || errors.Is(err, ErrSkipped) {
 			continue
 		}
 		if results.record(t.Name, err); err == nil {

@@ -118,3 +118,15 @@ func TestFlush(t *testing.T) {
 		}
 	})
 }
+
+func TestARunThatHangsIsFailing(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		results, began := periodic.NewResults(time.Now), time.Now()
+		defer periodic.Start(results.Attach(t.Context()), zerolog.Nop(), periodic.Task{Name: "export", Do: hang})()
+		time.Sleep(62 * time.Minute) // of the bubble's clock
+		if got := results.Tasks()["export"]; !got.FailingSince.Equal(began) {
+			t.Errorf("the result is %+v, want a failure since %s", got, began)
+		}
+	})
+}

@@ -61,6 +61,20 @@ func (r *Results) record(name string, err error) {
 	r.tasks[name] = t
 }
 
+// Record keeps a result of work that can't be a Task, because it must run between the steps of another loop.
+func Record(ctx context.Context, name string, err error) { resultsOf(ctx).record(name, err) }
+
+// overdue records that a run hasn't ended after the time limit.
+func (r *Results) overdue(name string, limit time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if t, running := r.tasks[name]; running {
+		t.FailedAt, t.Error = r.clock().UTC().Truncate(time.Second), "a run hasn't ended after "+limit.String()
+		t.FailingSince = cmp.Or(t.FailingSince, t.FailedAt.Add(-limit))
+		r.tasks[name] = t
+	}
+}
+
 func (r *Results) forget(name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -109,4 +109,5 @@ type Trouble struct {
 	Affected int64     // the number of requests or deliveries
 
 	Kind, Summary string // from the findings that explain it
+	Kinds         string // of all those findings, separated by spaces
 }
