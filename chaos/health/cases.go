@@ -229,9 +229,6 @@ func parkMany(ctx context.Context, s *scenario) func() {
 	}
 	return func() {
 		defer repair()
-		if !s.in.hasIncidents {
-			return
-		}
 		s.expect(ctx, "the incident", func() error {
 			list, err := s.list(ctx)
 			if err == nil && (len(list) != 1 || list[0].Affected != total) {

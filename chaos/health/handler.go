@@ -107,7 +107,7 @@ func (h *handler) createArgs(source string) []string {
 	} else {
 		args = append(args, "--to", h.in.server.URL+"/"+h.name, "--permanent-status=422")
 	}
-	if h.pullEvery > 0 && h.in.hasIncidents {
+	if h.pullEvery > 0 {
 		args = append(args, "--pull-every", h.pullEvery.String())
 	}
 	if h.ordered {

@@ -129,10 +129,7 @@ func (in *installation) start(ctx context.Context) error {
 // createAlertHandler creates a handler for notices, which calls the path with its name.
 func (in *installation) createAlertHandler(ctx context.Context, name string) error {
 	args := []string{"handlers", "create", name, "--source=inboxd", "--to=" + in.server.URL + "/" + name}
-	if args = append(args, "--backoff-cap=15s"); in.hasIncidents {
-		args = append(args, "--incidents")
-	}
-	_, err := in.inboxd(ctx, "", args...)
+	_, err := in.inboxd(ctx, "", append(args, "--incidents", "--backoff-cap=15s")...)
 	return err
 }
 
@@ -144,10 +141,7 @@ func (in *installation) serve(ctx context.Context, i *instance, key, path string
 	}
 	defer log.Close() // the process has its own copy
 	cmd := in.command(ctx, in.name, "serve", "--listen", i.public, "--admin-listen", i.api, "--drain-delay=0s",
-		"--connections", strconv.Itoa(connections))
-	if in.hasHeartbeat {
-		cmd.Args = append(cmd.Args, "--heartbeat-url", in.server.URL+"/heartbeat")
-	}
+		"--connections", strconv.Itoa(connections), "--heartbeat-url", in.server.URL+"/heartbeat")
 	cmd.Args, cmd.Env = append(cmd.Args, i.flags...), append(cmd.Env, "INBOXD_SECRET_KEYS="+key)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {

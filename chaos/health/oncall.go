@@ -27,7 +27,6 @@ type oncall struct {
 	alerts     []judge.Alert
 	heartbeats []judge.Time
 	malformed  []string
-	open       map[pagerKey]string // PagerDuty's open incidents, for a build without incidents
 }
 
 type notice struct{ ID, Type, Incident, Severity, Source, Handler, Text string }
@@ -46,7 +45,7 @@ var (
 )
 
 func newOncall(t *test) *oncall {
-	return &oncall{test: t, seen: map[string]bool{}, open: map[pagerKey]string{}}
+	return &oncall{test: t, seen: map[string]bool{}}
 }
 
 func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -73,12 +72,9 @@ func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if added := newFindings.FindStringSubmatch(n.Text); added != nil {
 		a.Findings = strings.Split(added[1], ", ")
 	}
-	switch {
-	case !o.hasIncidents:
-		o.page(n, a)
-	case err != nil || !known || n.ID == "" || n.Incident == "" || a.Severity == judge.None || n.Text == "":
+	if err != nil || !known || n.ID == "" || n.Incident == "" || a.Severity == judge.None || n.Text == "" {
 		o.malformed = append(o.malformed, fmt.Sprintf("%+v", n))
-	default:
+	} else {
 		o.alerts = append(o.alerts, a)
 	}
 }
@@ -98,48 +94,4 @@ func (o *oncall) received(subjects []judge.Subject) ([]judge.Alert, []judge.Time
 	defer o.mu.Unlock()
 	other := func(a judge.Alert) bool { return !slices.Contains(subjects, a.Subject) }
 	return slices.DeleteFunc(slices.Clone(o.alerts), other), o.heartbeats, o.malformed
-}
-
-// pagerKey identifies an incident at PagerDuty.
-type pagerKey struct {
-	subject judge.Subject
-	row     int // of pagerRows
-}
-
-// pagerRows say which incidents PagerDuty makes of the notices of a build without incidents.
-var pagerRows = []struct {
-	types      []string
-	severity   judge.Severity
-	resolvedBy string
-}{
-	{[]string{"handler.failing", "handler.paused"}, judge.Critical, "handler.recovered"},
-	{[]string{"source.stalled", "source.refusing"}, judge.Critical, "source.recovered"},
-	{[]string{"source.unrouted"}, judge.Warning, "source.recovered"},
-	{[]string{"breaker.opened"}, judge.Warning, "breaker.closed"},
-	{[]string{"delivery.parked"}, judge.Warning, ""},
-}
-
-// page reads a notice as PagerDuty would.
-func (o *oncall) page(n notice, a judge.Alert) {
-	if n.Handler != "" {
-		a.Subject.Source = ""
-	}
-	a.Text = n.Type + ": " + n.Text
-	for i, row := range pagerRows {
-		key := pagerKey{a.Subject, i}
-		a.Incident, a.Severity = o.open[key], row.severity
-		switch triggers := slices.Contains(row.types, n.Type); {
-		case triggers && a.Incident == "":
-			a.Change, a.Incident = judge.Opened, strconv.Itoa(len(o.alerts)+1)
-			o.open[key] = a.Incident
-		case triggers:
-			a.Change = judge.Updated
-		case n.Type == row.resolvedBy && a.Incident != "":
-			a.Change = judge.Closed
-			delete(o.open, key)
-		default:
-			continue
-		}
-		o.alerts = append(o.alerts, a)
-	}
 }

@@ -29,9 +29,6 @@ type test struct {
 	admin    *pgxpool.Pool // as the superuser, to a database that no fault touches
 
 	key, token string // of every installation
-
-	// Earlier builds lack these features. The test then uses what they have, so that they fail for what they miss.
-	hasIncidents, hasHeartbeat bool
 }
 
 // run runs the selected scenarios concurrently and prints the report. It keeps the logs unless the test passes.
@@ -43,12 +40,6 @@ func run(ctx context.Context, o *options) (err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Timeout, errors.New("the time of --timeout is over"))
 	defer cancel()
 	t := &test{options: o, clock: newClock()}
-	if t.hasIncidents, err = t.hasFlag(ctx, "--incidents", "handlers", "create"); err != nil {
-		return err
-	}
-	if t.hasHeartbeat, err = t.hasFlag(ctx, "--heartbeat-url", "serve"); err != nil {
-		return err
-	}
 	if t.dir, err = os.MkdirTemp("", "inboxd-health-"); err != nil {
 		return err
 	}
@@ -110,11 +101,6 @@ func (t *test) arrange(plans []plan) (scenarios []*scenario, installations []*in
 		scenarios = append(scenarios, newScenario(p, byName[name]))
 	}
 	return scenarios, installations
-}
-
-func (t *test) hasFlag(ctx context.Context, flag string, command ...string) (bool, error) {
-	help, err := output(exec.CommandContext(ctx, t.Inboxd, append(command, "--help")...))
-	return strings.Contains(help, flag), err
 }
 
 func (t *test) startPostgres(ctx context.Context, instances int) (err error) {

@@ -130,9 +130,7 @@ func (s *scenario) play(ctx context.Context) {
 
 	s.judge()
 	s.checkTrouble()
-	if s.in.hasIncidents {
-		s.expect(ctx, "the list of incidents", func() error { return s.compareList(ctx) })
-	}
+	s.expect(ctx, "the list of incidents", func() error { return s.compareList(ctx) })
 	s.err = context.Cause(ctx)
 	s.in.logf("%s: %s", s.name, s.result())
 }
@@ -186,7 +184,7 @@ func (s *scenario) expect(ctx context.Context, what string, check func() error) 
 func (s *scenario) judge() judge.Verdict {
 	h := &judge.History{
 		Source: s.name, Requests: s.sender.observed(), Stated: s.stated, Blame: s.fault.blame,
-		HasHeartbeat: s.in.hasHeartbeat && !s.fault.local(),
+		HasHeartbeat: !s.fault.local(),
 	}
 	for _, handler := range s.handlers {
 		h.Handlers = append(h.Handlers, handler.observed())
