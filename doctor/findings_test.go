@@ -61,6 +61,7 @@ func TestTableHasEachFinding(t *testing.T) {
 		matches(t, `()(?:kind :?=|(?:away|stalled|behind|unmeasured):) "(\w+)"`, "*.go"),
 		matches(t, `(?:Severity(\w+), (?:Kind: )?|Kind: |= )"([a-z]+_[a-z_]+)"`, "../program/doctor.go",
 			"../internal/health/installation.go", "../internal/health/watcher.go"),
+		matches(t, `inbox\.Severity(\w+), Kind: "(\w+)"`, "../gateway/*.go", "../api/*.go"),
 	) {
 		severity, kind := strings.ToLower(m[1]), m[2]
 		if row, ok := table[kind]; !ok || severity != "" && !slices.Contains(row.doctor, severity) {
