@@ -74,10 +74,7 @@ var cases = []plan{
 	{"alerts-fail", with(quiet), fault{"the alert handler answers 503", judge.BlameEither, breakAlerts}, judge.None},
 	{"second-problem", with(slow, push, push), fault{name: "two second problems", inject: secondProblems}, judge.Warning},
 	{"in-turns", with(busy), mostAttemptsFail, judge.Critical},
-	{
-		"most-keys", with(busy, handlerSetup{ordered: true, flags: []string{"--backoff-base=5s", "--backoff-cap=40s"}}),
-		mostKeysFail, judge.Critical,
-	},
+	{"most-keys", with(busy, handlerSetup{ordered: true}), mostKeysFail, judge.Critical},
 	{
 		"one-hangs", with(quiet, handlerSetup{timeout: 30 * time.Second, flags: []string{"--backoff-base=5s"}}),
 		fault{name: "one message, and a hang", inject: hangOnOne},

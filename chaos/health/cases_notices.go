@@ -58,9 +58,9 @@ func hangOnOne(ctx context.Context, s *scenario) func() {
 	repair := handlerHangs.inject(ctx, s)
 	s.send(ctx, 1, nil)
 	var states []string
-	for range 30 {
+	for range 80 {
 		var shown struct{ Health struct{ State string } }
-		if s.in.wait(ctx, 3); s.in.call(ctx, http.MethodGet, "/handlers/"+s.handlers[0].name, nil, &shown) == nil {
+		if s.in.wait(ctx, 1); s.in.call(ctx, http.MethodGet, "/handlers/"+s.handlers[0].name, nil, &shown) == nil {
 			states = slices.Compact(append(states, shown.Health.State))
 		}
 	}

@@ -119,6 +119,9 @@ func (s *scenario) play(ctx context.Context) {
 	// Nobody may see the fault, but inboxd may warn about it.
 	end := s.state(judge.Trouble{What: "the fault " + s.fault.name + " is in place"})
 	s.hold(ctx, max(minHold, began+minFault-len(s.in.ended())))
+	for rounds := 0; s.trouble() < s.want && !s.failed() && rounds < minFault; rounds += 3 {
+		s.hold(ctx, 0) // the evidence for a page depends on when retries fall
+	}
 	repair()
 	end()
 	s.sender.change(func(b *behavior) {
