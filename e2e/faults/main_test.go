@@ -11,7 +11,8 @@ import (
 
 func TestMain(m *testing.M) {
 	// Without credentials, the client for S3 would ask the machine's metadata service.
-	if err := errors.Join(os.Setenv("AWS_ACCESS_KEY_ID", "key"), os.Setenv("AWS_SECRET_ACCESS_KEY", "secret")); err != nil {
+	err := errors.Join(os.Setenv("AWS_ACCESS_KEY_ID", "key"), os.Setenv("AWS_SECRET_ACCESS_KEY", "secret"))
+	if err != nil {
 		panic(err)
 	}
 	rig.Main(m)

@@ -45,8 +45,10 @@ func (f Files) owner(ctx context.Context) (owner *Identity, _ error) {
 
 // isEmpty returns false if the folder can't be listed.
 func (f Files) isEmpty(ctx context.Context, folder string) bool {
-	for range f.Store.List(ctx, folder) {
-		return false
+	for name, err := range f.Store.List(ctx, folder) {
+		if name != "" || err != nil {
+			return false
+		}
 	}
 	return true
 }
@@ -140,29 +142,29 @@ func (s *Spool) ownerTask() periodic.Task {
 		renewed time.Time
 		worked  bool // the database has worked since the last renewal
 	)
-	return periodic.Task{Name: "spool_owner", Every: waryVerdictEvery, Timeout: 2 * checkTimeout,
-		Do: func(ctx context.Context) error {
-			if s.DatabaseDown() {
-				worked = worked && s.recordLastProbe(ctx) != nil
-				return periodic.ErrSkipped
-			}
-			due := time.Since(renewed) >= s.cfg.renewal()
-			if worked = true; !due && s.Owned() && !s.wary() {
-				return periodic.ErrSkipped
-			}
-			if err := s.CheckOwner(ctx, 0); errors.Is(err, ErrForeign) || errors.Is(err, errUndecided) {
-				return nil
-			} else if err != nil {
+	do := func(ctx context.Context) error {
+		if s.DatabaseDown() {
+			worked = worked && s.recordLastProbe(ctx) != nil
+			return periodic.ErrSkipped
+		}
+		due := time.Since(renewed) >= s.cfg.renewal()
+		if worked = true; !due && s.Owned() && !s.wary() {
+			return periodic.ErrSkipped
+		}
+		if err := s.CheckOwner(ctx, 0); errors.Is(err, ErrForeign) || errors.Is(err, errUndecided) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if v := s.verdict.Load(); v.err == nil && (due || !v.recorded) {
+			if err := s.cfg.setOwner(ctx, v.identity); err != nil {
 				return err
 			}
-			if v := s.verdict.Load(); v.err == nil && (due || !v.recorded) {
-				if err := s.cfg.setOwner(ctx, v.identity); err != nil {
-					return err
-				}
-				renewed = v.at
-			}
-			return nil
-		}}
+			renewed = v.at
+		}
+		return nil
+	}
+	return periodic.Task{Name: "spool_owner", Every: waryVerdictEvery, Timeout: 2 * checkTimeout, Do: do}
 }
 
 // recordLastProbe records until when the database has worked, so that a copy from just before an outage is recognized.
