@@ -116,7 +116,9 @@ func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts, began time.Tim
 		v.overdue(m.OldestDue, limit(h, m))
 	unproven := m.FailedAt.Sub(began) < patience && !stalled
 	v.fail(cause, tally.Trouble{Since: began, Unproven: unproven})
-	if unproven && v.overdue(began, 2*patience) { // an earlier warning would precede every page
+	// An earlier warning would precede every page. Parked deliveries bring no further evidence, so theirs doesn't wait.
+	parked := m.count(inbox.ManualRequired) > 0 && v.overdue(m.FailedAt, patience)
+	if unproven && (parked || v.overdue(began, 2*patience)) {
 		v.Trouble.Severity, v.Trouble.Unproven = tally.Warning, false
 	}
 }
