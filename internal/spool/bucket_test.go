@@ -65,9 +65,9 @@ func (r *rig) traffic(t *testing.T, instances int, deadline, outage time.Duratio
 func TestSpoolingEndsInASlowBucket(t *testing.T) {
 	t.Parallel()
 	for name, latency := range map[string]func() time.Duration{
-		"150 ms":       always(150 * time.Millisecond),
-		"500 ms":       always(500 * time.Millisecond),
-		"up to 500 ms": func() time.Duration { return 1 + rand.N(500*time.Millisecond) },
+		"always 150 ms": always(150 * time.Millisecond),
+		"always 500 ms": always(500 * time.Millisecond),
+		"up to 500 ms":  func() time.Duration { return 1 + rand.N(500*time.Millisecond) },
 	} {
 		for _, instances := range []int{1, 3} {
 			for _, deadline := range []time.Duration{2500 * time.Millisecond, 5 * time.Second} {
