@@ -44,7 +44,7 @@ func (w *spoolWorld) at(t *testing.T, url string) *rig.World {
 func (w *spoolWorld) dumpTo(t *testing.T, name string) *rig.World {
 	t.Helper()
 	if _, err := exec.LookPath("pg_dump"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("pg_dump isn't installed")
+		t.Skip("pg_dump isn't installed") // only outside CI, where a developer may lack the client programs
 	}
 	w.Exec(t, `CREATE DATABASE `+name)
 	const script = `pg_dump --format=custom --dbname="$0" | pg_restore --dbname="$1"`

@@ -31,7 +31,7 @@ func folderOfService(t *testing.T) (dir string, user int) {
 	return dir, user
 }
 
-// TestFolderKeepsItsOwner: new folders, new files and rewritten files belong to the service, whoever writes them.
+// TestFolderKeepsItsOwner checks that the service's user owns the folders and files that root creates or rewrites.
 func TestFolderKeepsItsOwner(t *testing.T) {
 	t.Parallel()
 	dir, user := folderOfService(t)
