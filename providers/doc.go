@@ -135,6 +135,7 @@
 //	                  template apart adds a suffix after ~ that distinguishes messages with the same id
 //	message_type      templates for the type
 //	ordering_key      templates for the ordering key
+//	ordering_spans    repository, channel or account, if the ordering key next to it stands for a whole one
 //	object            rules for the object whose state a message carries: types (globs) and from (templates for its id,
 //	                  or the word ordering_key). The first rule with the message's type applies. The value of
 //	                  tenant_key is part of the object. In a sheet of your own, the default is the ordering key

@@ -10,6 +10,7 @@ type identitySpec struct {
 	messageID   []template
 	messageType []template
 	orderingKey []template
+	keySpans    string // what a broad ordering key stands for, such as a repository; "" if it is one object
 	bizKey      bizKeySpec
 	eventTime   eventTimeSpec
 	duplicate   *duplicateSpec // nil if a different body with a known id is a plain duplicate
@@ -17,9 +18,10 @@ type identitySpec struct {
 
 func (s *identitySpec) members(r *reader) map[string]func(node) {
 	return map[string]func(node){
-		"message_id":   r.ids(&s.messageID),
-		"message_type": r.choices(&s.messageType),
-		"ordering_key": r.keys(&s.orderingKey),
+		"message_id":     r.ids(&s.messageID),
+		"message_type":   r.choices(&s.messageType),
+		"ordering_key":   r.keys(&s.orderingKey),
+		"ordering_spans": r.word(&s.keySpans, "repository", "channel", "account"),
 		"biz_key": func(n node) {
 			s.bizKey.set = true
 			r.object(n, s.bizKey.members(r))
@@ -50,7 +52,7 @@ func (s identitySpec) over(other identitySpec) identitySpec {
 		other.messageType = s.messageType
 	}
 	if s.orderingKey != nil {
-		other.orderingKey = s.orderingKey
+		other.orderingKey, other.keySpans = s.orderingKey, s.keySpans
 	}
 	if s.bizKey.from != nil {
 		other.bizKey.from = s.bizKey.from

@@ -138,6 +138,14 @@ func (c *Catalog) PerTenant(src *inbox.Source) (orderingKey, bizKey bool) {
 	return slices.ContainsFunc(identity.orderingKey, counted), slices.ContainsFunc(identity.bizKey.from, counted)
 }
 
+// OrderingKey reports whether the source's messages can have an ordering key. If the key is broader than one object,
+// spans says what it stands for, such as a repository.
+func (c *Catalog) OrderingKey(src *inbox.Source) (exists bool, spans string) {
+	s, _, _ := c.configured(src)
+	identity := s.messageIdentity()
+	return len(identity.orderingKey) > 0, identity.keySpans
+}
+
 // isBatch reports whether a message is a whole batch, although the sheet's objects are those of its items.
 func (s *spec) isBatch() bool { return !s.items.split && s.items.identity.orderingKey != nil }
 

@@ -33,6 +33,7 @@ unsigned_places: [header:X-Request-UUID, header:X-Request-Id, header:X-Event-Key
 message_id: ["{header:X-Request-UUID}", "{header:X-Request-Id}", "body:{sha256:body}"]
 message_type: "{header:X-Event-Key}"
 ordering_key: ["{json:repository.uuid}", "{json:repository.id}"]
+ordering_spans: repository
 object:
   - types: ["pullrequest:created", "pullrequest:updated", "pullrequest:fulfilled", "pullrequest:rejected"]
     from: "{json:repository.uuid}/{json:pullrequest.id}"

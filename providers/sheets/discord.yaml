@@ -44,6 +44,7 @@ variants:
     message_id: "{json:id}"
     message_type: "{json:type}"
     ordering_key: "{json:channel_id}"
+    ordering_spans: channel
     # Deferred: the handler's answer follows.
     answer: {content_type: application/json, body: '{"type":5}', deadline: 2500ms}
     sample:

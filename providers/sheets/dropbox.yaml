@@ -34,6 +34,7 @@ message_type: dropbox-change
 items:
   in: json:list_folder.accounts
   ordering_key: "{json:$}"
+  ordering_spans: account
 object: {types: [dropbox-change], from: ordering_key}
 
 sample:

@@ -45,6 +45,7 @@ payload: {in: "form:payload"}
 
 message_id: "{header:X-GitHub-Delivery}"
 ordering_key: ["{json:repository.id}", "{payload:repository.id}"]
+ordering_spans: repository
 # A push, a star and the like report a change, not a state.
 object:
   - {types: [issues, "issues.*"], from: ["{json:issue.id}", "{payload:issue.id}"]}

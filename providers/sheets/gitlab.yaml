@@ -78,6 +78,7 @@ settings: [message_type]
 
 message_type: ["{header:X-Gitlab-Event}", "{json:object_kind}"]
 ordering_key: ["{json:project.id}/{json:object_kind}/{json:object_attributes.id}", "{json:project.id}"]
+ordering_spans: repository # for pushes, tags and jobs
 object:
   - types: ["Issue Hook", "Confidential Issue Hook", "Merge Request Hook", "Note Hook", "Confidential Note Hook",
       "Pipeline Hook", issue, merge_request, note, pipeline]

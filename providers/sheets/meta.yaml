@@ -86,6 +86,7 @@ event_time:
 items:
   in: json:entry
   ordering_key: "{json:id}"
+  ordering_spans: account
   event_time:
     from:
       - "{json:changes[0].value.messages[0].timestamp}"

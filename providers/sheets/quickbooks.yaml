@@ -33,6 +33,7 @@ signed: "{body}"
 message_id: body:{sha256:body}
 message_type: ["{json:[0].type}", "{json:eventNotifications[0].dataChangeEvent.entities[0].name}"]
 ordering_key: ["{json:[0].intuitaccountid}", "{json:eventNotifications[0].realmId}"]
+ordering_spans: account
 # A message in the older format may list several entities.
 object:
   # Each merge names another deleted record.

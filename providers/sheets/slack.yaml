@@ -44,6 +44,7 @@ handshake:
 message_id: ["{json:event_id}", "body:{sha256:form:trigger_id}", "body:{sha256:body}"]
 message_type: ["{json:event.type}", "{json:type}", "{form:command}", "{payload:type}"]
 ordering_key: ["{json:team_id}/{json:event.channel}", "{form:team_id}/{form:channel_id}", "{payload:team.id}/{payload:channel.id}"]
+ordering_spans: channel
 # The key is a channel, and an event reports one message or action in it.
 object: []
 biz_key: {from: "{json:team_id}/{json:event.channel}/{json:event.ts}"}

@@ -51,6 +51,7 @@ message_id:
   - fields: [json:firstEventSequence, json:lastEventSequence, json:entropy]
   - body:{sha256:body}
 ordering_key: "{json:events[0].tenantId}"
+ordering_spans: account
 object: {types: ["CONTACT*", "INVOICE*", "CREDITNOTE*", "SUBSCRIPTION*"], from: "{json:tenantId}/{json:resourceId}"}
 event_time: {from: "{json:events[0].eventDateUtc}", unit: date}
 items:
