@@ -57,6 +57,23 @@ func TestOwnerIsRecordedUntilTheOutage(t *testing.T) {
 	})
 }
 
+// A spool has no owner after an earlier release, or if the database failed in its first seconds.
+func TestInstanceWithoutTheKeyClaimsNoSpool(t *testing.T) {
+	t.Parallel()
+	for _, unable := range []error{nil, errors.New("the key file is missing")} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newRig().instance(t)
+			s.cfg.Unable = func() error { return unable }
+			if err := s.ownerTask().Do(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if owner, err := s.cfg.owner(t.Context()); err != nil || (owner == nil) != (unable != nil) {
+				t.Errorf("with the fault %v, the record is %+v, %v", unable, owner, err)
+			}
+		})
+	}
+}
+
 // Only a list shows that a spool has no owner.
 func TestOwnerThatCannotBeRead(t *testing.T) {
 	t.Parallel()

@@ -156,7 +156,8 @@ func (s *Spool) ownerTask() periodic.Task {
 		} else if err != nil {
 			return err
 		}
-		if v := s.verdict.Load(); v.err == nil && (due || !v.recorded) {
+		// An instance without the spool's key may be another database's, so it only renews an existing record.
+		if v := s.verdict.Load(); v.err == nil && (v.recorded && due || !v.recorded && s.cfg.Unable() == nil) {
 			if err := s.cfg.setOwner(ctx, v.identity); err != nil {
 				return err
 			}
