@@ -16,16 +16,6 @@ const (
 	longPause    = 4 * time.Hour
 )
 
-// HandlerFacts are the measurements of one handler.
-type HandlerFacts struct {
-	inbox.HandlerStats
-	inbox.Activity
-	tally.Progress
-	OldestWaiting time.Time   // when the oldest PENDING or FAILED message was received
-	Skipped       tally.Tally // zero if the failures of its expression are intended
-	Sourceless    bool        // all sources that it names were deleted
-}
-
 // Handler judges a handler. before is its previous verdict, as the leader has stored it.
 func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.HealthRecord) Verdict {
 	v := begin(now, before)
@@ -61,35 +51,23 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 	return v
 }
 
-// deliveries judges a handler by whether its messages get through.
+// deliveries judges a handler by whether its messages get through. Its cases are the rules of docs/health.md.
 //
 // Wait.Since is when owed work last made progress. Wait.Oldest is when the handler's attempts began to fail.
 func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
-	before := v.before.Wait
-	failed := m.count(inbox.Failed, inbox.ManualRequired)+m.Retrying > 0
-	// Once it is failing, and attempts have failed, only a success ends that.
-	stays := v.before.State == inbox.HealthFailing && !m.DoneAt.After(before.Since) &&
-		(!before.Oldest.IsZero() || m.FailedAt.After(before.Since))
-	down := failed && (stays || m.isToBlame(h)) || stays && m.hasWork(h)
-	if !down && !m.mostlyFails() && !m.hasWork(h) && m.OpenBreaker == nil {
+	stillFails, suspect := v.stillFails(h, m), m.hasFailures() && m.isToBlame(h)
+	if !stillFails && !suspect && !m.mostlyFails() && !m.hasWork(h) && m.OpenBreaker == nil {
 		v.delays(h, m)
 		return
 	}
 	v.raise(inbox.HealthHealthy)
-	// The oldest due delivery tells the time without a leader, too. A change may have resumed or fixed the handler.
-	since := latest(cmp.Or(before.Since, m.OldestDue, v.now), m.DoneAt, h.UpdatedAt)
-	switch {
-	case down:
-	case m.extendedBy(h) > 0:
-		since = v.now
-	default:
-		since = latest(since, m.At) // the rejection of a bad message is progress, too
-	}
+	since := v.lastProgress(h, m, stillFails || suspect)
 	v.Wait, v.Waited = inbox.Wait{Since: since, Count: 1}, v.now.Sub(since)
+	noSuccess := !v.recent(m.DoneAt, failureDelay) || 2*len(m.sinceSuccess()) > len(m.Recent)
 	switch {
-	case m.OpenBreaker != nil,
-		down && (stays || !v.recent(m.DoneAt, failureDelay) || 2*len(m.sinceSuccess()) > len(m.Recent)):
-		v.attemptsFail(h, m, latest(earliest(since.Add(h.PullEvery), m.FailedAt), since.Add(-reportLag)))
+	case stillFails, suspect && noSuccess, m.OpenBreaker != nil: // none gets through
+		firstFailure := earliest(since.Add(h.PullEvery), m.FailedAt)
+		v.attemptsFail(h, m, latest(firstFailure, since.Add(-reportLag)))
 	case m.mostlyFails():
 		v.attemptsFail(h, m, v.now.Add(-failureDelay))
 	case v.Waited <= limit(h, m):
@@ -101,25 +79,50 @@ func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
 	}
 }
 
+// stillFails reports whether a failing handler's attempts have failed, none has succeeded since, and work is left.
+func (v *Verdict) stillFails(h *inbox.Handler, m *HandlerFacts) bool {
+	wait := v.before.Wait
+	if v.before.State != inbox.HealthFailing || m.DoneAt.After(wait.Since) {
+		return false
+	}
+	attemptsFailed := !wait.Oldest.IsZero() || m.FailedAt.After(wait.Since)
+	return attemptsFailed && (m.hasFailures() || m.hasWork(h))
+}
+
+// lastProgress returns when owed work last made progress. At a handler that is down, only a success is progress.
+func (v *Verdict) lastProgress(h *inbox.Handler, m *HandlerFacts, down bool) time.Time {
+	// The oldest due delivery tells the time without a leader, too. A change may have resumed or fixed the handler.
+	at := latest(cmp.Or(v.before.Wait.Since, m.OldestDue, v.now), m.DoneAt, h.UpdatedAt)
+	switch {
+	case down:
+		return at
+	case m.extendedBy(h) > 0:
+		return v.now
+	}
+	return latest(at, m.At) // the rejection of a bad message is progress, too
+}
+
 // attemptsFail notes that a handler has been failing since began. It may work again while its deliveries wait for a
 // retry, so only a failure or a stall after the first minute is critical.
 func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts, began time.Time) {
-	cause := AttemptsFail
-	if v.unpolled(h, m) {
-		cause = NotPolled
-	} else if m.OpenBreaker != nil {
-		cause = BreakerOpen
-	}
 	began = cmp.Or(v.before.Wait.Oldest, began)
-	v.Wait.Oldest = began
-	stalled := cause != BreakerOpen && m.extendedBy(h) == 0 && v.Waited > limit(h, m) &&
+	v.Cause, v.Wait.Oldest = AttemptsFail, began
+	if v.unpolled(h, m) {
+		v.Cause = NotPolled
+	} else if m.OpenBreaker != nil {
+		v.Cause = BreakerOpen
+	}
+	v.raise(inbox.HealthFailing)
+	stalled := v.Cause != BreakerOpen && m.extendedBy(h) == 0 && v.Waited > limit(h, m) &&
 		v.overdue(m.OldestDue, limit(h, m))
-	unproven := m.FailedAt.Sub(began) < patience && !stalled
-	v.fail(cause, tally.Trouble{Since: began, Unproven: unproven})
-	// An earlier warning would precede every page. Parked deliveries bring no further evidence, so theirs doesn't wait.
 	parked := m.count(inbox.ManualRequired) > 0 && v.overdue(m.FailedAt, patience)
-	if unproven && (parked || v.overdue(began, 2*patience)) {
-		v.Trouble.Severity, v.Trouble.Unproven = tally.Warning, false
+	switch {
+	case stalled, m.FailedAt.Sub(began) >= patience:
+		v.trouble(tally.Trouble{Severity: tally.Critical, Since: began})
+	case parked, v.overdue(began, 2*patience): // no further evidence will come soon
+		v.warn(tally.Trouble{Since: began})
+	default: // a warning now would precede every page
+		v.trouble(tally.Trouble{Severity: tally.Critical, Since: began, Unproven: true})
 	}
 }
 
@@ -165,40 +168,4 @@ func limit(h *inbox.Handler, m *HandlerFacts) time.Duration {
 
 func (v *Verdict) unpolled(h *inbox.Handler, m *HandlerFacts) bool {
 	return h.Pull && !m.OldestDue.IsZero() && m.count(inbox.Processing) == 0 && !v.recent(m.PolledAt, polledWithin)
-}
-
-// hasWork reports whether a delivery waits for something other than a retry, an operator or the handler's delay.
-func (m *HandlerFacts) hasWork(h *inbox.Handler) bool {
-	return m.count(inbox.Processing) > 0 || !m.OldestDue.IsZero() || m.count(inbox.Pending) > 0 && h.Delay == 0 ||
-		m.count(inbox.Waiting) > 0 && m.count(inbox.Pending, inbox.Failed, inbox.ManualRequired) == 0
-}
-
-// isToBlame reports whether one bad message can't explain the failures since the last success. An alert is never bad.
-func (m *HandlerFacts) isToBlame(h *inbox.Handler) bool {
-	run := m.sinceSuccess()
-	if m.DoneAt.IsZero() && m.count(inbox.Failed) > 1 { // the rows show that before the results are reported
-		return true
-	}
-	return m.Unanswered || strings.Count(run, inbox.AttemptFailed) > 1 || h.Format != "" && run != ""
-}
-
-// mostlyFails reports whether most recent messages didn't get through, and retries don't make up for that.
-func (m *HandlerFacts) mostlyFails() bool {
-	return m.Missed > m.Through && m.Missed >= inbox.RefusedRun && m.Stuck > 1
-}
-
-// extendedBy returns for how long a worker has kept extending a lease.
-func (m *HandlerFacts) extendedBy(h *inbox.Handler) time.Duration {
-	return max(m.LongestLease-h.Lease(), 0).Truncate(time.Second)
-}
-
-func (m *HandlerFacts) sinceSuccess() string {
-	return m.Recent[strings.LastIndex(m.Recent, inbox.AttemptDone)+1:]
-}
-
-func (m *HandlerFacts) count(statuses ...inbox.Status) (n int64) {
-	for _, status := range statuses {
-		n += m.Backlog[status].N
-	}
-	return n
 }
