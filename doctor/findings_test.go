@@ -107,7 +107,8 @@ func TestAlertsFollowTheTable(t *testing.T) {
 func TestIncidentsFollowTheTable(t *testing.T) {
 	t.Parallel()
 	table := findingTable(t)
-	seen := map[string][]string{"deliveries_discarded": {"warning"}} // no assessment has it; see health.TestIncidents
+	// No assessment has these; see TestIncidents and TestDeputy in health.
+	seen := map[string][]string{"deliveries_discarded": {"warning"}, "no_leader": {"critical"}}
 	see := func(trouble tally.Trouble) {
 		if severity := string(trouble.Severity); !slices.Contains(seen[trouble.Kind], severity) {
 			seen[trouble.Kind] = append(seen[trouble.Kind], severity)

@@ -13,6 +13,7 @@ import (
 	"github.com/inboxd/inboxd/ingest"
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/erasure"
+	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/jobs"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/egress"
@@ -188,26 +189,34 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 	return nil
 }
 
-// openProcessor creates the processor. An instance with the role admin needs one too, because it serves the workers of
-// pull handlers. Without the role processor it claims nothing else.
+// openProcessor creates the processor. Without the role processor, it serves only the workers of pull handlers, and
+// delivers the notice that no instance has that role.
 func (g *Gateway) openProcessor(context.Context) error {
-	serves := g.serves
-	if !g.hasRole("processor") {
-		if !g.hasRole("admin") || g.cfg.Settings.ReadOnly {
-			return nil
-		}
-		serves = func(*inbox.Handler) bool { return false }
+	if g.cfg.Settings.ReadOnly {
+		return nil
 	}
-	g.processor = processor.New(processor.Config{
+	serves, registry := g.serves, g.registry
+	if !g.hasRole("processor") {
+		deputy := health.NewDeputy(g.watcherConfig(g.reporter.LacksProcessor))
+		serves = func(h *inbox.Handler) bool { return deputy.Delivers(h) && g.serves(h) }
+		g.components = append(g.components, deputy.Run)
+	}
+	noticesOnly := !g.hasRole("processor") && !g.hasRole("admin") // it needs no metrics and no wake-ups
+	if noticesOnly {
+		registry = prometheus.NewRegistry()
+	}
+	p := processor.New(processor.Config{
 		Store: watchedDB{g.db, g.reporter}, Late: g.db, Breakers: g.db, Haste: g.db, Paces: g.db, Gone: g.db,
 		Results: g.db, Due: g.db, Snapshots: g.snapshots, Carrier: g.forwarder, Serves: serves, Owner: g.owner,
 		Logger: g.cfg.Log, Pulls: g.db, Signer: g.forwarder, Tracer: g.tracer, Builder: g.forwarder, Sent: g.db,
-		Metrics: processor.NewMetrics(g.registry, "inboxd", "handler"), Drain: g.cfg.Settings.Drain,
+		Metrics: processor.NewMetrics(registry, "inboxd", "handler"), Drain: g.cfg.Settings.Drain,
 	})
-	g.registry.MustRegister(g.processor.PollMetrics())
-	g.components = append(g.components, g.processor.Run, func(ctx context.Context) error {
-		return g.hints.Listen(ctx, g.processor.Wake)
-	})
+	registry.MustRegister(p.PollMetrics())
+	g.components = append(g.components, p.Run)
+	if !noticesOnly {
+		g.processor = p
+		g.components = append(g.components, func(ctx context.Context) error { return g.hints.Listen(ctx, p.Wake) })
+	}
 	return nil
 }
 

@@ -58,13 +58,17 @@ func (g *Gateway) report(ctx context.Context) (stop func()) {
 	return func() { cancel(); running.Wait() }
 }
 
-// openWatcher starts the incidents and the heartbeat. It returns the function with which the leader assesses health.
-func (g *Gateway) openWatcher() func(*inbox.Snapshot, *inbox.Vitals) []inbox.Assessment {
-	watcher := health.NewWatcher(health.WatcherConfig{
-		Store: g.incidents, Tell: g.leaderDB.Tell, Snapshot: g.snapshots.Current, Leading: g.leading,
+func (g *Gateway) watcherConfig(leading func() bool) health.WatcherConfig {
+	return health.WatcherConfig{
+		Store: g.incidents, Tell: g.leaderDB.Tell, Snapshot: g.snapshots.Current, Leading: leading,
 		Clock: g.snapshots.Now, Note: g.reporter.Note, Logger: g.cfg.Log,
 		Problems: func() []health.Problem { return g.reporter.Problems(g.snapshots.Current()) },
-	})
+	}
+}
+
+// openWatcher starts the incidents and the heartbeat. It returns the function with which the leader assesses health.
+func (g *Gateway) openWatcher() func(*inbox.Snapshot, *inbox.Vitals) []inbox.Assessment {
+	watcher := health.NewWatcher(g.watcherConfig(g.leading))
 	checks := []periodic.Task{{Name: "spools", Delay: spoolsEvery, Timeout: spoolsEvery, Step: g.checkSpools}}
 	checks = append(checks, watcher.CheckPartitions(g.leaderDB.Pool()))
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}

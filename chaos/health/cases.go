@@ -70,7 +70,9 @@ var cases = []plan{
 	{"long-outage", with(steady), databaseDown, judge.Critical},
 	{"spooled-outage", with(quiet), fault{"an outage and a restart", judge.BlameEither, spooledOutage}, judge.None},
 	{"ingest-stopped", with(slow), ingestStopped, judge.Critical},
+	{"processor-stopped", with(slow), processorStopped, judge.Critical},
 	{"upkeep-fails", with(quiet), fault{"upkeep and the heartbeat fail", judge.BlameEither, breakUpkeep}, judge.Warning},
+	{"archive-fails", with(quiet), fault{"the archive fails", judge.BlameEither, breakArchive}, judge.Warning},
 	{"alerts-fail", with(quiet), fault{"the alert handler answers 503", judge.BlameEither, breakAlerts}, judge.None},
 	{"second-problem", with(slow, push, push), fault{name: "two second problems", inject: secondProblems}, judge.Warning},
 	{"in-turns", with(busy), mostAttemptsFail, judge.Critical},
@@ -83,6 +85,7 @@ var cases = []plan{
 
 	// Harmless things, and problems that easily get too many alerts.
 	{"short-deploy", with(quiet, defaults), shortDeploy, judge.None},
+	{"rolling-restart", setup{twoInstances: true, behavior: behavior{traffic: slow}}, rollingRestart, judge.None},
 	{"long-job", with(quiet, pull), longJob, judge.None},
 	{"workers-extend", with(slow, pull), workersExtend, judge.None},
 	{"one-422", with(quiet), fault{name: "20 successes, then one 422", inject: refuseOne}, judge.Warning},

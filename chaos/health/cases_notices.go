@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -85,6 +86,23 @@ func breakUpkeep(ctx context.Context, s *scenario) func() {
 		end()
 		s.exec(ctx, fmt.Sprintf("GRANT ALL"+rights, "TO", "GRANT"))
 		s.in.oncall.unknownCheck.Store(false)
+		s.restart(ctx)
+	}
+}
+
+// breakArchive adds an expired message, and puts a file in the place of the archive's folder.
+func breakArchive(ctx context.Context, s *scenario) func() {
+	s.send(ctx, 1, nil)
+	s.exec(ctx, "SET ROLE "+role+`; SELECT make_partition('inbox_message', '2020-01-01');
+		INSERT INTO inbox_message OVERRIDING SYSTEM VALUE
+		SELECT (jsonb_populate_record(m, '{"id": 999999, "received_at": "2020-01-01T12:00Z"}')).* FROM inbox_message AS m`)
+	folder := filepath.Join(s.in.dir, s.name)
+	s.must(os.WriteFile(folder, nil, 0o600))
+	end := s.stateWarning(judge.Subject{}, "the archive can't be written")
+	s.restart(ctx, "--archive=file://"+folder)
+	return func() {
+		s.expectAlert(ctx, judge.Subject{}, "task retention .* archive inbox_message_20200101")
+		end()
 		s.restart(ctx)
 	}
 }

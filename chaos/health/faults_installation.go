@@ -163,9 +163,19 @@ func (s *scenario) restart(ctx context.Context, flags ...string) {
 	}
 }
 
-var ingestStopped = fault{"no instance has the role ingest", judge.BlameInstallation, stopIngest}
+var (
+	ingestStopped    = onlyRoles("processor,admin")
+	processorStopped = onlyRoles("ingest")
+)
 
-func stopIngest(ctx context.Context, s *scenario) func() {
-	s.restart(ctx, "--roles=processor,admin")
-	return func() { s.restart(ctx) }
+func onlyRoles(roles string) fault {
+	return fault{"only the roles " + roles, judge.BlameInstallation, func(ctx context.Context, s *scenario) func() {
+		s.restart(ctx, "--roles="+roles)
+		return func() { s.restart(ctx) }
+	}}
 }
+
+var rollingRestart = fault{"a rolling restart", judge.BlameEither, func(ctx context.Context, s *scenario) func() {
+	s.restart(ctx)
+	return func() {}
+}}

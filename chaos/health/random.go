@@ -54,9 +54,9 @@ func drawFault(r *rand.Rand, s setup) fault {
 		return pick(r, append(faults, handlerGone, handlerHangsUp, backlog)...)
 	case 6:
 		if s.twoInstances {
-			return pick(r, databaseDown, frozenInstance, killedInstance, wrongKey, ingestStopped)
+			return pick(r, databaseDown, frozenInstance, killedInstance, wrongKey, ingestStopped, processorStopped)
 		}
-		return pick(r, databaseDown, frozenInstance, ingestStopped)
+		return pick(r, databaseDown, frozenInstance, ingestStopped, processorStopped)
 	case 11:
 		return during(pick(r, oneRefusedEvent, unroutedType), pick(r, handlerDown, mostKeysFail, fieldRenamed, otherSecret))
 	}

@@ -45,6 +45,7 @@ const (
 	InstanceSilent  = "instance_silent"
 	TaskFailing     = "task_failing"
 	RoleMissing     = "role_missing"
+	NoLeader        = "no_leader"
 
 	HeartbeatUnknown    = "heartbeat_unknown"
 	PartitionsEnding    = "partitions_ending"
@@ -140,15 +141,13 @@ func overdueTasks(in *tally.Instance, now time.Time) (problems []Problem) {
 	return problems
 }
 
-// MissingRoles returns a problem for each role that sources or handlers need and no running instance has. Without the
-// role processor there is no leader, which has its own finding.
+// MissingRoles returns a problem for each role that sources or handlers need and no running instance has. A Deputy
+// reports the role processor.
 func MissingRoles(
 	instances []tally.Instance, sources []*inbox.Source, handlers []*inbox.Handler, now time.Time,
 ) (problems []Problem) {
-	running := live(instances, now)
 	need := func(role, effect string, needed bool) {
-		hasIt := func(in tally.Instance) bool { return slices.Contains(in.Roles, role) }
-		if needed && len(running) > 0 && !slices.ContainsFunc(running, hasIt) { // without any report, nothing is known
+		if needed && lacks(instances, role, now) {
 			p := problem(RoleMissing, tally.Critical, time.Time{}, now,
 				"No instance with the role "+role+" is running, so "+effect+".")
 			p.Kinds += "/" + role
@@ -159,6 +158,13 @@ func MissingRoles(
 	need("admin", "no worker can pull deliveries",
 		slices.ContainsFunc(handlers, func(h *inbox.Handler) bool { return h.Pull && !h.Paused }))
 	return problems
+}
+
+// lacks reports whether no running instance has a role. Without any report, nothing is known.
+func lacks(instances []tally.Instance, role string, now time.Time) bool {
+	running := live(instances, now)
+	return len(running) > 0 &&
+		!slices.ContainsFunc(running, func(in tally.Instance) bool { return slices.Contains(in.Roles, role) })
 }
 
 // inherited dates back an outage of the database in which the instance has started: to the last report before that.

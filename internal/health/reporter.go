@@ -152,6 +152,13 @@ func (r *Reporter) Problems(s *inbox.Snapshot) []Problem {
 	return append(MissingRoles(all, s.Sources, s.Handlers, r.self.At), Installation(all, r.self.At)...)
 }
 
+// LacksProcessor reports whether the latest report has found no running instance with the role processor.
+func (r *Reporter) LacksProcessor() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return lacks(r.instances, "processor", r.self.At)
+}
+
 func (r *Reporter) isSelf(in tally.Instance) bool { return in.Name == r.Name }
 
 // others returns the other running instances that have checked their secrets since this one's faults began. The
@@ -175,14 +182,14 @@ func (r *Reporter) Unable() error {
 // AbleElsewhere reports whether this instance can't use the secrets of a source or handler, but another instance that
 // works for it can.
 func (r *Reporter) AbleElsewhere(s inbox.Subject) bool {
-	lacks, role := func(f *tally.Faults) bool { return has(f.Sources, s.SourceID) }, "ingest"
+	unable, role := func(f *tally.Faults) bool { return has(f.Sources, s.SourceID) }, "ingest"
 	if s.HandlerID != 0 {
-		lacks, role = func(f *tally.Faults) bool { return has(f.Handlers, s.HandlerID) }, "processor"
+		unable, role = func(f *tally.Faults) bool { return has(f.Handlers, s.HandlerID) }, "processor"
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return lacks(&r.self.Faults) && slices.ContainsFunc(r.others(), func(in tally.Instance) bool {
-		return slices.Contains(in.Roles, role) && in.Faults.Version >= r.self.Faults.Version && !lacks(&in.Faults)
+	return unable(&r.self.Faults) && slices.ContainsFunc(r.others(), func(in tally.Instance) bool {
+		return slices.Contains(in.Roles, role) && in.Faults.Version >= r.self.Faults.Version && !unable(&in.Faults)
 	})
 }
 

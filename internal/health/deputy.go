@@ -1,0 +1,52 @@
+package health
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+)
+
+// Deputy opens the installation's incident while no instance has the role processor, because then there is no leader
+// to do so. Each instance without that role is one. They open the same incident, so their notices are duplicates.
+type Deputy struct {
+	watcher *Watcher
+	alarmed atomic.Bool
+}
+
+// NewDeputy returns a Deputy. cfg.Leading must report whether the role processor is missing.
+func NewDeputy(cfg WatcherConfig) *Deputy {
+	others := cfg.Problems
+	cfg.Problems = func() []Problem {
+		now := cfg.Clock()
+		return append([]Problem{problem(NoLeader, tally.Critical, now.Add(-patience), now,
+			"No instance with the role processor is running, so nothing is delivered.")}, others()...)
+	}
+	return &Deputy{watcher: NewWatcher(cfg)}
+}
+
+// Run watches until ctx is done. The next leader closes the incident.
+func (d *Deputy) Run(ctx context.Context) error {
+	w := d.watcher
+	turn := func(ctx context.Context) error {
+		critical, err := w.turn(ctx, nil)
+		d.alarmed.Store(critical)
+		return err
+	}
+	reset := func() {
+		d.alarmed.Store(false)
+		clear(w.courses)
+	}
+	// It does nothing at first: after an outage of the database, a processor may merely not have reported yet.
+	periodic.Lead(ctx, w.cfg.Logger, w.cfg.Leading, reset,
+		periodic.Task{Name: "deputy", Delay: patience - confirmFor, Every: reportEvery, Do: turn})
+	return nil
+}
+
+// Delivers reports whether this instance must deliver to a handler now. It delivers nothing but incidents' notices.
+func (d *Deputy) Delivers(h *inbox.Handler) bool {
+	return d.alarmed.Load() && h.Incidents && slices.Equal(h.Sources, []string{inbox.OwnSource})
+}
