@@ -3,6 +3,7 @@ package tenants
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -54,6 +55,9 @@ func (s *seenHandler) needsCheck(now time.Time) bool {
 // applyDelays shortens a page of delays at the handlers that have changed, and reports whether there were any. The
 // change itself doesn't do that, because a day's backlog is too large for one transaction.
 func (u *Upkeep) applyDelays(ctx context.Context, handlers []*inbox.Handler) (more bool, err error) {
+	if slices.Equal(handlers, u.settled) {
+		return false, nil
+	}
 	if u.seen == nil {
 		u.seen = make(map[int64]*seenHandler)
 	}
@@ -61,12 +65,16 @@ func (u *Upkeep) applyDelays(ctx context.Context, handlers []*inbox.Handler) (mo
 	for _, h := range handlers {
 		if s := u.seen[h.ID]; s == nil || !s.updatedAt.Equal(h.UpdatedAt) {
 			u.seen[h.ID] = &seenHandler{updatedAt: h.UpdatedAt, seenAt: now}
+			u.changedAt = now
 		}
 		if u.seen[h.ID].needsCheck(now) {
 			changed = append(changed, h.ID)
 		}
 	}
 	if len(changed) == 0 {
+		if now.Sub(u.changedAt) > slowestInsert {
+			u.settled = handlers
+		}
 		return false, nil
 	}
 	args := pgx.StrictNamedArgs{"handlers": changed, "page": page}

@@ -51,8 +51,10 @@ type Upkeep struct {
 	Ready    func() // called after deliveries were changed
 	Logger   zerolog.Logger
 
-	forgotAt time.Time
-	seen     map[int64]*seenHandler // by id
+	forgotAt  time.Time
+	seen      map[int64]*seenHandler // by id
+	changedAt time.Time              // the latest seenAt
+	settled   []*inbox.Handler       // these need no more checks, so thousands of idle handlers cost little
 }
 
 // Run works until ctx is done.
