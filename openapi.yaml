@@ -3668,6 +3668,7 @@ components:
         late: {type: string, enum: [ignore, mark, hold]}
         ordering: {type: string, enum: [none, key]}
         when_parked: {type: string, enum: [block, skip]}
+        pass_rejected: {type: boolean, description: Present if later messages may pass one that the handler rejects.}
         breaker_failures: {type: integer}
         breaker_attempts: {type: integer}
         breaker_pause: {type: string}
@@ -4287,6 +4288,12 @@ components:
             wait until the parked delivery is retried, marked as delivered or discarded. With `skip`, they are
             delivered without waiting. By default block.
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=block skip"}
+        pass_rejected:
+          type: boolean
+          description: |
+            With `ordering: key`, a key's later messages pass one that the handler keeps rejecting, if it accepts them.
+            With any ordering, failed deliveries are retried within a minute of the handler's recovery, and
+            rejections don't open the breaker. By default false.
         breaker_failures:
           type: integer
           minimum: 0
@@ -4460,6 +4467,7 @@ components:
           type: string
           enum: [block, skip]
           x-oapi-codegen-extra-tags: {validate: "omitnil,oneof=block skip"}
+        pass_rejected: {type: boolean}
         breaker_failures:
           type: integer
           minimum: 0

@@ -2071,6 +2071,9 @@ type HandlerView struct {
 	Name          string          `json:"name"`
 	Ordering      HandlerOrdering `json:"ordering"`
 
+	// PassRejected Present if later messages may pass one that the handler rejects.
+	PassRejected *bool `json:"pass_rejected,omitempty"`
+
 	// PauseReason Why inboxd paused the handler automatically, such as a 410 response. Absent if an operator paused it.
 	PauseReason       *string `json:"pause_reason,omitempty"`
 	Paused            bool    `json:"paused"`
@@ -2166,6 +2169,7 @@ type HandlerChange struct {
 	MaxRetryCount     *int                   `json:"max_retry_count,omitempty" validate:"omitnil,min=0,max=100"`
 	MessageTypes      []string               `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
 	Ordering          *HandlerChangeOrdering `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
+	PassRejected      *bool                  `json:"pass_rejected,omitempty"`
 	Paused            *bool                  `json:"paused,omitempty"`
 	PermanentStatuses []int                  `json:"permanent_statuses,omitempty" validate:"omitempty,max=100,dive,min=300,max=599"`
 
@@ -3036,6 +3040,11 @@ type NewHandler struct {
 	// in which inboxd received them. Different keys are delivered concurrently. A change applies only to messages
 	// that arrive afterwards. By default none.
 	Ordering *NewHandlerOrdering `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
+
+	// PassRejected With `ordering: key`, a key's later messages pass one that the handler keeps rejecting, if it accepts them.
+	// With any ordering, failed deliveries are retried within a minute of the handler's recovery, and
+	// rejections don't open the breaker. By default false.
+	PassRejected *bool `json:"pass_rejected,omitempty"`
 
 	// Paused If true, nothing is delivered and messages wait in the backlog. By default false.
 	Paused *bool `json:"paused,omitempty"`

@@ -47,6 +47,11 @@ type Claim struct {
 
 	// Installation is the installation's name, which is a part of the webhook-id. It is "" if there is none.
 	Installation string
+
+	// Early marks an attempt that Handler.PassRejected adds to the regular ones. It uses up no retry. If ProbeUntil is
+	// set, the delivery is ahead of its turn, and must be released unless it is sent by then, on the database's clock.
+	Early      bool
+	ProbeUntil time.Time
 }
 
 // Place is a position in a handler's deliveries, which are ordered by due time and then by message id.
@@ -144,6 +149,13 @@ type Result struct {
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
 	Gone           bool          // the handler responded that it wants no more messages
 	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored
+}
+
+// Rejected reports whether the handler's own code has refused the message, without asking for time. A status from 502
+// up may be a proxy's.
+func (r *Result) Rejected() bool {
+	return r.Class == ClassFunction ||
+		r.Class == ClassStatus && r.ResponseStatus < 502 && r.ResponseStatus != 408 && r.ResponseStatus != 429
 }
 
 // ValidText replaces invalid UTF-8 and NUL bytes with U+FFFD, so that PostgreSQL accepts the text.

@@ -175,6 +175,10 @@ type Handler struct {
 	CreatedAt         time.Time
 	UpdatedAt         time.Time
 
+	// PassRejected lets the later messages of an ordering key pass one that the handler keeps rejecting. It also retries
+	// failed deliveries as soon as the handler works again.
+	PassRejected bool
+
 	Delay time.Duration // the first attempt waits this long after a message's receipt
 
 	// LatestOnly sends only the newest of the waiting deliveries with one source, tenant, type and object. It

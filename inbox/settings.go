@@ -73,6 +73,7 @@ func HandlerSettings(h *Handler) []Setting {
 		{"late", &h.Late},
 		{"ordering", &h.Ordering},
 		{"when_parked", &h.WhenParked},
+		{"pass_rejected", &h.PassRejected},
 		{"breaker_failures", &h.Breaker.Failures},
 		{"breaker_attempts", &h.Breaker.Attempts},
 		{"breaker_pause", &h.Breaker.Pause},

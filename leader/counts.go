@@ -53,7 +53,7 @@ func (l *Leader) count(ctx context.Context) error {
 		l.metrics.oldest.WithLabelValues(h.Name).Set(b.OldestAge.Seconds())
 		l.metrics.parked.WithLabelValues(h.Name).Set(float64(b.Parked))
 	}
-	if !periodic.Failing(ctx, "reclaim", "orphans", "lanes", "partitions", "listeners") {
+	if !periodic.Failing(ctx, "reclaim", "orphans", "lanes", "early_attempts", "partitions", "listeners") {
 		l.metrics.turned.SetToCurrentTime() // alerts read it for all of these tasks
 	}
 	return nil

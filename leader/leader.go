@@ -136,6 +136,7 @@ func (l *Leader) hold(ctx context.Context) error {
 			periodic.Task{Name: "reclaim", Timeout: turnTimeout, Every: leaderTurn, Do: l.reclaim},
 			periodic.Task{Name: "orphans", Timeout: turnTimeout, Step: l.discardOrphans},
 			periodic.Task{Name: "lanes", Timeout: turnTimeout, Step: l.sweepLanes},
+			periodic.Task{Name: "early_attempts", Timeout: turnTimeout, Step: l.retryEarly},
 			periodic.Task{Name: "partitions", Timeout: turnTimeout, Step: l.makePartitions},
 			periodic.Task{Name: "listeners", Timeout: turnTimeout, Every: expireEvery, Do: l.expireListeners},
 			periodic.Task{Name: "counts", Timeout: turnTimeout, Step: func(ctx context.Context) (time.Duration, error) {

@@ -39,10 +39,10 @@ const claimThese = `, claimed AS (
         lease_until = now() + r.lease, owner = @owner
     FROM ready AS r WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id
     RETURNING d.id, d.handler_id, d.source_id, d.received_at, d.next_retry_time, d.retry_count,
-              d.max_retry_count, d.replay_no, d.claim_seq, d.ordering_key
+              d.max_retry_count, d.replay_no, d.claim_seq, d.ordering_key, ` + isEarly + ` AS early, d.probe_until
 )
 SELECT now(), id, handler_id, source_id, received_at, next_retry_time, retry_count, max_retry_count, replay_no,
-       claim_seq, ordering_key, (SELECT installation FROM snapshot_version WHERE one)
+       claim_seq, ordering_key, (SELECT installation FROM snapshot_version WHERE one), early IS TRUE, probe_until
 FROM (SELECT) AS one LEFT JOIN claimed ON true
 ORDER BY next_retry_time, id`
 
@@ -96,10 +96,11 @@ func (db *DB) Claim(
 		claims                             []inbox.Claim
 		now                                time.Time
 		id, handler, source, seq           *int64
-		received, due                      *time.Time
+		received, due, probeUntil          *time.Time
 		retryCount, maxRetryCount, replays *int
 		orderingKey                        *string
 		installation                       string
+		early                              bool
 	)
 	claim := func() error {
 		if id == nil {
@@ -108,7 +109,7 @@ func (db *DB) Claim(
 		c := inbox.Claim{
 			DeliveryID: inbox.DeliveryID{Message: *id, Handler: *handler}, SourceID: *source, Token: token, ClaimSeq: *seq,
 			ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount, MaxRetryCount: *maxRetryCount,
-			ReplayNo: *replays, Installation: installation,
+			ReplayNo: *replays, Installation: installation, Early: early, ProbeUntil: pg.OrZero(probeUntil),
 		}
 		if orderingKey != nil {
 			c.OrderingKey = *orderingKey
@@ -125,7 +126,7 @@ func (db *DB) Claim(
 	read := func(rows pgx.Rows) error {
 		_, err := pgx.ForEachRow(rows, []any{
 			&now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
-			&installation,
+			&installation, &early, &probeUntil,
 		}, claim)
 		return err
 	}

@@ -7,6 +7,7 @@
 //   - duplicate, duplicate_type, former_id, bizkey: detect messages with a known id or business key
 //   - stopped: park the deliveries whose expression was stopped
 //   - lane, late_arrival: ordered delivery, and late arrivals
+//   - retry_early, pass: pass_rejected
 //   - wakeup, claim, claim_failed, rate_limit, breaker, breaker_request: which instance delivers a message, and when
 //   - claim_tenants: the rates of tenants
 //   - supersede_rules, supersede, supersede_record, supersede_stored: latest_only

@@ -127,6 +127,12 @@ WHERE o.result = 'DUPLICATE'
 	{"(k) a superseded delivery names another message", `
 SELECT id || '.' || handler_id FROM outcome
 WHERE superseded_by = id OR superseded_by IS NOT NULL AND result <> 'DISCARDED'`},
+	{"(l) a probe is the head of its lane, and the lane can return to it", `
+SELECT d.id || '.' || d.handler_id FROM delivery AS d
+JOIN handler AS h ON h.id = d.handler_id AND h.deleted_at IS NULL
+LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
+WHERE d.probe_until IS NOT NULL AND d.status IN ('PENDING', 'PROCESSING')
+  AND (l.head = d.id AND l.next <= d.id) IS NOT TRUE`},
 }
 
 // Check reads the whole database in one snapshot, and returns the row counts and the violated invariants. It can take

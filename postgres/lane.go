@@ -48,7 +48,7 @@ ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET next = 0 WHERE @
 
 	// stepLanes is transition 16 of docs/design/states.md. In a lane that isn't blocked, the first waiting delivery
 	// becomes the head. If none is waiting, the lane is deleted. No delivery below l.next is waiting, so the search skips
-	// the dead index entries of earlier deliveries.
+	// the dead index entries of earlier deliveries. A head that has stepped back for a probe resumes its backoff.
 	stepLanes = `
 WITH free AS MATERIALIZED (
     SELECT l.handler_id, l.source_id, l.ordering_key, w.id
@@ -63,9 +63,12 @@ WITH free AS MATERIALIZED (
     WHERE NOT ` + laneBlocked + `
 ), promoted AS (
     UPDATE delivery AS d
-    SET status = CASE WHEN ` + mustPark + ` THEN 'MANUAL_REQUIRED' ELSE 'PENDING' END,
+    SET status = CASE WHEN ` + mustPark + ` THEN 'MANUAL_REQUIRED'
+                      WHEN d.resume_at IS NULL THEN 'PENDING' ELSE 'FAILED' END,
         next_retry_time = CASE WHEN ` + mustPark + ` THEN 'infinity'
-                               WHEN d.claim_seq = 0 THEN greatest(now(), d.not_before) ELSE now() END,
+                               WHEN d.claim_seq = 0 THEN greatest(now(), d.not_before)
+                               ELSE greatest(now(), d.resume_at) END,
+        resume_at = NULL,
         claim_seq = CASE WHEN ` + mustPark + ` THEN nextval('claim_fence') ELSE d.claim_seq END
     FROM free AS f WHERE d.id = ANY (ARRAY [f.id]) AND d.handler_id = f.handler_id
 ), moved AS (
@@ -188,10 +191,11 @@ func (db *DB) lanesOfMessages(batch []inbox.Message) (lanes []inbox.Lane) {
 	return lanes
 }
 
-// lanesOfResults returns the lanes that may advance, because a result finishes or parks one of their deliveries.
+// lanesOfResults returns the lanes that may advance, because a result finishes or parks one of their deliveries,
+// or starts or ends a probe.
 func lanesOfResults(results []inbox.Result) (lanes []inbox.Lane) {
 	for _, r := range results {
-		if r.OrderingKey != "" && (r.Verdict == inbox.VerdictDone || mayPark(r)) {
+		if r.OrderingKey != "" && (r.Verdict == inbox.VerdictDone || mayPark(r) || r.Early) {
 			lanes = append(lanes, r.Lane())
 		}
 	}

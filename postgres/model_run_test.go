@@ -52,6 +52,14 @@ func TestModel(t *testing.T) {
 			{name: "delayed", delayed: true},
 		}, "4", "6", "7", "8", "11", "14", "14a", "16", "17", "21", "21, earlier", "22", "23", "crash")
 	})
+	t.Run("with pass_rejected", func(t *testing.T) {
+		t.Parallel()
+		checkModel(t, []modelHandler{
+			{name: "skipping", ordered: true, passes: true},
+			{name: "blocking", ordered: true, blocks: true, passes: true},
+			{name: "latest", ordered: true, latestOnly: true, passes: true},
+		}, "7", "8", "9", "10", "11", "14", "16", "17", "21", "24", "25", "26", "27")
+	})
 }
 
 // checkModel runs the sequences with three handlers, and requires the given transitions among them.
@@ -65,8 +73,8 @@ func checkModel(t *testing.T, handlers []modelHandler, transitions ...string) {
 UPDATE handler
 SET message_types = ARRAY [name, 'all'], max_retry_count = $2, ordering = CASE WHEN $3 THEN 'key' ELSE 'none' END,
     when_parked = CASE WHEN $4 THEN 'block' ELSE 'skip' END, delay = CASE WHEN $5 THEN interval '1 h' ELSE '0' END,
-    latest_only = $6
-WHERE id = $1`, h.id, modelMaxRetries, h.ordered, h.blocks, h.delayed, h.latestOnly)
+    latest_only = $6, pass_rejected = $7, backoff_cap = '1 h'
+WHERE id = $1`, h.id, modelMaxRetries, h.ordered, h.blocks, h.delayed, h.latestOnly, h.passes)
 	}
 	db.Exec(t, `
 CREATE FUNCTION crash() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'a crash'; END $$;
@@ -104,6 +112,7 @@ type modelRun struct {
 	snapshots *postgres.Snapshots
 	held      []*heldClaim // all claims so far
 	received  int          // the number of messages so far, with duplicates
+	rejects   int          // how often the costly step reject has run
 	steps     []string
 }
 

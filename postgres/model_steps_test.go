@@ -75,6 +75,10 @@ func (r *modelRun) step(t *rapid.T) {
 	if r.handlers[0].delayed {
 		steps = append(steps, step{r.crash, true}, step{r.receive, true})
 	}
+	if r.handlers[0].passes {
+		waits := has(func(d *modelDelivery) bool { return d.is(inbox.Waiting) })
+		steps = slices.Insert(steps, 1, step{r.reject, waits && r.rejects < 2})
+	}
 	i := rapid.IntRange(0, len(steps)-1).Draw(t, "step")
 	for !steps[i].possible {
 		i++
@@ -310,6 +314,7 @@ func (r *modelRun) wait(t *rapid.T) {
 	r.log("wait for the backoffs and delays")
 	_, err := r.db.Pool.Exec(t.Context(), `
 UPDATE delivery SET next_retry_time = now() WHERE status IN ('PENDING', 'FAILED') AND next_retry_time > now();
+UPDATE delivery SET resume_at = now() WHERE resume_at > now();
 UPDATE delivery SET not_before = now() WHERE not_before > now()`)
 	r.must(t, err)
 	r.endWaits()

@@ -23,10 +23,10 @@ type model struct {
 
 // modelHandler subscribes to the message type "all", and to the type that is its name.
 type modelHandler struct {
-	id                      int64
-	name                    string
-	ordered, blocks, paused bool // blocks: a parked delivery blocks its lane
-	delayed, latestOnly     bool
+	id                          int64
+	name                        string
+	ordered, blocks, paused     bool // blocks: a parked delivery blocks its lane
+	delayed, latestOnly, passes bool
 }
 
 type modelMessage struct {
@@ -49,6 +49,8 @@ type modelDelivery struct {
 	succeeded         bool        // any of its runs is DONE or was superseded
 	accepted          bool        // the handler has accepted any of its runs
 	requested         bool        // an operator has asked for this run
+	passed            bool        // it has left its lane
+	modelPassing
 }
 
 type modelClaim struct {
@@ -65,7 +67,9 @@ const modelLater = 1 << 30
 
 func (d *modelDelivery) String() string { return d.message.name + "→" + d.handler.name }
 
-func (d *modelDelivery) inLane() bool { return d.handler.ordered && d.message.orderKey != "" }
+func (d *modelDelivery) inLane() bool {
+	return d.handler.ordered && d.message.orderKey != "" && !d.passed
+}
 
 func (d *modelDelivery) is(statuses ...inbox.Status) bool { return slices.Contains(statuses, d.status) }
 
@@ -101,6 +105,7 @@ func (d *modelDelivery) isFresh() bool { return d.fence == 0 && !d.requested }
 
 // enqueue makes a delivery due, or lets it wait for advanceLanes.
 func (m *model) enqueue(d *modelDelivery) {
+	d.modelPassing, d.passed = modelPassing{}, d.passed && !d.status.Finished()
 	if d.notBefore = 0; d.handler.delayed && d.isFresh() {
 		d.notBefore = modelLater
 	}
@@ -166,6 +171,9 @@ func (m *model) advanceLanes() {
 		if len(ahead) == 0 {
 			m.seen["16"]++
 			d.status, d.due = inbox.Pending, max(m.now, d.notBefore)
+			if d.early {
+				d.status, d.due, d.early = inbox.Failed, max(m.now, d.resume), false
+			}
 		}
 	}
 }
@@ -208,6 +216,7 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 	switch r.Verdict {
 	case inbox.VerdictDone:
 		m.seen["7"]++
+		m.pass(d)
 		d.status, d.succeeded, d.accepted = inbox.Done, true, true
 	case inbox.VerdictRelease:
 		m.seen["10"]++
@@ -215,7 +224,11 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 		if d.retries > 0 {
 			d.status = inbox.Failed
 		}
+		m.endProbe(d)
 	default:
+		if r.Verdict == inbox.VerdictRetry {
+			m.startProbe(d)
+		}
 		m.seen[m.fail(d, r, "8", "9")]++
 	}
 	return true
@@ -224,6 +237,7 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 // fail applies a failed attempt, and returns retried or parked.
 func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) string {
 	d.attempts++
+	d.failedAt, d.probesLeft, r.Uncounted = m.now+1, 0, r.Uncounted || d.early || d.probe
 	if r.Verdict == inbox.VerdictPermanent || d.retries == modelMaxRetries && !r.Uncounted {
 		d.status = inbox.ManualRequired
 		return parked
@@ -235,6 +249,10 @@ func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) s
 	if !r.Uncounted {
 		d.retries++
 	}
+	if d.early {
+		d.due, d.early = max(m.now, d.resume), d.probe
+	}
+	m.endProbe(d)
 	return retried
 }
 
@@ -252,7 +270,7 @@ func (m *model) reclaim() int {
 
 func (m *model) endWaits() {
 	for _, d := range m.deliveries {
-		d.due, d.notBefore = min(d.due, m.now), min(d.notBefore, m.now)
+		d.due, d.notBefore, d.resume = min(d.due, m.now), min(d.notBefore, m.now), min(d.resume, m.now)
 	}
 }
 

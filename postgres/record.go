@@ -41,8 +41,10 @@ WITH result AS (
 )
 SELECT id, handler_id, 'DONE' FROM finished`
 
+	failureParks = `r.permanent OR d.retry_count >= d.max_retry_count AND NOT r.uncounted AND NOT ` + isEarly
+
 	// recordFailed sets deliveries to FAILED, or to MANUAL_REQUIRED if no retries are left or the failure is permanent.
-	// An uncounted failure doesn't use up a retry.
+	// An uncounted or early failure doesn't use up a retry. A probe returns to its place in the lane.
 	recordFailed = `
 WITH result AS (
     SELECT *
@@ -53,12 +55,15 @@ WITH result AS (
          AS r (id, handler_id, token, permanent, uncounted, delay, tried, class, response_status, duration, error, body)
 ), moved AS (
     UPDATE delivery AS d
-    SET status = CASE WHEN r.permanent OR d.retry_count >= d.max_retry_count AND NOT r.uncounted
-                      THEN 'MANUAL_REQUIRED' ELSE 'FAILED' END,
-        retry_count = CASE WHEN r.permanent OR r.uncounted
+    SET status = CASE WHEN ` + failureParks + ` THEN 'MANUAL_REQUIRED'
+                      WHEN d.probe_until IS NOT NULL THEN 'WAITING' ELSE 'FAILED' END,
+        retry_count = CASE WHEN r.permanent OR r.uncounted OR ` + isEarly + `
                            THEN d.retry_count ELSE least(d.retry_count + 1, d.max_retry_count) END,
-        next_retry_time = CASE WHEN r.permanent OR d.retry_count >= d.max_retry_count AND NOT r.uncounted
-                               THEN 'infinity' ELSE now() + r.delay END,
+        next_retry_time = CASE WHEN ` + failureParks + ` OR d.probe_until IS NOT NULL THEN 'infinity'
+                               WHEN d.resume_at IS NULL OR r.class = 'result' OR r.response_status = 429
+                               THEN now() + r.delay ELSE greatest(d.resume_at, now()) END,
+        resume_at = CASE WHEN d.probe_until IS NOT NULL THEN d.resume_at END, probe_until = NULL, probes_left = NULL,
+        first_failed_at = coalesce(d.first_failed_at, now()), last_failed_at = now(),
         last_error = r.error, last_class = r.class, last_response_status = r.response_status,
         claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
     FROM result AS r
@@ -77,7 +82,8 @@ SELECT id, handler_id, status FROM moved`
 	// recordReleased releases the claims of deliveries that were not sent. Those that have used a retry are FAILED.
 	recordReleased = `
 UPDATE delivery AS d
-SET status = CASE WHEN d.retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END, next_retry_time = now(),
+SET status = CASE WHEN d.probe_until IS NOT NULL THEN 'WAITING' WHEN d.retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END,
+    next_retry_time = CASE WHEN d.probe_until IS NULL THEN now() ELSE 'infinity' END, probe_until = NULL,
     claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
      AS r (id, handler_id, token)
@@ -237,6 +243,7 @@ func (db *DB) record(
 	err = pg.KeepPlans(ctx, conn, func(batch *pgx.Batch) {
 		if len(lanes) > 0 {
 			batch.Queue(lockLanes, lockArgs(lanes, newestID))
+			queueProbes(batch, results)
 			defer queueSteps(batch, lanes)
 		}
 		for _, part := range []struct {

@@ -179,7 +179,11 @@ func (p *Processor) admit(workCtx context.Context, b *batch, c *inbox.Claim, m *
 	if workCtx.Err() != nil || handler.Lease()-time.Since(b.claimedAt) < handler.Timeout || p.mustWait(b, c.Handler) {
 		return inbox.Result{Claim: *c, Verdict: inbox.VerdictRelease}, false
 	}
-	if c.RetryCount == 0 && c.ReplayNo == 0 {
+	// The handler may have recovered since the failure that started this probe, and would then get it out of order.
+	if !c.ProbeUntil.IsZero() && b.now.Add(time.Since(b.claimedAt)).After(c.ProbeUntil) {
+		return inbox.Result{Claim: *c, Verdict: inbox.VerdictRelease}, false
+	}
+	if c.RetryCount == 0 && c.ReplayNo == 0 && !c.Early {
 		p.cfg.Metrics.wait.Observe((b.now.Sub(c.ReceivedAt) + time.Since(b.claimedAt)).Seconds())
 	}
 	if late, ok := b.late[c.DeliveryID]; ok {
@@ -234,7 +238,7 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
 func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
-	if h.MaxAge > 0 && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > h.MaxAge {
+	if h.MaxAge > 0 && !r.Early && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > h.MaxAge {
 		r.Verdict, r.Error = inbox.VerdictPermanent, inbox.ErrorText("too old for another attempt; "+r.Error)
 	}
 }
@@ -243,7 +247,7 @@ func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
 func (p *Processor) finish(b *batch, r inbox.Result) {
 	state := b.states[r.Handler]
 	if generation, ok := b.generations[r.Handler]; ok && state.breaker.finished(generation, &r) {
-		p.logBreaker(b.snapshot.Handler(r.Handler).Name, &r)
+		p.logBreaker(&state.breaker, b.snapshot.Handler(r.Handler).Name, &r)
 	}
 	p.detectGone(b.snapshot.Handler(r.Handler), &state.goneDetector, &r)
 	if r.Verdict == inbox.VerdictRetry {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -39,6 +40,10 @@ type HasteStore interface {
 //
 // The zero breaker is closed.
 type breaker struct {
+	// passRejected is the handler's setting. Rejections then blame the message, or many of them would keep the breaker
+	// open against the messages that the handler accepts.
+	passRejected atomic.Bool
+
 	mu       sync.Mutex // guards all other fields
 	settings inbox.Breaker
 	recent   []bool // ring buffer of the latest attempts; true means failed
@@ -129,13 +134,16 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	failed, known := blamesHandler(r)
+	if b.passRejected.Load() && r.Rejected() {
+		failed = false
+	}
 	switch {
 	case generation != b.generation:
 		if failed && !b.open { // the handler has recovered since the attempt began, so retry immediately
 			r.Delay = 0
 		}
 		return false
-	case !known:
+	case !known, failed && r.Early && !b.open: // an early attempt repeats a failure that was already counted
 		b.trying = false
 		return false
 	case b.open && !failed:
@@ -191,8 +199,8 @@ func blamesHandler(r *inbox.Result) (failed, known bool) {
 }
 
 // logBreaker logs that the result opened or closed a breaker.
-func (p *Processor) logBreaker(handler string, r *inbox.Result) {
-	if failed, _ := blamesHandler(r); failed {
+func (p *Processor) logBreaker(b *breaker, handler string, r *inbox.Result) {
+	if _, open := b.isOpen(); open {
 		p.cfg.Logger.Warn().Str("handler", handler).Str("class", string(r.Class)).
 			Int("response_status", r.ResponseStatus).Func(spans.Log(r.Traceparent)).
 			Msg("a breaker opened: deliveries to the handler wait, except for periodic trials")

@@ -109,6 +109,7 @@ func (p *Processor) wants(
 	more = p.round.left > 0
 	for i, h := range snapshot.Handlers {
 		state, mode := p.state(h.ID), p.mode(h)
+		state.breaker.passRejected.Store(h.PassRejected)
 		if h.Paused || !mode.serves(h) || state.goneDetector.isGone(h) || !in(i) && state.idle() {
 			continue
 		}

@@ -74,7 +74,7 @@ func (p *Processor) followTrials(ctx context.Context, handlers []int64) error {
 			r.Verdict, r.Error = inbox.VerdictRetry, "the latest trial failed, or its lease expired"
 		}
 		if breaker.finished(generation, &r) {
-			p.logBreaker(h.Name, &r)
+			p.logBreaker(breaker, h.Name, &r)
 		}
 		p.Wake()
 	}

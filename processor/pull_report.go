@@ -106,7 +106,7 @@ func (p *Processor) applyPolicy(
 			continue
 		}
 		if breaker != nil && h.Breaker.Failures > 0 && breaker.reported(h.Breaker, r) {
-			p.logBreaker(h.Name, r)
+			p.logBreaker(breaker, h.Name, r)
 			p.Wake()
 		}
 		switch r.Verdict {

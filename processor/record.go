@@ -141,7 +141,7 @@ func (r *recorder) count(batch []inbox.Result, recorded []inbox.Recorded) {
 	r.resultCounter.add(batch, recorded)
 	lanesAdvanced := false
 	for i, rec := range recorded {
-		ended := rec.Status == inbox.Done || rec.Status == inbox.ManualRequired
+		ended := rec.Status == inbox.Done || rec.Status == inbox.ManualRequired || rec.Status == inbox.Waiting
 		lanesAdvanced = lanesAdvanced || ended && batch[i].OrderingKey != "" || r.isLatestOnly(batch[i].Handler)
 		if rec.Stale {
 			if batch[i].Verdict != inbox.VerdictRelease {

@@ -72,7 +72,7 @@ func resultLetter(r *inbox.Result, status inbox.Status) string {
 		return inbox.AttemptDone
 	case r.Class == inbox.ClassLate:
 		return "" // nothing was sent
-	case isAnswer(r) && r.RetryCount > 0:
+	case isAnswer(r) && (r.RetryCount > 0 || r.Early):
 		return inbox.AttemptRefused
 	}
 	return inbox.AttemptFailed

@@ -15,6 +15,7 @@ const verbLabels: Record<string, string> = {
   dry_run: 'compared secrets in a dry run',
   erase: 'erased',
   expire: 'expired',
+  pass: 'passed',
   rekey: 're-encrypted with a new key',
   release: 'tenant released',
   replay: 'replayed',

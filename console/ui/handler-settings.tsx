@@ -86,6 +86,12 @@ const advanced = (h: Handler): HandlerSetting[] => [
     irrelevant: h.ordering !== 'key'
   },
   {
+    field: 'pass_rejected',
+    label: 'Pass rejected messages',
+    hint: 'a rejected message doesn’t hold up others, and retries follow a recovery within a minute',
+    choices: { '': 'no', true: 'yes' }
+  },
+  {
     field: 'late',
     label: 'Late messages',
     hint: 'messages that arrive after a newer one with the same ordering key',
@@ -123,7 +129,7 @@ const incidents: HandlerSetting = {
   choices: { true: 'one per incident', '': 'one per condition' }
 }
 
-const switches = ['as_provider', 'ignore_expression_failures', 'incidents']
+const switches = ['as_provider', 'ignore_expression_failures', 'incidents', 'pass_rejected']
 
 // forPull adapts a setting to a pull handler, and omits it if it has no effect there.
 function forPull(s: HandlerSetting): HandlerSetting[] {

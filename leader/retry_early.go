@@ -1,0 +1,36 @@
+package leader
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+const (
+	earlyEvery = 10 * time.Second
+	earlyPage  = 10_000
+)
+
+// earlyStore is the part of a Store that handlers with pass_rejected need.
+type earlyStore interface {
+	RetryEarly(ctx context.Context, handler int64, page int) (int, error)
+}
+
+// retryEarly starts the early attempts of the handlers with pass_rejected.
+func (l *Leader) retryEarly(ctx context.Context) (wait time.Duration, failed error) {
+	wait = earlyEvery
+	store, ok := l.cfg.Store.(earlyStore)
+	if !ok {
+		return wait, nil
+	}
+	for _, h := range l.cfg.Snapshots.Current().Handlers {
+		if !h.PassRejected || h.Paused {
+			continue
+		}
+		n, err := store.RetryEarly(ctx, h.ID, earlyPage)
+		if failed = errors.Join(failed, err); n >= earlyPage {
+			wait = leaderTurn
+		}
+	}
+	return wait, failed
+}
