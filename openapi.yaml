@@ -3614,6 +3614,8 @@ components:
         transform: {type: string, description: "The CEL expression that builds the body that the handler receives."}
         as_provider: {type: boolean, description: Present if each attempt is the request that the provider would send.}
         signed_url: {type: string, description: The URL that the handler expects in the provider's signature.}
+        type_in_url: {type: boolean, description: "Present if `{type}` in `url` stands for the message's type."}
+        keep_answers: {type: boolean, description: Present if the start of successful responses is stored.}
         ignore_expression_failures: {type: boolean, description: Present if failures of `expression` are intended.}
         incidents: {type: boolean, description: Present if the handler gets notices about incidents.}
         pull_every: {type: string, description: How often a pull handler's workers come. Absent if all the time.}
@@ -4133,7 +4135,8 @@ components:
           description: |
             If true, each attempt is the request that the message's provider would send at that moment: it has the
             provider's query, and a new signature that is made with the source's secret. It needs an http or https
-            `url`. It is refused with `transform`, and for a source whose provider sends the secret itself.
+            `url`. It is refused with `transform`. If a provider sends a password or token, the handler gets that
+            secret, provided that `sources` has the source's name.
         signed_url:
           type: string
           maxLength: 2048
@@ -4141,6 +4144,14 @@ components:
             With `as_provider`, the URL that the handler expects in the signature of a provider that signs its URL. It
             has no query. By default it is `url`.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,message_type"}
+        type_in_url:
+          type: boolean
+          description: |
+            If true, `{type}` in the path of `url` and `signed_url` is replaced by the message's type, with its slashes.
+            A delivery is parked if its type is empty or could leave that part of the path.
+        keep_answers:
+          type: boolean
+          description: If true, the first KB of a successful HTTP response is stored, like that of a failed one.
         ignore_expression_failures:
           type: boolean
           description: If true, messages on which `expression` fails are not reported as a finding.
@@ -4368,12 +4379,16 @@ components:
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=4000"}
         as_provider:
           type: boolean
-          description: The change also applies to the later attempts of existing deliveries. False removes `signed_url`.
+          description: |
+            The change also applies to the later attempts of existing deliveries. False removes `signed_url`. True also
+            lets the handler get the passwords and tokens of the sources that it names.
         signed_url:
           type: string
           maxLength: 2048
           description: An empty string removes it.
           x-oapi-codegen-extra-tags: {validate: "omitnil,max=2048,message_type"}
+        type_in_url: {type: boolean, description: "It becomes false if `{type}` is removed from `url`."}
+        keep_answers: {type: boolean}
         ignore_expression_failures: {type: boolean}
         incidents:
           type: boolean
@@ -5125,6 +5140,7 @@ components:
         max_retry_count: {type: integer}
         response_status: {type: integer}
         duration: {type: string}
+        response_body: {type: string, description: "The first KB of the response, if the handler has `keep_answers`."}
         last_error: {type: string}
         superseded_by: {type: string, description: "The number of the newer message, if `latest_only` discarded the delivery."}
         late_after:
@@ -5213,7 +5229,8 @@ components:
           type: string
           description: |
             For a lookup: `lookup_key`, `biz_key`, `ordering_key` or `message_id`. For a text: `body`, `header`, `query`,
-            or `envelope`, which is the request's body around an item of a batch. More values may be added.
+            or `envelope`, which is the request's body around an item of a batch. `answer` is a response that a
+            handler with `keep_answers` gave. More values may be added.
         key: {type: string, description: The template of the lookup key.}
         before: {type: string, description: What precedes the text on its line. It starts with … if it was shortened.}
         text: {type: string, description: "The first text that matched, with the layers of encoding removed that hid it."}

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
 )
@@ -11,8 +10,6 @@ import (
 type entryStore struct {
 	Store
 	byName map[string]*inbox.Source
-	// unsignable is a source that a handler with as_provider can't subscribe to, or nil.
-	unsignable *inbox.Source
 	// subscribed are the sources that the handler's entry names.
 	subscribed []string
 }
@@ -21,12 +18,8 @@ type entryStore struct {
 func (a *applier) indexSources(ctx context.Context) error {
 	sources, err := a.store.Sources(ctx)
 	a.entry.byName = make(map[string]*inbox.Source, len(sources))
-	signing := &inbox.Handler{URL: defaultCurlTarget, Sources: []string{"*"}, AsProvider: true}
 	for _, source := range sources {
 		a.entry.byName[source.Name] = source
-		if a.entry.unsignable == nil && a.api.checkAsProvider(signing, []*inbox.Source{source}) != nil {
-			a.entry.unsignable = source
-		}
 	}
 	return err
 }
@@ -38,9 +31,6 @@ func (e *entryStore) Sources(context.Context) (sources []*inbox.Source, _ error)
 		if source := e.byName[name]; source != nil {
 			sources = append(sources, source)
 		}
-	}
-	if e.unsignable != nil && slices.Contains(e.subscribed, "*") {
-		sources = append(sources, e.unsignable)
 	}
 	return sources, nil
 }

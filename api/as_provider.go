@@ -13,7 +13,7 @@ import (
 
 var errNoAsProvider = &apiError{kind: ProblemConflict, detail: "This instance can't sign as a provider."}
 
-// sourcesFor returns the sources that checkAsProvider needs for a new or changed handler.
+// sourcesFor returns the sources that asprovider.Builder.Grant needs for a new or changed handler.
 func (s *server) sourcesFor(ctx context.Context, needed bool) ([]*inbox.Source, error) {
 	if !needed || s.cfg.AsProvider == nil {
 		return nil, nil
@@ -23,9 +23,9 @@ func (s *server) sourcesFor(ctx context.Context, needed bool) ([]*inbox.Source, 
 
 // checkAsProvider refuses the settings that contradict as_provider. The caller has checked that the token is an admin
 // of all the handler's sources; see checkSubscriptions.
-func (s *server) checkAsProvider(h *inbox.Handler, sources []*inbox.Source) error {
+func (s *server) checkAsProvider(h *inbox.Handler) error {
 	if s.cfg.AsProvider != nil {
-		return orInvalid(asprovider.Check(s.cfg.AsProvider.Sheets, h, sources))
+		return orInvalid(asprovider.Check(h))
 	}
 	if h.AsProvider || h.SignedURL != "" {
 		return invalid("as_provider", "is not supported by this program")
@@ -38,6 +38,10 @@ func (s *server) checkAsProvider(h *inbox.Handler, sources []*inbox.Source) erro
 func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew bool) HandlerView {
 	shown := s.handlersWithHealth(ctx, h)[0]
 	shown.Warnings = append(typelist.Warnings(h.MessageTypes), s.pacingWarnings(ctx, h)...)
+	if !h.TypeInURL && hasTypeRoute(h) {
+		shown.Warnings = append(shown.Warnings, "{type} in the URL is sent as it is. To replace it by each message's "+
+			"type, run: inboxd handlers change "+h.Name+" --type-in-url")
+	}
 	if isNew && h.Format == inbox.FormatPagerDuty {
 		shown.Warnings = append(shown.Warnings, urgencyWarning)
 	}
@@ -46,7 +50,7 @@ func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew boo
 	}
 	sheets := s.cfg.AsProvider.Sheets
 	if h.AsProvider {
-		shown.Warnings = append(shown.Warnings, asprovider.Limits(sheets, h.SubscribesTo, s.visibleSources(ctx))...)
+		shown.Warnings = append(shown.Warnings, s.cfg.AsProvider.Limits(h, h.SubscribesTo, s.visibleSources(ctx))...)
 	} else if isNew && applying(ctx) == nil {
 		if advice, ok := asprovider.Suggest(sheets, h, s.visibleSources(ctx)); ok {
 			shown.Warnings = append(shown.Warnings, advice)
@@ -96,9 +100,8 @@ func (s *server) checkListenerAsProvider(ctx context.Context, l *inbox.Listener)
 		return nil, forbidden("as_provider needs a token with the role admin, because the requests are signed with the " +
 			"sources' secrets.")
 	}
-	like := &inbox.Handler{URL: defaultCurlTarget, Sources: l.Sources, AsProvider: true}
-	sources := s.visibleSources(ctx)
-	return asprovider.Limits(s.cfg.AsProvider.Sheets, like.SubscribesTo, sources), s.checkAsProvider(like, sources)
+	like := &inbox.Handler{Sources: l.Sources}
+	return s.cfg.AsProvider.Limits(nil, like.SubscribesTo, s.visibleSources(ctx)), nil
 }
 
 // SignAsProvider handles POST /messages/{id}/as-provider.

@@ -65,6 +65,7 @@ func (s *server) GetDelivery(ctx context.Context, request GetDeliveryRequestObje
 			FinishedAt: o.FinishedAt.UTC(), Result: DeliveryStatus(o.Result), ReplayNo: o.ReplayNo, ClaimSeq: o.ClaimSeq,
 			Attempts: o.Attempts, MaxRetryCount: o.MaxRetryCount, ResponseStatus: some(o.ResponseStatus),
 			Duration: someDuration(o.Duration), LastError: some(o.LastError), LateAfter: someMessage(o.LateAfter),
+			ResponseBody: some(strings.ToValidUTF8(o.ResponseBody, "\uFFFD")),
 			SupersededBy: someMessage(o.SupersededBy),
 		}
 	}

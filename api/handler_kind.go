@@ -5,6 +5,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/handlerkind"
+	"github.com/inboxd/inboxd/internal/lib/typeurl"
 )
 
 // checkKind refuses the settings that contradict a handler's kind.
@@ -30,8 +31,14 @@ func checkDependent(h *inbox.Handler) error {
 		return invalid("incidents", "needs "+inbox.OwnSource+" in sources, because that source sends the notices")
 	case h.PullEvery != 0 && !h.Pull:
 		return invalid("pull_every", "is only for a pull handler")
+	case h.TypeInURL && !hasTypeRoute(h):
+		return invalid("type_in_url", "needs an http or https URL with {type} in its path, and no format")
 	}
 	return nil
+}
+
+func hasTypeRoute(h *inbox.Handler) bool {
+	return handlerkind.Of(h) == handlerkind.HTTP && typeurl.Has(h.URL)
 }
 
 // dropDependent resets the settings that a change has left without effect, unless the change names them.
@@ -41,6 +48,9 @@ func dropDependent(h *inbox.Handler, in *HandlerChange) {
 	}
 	if !h.Pull && in.PullEvery == nil {
 		h.PullEvery = 0
+	}
+	if !hasTypeRoute(h) && in.TypeInURL == nil {
+		h.TypeInURL = false
 	}
 	if !h.AsProvider && in.SignedURL == nil {
 		h.SignedURL = ""

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -76,9 +77,10 @@ func (s *server) CreateHandler(
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkAsProvider(h, sources); err != nil {
+	if err := s.checkAsProvider(h); err != nil {
 		return nil, err
 	}
+	s.cfg.AsProvider.Grant(h, sources, nil)
 	if err := cmp.Or(checkBackoff(h), checkPacing(h)); err != nil {
 		return nil, err
 	}
@@ -137,8 +139,8 @@ func (s *server) ChangeHandler(
 	if err := s.checkChangedTarget(ctx, request.Name, in); err != nil {
 		return nil, err
 	}
-	// A source that was added or changed later doesn't keep the handler's other settings from being changed.
-	sources, err := s.sourcesFor(ctx, or(in.AsProvider, false) || in.Sources != nil)
+	grants := in.AsProvider != nil || in.Sources != nil
+	sources, err := s.sourcesFor(ctx, grants)
 	if err != nil {
 		return nil, err
 	}
@@ -154,6 +156,10 @@ func (s *server) ChangeHandler(
 		if err != nil {
 			return err
 		}
+		unchanged := slices.Clone(h.Sources)
+		if in.AsProvider != nil {
+			unchanged = nil
+		}
 		target := h.URL // the URL in the request may be masked
 		applySettings(inbox.HandlerSettings(h), in)
 		h.URL = target
@@ -167,8 +173,11 @@ func (s *server) ChangeHandler(
 		if err := checkKind(h); err != nil {
 			return err
 		}
-		if err := s.checkAsProvider(h, sources); err != nil {
+		if err := s.checkAsProvider(h); err != nil {
 			return err
+		}
+		if grants {
+			s.cfg.AsProvider.Grant(h, sources, unchanged)
 		}
 		newTarget := in.URL != nil || or(in.Format, "") != ""
 		if in.Credentials != nil && !h.Credentials.Empty() || newTarget && handlerkind.TraitsOf(h).OwnURLRules {
@@ -238,19 +247,23 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 	if err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
 	}
-	var note *string
+	var note string
 	if h.AsProvider && s.cfg.AsProvider != nil {
 		if checkSubscriptions(scope(ctx), h.Sources) != nil {
 			return nil, forbidden("The handler's ping is signed with the secret of a source outside the token's scope.")
 		}
-		note = new(s.cfg.AsProvider.DescribePing(h))
+		note = s.cfg.AsProvider.DescribePing(h)
 	}
 	h.Timeout = min(h.Timeout, pingTimeout)
 	r := s.cfg.Ping(ctx, h)
+	if (h.AsProvider || h.TypeInURL) &&
+		(r.ResponseStatus == http.StatusBadRequest || r.ResponseStatus == http.StatusNotFound) {
+		note += " A healthy app may answer an unknown type with 400 or 404, so this shows only that the app is reachable."
+	}
 	return PingHandler200JSONResponse{
 		OK: r.Verdict == inbox.VerdictDone, ResponseStatus: some(r.ResponseStatus), Duration: r.Duration.String(),
 		Class: string(r.Class), Error: r.Error, ResponseBody: strings.ToValidUTF8(string(r.ResponseBody), "\uFFFD"),
-		Note: note,
+		Note: some(strings.TrimSpace(note)),
 	}, nil
 }
 

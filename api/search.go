@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
@@ -86,7 +87,7 @@ func (s *server) search(
 	if store, ok := s.cfg.Store.(secretResolver); ok && s.cfg.Catalog != nil {
 		reader.Resolve = store.ResolveSource
 	}
-	matcher := reader.NewMatcher(sel.Text, sel.Expression, isAdmin(ctx))
+	matcher := reader.NewMatcher(sel.Text, sel.Expression, isAdmin(ctx)).WithAnswers(time.Time{})
 	matcher.KeepExcerpts(sel.excerpts)
 	progress, err := page(matcher.Find())
 	failed, failure := matcher.Undecided(progress.Messages)

@@ -2058,8 +2058,11 @@ type HandlerView struct {
 	IgnoreExpressionFailures *bool `json:"ignore_expression_failures,omitempty"`
 
 	// Incidents Present if the handler gets notices about incidents.
-	Incidents *bool       `json:"incidents,omitempty"`
-	Late      HandlerLate `json:"late"`
+	Incidents *bool `json:"incidents,omitempty"`
+
+	// KeepAnswers Present if the start of successful responses is stored.
+	KeepAnswers *bool       `json:"keep_answers,omitempty"`
+	Late        HandlerLate `json:"late"`
 
 	// LatestOnly Present if a newer state of an object supersedes older ones.
 	LatestOnly *bool `json:"latest_only,omitempty"`
@@ -2110,7 +2113,10 @@ type HandlerView struct {
 	Timeout    string   `json:"timeout"`
 
 	// Transform The CEL expression that builds the body that the handler receives.
-	Transform *string   `json:"transform,omitempty"`
+	Transform *string `json:"transform,omitempty"`
+
+	// TypeInURL Present if `{type}` in `url` stands for the message's type.
+	TypeInURL *bool     `json:"type_in_url,omitempty"`
 	UpdatedAt time.Time `json:"updated_at"`
 
 	// URL Empty for a pull handler.
@@ -2134,7 +2140,8 @@ type HandlerWhenParked string
 
 // HandlerChange Examples: {"concurrency":20,"timeout":"10s"}
 type HandlerChange struct {
-	// AsProvider The change also applies to the later attempts of existing deliveries. False removes `signed_url`.
+	// AsProvider The change also applies to the later attempts of existing deliveries. False removes `signed_url`. True also
+	// lets the handler get the passwords and tokens of the sources that it names.
 	AsProvider      *bool    `json:"as_provider,omitempty"`
 	BackoffBase     *string  `json:"backoff_base,omitempty" validate:"omitnil,duration=1ms 24h"`
 	BackoffCap      *string  `json:"backoff_cap,omitempty" validate:"omitnil,duration=1ms 168h"`
@@ -2163,6 +2170,7 @@ type HandlerChange struct {
 
 	// Incidents The change applies to later notices. It becomes false if `inboxd` is removed from `sources`.
 	Incidents         *bool                  `json:"incidents,omitempty"`
+	KeepAnswers       *bool                  `json:"keep_answers,omitempty"`
 	Late              *HandlerChangeLate     `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
 	LatestOnly        *bool                  `json:"latest_only,omitempty"`
 	MaxAge            *string                `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
@@ -2189,7 +2197,10 @@ type HandlerChange struct {
 
 	// Transform A CEL expression that builds the JSON body. An empty string removes it. The change also applies to the
 	// later attempts of existing deliveries.
-	Transform  *string                  `json:"transform,omitempty" validate:"omitnil,max=4000"`
+	Transform *string `json:"transform,omitempty" validate:"omitnil,max=4000"`
+
+	// TypeInURL It becomes false if `{type}` is removed from `url`.
+	TypeInURL  *bool                    `json:"type_in_url,omitempty"`
 	URL        *string                  `json:"url,omitempty" validate:"omitnil,max=2048,handler_url"`
 	WhenParked *HandlerChangeWhenParked `json:"when_parked,omitempty" validate:"omitnil,oneof=block skip"`
 }
@@ -2762,7 +2773,8 @@ type Match struct {
 	Before *string `json:"before,omitempty"`
 
 	// In For a lookup: `lookup_key`, `biz_key`, `ordering_key` or `message_id`. For a text: `body`, `header`, `query`,
-	// or `envelope`, which is the request's body around an item of a batch. More values may be added.
+	// or `envelope`, which is the request's body around an item of a batch. `answer` is a response that a
+	// handler with `keep_answers` gave. More values may be added.
 	In string `json:"in"`
 
 	// Key The template of the lookup key.
@@ -2941,7 +2953,8 @@ type NewGapCheck struct {
 type NewHandler struct {
 	// AsProvider If true, each attempt is the request that the message's provider would send at that moment: it has the
 	// provider's query, and a new signature that is made with the source's secret. It needs an http or https
-	// `url`. It is refused with `transform`, and for a source whose provider sends the secret itself.
+	// `url`. It is refused with `transform`. If a provider sends a password or token, the handler gets that
+	// secret, provided that `sources` has the source's name.
 	AsProvider *bool `json:"as_provider,omitempty"`
 
 	// BackoffBase The delay after the first failure, from 1ms to 24h. By default 5s.
@@ -3011,6 +3024,9 @@ type NewHandler struct {
 	// other notices it gets only `database.recovered`, `partition.missing` and `snapshot.held`. `sources` must
 	// contain `inboxd`. By default false.
 	Incidents *bool `json:"incidents,omitempty"`
+
+	// KeepAnswers If true, the first KB of a successful HTTP response is stored, like that of a failed one.
+	KeepAnswers *bool `json:"keep_answers,omitempty"`
 
 	// Late What to do with a late message. A message is late if the handler has already accepted a message with the
 	// same source and ordering key and a later event time. `mark` sends the late message with the header
@@ -3092,6 +3108,10 @@ type NewHandler struct {
 	// has the variables of `expression`. If it fails on a message, the delivery is parked. By default the handler
 	// receives the message's own body.
 	Transform *string `json:"transform,omitempty" validate:"omitnil,max=4000"`
+
+	// TypeInURL If true, `{type}` in the path of `url` and `signed_url` is replaced by the message's type, with its slashes.
+	// A delivery is parked if its type is empty or could leave that part of the path.
+	TypeInURL *bool `json:"type_in_url,omitempty"`
 
 	// URL Where to deliver messages. There are three forms.
 	//
@@ -3412,9 +3432,12 @@ type Outcome struct {
 
 	// LateAfter Set if the message was late. The number of a message with a later event time that the handler had already
 	// accepted.
-	LateAfter      *string        `json:"late_after,omitempty"`
-	MaxRetryCount  int            `json:"max_retry_count"`
-	ReplayNo       int            `json:"replay_no"`
+	LateAfter     *string `json:"late_after,omitempty"`
+	MaxRetryCount int     `json:"max_retry_count"`
+	ReplayNo      int     `json:"replay_no"`
+
+	// ResponseBody The first KB of the response, if the handler has `keep_answers`.
+	ResponseBody   *string        `json:"response_body,omitempty"`
 	ResponseStatus *int           `json:"response_status,omitempty"`
 	Result         DeliveryStatus `json:"result"`
 

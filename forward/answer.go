@@ -30,11 +30,11 @@ func (t *httpTarget) judge(
 	newToken := p.auth.tokens.answered(token, resp.StatusCode)
 	resultHeader := resp.Header.Get("Inbox-Result")
 	done := resultHeader == "done" || resultHeader == "" && resp.StatusCode >= 200 && resp.StatusCode <= 299
-	keep := maxStoredAnswer
-	if done && r.Message != pingMessage {
+	keep := maxStoredAnswer + maskMargin
+	if done && r.Message != pingMessage && !h.KeepAnswers {
 		keep = 0
 	}
-	r.ResponseBody = mask(drain(resp, keep))
+	r.ResponseBody = maskStart(drain(resp, keep), mask)
 	if done {
 		r.Verdict = inbox.VerdictDone
 		return
@@ -114,6 +114,9 @@ func drain(resp *http.Response, keep int) []byte {
 	if resp.Body == http.NoBody || resp.StatusCode == http.StatusSwitchingProtocols {
 		// After a 101 the body is the connection itself, and reading it would ignore the context.
 		return nil
+	}
+	if resp.ContentLength > 0 {
+		keep = int(min(int64(keep), resp.ContentLength))
 	}
 	var kept []byte
 	if keep > 0 {

@@ -12,14 +12,14 @@ import (
 // asProvider turns the request for a handler with as_provider into the one that the message's provider would send. req
 // has the headers of an ordinary delivery, and no body yet. The result has the body.
 func (t *httpTarget) asProvider(
-	req *http.Request, h *inbox.Handler, p *prepared, c inbox.Claim, m *inbox.Message,
+	req *http.Request, h *inbox.Handler, p *prepared, c inbox.Claim, m *inbox.Message, signedURL string,
 ) (out *asprovider.Request, err error) {
 	if t.cfg.AsProvider == nil {
 		return nil, errors.New("this program can't sign as a provider")
 	}
 	own := req.Header.Get(headerWebhookSignature)
 	attempt := asprovider.Attempt{
-		Handler: h, URL: req.URL, SignedURL: h.SignedURL, Header: req.Header, Retry: c.RetryCount,
+		Handler: h, URL: req.URL, Host: req.Host, SignedURL: signedURL, Header: req.Header, Retry: c.RetryCount,
 	}
 	if c.Message == pingMessage {
 		out, err = t.cfg.AsProvider.Ping(attempt)

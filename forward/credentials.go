@@ -10,6 +10,8 @@ import (
 	"net/textproto"
 	"strings"
 
+	"golang.org/x/net/http/httpguts"
+
 	"github.com/inboxd/inboxd/inbox"
 )
 
@@ -17,6 +19,7 @@ import (
 type auth struct {
 	authorization string
 	headers       []fixedHeader
+	host          string       // replaces the host of the URL in the Host header
 	tls           *tls.Config  // nil means the default TLS settings
 	tokens        *tokenSource // nil unless the handler uses OAuth 2
 	secrets       []string     // the secrets as they are sent, which mask hides in responses
@@ -42,7 +45,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		switch {
 		case !validName(h.Name):
 			return s, &inbox.InvalidError{Field: field + ".name", Detail: "is not a valid header name"}
-		case isReserved(name) || looksReserved(name) || strings.HasPrefix(name, "Webhook-"):
+		case isReserved(name) && name != "Host" || looksReserved(name) || strings.HasPrefix(name, "Webhook-"):
 			return s, &inbox.InvalidError{
 				Field:  field + ".name",
 				Detail: "is a header that inboxd or the connection sets itself",
@@ -54,6 +57,12 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 			return s, err
 		}
 		seen[name] = true
+		if name == "Host" {
+			if s.host = h.Value.Reveal(); !httpguts.ValidHostHeader(s.host) {
+				return s, &inbox.InvalidError{Field: field + ".value", Detail: "must be a host, such as shop.example:8443"}
+			}
+			continue
+		}
 		if name == "Authorization" {
 			kinds++
 		}

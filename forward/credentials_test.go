@@ -579,7 +579,7 @@ func TestCheckCredentials(t *testing.T) {
 		{"no CA in PEM", inbox.Credentials{TLS: &inbox.TLSCredential{CA: "x"}}, "credentials.tls.ca"},
 	}
 	for _, name := range []string{
-		"Host", "content-length", "Content-Type", "Transfer-Encoding", "Connection", "webhook-id", "Webhook-Signature",
+		"content-length", "Content-Type", "Transfer-Encoding", "Connection", "webhook-id", "Webhook-Signature",
 		"webhook-x", "inbox-fence", "Inbox_Fence", "traceparent", "User-Agent", "Proxy-Authorization", "Te",
 		"idempotency-key", "X Key", "", "X:Key",
 	} {

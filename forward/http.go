@@ -19,7 +19,7 @@ import (
 
 // Limits of an attempt.
 const (
-	maxStoredAnswer = 1024             // bytes of a failed attempt's response that are stored
+	maxStoredAnswer = 1024             // bytes of a response that are stored
 	drainLimit      = 64 << 10         // bytes of a response that are discarded so that the connection can be reused
 	bodyTimeout     = time.Second      // time to read a response's body after its headers have arrived
 	headerLimit     = 64 << 10         // maximum size of a response's headers, in bytes
@@ -118,7 +118,8 @@ func (t *httpTarget) check(h *inbox.Handler) error { return newPrepared(h).err }
 //
 // Result.Error contains no part of the URL except the host. From the response it contains only the status, the
 // inbox-reason header and the output of redirectTarget. After a failure, Result.ResponseBody contains up to 1024 bytes
-// of the response, read for at most a second, with the handler's credentials masked.
+// of the response, read for at most a second, with the handler's credentials masked. With h.KeepAnswers it also does
+// after a success.
 //
 // A header value with a control character can't be sent and is omitted. This includes inboxd's own headers, such as a
 // biz_key with a line feed. Values are sent as raw bytes, and text is UTF-8. A provider's header with a name that
@@ -168,9 +169,14 @@ func (t *httpTarget) exchange(
 	if m.ContentType == "" {
 		setContentType(req.Header, h, m.Body)
 	}
+	signedURL, err := route(req, h, m.MessageType)
+	if err != nil {
+		r.Verdict, r.Class, r.Error = inbox.VerdictPermanent, inbox.ClassRequest, "not sent: "+err.Error()
+		return
+	}
 	out := &asprovider.Request{Request: resign.Request{Body: m.Body}}
 	if h.AsProvider {
-		if out, err = t.asProvider(req, h, p, r.Claim, m); err != nil {
+		if out, err = t.asProvider(req, h, p, r.Claim, m, signedURL); err != nil {
 			r.Class, r.Error = inbox.ClassRequest, inbox.ErrorText("not sent: "+err.Error())
 			return
 		}

@@ -29,6 +29,25 @@ func (s *auth) mask(answer []byte, token string) []byte {
 	return answer
 }
 
+// maskMargin has room for minSecretLength bytes in their longest spelling.
+const maskMargin = 64
+
+// maskStart returns the part of an answer that is stored, masked. A secret may begin too close to the end of that part
+// to be recognized there, so answer has up to maskMargin more bytes.
+func maskStart(answer []byte, mask func([]byte) []byte) []byte {
+	whole := mask(answer)
+	if len(answer) <= maxStoredAnswer {
+		return whole
+	}
+	start := mask(answer[:maxStoredAnswer])
+	for i := range min(len(start), len(whole)) {
+		if start[i] != whole[i] {
+			return append(start[:i], maskText...)
+		}
+	}
+	return start
+}
+
 func maskSecret(answer []byte, secret string) []byte {
 	var masked []byte
 	rest := 0 // start of the part of response that is not yet copied to masked
@@ -75,7 +94,7 @@ func matchByte(text []byte, b byte) (n int, cut bool) {
 	if !letter && strings.IndexByte(`\%&+`, text[0]) >= 0 {
 		for _, spelling := range []string{
 			`\` + string(rune(b)), fmt.Sprintf(`\u%04x`, b), fmt.Sprintf("%%%02x", b),
-			fmt.Sprintf("&#%d;", b), fmt.Sprintf("&#x%x;", b),
+			fmt.Sprintf("&#%d;", b), fmt.Sprintf("&#%03d;", b), fmt.Sprintf("&#x%x;", b),
 			html.EscapeString(string(rune(b))), htmlNames[b], url.QueryEscape(string(rune(b))),
 		} {
 			m := min(len(spelling), len(text))

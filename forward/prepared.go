@@ -126,6 +126,7 @@ func newPrepared(h *inbox.Handler) *prepared {
 	if p.auth, p.err = newAuth(h.Credentials, u.Scheme); p.err == nil && p.auth.authorization != "" {
 		p.authorization = p.auth.authorization
 	}
+	p.request.Host = cmp.Or(p.auth.host, u.Host)
 	p.auth.secrets = append(p.auth.secrets, inbox.URLSecrets(h.URL, nil)...) // error pages echo the URL
 	return p
 }

@@ -178,6 +178,7 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 	}
 	g.asProvider = &asprovider.Builder{
 		Sheets: g.catalog, Snapshot: g.snapshots.Current, Clock: g.snapshots.Now, PublicURL: g.cfg.Settings.PublicURL,
+		MaySend: func(reference string) bool { return referenceAllowed(g.cfg.Settings.CredentialRefs, reference) },
 	}
 	g.forwarder = forward.New(forward.Config{
 		Installation: g.installation, ConsoleURL: g.consoleURL, Notices: g.db, AsProvider: g.asProvider,

@@ -187,8 +187,9 @@ type Outcome struct {
 	ResponseStatus int
 	Duration       time.Duration
 	LastError      string
-	LateAfter      int64 // a newer event's message that was delivered before this one; 0 for none
-	SupersededBy   int64 // as in DeliveryState
+	LateAfter      int64  // a newer event's message that was delivered before this one; 0 for none
+	SupersededBy   int64  // as in DeliveryState
+	ResponseBody   string // see Handler.KeepAnswers
 }
 
 // MessageStatus derives a message's overall status from the statuses of its deliveries, of which there must be at

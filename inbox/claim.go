@@ -143,7 +143,7 @@ type Result struct {
 	Class          Class         // "" for VerdictDone and VerdictRelease
 	Delay          time.Duration // for VerdictRetry: the time until the next attempt
 	ResponseStatus int           // 0 if there was no response
-	ResponseBody   []byte        // the first KB of a failed attempt's response
+	ResponseBody   []byte        // the first KB of the response; of a success only with Handler.KeepAnswers
 	Duration       time.Duration // how long the attempt took
 	Error          string        // at most 1 KB of UTF-8, without secrets and payload
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message

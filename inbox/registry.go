@@ -201,6 +201,12 @@ type Handler struct {
 	AsProvider bool
 	SignedURL  string
 
+	// SecretGrants identifies the sources whose password or token the handler gets with AsProvider. The API sets it.
+	SecretGrants []string
+
+	TypeInURL   bool // {type} in the path of URL and SignedURL stands for the message's type
+	KeepAnswers bool // the start of a successful HTTP response is stored too
+
 	// BothHeaderNames is set for a queue handler from the time when inboxd wrote header names in canonical form. It is
 	// the default of the URL's parameter header_names, and only a migration sets it.
 	BothHeaderNames bool

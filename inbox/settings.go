@@ -55,6 +55,8 @@ func HandlerSettings(h *Handler) []Setting {
 		{"incidents", &h.Incidents},
 		{"as_provider", &h.AsProvider},
 		{"signed_url", &h.SignedURL},
+		{"type_in_url", &h.TypeInURL},
+		{"keep_answers", &h.KeepAnswers},
 		{"concurrency", &h.Concurrency},
 		{"rate_limit", &h.RateLimit},
 		{"tenant_rate", &h.TenantRate},

@@ -315,6 +315,7 @@ func (t *Timeline) addOutcome(o OutcomeEntry) {
 		claimed.Detail, claimed.ResponseStatus, claimed.Duration = "", 0, 0
 		t.add(claimed)
 	}
+	e.ResponseBody = []byte(o.ResponseBody)
 	t.add(e)
 }
 

@@ -17,10 +17,11 @@ import (
 const exportPage = 200
 
 // exportDay reads messages with their outcomes, except erased ones. Any new column of inbox_message must be added here.
+// Handlers' answers are not archived.
 const exportDay = `
 SELECT m.id, s.name, u.unfinished, to_jsonb(r),
        CASE WHEN NOT u.unfinished THEN m.headers END, CASE WHEN NOT u.unfinished THEN m.body END,
-       coalesce((SELECT jsonb_agg(to_jsonb(o) ORDER BY o.finished_at) FROM outcome AS o
+       coalesce((SELECT jsonb_agg(to_jsonb(o) - 'response_body' ORDER BY o.finished_at) FROM outcome AS o
                  WHERE o.id = m.id AND o.finished_at >= @since), '[]')
 FROM %s AS m
 JOIN source AS s ON s.id = m.source_id

@@ -22,6 +22,9 @@ func auditSource(s, before *inbox.Source) map[string]any {
 // auditHandler is like auditSource, for a handler.
 func auditHandler(h *inbox.Handler, before []inbox.SecretInfo, had *inbox.Credentials) map[string]any {
 	shown := audited(storedHandler(h))
+	if len(h.SecretGrants) > 0 {
+		shown["secret_grants"] = h.SecretGrants
+	}
 	shown["secrets"], shown["credentials"] = maskSecrets(h.SecretInfo, before), maskCredentials(h.Credentials, had)
 	return shown
 }

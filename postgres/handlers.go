@@ -26,7 +26,7 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 // handlerColumns is the select list and FROM clause for scanHandler.
 var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, credentials, sealed_url,
        CASE WHEN paused THEN pause_reason ELSE '' END, open.since, open.reason,
-       (SELECT polled_at FROM handler_poll WHERE handler_id = handler.id), both_header_names,
+       (SELECT polled_at FROM handler_poll WHERE handler_id = handler.id), both_header_names, secret_grants,
        ` + handlerSettings.Names + `
 FROM handler CROSS JOIN LATERAL (
     SELECT min(opened_at) AS since, min(reason) AS reason FROM breaker
@@ -46,8 +46,8 @@ func (db *DB) Handler(ctx context.Context, name string) (*inbox.Handler, error) 
 }
 
 var insertHandler = `
-INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, ` + handlerSettings.Names + `)
-VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, ` + handlerSettings.Values + `)
+INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, secret_grants, ` + handlerSettings.Names + `)
+VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, @secret_grants, ` + handlerSettings.Values + `)
 RETURNING id, created_at, updated_at`
 
 // CreateHandler stores a new handler and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
@@ -95,6 +95,7 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 var updateHandler = `
 UPDATE handler
 SET secrets = @secrets, secret_info = @secret_info, credentials = @credentials, sealed_url = @sealed_url,
+    secret_grants = @secret_grants,
     pause_reason = CASE WHEN @paused THEN pause_reason ELSE '' END, updated_at = now(), ` + handlerSettings.Changes + `
 WHERE id = @id
 RETURNING updated_at`
@@ -240,6 +241,6 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 
 func handlerArgs(h *inbox.Handler, secrets []string) pgx.StrictNamedArgs {
 	args := pg.SettingArgs(storedHandler(h))
-	args["secrets"] = secrets
+	args["secrets"], args["secret_grants"] = secrets, h.SecretGrants
 	return args
 }

@@ -27,18 +27,18 @@ const recordDoneInOrder = `
 WITH result AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
                          (SELECT @statuses::integer[]), (SELECT @durations::interval[]), (SELECT @keys::text[]),
-                         (SELECT @event_times::timestamptz[]))
-         AS r (id, handler_id, token, response_status, duration, key, event_time)
+                         (SELECT @event_times::timestamptz[]), (SELECT @bodies::bytea[]))
+         AS r (id, handler_id, token, response_status, duration, key, event_time, body)
 ), finished AS (
     DELETE FROM delivery AS d USING result AS r
     WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.claim_token = r.token
-    RETURNING d.*, r.response_status, r.duration, r.key, r.event_time
+    RETURNING d.*, r.response_status, r.duration, r.key, r.event_time, r.body
 ), ledger AS (
     INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claimed_at, claim_seq, claim_token,
                          replay_no, attempts, max_retry_count, response_status, duration, result,
-                         ordering_key, late_after)
+                         ordering_key, response_body, late_after)
     SELECT id, handler_id, source_id, received_at, now(), claimed_at, claim_seq, claim_token, replay_no,
-           retry_count + 1, max_retry_count, response_status, duration, 'DONE', ordering_key,
+           retry_count + 1, max_retry_count, response_status, duration, 'DONE', ordering_key, nullif(body, ''),
            (SELECT l.id FROM last_delivered AS l
             WHERE (l.handler_id, l.source_id, l.ordering_key) = (f.handler_id, f.source_id, f.key)
               AND l.event_time > f.event_time AND l.event_time` + isPlausible + `)

@@ -26,17 +26,18 @@ const (
 	recordDone = `
 WITH result AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
-                         (SELECT @statuses::integer[]), (SELECT @durations::interval[]))
-         AS r (id, handler_id, token, response_status, duration)
+                         (SELECT @statuses::integer[]), (SELECT @durations::interval[]), (SELECT @bodies::bytea[]))
+         AS r (id, handler_id, token, response_status, duration, body)
 ), finished AS (
     DELETE FROM delivery AS d USING result AS r
     WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.claim_token = r.token
-    RETURNING d.*, r.response_status, r.duration
+    RETURNING d.*, r.response_status, r.duration, r.body
 ), ledger AS (
     INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claimed_at, claim_seq, claim_token,
-                         replay_no, attempts, max_retry_count, response_status, duration, result, ordering_key)
+                         replay_no, attempts, max_retry_count, response_status, duration, result, ordering_key,
+                         response_body)
     SELECT id, handler_id, source_id, received_at, now(), claimed_at, claim_seq, claim_token, replay_no,
-           retry_count + 1, max_retry_count, response_status, duration, 'DONE', ordering_key
+           retry_count + 1, max_retry_count, response_status, duration, 'DONE', ordering_key, nullif(body, '')
     FROM finished
 )
 SELECT id, handler_id, 'DONE' FROM finished`
@@ -290,6 +291,7 @@ func doneArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	args := claimArgs(results)
 	args["statuses"] = pg.Column(results, func(r *inbox.Result) int32 { return int32(r.ResponseStatus) })
 	args["durations"] = pg.Column(results, attemptDuration)
+	args["bodies"] = pg.Column(results, func(r *inbox.Result) []byte { return notNil(r.ResponseBody) })
 	return args
 }
 
@@ -307,7 +309,6 @@ func attemptArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args["retry_counts"] = pg.Column(results, func(r *inbox.Result) int32 { return int32(r.RetryCount) })
 	args["classes"] = pg.Column(results, func(r *inbox.Result) string { return string(r.Class) })
 	args["errors"] = pg.Column(results, func(r *inbox.Result) string { return inbox.ErrorText(r.Error) })
-	args["bodies"] = pg.Column(results, func(r *inbox.Result) []byte { return notNil(r.ResponseBody) })
 	return args
 }
 

@@ -13,12 +13,15 @@ import (
 
 // hiddenPrefix precedes the stored URL of a handler whose bodies inboxd builds. Earlier releases would send the
 // message's own body, and the prefix keeps them from claiming for the handler. The trigger hide_handler adds it, and
-// adds it twice for a handler with as_provider.
+// repeats it for the settings of later releases.
 const hiddenPrefix = "func:(upgrade)"
 
 // withoutHiddenPrefix returns the URL in a value of handler.url.
 func withoutHiddenPrefix(stored string) string {
-	return strings.TrimPrefix(strings.TrimPrefix(stored, hiddenPrefix), hiddenPrefix)
+	for range 3 { // a later release hides a handler from this one with a fourth
+		stored = strings.TrimPrefix(stored, hiddenPrefix)
+	}
+	return stored
 }
 
 // storeSent stores the bodies of current claims. The row lock keeps a body from being stored after its message was

@@ -114,6 +114,11 @@ func (cmd *deliveriesGet) Run(ctx context.Context, c *commandIO, api *client.Cli
 		for _, a := range found.Attempts {
 			fmt.Fprintf(w, "%s\t%s\t%s\n", stamp(a.FinishedAt), a.Class, attemptDetail(a.Error, a.Duration, a.ResponseBody))
 		}
+		for _, o := range found.Outcomes {
+			if o.ResponseBody != nil {
+				fmt.Fprintf(w, "%s\t-\t%s\n", stamp(o.FinishedAt), attemptDetail("done", o.Duration, *o.ResponseBody))
+			}
+		}
 	})
 }
 

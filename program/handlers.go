@@ -116,8 +116,10 @@ type handlerFlags struct {
 	CredentialsFile   string   `placeholder:"F" help:"JSON file with the credentials that inboxd presents to the handler (headers, bearer, basic, oauth2, tls); - reads standard input. The content {} removes them."`
 
 	Transform          *string `placeholder:"CEL" help:"CEL expression that builds the JSON body to send, such as '{\"id\": body.id}'. An empty value removes it. Test it with inboxd handlers try --transform."`
-	AsProvider         *bool   `help:"Send each attempt as the provider would send it now: with its query, and signed again with the source's secret. Use it for an app that verifies the provider's signature itself."`
+	AsProvider         *bool   `help:"Send each attempt as the provider would send it now: with its query, and signed again with the source's secret. Use it for an app that checks the provider's signature, password or token itself."`
 	SignedURL          *string `placeholder:"URL" help:"With --as-provider, the URL that the app expects in the signature of a provider that signs its URL, such as Twilio or Square. The default is the handler's URL. An empty value removes it."`
+	TypeInURL          *bool   `help:"Replace {type} in the path of the handler's URL by each message's type, for an app with a route for each topic."`
+	KeepAnswers        *bool   `help:"Store the first KB of successful HTTP responses too, to find errors that an app sends with the status 200."`
 	Pull               *bool   `help:"Let workers fetch its deliveries through the API, instead of --to."`
 	PullEvery          *string `placeholder:"D" help:"With --pull, how often the workers come, such as 24h. Deliveries may wait that long before the handler counts as failing. 0s means all the time."`
 	DefaultContentType *string `placeholder:"TYPE" help:"Content-Type to send to the handler for messages that arrived without one."`
@@ -230,7 +232,8 @@ func (cmd *handlersChange) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
-	if cmd.HandlerTo != nil || cmd.Transform != nil || cmd.AsProvider != nil || cmd.SignedURL != nil || cmd.Retry {
+	if cmd.HandlerTo != nil || cmd.Transform != nil || cmd.AsProvider != nil || cmd.SignedURL != nil ||
+		cmd.TypeInURL != nil || cmd.Retry {
 		err = cmd.retryFailed(ctx, c, cmd.retryFlag, nil)
 	}
 	if cmd.Since != nil {

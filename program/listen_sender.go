@@ -173,6 +173,9 @@ func (s *listenSender) send(ctx context.Context, d *listenDelivery) (*listenAtte
 	if a.header.Get("Webhook-Id") != "" && a.header.Get("Webhook-Signature") == "" { // unless they are the provider's
 		s.sign(a.header, body)
 	}
+	if s.url.User != nil {
+		a.header.Del("Authorization") // the password in the URL replaces the masked one of the provider
+	}
 	maps.Copy(a.header, s.header)
 
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)

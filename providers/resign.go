@@ -1,6 +1,7 @@
 package providers
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -39,7 +40,7 @@ func (s *spec) resignScheme() resign.Scheme {
 	case sig.scheme == "none", sig.scheme == "":
 		scheme.Kind = resign.Nothing
 	case sig.scheme == "token":
-		scheme.Kind = resign.PlainSecret
+		scheme.Kind, scheme.HasPing = resign.PlainSecret, sig.in != nil && !sig.in.isOfBody()
 	case sig.scheme == "hmac", sig.scheme == "digest", sig.scheme == "paytm",
 		sig.scheme == "jwt-hs256" && s.sample.opened != "": // the claims come from the sample
 		scheme.Kind, scheme.HasPing = resign.SharedSecret, s.ping.body != ""
@@ -66,7 +67,7 @@ func (c *Catalog) Resigner(src *inbox.Source) (resign.Signer, error) {
 	if v.spec.signature.in != nil {
 		s.candidates = v.spec.signature.compile(v.build)
 	}
-	if s.scheme.Kind == resign.SharedSecret {
+	if s.scheme.Kind == resign.SharedSecret || s.scheme.Kind == resign.PlainSecret {
 		s.compileKeys()
 		s.compileDependents()
 	}
@@ -126,7 +127,9 @@ func (s *resigner) Headers(r *resign.Request) []string {
 }
 
 func (s *resigner) Ping(url string, now time.Time) *resign.Request {
-	r, _ := s.v.fillSample(&s.v.spec.ping, Draft{Path: pathOf(url), Now: now})
+	ping := s.v.spec.ping
+	ping.body = cmp.Or(ping.body, `{"type":"$type"}`) // a token fits any body
+	r, _ := s.v.fillSample(&ping, Draft{Path: pathOf(url), Now: now})
 	return &resign.Request{URL: url, Query: r.RawQuery, Header: r.Header, Body: r.Body}
 }
 

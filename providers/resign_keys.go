@@ -87,8 +87,10 @@ func (s *resigner) chooseSecrets(verified int) []int {
 func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry int) ([][]signingKey, error) {
 	verified := slices.IndexFunc(s.secrets, func(info inbox.SecretInfo) bool { return info.ID == original.SecretID })
 	// Where each item has its own signature, the rest of a message is unsigned, and may contain forged items. So unless
-	// the message is known to be the verified item, all signatures in it must still be valid.
-	trusted := original.Trusted || original.SecretID != "" && (s.v.spec.signature.each == nil || original.IsItem)
+	// the message is known to be the verified item, all signatures in it must still be valid. A token is the exception,
+	// because a sender who has it needs no forgery.
+	trusted := original.Trusted ||
+		original.SecretID != "" && (s.v.spec.signature.each == nil || original.IsItem || s.scheme.Kind == resign.PlainSecret)
 	used := &signingKey{reading: -1}
 	if !trusted || len(s.keys) > 1 {
 		// The original signature shows how the provider reads the secret, and which template it signs.

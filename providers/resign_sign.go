@@ -1,9 +1,12 @@
 package providers
 
 import (
+	"encoding/base64"
 	"errors"
+	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -44,7 +47,8 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 		d.place.set(r, text)
 	}
 	field := s.readField(r)
-	if !s.setTime(r, field, now) && len(keys) == 1 && s.signedBy(r, keys[0]) != nil {
+	plain := s.scheme.Kind == resign.PlainSecret
+	if !s.setTime(r, field, now) && !plain && len(keys) == 1 && s.signedBy(r, keys[0]) != nil {
 		return s.presentSignatures(r), nil // the provider would send the same signature again
 	}
 	sig := &s.v.spec.signature
@@ -52,7 +56,7 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 		field.set(r, *sig.keyID, id)
 	}
 	var opened []byte
-	if sig.isBearer() {
+	if sig.isBearer() && !plain {
 		_, opened = s.v.fillSample(&s.v.spec.sample, Draft{Path: pathOf(r.URL), Body: r.Body, Now: now})
 	}
 
@@ -65,6 +69,9 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 		c.open(opened)
 		var signatures []string
 		if signatures, err = s.signatures(c, keys); err == nil {
+			if plain && original.Mask {
+				signatures = []string{"***"}
+			}
 			made, parts, texts = append(made, signatures...), append(parts, part), append(texts, field.text(sig, signatures))
 		}
 		return err == nil
@@ -86,7 +93,32 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 			}
 		}
 	}
+	if plain {
+		for _, key := range s.keys { // an error may also quote the secret that the app has expected
+			made = append(made, secretForms(key.text)...)
+		}
+	}
 	return made, nil
+}
+
+// secretForms returns the texts that reveal a password or token: the whole, its parts, and their encodings.
+func secretForms(secret string) (forms []string) {
+	parts := []string{secret}
+	if scheme, rest, ok := strings.Cut(secret, " "); ok {
+		parts = append(parts, rest)
+		if decoded, err := base64.StdEncoding.DecodeString(rest); err == nil && strings.EqualFold(scheme, "Basic") {
+			secret, parts = string(decoded), append(parts, string(decoded))
+		}
+	}
+	if _, password, ok := strings.Cut(secret, ":"); ok {
+		parts = append(parts, password)
+	}
+	for _, part := range parts {
+		ascii := strconv.QuoteToASCII(part) // as in JSON
+		forms = append(forms, part, ascii[1:len(ascii)-1], url.QueryEscape(part),
+			base64.RawStdEncoding.EncodeToString([]byte(part)), base64.RawURLEncoding.EncodeToString([]byte(part)))
+	}
+	return slices.Compact(forms)
 }
 
 // presentSignatures returns the signatures that the request has.

@@ -29,6 +29,7 @@ function pinged(p: Schemas['Ping']): JSX.Element {
       {p.ok
         ? `${p.response_status ? 'answered ' + p.response_status : 'answered'} in ${shortDuration(p.duration)}`
         : p.error}
+      {p.note ? <small> {p.note}</small> : null}
       {p.ok || p.response_body === '' ? null : <pre>{p.response_body.slice(0, 300)}</pre>}
     </>
   )

@@ -56,7 +56,8 @@ export function DeliveryCard({
   const hold = queued ? detail.data?.hold : undefined
   const steps = fold(events.filter(e => ['failed', 'done', 'discarded', 'stale'].includes(e.kind)))
   // After a retry, hide earlier responses: they would be mistaken for the new one.
-  const last = events.findLast(e => e.kind === 'failed' && (seq === undefined || (e.claim_seq ?? 0) > seq))
+  const kind = d.status === 'DONE' ? 'done' : 'failed'
+  const last = events.findLast(e => e.kind === kind && (seq === undefined || (e.claim_seq ?? 0) > seq))
   return (
     <article class={'delivery ' + (d.status === 'MANUAL_REQUIRED' ? 'parked' : '')}>
       <header>
@@ -119,9 +120,9 @@ export function DeliveryCard({
           <Retried d={d} seq={seq} />
         )}
       </div>
-      {last === undefined || d.status === 'DONE' ? null : (
+      {last === undefined || (kind === 'done' && !last.response_body) ? null : (
         <div class="answer">
-          <b>{last.detail}</b>
+          <b>{kind === 'done' ? `answered ${last.response_status}` : last.detail}</b>
           {last.response_body === undefined || last.response_body === '' ? null : (
             <pre tabIndex={0}>{last.response_body}</pre>
           )}

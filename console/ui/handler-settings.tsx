@@ -72,6 +72,19 @@ const advanced = (h: Handler): HandlerSetting[] => [
     irrelevant: !h.as_provider
   },
   {
+    field: 'type_in_url',
+    label: 'Route for each type',
+    hint: 'replaces {type} in the path',
+    choices: { '': 'no', true: 'yes' },
+    irrelevant: !h.url.includes('{type}')
+  },
+  {
+    field: 'keep_answers',
+    label: 'Stored responses',
+    hint: 'an app may report an error with the status 200',
+    choices: { '': 'of failures', true: 'all' }
+  },
+  {
     field: 'ignore_expression_failures',
     label: 'Expression failures',
     hint: 'messages that the handler misses because its expression fails',
@@ -129,14 +142,15 @@ const incidents: HandlerSetting = {
   choices: { true: 'one per incident', '': 'one per condition' }
 }
 
-const switches = ['as_provider', 'ignore_expression_failures', 'incidents', 'pass_rejected']
+const httpSwitches = ['as_provider', 'type_in_url', 'keep_answers']
+const switches = [...httpSwitches, 'ignore_expression_failures', 'incidents', 'pass_rejected']
 
 // forPull adapts a setting to a pull handler, and omits it if it has no effect there.
 function forPull(s: HandlerSetting): HandlerSetting[] {
   if (s.field === 'url')
     return [{ ...s, hint: 'if you enter one, inboxd sends the deliveries to it', off: 'none: workers pull' }]
   if (s.field === 'timeout') return [{ ...s, hint: 'for a worker to report a result or extend its lease' }, pullEvery]
-  return ['concurrency', 'permanent_statuses', 'as_provider', 'signed_url'].includes(s.field) ? [] : [s]
+  return ['concurrency', 'permanent_statuses', 'signed_url', ...httpSwitches].includes(s.field) ? [] : [s]
 }
 
 // forAlerts adapts a setting to a handler with a format.

@@ -131,7 +131,7 @@ func TestAsProviderForEverySheet(t *testing.T) {
 		for _, variant := range p.VariantNames() {
 			mock, _ := catalog.Mock(provider, variant)
 			scheme, _ := catalog.ResignScheme(mock)
-			if scheme.Kind != resign.SharedSecret {
+			if scheme.Kind != resign.SharedSecret && scheme.Kind != resign.PlainSecret {
 				continue
 			}
 			var settings map[string]any
@@ -157,7 +157,7 @@ func TestAsProviderForEverySheet(t *testing.T) {
 			}
 		}
 	}
-	if len(names) < 80 {
+	if len(names) < 120 {
 		t.Errorf("only %d variants can be signed", len(names))
 	}
 	rig.Eventually(t, "all attempts have ended", func() bool {
@@ -328,8 +328,8 @@ func TestAsProviderSettings(t *testing.T) {
 	i.Expect(t, 0, create+"keys --as-provider --source discord", "only the provider has the private key", "expires")
 	i.Expect(t, 0, "handlers change keys --source plaid", "the app's check fails")
 	i.Expect(t, 1, "handlers ping keys", "The ping lacks the provider's signature")
-	i.Expect(t, rig.ExitUsage, "handlers change keys --source chargebee", "sends the secret itself")
-	i.Expect(t, rig.ExitUsage, create+"all --as-provider --source *", "the source chargebee")
+	i.Expect(t, 0, "handlers change keys --source chargebee")
+	i.Expect(t, 0, create+"all --as-provider --source *", "the source chargebee", "only to a handler that names")
 	i.Expect(t, rig.ExitUsage, create+"built --as-provider --source stripe --transform {}", "a transform")
 	i.Expect(t, rig.ExitUsage, "handlers change keys --transform {}", "a transform")
 	i.Expect(t, rig.ExitUsage, "handlers change keys --pull", "needs a handler with an http or https URL")
@@ -340,7 +340,7 @@ func TestAsProviderSettings(t *testing.T) {
 
 	for provider, want := range map[string]string{
 		"stripe": "signs each attempt again. The provider's own signature expires after about 5m",
-		"github": "doesn't expire", "twilio": "set signed_url", "wise": "can't sign", "chargebee": "It is refused",
+		"github": "doesn't expire", "twilio": "set signed_url", "wise": "can't sign", "chargebee": "names the source",
 	} {
 		if out := rig.Local(t, 0, "providers", "show", provider); !strings.Contains(out, want) {
 			t.Errorf("providers show %s doesn't say %q:\n%s", provider, want, out)

@@ -14,8 +14,8 @@ func Fits(h *inbox.Handler) bool {
 	return handlerkind.TraitsOf(h).AsProvider && h.Transform == ""
 }
 
-// Check refuses the settings that contradict as_provider. sources are the sources that exist.
-func Check(sheets Sheets, h *inbox.Handler, sources []*inbox.Source) error {
+// Check refuses the settings that contradict as_provider.
+func Check(h *inbox.Handler) error {
 	refuse := func(field, detail string) error { return &inbox.InvalidError{Field: field, Detail: detail} }
 	if h.SignedURL != "" {
 		if err := inbox.CheckPublicURL(h.SignedURL); err != nil {
@@ -32,26 +32,23 @@ func Check(sheets Sheets, h *inbox.Handler, sources []*inbox.Source) error {
 	case !Fits(h):
 		return refuse("as_provider", "needs a handler with an http or https URL and without a format")
 	}
-	for _, source := range sources {
-		if !h.SubscribesTo(source.Name) {
-			continue
-		}
-		if scheme, _ := sheets.ResignScheme(source); scheme.Kind == resign.PlainSecret {
-			return refuse("as_provider", fmt.Sprintf("can't be used with the source %s, because its provider sends the "+
-				"secret itself. Give the handler that secret as its credentials or in its URL instead", source.Name))
-		}
-	}
 	return nil
 }
 
 // Limits returns a warning for each source whose messages a handler with as_provider gets without a new signature.
-func Limits(sheets Sheets, subscribes func(source string) bool, sources []*inbox.Source) (warnings []string) {
+// h is nil for a listener.
+func (b *Builder) Limits(h *inbox.Handler, subscribes func(string) bool, sources []*inbox.Source) (warnings []string) {
 	for _, source := range sources {
 		if !subscribes(source.Name) {
 			continue
 		}
-		if scheme, _ := sheets.ResignScheme(source); whyUnsigned[scheme.Kind] != "" {
-			warnings = append(warnings, fmt.Sprintf("as_provider and the source %s: %s", source.Name, scheme))
+		scheme, _ := b.Sheets.ResignScheme(source)
+		why := b.whyWithheld(h, source, scheme.Kind)
+		if whyUnsigned[scheme.Kind] != "" {
+			why = scheme.String()
+		}
+		if why != "" {
+			warnings = append(warnings, fmt.Sprintf("as_provider and the source %s: %s", source.Name, why))
 		}
 	}
 	return warnings

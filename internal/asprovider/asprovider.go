@@ -29,6 +29,9 @@ type Builder struct {
 	Snapshot  func() *inbox.Snapshot
 	Clock     func() time.Time
 	PublicURL string // the server's; "" if it is unknown
+	// MaySend reports whether handlers may get the value of a reference. Without this limit, an admin could read any
+	// file of the instance. Nil allows none.
+	MaySend func(reference string) bool
 
 	mu       sync.Mutex
 	snapshot *inbox.Snapshot         // to which signers belong; guarded by mu
@@ -37,9 +40,10 @@ type Builder struct {
 
 // Attempt is one request to an app.
 type Attempt struct {
-	// Handler is nil if an admin of the message's source asks for the request.
+	// Handler is nil if an admin of the message's source asks for the request. A password or token is masked then.
 	Handler   *inbox.Handler
 	URL       *url.URL // where the request goes
+	Host      string   // its Host header; "" means that of URL
 	SignedURL string   // the URL that the app expects in the signature, without a query; "" means URL
 	// Header has the headers that a handler without as_provider would get. They are changed in place.
 	Header http.Header
@@ -77,17 +81,19 @@ func (b *Builder) Build(sourceID int64, m *inbox.Message, a Attempt) (*Request, 
 	r.Body = signer.Batch(r.Body, m.Headers.Envelope())
 
 	host, _ := m.Headers.Fetched()
-	switch kind := signer.Scheme().Kind; {
-	case kind != resign.SharedSecret:
+	kind := signer.Scheme().Kind
+	switch r.Unsigned = b.whyWithheld(a.Handler, source, kind); {
+	case r.Unsigned != "" && a.Handler != nil:
+	case kind != resign.SharedSecret && kind != resign.PlainSecret:
 		r.Unsigned = whyUnsigned[kind]
 	case a.Handler != nil && !a.Handler.SubscribesTo(source.Name):
 		// The handler's URL may have been set by somebody who is no admin of this source.
 		r.Unsigned = "the handler doesn't subscribe to the source " + source.Name
 	default:
-		r.Signatures, err = signer.Sign(&r.Request, resign.Original{
+		err = b.sign(signer, r, a, resign.Original{
 			URL:      source.URL(b.PublicURL, inbox.SourcePath(source.Name), m.Headers.Query()),
 			SecretID: m.Headers.SecretID(), IsItem: m.Headers.Envelope() != "", Trusted: host != "",
-		}, a.Retry, b.Clock())
+		})
 	}
 	if errors.Is(err, resign.ErrUnverified) {
 		r.Unsigned, err = err.Error(), nil
@@ -95,10 +101,21 @@ func (b *Builder) Build(sourceID int64, m *inbox.Message, a Attempt) (*Request, 
 	return r, err
 }
 
+func (b *Builder) sign(signer resign.Signer, r *Request, a Attempt, original resign.Original) (err error) {
+	original.Mask = a.Handler == nil
+	r.Signatures, err = signer.Sign(&r.Request, original, a.Retry, b.Clock())
+	if signer.Scheme().Kind == resign.PlainSecret {
+		r.Query = appendQuery(a.URL.RawQuery, r.Query) // a token in the handler's own URL wins
+		if original.Mask {
+			r.Query = strings.ReplaceAll(r.Query, "=%2A%2A%2A", "=***")
+		}
+	}
+	return err
+}
+
 var whyUnsigned = map[resign.Kind]string{
-	resign.PrivateKey:  "only the provider has the private key",
-	resign.Token:       "only the provider can issue its tokens",
-	resign.PlainSecret: "the provider sends the secret itself, which inboxd never passes on",
+	resign.PrivateKey: "only the provider has the private key",
+	resign.Token:      "only the provider can issue its tokens",
 }
 
 // signer returns the signer of a source, or nil if the source is nil or gets no webhooks.
@@ -125,7 +142,7 @@ func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign
 }
 
 func (a *Attempt) signedURL() string {
-	return cmp.Or(a.SignedURL, a.URL.Scheme+"://"+a.URL.Host+cmp.Or(a.URL.EscapedPath(), "/"))
+	return cmp.Or(a.SignedURL, a.URL.Scheme+"://"+cmp.Or(a.Host, a.URL.Host)+cmp.Or(a.URL.EscapedPath(), "/"))
 }
 
 // appendQuery appends the provider's parameters to those of the handler's URL. It omits the names that this URL has,
@@ -138,7 +155,7 @@ func appendQuery(own, providers string) string {
 	added := slices.DeleteFunc(strings.Split(providers, "&"), func(parameter string) bool {
 		name, _, _ := strings.Cut(parameter, "=")
 		name, _ = url.QueryUnescape(name)
-		return taken.Has(name)
+		return taken.Has(name) || slices.Contains(strings.Split(own, "&"), parameter)
 	})
 	return strings.Join(append([]string{own}, added...), "&")
 }

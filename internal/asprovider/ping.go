@@ -14,7 +14,7 @@ func (b *Builder) pingSource(snapshot *inbox.Snapshot, h *inbox.Handler) *inbox.
 		if !h.SubscribesTo(source.Name) {
 			continue
 		}
-		if scheme, err := b.Sheets.ResignScheme(source); err == nil && scheme.HasPing {
+		if scheme, _ := b.Sheets.ResignScheme(source); scheme.HasPing && b.whyWithheld(h, source, scheme.Kind) == "" {
 			return source
 		}
 	}
@@ -33,8 +33,7 @@ func (b *Builder) Ping(a Attempt) (*Request, error) {
 	restoreHeaders(a.Header, signer.Headers(&r.Request))
 	maps.Copy(a.Header, r.Header)
 	r.Header, r.Query = a.Header, appendQuery(a.URL.RawQuery, r.Query)
-	r.Signatures, err = signer.Sign(&r.Request, resign.Original{Trusted: true}, 0, b.Clock())
-	return r, err
+	return r, b.sign(signer, r, a, resign.Original{Trusted: true})
 }
 
 // DescribePing says how the handler's ping is signed.

@@ -126,7 +126,8 @@ SELECT l.id, coalesce(l.handler_id, 0), coalesce((SELECT name FROM handler AS h 
        coalesce((SELECT name FROM source AS s WHERE s.id = l.source_id), ''),
        l.received_at, l.claimed_at, coalesce(l.dup_of, 0), l.finished_at, l.result, l.replay_no,
        l.claim_seq, l.attempts, l.max_retry_count, l.response_status, l.duration,
-       coalesce(l.last_error, ''), coalesce(l.late_after, 0), coalesce(l.superseded_by, 0), l.n, l.wanted
+       coalesce(l.last_error, ''), coalesce(l.late_after, 0), coalesce(l.superseded_by, 0), l.response_body,
+       l.n, l.wanted
 FROM (
     SELECT *, row_number() OVER (ORDER BY finished_at DESC, id DESC, coalesce(handler_id, 0) DESC, claim_seq DESC) AS n,
            (@source::bigint = 0 OR source_id = @source) AND (@handler::bigint = 0 OR handler_id = @handler IS TRUE)
@@ -161,10 +162,12 @@ func scanOutcomeEntry(row pgx.CollectableRow) (e entry[inbox.OutcomeEntry], err 
 		claimedAt *time.Time
 		duration  *time.Duration
 		result    string
+		answer    []byte
 	)
 	err = row.Scan(&o.Message, &o.DeliveryID.Handler, &o.Handler, &o.Source, &o.ReceivedAt, &claimedAt, &o.DupOf,
 		&o.FinishedAt, &result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus, &duration,
-		&o.LastError, &o.LateAfter, &o.SupersededBy, &e.number, &e.wanted)
+		&o.LastError, &o.LateAfter, &o.SupersededBy, &answer, &e.number, &e.wanted)
+	o.ResponseBody = string(answer)
 	o.ClaimedAt, o.Duration, o.Result = pg.OrZero(claimedAt), pg.OrZero(duration), inbox.Status(result)
 	e.at = inbox.LedgerPosition{FinishedAt: o.FinishedAt, DeliveryID: o.DeliveryID, ClaimSeq: o.ClaimSeq}
 	return e, err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/providers"
@@ -31,6 +32,8 @@ type Matcher struct {
 	text       *TextSearch // nil if there is no text
 	expression string
 	sources    map[int64]*inbox.Source // cache; nil if the source no longer exists
+
+	answersUntil *time.Time // nil unless WithAnswers was called
 
 	examined int
 	failed   []int  // the positions of the messages on which the expression failed, starting at 1
@@ -67,7 +70,7 @@ func (f *Matcher) Matches(ctx context.Context, m *inbox.Message, kind string) (b
 		return false, err
 	}
 	if f.text != nil {
-		if found, err := f.hasText(m, source, kind); !found {
+		if found, err := f.hasText(ctx, m, source, kind); !found {
 			return false, err
 		}
 	}
@@ -95,7 +98,7 @@ func (f *Matcher) Source(ctx context.Context, id int64) (*inbox.Source, error) {
 	return f.sources[id], nil
 }
 
-func (f *Matcher) hasText(m *inbox.Message, source *inbox.Source, kind string) (bool, error) {
+func (f *Matcher) hasText(ctx context.Context, m *inbox.Message, source *inbox.Source, kind string) (bool, error) {
 	if f.reader.Sheets == nil {
 		catalog, err := providers.Embedded()
 		if err != nil {
@@ -113,7 +116,10 @@ func (f *Matcher) hasText(m *inbox.Message, source *inbox.Source, kind string) (
 		}
 		return f.reader.Sheets.ReadEvent(f.reader.Resolve(source), contentType, body)
 	}
-	return f.text.In(c), nil
+	if f.text.In(c) {
+		return true, nil
+	}
+	return f.inAnswer(ctx, m)
 }
 
 // Undecided returns on how many of the first n messages the expression failed, and the first error. A page ends before

@@ -86,7 +86,7 @@ ORDER BY finished_at DESC, claim_seq DESC LIMIT 1000`
 
 	readOutcomes = `
 SELECT finished_at, result, replay_no, claim_seq, attempts, max_retry_count, response_status, duration,
-       coalesce(last_error, ''), coalesce(late_after, 0), coalesce(superseded_by, 0)
+       coalesce(last_error, ''), coalesce(late_after, 0), coalesce(superseded_by, 0), response_body
 FROM outcome
 WHERE id = @id AND handler_id = @handler AND finished_at >= @since
 ORDER BY replay_no`
@@ -120,10 +120,11 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 		var (
 			duration *time.Duration
 			result   string
+			answer   []byte
 		)
 		err = row.Scan(&o.FinishedAt, &result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus,
-			&duration, &o.LastError, &o.LateAfter, &o.SupersededBy)
-		o.Duration, o.Result = pg.OrZero(duration), inbox.Status(result)
+			&duration, &o.LastError, &o.LateAfter, &o.SupersededBy, &answer)
+		o.Duration, o.Result, o.ResponseBody = pg.OrZero(duration), inbox.Status(result), string(answer)
 		return o, err
 	})
 	if err != nil {

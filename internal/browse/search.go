@@ -150,6 +150,7 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 	if err := s.db.AddPayloads(ctx, piece); err != nil {
 		return false, err
 	}
+	ctx = s.withAnswers(ctx, piece)
 	looked := s.Messages
 	var found []*inbox.MessageState
 	place := make(map[int64]int) // each match's position among the messages that the page has searched

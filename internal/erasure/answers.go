@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// A handler's answer often repeats a part of the payload. Its body is stored in attempt. Its reason becomes the
-// attempt's error, which is copied to delivery, outcome, audit, breaker, incident and notices.
+// A handler's answer often repeats a part of the payload. Its body is stored in attempt or outcome. Its reason becomes
+// the attempt's error, which is copied to delivery, outcome, audit, breaker, incident and notices.
 
 // erasedText replaces the erased part of an error.
 const erasedText = "(erased)"
@@ -93,7 +93,10 @@ WITH replaced AS (
 ), deliveries AS (
     UPDATE delivery SET last_error = new_text FROM replaced WHERE id = ANY (@ids) AND last_error = old_text
 ), outcomes AS (
-    UPDATE outcome SET last_error = new_text FROM replaced WHERE id = ANY (@ids) AND last_error = old_text
+    UPDATE outcome
+    SET response_body = NULL,
+        last_error = coalesce((SELECT new_text FROM replaced WHERE old_text = last_error), last_error)
+    WHERE id = ANY (@ids) AND (response_body IS NOT NULL OR last_error = ANY (@old))
 )
 UPDATE audit SET before = jsonb_set(before, '{last_error}', to_jsonb(new_text))
 FROM replaced WHERE message = ANY (@ids) AND before ->> 'last_error' = old_text`

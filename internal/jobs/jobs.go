@@ -229,7 +229,7 @@ func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Ti
 	next := int64(-1)
 	for next != 0 && total < planInstead && time.Since(started) < planTime {
 		var err error
-		find := db.reader.NewMatcher(j.Search.Text, j.Search.Expression, j.Search.Admin).Find()
+		find := db.reader.NewMatcher(j.Search.Text, j.Search.Expression, j.Search.Admin).WithAnswers(j.CreatedAt).Find()
 		_, next, err = browse.Scan(ctx, db.pool, filter, next+1, j.Top, browse.MessageStep, find, func(
 			m *inbox.MessageState,
 		) bool {

@@ -78,7 +78,7 @@ func (db *DB) selectForJob(
 		}
 		return n >= limit
 	}
-	matcher := db.reader.NewMatcher(j.Search.Text, j.Search.Expression, j.Search.Admin)
+	matcher := db.reader.NewMatcher(j.Search.Text, j.Search.Expression, j.Search.Admin).WithAnswers(j.CreatedAt)
 	searched, next, err := browse.Scan(ctx, db.pool, filter, first, before, limit, matcher.Find(), take)
 	undecided, failure := matcher.Undecided(searched)
 	unsearched, detail := matcher.Unsearched(searched)

@@ -138,3 +138,6 @@ sample:
       "invoice": {"id": "1001", "object": "invoice", "status": "paid", "total": 4200},
       "subscription": {"id": "sub_sample", "object": "subscription", "status": "active", "resource_version": $unix_ms},
       "customer": {"id": "cus_sample", "object": "customer", "email": "buyer@example.com"}}}
+
+ping:
+  body: '{"id":"ev_$id","object":"event","event_type":"$type","occurred_at":$unix,"api_version":"v2","content":{}}'

@@ -44,6 +44,10 @@ variants:
       in: query:token
     sample:
       body: param=$payload
+    ping:
+      content_type: application/x-www-form-urlencoded
+      payload: '{"status": "$type", "message": "", "lastResult": {"data": []}}'
+      body: param=$payload
 default: salt
 
 payload: {in: "form:param"}

@@ -65,6 +65,8 @@ variants:
     signature:
       scheme: token
       in: query:token
+    # No payment has this id.
+    ping: {content_type: application/x-www-form-urlencoded, body: id=tr_inboxdping}
   classic:
     signature:
       scheme: none

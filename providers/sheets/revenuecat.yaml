@@ -47,10 +47,6 @@ variants:
       encoding: hex
     signed: "{pair:t}.{body}"
     timestamp: {in: "pair:t", unit: s, tolerance: 5m}
-    # RevenueCat's own test event, without a user or a product.
-    ping:
-      message_type: TEST
-      body: '{"api_version":"1.0","event":{"id":"$id","type":"$type","event_timestamp_ms":$unix_ms}}'
 default: authorization
 
 message_id: "{json:event.id}"
@@ -70,3 +66,8 @@ sample:
     {"api_version": "1.0", "event": {"id": "$id", "type": "$type", "app_user_id": "user-1001", "product_id": "monthly", "period_type": "NORMAL",
      "environment": "SANDBOX", "store": "APP_STORE", "event_timestamp_ms": $unix_ms, "purchased_at_ms": $unix_ms,
      "transaction_id": "sample-$id", "original_transaction_id": "sample-$id", "price": 4.2, "currency": "EUR"}}
+
+# RevenueCat's own test event, without a user or a product.
+ping:
+  message_type: TEST
+  body: '{"api_version":"1.0","event":{"id":"$id","type":"$type","event_timestamp_ms":$unix_ms}}'

@@ -22,6 +22,7 @@ type Original struct {
 	SecretID string // the secret that verified the request; "" if none did, or if it is unknown
 	IsItem   bool   // the message is known to be one item of a batch
 	Trusted  bool   // the request has no signature, because inboxd has fetched it from the provider or made it itself
+	Mask     bool   // the result is for the API, so *** stands in for a password or token
 }
 
 // ErrUnverified means that no secret has verified the request. A signature would make it look authentic.
@@ -38,6 +39,7 @@ type Signer interface {
 	// Ping returns the sheet's ping, which still needs its signature. The scheme must have a ping.
 	Ping(url string, now time.Time) *Request
 	// Sign gives the request the time now and a matching signature, and returns its signatures. The scheme
-	// must use a shared secret. retry is the number of failed attempts, which selects the secret during a rotation.
+	// must be SharedSecret or PlainSecret. For the latter, the signatures are the forms in which an app may repeat the
+	// secret. retry is the number of failed attempts, which selects the secret during a rotation.
 	Sign(r *Request, original Original, retry int, now time.Time) (signatures []string, err error)
 }

@@ -51,8 +51,7 @@ func (s Scheme) String() string {
 		return "inboxd can't sign, because only the provider can issue its tokens. The original token expires and isn't " +
 			"passed on, so the app's check fails."
 	case PlainSecret:
-		return "It is refused, because the provider sends the secret itself. " +
-			"Give the handler that secret as its credentials or in its URL instead."
+		return "The provider sends the secret itself. inboxd sends it to a handler that names the source."
 	}
 	return "The provider signs nothing, so the app gets no signature."
 }

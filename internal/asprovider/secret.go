@@ -1,0 +1,50 @@
+package asprovider
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/resign"
+)
+
+// A password or token lets its holder send any event. So a handler gets one only after an admin has asked for that, and
+// never because of an upgrade, a change of the source, or a new source with the same name.
+
+func grantOf(source *inbox.Source) string { return fmt.Sprintf("%d/%s", source.ID, source.Provider) }
+
+// Grant sets h.SecretGrants. sources include those that h names. The sources that are named in unchanged keep a grant,
+// but get no new one.
+func (b *Builder) Grant(h *inbox.Handler, sources []*inbox.Source, unchanged []string) {
+	var grants []string
+	for _, source := range sources {
+		if !h.AsProvider || !slices.Contains(h.Sources, source.Name) {
+			continue
+		}
+		if scheme, _ := b.Sheets.ResignScheme(source); scheme.Kind == resign.PlainSecret &&
+			(!slices.Contains(unchanged, source.Name) || slices.Contains(h.SecretGrants, grantOf(source))) {
+			grants = append(grants, grantOf(source))
+		}
+	}
+	h.SecretGrants = grants
+}
+
+// whyWithheld says why a handler doesn't get a source's password or token, or returns "". h is as in Attempt.
+func (b *Builder) whyWithheld(h *inbox.Handler, source *inbox.Source, kind resign.Kind) string {
+	const prefix = "the provider sends the secret itself, which "
+	switch {
+	case kind != resign.PlainSecret:
+		return ""
+	case h == nil:
+		return prefix + "only handlers get; *** stands in its place"
+	case !slices.Contains(h.Sources, source.Name):
+		return prefix + "goes only to a handler that names the source"
+	case !slices.Contains(h.SecretGrants, grantOf(source)):
+		return prefix + "this handler gets only after: inboxd handlers change " + h.Name + " --as-provider"
+	case slices.ContainsFunc(source.SecretInfo, func(info inbox.SecretInfo) bool {
+		return info.Secret.Reference() && (b.MaySend == nil || !b.MaySend(info.Secret.Reveal()))
+	}):
+		return prefix + "is a reference that --credential-refs doesn't allow"
+	}
+	return ""
+}

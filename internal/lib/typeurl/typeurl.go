@@ -1,0 +1,40 @@
+// Package typeurl puts a message's type into the path of a URL.
+package typeurl
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+	"unicode"
+)
+
+const placeholder = "{type}"
+
+// Has reports whether the URL has {type} in its path.
+func Has(text string) bool {
+	front, _, _ := strings.Cut(text, "?")
+	u, err := url.Parse(front) // it refuses braces before the path
+	return err == nil && strings.Contains(u.RawPath, placeholder)
+}
+
+var errType = errors.New(`the message's type can't replace {type} in the handler's URL: it must not contain ` +
+	`? # % ; \ or a control character, and no part between slashes may be empty or only dots`)
+
+// Fill replaces {type} in the URL's path. A slash stays, because apps have routes such as /webhooks/orders/paid.
+//
+// A type is often unsigned, and escaping it isn't enough: proxies decode a path before they resolve its dots or pass it
+// on. So Fill refuses every type that a server could read as anything but further segments.
+func Fill(text, messageType string) (string, error) {
+	if !Has(text) {
+		return text, nil
+	}
+	segments := strings.Split(messageType, "/")
+	for i, s := range segments {
+		if strings.Trim(s, ". ") == "" || strings.ContainsAny(s, `?#%;\`) || strings.ContainsFunc(s, unicode.IsControl) {
+			return "", errType
+		}
+		segments[i] = url.PathEscape(s)
+	}
+	front, _, _ := strings.Cut(text, "?")
+	return strings.ReplaceAll(front, placeholder, strings.Join(segments, "/")) + text[len(front):], nil
+}

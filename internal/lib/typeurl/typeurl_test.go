@@ -1,0 +1,35 @@
+package typeurl_test
+
+import (
+	"testing"
+
+	"github.com/inboxd/inboxd/internal/lib/typeurl"
+)
+
+func TestFill(t *testing.T) {
+	const route = "https://app.example/a%2Fb/{type}/in?t={type}"
+	for kind, want := range map[string]string{
+		"invoice.paid": "invoice.paid", "orders/paid": "orders/paid", "In Transit": "In%20Transit", "ä": "%C3%A4",
+		"@other.example": "@other.example", "{type}": "%7Btype%7D",
+	} {
+		want = "https://app.example/a%2Fb/" + want + "/in?t={type}"
+		if got, err := typeurl.Fill(route, kind); got != want || err != nil {
+			t.Errorf("Fill(%q) = %q, %v, want %q", kind, got, err, want)
+		}
+	}
+	for _, kind := range []string{
+		"", ".", "..", ".. ", "a/../..", "/a", "a/", "a//b", "a?b", "a#b", "%2e%2e", "..;", `..\a`, "a\r\nb",
+	} {
+		if got, err := typeurl.Fill(route, kind); err == nil {
+			t.Errorf("Fill(%q) = %q, want an error", kind, got)
+		}
+	}
+	for _, url := range []string{
+		"", "https://{type}.example/{type}", "https://app.example{type}", "https://{type}@app.example/{type}",
+		"https://app.example/?t={type}", "https://app.example/#{type}", "https://app.example/%7Btype%7D",
+	} {
+		if got, _ := typeurl.Fill(url, "a"); got != url || typeurl.Has(url) {
+			t.Errorf("Fill changes %q to %q, or Has is true", url, got)
+		}
+	}
+}
