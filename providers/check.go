@@ -30,6 +30,10 @@ func (r *reader) missing(key, advice string) {
 func (s *spec) check(r *reader) {
 	s.checkSignature(r)
 	s.checkTimestamp(r)
+	for _, other := range s.others {
+		other.checkSignature(r)
+		other.checkTimestamp(r)
+	}
 	for _, config := range s.configs {
 		if config.required && len(s.config[config.name]) == 0 && len(config.fallback) == 0 {
 			r.missing("config."+config.name, "is missing: "+config.about)

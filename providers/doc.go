@@ -128,6 +128,9 @@
 //	                    ahead        ignore: accept timestamps in the future
 //	                    optional     accept requests without a timestamp
 //	                  For a jwt with an expiry time, set only tolerance and ahead
+//	sent_at           the place of a time of sending that inboxd doesn't check. as_provider replaces it
+//	other_signatures  signatures with the same secret that inboxd doesn't check, and that as_provider makes too. Each has
+//	                  its own signature, signed, timestamp and require. With when, only some requests have it
 //	require           conditions that an authentic request must meet
 //	payload           an embedded document: in (a place), encoding (plain, base64, base64url), format (json, xml)
 //	message_id        templates for the message's id, preferably from signed places. {fields: [PLACE, …]} hashes the

@@ -39,7 +39,9 @@ func (p place) set(r *resign.Request, text string) {
 		c := &requestState{}
 		c.begin(&Request{Header: r.Header, Body: r.Body})
 		if old, ok := c.field(p.name); ok {
-			r.Body = bytes.Replace(r.Body, []byte("\r\n\r\n"+old+"\r\n"), []byte("\r\n\r\n"+text+"\r\n"), 1)
+			at := max(bytes.Index(r.Body, []byte(` name="`+p.name+`"`)), 0) // an earlier field may have the same value
+			rest := bytes.Replace(r.Body[at:], []byte("\r\n\r\n"+old+"\r\n"), []byte("\r\n\r\n"+text+"\r\n"), 1)
+			r.Body = slices.Concat(r.Body[:at], rest)
 		}
 	}
 }

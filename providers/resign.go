@@ -63,6 +63,14 @@ func (c *Catalog) Resigner(src *inbox.Source) (resign.Signer, error) {
 	if err != nil {
 		return nil, err
 	}
+	s := newResigner(v, src)
+	if s.scheme.Kind == resign.SharedSecret {
+		err = s.compileOthers(src)
+	}
+	return s, err
+}
+
+func newResigner(v *Verifier, src *inbox.Source) *resigner {
 	s := &resigner{v: v, secrets: src.SecretInfo, scheme: v.spec.resignScheme(), headers: v.spec.headerNames()}
 	if v.spec.signature.in != nil {
 		s.candidates = v.spec.signature.compile(v.build)
@@ -71,7 +79,7 @@ func (c *Catalog) Resigner(src *inbox.Source) (resign.Signer, error) {
 		s.compileKeys()
 		s.compileDependents()
 	}
-	return s, nil
+	return s
 }
 
 // resigner implements resign.Signer.
@@ -85,6 +93,12 @@ type resigner struct {
 	keys       []signingKey
 	timestamp  textReader // nil if the sheet has no timestamp
 	dependents []dependent
+	sentAt     textReader // nil if the sheet has no sent_at
+	keepsTime  bool       // the timestamp is in the body, doesn't expire, and also says when the event happened
+
+	others  []*resigner                // for the sheet's other_signatures
+	isOther bool                       // it is one of those
+	when    []func(*requestState) bool // see otherSignature
 }
 
 func (s *resigner) Scheme() resign.Scheme { return s.scheme }

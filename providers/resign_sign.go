@@ -23,6 +23,13 @@ func (s *resigner) compileDependents() {
 	spec := &s.v.spec
 	if in := spec.timestamp.in; in != nil {
 		s.timestamp = in.compile(s.v.build)
+		s.keepsTime = in.isOfBody() && spec.timestamp.tolerance == 0 &&
+			slices.ContainsFunc(spec.messageIdentity().eventTime.from, func(t template) bool {
+				return t.has(func(p place) bool { return p.String() == in.String() })
+			})
+	}
+	if spec.sentAt != nil {
+		s.sentAt = spec.sentAt.compile(s.v.build)
 	}
 	isComputed := func(p place) bool { return p.kind == ofSHA256 || p.kind == inPath || p.kind == inURL }
 	for _, req := range spec.require {
@@ -41,6 +48,25 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 	if err != nil {
 		return nil, err
 	}
+	others := s.othersOf(r) // signing removes the pairs of other versions
+	s.setSentAt(r, now)
+	made, err := s.signWith(r, keys, original.Mask, now)
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range others {
+		same := slices.DeleteFunc(slices.Clone(other.keys), func(k signingKey) bool { return k.text != keys[0][0].text })
+		if len(same) > 0 {
+			// Without a value that it signs, this signature stays as it was. Most apps check the first one.
+			more, _ := other.signWith(r, [][]signingKey{same}, false, now)
+			made = append(made, more...)
+		}
+	}
+	return made, nil
+}
+
+// signWith is like Sign, for the signature that s describes. keys is as from chooseKeys.
+func (s *resigner) signWith(r *resign.Request, keys [][]signingKey, mask bool, now time.Time) (_ []string, err error) {
 	for _, d := range s.dependents {
 		var text string
 		s.read(r, func(c *requestState) { text, _ = d.value(c) })
@@ -69,7 +95,7 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 		c.open(opened)
 		var signatures []string
 		if signatures, err = s.signatures(c, keys); err == nil {
-			if plain && original.Mask {
+			if plain && mask {
 				signatures = []string{"***"}
 			}
 			made, parts, texts = append(made, signatures...), append(parts, part), append(texts, field.text(sig, signatures))
@@ -173,11 +199,10 @@ func (s *resigner) readParts(r *resign.Request, do func(c *requestState, part []
 	})
 }
 
-// setTime replaces the signed time, and reports whether it has. A time in the body stays unless it expires, because
-// it may also say when the event happened.
+// setTime replaces the signed time, and reports whether it has.
 func (s *resigner) setTime(r *resign.Request, field *signatureField, now time.Time) bool {
 	ts := s.v.spec.timestamp
-	if ts.in == nil || ts.in.isOfBody() && ts.tolerance == 0 {
+	if ts.in == nil || s.keepsTime {
 		return false
 	}
 	var old string
@@ -233,7 +258,7 @@ func (s *resigner) readField(r *resign.Request) *signatureField {
 		f.name, f.pairs = append(f.pairs, pair{name: "1"})[0].name, nil
 	}
 	f.pairs = slices.DeleteFunc(f.pairs, func(p pair) bool {
-		return p.name == f.name || versionedPair.MatchString(p.name)
+		return p.name == f.name || versionedPair.MatchString(p.name) && !s.isOther
 	})
 	for _, p := range s.v.spec.signedPlaces() {
 		if p.kind == ofHeaders && f.pair(p.name) < 0 {

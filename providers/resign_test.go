@@ -100,8 +100,8 @@ func TestResignReturnsKeptSignatures(t *testing.T) {
 	want := request.Header.Get("X-Hub-Signature-256")
 	signatures, err := github.signer.Sign(&resign.Request{Header: request.Header, Body: request.Body},
 		resign.Original{}, 0, now.Add(time.Hour))
-	if err != nil || len(signatures) != 1 || "sha256="+signatures[0] != want {
-		t.Errorf("Sign = %q, %v, want the signature of %s", signatures, err, want)
+	if err != nil || len(signatures) != 2 || "sha256="+signatures[0] != want {
+		t.Errorf("Sign = %q, %v, want the signature of %s and the one with SHA-1", signatures, err, want)
 	}
 }
 

@@ -31,6 +31,10 @@ type spec struct {
 	sample    sampleSpec
 	ping      sampleSpec // an event that no app acts on; its body is "" if the sheet has none
 
+	// Only handlers with as_provider need these.
+	sentAt *place
+	others []otherSignature
+
 	lookupKeys []string // suggestions for the source's setting of that name
 
 	objects         []objectRule // the first rule that matches a message's type applies
@@ -84,6 +88,8 @@ func (s *spec) members(r *reader) map[string]func(node) {
 		"ping":       func(n node) { r.object(n, s.ping.members(r)) },
 	}
 	members["lookup_keys"] = r.texts(&s.lookupKeys)
+	members["sent_at"] = r.place(&s.sentAt, []placeKind{inHeader, inQuery, inForm, inJSON})
+	members["other_signatures"] = func(n node) { s.readOtherSignatures(r, n) }
 	members["object"] = r.objectRules(&s.objects)
 	members["per_tenant"] = r.placeNames(&s.perTenant, fieldPlaces)
 	members["partly_per_tenant"] = r.placeNames(&s.partlyPerTenant, fieldPlaces)

@@ -118,4 +118,17 @@ func TestUnchangedApps(t *testing.T) {
 			}
 		})
 	}
+
+	// Shopify's library demands other headers for each kind of webhook.
+	for _, variant := range []string{"webhooks", "deliveries-by-resource", "events", "events-by-resource"} {
+		i.Call(t, http.MethodPatch, "/sources/shopify", map[string]any{"variant": variant}, nil)
+		before := strings.Count(accepted.String(), "shopify ")
+		i.Expect(t, 0, "sources test shopify")
+		rig.Eventually(t, "the app accepts the sample of "+variant, func() bool {
+			if refused := refusalOf(t, w, "shopify"); refused != "" {
+				t.Fatalf("the app refused the sample of %s: %s", variant, refused)
+			}
+			return strings.Count(accepted.String(), "shopify ") > before
+		})
+	}
 }

@@ -32,7 +32,7 @@ signature:
   key: utf8
   # Both headers have the same value. Coinbase has announced that it will remove the first.
   in: header:X-Hook0-Signature|X-Webhook-Signature
-  # v0 signs only the body, and is ignored if v1 is sent.
+  # v0 signs no headers, and is ignored if v1 is sent.
   pairs: {between: ",", within: "=", name: v1}
   encoding: hex
 # h lists further signed headers.
@@ -40,6 +40,12 @@ signed: "{pair:t}.{pair:h}.{headers_listed:h}.{body}"
 timestamp: {in: "pair:t", unit: s, tolerance: 5m}
 # Otherwise part of the body could be sent as a header's value.
 require: [{value: "{json:eventType}", present: true}]
+
+other_signatures:
+  - signature: {scheme: hmac, algorithm: sha256, key: utf8, in: "header:X-Hook0-Signature|X-Webhook-Signature",
+      pairs: {between: ",", within: "=", name: v0}, encoding: hex}
+    signed: "{pair:t}.{body}"
+    when: [{value: "{pair:v0}", present: true}]
 
 message_id:
   - "{json:eventId}"

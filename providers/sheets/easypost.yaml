@@ -45,6 +45,17 @@ signature:
   prefix: hmac-sha256-hex=
   encoding: hex-lower
 
+other_signatures:
+  - signature: {scheme: hmac, algorithm: sha256, key: utf8-nfkd, in: "header:X-Hmac-Signature",
+      prefix: hmac-sha256-hex=, encoding: hex-lower}
+    signed: "{body}"
+  - signature: {scheme: hmac, algorithm: sha256, key: utf8-nfkd, in: "header:X-Hmac-Signature-V2",
+      prefix: hmac-sha256-hex=, encoding: hex-lower}
+    signed: "{header:X-Timestamp}{method}{header:X-Path}{body}"
+    timestamp: {in: "header:X-Timestamp", unit: date, tolerance: 5m}
+    require: [{value: "{header:X-Path}", equals: "{path}"}]
+    when: [{value: "{header:X-Hmac-Signature-V2}", present: true}]
+
 secrets:
   secret: the webhook_secret that you gave the webhook
 

@@ -43,6 +43,10 @@ unsigned_places: [header:X-GitHub-Delivery, header:X-GitHub-Event]
 # For webhooks whose content type is a form.
 payload: {in: "form:payload"}
 
+other_signatures:
+  - signature: {scheme: hmac, algorithm: sha1, key: utf8, in: "header:X-Hub-Signature", prefix: sha1=, encoding: hex}
+    signed: "{body}"
+
 message_id: "{header:X-GitHub-Delivery}"
 ordering_key: ["{json:repository.id}", "{payload:repository.id}"]
 ordering_spans: repository

@@ -72,6 +72,18 @@ require:
   # contains NULs.
   - {value: "{trim:body}", without: "\0"}
 
+other_signatures:
+  - signature: {scheme: digest, algorithm: sha256, in: "header:X-HubSpot-Signature", encoding: hex-lower}
+    signed: "{secret}{body}"
+    when: [{value: "{header:X-HubSpot-Signature-Version}", equals: v1}]
+  - signature: {scheme: digest, algorithm: sha256, in: "header:X-HubSpot-Signature", encoding: hex-lower}
+    signed: "{secret}{method}{url}{body}"
+    when: [{value: "{header:X-HubSpot-Signature-Version}", equals: v2}]
+  - signature: {scheme: hmac, algorithm: sha256, key: utf8, in: "header:X-HubSpot-Signature-v3", encoding: base64}
+    signed: "{method}{url:decoded}{body}{header:X-HubSpot-Request-Timestamp}"
+    timestamp: {in: "header:X-HubSpot-Request-Timestamp", unit: ms, tolerance: 5m}
+    when: [{value: "{header:X-HubSpot-Signature-v3}", present: true}]
+
 message_id: "body:{sha256:body}"
 message_type: "{json:[0].subscriptionType}"
 items:

@@ -15,7 +15,7 @@ variants:
     message_type: ["{json:type}.{json:action}", "{json:type}"]
     sample:
       message_type: Issue.update
-      headers: {Linear-Delivery: $id, Linear-Event: Issue}
+      headers: {Linear-Delivery: $id, Linear-Event: Issue, Linear-Timestamp: $unix_ms}
       body: |-
         {"action": "update", "type": "Issue", "createdAt": "$time", "organizationId": "sample",
          "webhookTimestamp": $unix_ms, "data": {"id": "$id", "identifier": "SHOP-1001",
@@ -38,6 +38,7 @@ signed: "{body}"
 unsigned_places: [header:Linear-Delivery]
 # The library allows one minute, which is too little for a slightly wrong clock.
 timestamp: {in: "json:webhookTimestamp", unit: ms, tolerance: 5m, optional: true}
+sent_at: header:Linear-Timestamp
 
 message_id: ["{header:Linear-Delivery}", "body:{sha256:body}"]
 ordering_key: "{json:data.id}"
@@ -53,11 +54,11 @@ answer: {deadline: 4500ms}
 
 sample:
   message_type: Issue
-  headers: {Linear-Delivery: $id, Linear-Event: $type}
+  headers: {Linear-Delivery: $id, Linear-Event: $type, Linear-Timestamp: $unix_ms}
   body: |-
     {"action": "update", "type": "$type", "createdAt": "$time", "organizationId": "sample", "webhookTimestamp": $unix_ms,
      "data": {"id": "$id", "identifier": "SHOP-1001", "title": "The till is open", "updatedAt": "$time"}}
 
 ping:
-  headers: {Linear-Delivery: $id, Linear-Event: $type}
+  headers: {Linear-Delivery: $id, Linear-Event: $type, Linear-Timestamp: $unix_ms}
   body: '{"type":"$type","createdAt":"$time","webhookTimestamp":$unix_ms,"data":{}}'

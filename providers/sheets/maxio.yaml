@@ -65,6 +65,11 @@ signature:
   encoding: hex
 signed: "{body}"
 
+other_signatures:
+  - signature: {scheme: digest, algorithm: md5, in: "header:X-Chargify-Webhook-Signature", encoding: hex}
+    signed: "{secret}{body}"
+    when: [{value: "{header:X-Chargify-Webhook-Signature}", present: true}]
+
 # The same on a retry and on a replay, and unique across all sites.
 message_id: ["{form:id}", "sha256:{sha256:body}"]
 message_type: "{form:event}"

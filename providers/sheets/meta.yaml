@@ -70,6 +70,10 @@ signature:
   encoding: hex
 signed: "{body}"
 
+other_signatures:
+  - signature: {scheme: hmac, algorithm: sha1, key: utf8, in: "header:X-Hub-Signature", prefix: sha1=, encoding: hex}
+    signed: "{body}"
+
 handshake:
   - when: [{value: "{query:hub.mode}", equals: subscribe}, {value: "{method}", equals: GET}]
     require: [{value: "{query:hub.verify_token}", among: "secret:verify_token"}]

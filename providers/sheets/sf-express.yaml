@@ -55,6 +55,7 @@ variants:
       in: form:msgDigest
       encoding: base64
     signed: "{form:msgData}{form:timestamp}{secret}"
+    sent_at: form:timestamp
     unsigned_places: [body]
     sample:
       content_type: application/x-www-form-urlencoded

@@ -107,7 +107,8 @@ variants:
     message_id: "{header:X-Shopify-Webhook-Id}"
     message_type: "{header:X-Shopify-Topic}"
     sample:
-      headers: {X-Shopify-Topic: $type, X-Shopify-Webhook-Id: $id, X-Shopify-Shop-Domain: sample.myshopify.com}
+      headers: {X-Shopify-Topic: $type, X-Shopify-Webhook-Id: $id, X-Shopify-Shop-Domain: sample.myshopify.com,
+        X-Shopify-Api-Version: 2026-10}
   events:
     signature:
       in: header:Shopify-Hmac-Sha256
@@ -115,7 +116,8 @@ variants:
     message_type: "{header:Shopify-Topic}"
     sample:
       message_type: Order
-      headers: {Shopify-Topic: $type, Shopify-Webhook-Id: $id, Shopify-Shop-Domain: sample.myshopify.com}
+      headers: {Shopify-Topic: $type, Shopify-Webhook-Id: $id, Shopify-Shop-Domain: sample.myshopify.com,
+        Shopify-Event-Id: action-$id, Shopify-Api-Version: 2026-10}
     ping:
       headers:
         Shopify-Topic: $type
@@ -142,6 +144,7 @@ variants:
       headers:
         Shopify-Topic: $type
         Shopify-Action: update
+        Shopify-Event-Id: action-$id
         Shopify-Webhook-Id: $id
         Shopify-Shop-Domain: sample.myshopify.com
         Shopify-Api-Version: 2026-10
@@ -181,7 +184,7 @@ object:
     from: "{json:id}"
 biz_key:
   from: "{json:id}/{json:updated_at}"
-lookup_keys: ["{json:id}", "{json:order_id}"]
+lookup_keys: ["{json:id}", "{json:order_id}", "{json:name}"]
 event_time: {from: "{json:updated_at}", unit: date}
 
 answer: {deadline: 4500ms}

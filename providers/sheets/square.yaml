@@ -46,6 +46,10 @@ signature:
   encoding: base64
 signed: "{url}{body}"
 
+other_signatures:
+  - signature: {scheme: hmac, algorithm: sha1, key: utf8, in: "header:X-Square-Signature", encoding: base64}
+    signed: "{url}{body}"
+
 message_id: "{json:event_id}"
 message_type: "{json:type}"
 object:

@@ -1,7 +1,8 @@
 name: stripe
 about: >-
   Add an endpoint with the source's URL at Stripe, reveal its signing secret (whsec_…), and enter the complete secret.
-  Each endpoint, live and test mode, and Stripe's CLI have separate secrets. Variant thin is for a destination with
+  Each endpoint and Stripe's CLI have separate secrets, but a live Connect endpoint gets both live and test events.
+  Variant thin is for a destination with
   thin events. It differs from the default only in its test events.
 facts:
   vendor: Stripe
@@ -11,6 +12,9 @@ facts:
   pitfalls:
     - A secret that was copied with white space around it would never match, so inboxd trims it.
     - The endpoints of an account and of Connect have different secrets, even at the same URL.
+    - >-
+      A live Connect endpoint also gets the test events of connected accounts, signed with its own secret. To keep them
+      from a handler, give it the expression body.livemode.
     - Two events can report the same change, so handlers should also be idempotent on the object's id and the type.
     - >-
       A snapshot event's time has whole seconds, and Stripe often creates several events of one object in a second.

@@ -41,6 +41,14 @@ signature:
   encoding: hex
 signed: "{body}"
 
+other_signatures:
+  - signature: {scheme: hmac, algorithm: sha256, key: utf8, in: "header:X-Uber-Signature", encoding: hex}
+    signed: "{body}"
+    when: [{value: "{header:X-Uber-Signature}", present: true}]
+  - signature: {scheme: hmac, algorithm: sha256, key: utf8, in: "header:X-Postmates-Signature", encoding: hex}
+    signed: "{body}"
+    when: [{value: "{header:X-Postmates-Signature}", present: true}]
+
 message_id: ["{json:event_id}", "{json:id}", "body:{sha256:body}"]
 message_type: ["{json:kind}", "{json:event_type}"]
 ordering_key: "{json:delivery_id}"

@@ -56,7 +56,7 @@ object: {types: ["coupon.*", "customer.*", "order.*", "product.*", "subscription
 per_tenant: ["json:id", "json:number", "json:parent_id", "json:customer_id"]
 biz_key:
   from: "{json:id}/{json:date_modified_gmt}"
-lookup_keys: ["{json:id}"]
+lookup_keys: ["{json:id}", "{json:number}"]
 event_time: {from: "{json:date_modified_gmt}", unit: date}
 # The delivery's id and the time are both in whole seconds, and an order may change twice in one second.
 duplicate: {own_message: true}
@@ -72,7 +72,7 @@ sample:
     X-WC-Webhook-ID: "142"
     X-WC-Webhook-Delivery-ID: $id
   body: |-
-    {"id": 1001, "status": "completed", "currency": "EUR", "total": "42.00", "date_modified_gmt": "$time",
+    {"id": 1001, "number": "N-1001", "status": "completed", "currency": "EUR", "total": "42.00", "date_modified_gmt": "$time",
      "billing": {"email": "buyer@example.com"}, "line_items": [{"id": 1, "name": "Notebook", "quantity": 2, "total": "42.00"}]}
 
 # WooCommerce's own ping is unsigned, so it wouldn't test the secret. This body has the format of an action's

@@ -38,6 +38,7 @@ variants:
       in: header:X-Callback-Signature
       encoding: hex
     signed: ["{header:X-Callback-Timestamp}.{body}", "{header:X-Callback-Timestamp}{body}", "{body}"]
+    sent_at: header:X-Callback-Timestamp
     unsigned_places: [header:Webhook-Id]
     # Otherwise a timestamp in front of the body could be mistaken for part of it.
     require: [{value: "{json:event}", present: true}]
