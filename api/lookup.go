@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
@@ -21,7 +22,7 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 	if err != nil {
 		return nil, err
 	}
-	page, err := s.cfg.Store.LookUp(ctx, within(ctx), p.Key, after, or(p.Limit, defaultLimit))
+	page, err := s.cfg.Store.LookUp(ctx, within(ctx), request.Params.Key, after, or(p.Limit, defaultLimit))
 	if err != nil {
 		return nil, err
 	}
@@ -31,7 +32,7 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 	}
 	for i, m := range page.Items {
 		found := Found{Message: showMessage(m), Deliveries: showDeliveries(m.Deliveries)}
-		found.Message.Match = showKeyMatch(m, p.Key)
+		found.Message.Match = showKeyMatch(m, request.Params.Key)
 		for _, v := range m.LookupValues {
 			found.LookupValues = append(found.LookupValues, LookupValue(v))
 		}
@@ -42,20 +43,22 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 
 // showKeyMatch says which of a message's keys equals the one that was looked up. A lookup key says the most.
 func showKeyMatch(m *inbox.MessageState, key string) *Match {
-	for _, v := range m.LookupValues {
-		if v.Value == key {
-			return &Match{In: "lookup_key", Key: &v.Key, Text: key}
+	for _, s := range browse.Spellings(key) {
+		for _, v := range m.LookupValues {
+			if v.Value == s.Key || v.Value == s.Lower && strings.Contains(v.Key, "lower:") {
+				return &Match{In: "lookup_key", Key: &v.Key, Text: v.Value}
+			}
+		}
+		switch s.Key {
+		case m.BizKey:
+			return &Match{In: "biz_key", Text: s.Key}
+		case m.OrderingKey:
+			return &Match{In: "ordering_key", Text: s.Key}
+		case m.MessageID:
+			return &Match{In: "message_id", Text: s.Key}
 		}
 	}
-	switch key {
-	case m.BizKey:
-		return &Match{In: "biz_key", Text: key}
-	case m.OrderingKey:
-		return &Match{In: "ordering_key", Text: key}
-	case m.MessageID:
-		return &Match{In: "message_id", Text: key}
-	}
-	return &Match{In: "lookup_key", Text: key} // the value was removed a moment ago
+	return &Match{In: "lookup_key", Text: inbox.StoredKey(key)} // the value was removed a moment ago
 }
 
 // showExcerpt returns where a text search has found a message, or nil if the search had no text.

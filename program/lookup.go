@@ -128,7 +128,8 @@ func (cmd *lookupCommand) writeOtherKeys(w io.Writer, found []client.Found) {
 	var others []string
 	for _, f := range found {
 		for _, v := range f.LookupValues {
-			if text := untrusted(v.Value).String(); v.Value != cmd.Key && !slices.Contains(others, text) {
+			matched := f.Message.Match != nil && f.Message.Match.Text == v.Value
+			if text := untrusted(v.Value).String(); !matched && !slices.Contains(others, text) {
 				others = append(others, text)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,10 +15,13 @@ import (
 )
 
 // lookUp finds the newest messages that have @key as a lookup value, business key, ordering key or message id. Each
-// has an index.
+// has an index. The values of a key with lower: are also compared with @lower.
 const lookUp = `
 SELECT DISTINCT id
 FROM ((SELECT id FROM lookup_value WHERE value = @key AND id < @before ORDER BY id DESC LIMIT @step)
+      UNION ALL
+      (SELECT id FROM lookup_value WHERE value = @lower AND @lower <> @key AND strpos(lookup_key, 'lower:') > 0
+         AND id < @before ORDER BY id DESC LIMIT @step)
       UNION ALL
       (SELECT id FROM inbox_message WHERE biz_key = @key AND id < @before ORDER BY id DESC LIMIT @step)
       UNION ALL
@@ -27,11 +31,27 @@ FROM ((SELECT id FROM lookup_value WHERE value = @key AND id < @before ORDER BY 
        WHERE k.id < @before)) AS found
 ORDER BY id DESC LIMIT @step`
 
+// Spelling is a stored key that a search term may mean. Lower is for the lookup keys with lower:.
+type Spelling struct{ Key, Lower string }
+
+// Spellings returns the term as it is, and trimmed both with and without a leading #.
+func Spellings(term string) (all []Spelling) {
+	bare := strings.TrimPrefix(strings.TrimSpace(term), "#")
+	for _, text := range []string{term, bare, "#" + bare} {
+		s := Spelling{inbox.StoredKey(text), inbox.StoredKey(strings.ToLower(text))}
+		if text != "" && !slices.Contains(all, s) {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
 // lookUpQueries is the maximum number of queries per page when a Reach excludes some of the results.
 const lookUpQueries = 10
 
 // LookUp returns a page of the messages that have key as the value of a lookup key, as their business key, ordering key
 // or message id, newest first, with their deliveries and LookupValues. It searches all sources that within allows.
+// It tries all Spellings of the key.
 func (db *DB) LookUp(
 	ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int,
 ) (page inbox.Page[*inbox.MessageState], err error) {
@@ -61,14 +81,21 @@ func (db *DB) lookUp(
 	if before == 0 {
 		before = math.MaxInt64
 	}
-	args := pgx.StrictNamedArgs{"key": key, "before": before, "step": limit + 1}
-	rows, _ := db.pool.Query(ctx, lookUp, pg.Planned, args)
-	ids, err := pgx.CollectRows(rows, pgx.RowTo[int64])
-	if err == nil && len(ids) > limit {
+	var ids []int64
+	for _, s := range Spellings(key) { // each has its own query, because the best plan depends on the value
+		args := pgx.StrictNamedArgs{"key": s.Key, "lower": s.Lower, "before": before, "step": limit + 1}
+		rows, _ := db.pool.Query(ctx, lookUp, pg.Planned, args)
+		if ids, err = pgx.AppendRows(ids, rows, pgx.RowTo[int64]); err != nil {
+			return nil, 0, err
+		}
+	}
+	slices.Sort(ids)
+	slices.Reverse(ids)
+	if ids = slices.Compact(ids); len(ids) > limit {
 		ids = ids[:limit]
 		next = ids[limit-1]
 	}
-	if err == nil && len(ids) > 0 {
+	if len(ids) > 0 {
 		// A key is kept longer than its message, so there may be fewer messages than ids.
 		w := walkArgs{before: ids[0] + 1, first: slices.Min(ids), ids: ids, step: len(ids)}
 		if messages, _, _, err = stepMessages(ctx, db.pool, w); err == nil {
