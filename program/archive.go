@@ -25,7 +25,7 @@ import (
 type archiveCommand struct {
 	List    archiveList    `cmd:"" help:"List the days for which the archive contains messages."`
 	Restore archiveRestore `cmd:"" help:"Copy archived messages back into the database for a limited time."`
-	Replay  archiveReplay  `cmd:"" help:"Restore archived messages and deliver them again."`
+	Replay  archiveReplay  `cmd:"" help:"Restore archived messages and deliver them again. An app that skips known IDs ignores them."`
 }
 
 // openArchive opens the archive. It is an error if none is configured.

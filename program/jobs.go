@@ -128,6 +128,9 @@ func (f *remoteFlags) runJob(
 	if err != nil {
 		return err
 	}
+	if job.Action == client.NewJobActionReplay && job.Filter.Missed == nil {
+		hintSkippedReplay(ctx, c, api, job.Handlers)
+	}
 	if flags.All {
 		job.Filter.All = &flags.All
 	}

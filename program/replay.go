@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"reflect"
+	"slices"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/filters"
@@ -61,6 +63,7 @@ func (cmd *replayCommand) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
+	hintSkippedReplay(ctx, c, api, cmd.ToHandler)
 	found, err := withMessage[client.Replayed](ctx, api, cmd.Message, func(number string) (*http.Response, error) {
 		return api.ReplayMessage(ctx, number, client.Replay{
 			Handlers: cmd.ToHandler, DryRun: &cmd.DryRun, Reason: cmd.Reason, Note: cmd.Note,
@@ -73,4 +76,16 @@ func (cmd *replayCommand) Run(ctx context.Context, c *commandIO) error {
 		found.Deliveries, err = cmd.awaitDeliveries(ctx, c, api, found.Deliveries)
 	}
 	return cmp.Or(cmd.show(c, found, func(w io.Writer) { deliveryTable(w, found.Deliveries) }), err)
+}
+
+// hintSkippedReplay warns if a replay may go to an app that was written for the provider. It can't tell a replay from a
+// repeat. No names, like "*", mean any handler.
+func hintSkippedReplay(ctx context.Context, c *commandIO, api *client.Client, names []string) {
+	handlers, _ := client.Read[client.HandlerList](api.ListHandlers(ctx)) // the replay doesn't depend on the hint
+	if slices.ContainsFunc(handlers.Items, func(h client.HandlerView) bool {
+		return h.AsProvider != nil && (len(names) == 0 || names[0] == "*" || slices.Contains(names, h.Name))
+	}) {
+		fmt.Fprintln(c.err, "An app that skips known event IDs, as dj-stripe does, ignores a replay.",
+			"Delete its record of the event first.")
+	}
 }

@@ -32,7 +32,7 @@ export function ReplayDialog({ id, close, done }: { id: string; close: () => voi
         <>
           <p>
             The handlers receive the message with the same <code>webhook-id</code> as before, and a larger{' '}
-            <code>inbox-fence</code>.
+            <code>inbox-fence</code>. An app that skips known event IDs ignores it.
           </p>
           <fieldset>
             {plan.data.map(name => (

@@ -14,7 +14,11 @@ import { EraseDialog } from './message'
 import type { Me } from './signin'
 
 const actions = {
-  replay: ['finished', 'The chosen handlers get these messages again, oldest first. No other handler does.'],
+  replay: [
+    'finished',
+    'The chosen handlers get these messages again, oldest first. No other handler does. ' +
+      'An app that skips known event IDs ignores them.'
+  ],
   retry: ['parked or failed', 'Their parked and failed deliveries are retried now, oldest first.'],
   discard: ['parked', 'Their parked deliveries are discarded. You can still replay them later.']
 } as const

@@ -49,7 +49,7 @@ func TestKeepAnswers(t *testing.T) {
 	other := rig.CreateToken(t, i, map[string]any{"name": "other", "role": "operate", "handlers": []string{"plain"}})
 	wantFound(&rig.Instance{Admin: i.Admin, Token: other}, "", 0)
 
-	i.Expect(t, 0, "messages replay --handler books --text fatal")
+	i.Expect(t, 0, "messages replay --handler books --text fatal", "skips known event IDs")
 	awaitOutcomes(4)
 	wantFound(i, "&handler=books", 0)
 
