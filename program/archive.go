@@ -38,6 +38,7 @@ func openArchive(settings *gateway.ArchiveSettings) (*archive.Archive, error) {
 }
 
 type archiveList struct {
+	envFileFlag
 	gateway.ArchiveSettings
 	Day  string `arg:"" optional:"" placeholder:"DAY" help:"List only this day, such as 2026-01-31, or this month, such as 2026-01."`
 	JSON bool   `help:"Print the result as JSON."`

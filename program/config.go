@@ -18,7 +18,7 @@ import (
 var envFlags = []string{
 	"database-url", "secret-keys", "secret-keys-file", "providers-dir", "api", "token", "listen", "admin-listen",
 	"log-level", "archive", "spool", "completion-timeout", "profile", "database-password-file",
-	"database-password-command",
+	"database-password-command", "env-file",
 }
 
 // restrictEnvFlags removes the environment variables of all other flags. A variable that happens to be set must have no

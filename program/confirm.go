@@ -87,17 +87,23 @@ func (d *confirmingClient) Do(request *http.Request) (*http.Response, error) {
 
 // confirm asks a yes/no question. End of input and an interrupt count as no.
 func (c *commandIO) confirm(ctx context.Context, question string) bool {
-	fmt.Fprintf(c.err, "%s [y/N] ", question)
+	answer := strings.ToLower(c.ask(ctx, question+" [y/N] "))
+	return answer == "y" || answer == "yes"
+}
+
+// ask returns the line that the user types, or "" after an interrupt.
+func (c *commandIO) ask(ctx context.Context, prompt string) string {
+	fmt.Fprint(c.err, prompt)
 	typed := make(chan string, 1)
 	go func() { // a read from a terminal can't be cancelled; it ends with the process
 		line, _ := bufio.NewReader(c.keyboard).ReadString('\n')
-		typed <- strings.ToLower(strings.TrimSpace(line))
+		typed <- strings.TrimSpace(line)
 	}()
 	select {
 	case answer := <-typed:
-		return answer == "y" || answer == "yes"
+		return answer
 	case <-ctx.Done():
-		return false
+		return ""
 	}
 }
 

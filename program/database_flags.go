@@ -16,6 +16,7 @@ type databaseFlags struct {
 
 // passwordFlags accompany --database-url. Commands don't read them: withDatabasePassword applies them to the context.
 type passwordFlags struct {
+	envFileFlag
 	DatabasePasswordFile    string `type:"value" placeholder:"FILE" help:"File with the database's password, which replaces a password in the URL. It is read for each new connection, so the password can change while inboxd runs."`
 	DatabasePasswordCommand string `placeholder:"COMMAND" help:"Shell command that prints the database's password, such as a short-lived token of RDS, Cloud SQL or Azure. It replaces a password in the URL, and runs again for new connections."`
 }

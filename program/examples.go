@@ -10,6 +10,7 @@ import (
 // every command has one.
 var examples = map[string][]string{
 	"dev":            {"inboxd dev"},
+	"setup":          {"inboxd setup --database-url postgres://inboxd@db/inboxd --public-url https://hooks.example.com"},
 	"serve":          {"inboxd serve --migrate --public-url https://hooks.example.com"},
 	"migrate up":     {"inboxd migrate up"},
 	"migrate status": {"inboxd migrate status"},

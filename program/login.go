@@ -90,12 +90,16 @@ func (cmd *loginCommand) Run(ctx context.Context, c *commandIO) error {
 	} else {
 		fmt.Fprintf(c.out, "Select it with --profile %s, or make it the default: inboxd profiles use %[1]s\n", p.Name)
 	}
+	c.warnOfLoginVariables()
+	return nil
+}
+
+func (c *commandIO) warnOfLoginVariables() {
 	for _, variable := range []string{"INBOXD_API", "INBOXD_URL", "INBOXD_TOKEN"} {
 		if os.Getenv(variable) != "" {
 			fmt.Fprintf(c.err, "warning: %s is set, and takes precedence over the profile\n", variable)
 		}
 	}
-	return nil
 }
 
 // maxLoginFile limits the files of --ca-file and --header. It has room for a whole bundle of CAs.

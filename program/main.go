@@ -44,6 +44,7 @@ type commands struct {
 	Output  string      `short:"o" env:"-" hidden:"" help:"Output format: json."`
 
 	Dev     devCommand     `cmd:"" everyday:"" group:"Run inboxd" help:"Try inboxd on this machine, with a private PostgreSQL server and a demo."`
+	Setup   setupCommand   `cmd:"" everyday:"" group:"Run inboxd" help:"Make this machine ready for production: the database, a key, a spool, a token, alerts and the settings file."`
 	Serve   serveCommand   `cmd:"" everyday:"" group:"Run inboxd" help:"Run the server that receives and delivers webhooks."`
 	Migrate migrateCommand `cmd:"" group:"Run inboxd" help:"Apply or list migrations of the database schema."`
 	Check   checkCommand   `cmd:"" group:"Run inboxd" help:"Check the stored data for inconsistencies. Exits with status 1 if it finds any."`

@@ -51,6 +51,7 @@ func (f *spoolFlags) openSpool() (spool.Files, error) {
 }
 
 type spoolStatus struct {
+	envFileFlag
 	spoolFlags
 	JSON bool `help:"Print the result as JSON."`
 }
@@ -149,6 +150,7 @@ func (r *spoolReport) write(c *commandIO) error {
 
 // heldSelection selects files that wait for an operator.
 type heldSelection struct {
+	envFileFlag
 	spoolFlags
 	Files  []string `arg:"" optional:"" placeholder:"FILE" help:"Files, as inboxd spool status lists them."`
 	Source string   `placeholder:"NAME" help:"Select the files of this source."`

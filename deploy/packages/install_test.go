@@ -167,9 +167,12 @@ func TestPackage(t *testing.T) {
 			if got, want := machine.shell(t, "stat --format '%U %a' "+settings), "root 600"; got != want {
 				t.Errorf("the owner and mode of %s = %s, want %s", settings, got, want)
 			}
-			edited := readFile(t, machine.root+settings) +
-				"INBOXD_DATABASE_URL=" + machine.relay(t, db, "/run") + "\n"
-			must(t, os.WriteFile(machine.root+settings, []byte(edited), 0o600))
+			if database := machine.relay(t, db, "/run"); format.name == "deb" {
+				setUp(t, machine, database)
+			} else { // the service must also work without inboxd setup
+				machine.shell(t, "echo 'INBOXD_DATABASE_URL="+database+"' >>"+settings)
+			}
+			edited := readFile(t, machine.root+settings)
 
 			service := sandbox{root: machine.root}
 			_, err := fmt.Sscan(machine.shell(t, "id -u "+unit["User"]+"; id -g "+unit["User"]),
@@ -199,11 +202,27 @@ func TestPackage(t *testing.T) {
 	}
 }
 
-// variables returns the lines of the form NAME=VALUE.
+// setUp runs inboxd setup as root, and again with a key that root has copied. The service must own its whole folder.
+func setUp(t *testing.T, machine sandbox, database string) {
+	t.Helper()
+	for _, before := range []string{":", "chown root:root /var/lib/inboxd/secret-keys"} {
+		printed := machine.shell(t, before+"; HOME=/run/home inboxd setup --database-url '"+database+"'")
+		if !strings.Contains(printed, "systemctl restart inboxd") {
+			t.Errorf("setup doesn't say how to start the service:\n%s", printed)
+		}
+		got := machine.shell(t, "cd /var/lib/inboxd; test -d spool; find . ! -user inboxd; "+
+			"stat --printf '%U %a,' /etc/inboxd/env . secret-keys")
+		if want := "root 600,inboxd 700,inboxd 600,"; got != want {
+			t.Errorf("the owners and modes of the settings, the folder and the key = %s, want %s", got, want)
+		}
+	}
+}
+
+// variables returns the lines of the form NAME=VALUE or NAME="VALUE".
 func variables(text string) map[string]string {
 	found := make(map[string]string)
 	for _, match := range regexp.MustCompile(`(?m)^(\w+)=(.*)$`).FindAllStringSubmatch(text, -1) {
-		found[match[1]] = match[2]
+		found[match[1]] = strings.Trim(match[2], `"`)
 	}
 	return found
 }

@@ -76,6 +76,16 @@ func Parse(format, text string) (*Webhook, error) {
 	return w, nil
 }
 
+// FormatOf returns the format of the service that a URL belongs to, or "".
+func FormatOf(text string) string {
+	for name, service := range services {
+		if u, err := url.Parse(text); err == nil && service.owns(u.Hostname()) {
+			return name
+		}
+	}
+	return ""
+}
+
 func (s *Service) owns(host string) bool {
 	for _, domain := range s.hosts {
 		if strings.HasSuffix("."+strings.ToLower(host), "."+domain) {
