@@ -787,6 +787,26 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/LostClaims"}}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /connect:
+    post:
+      operationId: ConnectProvider
+      x-role: admin
+      x-scoped: true
+      tags: [configuration]
+      summary: Create a source and its handler for an app that was written for the provider
+      description: |
+        Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+        more settings. Either both are created or neither is. If one of them exists, the response is 409.
+
+        If a required secret is omitted, the source accepts nothing until it is entered.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ConnectRequest"}}}
+      responses:
+        "200":
+          description: What was created or, in a dry run, would be created.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Connected"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /apply:
     post:
       operationId: ApplyConfiguration
@@ -1779,6 +1799,34 @@ paths:
           description: The findings, most severe first.
           content: {application/json: {schema: {$ref: "#/components/schemas/FindingList"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /safeguards:
+    get:
+      operationId: ListSafeguards
+      x-role: read
+      x-scoped: true
+      tags: [system]
+      summary: List the missing safeguards
+      description: |
+        These are the findings that `inboxd doctor --production` adds. Each is a warning, or a note if it was accepted.
+        A limited token gets only the findings for its sources, and for its handlers that have no other source.
+      responses:
+        "200":
+          description: The findings of the installation, and then those of each source and its handlers.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FindingList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /safeguards/accept:
+    post:
+      operationId: AcceptFinding
+      x-role: admin
+      x-scoped: true
+      tags: [system]
+      summary: Accept that a safeguard is missing, or reopen the finding
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Acceptance"}}}
+      responses:
+        "204": {description: The decision is stored.}
+        default: {$ref: "#/components/responses/Problem"}
   /incidents:
     get:
       operationId: ListIncidents
@@ -2335,6 +2383,7 @@ components:
           description: The URL of the message queue that the source reads. Empty if the source accepts HTTP requests.
         credentials: {$ref: "#/components/schemas/ShownCredentials"}
         settings: {type: object, additionalProperties: true, x-go-type: json.RawMessage}
+        mock: {type: boolean, description: All secrets of the source have the form of a mock's.}
         signature_lifetime:
           type: string
           description: |
@@ -4497,6 +4546,34 @@ components:
           type: string
           x-oapi-codegen-extra-tags: {validate: "omitnil,duration=1s 1h"}
         paused: {type: boolean}
+    ConnectRequest:
+      type: object
+      examples: [{source: {name: stripe, provider: stripe}, url: "https://shop.example/webhooks/stripe"}]
+      required: [source, url]
+      additionalProperties: false
+      properties:
+        source: {$ref: "#/components/schemas/NewSource"}
+        url:
+          type: string
+          maxLength: 2048
+          description: The http or https URL at which the app takes the provider's webhooks.
+          x-oapi-codegen-extra-tags: {validate: "required,max=2048,handler_url"}
+        dry_run: {type: boolean, description: Run all checks and create nothing.}
+    Connected:
+      type: object
+      description: The source's `url` includes a generated path token. No other response shows it.
+      required: [source, choices, configuration]
+      properties:
+        source: {$ref: "#/components/schemas/Source"}
+        choices: {type: array, items: {$ref: "#/components/schemas/ChosenSetting"}}
+        configuration: {$ref: "#/components/schemas/Exported"}
+    ChosenSetting:
+      type: object
+      required: [setting, value, reason]
+      properties:
+        setting: {type: string, description: A field of the source or the handler.}
+        value: {type: string, description: "The value for display, such as `on`, `off` or `key`."}
+        reason: {type: string}
     ApplyRequest:
       type: object
       examples: [{owner: shop, sources: [{name: shop, provider: stripe, secrets: ["***"]}], dry_run: true}]
@@ -5610,6 +5687,18 @@ components:
         began_at: {type: string, format: date-time, description: When the problem began.}
         opened_at: {type: string, format: date-time, description: When it had lasted long enough to be an incident.}
         closed_at: {type: string, format: date-time, description: Absent while the incident is open.}
+    Acceptance:
+      type: object
+      examples: [{id: "no_ordering:books"}]
+      required: [id]
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          maxLength: 200
+          description: The finding's kind. For a source or handler, a colon and its name follow.
+          x-oapi-codegen-extra-tags: {validate: "required,max=200"}
+        accepted: {type: boolean, description: False reopens the finding. By default true.}
     FindingList:
       type: object
       required: [instance, version, items]

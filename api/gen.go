@@ -1196,6 +1196,15 @@ func (e ListOutcomesParamsResult) Valid() bool {
 	}
 }
 
+// Acceptance Examples: {"id":"no_ordering:books"}
+type Acceptance struct {
+	// Accepted False reopens the finding. By default true.
+	Accepted *bool `json:"accepted,omitempty"`
+
+	// ID The finding's kind. For a source or handler, a colon and its name follow.
+	ID string `json:"id" validate:"required,max=200"`
+}
+
 // Access Access restrictions that apply in addition to the provider's signature. A request must meet all conditions that
 // are set. Use them for providers that don't sign requests, or as extra protection. In an update, omitted fields
 // are unchanged. The path token and the password are stored encrypted and never shown. Each of them can also be a
@@ -1403,6 +1412,36 @@ type BlockedKeyStatus string
 type BlockedKeyList struct {
 	Items []BlockedKey `json:"items"`
 	Next  *string      `json:"next,omitempty"`
+}
+
+// ChosenSetting defines model for ChosenSetting.
+type ChosenSetting struct {
+	Reason string `json:"reason"`
+
+	// Setting A field of the source or the handler.
+	Setting string `json:"setting"`
+
+	// Value The value for display, such as `on`, `off` or `key`.
+	Value string `json:"value"`
+}
+
+// ConnectRequest Examples: {"source":{"name":"stripe","provider":"stripe"},"url":"https://shop.example/webhooks/stripe"}
+type ConnectRequest struct {
+	// DryRun Run all checks and create nothing.
+	DryRun *bool `json:"dry_run,omitempty"`
+
+	// Source Examples: {"name":"shop","provider":"stripe","secrets":["whsec_…"]}
+	Source NewSource `json:"source"`
+
+	// URL The http or https URL at which the app takes the provider's webhooks.
+	URL string `json:"url" validate:"required,max=2048,handler_url"`
+}
+
+// Connected The source's `url` includes a generated path token. No other response shows it.
+type Connected struct {
+	Choices       []ChosenSetting `json:"choices"`
+	Configuration Exported        `json:"configuration"`
+	Source        Source          `json:"source"`
 }
 
 // Count defines model for Count.
@@ -4415,8 +4454,11 @@ type Source struct {
 	LookupKeys []string `json:"lookup_keys,omitempty"`
 
 	// MessageDays The number of days to keep messages. 0 keeps them forever.
-	MessageDays int    `json:"message_days"`
-	Name        string `json:"name"`
+	MessageDays int `json:"message_days"`
+
+	// Mock All secrets of the source have the form of a mock's.
+	Mock *bool  `json:"mock,omitempty"`
+	Name string `json:"name"`
 
 	// OnGap What the gap check does with missing events, `report` or `store`.
 	OnGap *string `json:"on_gap,omitempty"`
@@ -5601,6 +5643,9 @@ type TailParams struct {
 // ApplyConfigurationJSONRequestBody defines body for ApplyConfiguration for application/json ContentType.
 type ApplyConfigurationJSONRequestBody = ApplyRequest
 
+// ConnectProviderJSONRequestBody defines body for ConnectProvider for application/json ContentType.
+type ConnectProviderJSONRequestBody = ConnectRequest
+
 // DiscardDeliveryJSONRequestBody defines body for DiscardDelivery for application/json ContentType.
 type DiscardDeliveryJSONRequestBody = ParkedAction
 
@@ -5670,6 +5715,9 @@ type ReplayMessageJSONRequestBody = Replay
 // VerifyQuarantineJSONRequestBody defines body for VerifyQuarantine for application/json ContentType.
 type VerifyQuarantineJSONRequestBody = QuarantineVerification
 
+// AcceptFindingJSONRequestBody defines body for AcceptFinding for application/json ContentType.
+type AcceptFindingJSONRequestBody = Acceptance
+
 // CreateSourceJSONRequestBody defines body for CreateSource for application/json ContentType.
 type CreateSourceJSONRequestBody = NewSource
 
@@ -5714,6 +5762,9 @@ type ServerInterface interface {
 	// ListAudit List audit log entries, newest first
 	// (GET /audit)
 	ListAudit(w http.ResponseWriter, r *http.Request, params ListAuditParams)
+	// ConnectProvider Create a source and its handler for an app that was written for the provider
+	// (POST /connect)
+	ConnectProvider(w http.ResponseWriter, r *http.Request)
 	// ListDeliveries List deliveries, newest message first
 	// (GET /deliveries)
 	ListDeliveries(w http.ResponseWriter, r *http.Request, params ListDeliveriesParams)
@@ -5894,6 +5945,12 @@ type ServerInterface interface {
 	// GetQuarantined Get a refused request with its headers and body
 	// (GET /quarantine/{id})
 	GetQuarantined(w http.ResponseWriter, r *http.Request, id QuarantineNumber)
+	// ListSafeguards List the missing safeguards
+	// (GET /safeguards)
+	ListSafeguards(w http.ResponseWriter, r *http.Request)
+	// AcceptFinding Accept that a safeguard is missing, or reopen the finding
+	// (POST /safeguards/accept)
+	AcceptFinding(w http.ResponseWriter, r *http.Request)
 	// EndSession Sign out
 	// (DELETE /session)
 	EndSession(w http.ResponseWriter, r *http.Request)
@@ -6011,6 +6068,12 @@ func (_ Unimplemented) ListAttempts(w http.ResponseWriter, r *http.Request, para
 // ListAudit List audit log entries, newest first
 // (GET /audit)
 func (_ Unimplemented) ListAudit(w http.ResponseWriter, r *http.Request, params ListAuditParams) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// ConnectProvider Create a source and its handler for an app that was written for the provider
+// (POST /connect)
+func (_ Unimplemented) ConnectProvider(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNotImplemented)
 }
 
@@ -6371,6 +6434,18 @@ func (_ Unimplemented) DeleteQuarantined(w http.ResponseWriter, r *http.Request,
 // GetQuarantined Get a refused request with its headers and body
 // (GET /quarantine/{id})
 func (_ Unimplemented) GetQuarantined(w http.ResponseWriter, r *http.Request, id QuarantineNumber) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// ListSafeguards List the missing safeguards
+// (GET /safeguards)
+func (_ Unimplemented) ListSafeguards(w http.ResponseWriter, r *http.Request) {
+	w.WriteHeader(http.StatusNotImplemented)
+}
+
+// AcceptFinding Accept that a safeguard is missing, or reopen the finding
+// (POST /safeguards/accept)
+func (_ Unimplemented) AcceptFinding(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNotImplemented)
 }
 
@@ -6854,6 +6929,20 @@ func (siw *ServerInterfaceWrapper) ListAudit(w http.ResponseWriter, r *http.Requ
 
 	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		siw.Handler.ListAudit(w, r, params)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// ConnectProvider operation middleware
+func (siw *ServerInterfaceWrapper) ConnectProvider(w http.ResponseWriter, r *http.Request) {
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.ConnectProvider(w, r)
 	}))
 
 	for _, middleware := range siw.HandlerMiddlewares {
@@ -9469,6 +9558,34 @@ func (siw *ServerInterfaceWrapper) GetQuarantined(w http.ResponseWriter, r *http
 	handler.ServeHTTP(w, r)
 }
 
+// ListSafeguards operation middleware
+func (siw *ServerInterfaceWrapper) ListSafeguards(w http.ResponseWriter, r *http.Request) {
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.ListSafeguards(w, r)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
+// AcceptFinding operation middleware
+func (siw *ServerInterfaceWrapper) AcceptFinding(w http.ResponseWriter, r *http.Request) {
+
+	handler := http.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		siw.Handler.AcceptFinding(w, r)
+	}))
+
+	for _, middleware := range siw.HandlerMiddlewares {
+		handler = middleware(handler)
+	}
+
+	handler.ServeHTTP(w, r)
+}
+
 // EndSession operation middleware
 func (siw *ServerInterfaceWrapper) EndSession(w http.ResponseWriter, r *http.Request) {
 
@@ -10711,6 +10828,9 @@ func HandlerWithOptions(si ServerInterface, options ChiServerOptions) http.Handl
 		r.Post(options.BaseURL+"/handlers/{name}/extend", wrapper.ExtendLeases)
 	})
 	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/connect", wrapper.ConnectProvider)
+	})
+	r.Group(func(r chi.Router) {
 		r.Post(options.BaseURL+"/apply", wrapper.ApplyConfiguration)
 	})
 	r.Group(func(r chi.Router) {
@@ -10838,6 +10958,12 @@ func HandlerWithOptions(si ServerInterface, options ChiServerOptions) http.Handl
 	})
 	r.Group(func(r chi.Router) {
 		r.Get(options.BaseURL+"/findings", wrapper.ListFindings)
+	})
+	r.Group(func(r chi.Router) {
+		r.Get(options.BaseURL+"/safeguards", wrapper.ListSafeguards)
+	})
+	r.Group(func(r chi.Router) {
+		r.Post(options.BaseURL+"/safeguards/accept", wrapper.AcceptFinding)
 	})
 	r.Group(func(r chi.Router) {
 		r.Get(options.BaseURL+"/incidents", wrapper.ListIncidents)
@@ -11001,6 +11127,52 @@ type ListAuditdefaultApplicationProblemPlusJSONResponse struct {
 }
 
 func (response ListAuditdefaultApplicationProblemPlusJSONResponse) VisitListAuditResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ConnectProviderRequestObject struct {
+	Body *ConnectProviderJSONRequestBody
+}
+
+type ConnectProviderResponseObject interface {
+	VisitConnectProviderResponse(w http.ResponseWriter) error
+}
+
+type ConnectProvider200JSONResponse Connected
+
+func (response ConnectProvider200JSONResponse) VisitConnectProviderResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ConnectProviderdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response ConnectProviderdefaultApplicationProblemPlusJSONResponse) VisitConnectProviderResponse(w http.ResponseWriter) error {
 
 	var buf bytes.Buffer
 	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
@@ -13845,6 +14017,91 @@ func (response GetQuarantineddefaultApplicationProblemPlusJSONResponse) VisitGet
 	return err
 }
 
+type ListSafeguardsRequestObject struct {
+}
+
+type ListSafeguardsResponseObject interface {
+	VisitListSafeguardsResponse(w http.ResponseWriter) error
+}
+
+type ListSafeguards200JSONResponse FindingList
+
+func (response ListSafeguards200JSONResponse) VisitListSafeguardsResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(200)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type ListSafeguardsdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response ListSafeguardsdefaultApplicationProblemPlusJSONResponse) VisitListSafeguardsResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
+type AcceptFindingRequestObject struct {
+	Body *AcceptFindingJSONRequestBody
+}
+
+type AcceptFindingResponseObject interface {
+	VisitAcceptFindingResponse(w http.ResponseWriter) error
+}
+
+type AcceptFinding204Response struct {
+}
+
+func (response AcceptFinding204Response) VisitAcceptFindingResponse(w http.ResponseWriter) error {
+	w.WriteHeader(204)
+	return nil
+}
+
+type AcceptFindingdefaultApplicationProblemPlusJSONResponse struct {
+	Body       Problem
+	Headers    ProblemResponseHeaders
+	StatusCode int
+}
+
+func (response AcceptFindingdefaultApplicationProblemPlusJSONResponse) VisitAcceptFindingResponse(w http.ResponseWriter) error {
+
+	var buf bytes.Buffer
+	if err := json.NewEncoder(&buf).Encode(response.Body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	if response.Headers.RetryAfter != nil {
+		w.Header().Set("Retry-After", fmt.Sprint(*response.Headers.RetryAfter))
+	}
+	if response.Headers.WWWAuthenticate != nil {
+		w.Header().Set("WWW-Authenticate", fmt.Sprint(*response.Headers.WWWAuthenticate))
+	}
+	w.WriteHeader(response.StatusCode)
+	_, err := buf.WriteTo(w)
+	return err
+}
+
 type EndSessionRequestObject struct {
 }
 
@@ -15348,6 +15605,9 @@ type StrictServerInterface interface {
 	// ListAudit List audit log entries, newest first
 	// (GET /audit)
 	ListAudit(ctx context.Context, request ListAuditRequestObject) (ListAuditResponseObject, error)
+	// ConnectProvider Create a source and its handler for an app that was written for the provider
+	// (POST /connect)
+	ConnectProvider(ctx context.Context, request ConnectProviderRequestObject) (ConnectProviderResponseObject, error)
 	// ListDeliveries List deliveries, newest message first
 	// (GET /deliveries)
 	ListDeliveries(ctx context.Context, request ListDeliveriesRequestObject) (ListDeliveriesResponseObject, error)
@@ -15528,6 +15788,12 @@ type StrictServerInterface interface {
 	// GetQuarantined Get a refused request with its headers and body
 	// (GET /quarantine/{id})
 	GetQuarantined(ctx context.Context, request GetQuarantinedRequestObject) (GetQuarantinedResponseObject, error)
+	// ListSafeguards List the missing safeguards
+	// (GET /safeguards)
+	ListSafeguards(ctx context.Context, request ListSafeguardsRequestObject) (ListSafeguardsResponseObject, error)
+	// AcceptFinding Accept that a safeguard is missing, or reopen the finding
+	// (POST /safeguards/accept)
+	AcceptFinding(ctx context.Context, request AcceptFindingRequestObject) (AcceptFindingResponseObject, error)
 	// EndSession Sign out
 	// (DELETE /session)
 	EndSession(ctx context.Context, request EndSessionRequestObject) (EndSessionResponseObject, error)
@@ -15741,6 +16007,37 @@ func (sh *strictHandler) ListAudit(w http.ResponseWriter, r *http.Request, param
 		sh.options.ResponseErrorHandlerFunc(w, r, err)
 	} else if validResponse, ok := response.(ListAuditResponseObject); ok {
 		if err := validResponse.VisitListAuditResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// ConnectProvider operation middleware
+func (sh *strictHandler) ConnectProvider(w http.ResponseWriter, r *http.Request) {
+	var request ConnectProviderRequestObject
+
+	var body ConnectProviderJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.ConnectProvider(ctx, request.(ConnectProviderRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "ConnectProvider")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(ConnectProviderResponseObject); ok {
+		if err := validResponse.VisitConnectProviderResponse(w); err != nil {
 			sh.options.ResponseErrorHandlerFunc(w, r, err)
 		}
 	} else if response != nil {
@@ -17464,6 +17761,61 @@ func (sh *strictHandler) GetQuarantined(w http.ResponseWriter, r *http.Request, 
 		sh.options.ResponseErrorHandlerFunc(w, r, err)
 	} else if validResponse, ok := response.(GetQuarantinedResponseObject); ok {
 		if err := validResponse.VisitGetQuarantinedResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// ListSafeguards operation middleware
+func (sh *strictHandler) ListSafeguards(w http.ResponseWriter, r *http.Request) {
+	var request ListSafeguardsRequestObject
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.ListSafeguards(ctx, request.(ListSafeguardsRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "ListSafeguards")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(ListSafeguardsResponseObject); ok {
+		if err := validResponse.VisitListSafeguardsResponse(w); err != nil {
+			sh.options.ResponseErrorHandlerFunc(w, r, err)
+		}
+	} else if response != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, fmt.Errorf("unexpected response type: %T", response))
+	}
+}
+
+// AcceptFinding operation middleware
+func (sh *strictHandler) AcceptFinding(w http.ResponseWriter, r *http.Request) {
+	var request AcceptFindingRequestObject
+
+	var body AcceptFindingJSONRequestBody
+	if err := runtime.BindJSONBody(r, &body); err != nil {
+		sh.options.RequestErrorHandlerFunc(w, r, fmt.Errorf("can't decode JSON body: %w", err))
+		return
+	}
+	request.Body = &body
+
+	handler := func(ctx context.Context, w http.ResponseWriter, r *http.Request, request interface{}) (interface{}, error) {
+		return sh.ssi.AcceptFinding(ctx, request.(AcceptFindingRequestObject))
+	}
+	for _, middleware := range sh.middlewares {
+		handler = middleware(handler, "AcceptFinding")
+	}
+
+	response, err := handler(r.Context(), w, r, request)
+
+	if err != nil {
+		sh.options.ResponseErrorHandlerFunc(w, r, err)
+	} else if validResponse, ok := response.(AcceptFindingResponseObject); ok {
+		if err := validResponse.VisitAcceptFindingResponse(w); err != nil {
 			sh.options.ResponseErrorHandlerFunc(w, r, err)
 		}
 	} else if response != nil {

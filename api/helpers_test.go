@@ -26,6 +26,7 @@ import (
 	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/connect"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/seal"
@@ -132,6 +133,10 @@ func newGatewayWithSheets(t *testing.T, folder string) *gateway {
 			return db.DryRun(ctx, func(draft *postgres.Draft) error { return work(draft) })
 		},
 		Incidents: health.NewDB(db.Pool()).Incidents,
+		Safeguards: &connect.Safeguards{
+			Pool:         db.Pool(),
+			Installation: func(context.Context) (connect.Installation, error) { return connect.Installation{}, nil },
+		},
 		Examine: func(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 			return doctor.Examine(ctx, db, nil, within)
 		},

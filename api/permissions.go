@@ -84,6 +84,7 @@ var permissions = map[string]permission{
 	"RotateHandlerSecret": {role: inbox.RoleAdmin, scoped: true},
 	"RetireHandlerSecret": {role: inbox.RoleAdmin, scoped: true},
 
+	"ConnectProvider":     {role: inbox.RoleAdmin, scoped: true},
 	"ApplyConfiguration":  {role: inbox.RoleAdmin, scoped: true},
 	"ExportConfiguration": {role: inbox.RoleRead, scoped: true},
 
@@ -134,6 +135,9 @@ var permissions = map[string]permission{
 
 	"ListFindings":  {role: inbox.RoleRead, scoped: true},
 	"ListIncidents": {role: inbox.RoleRead, scoped: true},
+
+	"ListSafeguards": {role: inbox.RoleRead, scoped: true},
+	"AcceptFinding":  {role: inbox.RoleAdmin, scoped: true},
 
 	"ListTokens":  {role: inbox.RoleAdmin},
 	"CreateToken": {role: inbox.RoleAdmin},

@@ -191,6 +191,7 @@ func TestListsRespectScope(t *testing.T) {
 		"ListAudit":        {"", "action=source.create", "object=books"},
 		"GetStats":         {""},
 		"ListFindings":     {""},
+		"ListSafeguards":   {""},
 		"GetSession":       {""},
 		"Tail": {
 			"since=2020-01-01T00:00:00Z", "since=2020-01-01T00:00:00Z&status=DONE",

@@ -16,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
+	"github.com/inboxd/inboxd/internal/connect"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/budget"
 	"github.com/inboxd/inboxd/internal/lookup"
@@ -101,6 +102,8 @@ type Config struct {
 	AsProvider *asprovider.Builder
 	// Tenants lists and releases the tenants that wait for a handler. If it is nil, those requests are refused.
 	Tenants *tenants.DB
+	// Safeguards serves the findings of inboxd doctor --production. If it is nil, those requests are refused.
+	Safeguards *connect.Safeguards
 }
 
 // Checker validates sources and handlers. Its errors are shown to operators, so they must not contain secrets.

@@ -400,6 +400,7 @@ func showSource(s *inbox.Source) Source {
 	shown := Source{
 		Name: s.Name, SecretCount: len(s.Secrets), SecretError: orNil(s.SecretFault), Access: showAccess(s),
 		CreatedAt: s.CreatedAt.UTC(), UpdatedAt: s.UpdatedAt.UTC(), HasAPIKey: some(s.APIKey != ""),
+		Mock: some(mocksecret.All(s.Secrets)),
 	}
 	showSettings(inbox.SourceSettings(s), &shown)
 	return shown

@@ -1196,6 +1196,15 @@ func (e ListOutcomesParamsResult) Valid() bool {
 	}
 }
 
+// Acceptance Examples: {"id":"no_ordering:books"}
+type Acceptance struct {
+	// Accepted False reopens the finding. By default true.
+	Accepted *bool `json:"accepted,omitempty"`
+
+	// ID The finding's kind. For a source or handler, a colon and its name follow.
+	ID string `json:"id" validate:"required,max=200"`
+}
+
 // Access Access restrictions that apply in addition to the provider's signature. A request must meet all conditions that
 // are set. Use them for providers that don't sign requests, or as extra protection. In an update, omitted fields
 // are unchanged. The path token and the password are stored encrypted and never shown. Each of them can also be a
@@ -1403,6 +1412,36 @@ type BlockedKeyStatus string
 type BlockedKeyList struct {
 	Items []BlockedKey `json:"items"`
 	Next  *string      `json:"next,omitempty"`
+}
+
+// ChosenSetting defines model for ChosenSetting.
+type ChosenSetting struct {
+	Reason string `json:"reason"`
+
+	// Setting A field of the source or the handler.
+	Setting string `json:"setting"`
+
+	// Value The value for display, such as `on`, `off` or `key`.
+	Value string `json:"value"`
+}
+
+// ConnectRequest Examples: {"source":{"name":"stripe","provider":"stripe"},"url":"https://shop.example/webhooks/stripe"}
+type ConnectRequest struct {
+	// DryRun Run all checks and create nothing.
+	DryRun *bool `json:"dry_run,omitempty"`
+
+	// Source Examples: {"name":"shop","provider":"stripe","secrets":["whsec_…"]}
+	Source NewSource `json:"source"`
+
+	// URL The http or https URL at which the app takes the provider's webhooks.
+	URL string `json:"url" validate:"required,max=2048,handler_url"`
+}
+
+// Connected The source's `url` includes a generated path token. No other response shows it.
+type Connected struct {
+	Choices       []ChosenSetting `json:"choices"`
+	Configuration Exported        `json:"configuration"`
+	Source        Source          `json:"source"`
 }
 
 // Count defines model for Count.
@@ -4415,8 +4454,11 @@ type Source struct {
 	LookupKeys []string `json:"lookup_keys,omitempty"`
 
 	// MessageDays The number of days to keep messages. 0 keeps them forever.
-	MessageDays int    `json:"message_days"`
-	Name        string `json:"name"`
+	MessageDays int `json:"message_days"`
+
+	// Mock All secrets of the source have the form of a mock's.
+	Mock *bool  `json:"mock,omitempty"`
+	Name string `json:"name"`
 
 	// OnGap What the gap check does with missing events, `report` or `store`.
 	OnGap *string `json:"on_gap,omitempty"`
@@ -5601,6 +5643,9 @@ type TailParams struct {
 // ApplyConfigurationJSONRequestBody defines body for ApplyConfiguration for application/json ContentType.
 type ApplyConfigurationJSONRequestBody = ApplyRequest
 
+// ConnectProviderJSONRequestBody defines body for ConnectProvider for application/json ContentType.
+type ConnectProviderJSONRequestBody = ConnectRequest
+
 // DiscardDeliveryJSONRequestBody defines body for DiscardDelivery for application/json ContentType.
 type DiscardDeliveryJSONRequestBody = ParkedAction
 
@@ -5669,6 +5714,9 @@ type ReplayMessageJSONRequestBody = Replay
 
 // VerifyQuarantineJSONRequestBody defines body for VerifyQuarantine for application/json ContentType.
 type VerifyQuarantineJSONRequestBody = QuarantineVerification
+
+// AcceptFindingJSONRequestBody defines body for AcceptFinding for application/json ContentType.
+type AcceptFindingJSONRequestBody = Acceptance
 
 // CreateSourceJSONRequestBody defines body for CreateSource for application/json ContentType.
 type CreateSourceJSONRequestBody = NewSource
@@ -5829,6 +5877,30 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /audit (the `ListAudit` operationId).
 	ListAudit(ctx context.Context, params *ListAuditParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ConnectProviderWithBody Create a source and its handler for an app that was written for the provider
+	//
+	// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+	// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+	//
+	// If a required secret is omitted, the source accepts nothing until it is entered.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /connect (the `ConnectProvider` operationId).
+	ConnectProviderWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ConnectProvider Create a source and its handler for an app that was written for the provider
+	//
+	// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+	// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+	//
+	// If a required secret is omitted, the source accepts nothing until it is entered.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /connect (the `ConnectProvider` operationId).
+	ConnectProvider(ctx context.Context, body ConnectProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListDeliveries List deliveries, newest message first
 	//
@@ -6667,6 +6739,28 @@ type ClientInterface interface {
 	// Corresponds with GET /quarantine/{id} (the `GetQuarantined` operationId).
 	GetQuarantined(ctx context.Context, id QuarantineNumber, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ListSafeguards List the missing safeguards
+	//
+	// These are the findings that `inboxd doctor --production` adds. Each is a warning, or a note if it was accepted.
+	// A limited token gets only the findings for its sources, and for its handlers that have no other source.
+	//
+	// Corresponds with GET /safeguards (the `ListSafeguards` operationId).
+	ListSafeguards(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AcceptFindingWithBody Accept that a safeguard is missing, or reopen the finding
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+	AcceptFindingWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AcceptFinding Accept that a safeguard is missing, or reopen the finding
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+	AcceptFinding(ctx context.Context, body AcceptFindingJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// EndSession Sign out
 	//
 	// The cookie becomes invalid. The token stays valid.
@@ -7153,6 +7247,50 @@ func (c *Client) ListAttempts(ctx context.Context, params *ListAttemptsParams, r
 // Corresponds with GET /audit (the `ListAudit` operationId).
 func (c *Client) ListAudit(ctx context.Context, params *ListAuditParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewListAuditRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ConnectProviderWithBody Create a source and its handler for an app that was written for the provider
+//
+// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+//
+// If a required secret is omitted, the source accepts nothing until it is entered.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /connect (the `ConnectProvider` operationId).
+func (c *Client) ConnectProviderWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewConnectProviderRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ConnectProvider Create a source and its handler for an app that was written for the provider
+//
+// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+//
+// If a required secret is omitted, the source accepts nothing until it is entered.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /connect (the `ConnectProvider` operationId).
+func (c *Client) ConnectProvider(ctx context.Context, body ConnectProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewConnectProviderRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -8830,6 +8968,58 @@ func (c *Client) GetQuarantined(ctx context.Context, id QuarantineNumber, reqEdi
 	return c.Client.Do(req)
 }
 
+// ListSafeguards List the missing safeguards
+//
+// These are the findings that `inboxd doctor --production` adds. Each is a warning, or a note if it was accepted.
+// A limited token gets only the findings for its sources, and for its handlers that have no other source.
+//
+// Corresponds with GET /safeguards (the `ListSafeguards` operationId).
+func (c *Client) ListSafeguards(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListSafeguardsRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AcceptFindingWithBody Accept that a safeguard is missing, or reopen the finding
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+func (c *Client) AcceptFindingWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAcceptFindingRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AcceptFinding Accept that a safeguard is missing, or reopen the finding
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+func (c *Client) AcceptFinding(ctx context.Context, body AcceptFindingJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAcceptFindingRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // EndSession Sign out
 //
 // The cookie becomes invalid. The token stays valid.
@@ -9998,6 +10188,46 @@ func NewListAuditRequest(server string, params *ListAuditParams) (*http.Request,
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewConnectProviderRequest calls the generic ConnectProvider builder with application/json body
+func NewConnectProviderRequest(server string, body ConnectProviderJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewConnectProviderRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewConnectProviderRequestWithBody constructs an http.Request for the ConnectProvider method, with any body, and a specified content type
+func NewConnectProviderRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/connect")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -13548,6 +13778,73 @@ func NewGetQuarantinedRequest(server string, id QuarantineNumber) (*http.Request
 	return req, nil
 }
 
+// NewListSafeguardsRequest constructs an http.Request for the ListSafeguards method
+func NewListSafeguardsRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/safeguards")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewAcceptFindingRequest calls the generic AcceptFinding builder with application/json body
+func NewAcceptFindingRequest(server string, body AcceptFindingJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAcceptFindingRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewAcceptFindingRequestWithBody constructs an http.Request for the AcceptFinding method, with any body, and a specified content type
+func NewAcceptFindingRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/safeguards/accept")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewEndSessionRequest constructs an http.Request for the EndSession method
 func NewEndSessionRequest(server string) (*http.Request, error) {
 	var err error
@@ -15125,6 +15422,30 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /audit (the `ListAudit` operationId).
 	ListAuditWithResponse(ctx context.Context, params *ListAuditParams, reqEditors ...RequestEditorFn) (*ListAuditResponse, error)
 
+	// ConnectProviderWithBodyWithResponse Create a source and its handler for an app that was written for the provider
+	//
+	// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+	// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+	//
+	// If a required secret is omitted, the source accepts nothing until it is entered.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /connect (the `ConnectProvider` operationId).
+	ConnectProviderWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ConnectProviderResponse, error)
+
+	// ConnectProviderWithResponse Create a source and its handler for an app that was written for the provider
+	//
+	// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+	// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+	//
+	// If a required secret is omitted, the source accepts nothing until it is entered.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /connect (the `ConnectProvider` operationId).
+	ConnectProviderWithResponse(ctx context.Context, body ConnectProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*ConnectProviderResponse, error)
+
 	// ListDeliveriesWithResponse List deliveries, newest message first
 	//
 	// An UNROUTED or DUPLICATE message has no deliveries. Use `GET /messages` to find it.
@@ -16036,6 +16357,30 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /quarantine/{id} (the `GetQuarantined` operationId).
 	GetQuarantinedWithResponse(ctx context.Context, id QuarantineNumber, reqEditors ...RequestEditorFn) (*GetQuarantinedResponse, error)
 
+	// ListSafeguardsWithResponse List the missing safeguards
+	//
+	// These are the findings that `inboxd doctor --production` adds. Each is a warning, or a note if it was accepted.
+	// A limited token gets only the findings for its sources, and for its handlers that have no other source.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /safeguards (the `ListSafeguards` operationId).
+	ListSafeguardsWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListSafeguardsResponse, error)
+
+	// AcceptFindingWithBodyWithResponse Accept that a safeguard is missing, or reopen the finding
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+	AcceptFindingWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AcceptFindingResponse, error)
+
+	// AcceptFindingWithResponse Accept that a safeguard is missing, or reopen the finding
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+	AcceptFindingWithResponse(ctx context.Context, body AcceptFindingJSONRequestBody, reqEditors ...RequestEditorFn) (*AcceptFindingResponse, error)
+
 	// EndSessionWithResponse Sign out
 	//
 	// The cookie becomes invalid. The token stays valid.
@@ -16643,6 +16988,62 @@ func (r ListAuditResponse) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r ListAuditResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ConnectProviderResponseDefaultHeaders the declared response headers of an HTTP default response for ConnectProvider
+type ConnectProviderResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type ConnectProviderResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Connected
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *ConnectProviderResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ConnectProviderResponse) GetJSON200() *Connected {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r ConnectProviderResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ConnectProviderResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ConnectProviderResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ConnectProviderResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ConnectProviderResponse) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -19981,6 +20382,111 @@ func (r GetQuarantinedResponse) ContentType() string {
 	return ""
 }
 
+// ListSafeguardsResponseDefaultHeaders the declared response headers of an HTTP default response for ListSafeguards
+type ListSafeguardsResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type ListSafeguardsResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *FindingList
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *ListSafeguardsResponseDefaultHeaders
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListSafeguardsResponse) GetJSON200() *FindingList {
+	return r.JSON200
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r ListSafeguardsResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ListSafeguardsResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListSafeguardsResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListSafeguardsResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListSafeguardsResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// AcceptFindingResponseDefaultHeaders the declared response headers of an HTTP default response for AcceptFinding
+type AcceptFindingResponseDefaultHeaders struct {
+	RetryAfter      *int
+	WWWAuthenticate *string
+}
+
+type AcceptFindingResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// ApplicationProblemJSONDefault the response for an HTTP default `application/problem+json` response
+	ApplicationProblemJSONDefault *Problem
+	// HeadersDefault the parsed response headers for an HTTP default response
+	HeadersDefault *AcceptFindingResponseDefaultHeaders
+}
+
+// GetApplicationProblemJSONDefault returns the response for an HTTP default `application/problem+json` response
+func (r AcceptFindingResponse) GetApplicationProblemJSONDefault() *Problem {
+	return r.ApplicationProblemJSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r AcceptFindingResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AcceptFindingResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AcceptFindingResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AcceptFindingResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // EndSessionResponse204Headers the declared response headers of an HTTP 204 response for EndSession
 type EndSessionResponse204Headers struct {
 	SetCookie *string
@@ -21819,6 +22325,42 @@ func (c *ClientWithResponses) ListAuditWithResponse(ctx context.Context, params 
 	return ParseListAuditResponse(rsp)
 }
 
+// ConnectProviderWithBodyWithResponse Create a source and its handler for an app that was written for the provider
+//
+// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+//
+// If a required secret is omitted, the source accepts nothing until it is entered.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /connect (the `ConnectProvider` operationId).
+func (c *ClientWithResponses) ConnectProviderWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ConnectProviderResponse, error) {
+	rsp, err := c.ConnectProviderWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseConnectProviderResponse(rsp)
+}
+
+// ConnectProviderWithResponse Create a source and its handler for an app that was written for the provider
+//
+// Both get the source's name, and the safe settings that the provider's sheet allows. Later releases can choose
+// more settings. Either both are created or neither is. If one of them exists, the response is 409.
+//
+// If a required secret is omitted, the source accepts nothing until it is entered.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /connect (the `ConnectProvider` operationId).
+func (c *ClientWithResponses) ConnectProviderWithResponse(ctx context.Context, body ConnectProviderJSONRequestBody, reqEditors ...RequestEditorFn) (*ConnectProviderResponse, error) {
+	rsp, err := c.ConnectProvider(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseConnectProviderResponse(rsp)
+}
+
 // ListDeliveriesWithResponse List deliveries, newest message first
 //
 // An UNROUTED or DUPLICATE message has no deliveries. Use `GET /messages` to find it.
@@ -23228,6 +23770,48 @@ func (c *ClientWithResponses) GetQuarantinedWithResponse(ctx context.Context, id
 	return ParseGetQuarantinedResponse(rsp)
 }
 
+// ListSafeguardsWithResponse List the missing safeguards
+//
+// These are the findings that `inboxd doctor --production` adds. Each is a warning, or a note if it was accepted.
+// A limited token gets only the findings for its sources, and for its handlers that have no other source.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /safeguards (the `ListSafeguards` operationId).
+func (c *ClientWithResponses) ListSafeguardsWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListSafeguardsResponse, error) {
+	rsp, err := c.ListSafeguards(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListSafeguardsResponse(rsp)
+}
+
+// AcceptFindingWithBodyWithResponse Accept that a safeguard is missing, or reopen the finding
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+func (c *ClientWithResponses) AcceptFindingWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AcceptFindingResponse, error) {
+	rsp, err := c.AcceptFindingWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAcceptFindingResponse(rsp)
+}
+
+// AcceptFindingWithResponse Accept that a safeguard is missing, or reopen the finding
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /safeguards/accept (the `AcceptFinding` operationId).
+func (c *ClientWithResponses) AcceptFindingWithResponse(ctx context.Context, body AcceptFindingJSONRequestBody, reqEditors ...RequestEditorFn) (*AcceptFindingResponse, error) {
+	rsp, err := c.AcceptFinding(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAcceptFindingResponse(rsp)
+}
+
 // EndSessionWithResponse Sign out
 //
 // The cookie becomes invalid. The token stays valid.
@@ -24069,6 +24653,59 @@ func ParseListAuditResponse(rsp *http.Response) (*ListAuditResponse, error) {
 	switch {
 	case true:
 		var headers ListAuditResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseConnectProviderResponse parses an HTTP response from a ConnectProviderWithResponse call
+func ParseConnectProviderResponse(rsp *http.Response) (*ConnectProviderResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ConnectProviderResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Connected
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers ConnectProviderResponseDefaultHeaders
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -27242,6 +27879,108 @@ func ParseGetQuarantinedResponse(rsp *http.Response) (*GetQuarantinedResponse, e
 	switch {
 	case true:
 		var headers GetQuarantinedResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListSafeguardsResponse parses an HTTP response from a ListSafeguardsWithResponse call
+func ParseListSafeguardsResponse(rsp *http.Response) (*ListSafeguardsResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListSafeguardsResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest FindingList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers ListSafeguardsResponseDefaultHeaders
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		if values := rsp.Header.Values("WWW-Authenticate"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "WWW-Authenticate", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.WWWAuthenticate = &value
+		}
+		response.HeadersDefault = &headers
+	}
+
+	return response, nil
+}
+
+// ParseAcceptFindingResponse parses an HTTP response from a AcceptFindingWithResponse call
+func ParseAcceptFindingResponse(rsp *http.Response) (*AcceptFindingResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AcceptFindingResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case rsp.StatusCode == 204:
+		break // No content-type
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Problem
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.ApplicationProblemJSONDefault = &dest
+
+	}
+
+	switch {
+	case true:
+		var headers AcceptFindingResponseDefaultHeaders
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

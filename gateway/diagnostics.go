@@ -8,6 +8,8 @@ import (
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
+	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -26,6 +28,24 @@ func (g *Gateway) findings(ctx context.Context, within *inbox.Reach) []inbox.Fin
 		found = slices.Insert(found, 0, g.keyFileFinding())
 	}
 	return found
+}
+
+// safeguards goes by this instance's settings. For a role that it lacks, it goes by the tasks that others report.
+func (g *Gateway) safeguards(ctx context.Context) (connect.Installation, error) {
+	system, err := g.adminDB.System(ctx)
+	if err != nil {
+		return connect.Installation{}, err
+	}
+	has := func(setting, role, task string) bool {
+		return setting != "" || !g.hasRole(role) && slices.ContainsFunc(system.Reports, func(i tally.Instance) bool {
+			_, runs := i.Tasks[task]
+			return runs
+		})
+	}
+	return connect.Installation{
+		Spool:     has(g.cfg.Settings.Spool, "ingest", "spool_sources"),
+		Heartbeat: has(g.cfg.Settings.HeartbeatURL, "processor", "heartbeat"),
+	}, nil
 }
 
 // instanceView wraps the database, and returns sources and handlers as this instance sees them.

@@ -14,6 +14,7 @@ import (
 	"github.com/inboxd/inboxd/console"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/ingest"
+	"github.com/inboxd/inboxd/internal/connect"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lookup"
 	"github.com/inboxd/inboxd/internal/tenants"
@@ -122,7 +123,8 @@ func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) a
 		Ready: g.wakeProcessors, Ping: g.ping, Request: g.request,
 		AsProvider: g.asProvider, Recheck: recheck.Run, Examine: g.findings, Expressions: g.operatorEvaluator,
 		SourceHealth: g.sourceHealth, HandlerHealth: g.handlerHealth, Incidents: health.NewDB(g.adminDB.Pool()).Incidents,
-		Tenants: tenants.NewDB(g.adminDB.Pool()),
+		Tenants:    tenants.NewDB(g.adminDB.Pool()),
+		Safeguards: &connect.Safeguards{Pool: g.adminDB.Pool(), Installation: g.safeguards},
 		Tasks: func(ctx context.Context, s *inbox.Source) (api.Tasks, error) {
 			return tasks.Open(ctx, g.adminDB.ResolveSource(s))
 		},

@@ -242,12 +242,17 @@ func (cmd *exportCommand) Run(ctx context.Context, c *commandIO, api *client.Cli
 	for _, note := range export.Notes {
 		fmt.Fprintf(c.err, "warning: %s\n", printable(note))
 	}
+	return cmd.showExport(c, export, exportHeader)
+}
+
+// showExport prints sources and handlers as a file for apply.
+func (f *printFlags) showExport(c *commandIO, export client.Exported, header string) error {
 	document := struct {
 		Sources  []json.RawMessage `json:"sources"`
 		Handlers []json.RawMessage `json:"handlers"`
 	}{export.Sources, export.Handlers}
-	if cmd.JSON {
-		return cmd.show(c, document, nil)
+	if f.JSON {
+		return f.show(c, document, nil)
 	}
 	text, err := json.Marshal(document)
 	if err == nil {
@@ -260,7 +265,7 @@ func (cmd *exportCommand) Run(ctx context.Context, c *commandIO, api *client.Cli
 	text = bytes.ReplaceAll(text, []byte("\n  - name: "), []byte("\n\n  - name: "))
 	text = bytes.ReplaceAll(text, []byte("s:\n\n"), []byte("s:\n"))
 	text = bytes.Replace(text, []byte("\nhandlers:"), []byte("\n\nhandlers:"), 1)
-	_, err = io.WriteString(c.out, exportHeader+string(text))
+	_, err = io.WriteString(c.out, header+string(text))
 	return err
 }
 

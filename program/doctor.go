@@ -29,12 +29,21 @@ type doctorCommand struct {
 	passwordFlags
 	gateway.SecretSettings
 	printFlags
+
+	Production bool     `help:"Also report each missing safeguard, such as a spool, alerts or ordering."`
+	Accept     []string `placeholder:"ID" xor:"decision" help:"Accept a finding of --production, which then is only a note."`
+	Reopen     []string `placeholder:"ID" xor:"decision" help:"Undo --accept."`
 }
 
 // checkTimeout limits each step separately, so that later steps still run if a firewall drops packets.
 const checkTimeout = 15 * time.Second
 
 func (cmd *doctorCommand) Run(ctx context.Context, c *commandIO) error {
+	if len(cmd.Accept)+len(cmd.Reopen) > 0 {
+		if err := cmd.decide(ctx); err != nil || !cmd.Production {
+			return err
+		}
+	}
 	status := 0
 	found, err := cmd.fetchFindings(ctx)
 	if err != nil {
@@ -87,10 +96,42 @@ func (cmd *doctorCommand) fetchFindings(ctx context.Context) (client.FindingList
 	asking, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	found, err := client.Read[client.FindingList](api.ListFindings(asking))
+	if err == nil && cmd.Production {
+		found.Items = append(found.Items, missingSafeguards(ctx, api)...)
+	}
 	if err == nil {
 		found.Items = append(found.Items, probeURLs(ctx, api)...)
 	}
 	return found, err
+}
+
+// missingSafeguards reports a failure as a finding, so that the other findings can explain it.
+func missingSafeguards(ctx context.Context, api *client.Client) []client.Finding {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	missing, err := client.Read[client.FindingList](api.ListSafeguards(ctx))
+	if err != nil {
+		return []client.Finding{{
+			Severity: client.SeverityWarning, Kind: "not_examined", Problem: "Could not check the safeguards: " + err.Error(),
+			Effect: "The check needs the database, and an instance of this command's release.", Commands: []string{},
+		}}
+	}
+	return missing.Items
+}
+
+// decide accepts or reopens findings.
+func (cmd *doctorCommand) decide(ctx context.Context) error {
+	api, err := (&remoteFlags{apiFlags: cmd.apiFlags, Token: cmd.Token}).connect()
+	if err != nil {
+		return err
+	}
+	for _, id := range append(cmd.Accept, cmd.Reopen...) {
+		decision := client.Acceptance{ID: id, Accepted: new(len(cmd.Accept) > 0)}
+		if _, err := client.Read[struct{}](api.AcceptFinding(ctx, decision)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 const maxProbedURLs = 3

@@ -16,6 +16,8 @@ var examples = map[string][]string{
 	"migrate status": {"inboxd migrate status"},
 	"check":          {"inboxd check"},
 
+	"connect": {"inboxd connect stripe --to https://shop.example/webhooks/stripe --secret-file -"},
+
 	"sources list": {"inboxd sources list"},
 	"sources get":  {"inboxd sources get shop"},
 	"sources create": {
@@ -121,7 +123,7 @@ var examples = map[string][]string{
 	"incidents list":   {"inboxd incidents list --open", "inboxd incidents list --handler books"},
 	"audit":            {"inboxd audit --object books"},
 
-	"doctor":        {"inboxd doctor"},
+	"doctor":        {"inboxd doctor", "inboxd doctor --production"},
 	"parked list":   {"inboxd parked list --handler books"},
 	"parked causes": {"inboxd parked causes"},
 	"parked retry": {

@@ -53,6 +53,7 @@ type commands struct {
 	Logout   logoutCommand   `cmd:"" group:"Sign in" help:"Delete a stored profile."`
 	Profiles profilesCommand `cmd:"" group:"Sign in" help:"List the stored profiles, and choose the default."`
 
+	Connect   connectCommand   `cmd:"" everyday:"" group:"Connect" help:"Put inboxd between a provider and your app: create a source and its handler with safe settings."`
 	Sources   sourcesCommand   `cmd:"" everyday:"" group:"Connect" help:"Manage sources, through which inboxd receives messages."`
 	Handlers  handlersCommand  `cmd:"" everyday:"" group:"Connect" help:"Manage handlers, the services to which inboxd delivers messages."`
 	Providers providersCommand `cmd:"" group:"Connect" help:"List the supported webhook providers, and test your own provider definitions."`

@@ -37,7 +37,7 @@ func (cmd *providersList) Run(c *commandIO) error {
 		all.Items = append(all.Items, provider)
 	}
 	if cmd.Markdown {
-		return writeProvidersPage(c.out, all.Items)
+		return writeProvidersPage(c.out, catalog, all.Items)
 	}
 	return cmd.show(c, all, func(w io.Writer) {
 		fmt.Fprintln(w, "NAME\tVENDOR\tCATEGORY\tVARIANTS\tCHECKED AGAINST VENDOR")

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"text/template"
 
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/connect"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -27,6 +29,7 @@ var providersPage = template.Must(template.New("").Funcs(template.FuncMap{
 	"scheme":    schemeOf,
 	"certainty": byCertainty,
 	"warning":   linkAdvice,
+	"connect":   connectExample,
 	"reach":     listReach,
 	"split":     func() string { return splitMarker },
 	"title": func(category string) string {
@@ -86,6 +89,41 @@ func variantList(p *providers.Provider) string {
 	return strings.Join(groups, "; ")
 }
 
+// connectExample returns a provider's connect command and what it turns on, in Markdown. It returns "" if the
+// provider sends no webhooks.
+func connectExample(catalog *providers.Catalog, p *providers.Provider) string {
+	source := inbox.Source{Provider: p.Name}
+	command := "inboxd connect " + p.Name + " --to https://app.example/webhooks"
+	if _, hasDefault := p.Variant(""); !hasDefault {
+		source.Variant = describedVariant(p).Name
+		command += " --variant " + source.Variant
+	}
+	plan, err := connect.Choose(catalog, source)
+	if err != nil {
+		return ""
+	}
+	if plan.NeedsSecret() {
+		command += " --secret-file -"
+	}
+	var config, on []string
+	for _, field := range plan.Variant.Config {
+		if field.Required {
+			config = append(config, fmt.Sprintf("%q:%q", field.Name, strings.ToUpper(field.Name)))
+		}
+	}
+	if config != nil {
+		command += ` --settings '{"config":{` + strings.Join(config, ",") + `}}'`
+	} else if plan.Variant.MessageID == "" { // the source must describe its sender
+		command += " --settings JSON"
+	}
+	for _, c := range slices.Concat(plan.Source, plan.Handler) {
+		if c.Value != nil {
+			on = append(on, c.Setting)
+		}
+	}
+	return "```console\n" + command + "\n```\n\n- `connect` sets: " + strings.Join(on, ", ") + "\n"
+}
+
 // byCertainty groups providers by how well their facts are verified. It omits empty groups.
 func byCertainty(all []*providers.Provider) (groups []providerGroup) {
 	for _, level := range []struct{ sure, title string }{
@@ -120,11 +158,12 @@ func cell(lines []string) string {
 }
 
 // writeProvidersPage writes the page of all providers, by category.
-func writeProvidersPage(w io.Writer, all []*providers.Provider) error {
+func writeProvidersPage(w io.Writer, catalog *providers.Catalog, all []*providers.Provider) error {
 	page := struct {
 		Count      int
 		Categories []providerGroup
-	}{Count: len(all)}
+		Catalog    *providers.Catalog
+	}{Count: len(all), Catalog: catalog}
 	for _, name := range []string{"payment", "subscription", "logistics", "platform", "generic"} {
 		c := providerGroup{Name: name}
 		for _, p := range all {

@@ -1,0 +1,83 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/connect"
+)
+
+// ListSafeguards handles GET /safeguards.
+func (s *server) ListSafeguards(
+	ctx context.Context, _ ListSafeguardsRequestObject,
+) (ListSafeguardsResponseObject, error) {
+	missing, err := s.missingSafeguards(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var found []inbox.Finding
+	for _, m := range missing {
+		open, label, flag := m.Severity != inbox.SeverityNote, "Accept", "--accept "
+		if !open {
+			label, flag = "Reopen", "--reopen "
+		}
+		m.Actions = []inbox.FindingAction{{
+			Label: label, Operation: "AcceptFinding", Method: http.MethodPost, Path: "/safeguards/accept",
+			Body: map[string]any{"id": m.ID(), "accepted": open}, Command: "inboxd doctor " + flag + m.ID(),
+		}}
+		found = append(found, m.Finding)
+	}
+	if !scope(ctx).Everything() {
+		found = append(found, inbox.Finding{
+			Severity: inbox.SeverityNote, Kind: "not_examined", Problem: "The spool, alerts and heartbeat weren't checked.",
+			Effect: "That needs a token for all sources and handlers.",
+		})
+	}
+	return ListSafeguards200JSONResponse{Instance: s.cfg.Instance, Version: s.cfg.Version, Items: showFindings(found)}, nil
+}
+
+// AcceptFinding handles POST /safeguards/accept.
+func (s *server) AcceptFinding(
+	ctx context.Context, request AcceptFindingRequestObject,
+) (AcceptFindingResponseObject, error) {
+	missing, err := s.missingSafeguards(ctx)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(missing, func(m connect.Missing) bool { return m.ID() == request.Body.ID })
+	if i < 0 {
+		return nil, notFound("finding", request.Body.ID)
+	}
+	err = s.cfg.Safeguards.SetAccepted(ctx, actor(ctx), &missing[i], or(request.Body.Accepted, true))
+	return AcceptFinding204Response{}, err
+}
+
+// missingSafeguards reviews what an admin with the token's scope could change.
+func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missing, _ error) {
+	if s.cfg.Safeguards == nil || s.cfg.Catalog == nil {
+		return nil, conflict("This instance can't check the safeguards.")
+	}
+	sources, err := s.cfg.Store.Sources(ctx)
+	if err != nil {
+		return nil, err
+	}
+	handlers, err := s.cfg.Store.Handlers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if scope(ctx).Everything() {
+		installation, err := s.cfg.Safeguards.Installation(ctx)
+		if err != nil {
+			return nil, err
+		}
+		missing = installation.Review(handlers)
+	}
+	sources = slices.DeleteFunc(sources, func(source *inbox.Source) bool { return !within(ctx).Source(source.ID) })
+	handlers = slices.DeleteFunc(handlers, func(h *inbox.Handler) bool {
+		return !within(ctx).Handler(h.ID) || checkSubscriptions(scope(ctx), h.Sources) != nil
+	})
+	missing = append(missing, connect.Review(s.cfg.Catalog, sources, handlers)...)
+	return missing, s.cfg.Safeguards.MarkAccepted(ctx, missing)
+}
