@@ -25,6 +25,7 @@ test('first run: a person clicks until the provider’s event has reached a hand
   await page.getByLabel('Find a provider').fill('strip')
   await page.getByRole('button', { name: 'Stripe' }).click()
   await page.getByLabel('Name').fill('shop')
+  await page.getByLabel('Create only the source').check()
   await page.getByText('Stripe can’t reach this URL').waitFor()
   await page.getByRole('textbox', { name: 'Secret' }).fill('whsec_of_the_test_mode')
   await look(page, 'first-run-2')
@@ -47,9 +48,7 @@ test('first run: a person clicks until the provider’s event has reached a hand
   assert.equal(genuine(secret, ping.headers, Buffer.from(ping.body)), true)
   assert.equal(genuine(secret, ping.headers, Buffer.from(ping.body + ' ')), false)
 
-  await page.getByRole('button', { name: 'Send a test event' }).click()
-  await page.getByRole('link', { name: 'payment_intent.succeeded' }).waitFor()
-  await until(() => service.received.length === 2)
+  assert.equal(await page.getByRole('button', { name: 'Send a test event' }).count(), 0)
 
   // The secret is that of another mode: the commonest mistake of a first day.
   assert.equal(await fromStripe(inboxd, 'shop', 'whsec_live', 'evt_1'), 401)
@@ -82,7 +81,8 @@ test('the set-up works without a secret and without a service', async t => {
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/start', size: narrow, theme: 'dark' })
   await page.getByLabel('Find a provider').fill('github')
   await page.getByRole('button', { name: 'GitHub' }).click()
-  await page.getByLabel('I have no secret yet').check()
+  await page.getByLabel('Create a mock').check()
+  await page.getByLabel('Create only the source').check()
   await page.getByRole('button', { name: 'Create the source' }).click()
   await page.getByRole('button', { name: 'Skip this step' }).click()
   await page.getByRole('button', { name: 'Send a test event' }).click()
@@ -104,6 +104,7 @@ test('the set-up shows why inboxd can’t read an outbox or a queue', async t =>
   await page.getByRole('button', { name: 'Any sender' }).click()
   await page.getByLabel('Request format').fill('{')
   await page.getByRole('textbox', { name: 'Secret' }).fill('shared')
+  await page.getByLabel('Create only the source').check()
   await page.getByRole('button', { name: 'Create the source' }).click()
   await page.getByText('The settings aren’t valid JSON').waitFor()
 })

@@ -1,7 +1,7 @@
 // A secret that seems to be a placeholder is stored only after a question.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
-import { close, look, open, start } from './inboxd.mjs'
+import { close, handler, look, open, start } from './inboxd.mjs'
 
 after(close)
 
@@ -13,16 +13,17 @@ test('a person is asked before a placeholder becomes a secret', async t => {
   await page.getByRole('button', { name: 'Stripe' }).click()
   await page.getByLabel('Name').fill('shop')
   await page.getByRole('textbox', { name: 'Secret' }).fill('whsec_xxxx')
-  await page.getByRole('button', { name: 'Create the source' }).click()
+  await page.getByLabel('URL of your app').fill((await handler(t)).url)
+  await page.getByRole('button', { name: 'Connect', exact: true }).click()
   await question.getByText('The secret is a placeholder').waitFor()
   await look(page, 'placeholder')
   await question.getByRole('button', { name: 'Go back' }).click()
   await page.getByRole('alert').getByText('is a placeholder').waitFor()
 
   // The name is still free, so nothing was stored.
-  await page.getByRole('button', { name: 'Create the source' }).click()
+  await page.getByRole('button', { name: 'Connect', exact: true }).click()
   await question.getByRole('button', { name: 'Use it anyway' }).click()
-  await page.getByLabel('URL of your service').waitFor()
+  await page.getByText('Enter this URL at Stripe').waitFor()
 
   await page.goto('/console/sources/shop')
   await page.getByRole('button', { name: 'Add…' }).click()

@@ -18,6 +18,7 @@ const verbLabels: Record<string, string> = {
   pass: 'passed',
   rekey: 're-encrypted with a new key',
   release: 'tenant released',
+  reopen: 'reopened',
   replay: 'replayed',
   retry: 'retried',
   revoke: 'revoked',

@@ -9,7 +9,7 @@ import { quote } from './lib/shell'
 
 // unreachable returns the reason why providers can't reach a URL, or "" if the URL may be public.
 function unreachable(url: string | undefined): string {
-  const host = url === undefined ? '' : new URL(url).hostname
+  const host = url === undefined || !URL.canParse(url) ? '' : new URL(url).hostname
   return /^(localhost|127\..*|\[::1\])$/.test(host)
     ? `${host} is a loopback address`
     : /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/.test(host)

@@ -1,7 +1,7 @@
-// The second set-up step: creating the source.
+// The second set-up step: creating the source, usually together with its handler.
 import { type JSX, useState } from 'view'
 import { call, parseObject, type Schemas } from './api'
-import { useSubmit } from './lib/form'
+import { TextField, useSubmit } from './lib/form'
 import { useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { navigate } from './lib/router'
@@ -19,11 +19,23 @@ const hmacTemplate = `{
   "message_type": ["{json:type}"]
 }`
 
-export function SourceStep({ provider, vendor }: { provider: Schemas['Provider']; vendor: string }): JSX.Element {
+// newest follows the variants that replace the named one.
+function newest(provider: Schemas['Provider'], name: string): string {
+  const next = provider.variants.find(v => v.name === name)?.replaced_by
+  return next === undefined ? name : newest(provider, next)
+}
+
+interface Props {
+  provider: Schemas['Provider']
+  vendor: string
+  connected: (made: Schemas['Connected']) => void
+}
+
+export function SourceStep({ provider, vendor, connected }: Props): JSX.Element {
   const prefix = useGet('/providers').data?.url_prefix
   const taken = useGet('/sources').data?.items.map(s => s.name) ?? []
   const [typed, setTyped] = useState<string>()
-  const [variant, setVariant] = useState(provider.default ?? provider.variants[0]!.name)
+  const [variant, setVariant] = useState(newest(provider, provider.default ?? provider.variants[0]!.name))
   const [mock, setMock] = useState(false)
   let free = provider.name
   for (let n = 2; taken.includes(free); n++) free = `${provider.name}-${n}`
@@ -31,6 +43,9 @@ export function SourceStep({ provider, vendor }: { provider: Schemas['Provider']
   const v = provider.variants.find(v => v.name === variant)!
   const secrets = v.secrets ?? []
   const own = fetchedKinds.includes(provider.name)
+  const [alone, setAlone] = useState(own)
+  // A path token may change the URL. It is shown in advance only if the provider may need it to issue a required value.
+  const needsURL = alone || v.config?.some(c => c.required)
   const { submit, error, busy } = useSubmit(async d => {
     const config = Object.fromEntries(
       (v.config ?? []).map(c => [c.name, d['config.' + c.name]?.trim() ?? '']).filter(([, text]) => text !== '')
@@ -43,18 +58,19 @@ export function SourceStep({ provider, vendor }: { provider: Schemas['Provider']
       const text = d['secret.' + s.name]?.trim() ?? ''
       return text === '' ? [] : [i === 0 ? text : `${s.name}=${text}`]
     })
-    const made = await call('post', '/sources', {
-      body: {
-        name,
-        provider: provider.name,
-        ...(variant === '' ? {} : { variant }),
-        ...(Object.keys(settings).length > 0 ? { settings } : {}),
-        ...(mock ? { mock } : { secrets: given }),
-        ...(provider.name === 'queue' ? { queue: d['queue']! } : {}),
-        ...(d['username'] ? { credentials: { basic: { username: d['username'], password: d['password'] ?? '' } } } : {})
-      }
-    })
-    navigate('/start?source=' + made.name, true)
+    const source = {
+      name,
+      provider: provider.name,
+      ...(variant === '' ? {} : { variant }),
+      ...(Object.keys(settings).length > 0 ? { settings } : {}),
+      ...(mock ? { mock } : { secrets: given }),
+      ...(provider.name === 'queue' ? { queue: d['queue']! } : {}),
+      ...(d['username'] ? { credentials: { basic: { username: d['username'], password: d['password'] ?? '' } } } : {})
+    }
+    navigate('/start', true) // at /, the overview would replace this page as soon as the source exists
+    if (alone) await call('post', '/sources', { body: source })
+    else connected(await call('post', '/connect', { body: { source, url: d['url']! } }))
+    navigate('/start?source=' + name, true)
   })
   return (
     <form onSubmit={submit}>
@@ -72,9 +88,13 @@ export function SourceStep({ provider, vendor }: { provider: Schemas['Provider']
           onInput={e => setTyped(e.currentTarget.value)}
         />
       </label>
-      {prefix === undefined || own ? null : (
+      {prefix === undefined || own || !needsURL ? null : (
         <div class="wide">
-          <b>URL</b> <small>for {vendor}</small>
+          <b>URL</b>{' '}
+          <small>
+            for {vendor}
+            {alone ? '' : '; the next step may add a secret token'}
+          </small>
           <Address url={prefix + name} provider={provider.name} vendor={vendor} />
         </div>
       )}
@@ -138,19 +158,31 @@ export function SourceStep({ provider, vendor }: { provider: Schemas['Provider']
         : secrets.map((s, i) => (
             <label class="wide" key={s.name}>
               {provider.name === 'outbox' ? 'URL of its database' : i === 0 ? 'Secret' : s.name.replaceAll('_', ' ')}{' '}
-              <small>{s.about}</small>
-              <SecretField name={'secret.' + s.name} long={isLong(provider, variant)} required={s.required} />
+              <small>
+                {s.about}
+                {s.required && !alone ? '. You can enter it later' : ''}
+              </small>
+              <SecretField name={'secret.' + s.name} long={isLong(provider, variant)} required={s.required && alone} />
             </label>
           ))}
       {secrets.length === 0 || own ? null : (
         <label class="check">
-          <input type="checkbox" checked={mock} onChange={() => setMock(!mock)} /> I have no secret yet. Generate one,
-          for test events only.
+          <input type="checkbox" checked={mock} onChange={() => setMock(!mock)} /> Create a mock, with a generated
+          secret for test events only.
+        </label>
+      )}
+      {alone ? null : (
+        <TextField label="URL of your app" hint="where it takes these webhooks" name="url" type="url" required />
+      )}
+      {own ? null : (
+        <label class="check">
+          <input type="checkbox" checked={alone} onChange={() => setAlone(!alone)} /> Create only the source. I choose
+          handlers and safeguards myself.
         </label>
       )}
       <ErrorBox error={error} />
       <button class="primary" disabled={busy}>
-        Create the source
+        {alone ? 'Create the source' : 'Connect'}
       </button>
     </form>
   )

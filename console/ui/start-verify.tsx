@@ -2,7 +2,6 @@
 import { type JSX, useState } from 'view'
 import type { Schemas } from './api'
 import { Copy, OneTimeSecret } from './lib/copy'
-import { Ping } from './ping'
 
 // The lines of docs/receiving.md that verify a delivery.
 const code: Record<string, string> = {
@@ -39,7 +38,7 @@ export function Verify({ of: h }: { of: Schemas['CreatedHandler'] }): JSX.Elemen
   return (
     <>
       <p>
-        <b>{h.handler.name}</b> <Ping name={h.handler.name} />
+        <b>{h.handler.name}</b>
       </p>
       <p>inboxd signs deliveries with this secret. Add it to your service’s configuration:</p>
       <OneTimeSecret text={h.secret} label="Copy the secret" />

@@ -8,6 +8,7 @@ import { ErrorBox } from './lib/page'
 import { link } from './lib/router'
 import { Mark, MessageStatus } from './lib/status'
 import { Time } from './lib/time'
+import { Ping } from './ping'
 import { Tested } from './provider'
 import { Recheck } from './quarantine-verify'
 import { secretReasons } from './refusal-reasons'
@@ -30,7 +31,9 @@ export function WatchStep({
   own: Source | undefined // set if inboxd fetches the events from an outbox or a queue
   again: () => void
 }): JSX.Element {
-  const health = useGet('/sources/{name}', { path: { name } }, 3000).data?.health
+  const source = useGet('/sources/{name}', { path: { name } }, 3000)
+  const { health, mock, secret_error } = source.data ?? {}
+  const takers = useGet('/handlers').data?.items.filter(h => !h.pull && h.sources.some(s => s === name || s === '*'))
   const problem = own && health?.findings.find(f => f.severity === 'error')?.problem
   const came = useGet('/messages', { query: { source: name, limit: 5 } }, 1500)
   const refused = useGet('/quarantine/reasons', { query: { source: name } }, 1500)
@@ -41,6 +44,7 @@ export function WatchStep({
   const messages = came.data?.items ?? []
   const reasons = refused.data?.items ?? []
   const reload = () => {
+    source.reload()
     came.reload()
     refused.reload()
   }
@@ -92,8 +96,23 @@ export function WatchStep({
           </span>
         </div>
       )}
+      {own === undefined && secret_error !== undefined ? (
+        <p class="notice">
+          The source accepts nothing until it has the provider’s secret.{' '}
+          <button type="button" onClick={() => setAsk(true)}>
+            Enter the secret…
+          </button>
+        </p>
+      ) : (
+        takers?.map(h => (
+          <p key={h.name}>
+            <b>{h.name}</b> <Ping name={h.name} />
+          </p>
+        ))
+      )}
       <footer>
-        {own !== undefined ? null : (
+        {/* With a real secret, an app would take a test event for a real one. */}
+        {mock !== true ? null : (
           <button
             type="button"
             class={latest === undefined ? 'primary' : ''}
@@ -125,7 +144,7 @@ export function WatchStep({
       </footer>
       {own !== undefined ? null : (
         <p>
-          <small>Or trigger an event at {vendor}. It appears here even if it is refused.</small>
+          <small>Trigger an event at {vendor}. It appears here even if it is refused.</small>
         </p>
       )}
       {ask ? <ReplaceSecret source={name} wrong close={() => setAsk(false)} done={reload} /> : null}

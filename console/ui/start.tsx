@@ -5,7 +5,7 @@ import { Missed } from './handler-missed'
 import { capital } from './lib/format'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
-import { navigate } from './lib/router'
+import { link, navigate } from './lib/router'
 import { Address, useProvider } from './provider'
 import type { Me } from './signin'
 import { HandlerStep } from './start-handler'
@@ -18,12 +18,15 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
   const name = query.get('source') ?? ''
   const [chosen, setChosen] = useState<string>()
   const [handler, setHandler] = useState<Schemas['CreatedHandler'] | string>()
+  const [latest, setLatest] = useState<Schemas['Connected']>()
+  const connected = latest?.source.name === name ? latest : undefined
+  const handled = (connected ?? handler) !== undefined
   const source = useLoad(
     async signal => (name === '' ? undefined : await call('get', '/sources/{name}', { path: { name }, signal })),
     name
   )
   const provider = useProvider(source.data?.provider ?? chosen)
-  const made = source.data
+  const made = connected?.source ?? source.data // only the first has the path token
   const vendor = provider === undefined ? '' : provider.name === 'hmac' ? 'the sender' : provider.facts.vendor
   const own = provider !== undefined && fetchedKinds.includes(provider.name)
   if (!me.may('admin'))
@@ -67,18 +70,46 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
               signature are refused and quarantined.
             </p>
           ) : made === undefined ? (
-            <SourceStep key={provider.name} provider={provider} vendor={vendor} />
+            <SourceStep key={provider.name} provider={provider} vendor={vendor} connected={setLatest} />
           ) : made.url === undefined ? (
             <p>
               <b>{made.name}</b>
             </p>
           ) : (
-            <Address url={made.url} provider={made.provider} vendor={vendor} />
+            <>
+              <p>
+                Enter this URL at {vendor}.
+                {connected && made.access.path_token ? ' Its secret token is shown only once.' : ''}
+              </p>
+              <Address url={made.url} provider={made.provider} vendor={vendor} />
+            </>
           )}
         </Step>
-        <Step word="Add a handler" state={made === undefined ? 'later' : handler === undefined ? 'now' : 'past'}>
+        <Step word="Add a handler" state={made === undefined ? 'later' : handled ? 'past' : 'now'}>
           {made === undefined ? (
             <p class="hint">A handler is a URL of your service. If it fails, messages are kept and retried.</p>
+          ) : connected !== undefined ? (
+            <>
+              <ul class="facts-list">
+                {connected.choices.map(c => (
+                  <li key={c.setting}>
+                    <b>
+                      {c.setting}: {c.value}.
+                    </b>{' '}
+                    {c.reason}
+                  </li>
+                ))}
+              </ul>
+              {me.everything ? (
+                <p>
+                  Before you go live, check the{' '}
+                  <a class="link" href={link('/system')}>
+                    missing safeguards
+                  </a>
+                  .
+                </p>
+              ) : null}
+            </>
           ) : handler === undefined ? (
             <HandlerStep source={made} ready={setHandler} />
           ) : typeof handler === 'string' ? (
@@ -95,9 +126,9 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
             </>
           )}
         </Step>
-        <Step word="Receive the first event" state={made === undefined || handler === undefined ? 'later' : 'now'}>
-          {made === undefined || handler === undefined ? (
-            <p class="hint">Send a test event first, then a real one from the provider.</p>
+        <Step word="Receive the first event" state={made === undefined || !handled ? 'later' : 'now'}>
+          {made === undefined || !handled ? (
+            <p class="hint">Ping your service first, then trigger an event at the provider.</p>
           ) : (
             <WatchStep
               own={own ? made : undefined}

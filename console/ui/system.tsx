@@ -8,6 +8,7 @@ import { ErrorBox } from './lib/page'
 import { Columns, Fact } from './lib/table'
 import { day, Time } from './lib/time'
 import type { Me } from './signin'
+import { Safeguards } from './system-safeguards'
 import { Spools } from './system-spools'
 
 export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['FindingList']> }): JSX.Element {
@@ -31,6 +32,7 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
         changed={findings.reload}
         none={findings.current && <p class="empty">No findings about the installation.</p>}
       />
+      <Safeguards me={me} />
       {s === undefined ? null : (
         <>
           <h2>Instances</h2>

@@ -33,7 +33,7 @@ func subjectOf(name string) string {
 	switch name {
 	case "erasure", "lookup", "messages", "parked", "retry", "selection":
 		return "messages"
-	case "first", "gaps", "placeholder", "ways":
+	case "connect", "first", "gaps", "placeholder", "ways":
 		return "setup"
 	case "alerts", "as-provider", "bursts", "handlers", "listeners", "pull", "transform":
 		return "handlers"

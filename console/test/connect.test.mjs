@@ -1,0 +1,53 @@
+// The guide gives an existing app the safe settings, and the page System lists the safeguards that are missing.
+import assert from 'node:assert/strict'
+import { createHmac } from 'node:crypto'
+import { after, test } from 'node:test'
+import { close, handler, look, open, start, until } from './inboxd.mjs'
+
+after(close)
+
+test('the guide connects an app before the secret exists, and sends it no made-up event', async t => {
+  const inboxd = await start(t)
+  const app = await handler(t)
+  const source = { name: 'shopify', provider: 'shopify' }
+  const plan = await inboxd.call('POST', '/connect', { source, url: app.url, dry_run: true })
+  const page = await open(t, inboxd, { token: await inboxd.token('admin') })
+  await page.getByRole('button', { name: 'Shopify' }).click()
+  await page.getByLabel('URL of your app').fill(app.url)
+  await look(page, 'connect-form')
+  await page.getByRole('button', { name: 'Connect', exact: true }).click()
+  for (const { reason } of plan.choices) await page.getByText(reason).waitFor()
+  assert.deepEqual(await inboxd.call('GET', '/export'), plan.configuration)
+
+  const secret = 'x7Rq2mVb9LtK4nWc'
+  await page.getByRole('button', { name: 'Enter the secret…' }).click()
+  await page.getByLabel('New secret').fill(secret)
+  await page.getByRole('button', { name: 'Replace', exact: true }).click()
+  await page.getByRole('button', { name: 'Ping' }).click()
+  await page.getByText('Answered 200').waitFor()
+  await look(page, 'connect-done')
+  assert.equal(await page.getByRole('button', { name: 'Send a test event' }).count(), 0)
+
+  // The page has the only copy of the path token.
+  const body = '{"id": 1}'
+  const headers = {
+    'X-Shopify-Hmac-Sha256': createHmac('sha256', secret).update(body).digest('base64'),
+    'X-Shopify-Webhook-Id': '1',
+    'X-Shopify-Topic': 'orders/paid'
+  }
+  const url = (await page.locator('.field code').first().textContent()) ?? ''
+  assert.equal((await fetch(url, { method: 'POST', headers, body })).status, 200)
+  await until(() => app.received.some(r => r.body === body))
+
+  await page.getByRole('link', { name: 'missing safeguards' }).click()
+  const spool = page.getByRole('listitem').filter({ hasText: 'inboxd has no spool' })
+  await spool.getByRole('button', { name: 'Accept' }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
+  await spool.getByRole('button', { name: 'Reopen' }).waitFor()
+  await look(page, 'safeguards')
+  const { items } = await inboxd.call('GET', '/safeguards')
+  assert.deepEqual(
+    items.map(f => `${f.kind} ${f.severity}`),
+    ['no_spool note', 'no_alerts warning', 'no_heartbeat warning']
+  )
+})
