@@ -45,7 +45,8 @@ func (i Installation) Review(handlers []*inbox.Handler) (found []Missing) {
 			"While the database is down, providers get 503, and events that they don't send again are lost."+restart+
 				"--spool.", "inboxd setup --spool file:///FOLDER"))
 	}
-	if !slices.ContainsFunc(handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(inbox.OwnSource) && !h.Paused }) {
+	alerts := func(h *inbox.Handler) bool { return h.SubscribesTo(inbox.OwnSource) && !h.Paused }
+	if !slices.ContainsFunc(handlers, alerts) {
 		found = append(found, missing("no_alerts", "No active handler gets inboxd's notices.",
 			"Nobody is told when an app is down or a provider's requests are refused.",
 			"inboxd handlers create alerts --source inboxd --incidents --format slack --to-file -"))
