@@ -54,6 +54,9 @@ func TestManualCommands(t *testing.T) {
 		text := string(rig.ReadFile(t, "../../"+page))
 		for _, at := range typedBlock.FindAllStringSubmatchIndex(text, -1) {
 			typed := fmt.Sprintf("\necho '==> %s:%d'\n%s", page, strings.Count(text[:at[2]], "\n")+1, text[at[2]:at[3]])
+			if first == "" { // the reader waits for the server
+				typed += "curl --silent --fail --retry 300 --retry-delay 1 http://127.0.0.1:8081/readyz\n"
+			}
 			script += typed
 			first = cmp.Or(first, typed)
 		}
@@ -67,6 +70,11 @@ func TestManualCommands(t *testing.T) {
 	script = strings.ReplaceAll(script, example, "'"+db.URL+"'")
 
 	addresses := rig.FreeAddresses(t, 2)
+	// The server calls its public URL. setup must not change the settings of a package on this machine.
+	script = strings.ReplaceAll(script, "https://hooks.example.com", "http://"+addresses[0])
+	if _, err := os.Stat("/etc/inboxd/env"); err == nil {
+		script = strings.ReplaceAll(script, "inboxd setup", "inboxd setup --env-file ~/.local/state/inboxd/env")
+	}
 	proxy := machine(t, addresses[0], addresses[1]).URL
 	out, err := os.Create(filepath.Join(t.TempDir(), "output"))
 	if err != nil {
@@ -206,10 +214,10 @@ func machine(t *testing.T, public, admin string) *httptest.Server {
 	}))
 	t.Cleanup(down.Close)
 	where := func(asked string) string {
-		switch _, port, _ := net.SplitHostPort(asked); port {
-		case "8080":
+		switch _, port, _ := net.SplitHostPort(asked); {
+		case port == "8080":
 			return public
-		case "8081":
+		case port == "8081", asked == admin:
 			return admin
 		}
 		return down.Listener.Addr().String()
