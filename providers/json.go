@@ -3,6 +3,7 @@ package providers
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -58,6 +59,9 @@ func parsePath(path string) ([]step, error) {
 type scanPlan struct {
 	root  planNode // its slot is 0
 	wants int      // the number of nodes, without the root
+
+	// valuesOnly means that the caller needn't know whether the document is valid, if it has none of the values.
+	valuesOnly bool
 }
 
 // planNode is a node of a plan: a wanted value or one of its parents.
@@ -73,6 +77,7 @@ type planChild struct {
 
 // add adds the value at path to the plan and returns its slot.
 func (p *scanPlan) add(path []step) int {
+	p.valuesOnly = p.valuesOnly && len(path) > 0 // every document has the root
 	w := &p.root
 next:
 	for _, s := range path {
@@ -128,6 +133,9 @@ func (v value) text() (string, bool) {
 // isn't, every value is missing.
 func (p *scanPlan) scan(doc []byte, values []value) bool {
 	clear(values)
+	if p.valuesOnly && !p.mayMatch(doc) {
+		return false
+	}
 	s := scanner{data: doc, pos: len(doc) - len(trimBOM(doc)), values: values}
 	s.space()
 	if !s.value(&p.root) {
@@ -140,6 +148,13 @@ func (p *scanPlan) scan(doc []byte, values []value) bool {
 		return false
 	}
 	return true
+}
+
+// mayMatch is much faster than a scan. It is false if doc has none of the plan's outer names, and no escape.
+func (p *scanPlan) mayMatch(doc []byte) bool {
+	return bytes.IndexByte(doc, '\\') >= 0 || slices.ContainsFunc(p.root.children, func(c planChild) bool {
+		return c.step.index >= 0 || bytes.Contains(doc, []byte(`"`+c.step.name+`"`))
+	})
 }
 
 // trimBOM returns a document without its byte order mark. Some senders write one, and parsers may ignore it (RFC

@@ -22,7 +22,7 @@ func (c *Catalog) LookupKeys(src *inbox.Source) (func(*inbox.Message) []inbox.Lo
 	// An outbox has no sheet, and the sheet of a stored source may be gone. Most places need none.
 	s, _, _ := c.configured(src)
 	var (
-		b       = &compiler{payload: &s.payload}
+		b       = &compiler{payload: &s.payload, wanted: scanPlan{valuesOnly: true}}
 		keys    []string
 		readers []textReader
 		used    []template

@@ -28,6 +28,8 @@ func TestLookupKeys(t *testing.T) {
 		{name: "form", provider: "none", key: "{form:order}", body: "order=a+b", want: "a b"},
 		{name: "query and header", provider: "none", key: "{query:order}-{header:x-order}", want: "7-8"},
 		{name: "white space and case", provider: "none", key: "{lower:json:to}", body: `{"to": " A@B "}`, want: "a@b"},
+		{name: "an escaped name", provider: "none", key: "{json:order}", body: `{"\u006frder": 1}`, want: "1"},
+		{name: "an element", provider: "none", key: "{json:[0]}", body: `[1]`, want: "1"},
 		{name: "an object", provider: "none", key: "{json:order}", body: `{"order": {"id": 1}}`},
 		{name: "no JSON", provider: "none", key: "{json:order}", body: `{"order": 1`},
 		{name: "no JWS", provider: "apple-app-store", key: "{opened:data.bundleId}", body: `{"signedPayload": 1}`},
