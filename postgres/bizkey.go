@@ -21,9 +21,10 @@ import (
 
 // insertKeyed stores a batch in which some messages have business keys, join lanes or are paced.
 //
-// A lane without a head was created by this transaction, so nothing is ahead of its first delivery. If that delivery
-// has a lease, it becomes the head and is claimed. All other deliveries in lanes wait for stepLanes. The lanes exist
-// and are locked; the upsert only makes PostgreSQL find them by their primary key, whatever the statistics say.
+// A lane without a head was created by this transaction, so nothing is ahead of its first delivery. That delivery
+// becomes the head, unless it may yet be superseded or join a shared lane, and is claimed if it has a lease. All other
+// deliveries in lanes wait for stepLanes. The lanes exist and are locked; the upsert only makes PostgreSQL find them by
+// their primary key, whatever the statistics say.
 //
 // Business keys are taken after the message keys and before the messages are inserted. The count(*) condition forces
 // all message keys to be taken before the first business key. A join alone might defer some, and two batches could
@@ -59,7 +60,7 @@ const insertKeyed = `, taken AS (
     SELECT handler_id, source_id, ordering_key, id, id + 1
     FROM (SELECT DISTINCT ON (handler_id, source_id, ordering_key) * FROM route WHERE ordering_key IS NOT NULL
           ORDER BY handler_id, source_id, ordering_key, id) AS first
-    WHERE lease IS NOT NULL
+    WHERE lease IS NOT NULL OR state_key IS NULL AND strpos(ordering_key, ` + pg.TenantMarkSQL + `) = 0
     ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET head = excluded.head, next = excluded.next
     WHERE l.head IS NULL
     RETURNING head, handler_id

@@ -18,7 +18,6 @@ type batch struct {
 	states      map[int64]*handlerState // by id, for the handlers that have claims in the batch
 	claimedAt   time.Time               // local time just before the claim; no lease started earlier
 	now         time.Time               // the database's time of the claim
-	express     bool                    // the insert created the claims
 	late        map[inbox.DeliveryID]inbox.Overtaken
 	generations map[int64]int // each handler's breaker generation at the claim; nil if no handler has a breaker
 	refresh     sync.Once     // see handlerChanged
@@ -254,8 +253,9 @@ func (p *Processor) finish(b *batch, r inbox.Result) {
 		b.limitAge(b.snapshot.Handler(r.Handler), &r)
 	}
 	p.recorder.put(r)
-	// The next delivery of the key depends on this result. But behind a claim of the insert, there usually is none.
-	if r.OrderingKey != "" && !b.express {
+	// The next delivery of the key depends on this result. But behind one that was due on arrival, and so has started
+	// its lane, there usually is none.
+	if r.OrderingKey != "" && !r.NextRetryTime.Equal(r.ReceivedAt) {
 		p.recorder.hurry()
 	}
 	switch delay, ok := state.slotQueue.finished(); {

@@ -40,7 +40,7 @@ func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) 
 	p.attempts.Add(1)
 	return func(stored []inbox.Stored) {
 		defer p.attempts.Done()
-		b := &batch{snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started, express: true}
+		b := &batch{snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started}
 		read := b.addStored(messages, stored, reservations, token)
 		for _, e := range reservations {
 			if e.reserved > 0 { // unused: the message was a duplicate, was not stored, or waits in its lane
