@@ -19,13 +19,14 @@ type e2eCommand struct {
 	Size        int    `placeholder:"BYTES" help:"Send bodies of this size that consist of filler. By default, the bodies are generated events like a payment provider's, with 4.5 KB on average."`
 	Concurrency int    `default:"64" help:"Maximum number of concurrent requests to a handler."`
 	Rounds      int    `default:"5" help:"Number of rounds. The median is reported."`
-	Runs        string `default:"ordered,three,pull,lookup,latency" help:"The runs that follow the one with one unordered handler in each round: ordered (a handler with --ordering key), three (three handlers), pull (a pull handler), lookup (a source with two lookup keys), latency (at half the rate), or none."`
+	Runs        string `default:"connect,ordered,three,pull,lookup,latency" help:"The runs that follow the one with one unordered handler in each round: connect (the settings of inboxd connect, and a spool), ordered (a handler with --ordering key), three (three handlers), pull (a pull handler), lookup (a source with two lookup keys), latency (at half the rate), or none."`
 	Against     string `placeholder:"FILE" type:"existingfile" help:"Another build of inboxd to compare with. It runs in turns with this one, on a database of its own, with an unordered and an ordered handler."`
 
 	Spool bool `env:"-" help:"Repeat the runs with one unordered and one ordered handler with a spool that isn't needed, in the folder for temporary files."`
 
-	CPUProfile  string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last run with one unordered handler."`
-	PullProfile string `placeholder:"FILE" help:"Like --cpu-profile, for the last run with a pull handler."`
+	CPUProfile     string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last run with one unordered handler."`
+	PullProfile    string `placeholder:"FILE" help:"Like --cpu-profile, for the last run with a pull handler."`
+	ConnectProfile string `placeholder:"FILE" help:"Like --cpu-profile, for the last run with the settings of inboxd connect."`
 }
 
 // Validate rejects flag values that can't be measured.
@@ -37,8 +38,10 @@ func (cmd *e2eCommand) Validate() error {
 		)
 	}
 	for run := range strings.SplitSeq(cmd.Runs, ",") {
-		if !slices.Contains([]string{"ordered", "three", "pull", "lookup", "latency", "none"}, run) {
-			return fmt.Errorf("--runs has %q; use ordered, three, pull, lookup, latency or none, separated by commas", run)
+		if !slices.Contains([]string{"connect", "ordered", "three", "pull", "lookup", "latency", "none"}, run) {
+			return fmt.Errorf(
+				"--runs has %q; use connect, ordered, three, pull, lookup, latency or none, separated by commas", run,
+			)
 		}
 	}
 	return nil
@@ -100,6 +103,12 @@ func (cmd *e2eCommand) round(ctx context.Context, this, other e2eSubject) (figur
 	figures[0], figures[1] = figures[0].atLeast(5000), figures[1].atMost(0.22)
 	add(measured("e2e: gateway memory", plain.memory, "MB").atMost(150), measured("e2e: body", plain.body, "bytes"))
 	compare("e2e", e2eKind{}, plain)
+	if name := "e2e, set-up of connect"; cmd.includes("connect") {
+		safe := run(this, name, e2eKind{connected: true, spool: true, profile: cmd.ConnectProfile})
+		add(safe.figures(name)...)
+		add(measured(name+" against bare", safe.rate/plain.rate, "").atLeast(0.85),
+			measured(name+": CPU against bare", safe.cpu()/plain.cpu(), ""))
+	}
 	if name := "e2e, ordered handler"; cmd.includes("ordered") {
 		ordered := run(this, name, e2eKind{ordered: true})
 		add(ordered.figures(name)...)

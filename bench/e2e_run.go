@@ -24,6 +24,7 @@ type e2eKind struct {
 	profile  string // the file for the gateway's CPU profile; "" for none
 
 	lookupKeys bool // the source has two lookup keys
+	connected  bool // source and handler have the settings of inboxd connect
 }
 
 // e2eRun is the result of one run, without its warm-up. CPU times are in seconds per 1000 messages.
@@ -63,6 +64,10 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	}
 	if err == nil {
 		err = errors.Join(arrangeHandlers(ctx, conn, kind), arrangeLookupKeys(ctx, subject, kind))
+	}
+	if err == nil && kind.connected {
+		err = arrangeConnect(ctx, conn, true)
+		defer func() { err = errors.Join(err, arrangeConnect(ctx, conn, false)) }()
 	}
 	if err != nil {
 		return run, err
