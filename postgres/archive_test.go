@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,5 +123,19 @@ func TestRestoreOfExtremeTimes(t *testing.T) {
 	}
 	if after := f.rows(t); after != before {
 		t.Errorf("restored as\n%s\nfrom\n%s", after, before)
+	}
+}
+
+// An erasure can't change the archive, so it gets no more personal data than a restore needs.
+func TestArchiveOmitsKeptAnswers(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.MustInsert(t, f.NewMessage("m1"))
+	done := storetest.Done(f.MustClaim(t, 1)[0])
+	done.ResponseBody = []byte("ada@example.com")
+	f.MustRecord(t, done)
+	f.Age(t, 40)
+	if _, messages := f.ExportOldestDay(t); strings.Contains(string(messages[0].Outcomes), "response_body") {
+		t.Errorf("the archive has the outcomes %s", messages[0].Outcomes)
 	}
 }
