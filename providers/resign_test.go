@@ -116,3 +116,15 @@ func TestResignReplacesEverySignature(t *testing.T) {
 		t.Errorf("Sign = %v with the body %s, want the new signature twice", err, r.Body)
 	}
 }
+
+func TestResignTriesEachReadingOfAToken(t *testing.T) {
+	t.Parallel()
+	okta := newResignable(t, "okta", "{}", func(s *inbox.Source) { s.Secrets = []inbox.Secret{"key=k7Qm2Xv9Lr4Tz8Wc"} })
+	for retry, want := range []string{"k7Qm2Xv9Lr4Tz8Wc", "key=k7Qm2Xv9Lr4Tz8Wc", "k7Qm2Xv9Lr4Tz8Wc"} {
+		r := &resign.Request{Header: http.Header{}}
+		_, err := okta.signer.Sign(r, resign.Original{Trusted: true}, retry, now)
+		if got := r.Header.Get("Authorization"); err != nil || got != want {
+			t.Errorf("after %d failures, Sign = %v with the token %q, want %q", retry, err, got, want)
+		}
+	}
+}
