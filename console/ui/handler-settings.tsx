@@ -101,7 +101,7 @@ const advanced = (h: Handler): HandlerSetting[] => [
   {
     field: 'pass_rejected',
     label: 'Pass rejected messages',
-    hint: 'a rejected message doesn’t hold up others, and retries follow a recovery within a minute',
+    hint: 'a rejected message doesn’t hold up others, and the backlog follows a recovery within a minute',
     choices: { '': 'no', true: 'yes' }
   },
   {
