@@ -76,7 +76,7 @@ func printConnected(w io.Writer, made client.Connected) {
 	printSheetWarnings(w, source)
 	printSourceURL(w, source)
 	if source.Access.PathToken {
-		fmt.Fprintln(w, "It ends in the path token, which is shown only once.")
+		fmt.Fprintln(w, "It already has a path token, which is shown only once.")
 	}
 	fmt.Fprintf(w, "Edit your app's endpoint if the provider has one, so that its secret stays. For the provider's "+
 		"steps, see: inboxd providers show %s\n", source.Provider)
