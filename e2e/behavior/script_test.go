@@ -260,6 +260,8 @@ func configure(r *run) {
 	r.api("DELETE /tokens/script", "")
 	r.api("DELETE /handlers/ci", "")
 	r.api("DELETE /sources/code", "")
+	r.cli("connect stripe --to http://$HANDLERS/stripe --secret-file stripe-secret --dry-run --json")
+	r.exit("doctor --production")
 
 	r.file("export.yaml", r.exit("export").text)
 	r.exit("apply export.yaml --dry-run")
