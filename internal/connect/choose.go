@@ -198,7 +198,7 @@ func ordering(hasKey bool, spans string) []Choice {
 func recovery() []Choice {
 	return []Choice{{
 		Setting: "breaker_failures", Value: breakerFailures, flags: fmt.Sprint("--breaker-failures ", breakerFailures),
-		Reason:       "While the app is down, events keep their retries. They flow as soon as it is back.",
+		Reason:       "While the app is unreachable, events keep their retries. They flow as soon as it is back.",
 		cost:         "An outage uses up retries, and afterwards each event still waits for its own backoff.",
 		handlerLacks: func(h *inbox.Handler) bool { return h.Breaker.Failures == 0 && !h.Pull },
 	}, {
