@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"syscall"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -170,8 +171,10 @@ var (
 
 func onlyRoles(roles string) fault {
 	return fault{"only the roles " + roles, judge.BlameInstallation, func(ctx context.Context, s *scenario) func() {
+		// A missing role is trouble before the next message shows it.
+		end := s.state(judge.Trouble{What: "a role is missing", Severity: judge.Critical, Limit: time.Minute})
 		s.restart(ctx, "--roles="+roles)
-		return func() { s.restart(ctx) }
+		return func() { s.restart(ctx); end() }
 	}}
 }
 
