@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/grants"
 )
 
 const (
@@ -97,16 +98,22 @@ func (e *examination) privileges(c *inbox.Condition) {
 			asAdmin(c, fmt.Sprintf("GRANT USAGE, CREATE ON SCHEMA %s TO %s", quoteIdentifier(c.Schema),
 				quoteIdentifier(c.Role))))
 	}
-	if len(c.Foreign) > 0 {
-		e.report(severityError, "rights_missing",
-			fmt.Sprintf("The role %s doesn't own inboxd's tables: %s is owned by %s.", c.Role, c.Foreign[0], c.Owner),
-			"inboxd can't create partitions for future days. Without partitions, no messages can be stored.",
-			asAdmin(c, fmt.Sprintf(`DO $do$ DECLARE t regclass; BEGIN
-FOR t IN SELECT oid FROM pg_class WHERE relkind IN ($n$r$n$, $n$p$n$)
-    AND relnamespace = to_regnamespace($n$%s$n$) AND relowner = to_regrole($n$%s$n$)
-LOOP EXECUTE format($n$ALTER TABLE %%s OWNER TO %s$n$, t); END LOOP; END $do$`,
-				quoteIdentifier(c.Schema), quoteIdentifier(c.Owner), quoteIdentifier(c.Role))))
+	if len(c.Foreign) == 0 {
+		return
 	}
+	severity, effect := severityWarning, "Migrations and retention can fail with this role."
+	if slices.ContainsFunc(c.Foreign, isMaintained) {
+		severity = severityError
+		effect = "inboxd can't create partitions for future days. Without partitions, no messages can be stored."
+	}
+	e.report(severity, "rights_missing",
+		fmt.Sprintf("The role %s doesn't own all of inboxd's objects: %s is owned by %s.", c.Role, c.Foreign[0], c.Owner),
+		effect, grants.TransferCommand(c.Database, c.Schema, c.Foreign, c.Role))
+}
+
+// isMaintained reports whether inboxd partitions or vacuums the table.
+func isMaintained(table string) bool {
+	return slices.Contains([]string{"inbox_message", "outcome", "attempt", "delivery", "lane"}, table)
 }
 
 // durability checks the settings that decide what a crash can lose.

@@ -2,6 +2,8 @@ package doctor
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
 )
@@ -28,24 +30,26 @@ func (e *examination) exposures(ctx context.Context, store Store) {
 	if err != nil {
 		e.checkFailed("the privileges on tables", err)
 	}
-	const (
-		api      = " On Supabase, the role anon applies to anyone who has the public API key."
-		ofOutbox = "These roles may be able to read events, and to write events that handlers trust." + api
-	)
+	const ofService = "With an outbox, these roles may be able to read events, and to write events that handlers trust. " +
+		"With inbox_seen, they can make a receiver skip deliveries. Run the command as the owner of the tables."
 	for _, x := range list {
+		api := ""
+		if slices.Contains(strings.Split(x.Roles, ", "), "anon") {
+			api = " On Supabase, the role anon applies to anyone who has the public API key."
+		}
 		switch {
 		case x.Source != "":
 			e.report(severityWarning, "outbox_exposed",
-				"Other roles have privileges on the outbox of the source "+x.Source+": "+x.Roles, ofOutbox,
-				"psql SERVICE_DATABASE_URL -c "+ShellWord(x.Revoke)).Source = x.Source
+				"Other roles have privileges on the outbox of the source "+x.Source+", or on inbox_seen beside it: "+x.Roles,
+				ofService+api, "psql SERVICE_DATABASE_URL -c "+ShellWord(x.Revoke)).Source = x.Source
 		case x.Outbox:
 			e.report(severityWarning, "outbox_exposed",
-				"Other roles have privileges on an outbox in inboxd's database: "+x.Roles, ofOutbox, psql(x.Revoke))
+				"Other roles have privileges on an outbox or on inbox_seen in inboxd's database: "+x.Roles,
+				ofService+api, psql(x.Revoke))
 		default:
-			e.report(severityWarning, "tables_exposed", "Other roles have privileges on inboxd's tables: "+x.Roles,
-				"These roles may be able to read all messages and create API tokens."+api+" If you revoke the default "+
-					"privileges, other new tables of the same owner will need a GRANT. A separate schema for inboxd avoids that.",
-				psql(x.Revoke))
+			e.report(severityWarning, "tables_exposed", "Other roles have privileges on inboxd's tables or sequences: "+x.Roles,
+				"These roles may be able to read all messages, create API tokens or reset message numbers."+api+
+					" The command changes only inboxd's objects.", psql(x.Revoke))
 		}
 	}
 }

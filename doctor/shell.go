@@ -17,7 +17,7 @@ func psql(statement string) string { return `psql "$INBOXD_DATABASE_URL" -c ` + 
 
 // asAdmin returns a shell command that runs a statement as the superuser postgres.
 func asAdmin(c *inbox.Condition, statement string) string {
-	return "psql --username postgres --dbname " + ShellWord(c.Database) + " -c " + ShellWord(statement)
+	return shell.AsSuperuser(c.Database, statement)
 }
 
 // setForRole returns a statement that sets a parameter for inboxd's role in its database. This overrides the settings

@@ -58,8 +58,8 @@ type Condition struct {
 
 	Migrated  bool     // inboxd's tables exist
 	MayCreate bool     // the role may create tables in the schema
-	Foreign   []string // inboxd's tables that are owned by another role
-	Owner     string   // the owner of the first table in Foreign
+	Foreign   []string // inboxd's tables, views, sequences and functions that are owned by another role
+	Owner     string   // the owner of the first object in Foreign
 
 	Timeouts []Timeout // the configured timeouts that cancel statements
 	Slots    []Slot    // inactive replication slots that retain more WAL than PostgreSQL is configured for

@@ -23,14 +23,6 @@ LEFT JOIN pg_namespace AS n ON n.oid = coalesce(
     (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('leader')),
     to_regnamespace(quote_ident(current_schema())))`
 
-	// readForeign checks the tables that inboxd partitions or vacuums, because only a table's owner may do that.
-	readForeign = `
-SELECT c.relname, pg_get_userbyid(c.relowner)
-FROM unnest(ARRAY['inbox_message', 'outcome', 'attempt', 'delivery', 'lane']) AS t (name)
-JOIN pg_class AS c ON c.oid = to_regclass(t.name)
-WHERE NOT pg_has_role(c.relowner, 'USAGE')
-ORDER BY c.relname`
-
 	// readTimeouts returns the values in milliseconds.
 	readTimeouts = `
 SELECT name, setting::bigint, source = 'client' FROM pg_settings
@@ -131,14 +123,11 @@ func (db *DB) condition(ctx context.Context) (*inbox.Condition, error) {
 	if schema != nil {
 		c.Schema = *schema
 	}
-	var table, owner string
-	rows, _ = conn.Query(ctx, readForeign, pgx.QueryExecModeExec)
-	if _, err := pgx.ForEachRow(rows, []any{&table, &owner}, func() error {
-		if c.Foreign = append(c.Foreign, table); c.Owner == "" {
-			c.Owner = owner
-		}
-		return nil
-	}); err != nil {
+	own, err := inventory().Find(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	if c.Foreign, c.Owner, err = own.Foreign(ctx, conn, c.Role); err != nil {
 		return nil, err
 	}
 	rows, _ = conn.Query(ctx, readSlots, pgx.QueryExecModeExec)

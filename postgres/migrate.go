@@ -16,6 +16,7 @@ import (
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 
+	"github.com/inboxd/inboxd/internal/dbobjects"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/migrations"
@@ -58,7 +59,11 @@ SELECT set_config('lock_timeout', CASE WHEN to_regclass('delivery') IS NULL THEN
 func Migrate(ctx context.Context, url string) error { return migrate(ctx, url, migrations.FS) }
 
 func migrate(ctx context.Context, url string, files fs.FS) error {
-	db, provider, err := openMigrations(ctx, url, files)
+	objects, err := dbobjects.Read(files)
+	if err != nil {
+		return err
+	}
+	db, provider, err := openMigrations(ctx, url, objects.ClosedMigrations())
 	if err != nil {
 		return err
 	}
@@ -79,10 +84,7 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 			return nil
 		}
 		if !lockRefused(err) {
-			if failed, ok := errors.AsType[*goose.PartialError](err); ok {
-				return fmt.Errorf("apply migration %d: %w", failed.Failed.Source.Version, pg.Explain(failed.Err))
-			}
-			return fmt.Errorf("migrate the database: %w", pg.Explain(err))
+			return explainFailure(ctx, db.DB, err)
 		}
 		select {
 		case <-time.After(waitAgain):
@@ -91,6 +93,34 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 				context.Cause(ctx), pg.Explain(err))
 		}
 	}
+}
+
+// explainFailure describes the error of a migration. If the role doesn't own inboxd's objects, it adds the repair.
+func explainFailure(ctx context.Context, db *sql.DB, err error) error {
+	step := "migrate the database"
+	if failed, ok := errors.AsType[*goose.PartialError](err); ok {
+		step, err = fmt.Sprint("apply migration ", failed.Failed.Source.Version), failed.Err
+	}
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok && pgErr.Code == "42501" {
+		// If the owners can't be read, the migration's error is still the one to report.
+		if advice, _ := ownershipAdvice(ctx, db); advice != "" {
+			return fmt.Errorf("%s: %w\n%s", step, pg.Explain(err), advice)
+		}
+	}
+	return fmt.Errorf("%s: %w", step, pg.Explain(err))
+}
+
+func ownershipAdvice(ctx context.Context, db *sql.DB) (advice string, err error) {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	err = conn.Raw(func(driver any) error {
+		advice, err = inventory().OwnershipAdvice(ctx, driver.(*stdlib.Conn).Conn())
+		return err
+	})
+	return advice, err
 }
 
 // lockRefused reports whether a statement didn't get a lock, because of a timeout or a deadlock. Schema changes and

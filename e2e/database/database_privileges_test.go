@@ -11,6 +11,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/program"
+	"github.com/inboxd/inboxd/receiver"
 )
 
 // TestOwnSchema follows docs/install.md: default privileges in public don't reach a schema of the role's own.
@@ -48,10 +49,11 @@ func TestExposedTables(t *testing.T) {
 	role := "anon_" + strings.ToLower(rand.Text())
 	w.Exec(t, `CREATE ROLE `+role+` NOLOGIN`)
 	grant := `DROP SCHEMA public CASCADE; CREATE SCHEMA public; GRANT USAGE ON SCHEMA public TO ` + role + `;
-ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO ` + role + `; CREATE TABLE products (id int)`
+ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO ` + role + `;
+ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON SEQUENCES TO ` + role + `; CREATE TABLE products (id int)`
 	w.Exec(t, grant)
 	service.Exec(t, grant)
-	service.Exec(t, string(schema))
+	service.Exec(t, string(schema)+receiver.Schema)
 	migrate := func() string {
 		var out strings.Builder
 		if status := program.Run(t.Context(), []string{"migrate", "up", "--database-url", w.URL}, &out, &out,
@@ -86,7 +88,7 @@ ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO ` + role + `; C
 		rig.Eventually(t, "its command ends the finding "+kind, func() bool { return !fix(kind, in) })
 		if n := in.Count(t, `
 SELECT count(*) FROM pg_class
-WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p', 'v')
+WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p', 'v', 'S')
   AND has_table_privilege($1, oid, 'SELECT, INSERT') <> (relname = 'products')`, role); n != 0 {
 			t.Errorf("after the command of %s, %d tables have the wrong privileges", kind, n)
 		}

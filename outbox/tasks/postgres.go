@@ -228,7 +228,10 @@ func (s *pgStore) State(ctx context.Context, limit int) (inbox.OutboxState, erro
 
 // exposure returns the roles that have unexpected privileges on the tables, and the SQL that revokes them.
 func (s *pgStore) exposure(ctx context.Context) (roles, revoke string, err error) {
-	tables := grants.Tables{Names: []string{s.names.Replace("outbox_task"), s.names.Replace("outbox_relay")}}
+	tables := grants.Objects{
+		Names:       []string{s.names.Replace("outbox_task"), s.names.Replace("outbox_relay")},
+		InAnySchema: []string{"inbox_seen"}, // inboxd has no other connection to a receiver's database
+	}
 	var found grants.Found
 	batch := newBatch()
 	tables.Queue(batch, &found)

@@ -1,0 +1,168 @@
+package dbobjects_test
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/doctor"
+	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/receiver"
+)
+
+// answersAnyone lists the functions that need not refuse a role without privileges, and why.
+var answersAnyone = map[string]bool{
+	"current_database_oid": true, // a number that is no secret
+	"server_fact":          true, // four facts that are no secrets; see TestServerFact
+}
+
+// buildsSQL lists the functions that may use EXECUTE, and why.
+var buildsSQL = map[string]bool{
+	"make_partition": true, // only from three fixed names and a date
+}
+
+// listCalls returns calls of a function: with NULLs, a table of inboxd, a table of the app, and a statement.
+const listCalls = `
+SELECT array_agg(DISTINCT format('SELECT %I(%s)', proname, (
+    SELECT string_agg(format('%L::%s', CASE WHEN word IS NULL THEN NULL WHEN typcategory = 'S' THEN word
+                                            WHEN typcategory = 'D' THEN 'now' WHEN typcategory IN ('N', 'B') THEN '1'
+                                       END, t.oid::regtype), ', ' ORDER BY n)
+    FROM unnest(proargtypes::oid[]) WITH ORDINALITY AS a (oid, n) JOIN pg_type AS t USING (oid))))
+FROM pg_proc, unnest(ARRAY [NULL, 'inbox_message', 'outcomes', 'SELECT 1']) AS word
+WHERE oid = $1`
+
+// checkClosed fails the test for each object of inboxd that one of the roles can read, change or abuse.
+func (p *project) checkClosed(t *testing.T, roles ...string) {
+	t.Helper()
+	own := p.ownObjects(t)
+	if len(own) < 20 {
+		t.Fatalf("the catalog shows only these objects of inboxd: %v", own)
+	}
+	api := connect(t, p.urlOf(t, "authenticator"))
+	for _, role := range roles {
+		execute(t, api, "SET ROLE "+role)
+		for _, o := range own {
+			open := strings.Contains(o.ACL, role+"=")
+			switch o.Kind {
+			case "table", "view", "materialized view":
+				open = open || value[bool](t, api, `SELECT has_table_privilege($1::oid, 'DELETE, TRUNCATE, TRIGGER')
+					OR has_any_column_privilege($1::oid, 'SELECT, INSERT, UPDATE, REFERENCES')`, o.OID)
+			case "sequence":
+				open = open || value[bool](t, api, `SELECT has_sequence_privilege($1::oid, 'USAGE, SELECT, UPDATE')`, o.OID)
+			case "function":
+				checkHarmless(t, api, o)
+			default:
+				t.Errorf("the %s %s is a new kind of object: add it to dbobjects, grants and this test", o.Kind, o.Name)
+			}
+			if open {
+				t.Errorf("%s has privileges on the %s %s; see Migrations in CONTRIBUTING.md", role, o.Kind, o.Name)
+			}
+		}
+	}
+}
+
+func checkHarmless(t *testing.T, api *pgx.Conn, function object) {
+	t.Helper()
+	var name, body string
+	var definer, trigger bool
+	must(t, api.QueryRow(t.Context(),
+		`SELECT proname, prosrc, prosecdef, prorettype = 'trigger'::regtype FROM pg_proc WHERE oid = $1`,
+		function.OID).Scan(&name, &body, &definer, &trigger))
+	if definer {
+		t.Errorf("%s lends its owner's privileges to any role: remove SECURITY DEFINER", name)
+	}
+	if trigger {
+		return // PostgreSQL refuses to call it directly
+	}
+	if regexp.MustCompile(`(?i)\b(EXECUTE|query_to_xml\w*|set_config)\b`).MatchString(body) && !buildsSQL[name] {
+		t.Errorf("%s may run its caller's SQL; if it can't, say why in buildsSQL", name)
+	}
+	if answersAnyone[name] {
+		return
+	}
+	for _, call := range value[[]string](t, api, listCalls, function.OID) {
+		_, err := api.Exec(t.Context(), call)
+		if refusal, ok := errors.AsType[*pgconn.PgError](err); !ok || refusal.Code != "42501" {
+			t.Errorf("%s = %v, want permission denied; if the function is harmless, say why in answersAnyone", call, err)
+		}
+	}
+}
+
+// followWarning runs the statement of the only warning, which must be of the kind and must then end.
+func (p *project) followWarning(t *testing.T, kind string) {
+	t.Helper()
+	db := p.open(t, "project")
+	found := doctor.Exposures(t.Context(), db)
+	if len(found) != 1 || found[0].Kind != kind {
+		t.Fatalf("Exposures = %+v, want one %s", found, kind)
+	}
+	p.exec(t, printedStatement(t, found[0].Commands[0]))
+	if found := doctor.Exposures(t.Context(), db); len(found) != 0 {
+		t.Errorf("after the statement, Exposures = %+v, want none", found)
+	}
+}
+
+func TestNewInstallationIsClosed(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	p.migrate(t)
+	p.makePartitions(t, "project", 5)
+	p.checkClosed(t, "anon", "authenticated")
+}
+
+// TestUnfinishedInstallationIsClosed: a migration fails, because the app has a table with one of inboxd's names.
+func TestUnfinishedInstallationIsClosed(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	withoutSession := p.app
+	p.addToApp(t, `CREATE TABLE session (id serial)`)
+	err := postgres.Migrate(t.Context(), p.urlOf(t, "project"))
+	if err == nil || !strings.Contains(err.Error(), "exists already") {
+		t.Fatalf("Migrate = %v, want that session already exists", err)
+	}
+	for _, o := range p.ownObjects(t) {
+		if strings.Contains(o.ACL, "anon=") {
+			t.Errorf("anon has privileges on the %s %s", o.Kind, o.Name)
+		}
+	}
+
+	p.makePartitions(t, "project", 5) // as an instance does that is already running
+	p.exec(t, `DROP TABLE session`)
+	p.app = withoutSession
+	p.migrate(t)
+	p.checkClosed(t, "anon", "authenticated")
+}
+
+// detachDay leaves a partition as an interrupted retention does.
+const detachDay = `SELECT make_partition('attempt', '2021-01-01'::date);
+ALTER TABLE attempt DETACH PARTITION attempt_20210101`
+
+func TestWarningClosesOlderInstallation(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	p.installRelease(t, 73)
+	p.exec(t, detachDay)
+	p.addToApp(t, `CREATE FUNCTION jump_target(latest bigint) RETURNS int LANGUAGE sql AS 'SELECT 1'`) // once inboxd's
+	p.migrate(t)
+	if !value[bool](t, p.admin, `SELECT has_table_privilege('authenticated', 'delivery_status', 'SELECT')`) {
+		t.Error("the upgrade has revoked a privilege that a program may use")
+	}
+	p.followWarning(t, "tables_exposed")
+	p.addToApp(t, `ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO PUBLIC`)
+	p.makePartitions(t, "project", 5)
+	p.checkClosed(t, "anon", "authenticated", "service_role")
+
+	for _, grant := range []string{"USAGE ON claim_fence", "SELECT (name) ON token", "DELETE ON goose_db_version"} {
+		p.exec(t, "GRANT "+grant+" TO anon")
+		p.followWarning(t, "tables_exposed")
+	}
+	p.checkClosed(t, "anon")
+
+	p.exec(t, "SET LOCAL search_path = app; "+receiver.Schema)
+	p.followWarning(t, "outbox_exposed")
+	p.checkClosed(t, "anon")
+}
