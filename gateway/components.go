@@ -128,6 +128,9 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 	if g.leaderDB, err = g.connect(ctx, leaderConnections, options...); err != nil {
 		return err
 	}
+	if !g.cfg.Settings.ReadOnly {
+		g.laneKeeper = g.leaderDB.KeepLanes(g.cfg.Log)
+	}
 	g.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "inboxd_partitions_missing_total",
 		Help: "Rows written for a day that had no partition yet, so that the writer had to create it.",
@@ -284,7 +287,10 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 		DB: tenants.NewDB(db.Pool()), Snapshot: g.snapshots.Current, Leading: lead.Leading, Ready: g.wakeProcessors,
 		Logger: log,
 	}
-	g.components = append(g.components, upkeep.Run)
+	g.components = append(g.components, upkeep.Run, func(ctx context.Context) error {
+		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task())
+		return nil
+	})
 	return nil
 }
 

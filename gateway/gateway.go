@@ -21,6 +21,7 @@ import (
 	"github.com/inboxd/inboxd/ingest"
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/lanes"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -91,6 +92,7 @@ type Gateway struct {
 	failures   *ingest.Failures
 
 	listTransport http.RoundTripper // to providers' event lists
+	laneKeeper    *lanes.Keeper     // nil with --read-only
 	leading       func() bool       // reports whether this instance is the leader; nil without the role processor
 
 	processor *processor.Processor // nil without the role processor

@@ -22,9 +22,9 @@ import (
 // insertKeyed stores a batch in which some messages have business keys, join lanes or are paced.
 //
 // A lane without a head was created by this transaction, so nothing is ahead of its first delivery. That delivery
-// becomes the head, unless it may yet be superseded or join a shared lane, and is claimed if it has a lease. All other
-// deliveries in lanes wait for stepLanes. The lanes exist and are locked; the upsert only makes PostgreSQL find them by
-// their primary key, whatever the statistics say.
+// becomes the head, and is claimed if it has a lease. It doesn't if it may yet be superseded, or if it comes from the
+// quarantine, whose next statement may bring a smaller number. All other deliveries in lanes wait for stepLanes. The
+// lanes exist and are locked; the upsert only makes PostgreSQL find them by their primary key, whatever the statistics.
 //
 // Business keys are taken after the message keys and before the messages are inserted. The count(*) condition forces
 // all message keys to be taken before the first business key. A join alone might defer some, and two batches could
@@ -60,7 +60,7 @@ const insertKeyed = `, taken AS (
     SELECT handler_id, source_id, ordering_key, id, id + 1
     FROM (SELECT DISTINCT ON (handler_id, source_id, ordering_key) * FROM route WHERE ordering_key IS NOT NULL
           ORDER BY handler_id, source_id, ordering_key, id) AS first
-    WHERE lease IS NOT NULL OR state_key IS NULL AND strpos(ordering_key, ` + pg.TenantMarkSQL + `) = 0
+    WHERE @starts_lanes AND state_key IS NULL
     ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET head = excluded.head, next = excluded.next
     WHERE l.head IS NULL
     RETURNING head, handler_id
@@ -134,7 +134,7 @@ func (db *DB) insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.
 		return stored, err
 	}
 	args := pgx.StrictNamedArgs{"ids": ids, "oldest": nil}
-	if times := spooledTimes(batch); times != nil {
+	if times := slices.DeleteFunc(slices.Clone(p.arrivals), time.Time.IsZero); len(times) > 0 {
 		args["oldest"] = slices.MinFunc(times, time.Time.Compare)
 	}
 	rows, _ := tx.Query(ctx, insertDuplicates, pg.Planned, args)

@@ -33,16 +33,17 @@ type DB struct {
 	sourceKeys       sync.Map   // of *sourceKeys, by the source's id
 	conditionMu      sync.Mutex // serializes Condition
 	// The database's clock minus Go's in nanoseconds, as of the last snapshot check.
-	clockOffset  atomic.Int64
-	snapshots    atomic.Pointer[Snapshots] // nil until Snapshots is called
-	sessions     atomic.Int32              // a sessionKind
-	announced    atomic.Pointer[string]    // the application_name of new sessions; nil keeps the default
-	readOnlyOK   bool                      // a read-only database is acceptable
-	password     dsn.Password              // nil uses the URL's password
-	secrets      Secrets
-	expressions  inbox.Expressions
-	lookupValues func(*inbox.Source, *inbox.Message) []inbox.LookupValue
-	tenantOf     func(*inbox.Source, *inbox.Message) string
+	clockOffset   atomic.Int64
+	snapshots     atomic.Pointer[Snapshots] // nil until Snapshots is called
+	sessions      atomic.Int32              // a sessionKind
+	announced     atomic.Pointer[string]    // the application_name of new sessions; nil keeps the default
+	readOnlyOK    bool                      // a read-only database is acceptable
+	hasLaneKeeper bool                      // see KeepLanes
+	password      dsn.Password              // nil uses the URL's password
+	secrets       Secrets
+	expressions   inbox.Expressions
+	lookupValues  func(*inbox.Source, *inbox.Message) []inbox.LookupValue
+	tenantOf      func(*inbox.Source, *inbox.Message) string
 
 	installation string // the name that the database must have; "" accepts any
 }

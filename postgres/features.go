@@ -4,12 +4,14 @@ import (
 	"context"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/erasure"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/jobs"
+	"github.com/inboxd/inboxd/internal/lanes"
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/relaystate"
@@ -47,6 +49,18 @@ type features struct {
 // providers.Catalog also names the objects of latest_only, and the keys that are counted for each tenant.
 func WithSheets(s browse.Sheets) Option { return func(db *DB) { db.sheets = s } }
 
+// KeepLanes returns the keeper of the lanes, whose task the caller must run on the leader. From then on, db's snapshots
+// let it move deliveries before they are used, and SweepLanes leaves stranded deliveries to it.
+func (db *DB) KeepLanes(log zerolog.Logger) *lanes.Keeper {
+	keeperOn := func(db *DB) *lanes.Keeper {
+		return &lanes.Keeper{Pool: db.pool, Core: core{db}, Snapshot: db.snapshot, Logger: log}
+	}
+	snapshots := db.snapshots.Load()
+	snapshots.prepare = keeperOn(snapshots.db).Prepare // a snapshot must not wait for the leader's pool
+	db.hasLaneKeeper = true
+	return keeperOn(db)
+}
+
 // usePool makes db and its features run their statements on pool.
 func (db *DB) usePool(pool configuredPool) {
 	db.pool = pool
@@ -68,17 +82,25 @@ func (db *DB) usePool(pool configuredPool) {
 type core struct{ db *DB }
 
 func (c core) InLanesOf(ctx context.Context, tx pgx.Tx, messages []inbox.Message, run func() error) error {
-	return inLanes(ctx, tx, c.db.lanesOfMessages(messages), anyID, run)
+	joined := c.db.lanesOfMessages(messages)
+	return inLanes(ctx, tx, joined, anyID, func() error {
+		if err := run(); err != nil || len(joined) == 0 {
+			return err
+		}
+		return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(requeueLaterHeads, pg.LaneArgs(joined)) })
+	})
 }
 
-func (c core) Insert(ctx context.Context, tx pgx.Tx, version int64, messages []inbox.Message) ([]inbox.Stored, error) {
+func (c core) Insert(
+	ctx context.Context, tx pgx.Tx, version int64, messages []inbox.Message, at quarantine.Arrival,
+) ([]inbox.Stored, error) {
 	if err := takeFormerIDs(ctx, tx, messages); err != nil {
 		return nil, err
 	}
 	if err := c.db.scopeBizKeys(ctx, tx, messages); err != nil {
 		return nil, err
 	}
-	params := c.db.insertParams(version, messages)
+	params := c.db.insertParams(version, messages, &at)
 	defer params.free()
 	return c.db.insertIn(ctx, tx, params, messages)
 }
@@ -98,6 +120,20 @@ func (core) LanesOf(ctx context.Context, tx pgx.Tx, messages, handlers []int64) 
 func (core) InLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, run func() error) error {
 	return inLanes(ctx, tx, lanes, anyID, run)
 }
+
+func (core) HoldLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane) error {
+	return holdLanes(ctx, tx, lanes)
+}
+
+func (core) AdvanceLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane) error {
+	return advanceLanes(ctx, tx, lanes)
+}
+
+func (c core) NotifyParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.DeliveryID]inbox.Status) error {
+	return c.db.notifyParked(ctx, tx, statuses)
+}
+
+func (c core) LaneRule(source *inbox.Source) lanes.Rule { return c.db.keysOfSource(source).lanes }
 
 func (c core) LaneKey(m *inbox.Message) string { return c.db.laneKey(m) }
 

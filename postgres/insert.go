@@ -42,10 +42,10 @@ const (
 WITH version AS MATERIALIZED (
     SELECT version = @version AND guard_sequences() AS ok FROM snapshot_version
 ), incoming AS MATERIALIZED (
-    SELECT nextval('inbox_message_id') AS id, least(spooled_at, now()) AS received_at, i.*
+    SELECT coalesce((@number)[no], nextval('inbox_message_id')) AS id, least(arrived_at, now()) AS received_at, i.*
     FROM unnest((SELECT @source_id), (SELECT @message_id), (SELECT @hashes),
-                (SELECT @routed), (SELECT @query_hash), (SELECT @spooled_at))
-         WITH ORDINALITY AS i (source_id, message_id, hashes, routed, query_hash, spooled_at, no)
+                (SELECT @routed), (SELECT @query_hash), (SELECT @arrived_at))
+         WITH ORDINALITY AS i (source_id, message_id, hashes, routed, query_hash, arrived_at, no)
     WHERE (SELECT ok FROM version)
 ), key AS (
     INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash, type_hash, query_hash)
@@ -125,7 +125,7 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 	if err := db.scopeBizKeys(ctx, db.pool, batch); err != nil {
 		return nil, fmt.Errorf("look up the business keys of %d messages: %w", len(batch), pg.MapError(err))
 	}
-	params := db.insertParams(version, batch)
+	params := db.insertParams(version, batch, nil)
 	defer params.free()
 	var stored []inbox.Stored
 	err := db.persist(ctx, func(conn *pgx.Conn) error {

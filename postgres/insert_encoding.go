@@ -66,6 +66,11 @@ func (e *encoder) element8(v int64) {
 
 func (e *encoder) bool(v bool) {
 	e.int4(1)
+	e.flag(v)
+}
+
+// flag writes a boolean that is no element of an array.
+func (e *encoder) flag(v bool) {
 	if v {
 		e.buf = append(e.buf, 1)
 	} else {

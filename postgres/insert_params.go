@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 // insertParameters are the parameters of the statements that store a batch. A statement names them as @source_id, and
@@ -16,6 +18,8 @@ var insertParameters = map[string]parameter{
 	"version": {"bigint", func(p *params) { p.int8(p.version) }},
 	"token":   {"uuid", func(p *params) { p.buf = append(p.buf, p.hold.Token[:]...) }},
 	"owner":   {"text", func(p *params) { p.buf = append(p.buf, p.hold.Owner...) }},
+
+	"starts_lanes": {"boolean", func(p *params) { p.flag(!p.quarantined) }},
 
 	"source_id":    perMessage("bigint[]", func(p *params, m *inbox.Message) { p.element8(m.SourceID) }),
 	"message_id":   perMessage("text[]", func(p *params, m *inbox.Message) { p.text(m.MessageID) }),
@@ -33,8 +37,8 @@ var insertParameters = map[string]parameter{
 		var hashes [32]byte // one array for both, because most messages have no hash of the type
 		p.bytes(m.TypeRule.AppendHash(append(hashes[:0], m.BodyHash[:]...), m.MessageType))
 	}),
-	"spooled_at": ifAny(isSpooled,
-		perMessage("timestamptz[]", func(p *params, m *inbox.Message) { p.time(spooledAt(m)) })),
+	"number":     perReserved("bigint[]", func(p *params, number *int64) { p.element8(*number) }),
+	"arrived_at": perArrival("timestamptz[]", func(p *params, at *time.Time) { p.time(*at) }),
 	"tenant": ifAny(hasPacing,
 		perMessage("text[]", func(p *params, m *inbox.Message) { p.textOrNull(m.Tenant) })),
 	"lane_key": ifAny(hasPacing,
@@ -66,6 +70,9 @@ var (
 	perMessage = arrayOf(func(p *params) []inbox.Message { return p.messages })
 	perRoute   = arrayOf(func(p *params) []batchRoute { return p.routes })
 	perLookup  = arrayOf(func(p *params) []batchLookup { return p.lookups })
+
+	perReserved = arrayOf(func(p *params) []int64 { return p.reserved })
+	perArrival  = arrayOf(func(p *params) []time.Time { return p.arrivals })
 )
 
 // arrayOf returns a function that declares an array with one element for each of the rows.
@@ -129,6 +136,10 @@ type params struct {
 	routes   []batchRoute
 	lookups  []batchLookup
 	objects  []objectID // those whose states the batch has
+
+	quarantined bool
+	reserved    []int64     // the numbers of the first messages, if they come from the quarantine
+	arrivals    []time.Time // the times of receipt; a missing or zero one means now
 }
 
 type batchRoute struct {
@@ -145,10 +156,17 @@ type batchLookup struct {
 
 var paramsPool = sync.Pool{New: func() any { return new(params) }}
 
-// insertParams chooses the statement for a batch, and encodes its parameters.
-func (db *DB) insertParams(version int64, batch []inbox.Message) *params {
+// insertParams chooses the statement for a batch, and encodes its parameters. quarantined is nil unless the batch
+// comes from the quarantine.
+func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *quarantine.Arrival) *params {
 	p := paramsPool.Get().(*params)
 	p.db, p.version, p.messages = db, version, batch
+	if quarantined != nil {
+		p.quarantined, p.reserved = true, quarantined.Numbers[:min(len(batch), len(quarantined.Numbers))]
+		p.arrivals = slices.Repeat([]time.Time{quarantined.ReceivedAt}, len(p.reserved))
+	} else if slices.ContainsFunc(batch, isSpooled) {
+		p.arrivals = pg.Column(batch, spooledAt)
+	}
 	for i := range batch {
 		m, no := &batch[i], int64(i+1)
 		for j := range m.Routes {
@@ -167,8 +185,7 @@ func (db *DB) insertParams(version int64, batch []inbox.Message) *params {
 }
 
 func (p *params) addRoute(m *inbox.Message, r batchRoute) {
-	mayJoinShared := r.InOrder && p.db.laneKey(m) != m.OrderingKey // see joinSharedLanes
-	if r.Hold != nil && r.Stopped == "" && !isPaced(*r.Route) && !mayJoinShared {
+	if r.Hold != nil && r.Stopped == "" && !isPaced(*r.Route) {
 		p.hold, r.lease = *r.Hold, r.Hold.Lease
 	}
 	if r.LatestOnly {

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lanes"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -28,7 +29,8 @@ FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @
 	// lockLanes locks the lanes and creates missing ones. An update whose condition is false locks the row without
 	// writing it. @again makes a lane rescan all its waiting deliveries, because a message with a lower id may join.
 	lockLanes = `
-INSERT INTO lane AS l (handler_id, source_id, ordering_key)` + givenLanes + `
+INSERT INTO lane AS l (handler_id, source_id, ordering_key, tenants_known)
+SELECT *, (SELECT tenant_key <> '' FROM source WHERE id = g.source_id) FROM (` + givenLanes + `) AS g
 ORDER BY handler_id, source_id, ordering_key
 ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET next = 0 WHERE @again::boolean`
 
@@ -91,6 +93,19 @@ CROSS JOIN LATERAL (
 ) AS l
 WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = g.handler_id AND d.claim_seq = 0
   AND d.next_retry_time > now() AND d.next_retry_time <= d.not_before`
+
+	// requeueLaterHeads is transition 28. It lets stepLanes choose again if an earlier message waits behind a head that
+	// isn't in flight.
+	requeueLaterHeads = `
+UPDATE delivery AS d SET ` + lanes.StepBack + `
+FROM (` + givenLanes + `) AS g
+CROSS JOIN LATERAL (
+    SELECT * FROM lane
+    WHERE (handler_id, source_id, ordering_key) = (g.handler_id, g.source_id, g.ordering_key) LIMIT 1
+) AS l
+CROSS JOIN LATERAL (SELECT id FROM delivery WHERE ` + waitingInLane + ` LIMIT 1) AS w
+WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = g.handler_id AND w.id < l.head
+  AND d.status NOT IN ('WAITING', 'PROCESSING', 'MANUAL_REQUIRED')`
 )
 
 // laneArrival says which ids the deliveries that join a lane can have.
@@ -115,7 +130,7 @@ func inLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, arrival laneArr
 	}
 	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		if arrival == anyID {
-			batch.Queue(requeueDelayedHeads, laneArgs(lanes))
+			batch.Queue(requeueDelayedHeads, pg.LaneArgs(lanes))
 		}
 		queueSteps(batch, lanes)
 	})
@@ -154,27 +169,15 @@ func advanceLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane) error {
 
 // queueSteps adds the statements that advance locked lanes to a batch.
 func queueSteps(batch *pgx.Batch, lanes []inbox.Lane) {
-	all := withSharedLanes(lanes)
-	if len(all) > len(lanes) {
-		batch.Queue(joinSharedLanes, laneArgs(lanes))
-	}
-	if len(all) > 0 {
-		batch.Queue(stepLanes, laneArgs(all))
+	if len(lanes) > 0 {
+		batch.Queue(stepLanes, pg.LaneArgs(lanes))
 	}
 }
 
 func lockArgs(lanes []inbox.Lane, arrival laneArrival) pgx.StrictNamedArgs {
-	args := laneArgs(withSharedLanes(lanes))
+	args := pg.LaneArgs(lanes)
 	args["again"] = bool(arrival)
 	return args
-}
-
-func laneArgs(lanes []inbox.Lane) pgx.StrictNamedArgs {
-	return pgx.StrictNamedArgs{
-		"handlers": pg.Column(lanes, func(l *inbox.Lane) int64 { return l.HandlerID }),
-		"sources":  pg.Column(lanes, func(l *inbox.Lane) int64 { return l.SourceID }),
-		"keys":     pg.Column(lanes, func(l *inbox.Lane) string { return l.OrderingKey }),
-	}
 }
 
 // lanesOfMessages returns the lanes of the messages' deliveries that are not claimed.
@@ -225,7 +228,9 @@ const (
 
 	readFreeLanes = `
 SELECT handler_id, source_id, ordering_key, held, more
-FROM (SELECT l.*, ` + laneBlocked + ` AS held FROM (` + walkLanes + `) AS l) AS l
+FROM (SELECT l.*, ` + laneBlocked + ` OR @has_keeper::boolean AND ` + lanes.HeadLost + `
+                  AND (SELECT id FROM delivery WHERE ` + waitingInLane + ` LIMIT 1) IS NOT NULL AS held
+      FROM (` + walkLanes + `) AS l) AS l
 WHERE more OR NOT held
 ORDER BY handler_id, source_id, ordering_key`
 
@@ -239,11 +244,13 @@ WHERE (l.handler_id, l.source_id, l.ordering_key) = (o.handler_id, o.source_id, 
 )
 
 // SweepLanes checks a page of lanes and advances those that nothing blocks. That happens when a handler is changed to
-// skip parked deliveries, or when a release without lanes has finished a head. It returns the number of lanes advanced
-// and the cursor for the next page. The zero Lane is the cursor before the first lane and after the last.
+// skip parked deliveries, or when a head has finished after a move or under a release without lanes. It returns the
+// number of lanes advanced and the cursor for the next page. The zero Lane is the cursor before the first lane and
+// after the last.
 func (db *DB) SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved int, next inbox.Lane, err error) {
 	rows, _ := db.pool.Query(ctx, readFreeLanes, pg.Planned, pgx.StrictNamedArgs{
 		"handler": after.HandlerID, "source": after.SourceID, "key": after.OrderingKey, "step": page, "sources": nil,
+		"has_keeper": db.hasLaneKeeper,
 	})
 	var (
 		free       []inbox.Lane

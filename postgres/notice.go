@@ -113,7 +113,7 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 		if len(messages) == 0 {
 			return nil
 		}
-		params := db.insertParams(version, messages)
+		params := db.insertParams(version, messages, nil)
 		_, err = db.insertIn(ctx, tx, params, messages)
 		params.free()
 		if !errors.Is(err, inbox.ErrStaleSnapshot) { // a stale snapshot is retried

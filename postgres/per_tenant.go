@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	"slices"
 	"strconv"
 
 	"github.com/jackc/pgx/v5"
@@ -11,49 +10,9 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// If a provider counts ids for each tenant, the keys of lanes and of last_delivered, and the scopes of business keys,
-// end with the tenant. Rows from an earlier release, or from before the source had a tenant key, don't. They are shared
-// by all tenants, and still count for the tenant of their own message.
-
-// withSharedLanes adds the shared lane of each tenant's lane.
-func withSharedLanes(lanes []inbox.Lane) []inbox.Lane {
-	all := slices.Clip(lanes)
-	for _, l := range lanes {
-		if key := pg.WithoutTenant(l.OrderingKey); key != l.OrderingKey {
-			all = append(all, inbox.Lane{HandlerID: l.HandlerID, SourceID: l.SourceID, OrderingKey: key})
-		}
-	}
-	return all
-}
-
-// joinSharedLanes moves the deliveries of a tenant's new lane into the shared lane, if that has a delivery which they
-// must not overtake: one of the same tenant, or of an unknown one.
-const joinSharedLanes = `
-WITH joining AS MATERIALIZED (
-    SELECT l.*, g.ordering_key AS own
-    FROM (` + givenLanes + `) AS g
-    CROSS JOIN LATERAL (
-        SELECT * FROM lane
-        WHERE (handler_id, source_id) = (g.handler_id, g.source_id) AND head IS NOT NULL
-          AND ordering_key = split_part(g.ordering_key, ` + pg.TenantMarkSQL + `, 1) AND ordering_key <> g.ordering_key
-        LIMIT 1
-    ) AS l
-    CROSS JOIN LATERAL (
-        SELECT FROM (SELECT id, received_at FROM delivery WHERE id = l.head AND handler_id = l.handler_id
-                     UNION ALL (SELECT id, received_at FROM delivery WHERE ` + waitingInLane + `)) AS d
-        WHERE (SELECT l.ordering_key || ` + pg.TenantMarkSQL + ` || tenant = g.ordering_key FROM inbox_message
-               WHERE id = d.id AND received_at = d.received_at) IS NOT FALSE
-        LIMIT 1
-    ) AS ahead
-    WHERE (SELECT head IS NULL FROM lane
-           WHERE (handler_id, source_id, ordering_key) = (g.handler_id, g.source_id, g.ordering_key))
-)
-UPDATE delivery AS d SET ordering_key = j.ordering_key
-FROM joining AS j CROSS JOIN LATERAL (
-    SELECT id FROM delivery
-    WHERE (handler_id, source_id, ordering_key) = (j.handler_id, j.source_id, j.own) AND status = 'WAITING' OFFSET 0
-) AS w
-WHERE d.id = ANY (ARRAY [w.id]) AND d.handler_id = j.handler_id`
+// If a provider counts ids for each tenant, the keys of last_delivered and the scopes of business keys end with the
+// tenant. Rows from an earlier release, or from before the source had a tenant key, don't. They are shared by all
+// tenants, and still count for the tenant of their own message. Lanes have their own rule, which is lanes.Rule.
 
 const readTenants = `
 SELECT id, tenant FROM inbox_message

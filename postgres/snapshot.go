@@ -23,6 +23,7 @@ const pollInterval = 800 * time.Millisecond
 type Snapshots struct {
 	db      *DB
 	current atomic.Pointer[inbox.Snapshot]
+	prepare func(context.Context, *inbox.Snapshot) // unless nil, runs before a snapshot is used
 
 	loading        sync.Mutex // serializes loads; guards the fields below
 	sources        rowCache[inbox.Source]
@@ -83,8 +84,14 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 	next.Sources, sources = s.sources.list(before.Sources, now)
 	next.Handlers, handlers = s.handlers.list(before.Handlers, now)
 	if version != before.Version || installation != before.Installation || sources || handlers {
-		s.current.Store(next.Follow(before))
+		next = next.Follow(before)
+	} else {
+		next = before
 	}
+	if s.prepare != nil {
+		s.prepare(ctx, next)
+	}
+	s.current.Store(next)
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lanes"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -22,7 +23,7 @@ func WithTenants(read func(*inbox.Source, *inbox.Message) string) Option {
 // keySheets is the part of providers.Catalog that says what a source's keys mean.
 type keySheets interface {
 	Objects(*inbox.Source) (read func(*inbox.Message) string, names func(messageType string) bool)
-	PerTenant(*inbox.Source) (orderingKey, bizKey bool)
+	lanes.Sheets
 }
 
 // sourceKeys has that for one version of a source. A snapshot keeps the pointer of an unchanged source.
@@ -30,6 +31,7 @@ type sourceKeys struct {
 	source                       *inbox.Source
 	object                       func(*inbox.Message) string
 	orderPerTenant, bizPerTenant bool
+	lanes                        lanes.Rule
 }
 
 var (
@@ -48,23 +50,26 @@ func (db *DB) snapshot() *inbox.Snapshot {
 }
 
 func (db *DB) keysOf(sourceID int64) *sourceKeys {
+	return db.keysOfSource(db.snapshot().SourceByID(sourceID))
+}
+
+func (db *DB) keysOfSource(source *inbox.Source) *sourceKeys {
 	sheets, ok := db.sheets.(keySheets)
 	if !ok {
 		return callersKeys
 	}
-	source := db.snapshot().SourceByID(sourceID)
 	if source == nil || source.Name == inbox.OwnSource {
 		return unknownKeys
 	}
-	if known, ok := db.sourceKeys.Load(sourceID); ok && known.(*sourceKeys).source == source {
+	if known, ok := db.sourceKeys.Load(source.ID); ok && known.(*sourceKeys).source == source {
 		return known.(*sourceKeys)
 	}
-	keys := &sourceKeys{source: source}
+	keys := &sourceKeys{source: source, lanes: lanes.RuleOf(sheets, source)}
 	keys.object, _ = sheets.Objects(source)
 	if source.TenantKey != "" {
 		keys.orderPerTenant, keys.bizPerTenant = sheets.PerTenant(source)
 	}
-	db.sourceKeys.Store(sourceID, keys)
+	db.sourceKeys.Store(source.ID, keys)
 	return keys
 }
 
@@ -84,9 +89,9 @@ func (db *DB) stateKey(m *inbox.Message) string {
 	return string(sum[:])
 }
 
-// laneKey returns the key of a message's lanes: its ordering key, and its tenant if keys are counted for each tenant.
+// laneKey returns the key of a message's lanes: its ordering key, and its tenant if tenants have their own lanes.
 func (db *DB) laneKey(m *inbox.Message) string {
-	if m.Tenant == "" || m.OrderingKey == "" || !db.keysOf(m.SourceID).orderPerTenant {
+	if m.Tenant == "" || m.OrderingKey == "" || db.keysOf(m.SourceID).lanes != lanes.PerTenant {
 		return m.OrderingKey
 	}
 	return pg.WithTenant(m.OrderingKey, m.Tenant)

@@ -129,6 +129,19 @@ func (c *Catalog) PerTenant(src *inbox.Source) (orderingKey, bizKey bool) {
 	if src.TenantKey == s.tenantKey {
 		places = slices.Concat(places, s.partlyPerTenant)
 	}
+	return s.countedAt(places)
+}
+
+// LanesPerTenant reports whether each of the source's tenants has its own order. That requires a tenant that is the
+// same in all events of an object. Stripe's account may be missing, and a tenant key for rates may name a customer.
+func (c *Catalog) LanesPerTenant(src *inbox.Source) bool {
+	s, _, _ := c.configured(src)
+	counted, _ := s.countedAt(s.perTenant)
+	return counted && src.TenantKey != "" && (s.tenantKey == "" || strings.EqualFold(src.TenantKey, s.tenantKey))
+}
+
+// countedAt reports whether the ordering key and the business key read one of the places, but not the sheet's tenant.
+func (s *spec) countedAt(places []string) (orderingKey, bizKey bool) {
 	isCounted := func(p place) bool { return slices.Contains(places, p.String()) }
 	isTenant := func(p place) bool { return strings.EqualFold("{"+p.String()+"}", s.tenantKey) }
 	counted := func(t template) bool {

@@ -83,6 +83,24 @@ ordering_key: "{json:receipt}"
 	}
 }
 
+func TestLanesPerTenant(t *testing.T) {
+	for _, tt := range []struct {
+		provider, tenantKey string
+		want                bool
+	}{
+		{"woocommerce", "{header:X-WC-Webhook-Source}", true},
+		{"woocommerce", "{header:x-wc-webhook-source}", true},
+		{"woocommerce", "{json:customer_id}", false},
+		{"woocommerce", "", false},
+		{"stripe", "{json:account}", false},
+		{"shopify", "{header:X-Shopify-Shop-Domain}", false},
+	} {
+		if got := embedded(t).LanesPerTenant(&inbox.Source{Provider: tt.provider, TenantKey: tt.tenantKey}); got != tt.want {
+			t.Errorf("%+v: LanesPerTenant = %t", tt, got)
+		}
+	}
+}
+
 func TestPerTenant(t *testing.T) {
 	for _, tt := range []struct {
 		provider, tenantKey, settings string

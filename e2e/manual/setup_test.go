@@ -39,7 +39,8 @@ func background(t *testing.T, d rig.Developer, line string) (output *rig.LockedB
 	}
 	kill = func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }
 	t.Cleanup(func() {
-		if kill(); t.Failed() {
+		kill()
+		if rig.WantNoRepair(t, output.String()); t.Failed() {
 			t.Logf("%s:\n%s", line, rig.LastLines(output.String(), 30))
 		}
 	})

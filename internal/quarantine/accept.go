@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -32,32 +31,6 @@ WHERE id = @id
                   WHERE (o.source_id, o.difference) = (q.source_id, @difference::bytea) AND o.id <> q.id)`
 
 	makeDay = `SELECT make_partition('inbox_message', (@received_at::timestamptz AT TIME ZONE 'UTC')::date)`
-
-	// backdate changes the messages that this transaction has stored, in every table that refers to them. They get the
-	// ids that were reserved when the request arrived, and the time of that arrival. No other session has seen their
-	// temporary ids.
-	backdate = `
-WITH moved AS MATERIALIZED (
-    SELECT m.*, i.source_id, i.message_id
-    FROM unnest(@stored::bigint[], @numbers::bigint[]) AS m (stored, number)
-    JOIN inbox_message AS i ON i.id = m.stored AND i.received_at = now()
-), keys AS (
-    UPDATE inbox_key AS k SET id = m.number, received_at = @received_at
-    FROM moved AS m WHERE (k.source_id, k.message_id) = (m.source_id, m.message_id)
-), biz_keys AS (
-    UPDATE inbox_biz_key AS b SET id = m.number, received_at = @received_at FROM moved AS m WHERE b.id = m.stored
-), lookup_values AS (
-    UPDATE lookup_value AS v SET id = m.number, received_at = @received_at FROM moved AS m WHERE v.id = m.stored
-), deliveries AS (
-    UPDATE delivery AS d SET id = m.number, received_at = @received_at FROM moved AS m WHERE d.id = m.stored
-), outcomes AS (
-    UPDATE outcome AS o
-    SET id = m.number, received_at = @received_at,
-        dup_of = coalesce((SELECT number FROM moved AS w WHERE w.stored = o.dup_of), o.dup_of)
-    FROM moved AS m WHERE o.id = m.stored AND o.finished_at = now()
-)
-UPDATE inbox_message AS i SET id = m.number, received_at = @received_at
-FROM moved AS m WHERE i.id = m.stored AND i.received_at = now()`
 
 	auditAccepted = `
 INSERT INTO audit (actor, token_id, action, object, source_id, message, reason, note, before, after)
@@ -172,10 +145,7 @@ func (a *acceptance) insertPart(
 	ctx context.Context, tx pgx.Tx, messages []inbox.Message, numbers []int64,
 ) ([]inbox.Stored, error) {
 	messages = slices.Clone(messages) // Insert changes ids, and OwnID needs the originals
-	stored, err := a.core.Insert(ctx, tx, a.version, messages)
-	if err == nil {
-		err = backdateStored(ctx, tx, stored, numbers, a.was.ReceivedAt)
-	}
+	stored, err := a.core.Insert(ctx, tx, a.version, messages, Arrival{numbers, a.was.ReceivedAt})
 	if err == nil {
 		err = a.core.Compare(ctx, tx, messages, stored)
 	}
@@ -274,26 +244,4 @@ func (a *acceptance) leaveQuarantine(ctx context.Context, tx pgx.Tx, differs []i
 		}
 	}
 	return nil
-}
-
-// backdateStored gives messages their reserved ids and their time of receipt, in the database and in stored.
-func backdateStored(
-	ctx context.Context, tx pgx.Tx, stored []inbox.Stored, numbers []int64, receivedAt time.Time,
-) error {
-	var from, to []int64
-	for i := range stored {
-		// There are fewer ids than messages if the source now splits requests differently.
-		if !stored[i].Duplicate && i < len(numbers) {
-			from, to = append(from, stored[i].ID), append(to, numbers[i])
-			stored[i].ID = numbers[i]
-		}
-	}
-	for i := range stored {
-		if at := slices.Index(from, stored[i].DupOf); at >= 0 {
-			stored[i].DupOf = to[at]
-		}
-	}
-	_, err := tx.Exec(ctx, backdate, pg.Planned,
-		pgx.StrictNamedArgs{"stored": from, "numbers": to, "received_at": receivedAt})
-	return err
 }

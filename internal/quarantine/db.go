@@ -4,6 +4,7 @@ package quarantine
 
 import (
 	"context"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -17,11 +18,18 @@ type Core interface {
 	// InLanesOf locks the lanes of the messages' deliveries, calls run, and then advances the lanes.
 	InLanesOf(ctx context.Context, tx pgx.Tx, messages []inbox.Message, run func() error) error
 	// Insert stores messages that were routed with a version of the snapshot. It may replace their ids by former ones.
-	Insert(ctx context.Context, tx pgx.Tx, version int64, messages []inbox.Message) ([]inbox.Stored, error)
+	Insert(ctx context.Context, tx pgx.Tx, version int64, messages []inbox.Message, at Arrival) ([]inbox.Stored, error)
 	// Compare marks the duplicates in stored that differ from their originals.
 	Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, stored []inbox.Stored) error
 	// CountDifferentBodies adds to the counts that the originals' timelines show.
 	CountDifferentBodies(ctx context.Context, tx pgx.Tx, list []inbox.DifferentBodies) error
+}
+
+// Arrival has the numbers that were reserved for a request's messages, and its time of receipt. Messages beyond these
+// numbers get the next ones and the current time. That happens if the source now splits requests differently.
+type Arrival struct {
+	Numbers    []int64
+	ReceivedAt time.Time
 }
 
 // DB runs the SQL of the quarantine. postgres.DB embeds it, so each exported method is a public name.

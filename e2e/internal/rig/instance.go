@@ -19,6 +19,7 @@ import (
 
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lanes"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
@@ -35,7 +36,8 @@ type World struct {
 	Token string
 	Pool  *pgxpool.Pool // for the test's own queries
 
-	Program string // the binary that StartProcess runs; by default this build
+	Program  string // the binary that StartProcess runs; by default this build
+	Stranded bool   // the test has planted stranded deliveries, so their repair is no failure
 }
 
 // NewWorld returns a world on a new database.
@@ -90,6 +92,16 @@ func (w *World) CheckClean(t *testing.T) {
 	}
 }
 
+// WantNoRepair fails the test if an instance's log has a repair, which would hide the fault that made it necessary.
+func WantNoRepair(t *testing.T, log string) {
+	t.Helper()
+	for line := range strings.Lines(log) {
+		if strings.Contains(line, lanes.Repaired) {
+			t.Errorf("an instance has logged: %s", line)
+		}
+	}
+}
+
 // Instance is an inboxd that runs in the test's process or in one of its own.
 type Instance struct {
 	Public, Admin string
@@ -118,6 +130,11 @@ func (w *World) Start(t *testing.T, change ...func(*gateway.Config)) *Instance {
 	for _, f := range change {
 		f(&cfg)
 	}
+	cfg.Log = cfg.Log.Hook(zerolog.HookFunc(func(_ *zerolog.Event, _ zerolog.Level, message string) {
+		if !w.Stranded {
+			WantNoRepair(t, message)
+		}
+	}))
 	ctx, cancel := context.WithCancel(context.Background())
 	g, err := gateway.New(ctx, cfg)
 	if err != nil {

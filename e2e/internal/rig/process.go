@@ -61,6 +61,9 @@ func (w *World) StartProcess(t *testing.T, public, admin string, args ...string)
 	t.Cleanup(func() {
 		p.Signal(syscall.SIGKILL)
 		<-p.Exited
+		if !w.Stranded {
+			WantNoRepair(t, p.Log())
+		}
 		if t.Failed() {
 			t.Logf("log of the process:\n%s", LastLines(p.stderr.String(), 40))
 		}
@@ -68,6 +71,9 @@ func (w *World) StartProcess(t *testing.T, public, admin string, args ...string)
 	Eventually(t, "the process is ready", func() bool { return p.Probe("/readyz") == http.StatusOK })
 	return p
 }
+
+// Log returns what the process has logged.
+func (p *Process) Log() string { return p.stderr.String() }
 
 // LastLines returns the end of a text.
 func LastLines(text string, lines int) string {

@@ -1,0 +1,91 @@
+package lanes
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// suspect is a lane that looked wrong while it wasn't locked. Its row may be missing.
+type suspect struct {
+	inbox.Lane
+	Loose []int64 // deliveries that neither wait in it nor are its head, so that no index finds them by the key
+}
+
+// HeadLost is true of a lane l that has no head whose end would advance it.
+const HeadLost = `(l.head = l.moved_head) IS NOT TRUE AND NOT EXISTS (
+    SELECT FROM delivery AS head
+    WHERE (head.id, head.handler_id, head.ordering_key) = (l.head, l.handler_id, l.ordering_key)
+      AND head.status <> 'WAITING' OFFSET 0)`
+
+// findStranded finds the waiting deliveries that their lane won't reach, and those that are sent without being the
+// head. A waiting delivery without any key gets the empty one.
+const findStranded = `
+SELECT handler_id, source_id, coalesce(ordering_key, ''), array_agg(loose) FILTER (WHERE loose IS NOT NULL)
+FROM (
+    SELECT handler_id, source_id, ordering_key, CASE WHEN ordering_key IS NULL THEN d.id END AS loose
+    FROM delivery AS d LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
+    WHERE d.status = 'WAITING' AND (l.next <= d.id) IS NOT TRUE
+    UNION ALL
+    SELECT handler_id, source_id, ordering_key, NULL FROM lane AS l WHERE ` + HeadLost + `
+    UNION ALL
+    SELECT handler_id, source_id, ordering_key, d.id
+    FROM delivery AS d LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
+    WHERE d.handler_id = ANY (ARRAY (SELECT id FROM handler WHERE ordering = 'key'))
+      AND d.status IN ('PENDING', 'FAILED') AND d.ordering_key IS NOT NULL AND l.head IS DISTINCT FROM d.id
+) AS s
+WHERE handler_id IN (SELECT id FROM handler WHERE deleted_at IS NULL)
+GROUP BY 1, 2, 3 ORDER BY 1, 2, 3`
+
+func (k *Keeper) stranded(ctx context.Context) (found []suspect, err error) {
+	err = pg.KeepPlans(ctx, k.Pool, func(batch *pgx.Batch) {
+		batch.Queue(findStranded).Query(func(rows pgx.Rows) (err error) {
+			found, err = pgx.CollectRows(rows, pgx.RowToStructByPos[suspect])
+			return err
+		})
+	})
+	return found, err
+}
+
+const (
+	hasTenant = `strpos(ordering_key, ` + pg.TenantMarkSQL + `) > 0`
+
+	findMisplaced = `
+SELECT handler_id, source_id, ordering_key, NULL::bigint[] FROM lane
+WHERE CASE WHEN ` + hasTenant + ` THEN source_id = ANY (@shared)
+           ELSE source_id = ANY (@per_tenant) AND tenants_known IS NOT TRUE END`
+
+	// A parked delivery may have no row in lane, but a retry sends it to the lane of its key.
+	findMisplacedParked = `
+SELECT handler_id, source_id, ordering_key, array_agg(id) FROM delivery AS d
+WHERE status = 'MANUAL_REQUIRED' AND ordering_key IS NOT NULL
+  AND CASE WHEN ` + hasTenant + ` THEN source_id = ANY (@shared)
+           WHEN source_id = ANY (@per_tenant)
+           THEN (SELECT tenant <> '' FROM inbox_message WHERE id = d.id AND received_at = d.received_at) END
+GROUP BY 1, 2, 3`
+)
+
+// misplaced runs a search for misplaced deliveries, unless no source can have any.
+func (k *Keeper) misplaced(ctx context.Context, snapshot *inbox.Snapshot, search string) ([]suspect, error) {
+	sources := make(map[Rule][]int64)
+	for _, source := range snapshot.Sources {
+		if source.TenantKey != "" {
+			rule := k.Core.LaneRule(source)
+			sources[rule] = append(sources[rule], source.ID)
+		}
+	}
+	if len(sources[Shared])+len(sources[PerTenant]) == 0 {
+		return nil, nil
+	}
+	rows, _ := k.Pool.Query(ctx, search+" ORDER BY 1, 2, 3", pg.Planned,
+		pgx.StrictNamedArgs{"shared": sources[Shared], "per_tenant": sources[PerTenant]})
+	found, err := pgx.CollectRows(rows, pgx.RowToStructByPos[suspect])
+	if err != nil {
+		return nil, fmt.Errorf("find misplaced deliveries: %w", pg.MapError(err))
+	}
+	return found, nil
+}
