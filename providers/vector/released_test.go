@@ -20,7 +20,8 @@ import (
 var update = flag.Bool("update", false, "write "+released+" from the sheets of this checkout")
 
 // released has a line for each accepted vector and each variant that accepts it, and one for each sheet's default.
-// The columns are the provider, the variant, the vector's name and the result. Commit 00500f55ed79 wrote it.
+// The columns are the provider, the variant, the vector's name and the result. Commit a4c716102eef wrote it.
+// It also has the defaults of earlier releases.
 const released = "testdata/released.tsv"
 
 // defaultRow stands in place of a vector's name in the line of a sheet's default.
@@ -33,19 +34,22 @@ func TestReleasedVariants(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := results(t, catalog)
+	text, err := os.ReadFile(released)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if *update {
-		var lines []string
+		lines := slices.DeleteFunc(slices.Collect(strings.Lines(string(text))), func(line string) bool {
+			return !strings.Contains(line, defaultRow)
+		})
 		for row, result := range got {
 			lines = append(lines, strings.Join(append(row[:], result), "\t")+"\n")
 		}
 		slices.Sort(lines)
-		if err := os.WriteFile(released, []byte(strings.Join(lines, "")), 0o644); err != nil {
+		text = []byte(strings.Join(slices.Compact(lines), ""))
+		if err := os.WriteFile(released, text, 0o644); err != nil {
 			t.Fatal(err)
 		}
-	}
-	text, err := os.ReadFile(released)
-	if err != nil {
-		t.Fatal(err)
 	}
 	for line := range strings.Lines(string(text)) {
 		columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
