@@ -41,6 +41,10 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 	if !authentic {
 		return
 	}
+	if in.exceedsRate() { // or this source could fill the spool, which all sources share
+		s.metrics.leftOut.WithLabelValues(in.source.Name, "rate_limited").Inc()
+		return
+	}
 	sp, answerBy := s.cfg.Spool, time.Now().Add(cmp.Or(in.deadline, s.cfg.CommitTimeout))
 	limit := time.Until(answerBy) / 3
 	spoolFirst := sp != nil && (sp.DatabaseDown() || sp.MayOvertake(time.Until(answerBy)))

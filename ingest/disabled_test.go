@@ -3,6 +3,7 @@ package ingest
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"testing"
@@ -64,4 +65,19 @@ func TestWhatADisabledSourceKeeps(t *testing.T) {
 		w.post(t, http.StatusNotFound, "a:without-access")
 		w.want(t, "", 3)
 	}
+}
+
+func TestDisabledSourceLimitsAuthenticRequests(t *testing.T) {
+	t.Parallel()
+	w := newWithDatabase(t, "bitbucket", "{}")
+	w.set(t, "enabled", false)
+	w.set(t, "rate_limit", 1e-9)
+	w.set(t, "rate_burst", 2)
+	in := w.server.ingresses(w.server.cfg.Snapshots.Current())["x"]
+	for range 3 { // these must not use up the limit
+		forged := httptest.NewRequest(http.MethodPost, "/in/x", strings.NewReader("{}"))
+		w.server.keepForDisabled(httptest.NewRecorder(), forged, in)
+	}
+	w.post(t, http.StatusNotFound, "a:1 a:2 a:3 a:4")
+	w.want(t, "", 2)
 }

@@ -32,7 +32,8 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			"Requests that were not answered with 2xx. For an unknown source, the label source is empty.", "source", "reason"),
 		leftOut: meter.CounterVec(r, "inboxd_quarantine_left_out_total",
 			"Refused requests that were not quarantined: sampled (too many similar requests), "+
-				"queue_full (the database is slow or unreachable) or too_large.", "source", "why"),
+				"queue_full (the database is slow or unreachable), rate_limited (at a disabled source) or too_large.",
+			"source", "why"),
 		handshakes: meter.CounterVec(r, "inboxd_handshakes_total",
 			"Provider handshakes that were answered successfully.", "source"),
 		latency: prometheus.NewHistogram(prometheus.HistogramOpts{

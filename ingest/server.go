@@ -272,8 +272,7 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival
 		return nil, false
 	}
 	a.trace.verified()
-	// Apply the rate limit only after verification, so that forged requests can't use up the provider's allowance.
-	if a.in.limiter != nil && !a.in.limiter.Allow() {
+	if a.in.exceedsRate() {
 		s.fail(w, r, a.in, "rate_limited", errRateLimited)
 		return nil, false
 	}

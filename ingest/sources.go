@@ -48,6 +48,10 @@ func (in *ingress) resembles(r *http.Request) bool {
 	return r.Method == http.MethodPost && (in.signature == "" || r.Header.Get(in.signature) != "")
 }
 
+// exceedsRate counts a request against the source's rate limit. Call it only after verification, so that forged
+// requests can't use up the provider's allowance.
+func (in *ingress) exceedsRate() bool { return in.limiter != nil && !in.limiter.Allow() }
+
 // ingresses returns the compiled sources of a snapshot, by name. The result is cached. Concurrent requests may each
 // compile a new snapshot, which is harmless because the results are the same.
 func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {

@@ -2,6 +2,8 @@ package faults_test
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
@@ -32,5 +34,24 @@ func TestDisabledSourceThroughAnOutage(t *testing.T) {
 	i.Expect(t, 0, "quarantine verify --refused-for source_disabled --wait")
 	if got := books.Distinct(); got != 2 {
 		t.Errorf("the handler got %d messages, want 2", got)
+	}
+}
+
+func TestDisabledSourceKeepsItsRateLimit(t *testing.T) {
+	t.Parallel()
+	w := newSpoolWorld(t)
+	i := w.Start(t, spoolIn(w.folder))
+	rig.RegisterOrders(t, i)
+	i.Expect(t, 0, "sources change shop --no-enabled --rate-limit 0.00001 --rate-burst 2")
+	rig.PostOne(t, i, "m1", http.StatusNotFound)
+	w.stopDatabase(t, 1)
+	for _, id := range []string{"m2", "m3", "m4", "m5"} {
+		rig.PostOne(t, i, id, http.StatusNotFound)
+	}
+	if files, err := os.ReadDir(filepath.Join(w.folder, "requests")); len(files) != 1 {
+		t.Errorf("the spool has %d files, %v; want only that of m2", len(files), err)
+	}
+	if n := i.Metric(t, `inboxd_quarantine_left_out_total{source="shop",why="rate_limited"}`); n != 3 {
+		t.Errorf("%v requests are counted as left out, want 3", n)
 	}
 }
