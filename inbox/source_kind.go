@@ -42,8 +42,10 @@ func (s *Source) TakesRequests() bool { return s.Kind() == SourceRequests }
 func (s *Source) OtherWay() string {
 	switch s.Kind() {
 	case SourceOutbox:
-		return "inboxd reads events from a service's outbox. To send a message, insert an event there:\n" +
-			`  psql SERVICE_DATABASE_URL -c "INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', '{}')"`
+		return "inboxd reads events from a service's outbox. To send a message, insert an event there. In PostgreSQL:\n" +
+			"  INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', convert_to($json${}$json$, 'UTF8'));\n" +
+			"In MySQL or MariaDB, with the body in hexadecimal:\n" +
+			"  INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', x'7b7d');"
 	case SourceQueue:
 		return "inboxd reads the queue " + MaskURL(s.Queue, s.Credentials) + ". " +
 			"To send a message, publish it there with the broker's own tools"

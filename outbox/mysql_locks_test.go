@@ -33,7 +33,7 @@ func writeByRecipe(t *testing.T, tx *sql.Tx, e outbox.Event) error {
 	if recipe == nil {
 		t.Fatal("the manual has no recipe for a business key in MySQL")
 	}
-	values := strings.NewReplacer("order.paid", e.Type, "'17'", "'"+e.BizKey+"'")
+	values := strings.NewReplacer("order.paid", e.Type, "'17'", "'"+e.BizKey+"'", "?", "'{}'")
 	run(t, tx, values.Replace(recipe[1]))
 	_, err = tx.ExecContext(t.Context(), values.Replace(recipe[2]))
 	if myErr, ok := errors.AsType[*mysql.MySQLError](err); ok && myErr.Number == 1062 {

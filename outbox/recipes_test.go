@@ -19,6 +19,12 @@ var (
 	placeholder = regexp.MustCompile(`\?|%s|\$\d`)
 )
 
+// numberPlaceholders replaces the placeholders of other languages' drivers with PostgreSQL's.
+func numberPlaceholders(sql string) string {
+	n := 0
+	return placeholder.ReplaceAllStringFunc(sql, func(string) string { n++; return fmt.Sprintf("$%d", n) })
+}
+
 // The SQL that the manual shows for services in other languages behaves like the packages.
 func TestRecipes(t *testing.T) {
 	t.Parallel()
@@ -38,8 +44,7 @@ func TestRecipes(t *testing.T) {
 	for _, block := range codeBlock.FindAllStringSubmatch(string(pages), -1) {
 		for _, found := range recipe.FindAllStringSubmatch(block[2], -1) {
 			language, table, sql := block[1], found[1], strings.TrimRight(found[0], "\"`SQL")
-			n := 0
-			sql = placeholder.ReplaceAllStringFunc(sql, func(string) string { n++; return fmt.Sprintf("$%d", n) })
+			sql = numberPlaceholders(sql)
 			ran[language+" "+table]++
 			switch {
 			case language == "sql":

@@ -16,7 +16,14 @@ import { ReplaceSecret } from './source-secrets'
 
 type Source = Schemas['Source']
 
-const insert = "INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', '{}')"
+// In a plain string literal, both databases would read a body's backslashes as escapes.
+const inserts = {
+  'Write an event from the service, or run this statement in its PostgreSQL database:':
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: these are dollar quotes of PostgreSQL
+    "INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', convert_to($json${}$json$, 'UTF8'))",
+  'In MySQL or MariaDB, with the body in hexadecimal:':
+    "INSERT INTO outbox_task (message_type, body) VALUES ('order.paid', x'7b7d')"
+}
 
 // WatchStep shows a source's first requests. It includes refused requests, because a wrong secret is the most common
 // set-up mistake.
@@ -86,16 +93,17 @@ export function WatchStep({
       {tested?.result === 'refused' ? <Tested of={tested} /> : null}
       <ErrorBox error={error} />
       {problem === undefined ? null : <p class="trouble">{problem}</p>}
-      {own === undefined ? null : (
-        <div>
-          {own.queue === ''
-            ? 'Write an event from the service, or run this statement in its database:'
-            : 'Publish a message to the queue:'}
-          <span class="field">
-            <code>{own.queue || insert}</code> <Copy text={own.queue || insert} label="Copy" />
-          </span>
-        </div>
-      )}
+      {own &&
+        Object.entries(own.queue === '' ? inserts : { 'Publish a message to the queue:': own.queue }).map(
+          ([how, text]) => (
+            <div key={how}>
+              {how}
+              <span class="field">
+                <code>{text}</code> <Copy text={text} label="Copy" />
+              </span>
+            </div>
+          )
+        )}
       {own === undefined && secret_error !== undefined ? (
         <p class="notice">
           The source accepts nothing until it has the provider’s secret.{' '}
