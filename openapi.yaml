@@ -2380,6 +2380,10 @@ components:
         secret:
           type: string
           description: The bearer token. It is shown only once.
+        warnings:
+          type: array
+          items: {type: string}
+          description: How a token that is limited only by source, or only by handler, still reaches other teams.
     Role:
       type: string
       description: The token's permissions. Each role includes the permissions of the roles listed before it.
@@ -3688,7 +3692,8 @@ components:
           description: |
             The sources for which `as_provider` can't make a new signature. For a new handler, the advice to set
             `as_provider` if a source's signature expires. A `tenant_rate` or `latest_only` for which no source has the
-            key. Types that look like lists. Lists of handlers omit this field.
+            key. Types that look like lists. After a creation or change, the sources whose password or token the handler
+            newly gets. Lists of handlers omit this field.
         secret_count:
           type: integer
           description: The number of secrets that sign the handler's deliveries. Their values are never shown.
@@ -4581,6 +4586,10 @@ components:
         source: {$ref: "#/components/schemas/Source"}
         choices: {type: array, items: {$ref: "#/components/schemas/ChosenSetting"}}
         configuration: {$ref: "#/components/schemas/Exported"}
+        warnings:
+          type: array
+          items: {type: string}
+          description: That the handler gets the source's password or token.
     ChosenSetting:
       type: object
       required: [setting, value, reason]

@@ -170,6 +170,8 @@ type applier struct {
 	mayCompare bool     // a dry run may compare secrets in plain text with the stored ones
 	compared   []string // the sources and handlers for which it did
 
+	disclosed []string // the current entry's warnings that a handler gets a password
+
 	declared map[inbox.Object]string // the path of each valid name in the request, such as "sources[2]"
 	result   Applied
 	refusals []*apiError // each has the full paths of its fields
@@ -185,10 +187,12 @@ func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProb
 	if c.Ping != nil {
 		c.Ping = probes.lookUp
 	}
-	return &applier{
-		api: &server{cfg: c}, store: store, entry: entry, in: in, declared: make(map[inbox.Object]string),
+	a := &applier{
+		store: store, entry: entry, in: in, declared: make(map[inbox.Object]string),
 		result: Applied{Changes: []AppliedChange{}, MissingSecrets: []MissingSecrets{}, Notes: []FieldError{}},
 	}
+	a.api = &server{cfg: c, disclosed: &a.disclosed}
+	return a
 }
 
 // run continues after an entry is refused, so that the error lists every mistake.
@@ -234,7 +238,11 @@ func applyEach[T any](
 			for _, warning := range typelist.Warnings(trimTypes(&in)) {
 				a.note(path, "%s", warning)
 			}
+			a.disclosed = nil
 			err = apply(ctx, path, &in)
+			for _, warning := range a.disclosed {
+				a.note(path, "%s", warning)
+			}
 		}
 		if err := a.refuse(path, err); err != nil {
 			return err

@@ -30,9 +30,11 @@ func (s *server) ConnectProvider(
 	}
 	var source *inbox.Source
 	var h *inbox.Handler
+	var a *applier
 	// A dry run is rolled back, because only the database knows whether a name is taken.
 	err = s.transact(ctx, false, func(store ApplyStore) (err error) {
-		if source, h, err = newApplier(s.cfg, store, nil, &brokerProbes{}).createPair(ctx, in, to); err == nil && dryRun {
+		a = newApplier(s.cfg, store, nil, &brokerProbes{})
+		if source, h, err = a.createPair(ctx, in, to); err == nil && dryRun {
 			return errRollBack
 		}
 		return err
@@ -45,7 +47,7 @@ func (s *server) ConnectProvider(
 	if path := inbox.SourcePath(source.Name) + "/" + token; token != "" && !dryRun {
 		shown.URL = new(cmp.Or(source.URL(s.cfg.PublicURL, path, ""), path))
 	}
-	return ConnectProvider200JSONResponse{Source: shown, Choices: choices, Configuration: Exported{
+	return ConnectProvider200JSONResponse{Source: shown, Choices: choices, Warnings: a.disclosed, Configuration: Exported{
 		Sources:  []json.RawMessage{toJSON(s.sourceEntry(source, maskSecret).without(sourceDefaults()))},
 		Handlers: []json.RawMessage{toJSON(handlerEntry(h, maskSecret).without(handlerDefaults()))},
 		Notes:    []string{},

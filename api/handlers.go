@@ -102,7 +102,9 @@ func (s *server) CreateHandler(
 		return nil, orNameTaken(err, "handler", in.Name)
 	}
 	s.reload(ctx)
-	return CreateHandler201JSONResponse{Handler: s.showOneHandler(ctx, h, true), Secret: secret}, nil
+	shown := s.showOneHandler(ctx, h, true)
+	shown.Warnings = append(shown.Warnings, s.newDisclosures(nil, s.cfg.AsProvider.Disclosures(h, sources...))...)
+	return CreateHandler201JSONResponse{Handler: shown, Secret: secret}, nil
 }
 
 // GetHandler handles GET /handlers/{name}.
@@ -144,6 +146,7 @@ func (s *server) ChangeHandler(
 	if err != nil {
 		return nil, err
 	}
+	var disclosed []string // before the change
 	h, err := s.cfg.Store.ChangeHandler(ctx, actor(ctx), request.Name, func(h *inbox.Handler) error {
 		// Check the current sources too, because their existing deliveries will go to the new URL.
 		if err := checkSubscriptions(scope(ctx), slices.Concat(h.Sources, in.Sources)); err != nil {
@@ -177,6 +180,7 @@ func (s *server) ChangeHandler(
 			return err
 		}
 		if grants {
+			disclosed = s.cfg.AsProvider.Disclosures(h, sources...)
 			s.cfg.AsProvider.Grant(h, sources, unchanged)
 		}
 		newTarget := in.URL != nil || or(in.Format, "") != ""
@@ -191,7 +195,9 @@ func (s *server) ChangeHandler(
 		return nil, orNotFound(err, "handler", request.Name)
 	}
 	s.reload(ctx)
-	return ChangeHandler200JSONResponse(s.showOneHandler(ctx, h, false)), nil
+	shown := s.showOneHandler(ctx, h, false)
+	shown.Warnings = append(shown.Warnings, s.newDisclosures(disclosed, s.cfg.AsProvider.Disclosures(h, sources...))...)
+	return ChangeHandler200JSONResponse(shown), nil
 }
 
 // DeleteHandler handles DELETE /handlers/{name}.

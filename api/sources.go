@@ -158,12 +158,13 @@ func (s *server) ChangeSource(
 		return nil, err
 	}
 	by := actor(ctx)
+	var before inbox.Source
 	source, err := s.cfg.Store.ChangeSource(ctx, by, request.Name, func(source *inbox.Source, now time.Time) error {
 		if err := checkSourceKind(ctx, source); err != nil {
 			return err
 		}
 		broken, _ := errors.AsType[*apiError](s.checkSource(ctx, source))
-		before := *source
+		before = *source
 		applySettings(inbox.SourceSettings(source), in)
 		var err error
 		if source.Retention, err = before.Retention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
@@ -212,7 +213,9 @@ func (s *server) ChangeSource(
 		return nil, orNotFound(err, "source", request.Name)
 	}
 	s.reload(ctx)
-	return ChangeSource200JSONResponse(s.sourcesWithHealth(ctx, source)[0]), nil
+	shown := s.sourcesWithHealth(ctx, source)[0]
+	shown.Warnings = append(shown.Warnings, s.sourceDisclosures(ctx, &before, source)...)
+	return ChangeSource200JSONResponse(shown), nil
 }
 
 // DeleteSource handles DELETE /sources/{name}.

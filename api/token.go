@@ -9,6 +9,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/signin"
 )
 
 // TokenStore stores the operators' tokens.
@@ -112,7 +113,7 @@ func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObje
 	if err != nil {
 		return nil, orNameTaken(err, "token", in.Name)
 	}
-	return CreateToken201JSONResponse{Token: showToken(t), Secret: secret}, nil
+	return CreateToken201JSONResponse{Token: showToken(t), Secret: secret, Warnings: signin.Warnings(t)}, nil
 }
 
 // RevokeToken handles DELETE /tokens/{name}.

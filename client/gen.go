@@ -1442,6 +1442,9 @@ type Connected struct {
 	Choices       []ChosenSetting `json:"choices"`
 	Configuration Exported        `json:"configuration"`
 	Source        Source          `json:"source"`
+
+	// Warnings That the handler gets the source's password or token.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Count defines model for Count.
@@ -1481,6 +1484,9 @@ type CreatedToken struct {
 	// Secret The bearer token. It is shown only once.
 	Secret string    `json:"secret"`
 	Token  TokenView `json:"token"`
+
+	// Warnings How a token that is limited only by source, or only by handler, still reaches other teams.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // CredentialHeader defines model for CredentialHeader.
@@ -2163,7 +2169,8 @@ type HandlerView struct {
 
 	// Warnings The sources for which `as_provider` can't make a new signature. For a new handler, the advice to set
 	// `as_provider` if a source's signature expires. A `tenant_rate` or `latest_only` for which no source has the
-	// key. Types that look like lists. Lists of handlers omit this field.
+	// key. Types that look like lists. After a creation or change, the sources whose password or token the handler
+	// newly gets. Lists of handlers omit this field.
 	Warnings   []string          `json:"warnings,omitempty"`
 	WhenParked HandlerWhenParked `json:"when_parked"`
 }

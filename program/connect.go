@@ -54,6 +54,7 @@ func (cmd *connectCommand) Run(ctx context.Context, c *commandIO) error {
 	case made.Source.SecretWarning != nil:
 		c.warn(*made.Source.SecretWarning)
 	}
+	printWarnings(c, made.Warnings)
 	if !cmd.DryRun || cmd.JSON {
 		return cmd.show(c, made, func(w io.Writer) { printConnected(w, made) })
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/internal/signin"
 )
 
 type tokensCommand struct {
@@ -62,9 +63,9 @@ func (cmd *tokensCreate) Run(ctx context.Context, c *commandIO) error {
 		if err != nil {
 			return err
 		}
-		if cmd.Role != "read" && !slices.Contains(cmd.Sources, "*") && slices.Contains(cmd.Handlers, "*") {
-			c.warn("this token can replay the messages of its sources into any handler, including those of other teams. " +
-				"To prevent that, revoke it and create one with --handler too")
+		created.Warnings = signin.Warnings(token) // the database and older servers return none
+		for _, warning := range created.Warnings {
+			c.warn(warning)
 		}
 		return cmd.show(c, created, func(w io.Writer) { fmt.Fprintln(w, created.Secret) })
 	})

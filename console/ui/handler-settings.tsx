@@ -5,6 +5,7 @@ import { CredentialFields, credentialsOf } from './credentials'
 import { burstSettings, burstValue } from './handler-bursts'
 import { splitList } from './lib/form'
 import { type Change, type Setting, SettingsSection } from './lib/settings'
+import { useChangeWarnings } from './provider'
 import type { Me } from './signin'
 
 type Handler = Schemas['Handler']
@@ -160,6 +161,7 @@ function forAlerts(s: HandlerSetting): HandlerSetting[] {
 }
 
 export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me: Me; done: () => void }): JSX.Element {
+  const [warnings, showWarnings] = useChangeWarnings(h)
   const all = [
     ...common,
     ...(h.sources.includes('inboxd') ? [incidents] : []),
@@ -178,25 +180,30 @@ export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me
       else
         body[field] = burstValue(field, label, text) ?? (typeof current === 'number' ? parseNumber(label, text) : text)
     }
-    await call('patch', '/handlers/{name}', { path: { name: h.name }, body: body as Schemas['HandlerChange'] })
+    showWarnings(
+      await call('patch', '/handlers/{name}', { path: { name: h.name }, body: body as Schemas['HandlerChange'] })
+    )
     done()
   }
   return (
-    <SettingsSection
-      settings={settings}
-      values={Object.fromEntries(settings.map(s => [s.field, [h[s.field]].flat().join(' ')]))}
-      effective={{ rate_limit: h.effective_rate_limit, signed_url: h.signed_url || h.url }}
-      editable={me.may('admin')}
-      save={save}
-      advancedLabel="Advanced: backoff, breaker and more"
-      moreFields={changes =>
-        needsCredentials(changes) ? (
-          <>
-            <p class="notice">Enter the credentials again. inboxd doesn’t send stored credentials to a new URL.</p>
-            <CredentialFields />
-          </>
-        ) : null
-      }
-    />
+    <div>
+      <SettingsSection
+        settings={settings}
+        values={Object.fromEntries(settings.map(s => [s.field, [h[s.field]].flat().join(' ')]))}
+        effective={{ rate_limit: h.effective_rate_limit, signed_url: h.signed_url || h.url }}
+        editable={me.may('admin')}
+        save={save}
+        advancedLabel="Advanced: backoff, breaker and more"
+        moreFields={changes =>
+          needsCredentials(changes) ? (
+            <>
+              <p class="notice">Enter the credentials again. inboxd doesn’t send stored credentials to a new URL.</p>
+              <CredentialFields />
+            </>
+          ) : null
+        }
+      />
+      {warnings}
+    </div>
   )
 }

@@ -1,5 +1,5 @@
 // Instructions for setting up a provider, and the result of a test event.
-import type { JSX } from 'view'
+import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { Copy } from './lib/copy'
 import { capital, sentence } from './lib/format'
@@ -56,6 +56,16 @@ export function Warnings({ items = [] }: { items: string[] | undefined }): JSX.E
       ))}
     </>
   )
+}
+
+type Warned = { updated_at: string; warnings?: string[] }
+
+// useChangeWarnings shows the warnings that only the response to a change has. The page shows those of the object.
+export function useChangeWarnings(of: Warned): [JSX.Element, (response: Warned) => void] {
+  const [response, show] = useState<Warned>()
+  const items = response?.updated_at === of.updated_at ? response.warnings : []
+  const shown = <Warnings items={items?.filter(w => !of.warnings?.includes(w))} />
+  return [shown, show]
 }
 
 // Vendor shows a provider's set-up instructions, timeout, retry policy and pitfalls.

@@ -6,7 +6,7 @@ import { capital } from './lib/format'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link, navigate } from './lib/router'
-import { Address, useProvider } from './provider'
+import { Address, useProvider, Warnings } from './provider'
 import type { Me } from './signin'
 import { HandlerStep } from './start-handler'
 import { ProviderStep } from './start-provider'
@@ -100,6 +100,7 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
                   </li>
                 ))}
               </ul>
+              <Warnings items={connected.warnings} />
               {me.everything ? (
                 <p>
                   Before you go live, check the{' '}

@@ -10,6 +10,7 @@ import { ErrorBox, Loading } from './lib/page'
 import { Mark } from './lib/status'
 import { Columns } from './lib/table'
 import { inUTC, Time } from './lib/time'
+import { Warnings } from './provider'
 import type { Me } from './signin'
 
 type Token = Schemas['Token']
@@ -91,6 +92,7 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
         <div class="made" role="status">
           <p>The token of {made.token.name}:</p>
           <OneTimeSecret text={made.secret} label="Copy the token" />
+          <Warnings items={made.warnings} />
         </div>
       )}
       {list.data === undefined ? (

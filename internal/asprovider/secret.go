@@ -13,6 +13,12 @@ import (
 
 func grantOf(source *inbox.Source) string { return fmt.Sprintf("%d/%s", source.ID, source.Provider) }
 
+// SendsSecret reports whether a source's provider sends a password or token instead of a signature.
+func (b *Builder) SendsSecret(source *inbox.Source) bool {
+	scheme, _ := b.Sheets.ResignScheme(source)
+	return scheme.Kind == resign.PlainSecret
+}
+
 // Grant sets h.SecretGrants. sources include those that h names. The sources that are named in unchanged keep a grant,
 // but get no new one.
 func (b *Builder) Grant(h *inbox.Handler, sources []*inbox.Source, unchanged []string) {
@@ -21,12 +27,23 @@ func (b *Builder) Grant(h *inbox.Handler, sources []*inbox.Source, unchanged []s
 		if !h.AsProvider || !slices.Contains(h.Sources, source.Name) {
 			continue
 		}
-		if scheme, _ := b.Sheets.ResignScheme(source); scheme.Kind == resign.PlainSecret &&
+		if b.SendsSecret(source) &&
 			(!slices.Contains(unchanged, source.Name) || slices.Contains(h.SecretGrants, grantOf(source))) {
 			grants = append(grants, grantOf(source))
 		}
 	}
 	h.SecretGrants = grants
+}
+
+// Disclosures returns a warning for each of the sources whose password or token the handler is granted.
+func (b *Builder) Disclosures(h *inbox.Handler, sources ...*inbox.Source) (warnings []string) {
+	for _, source := range sources {
+		if slices.Contains(h.SecretGrants, grantOf(source)) && b.SendsSecret(source) {
+			warnings = append(warnings, fmt.Sprintf("as_provider sends the handler %s the password or token of the source "+
+				"%s. Anyone who can read the handler's requests can then forge that source's events.", h.Name, source.Name))
+		}
+	}
+	return warnings
 }
 
 // whyWithheld says why a handler doesn't get a source's password or token, or returns "". h is as in Attempt.
