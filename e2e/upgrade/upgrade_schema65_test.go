@@ -81,8 +81,8 @@ func TestUpgradeSchema65(t *testing.T) {
 	w.Exec(t, keepForever)
 	w.CheckClean(t)
 	i := w.Start(t, func(cfg *gateway.Config) { cfg.Settings.Spool = "file://" + spool })
-	postOrderState(t, i, 2, "north", 57) // a duplicate
-	postOrderState(t, i, 8, "north", 58)
+	postOrderState(t, i, "/in/shops", 2, "north", 57) // a duplicate
+	postOrderState(t, i, "/in/shops", 8, "north", 58)
 	rig.Eventually(t, "the spool is empty", func() bool {
 		files, err := os.ReadDir(filepath.Join(spool, "requests"))
 		return err == nil && len(files) == 0
@@ -144,8 +144,8 @@ func among(states, set []int) []int {
 	return slices.DeleteFunc(slices.Clone(states), func(n int) bool { return !slices.Contains(set, n) })
 }
 
-// postOrderState sends state n as the shops of schema65.sql did.
-func postOrderState(t *testing.T, i *rig.Instance, n int, shop string, order int) {
+// postOrderState sends state n as the shops of schema65.sql and schema73.sql did.
+func postOrderState(t *testing.T, i *rig.Instance, path string, n int, shop string, order int) {
 	t.Helper()
 	body := fmt.Appendf(nil, `{"id": %d, "n": %d, "date_modified_gmt": "2026-12-27T12:00:%02d"}`, order, n, n)
 	mac := hmac.New(sha256.New, []byte(schema65Secret))
@@ -157,7 +157,7 @@ func postOrderState(t *testing.T, i *rig.Instance, n int, shop string, order int
 	} {
 		header.Set("X-WC-Webhook-"+name, value)
 	}
-	request := &providers.Request{Method: http.MethodPost, Path: "/in/shops", Header: header, Body: body}
+	request := &providers.Request{Method: http.MethodPost, Path: path, Header: header, Body: body}
 	if status := i.PostSigned(t, request); status != http.StatusOK {
 		t.Fatalf("state %d is answered %d, want 200", n, status)
 	}
