@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// createProject imitates the roles and default privileges in migrations/db/init-scripts of github.com/supabase/postgres.
+// createProject has the roles and default privileges in migrations/db/init-scripts of github.com/supabase/postgres.
 // The role project stands for Supabase's postgres, which is no superuser. The app's objects have names like inboxd's.
 const createProject = `
 CREATE ROLE anon NOINHERIT; CREATE ROLE authenticated NOINHERIT; CREATE ROLE service_role NOINHERIT BYPASSRLS;
