@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/chaos/internal/checker"
+	"github.com/inboxd/inboxd/internal/lanes"
 )
 
 // minFault is the shortest time for which a fault lasts.
@@ -90,6 +92,15 @@ func run(ctx context.Context, o *options) (err error) {
 	violations := append(t.stuck, checker.Check(history)...)
 	if _, err := t.inboxd(ctx, "check"); err != nil {
 		violations = append(violations, checker.Violation{Rule: "inconsistent", Text: err.Error()})
+	}
+	for _, instance := range t.instances {
+		log, err := os.ReadFile(instance.logFile())
+		if err != nil {
+			return err
+		}
+		if bytes.Contains(log, []byte(lanes.Repaired)) {
+			violations = append(violations, checker.Violation{Rule: "inconsistent", Text: instance.Name + " " + lanes.Repaired})
+		}
 	}
 	report(os.Stdout, o, history, violations, clock())
 	if len(violations) > 0 {

@@ -15,6 +15,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/providers"
 )
 
 type serveCommand struct {
@@ -43,8 +44,12 @@ func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 	migrated := false
 	prepare := func(ctx context.Context) error {
 		if cmd.MigrateFirst && !migrated {
-			if err := postgres.Migrate(ctx, cmd.DatabaseURL); err != nil {
+			warnings, err := upgradeSchema(ctx, cmd.DatabaseURL, cmd.Catalog)
+			if err != nil {
 				return err
+			}
+			for _, warning := range warnings {
+				log.Warn().Msg(warning)
 			}
 			migrated = true
 		}
@@ -74,8 +79,12 @@ type migrateCommand struct {
 type migrateUp struct{ databaseFlags }
 
 func (cmd *migrateUp) Run(ctx context.Context, c *commandIO) error {
-	if err := postgres.Migrate(ctx, cmd.DatabaseURL); err != nil {
+	warnings, err := upgradeSchema(ctx, cmd.DatabaseURL, providers.Embedded)
+	if err != nil {
 		return err
+	}
+	for _, warning := range warnings {
+		fmt.Fprintln(c.err, "warning:", warning)
 	}
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 1)
 	if err != nil {

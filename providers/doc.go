@@ -144,8 +144,9 @@
 //	                  or the word ordering_key). The first rule with the message's type applies. The value of
 //	                  tenant_key is part of the object. In a sheet of your own, the default is the ordering key
 //	per_tenant        the places with ids that the vendor counts for each tenant. Ordering and business keys that read
-//	                  one are compared only within a tenant
-//	partly_per_tenant the same for places where most ids are unique. It applies only with the suggested tenant key
+//	                  one are compared only within a tenant. Lanes are separate unless the source replaces tenant_key
+//	partly_per_tenant the same for places where most ids are unique. It applies only with the suggested tenant key,
+//	                  and tenants then share their lanes
 //	biz_key           types (globs of the message types to deliver once per key), from (templates for the key),
 //	                  scope (sources with the same scope share their keys). A sheet only suggests types and from:
 //	                  a source has business keys only if its settings list types
