@@ -101,8 +101,8 @@ func TestUpgradeSchema65(t *testing.T) {
 	}
 	if n := w.Count(t, `
 SELECT count(*) FROM delivery AS d JOIN handler AS h ON h.id = d.handler_id
-WHERE h.name = 'ordered' AND d.status = 'WAITING'`); n != 4 {
-		t.Errorf("%d deliveries wait behind others, want 4: the stored states 2 and 3, and the new states 6 and 8", n)
+WHERE h.name = 'ordered' AND d.status = 'WAITING'`); n != 3 { // state 3 has moved to its own shop's lane
+		t.Errorf("%d deliveries wait behind others, want 3: the stored state 2, and the new states 6 and 8", n)
 	}
 
 	wants := map[string]struct {
