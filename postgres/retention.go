@@ -28,13 +28,20 @@ const (
 // Attempts and outcomes are kept a day longer, because finished_at may precede received_at (pg.LedgerSlack). A source
 // that was deleted before a day has no messages in it. A source that was created after it may have some, if they were
 // imported.
+//
+// An app's table may have a partition's name. So a detached partition is recognised by its parent's first columns. It
+// lacks those that a migration has added since.
 const readExpiredDays = `
 WITH day AS (
     SELECT left(c.relname, -9) AS parent, c.relname AS name, to_date(right(c.relname, 8), 'YYYYMMDD') AS day,
            i.inhrelid IS NOT NULL AS attached, coalesce(i.inhdetachpending, false) AS detaching
     FROM pg_class AS c LEFT JOIN pg_inherits AS i ON i.inhrelid = c.oid
+    JOIN pg_class AS p ON (p.relnamespace, p.relname) = (c.relnamespace, left(c.relname, -9))
     WHERE c.relkind = 'r' AND c.relname ~ '^(inbox_message|outcome|attempt)_[0-9]{8}$'
       AND c.relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'leader'::regclass)
+      AND coalesce(i.inhparent = p.oid, NOT EXISTS (
+              SELECT attname FROM pg_attribute WHERE attrelid = p.oid AND attnum <= 8 AND NOT attisdropped
+              EXCEPT SELECT attname FROM pg_attribute WHERE attrelid = c.oid))
 ), rule AS (
     SELECT s.id, t.parent,
            CASE WHEN t.parent = 'inbox_message' THEN (s.deleted_at AT TIME ZONE 'UTC')::date + 1 END AS last,

@@ -312,3 +312,15 @@ func TestRetentionBesideWork(t *testing.T) {
 		t.Errorf("%d deadlocks", n)
 	}
 }
+
+// TestRetentionKeepsOtherTables: an app in the same schema may name its tables like inboxd's partitions.
+func TestRetentionKeepsOtherTables(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	f.Exec(t, `CREATE TABLE attempt_20200101 (id bigint, login text);
+CREATE TABLE results (LIKE outcome) PARTITION BY RANGE (finished_at);
+CREATE TABLE outcome_20200101 PARTITION OF results DEFAULT`)
+	if days, err := f.ExpiredDays(t.Context()); err != nil || len(days) > 0 {
+		t.Errorf("ExpiredDays = %+v, %v, want none", days, err)
+	}
+}
