@@ -129,7 +129,8 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 		return err
 	}
 	if !g.cfg.Settings.ReadOnly {
-		g.laneKeeper = g.leaderDB.KeepLanes(g.cfg.Log)
+		keeper, mover := g.leaderDB.KeepLanes(g.cfg.Log)
+		g.laneKeeper, g.tasks = keeper, append(g.tasks, mover.Task())
 	}
 	g.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "inboxd_partitions_missing_total",

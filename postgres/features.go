@@ -49,16 +49,16 @@ type features struct {
 // providers.Catalog also names the objects of latest_only, and the keys that are counted for each tenant.
 func WithSheets(s browse.Sheets) Option { return func(db *DB) { db.sheets = s } }
 
-// KeepLanes returns the keeper of the lanes, whose task the caller must run on the leader. From then on, db's snapshots
-// let it move deliveries before they are used, and SweepLanes leaves stranded deliveries to it.
-func (db *DB) KeepLanes(log zerolog.Logger) *lanes.Keeper {
+// KeepLanes returns the keeper and the mover of the lanes, whose tasks the caller must run. From then on, the mover
+// prepares db's snapshots, and SweepLanes leaves stranded deliveries to the keeper.
+func (db *DB) KeepLanes(log zerolog.Logger) (*lanes.Keeper, *lanes.Mover) {
 	keeperOn := func(db *DB) *lanes.Keeper {
 		return &lanes.Keeper{Pool: db.pool, Core: core{db}, Snapshot: db.snapshot, Logger: log}
 	}
 	snapshots := db.snapshots.Load()
-	snapshots.prepare = keeperOn(snapshots.db).Prepare // a snapshot must not wait for the leader's pool
+	snapshots.mover = &lanes.Mover{Keeper: keeperOn(snapshots.db)} // a snapshot must not wait for the leader's pool
 	db.hasLaneKeeper = true
-	return keeperOn(db)
+	return keeperOn(db), snapshots.mover
 }
 
 // usePool makes db and its features run their statements on pool.

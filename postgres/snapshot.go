@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lanes"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -23,9 +24,10 @@ const pollInterval = 800 * time.Millisecond
 type Snapshots struct {
 	db      *DB
 	current atomic.Pointer[inbox.Snapshot]
-	prepare func(context.Context, *inbox.Snapshot) // unless nil, runs before a snapshot is used
+	mover   *lanes.Mover // nil without KeepLanes
 
-	loading        sync.Mutex // serializes loads; guards the fields below
+	loading        sync.Mutex      // serializes loads; guards the fields below
+	loaded         *inbox.Snapshot // the current snapshot, before the mover has prepared it
 	sources        rowCache[inbox.Source]
 	handlers       rowCache[inbox.Handler]
 	wasUnreachable bool // the database was unreachable, so it may now be a server with another history
@@ -34,8 +36,8 @@ type Snapshots struct {
 
 // Snapshots creates a cache with an empty snapshot of version 0. Refresh loads it, and Run keeps it current.
 func (db *DB) Snapshots() *Snapshots {
-	s := &Snapshots{db: db, sources: db.sourceRows(), handlers: db.handlerRows()}
-	s.current.Store(&inbox.Snapshot{})
+	s := &Snapshots{db: db, sources: db.sourceRows(), handlers: db.handlerRows(), loaded: &inbox.Snapshot{}}
+	s.current.Store(s.loaded)
 	db.snapshots.Store(s)
 	return s
 }
@@ -56,7 +58,7 @@ func (s *Snapshots) Now() time.Time { return time.Now().Add(time.Duration(s.db.c
 func (s *Snapshots) Refresh(ctx context.Context) error {
 	s.loading.Lock()
 	defer s.loading.Unlock()
-	before := s.Current()
+	before := s.loaded
 	version, installation, now, err := s.db.readVersion(ctx)
 	for err == nil && s.db.installation != "" && installation != s.db.installation {
 		if err = s.db.nameInstallation(ctx, installation); isWrongName(err) {
@@ -84,14 +86,13 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 	next.Sources, sources = s.sources.list(before.Sources, now)
 	next.Handlers, handlers = s.handlers.list(before.Handlers, now)
 	if version != before.Version || installation != before.Installation || sources || handlers {
-		next = next.Follow(before)
-	} else {
-		next = before
+		s.loaded = next.Follow(before)
 	}
-	if s.prepare != nil {
-		s.prepare(ctx, next)
+	current := s.loaded
+	if s.mover != nil {
+		current = s.mover.Prepare(ctx, current)
 	}
-	s.current.Store(next)
+	s.current.Store(current)
 	return nil
 }
 

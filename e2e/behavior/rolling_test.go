@@ -74,7 +74,7 @@ func newShops(t *testing.T, release string) (*shops, *rig.Process) {
 		}, nil)
 		rig.RegisterHandler(t, &old.Instance, source[0], app.URL, map[string]any{
 			"sources": source[:1], "ordering": "key", "when_parked": "skip", "as_provider": true,
-			"backoff_base": "2s", "backoff_cap": "2s", "max_retry_count": 1000,
+			"backoff_base": "2s", "backoff_cap": "2s", "max_retry_count": 100,
 		})
 	}
 	return s, old

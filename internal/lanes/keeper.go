@@ -27,9 +27,7 @@ const (
 	shortestPause = 15 * time.Second
 	longestPause  = time.Minute
 
-	// An instance that starts serves nobody yet. After a change, requests wait for the new snapshot.
-	waitAtStart  = time.Minute
-	waitAtChange = 2 * time.Second
+	taskLimit = 5 * time.Minute // of one run; the next one goes on with the lanes that are left
 )
 
 // Core is what a Keeper needs of the path of a message.
@@ -50,9 +48,6 @@ type Keeper struct {
 	Core     Core
 	Snapshot func() *inbox.Snapshot
 	Logger   zerolog.Logger
-
-	// The versions of the snapshots for which Prepare has last finished and warned.
-	prepared, warned int64
 }
 
 // Task returns the leader's task, which calls Repair.
@@ -62,7 +57,7 @@ func (k *Keeper) Task() periodic.Task {
 		err := k.Repair(ctx)
 		return min(max(shortestPause, 100*time.Since(started)), longestPause), err
 	}
-	return periodic.Task{Name: "lane_repair", Timeout: 5 * time.Minute, Step: step}
+	return periodic.Task{Name: "lane_repair", Timeout: taskLimit, Step: step}
 }
 
 // Repair rebuilds all lanes that have stranded or misplaced deliveries.
@@ -76,31 +71,6 @@ func (k *Keeper) Repair(ctx context.Context) error {
 	return errors.Join(err, k.rebuildAll(ctx, snapshot, append(stranded, misplaced...)))
 }
 
-// Prepare moves the misplaced deliveries before an instance uses a new snapshot, so that new messages don't overtake
-// them. That matters at its start, when a handler is resumed after an upgrade, and when a source gets its first tenant
-// key. Receiving matters more, so Prepare waits only for a while, and goes on in the next call. Calls must not overlap.
-func (k *Keeper) Prepare(ctx context.Context, next *inbox.Snapshot) {
-	if next.Version == k.prepared {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, waitAtChange)
-	defer cancel()
-	misplaced, err := k.misplaced(ctx, next, findMisplaced)
-	if starting := k.Snapshot().Version == 0; starting {
-		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), waitAtStart)
-		defer cancel()
-	}
-	if err == nil {
-		err = k.rebuildAll(ctx, next, misplaced)
-	}
-	if err == nil {
-		k.prepared = next.Version
-	} else if k.warned != next.Version {
-		k.warned = next.Version
-		k.Logger.Warn().Err(err).Msg("waiting deliveries may still be in former lanes, where new ones can overtake them")
-	}
-}
-
 // rebuildAll goes on after a failed page, so that one bad lane doesn't keep all others stranded.
 func (k *Keeper) rebuildAll(ctx context.Context, snapshot *inbox.Snapshot, suspects []suspect) (failed error) {
 	moved := 0
@@ -108,6 +78,9 @@ func (k *Keeper) rebuildAll(ctx context.Context, snapshot *inbox.Snapshot, suspe
 		changes, err := k.rebuild(ctx, snapshot, part)
 		if err != nil {
 			failed = fmt.Errorf("rebuild lanes: %w", err)
+			if ctx.Err() != nil {
+				break
+			}
 			continue
 		}
 		moved += len(changes.moved)

@@ -1,11 +1,13 @@
 package lanes_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -20,6 +22,7 @@ import (
 type fixture struct {
 	*storetest.Fixture
 	*lanes.Keeper
+	mover     *lanes.Mover
 	snapshots *postgres.Snapshots
 	log       strings.Builder
 	sent      int
@@ -40,7 +43,7 @@ func newFixture(t *testing.T, tenantKey string) *fixture {
 	postgres.WithSheets(catalog)(f.DB)
 	postgres.WithTenants(func(_ *inbox.Source, m *inbox.Message) string { return string(m.Body) })(f.DB)
 	f.snapshots = f.Snapshots()
-	f.Keeper = f.KeepLanes(zerolog.New(&f.log))
+	f.Keeper, f.mover = f.KeepLanes(zerolog.New(&f.log))
 	f.KeepOrder(t, inbox.WhenParkedBlock)
 	f.setTenantKey(t, tenantKey)
 	return f
@@ -50,7 +53,7 @@ func (f *fixture) setTenantKey(t *testing.T, key string) {
 	t.Helper()
 	f.Exec(t, `UPDATE source SET provider = 'woocommerce', tenant_key = $1 WHERE id = $2`, key, f.SourceID)
 	f.ReadVersion(t)
-	if err := f.snapshots.Refresh(t.Context()); err != nil {
+	if err := errors.Join(f.snapshots.Refresh(t.Context()), f.mover.Finish(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -75,7 +78,7 @@ func (f *fixture) lead(t *testing.T, repairs bool) {
 	if err := f.Repair(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if log := f.log.String(); strings.Contains(log, lanes.Repaired) != repairs || strings.Contains(log, `"warn"`) {
+	if log := f.log.String(); strings.Contains(log, lanes.Repaired) != repairs {
 		t.Errorf("the log is %q; want a repair: %t", log, repairs)
 	}
 	f.log.Reset()
@@ -214,4 +217,31 @@ func TestSkippedDeliveriesMoveToo(t *testing.T) {
 		f.send(t, "a")
 		f.deliver(t, "[1][2]")
 	}
+}
+
+func TestHandlerWaitsForSlowMove(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, byShop)
+	f.send(t, "a", "b")
+	unordered := f.AddHandler(t, "unordered")
+	wantPaused := func(want bool) {
+		t.Helper()
+		err := f.snapshots.Refresh(t.Context())
+		s := f.snapshots.Current()
+		if err != nil || s.Handler(f.HandlerID).Paused != want || s.Handler(unordered).Paused {
+			t.Fatalf("Refresh = %v; want the ordered handler, and no other, to be paused: %t", err, want)
+		}
+	}
+	f.Exec(t, `UPDATE source SET tenant_key = $1`, byCustomer)
+	err := pgx.BeginFunc(t.Context(), f.Fixture.Pool, func(tx pgx.Tx) error {
+		_, err := tx.Exec(t.Context(), `SELECT FROM lane FOR UPDATE`)
+		wantPaused(true)
+		return err
+	})
+	wantPaused(true)
+	if err := errors.Join(err, f.mover.Finish(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	wantPaused(false)
+	f.deliver(t, "[1][2]")
 }
