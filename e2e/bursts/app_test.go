@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"sync"
 	"testing"
@@ -14,8 +15,8 @@ import (
 
 // seen is a request that an app has answered.
 type seen struct {
-	name                   string
-	accepted, replay, late bool
+	name                            string
+	accepted, replay, late, fetched bool
 }
 
 // app is a handler that notes its requests in the order of its answers.
@@ -24,28 +25,55 @@ type app struct {
 	seen []seen
 }
 
-// addApp registers a handler. If accepts is nil, it accepts everything. By default its retries are an hour apart.
-func (s site) addApp(t *testing.T, name string, settings map[string]any, accepts func(event string) bool) *app {
+// newApp starts an app and returns its URL. If accepts is nil, it accepts everything.
+func newApp(t *testing.T, accepts func(event string) bool) (*app, string) {
 	t.Helper()
 	a := &app{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var body struct{ Name string }
-		accepted := json.NewDecoder(r.Body).Decode(&body) == nil && (accepts == nil || accepts(body.Name))
+		var body struct {
+			Name   string
+			Events []struct{ Name string } // with as_provider, an event of GoCardless is a batch of one
+		}
+		err := json.NewDecoder(r.Body).Decode(&body)
+		if len(body.Events) == 1 {
+			body.Name = body.Events[0].Name
+		}
+		accepted := err == nil && (accepts == nil || accepts(body.Name))
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		a.seen = append(a.seen, seen{
-			body.Name, accepted, r.Header.Get("Inbox-Replay") != "", r.Header.Get("Inbox-Late") != "",
+			body.Name, accepted, r.Header.Get("Inbox-Replay") != "0", r.Header.Get("Inbox-Late") != "",
+			r.Header.Get("Inbox-Fetched") != "",
 		})
 		if !accepted {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	}))
 	t.Cleanup(server.Close)
+	return a, server.URL
+}
+
+// connect runs `inboxd connect` for a new app. The source and the handler have the provider's name.
+func (s site) connect(t *testing.T, provider string, accepts func(event string) bool) *app {
+	t.Helper()
+	a, url := newApp(t, accepts)
+	printed := s.Command(t, 0, "connect", provider, "--to", url, "--secret-file", rig.TempFile(t, secret))
+	s.paths[provider] = regexp.MustCompile(`/in/\S+`).FindString(printed)
+	return a
+}
+
+// addApp registers a new app as a handler of all sources. By default its retries are an hour apart.
+func (s site) addApp(t *testing.T, name string, settings map[string]any, accepts func(event string) bool) *app {
+	t.Helper()
+	a, url := newApp(t, accepts)
 	all := map[string]any{
-		"message_types": []string{"order.updated", "order.created", "issues"}, "backoff_base": "1h", "backoff_cap": "1h",
+		"message_types": []string{
+			"order.updated", "order.created", "issues", "customer.subscription.updated", "payments.submitted",
+		},
+		"backoff_base": "1h", "backoff_cap": "1h",
 	}
 	maps.Copy(all, settings)
-	rig.RegisterHandler(t, s.Instance, name, server.URL, all)
+	rig.RegisterHandler(t, s.Instance, name, url, all)
 	return a
 }
 

@@ -6,24 +6,31 @@ import (
 )
 
 // promises is what a handler's settings promise it.
-type promises struct{ latestOnly, ordered bool }
-
-// lane is equal for the events that a user expects in order: those of one order, or of one repository.
-func (e event) lane() thing {
-	if e.source == "github" {
-		return thing{source: e.source, parent: e.parent}
-	}
-	return thing{source: e.source, parent: e.parent, object: e.object}
+type promises struct {
+	latestOnly, ordered bool
+	mayOvertake         map[event][]event // the earlier events that were in the quarantine when an event could be sent
 }
 
-// judge compares the events that were acknowledged, in that order, with what an app saw. It knows nothing of inboxd.
+// lane is equal for the events that a user expects in order: those of one object, or of one repository. Only the shops
+// count their own ids.
+func (e event) lane() thing {
+	switch e.source {
+	case "github":
+		return thing{source: e.source, parent: e.parent}
+	case "shops":
+		return thing{source: e.source, parent: e.parent, object: e.object}
+	}
+	return thing{source: e.source, object: e.object}
+}
+
+// judge compares the events that were received, in that order, with what an app saw. It knows nothing of inboxd.
 func judge(sent []event, saw []seen, p promises) (violations []string) {
 	report := func(format string, args ...any) { violations = append(violations, fmt.Sprintf(format, args...)) }
 	var (
 		arrived     = make(map[string]bool)
 		newest      = make(map[thing]int)
 		last        = make(map[thing]event)
-		lastInLane  = make(map[thing]int)
+		inLane      = make(map[thing][]int) // indexes of sent, in the order of arrival
 		laneVersion = make(map[thing]int)
 	)
 	for _, s := range saw {
@@ -40,10 +47,13 @@ func judge(sent []event, saw []seen, p promises) (violations []string) {
 			continue
 		}
 		if p.ordered && !s.replay && !arrived[e.name] {
-			if at < lastInLane[e.lane()] {
-				report("out of order: %s arrived after %s", e.name, sent[lastInLane[e.lane()]].name)
+			for _, before := range inLane[e.lane()] {
+				if before > at && !slices.Contains(p.mayOvertake[sent[before]], e) {
+					report("out of order: %s arrived after %s", e.name, sent[before].name)
+					break
+				}
 			}
-			lastInLane[e.lane()] = at
+			inLane[e.lane()] = append(inLane[e.lane()], at)
 		}
 		arrived[e.name], newest[e.thing] = true, max(newest[e.thing], e.version)
 		laneVersion[e.lane()] = max(laneVersion[e.lane()], e.version)

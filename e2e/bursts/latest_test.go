@@ -11,7 +11,7 @@ import (
 // number returns the number of an event's message.
 func (s site) number(t *testing.T, e event) string {
 	t.Helper()
-	return fmt.Sprint(s.Count(t, `SELECT id FROM inbox_message WHERE body = $1`, e.request().Body))
+	return fmt.Sprint(s.Count(t, `SELECT id FROM inbox_message WHERE body = $1`, e.body()))
 }
 
 // run runs a command, and waits for the deliveries that it causes.

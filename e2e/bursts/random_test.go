@@ -6,17 +6,14 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"net/http"
-	"path/filepath"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/internal/lib/blob"
-	"github.com/inboxd/inboxd/internal/lib/devpg"
-	"github.com/inboxd/inboxd/internal/lib/seal"
-	"github.com/inboxd/inboxd/internal/spool"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/eventstest"
 )
 
 var (
@@ -24,8 +21,14 @@ var (
 	seeds     = flag.Uint64("seeds", 4, "the number of seeds of TestCombined")
 )
 
+var (
+	plainSources     = []string{"shops", "github"}
+	connectedSources = []string{"stripe", "gocardless", "woocommerce"} // made by `inboxd connect`
+)
+
 // TestCombined draws handlers' settings, events, outages and operators' actions, and lets judge compare what senders
-// and handlers saw. A seed fixes the steps, but not what inboxd is doing at each of them.
+// and handlers saw. A seed fixes the steps, but not what inboxd is doing at each of them. Each seed takes every way
+// into a lane, except that only odd seeds have a spool.
 func TestCombined(t *testing.T) {
 	t.Parallel()
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
@@ -35,38 +38,36 @@ func TestCombined(t *testing.T) {
 			for range 4 {
 				s.addHandler(t)
 			}
-			const steps = 150
-			outage, added := s.IntN(steps), s.IntN(steps)
-			for n := range steps {
-				if n == outage {
-					s.killDatabase(t)
-				}
-				if n == added {
-					s.Expect(t, 0, "handlers change "+s.addHandler(t)+" --since all")
-				}
-				s.step(t)
+			for _, step := range s.plan() {
+				step(t)
 			}
 			s.finish(t)
 			for _, h := range s.handlers {
-				saw := h.take()
-				t.Logf("%s got %d requests for %d events", h.name, len(saw), len(s.sent))
-				if violations := judge(s.sent, saw, h.promises); len(violations) > 0 {
+				sent, saw := s.sentTo(h), h.take()
+				t.Logf("%s got %d requests for %d events", h.name, len(saw), len(sent))
+				if violations := judge(sent, saw, h.promises); len(violations) > 0 {
 					t.Errorf("%s:\n%s\nit saw %v", h.name, strings.Join(violations, "\n"), saw)
 				}
+				if slices.Contains(s.connected, h) {
+					s.countWays(saw)
+				}
 			}
+			s.checkWays(t)
 			s.CheckClean(t)
 		})
 	}
 }
 
 type scenario struct {
-	site
+	outageSite
 	*rand.Rand
-	server   *devpg.Cluster
-	spool    string // the folder; "" for none
-	handlers []*drawnHandler
-	sent     []event
-	versions map[thing]int
+	list      stripeList
+	handlers  []*drawnHandler
+	connected []*drawnHandler // the handlers that `inboxd connect` has made; they keep order
+	sent      []event
+	drawn     int // the number of events so far
+	versions  map[thing]int
+	ways      map[string]int
 
 	mu       sync.Mutex    // guards nextStep, and the handlers' down and attempts
 	nextStep chan struct{} // closed by the next step; slow answers wait for that
@@ -75,28 +76,66 @@ type scenario struct {
 type drawnHandler struct {
 	*app
 	promises
-	name     string
-	down     bool
-	attempts map[string]int
+	name         string
+	source       string // "" for all
+	down, paused bool
+	attempts     map[string]int
+}
+
+func (h *drawnHandler) gets(source string) bool { return h.source == "" || h.source == source }
+
+func (s *scenario) sentTo(h *drawnHandler) []event {
+	return slices.DeleteFunc(slices.Clone(s.sent), func(e event) bool { return !h.gets(e.source) })
 }
 
 func newScenario(t *testing.T, seed uint64) *scenario {
 	t.Helper()
-	s := &scenario{Rand: rand.New(rand.NewPCG(seed, 0)), server: pgtest.Cluster(t, nil), versions: map[thing]int{}}
-	var args []string
-	if seed%2 == 1 {
-		s.spool = t.TempDir()
-		args = []string{"--spool", "file://" + s.spool}
+	s := &scenario{Rand: rand.New(rand.NewPCG(seed, 0)), versions: map[thing]int{}, ways: map[string]int{}}
+	stripe := httptest.NewServer(&s.list)
+	t.Cleanup(stripe.Close)
+	s.outageSite = startOutageSite(t, seed%2 == 1, "--providers-dir", eventstest.SheetsDir(t, "stripe", stripe.URL))
+	for _, provider := range connectedSources {
+		s.addConnected(t, provider)
 	}
-	s.site = startSite(t, rig.WorldAt(t, s.server.URL("")), args...)
+	s.Expect(t, 0, "sources change stripe --api-key-file "+rig.TempFile(t, "rk_test_0fTheList"))
+	s.Expect(t, 0, "sources change woocommerce --tenant-key {json:customer_id}")
 	return s
+}
+
+// plan returns the steps in random order. The rare ones are in every plan.
+func (s *scenario) plan() []func(*testing.T) {
+	steps := append(slices.Repeat([]func(*testing.T){s.step}, 150), s.killDatabase, s.loseWebhooks, s.retryFailed,
+		func(t *testing.T) { s.Expect(t, 0, "handlers change "+s.addHandler(t)+" --since all") })
+	for _, source := range []string{"stripe", "gocardless", oneOf(s, "shops", "github", "woocommerce")} {
+		steps = append(steps, func(t *testing.T) { s.useWrongSecret(t, source) })
+	}
+	s.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
+	return steps
 }
 
 func oneOf[T any](s *scenario, items ...T) T { return items[s.IntN(len(items))] }
 
+func (s *scenario) newHandler(name string) *drawnHandler {
+	h := &drawnHandler{name: name, attempts: map[string]int{}, promises: promises{mayOvertake: map[event][]event{}}}
+	s.handlers = append(s.handlers, h)
+	return h
+}
+
+// addConnected keeps the choices of `inboxd connect`, but shortens the waits. The handler never runs out of retries,
+// because a parked delivery would lose its place.
+func (s *scenario) addConnected(t *testing.T, provider string) {
+	t.Helper()
+	h := s.newHandler(provider)
+	h.app, h.source, h.ordered = s.connect(t, provider, s.answers(t, h)), provider, true
+	s.Call(t, http.MethodPatch, "/handlers/"+h.name, map[string]any{
+		"timeout": "20s", "backoff_base": "100ms", "backoff_cap": "1s", "max_retry_count": 100, "breaker_pause": "1s",
+	}, nil)
+	s.connected = append(s.connected, h)
+}
+
 func (s *scenario) addHandler(t *testing.T) string {
 	t.Helper()
-	h := &drawnHandler{name: fmt.Sprint("h", len(s.handlers)), attempts: map[string]int{}}
+	h := s.newHandler(fmt.Sprint("h", len(s.handlers)))
 	settings := map[string]any{
 		"latest_only": oneOf(s, true, true, true, false), "ordering": oneOf(s, "none", "key"),
 		"late": oneOf(s, "ignore", "ignore", "mark", "hold"), "when_parked": "block",
@@ -104,8 +143,14 @@ func (s *scenario) addHandler(t *testing.T) string {
 		"concurrency": oneOf(s, 2, 20), "max_retry_count": oneOf(s, 1, 20), "backoff_base": "100ms", "backoff_cap": "1s",
 	}
 	t.Logf("%s has %v", h.name, settings)
-	h.promises = promises{settings["latest_only"] == true, settings["ordering"] == "key"}
-	h.app = s.addApp(t, h.name, settings, func(event string) bool {
+	h.latestOnly, h.ordered = settings["latest_only"] == true, settings["ordering"] == "key"
+	h.app = s.addApp(t, h.name, settings, s.answers(t, h))
+	return h.name
+}
+
+// answers returns the decisions of a handler's app. Some answers are slow, and some are failures.
+func (s *scenario) answers(t *testing.T, h *drawnHandler) func(event string) bool {
+	return func(event string) bool {
 		s.mu.Lock()
 		h.attempts[event]++
 		luck := crc32.ChecksumIEEE(fmt.Append(nil, h.name, event, h.attempts[event])) % 10
@@ -118,9 +163,23 @@ func (s *scenario) addHandler(t *testing.T) string {
 			}
 		}
 		return luck > 0 && !down
-	})
-	s.handlers = append(s.handlers, h)
-	return h.name
+	}
+}
+
+func (s *scenario) setDown(h *drawnHandler, down bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.down = down
+}
+
+func (s *scenario) setPaused(t *testing.T, h *drawnHandler, paused bool) {
+	t.Helper()
+	command := "handlers resume "
+	if paused {
+		command = "handlers pause "
+	}
+	s.Expect(t, 0, command+h.name)
+	h.paused = paused
 }
 
 // endSlowAnswers lets the apps answer. Later slow answers wait for next, unless it is nil.
@@ -139,16 +198,16 @@ func (s *scenario) step(t *testing.T) {
 		s.endSlowAnswers(make(chan struct{}))
 	}
 	switch h, n := oneOf(s, s.handlers...), s.IntN(40); {
-	case n > 8 || len(s.sent) == 0:
-		s.sendNew(t)
+	case n > 30:
+		s.sendNew(t, 1, connectedSources...)
+	case n > 10 || len(s.sent) == 0:
+		s.sendNew(t, 1, plainSources...)
 	case n == 0:
 		s.send(t, oneOf(s, s.sent...))
-	case n <= 2:
-		s.mu.Lock()
-		h.down = !h.down
-		s.mu.Unlock()
-	case n <= 4:
-		s.Expect(t, 0, "handlers "+oneOf(s, "pause ", "resume ", "resume ")+h.name)
+	case n <= 3:
+		s.setDown(h, !h.down)
+	case n <= 5:
+		s.setPaused(t, h, s.IntN(3) == 0)
 	default:
 		s.operate(t, h)
 	}
@@ -171,79 +230,18 @@ func (s *scenario) operate(t *testing.T, h *drawnHandler) {
 	}
 }
 
-// sendNew sends a new state. One of an order may have the time of the one before, or an earlier time.
-func (s *scenario) sendNew(t *testing.T) {
-	t.Helper()
-	e := oneOf(s, order, issue)(1+s.IntN(3), 1+s.IntN(2), 0)
-	step := 2
-	if e.source == "shops" {
-		e.kind, step = oneOf(s, e.kind, e.kind, "order.created"), oneOf(s, 2, 2, 2, 0, -1)
-	}
-	e.version = max(s.versions[e.thing], 10) + step
-	s.versions[e.thing] = max(s.versions[e.thing], e.version)
-	e.name = fmt.Sprintf("#%d %s %d/%d v%d", len(s.sent), e.kind, e.parent, e.object, e.version)
-	s.send(t, e)
-	s.sent = append(s.sent, e)
-}
-
-// killDatabase kills and restarts PostgreSQL. With a spool, events arrive meanwhile.
-func (s *scenario) killDatabase(t *testing.T) {
-	t.Helper()
-	s.endSlowAnswers(nil)
-	keys, err := seal.Parse(rig.SecretKeys)
-	if err != nil {
-		t.Fatal(err)
-	}
-	spooled := 0
-	if s.spool != "" {
-		spooled = 15
-		rig.Eventually(t, "the spool has a copy of the sources", func() bool {
-			copied, err := spool.Files{Store: blob.Folder(s.spool), Keys: keys}.ReadSources(t.Context())
-			return err == nil && len(copied.Sources) == 2
-		})
-	}
-	if err := s.server.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	for range spooled {
-		s.sendNew(t)
-	}
-	if err := s.server.Restart(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	s.Pool.Reset()
-	for range 5 {
-		s.sendNew(t)
-	}
-	s.awaitEmptySpool(t)
-	for range 10 { // each connection of the API's pool may fail once
-		rig.Eventually(t, "the API works again", func() bool {
-			status, _, _ := rig.Run(t, "jobs", "list", "--url", s.Admin, "--token", s.World.Token)
-			return status == 0
-		})
-	}
-}
-
-func (s *scenario) awaitEmptySpool(t *testing.T) {
-	t.Helper()
-	rig.Eventually(t, "the spool is empty", func() bool {
-		files, err := filepath.Glob(filepath.Join(s.spool, "*.spool"))
-		return err == nil && len(files) == 0
-	})
-}
-
 // finish ends all outages and waits for all deliveries. It then lets an operator act once more, when no new event can
 // hide a stale state.
 func (s *scenario) finish(t *testing.T) {
 	t.Helper()
 	s.endSlowAnswers(nil)
 	for _, h := range s.handlers {
-		s.mu.Lock()
-		h.down = false
-		s.mu.Unlock()
-		s.Expect(t, 0, "handlers resume "+h.name)
+		s.setDown(h, false)
+		s.setPaused(t, h, false)
 	}
 	s.drain(t)
+	replayed := oneOf(s, s.sentTo(oneOf(s, s.connected...))...)
+	s.Call(t, http.MethodPost, "/messages/"+s.number(t, replayed)+"/replay", nil, nil)
 	for _, h := range s.handlers {
 		s.operate(t, h)
 	}
@@ -253,12 +251,8 @@ func (s *scenario) finish(t *testing.T) {
 func (s *scenario) drain(t *testing.T) {
 	t.Helper()
 	s.awaitEmptySpool(t)
-	rig.Eventually(t, "all deliveries have finished", func() bool {
-		var parked rig.List[struct{ ID string }]
-		s.Call(t, http.MethodGet, "/deliveries?status=MANUAL_REQUIRED", nil, &parked)
-		for _, d := range parked.Items {
-			rig.Run(t, "deliveries", "retry", d.ID, "--url", s.Admin, "--token", s.World.Token) // a job may be faster
-		}
+	s.await(t, "all deliveries have finished", func() bool {
+		s.retryEach(t, "status=MANUAL_REQUIRED")
 		return s.Count(t, `SELECT count(*) + (SELECT count(*) FROM job WHERE status = 'running') FROM delivery`) == 0
 	})
 }
