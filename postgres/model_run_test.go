@@ -11,7 +11,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -25,9 +24,9 @@ import (
 func TestModel(t *testing.T) {
 	given := make(map[string]bool)
 	flag.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	checks, steps := "50", "40"
+	checks, steps := "50", "45"
 	if testing.Short() {
-		checks, steps = "250", "80" // rapid then runs a fifth and a half of these, and fewer would miss a transition
+		checks, steps = "250", "90" // rapid then runs a fifth and a half of these, and fewer would miss a transition
 	}
 	for name, value := range map[string]string{"seed": "1", "checks": checks, "steps": steps, "nofailfile": "true"} {
 		if name = "rapid." + name; !given[name] {
@@ -42,7 +41,7 @@ func TestModel(t *testing.T) {
 		checkModel(t, []modelHandler{
 			{name: "blocking", ordered: true, blocks: true}, {name: "skipping", ordered: true}, {name: "unordered"},
 		}, "1 or 2", "1a", "1a in a lane", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "13", "13, repeated", "14",
-			"15", "16", "17", "17a or 18", "pause")
+			"15", "16", "17", "17a or 18", "28, PENDING", "28, FAILED", "pause")
 	})
 	t.Run("with delay and latest_only", func(t *testing.T) {
 		t.Parallel()
@@ -50,7 +49,7 @@ func TestModel(t *testing.T) {
 			{name: "debounced", ordered: true, blocks: true, delayed: true, latestOnly: true},
 			{name: "latest", latestOnly: true},
 			{name: "delayed", delayed: true},
-		}, "4", "6", "7", "8", "11", "14", "14a", "16", "17", "21", "21, earlier", "22", "23", "crash")
+		}, "4", "6", "7", "8", "11", "14", "14a", "16", "17", "21", "21, earlier", "22", "23", "28, PENDING", "crash")
 	})
 	t.Run("with pass_rejected", func(t *testing.T) {
 		t.Parallel()
@@ -58,7 +57,7 @@ func TestModel(t *testing.T) {
 			{name: "skipping", ordered: true, passes: true},
 			{name: "blocking", ordered: true, blocks: true, passes: true},
 			{name: "latest", ordered: true, latestOnly: true, passes: true},
-		}, "7", "8", "9", "10", "11", "14", "16", "17", "21", "24", "25", "26", "27")
+		}, "7", "8", "9", "10", "11", "14", "16", "17", "21", "24", "25", "26", "27", "28, PENDING", "28, FAILED")
 	})
 }
 
@@ -92,6 +91,9 @@ FOR EACH ROW WHEN (NEW.message_id = 'crash') EXECUTE FUNCTION crash()`)
 		}
 		defer func() { t.Logf("the sequence:\n%s", strings.Join(r.steps, "\n")) }()
 		r.reset(t)
+		for range 2 { // their messages will be older than all others
+			r.refuse(t)
+		}
 		t.Repeat(map[string]func(*rapid.T){"step": r.step, "": r.endStep})
 		r.checkInvariants(t)
 		r.drain(t)
@@ -111,6 +113,7 @@ type modelRun struct {
 	db        *fixture
 	snapshots *postgres.Snapshots
 	held      []*heldClaim // all claims so far
+	refused   [][]int64    // the reserved numbers of each request in the quarantine
 	received  int          // the number of messages so far, with duplicates
 	rejects   int          // how often the costly step reject has run
 	steps     []string
@@ -139,7 +142,7 @@ func failModel(t *rapid.T, format string, args ...any) {
 func (r *modelRun) reset(t *rapid.T) {
 	_, err := r.db.Pool.Exec(t.Context(), `
 DELETE FROM delivery; DELETE FROM lane; DELETE FROM outcome; DELETE FROM attempt; DELETE FROM inbox_biz_key;
-DELETE FROM inbox_key; DELETE FROM inbox_message; DELETE FROM latest_state;
+DELETE FROM inbox_key; DELETE FROM inbox_message; DELETE FROM latest_state; DELETE FROM quarantine;
 UPDATE handler SET paused = false WHERE paused`)
 	r.must(t, err)
 	r.must(t, r.snapshots.Refresh(t.Context()))
@@ -219,17 +222,7 @@ func (r *modelRun) drain(t *rapid.T) {
 		r.actOn(t, d, d.fence, inbox.Pending)
 		r.endStep(t)
 	}
-	for {
-		r.claimUpTo(t, 1000)
-		claims := slices.DeleteFunc(slices.Clone(r.held), func(c *heldClaim) bool { return !c.current() })
-		if len(claims) == 0 {
-			break
-		}
-		for _, c := range claims {
-			c.result = new(storetest.Done(c.Claim))
-		}
-		r.log("report all as done")
-		r.record(t, claims)
+	for r.succeed(t) {
 		r.endStep(t)
 	}
 	if stuck := r.filter(func(d *modelDelivery) bool { return !d.status.Finished() }); len(stuck) > 0 {

@@ -69,11 +69,14 @@ func (r *modelRun) step(t *rapid.T) {
 		{r.expire, has(func(d *modelDelivery) bool { return d.claim != nil })},
 		{r.wait, has(func(d *modelDelivery) bool { return !d.status.Finished() && max(d.due, d.notBefore) > r.now })},
 		{r.replay, len(r.messages) > 0},
+		{r.accept, len(r.refused) > 0},
+		{r.refuse, true},
 		{r.pause, len(r.messages) > 0},
 		{r.receive, true},
 	}
 	if r.handlers[0].delayed {
-		steps = append(steps, step{r.crash, true}, step{r.receive, true})
+		succeed := func(t *rapid.T) { r.succeed(t) } // single results would rarely get as far as transition 23
+		steps = append(steps, step{r.crash, true}, step{succeed, true}, step{r.receive, true})
 	}
 	if r.handlers[0].passes {
 		waits := has(func(d *modelDelivery) bool { return d.is(inbox.Waiting) })
@@ -91,31 +94,14 @@ func (r *modelRun) receive(t *rapid.T) {
 	var messages []*modelMessage
 	var holds []bool
 	for i := range rapid.IntRange(1, 3).Draw(t, "messages") {
-		r.received++
-		message := &modelMessage{
-			name:        fmt.Sprint("m", r.received),
-			messageType: drawFrom(t, "type", r.handlers[0].name, r.handlers[1].name, r.handlers[2].name, "all", "none"),
-			orderKey:    drawFrom(t, "ordering key", "a", "a", "b", ""),
-			bizKey:      drawFrom(t, "business key", "", "", "x"),
-		}
-		if r.handlers[0].delayed {
-			message.hour = drawFrom(t, "event time", 1, 2, 3, 0)
-		}
-		if earlier := slices.Concat(messages, r.messages); len(earlier) > 0 && drawRarely(t, "again") {
-			*message = *drawFrom(t, "of", earlier...)
-		}
+		message := r.drawMessage(t, messages)
 		messages, holds = append(messages, message), append(holds, rapid.Bool().Draw(t, "free slot"))
 		r.log("receive %s: type %s, ordering key %q, business key %q, hour %d, free slot %t",
 			message.name, message.messageType, message.orderKey, message.bizKey, message.hour, holds[i])
 	}
 	batch, stored, err := r.insert(t, messages, holds)
 	r.must(t, err)
-	for i, message := range messages {
-		message.id, message.undelivered = stored[i].ID, ""
-		if isNew := r.model.receive(message); isNew == stored[i].Duplicate {
-			failModel(t, "Insert says of %s: %+v; the model says that it is new: %t", message.name, stored[i], isNew)
-		}
-	}
+	r.receiveStored(t, messages, stored)
 	r.supersede(messages)
 	for i, m := range batch {
 		for _, route := range m.Routes {
@@ -140,6 +126,35 @@ func (r *modelRun) receive(t *rapid.T) {
 	}
 }
 
+// drawMessage draws the next message of a batch. It may repeat an earlier one.
+func (r *modelRun) drawMessage(t *rapid.T, batch []*modelMessage, likelyTypes ...string) *modelMessage {
+	r.received++
+	types := append(likelyTypes, r.handlers[0].name, r.handlers[1].name, r.handlers[2].name, "all", "none")
+	message := &modelMessage{
+		name:        fmt.Sprint("m", r.received),
+		messageType: drawFrom(t, "type", types...),
+		orderKey:    drawFrom(t, "ordering key", "a", "a", "b", ""),
+		bizKey:      drawFrom(t, "business key", "", "", "x"),
+	}
+	if r.handlers[0].delayed {
+		message.hour = drawFrom(t, "event time", 1, 2, 3, 0)
+	}
+	if earlier := slices.Concat(batch, r.messages); len(earlier) > 0 && drawRarely(t, "again") {
+		*message = *drawFrom(t, "of", earlier...)
+	}
+	return message
+}
+
+// receiveStored gives the model the messages that PostgreSQL has stored. Both must find the same duplicates.
+func (r *modelRun) receiveStored(t *rapid.T, messages []*modelMessage, stored []inbox.Stored) {
+	for i, message := range messages {
+		message.id, message.undelivered = stored[i].ID, ""
+		if isNew := r.model.receive(message); isNew == stored[i].Duplicate {
+			failModel(t, "%s was stored as %+v; the model says that it is new: %t", message.name, stored[i], isNew)
+		}
+	}
+}
+
 // crash inserts a message that would supersede others, in a transaction that fails at its commit. Nothing may change.
 func (r *modelRun) crash(t *rapid.T) {
 	r.log("crash while receiving")
@@ -158,15 +173,8 @@ func (r *modelRun) insert(
 		snapshot, hold := r.snapshots.Current(), &inbox.Hold{
 			Owner: storetest.Owner, Token: storetest.NewToken(), Lease: modelLease,
 		}
-		batch := make([]inbox.Message, len(messages))
-		for i, message := range messages {
-			m := &batch[i]
-			*m = r.db.NewMessage(message.name)
-			m.MessageType, m.OrderingKey, m.BizKey = message.messageType, message.orderKey, message.bizKey
-			if message.hour > 0 {
-				m.EventTime = storetest.Hour(message.hour)
-			}
-			snapshot.Route(snapshot.SourceByID(m.SourceID), m)
+		batch := r.route(snapshot, messages)
+		for i, m := range batch {
 			for j, route := range m.Routes {
 				if holds[i] && !snapshot.Handler(route.HandlerID).Paused {
 					m.Routes[j].Hold = hold
@@ -179,6 +187,20 @@ func (r *modelRun) insert(
 		}
 		r.must(t, r.snapshots.Refresh(t.Context()))
 	}
+}
+
+func (r *modelRun) route(snapshot *inbox.Snapshot, messages []*modelMessage) []inbox.Message {
+	batch := make([]inbox.Message, len(messages))
+	for i, message := range messages {
+		m := &batch[i]
+		*m = r.db.NewMessage(message.name)
+		m.MessageType, m.OrderingKey, m.BizKey = message.messageType, message.orderKey, message.bizKey
+		if message.hour > 0 {
+			m.EventTime = storetest.Hour(message.hour)
+		}
+		snapshot.Route(snapshot.SourceByID(m.SourceID), m)
+	}
+	return batch
 }
 
 // hold checks a claim that PostgreSQL has granted, whichever statement did that, and applies it to the model.
@@ -241,6 +263,21 @@ func (r *modelRun) report(t *rapid.T) {
 		r.log("report %s (%s claim, result %d of its batch): %s", c, kind, len(claims), c.result.Error)
 	}
 	r.record(t, claims)
+}
+
+// succeed claims all due deliveries, and reports all claims as done. It returns false if there are none.
+func (r *modelRun) succeed(t *rapid.T) bool {
+	r.claimUpTo(t, 1000)
+	claims := slices.DeleteFunc(slices.Clone(r.held), func(c *heldClaim) bool { return !c.current() })
+	if len(claims) == 0 {
+		return false
+	}
+	for _, c := range claims {
+		c.result = new(storetest.Done(c.Claim))
+	}
+	r.log("report all as done")
+	r.record(t, claims)
+	return true
 }
 
 func drawResult(t *rapid.T, c inbox.Claim) *inbox.Result {
