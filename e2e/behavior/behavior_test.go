@@ -46,6 +46,12 @@ func TestBehavior(t *testing.T) {
 				setUp(r)
 				r.program = programs[1]
 				operate(r)
+
+				r.program = programs[0]
+				if machine := setUpMachine(r); machine != nil {
+					machine.program = programs[1]
+					operateMachine(machine)
+				}
 			})
 		}
 	})

@@ -31,6 +31,7 @@ var (
 	digits    = regexp.MustCompile(`\d+`)
 	timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)`)
 	webhookID = regexp.MustCompile(`msg_\d+`)
+	pathToken = regexp.MustCompile(`/[A-Z2-7]{26}\b`)
 )
 
 // add records a value as JSON would decode it. Objects and lists are recorded member by member.
@@ -60,6 +61,7 @@ func (f facts) add(name string, value any) {
 		case numbered.MatchString(name):
 			text = digits.ReplaceAllString(text, "N")
 		}
+		text = pathToken.ReplaceAllString(text, "/TOKEN")
 		f[name] = webhookID.ReplaceAllString(timestamp.ReplaceAllString(text, "TIME"), "msg_N")
 	}
 }

@@ -37,14 +37,17 @@ type run struct {
 	addresses []string
 	stop      func() // stops the server
 
+	environment string // of the commands, separated by white space
+
 	handlers *handlers
 	brokers  *brokers
 }
 
 func newRun(t *testing.T, name string, seen facts) *run {
 	r := &run{T: t, folder: t.TempDir(), facts: seen, steps: map[string]int{}, variables: map[string]string{}}
-	r.variables["DATABASE"], r.variables["CALLS"] = pgtest.New(t).URL, t.TempDir()
-	r.sql(r.variables["DATABASE"], `DROP SCHEMA public CASCADE; CREATE SCHEMA public`) // each version migrates itself
+	r.variables["DATABASE"], r.variables["CALLS"] = r.emptyDatabase(), t.TempDir()
+	r.environment = `CALLS=$CALLS INBOXD_DATABASE_URL=$DATABASE INBOXD_API=http://$ADMIN INBOXD_TOKEN=$TOKEN
+		INBOXD_SECRET_KEYS=$KEY INBOXD_CONFIG_DIR=.`
 	for _, listener := range []string{"PUBLIC", "ADMIN"} {
 		address, err := loopback.Free()
 		r.must(err)
@@ -52,6 +55,13 @@ func newRun(t *testing.T, name string, seen facts) *run {
 	}
 	r.handlers, r.brokers = newHandlers(r), newBrokers(r, name)
 	return r
+}
+
+// emptyDatabase returns the URL of a database without tables, because each version migrates itself.
+func (r *run) emptyDatabase() string {
+	url := pgtest.New(r.T).URL
+	r.sql(url, `DROP SCHEMA public CASCADE; CREATE SCHEMA public`)
+	return url
 }
 
 func (r *run) must(err error) {
@@ -110,8 +120,7 @@ func (r *run) await(what string, holds func() bool) {
 func (r *run) command(line string) *exec.Cmd {
 	command := exec.CommandContext(r.Context(), r.program, strings.Fields(r.expand(line))...)
 	command.Dir = r.folder
-	command.Env = strings.Fields(r.expand(`CALLS=$CALLS INBOXD_DATABASE_URL=$DATABASE INBOXD_API=http://$ADMIN
-		INBOXD_TOKEN=$TOKEN INBOXD_SECRET_KEYS=$KEY INBOXD_CONFIG_DIR=.`))
+	command.Env = strings.Fields(r.expand(r.environment))
 	return command
 }
 
