@@ -101,6 +101,24 @@ func TestLanesPerTenant(t *testing.T) {
 	}
 }
 
+func TestLanesPerTenantWithoutSuggestedKey(t *testing.T) {
+	const sheet = `{name: tills, about: A test., signature: {scheme: token, in: "header:X-Token"},
+  ordering_key: "{json:receipt}", per_tenant: ["json:receipt"]}`
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "tills.yaml"), []byte(sheet), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	catalog, err := providers.Load(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for key, want := range map[string]bool{"{json:till}": true, "": false} {
+		if got := catalog.LanesPerTenant(&inbox.Source{Provider: "tills", TenantKey: key}); got != want {
+			t.Errorf("LanesPerTenant with %q = %t", key, got)
+		}
+	}
+}
+
 func TestPerTenant(t *testing.T) {
 	for _, tt := range []struct {
 		provider, tenantKey, settings string
