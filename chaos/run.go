@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/chaos/internal/checker"
-	"github.com/inboxd/inboxd/internal/lanes"
 )
 
 // minFault is the shortest time for which a fault lasts.
@@ -98,8 +97,8 @@ func run(ctx context.Context, o *options) (err error) {
 		if err != nil {
 			return err
 		}
-		if bytes.Contains(log, []byte(lanes.Repaired)) {
-			violations = append(violations, checker.Violation{Rule: "inconsistent", Text: instance.Name + " " + lanes.Repaired})
+		if repair := "repaired stranded deliveries"; bytes.Contains(log, []byte(repair)) {
+			violations = append(violations, checker.Violation{Rule: "inconsistent", Text: instance.Name + " " + repair})
 		}
 	}
 	report(os.Stdout, o, history, violations, clock())

@@ -249,7 +249,7 @@ func TestUpgradeRepairs(t *testing.T) {
 	s.Program = current
 	s.up.Store(true)
 	upgraded := s.serve("--migrate")
-	rig.Eventually(t, "the leader logs the repair", func() bool { return strings.Contains(upgraded.Log(), lanes.Repaired) })
+	rig.Eventually(t, "the repair is logged", func() bool { return strings.Contains(upgraded.Log(), lanes.Repaired) })
 	for _, name := range names {
 		upgraded.Expect(t, 0, "handlers resume "+name)
 	}
