@@ -103,7 +103,7 @@ func TestLanesPerTenant(t *testing.T) {
 
 func TestLanesPerTenantWithoutSuggestedKey(t *testing.T) {
 	const sheet = `{name: tills, about: A test., signature: {scheme: token, in: "header:X-Token"},
-  ordering_key: "{json:receipt}", per_tenant: ["json:receipt"]}`
+  message_id: "{json:id}", ordering_key: "{json:receipt}", per_tenant: ["json:receipt"]}`
 	folder := t.TempDir()
 	if err := os.WriteFile(filepath.Join(folder, "tills.yaml"), []byte(sheet), 0o600); err != nil {
 		t.Fatal(err)
