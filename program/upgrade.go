@@ -12,13 +12,11 @@ import (
 func upgradeSchema(
 	ctx context.Context, url string, sheets func() (*providers.Catalog, error),
 ) (warnings []string, err error) {
-	db, err := postgres.Open(ctx, url, 1)
+	before, err := appliedSchema(ctx, url)
 	if err != nil {
 		return nil, err
 	}
-	defer db.Close()
-	before, _ := db.Schema(ctx) // a new database has none, and Migrate reports all other errors
-	changed := lanes.ChangedSince(before.Applied)
+	changed := lanes.ChangedSince(before)
 	if err := postgres.Migrate(ctx, url); err != nil || changed == lanes.Plain {
 		return nil, err
 	}
@@ -26,10 +24,27 @@ func upgradeSchema(
 	if err != nil {
 		return nil, err
 	}
+	db, err := postgres.Open(ctx, url, 1)
+	if err != nil {
+		return nil, err
+	}
+	defer db.Close()
 	sources, err := db.Sources(ctx)
 	if err != nil {
 		return nil, err
 	}
 	handlers, err := db.Handlers(ctx)
 	return lanes.UpgradeWarnings(changed, catalog, sources, handlers), err
+}
+
+// appliedSchema returns the database's schema version. It closes its connection, because a pooler may have only one
+// session, which the migration needs next.
+func appliedSchema(ctx context.Context, url string) (int64, error) {
+	db, err := postgres.Open(ctx, url, 1)
+	if err != nil {
+		return 0, err
+	}
+	defer db.Close()
+	schema, _ := db.Schema(ctx) // a new database has none, and Migrate reports all other errors
+	return schema.Applied, nil
 }
