@@ -2,8 +2,11 @@ package program
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/inboxd/inboxd/internal/lanes"
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -45,6 +48,12 @@ func appliedSchema(ctx context.Context, url string) (int64, error) {
 		return 0, err
 	}
 	defer db.Close()
-	schema, _ := db.Schema(ctx) // a new database has none, and Migrate reports all other errors
+	schema, err := db.Schema(ctx)
+	if cause, ok := errors.AsType[*dberr.Error](err); ok && cause.MissingOrDenied() {
+		return 0, nil // Migrate creates the table, or fails and prints the repair of ownership
+	}
+	if err != nil {
+		return 0, fmt.Errorf("migrate the database: %w", err)
+	}
 	return schema.Applied, nil
 }

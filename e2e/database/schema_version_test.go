@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
 
@@ -50,5 +51,29 @@ func TestDatabaseOfANewerRelease(t *testing.T) {
 	status, _, err := rig.PostShop(t.Context(), http.DefaultClient, another.Public, "m2", []byte("{}"))
 	if status != http.StatusOK {
 		t.Errorf("an instance that starts then answers %d, %v", status, err)
+	}
+}
+
+// TestMigrateNeedsTheSchemaVersion: without the version, an upgrade couldn't warn about the order of messages.
+func TestMigrateNeedsTheSchemaVersion(t *testing.T) {
+	t.Parallel()
+	url := pgtest.New(t).URL
+	holder := poolerClient(t, url)
+	noError(t, holder.Exec(t.Context(), "BEGIN; LOCK goose_db_version").Close())
+	var out strings.Builder
+	ended := make(chan int, 1)
+	go func() {
+		ended <- program.Run(t.Context(), []string{"migrate", "up", "--database-url", url}, &out, &out, nil)
+	}()
+	const endReader = `SELECT pg_terminate_backend(pid, 60000) FROM pg_locks
+		WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))`
+	rig.Eventually(t, "the read of the version is interrupted", func() bool {
+		results, err := holder.Exec(t.Context(), endReader).ReadAll()
+		noError(t, err)
+		return len(results[0].Rows) > 0
+	})
+	noError(t, holder.Exec(t.Context(), "COMMIT").Close())
+	if status := <-ended; status != 1 || !strings.Contains(out.String(), "read the schema's version") {
+		t.Errorf("migrate up ended with %d and said %q", status, out.String())
 	}
 }

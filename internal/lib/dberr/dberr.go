@@ -23,6 +23,7 @@ type Advice struct {
 
 // Error is an explained error. Its text is safe to log and to show to an operator.
 type Error struct {
+	state    string // PostgreSQL's SQLSTATE
 	text     string
 	err      error
 	rejected bool
@@ -39,6 +40,9 @@ var ErrNoSession error = &Error{poolFull: true, text: "the connection was accept
 
 // Rejected reports whether the server was available, and refused a statement for a reason that waiting won't remove.
 func (e *Error) Rejected() bool { return e.rejected }
+
+// MissingOrDenied reports whether PostgreSQL lacks a table, or the role lacks a privilege.
+func (e *Error) MissingOrDenied() bool { return e.state == "42P01" || e.state == "42501" }
 
 // PoolFull reports whether a connection has waited in vain for a session of a pooler.
 func (e *Error) PoolFull() bool { return e.poolFull }
@@ -75,6 +79,7 @@ func (a Advice) Wrap(err error) error {
 		return &Error{
 			text:     fmt.Sprintf("%s (SQLSTATE %s)", sentence, sqlState(e)),
 			rejected: !postgres && rejectsStatement(e), poolFull: sentence == poolerFull, badLogin: refusesLogin(e),
+			state: e.Code,
 		}
 	}
 	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
