@@ -190,10 +190,15 @@ disk_free_limit.absolute = 1MB
 	return s, s.start()
 }
 
+// prepare gives a command the server's environment, and its own session and process group. Linux shares the processors
+// among sessions. Erlang's threads yield often, so they would starve in one session with busy processes.
+func (s *Server) prepare(cmd *exec.Cmd) {
+	cmd.Env, cmd.Dir, cmd.SysProcAttr = s.env, s.dir, &syscall.SysProcAttr{Setsid: true}
+}
+
 // run starts a process that the cleaner will kill.
 func (s *Server) run(name string, cmd *exec.Cmd) error {
-	cmd.Env, cmd.Dir = s.env, s.dir
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	s.prepare(cmd)
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -258,7 +263,7 @@ func (s *Server) logEnd() []byte {
 func (s *Server) Ctl(t testing.TB, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), filepath.Join(filepath.Dir(s.program), "rabbitmqctl"), args...)
-	cmd.Env, cmd.Dir = s.env, s.dir
+	s.prepare(cmd)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("rabbitmqctl %v: %v\n%s", args, err, out)
