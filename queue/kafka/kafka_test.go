@@ -139,7 +139,7 @@ func TestContract(t *testing.T) {
 	login := kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha256Mechanism())
 	queuetest.Run(t, queuetest.Broker{
 		Driver:      kafka.Driver{},
-		Source:      b.url("topic=QUEUE&sasl=scram-sha-256"),
+		Source:      b.url("topic=QUEUE&group=QUEUE&sasl=scram-sha-256"),
 		Handler:     b.url("topic=QUEUE&sasl=scram-sha-256"),
 		Credentials: &inbox.Credentials{Basic: &inbox.BasicCredential{Username: user, Password: password}},
 		Make: func(t testing.TB, name string) {

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"github.com/inboxd/inboxd/internal/testing/waiting"
 )
 
 func TestMain(m *testing.M) {
@@ -14,5 +16,6 @@ func TestMain(m *testing.M) {
 		fmt.Println("-short skips the tests of Kafka")
 		return
 	}
+	waiting.Parallel(8)
 	os.Exit(m.Run())
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/queue"
 )
 
@@ -22,7 +23,8 @@ func liveHeap() int64 {
 
 // It measures the heap of the process, so it doesn't run in parallel.
 func TestMemoryIsBounded(t *testing.T) {
-	const n, size, partitions, bound = 360, 900_000, 6, 8 * queue.BatchBytes
+	const size, partitions, bound = 900_000, 6, 8 * queue.BatchBytes
+	n := long.Or(2*bound/size, 360)
 	b := start(t, kfake.SeedTopics(partitions, "orders"))
 	client := b.client(t,
 		kgo.ProducerBatchCompression(kgo.ZstdCompression()), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()),

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"github.com/inboxd/inboxd/internal/testing/waiting"
 )
 
 func TestMain(m *testing.M) {
@@ -12,5 +14,6 @@ func TestMain(m *testing.M) {
 		fmt.Println("-short skips the tests of NATS")
 		return
 	}
+	waiting.Parallel(4)
 	os.Exit(m.Run())
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/queue"
 	"github.com/inboxd/inboxd/queue/nats"
 	"github.com/inboxd/inboxd/queue/nats/natstest"
@@ -248,7 +249,7 @@ func TestCluster(t *testing.T) {
 		return err
 	})
 
-	const n = 2000
+	n := long.Or(1500, 2000) // one server is stopped in every 500
 	var mu sync.Mutex
 	var stored []int // guarded by mu
 	readers, stop := context.WithCancel(ctx)
@@ -414,9 +415,16 @@ func TestRights(t *testing.T) {
 	as := func(name string) *inbox.Credentials {
 		return &inbox.Credentials{Basic: &inbox.BasicCredential{Username: name, Password: password}}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	err := b.writer(t, "subject=orders.paid", as("none")).Write(ctx, &queue.Outgoing{ID: "msg_1"})
+	// A denied Write ends with its context. On a busy machine, that can be before the server's refusal arrives.
+	var err error
+	for limit := 250 * time.Millisecond; limit < time.Minute; limit *= 2 {
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		err = b.writer(t, "subject=orders.paid", as("none")).Write(ctx, &queue.Outgoing{ID: "msg_1"})
+		cancel()
+		if err == nil || strings.Contains(err.Error(), "orders.paid") {
+			break
+		}
+	}
 	if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "orders.paid") {
 		t.Errorf("Write = %v, want an error that names the subject", err)
 	}

@@ -49,8 +49,19 @@ type Broker struct {
 // limit is the timeout for a test whose expected event never happens.
 const limit = 3 * time.Minute
 
-// Run tests the driver against the contract.
+// Run tests the driver against the contract. The tests that wait for timeouts run beside the others, each on its own
+// queue. So b's functions must be safe for concurrent use, except for Stop and Start.
 func Run(t *testing.T, b Broker) {
+	var waiting sync.WaitGroup
+	start := func(name string, test func(*fixture)) { waiting.Go(func() { b.run(t, name, test) }) }
+	start("two instances keep the order", twoKeepOrder)
+	start("a server that is silent is no empty queue", tellsSilence)
+	start("deliveries wait while the server is unreachable", waitsWhileDown)
+	start("what is confirmed outlives a broken connection", writerCut)
+	if b.hasPassword() {
+		start("a reader's wrong password is told without it", readerPassword)
+		start("a writer's wrong password is told without it", writerPassword)
+	}
 	for _, test := range []struct {
 		name  string
 		run   func(*fixture)
@@ -61,16 +72,12 @@ func Run(t *testing.T, b Broker) {
 		{"what isn't settled comes again after a broken connection", survivesCut, true},
 		{"what isn't settled comes again after Close", survivesClose, true},
 		{"another reader takes over", takesOver, true},
-		{"two instances keep the order", twoKeepOrder, true},
 		{"a batch is bounded in bytes", boundsBatch, b.PutUnusual != nil},
 		{"an unsettled batch is not redelivered", outlasts, b.Outlast != nil},
 		{"Next ends with its context", nextEnds, true},
-		{"a server that is silent is no empty queue", tellsSilence, true},
 		{"Close ends Next", closeEndsNext, true},
 		{"a queue is found when it is made", findsQueue, true},
-		{"a reader's wrong password is told without it", readerPassword, b.hasPassword()},
 		{"State counts what isn't settled", counts, true},
-		{"a reader outlives a restart of the server", readerRestart, b.Stop != nil},
 
 		{"what is confirmed is there as it was sent", writes, true},
 		{"queue to queue is byte for byte", copiesExactly, b.PutUnusual != nil},
@@ -80,22 +87,26 @@ func Run(t *testing.T, b Broker) {
 		{"one that is too large fails alone", tooLarge, b.TooLarge > 0},
 		{"Write ends with its context if the server is frozen", writeEnds, true},
 		{"a late copy never follows a newer message", keepsOrder, true},
-		{"a writer's wrong password is told without it", writerPassword, b.hasPassword()},
-		{"deliveries wait while the server is unreachable", waitsWhileDown, true},
-		{"what is confirmed outlives a broken connection", writerCut, true},
-		{"what is confirmed outlives a restart of the server", writerRestart, b.Stop != nil},
 	} {
 		if test.needs {
-			t.Run(test.name, func(t *testing.T) {
-				// Some clients set a short timeout of their own if the context has no deadline.
-				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
-				defer cancel()
-				timeout := time.AfterFunc(limit, cancel)
-				defer timeout.Stop()
-				test.run(&fixture{T: t, Broker: b, ctx: ctx, timeout: timeout, link: newLink(), name: "orders-" + rand()})
-			})
+			b.run(t, test.name, test.run)
 		}
 	}
+	waiting.Wait()
+	if b.Stop != nil {
+		b.run(t, "a reader and what is confirmed outlive a restart of the server", survivesRestart)
+	}
+}
+
+func (b *Broker) run(t *testing.T, name string, test func(*fixture)) {
+	t.Run(name, func(t *testing.T) {
+		// Some clients set a short timeout of their own if the context has no deadline.
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		timeout := time.AfterFunc(limit, cancel)
+		defer timeout.Stop()
+		test(&fixture{T: t, Broker: *b, ctx: ctx, timeout: timeout, link: newLink(), name: "orders-" + rand()})
+	})
 }
 
 func (b *Broker) hasPassword() bool { return b.Credentials != nil && b.Credentials.Basic != nil }

@@ -359,12 +359,14 @@ func (f *fixture) lag(r queue.Reader, n int) {
 	})
 }
 
-func readerRestart(f *fixture) {
+// survivesRestart holds an unsettled batch while writerRestart restarts the server.
+func survivesRestart(f *fixture) {
 	f.Make(f, f.name)
 	put := messages(0, 10)
 	f.Put(f, f.name, put...)
 	r := f.reader()
 	all, last := f.read(r, 6)
-	f.restart(func() {})
+	f.name += "-written"
+	writerRestart(f)
 	f.same(f.drain(r, all[:6-len(last)], 10), put)
 }

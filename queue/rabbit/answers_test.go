@@ -87,6 +87,7 @@ func startWrite(t *testing.T, w queue.Writer, id, queueName string) <-chan error
 // The client library discards a return that it can't hand over within 5 s, as happens if the process is frozen. It also
 // discards a return that lacks its first frame, which this test uses instead of a freeze.
 func TestReturnThatTheLibraryDrops(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared(t)
 	declare(t, s, t.Name(), nil)
 	dropped := false
@@ -131,6 +132,7 @@ func TestChannelThatNeverOpens(t *testing.T) {
 }
 
 func TestReturnOfAnUnknownMessage(t *testing.T) {
+	t.Parallel()
 	w := editedWriter(t, rabbittest.Shared(t), func(frame []byte) []byte {
 		return bytes.ReplaceAll(frame, []byte("msg_1"), []byte("msg_2"))
 	})
@@ -141,6 +143,7 @@ func TestReturnOfAnUnknownMessage(t *testing.T) {
 
 // A return doesn't say which copy of a message it belongs to. Here it is the second, while the first is unconfirmed.
 func TestReturnOfARetry(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared(t)
 	declare(t, s, t.Name(), nil)
 	var held []byte
@@ -170,6 +173,7 @@ func TestReturnOfARetry(t *testing.T) {
 // The server may refuse message 2 and then confirm 1 and 3 with one ack "up to 3". The client library reports all three
 // as confirmed.
 func TestAckDoesNotCoverAnEarlierNack(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared(t)
 	open, full := t.Name(), t.Name()+"-full"
 	declare(t, s, open, nil)
@@ -200,6 +204,7 @@ func TestAckDoesNotCoverAnEarlierNack(t *testing.T) {
 }
 
 func TestBlockedTwice(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared(t)
 	declare(t, s, t.Name(), nil)
 	blocked := []byte("\x01\x00\x00\x00\x00\x00\x05" + connectionBlocked + "\x00\xce")

@@ -15,6 +15,7 @@ import (
 // The server confirms an unroutable message immediately, and a stored one later. The client library delivers such
 // confirms while it has the lock that publishing needs, and drops a confirm that isn't received within 5 s.
 func TestConfirmsOutOfOrder(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared(t)
 	name := fmt.Sprint("out-of-order-", time.Now().UnixNano())
 	declare(t, s, name, nil)

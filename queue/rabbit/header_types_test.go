@@ -90,6 +90,7 @@ func next(t *testing.T, r queue.Reader, n int) []inbox.QueueMessage {
 }
 
 func TestHeadersAsText(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared(t)
 	declare(t, s, "text", nil)
 	publish(t, s, "text", unusual)

@@ -99,12 +99,27 @@ var password = &inbox.Credentials{
 	Basic: &inbox.BasicCredential{Username: rabbittest.User, Password: rabbittest.Password},
 }
 
-// onEach runs a test on both versions of the server at the same time.
+// addUser adds a user who may write and read what the patterns match, and configure nothing.
+func addUser(t *testing.T, s *rabbittest.Server, name, write, read string) {
+	t.Helper()
+	s.Ctl(t, "eval", fmt.Sprintf(`ok = rabbit_auth_backend_internal:add_user(<<%[1]q>>, <<%[2]q>>, <<"test">>),
+ok = rabbit_auth_backend_internal:set_permissions(<<%[1]q>>, <<"/">>, <<"^$">>, <<%[3]q>>, <<%[4]q>>, <<"test">>).`,
+		name, rabbittest.Password, write, read))
+}
+
+// onEach runs a test on both versions of the server, in parallel with other tests.
 func onEach(t *testing.T, test func(*testing.T, *rabbittest.Server)) {
+	t.Parallel()
+	aloneOnEach(t, test)
+}
+
+// aloneOnEach is onEach for a test that changes the whole server.
+func aloneOnEach(t *testing.T, test func(*testing.T, *rabbittest.Server)) {
 	t.Run("3", func(t *testing.T) { t.Parallel(); test(t, rabbittest.Shared(t)) })
 	t.Run("4", func(t *testing.T) { t.Parallel(); test(t, rabbittest.Shared4(t)) })
 }
 
+// TestContract restarts the servers, so it doesn't run in parallel.
 func TestContract(t *testing.T) {
 	t.Run("3 classic", func(t *testing.T) { t.Parallel(); testContract(t, rabbittest.Shared(t), "classic") })
 	t.Run("4 quorum", func(t *testing.T) { t.Parallel(); testContract(t, rabbittest.Shared4(t), "quorum") })
@@ -301,7 +316,7 @@ func testUnknownLimit(t *testing.T, s *rabbittest.Server) {
 }
 
 // TestAlarm: while the server is low on memory, Write immediately reports that nothing was sent.
-func TestAlarm(t *testing.T) { onEach(t, testAlarm) }
+func TestAlarm(t *testing.T) { aloneOnEach(t, testAlarm) }
 
 func testAlarm(t *testing.T, s *rabbittest.Server) {
 	declare(t, s, "alarm", nil)
@@ -375,7 +390,7 @@ func testSingleActiveConsumer(t *testing.T, s *rabbittest.Server) {
 }
 
 // TestConsumerTimeout: a batch that stays unsettled beyond the server's timeout is requeued and redelivered.
-func TestConsumerTimeout(t *testing.T) { onEach(t, testConsumerTimeout) }
+func TestConsumerTimeout(t *testing.T) { aloneOnEach(t, testConsumerTimeout) }
 
 func testConsumerTimeout(t *testing.T, s *rabbittest.Server) {
 	declare(t, s, "held", nil)
@@ -426,10 +441,8 @@ func TestRights(t *testing.T) { onEach(t, testRights) }
 
 func testRights(t *testing.T, s *rabbittest.Server) {
 	declare(t, s, "rights", nil)
-	s.Ctl(t, "add_user", "reader", rabbittest.Password)
-	s.Ctl(t, "set_permissions", "reader", "^$", "^$", "^rights$")
-	s.Ctl(t, "add_user", "writer", rabbittest.Password)
-	s.Ctl(t, "set_permissions", "writer", "^$", "^amq\\.default$", "^$")
+	addUser(t, s, "reader", "^$", "^rights$")
+	addUser(t, s, "writer", "^amq\\.default$", "^$")
 	as := func(user string) *inbox.Credentials {
 		return &inbox.Credentials{Basic: &inbox.BasicCredential{Username: user, Password: rabbittest.Password}}
 	}

@@ -47,9 +47,7 @@ func TestStreamIsRefused(t *testing.T) { onEach(t, testStreamIsRefused) }
 
 func testStreamIsRefused(t *testing.T, s *rabbittest.Server) {
 	declare(t, s, "stream", amqp.Table{"x-queue-type": "stream"})
-	s.Ctl(t, "eval", fmt.Sprintf(`rabbit_auth_backend_internal:add_user(<<"streams">>, <<"%s">>, <<"test">>),
-		rabbit_auth_backend_internal:set_permissions(
-			<<"streams">>, <<"/">>, <<"^$">>, <<"^$">>, <<"^stream$">>, <<"test">>).`, rabbittest.Password))
+	addUser(t, s, "streams", "^$", "^stream$")
 	user := &inbox.Credentials{Basic: &inbox.BasicCredential{Username: "streams", Password: rabbittest.Password}}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -91,11 +89,11 @@ func testQuorumTakeover(t *testing.T, s *rabbittest.Server) {
 
 // TestRefusedPassiveDeclare clears the passive bit, so that the server wants the right to configure, as 4.2.6 does.
 func TestRefusedPassiveDeclare(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared4(t)
 	declare(t, s, "blind", nil)
 	put(t, s, "", "blind", queue.Outgoing{ID: "msg_1"})
-	s.Ctl(t, "add_user", "blind", rabbittest.Password)
-	s.Ctl(t, "set_permissions", "blind", "^$", "^$", "^blind$")
+	addUser(t, s, "blind", "^$", "^blind$")
 	user := &inbox.Credentials{Basic: &inbox.BasicCredential{Username: "blind", Password: rabbittest.Password}}
 	r := open(t, through(config(t, "amqp://"+s.Addr+"/?queue=blind", user), func(c net.Conn) net.Conn {
 		return rewriting{c, "\x05blind\x03", "\x05blind\x02"}
@@ -121,6 +119,7 @@ func (c counting) Read(p []byte) (int, error) {
 }
 
 func TestReadAheadIsBounded(t *testing.T) {
+	t.Parallel()
 	s := rabbittest.Shared(t)
 	declare(t, s, "large", nil)
 	const n, size = 80, 1 << 20
