@@ -67,13 +67,7 @@ ALTER TABLE shop.outbox_relay ENABLE ROW LEVEL SECURITY`)
 }
 
 // TestSilentFaults: each fault is named, and the statement that its text gives fixes it.
-func TestSilentFaults(t *testing.T) {
-	// Not parallel: another test makes the MySQL servers read-only for a moment.
-	t.Run("PostgreSQL", func(t *testing.T) { testSilentFaults(t, newService(t)) })
-	for _, server := range mysqltest.Servers {
-		t.Run(server.Name, func(t *testing.T) { testSilentFaults(t, newMySQL(t, server)) })
-	}
-}
+func TestSilentFaults(t *testing.T) { everywhere(t, testSilentFaults) }
 
 func testSilentFaults(t *testing.T, s *service) {
 	r := s.relay(t, "one")
@@ -102,6 +96,7 @@ func testSilentFaults(t *testing.T, s *service) {
 func TestMySQLReplica(t *testing.T) {
 	for _, server := range mysqltest.Servers {
 		t.Run(server.Name, func(t *testing.T) {
+			t.Parallel()
 			s := newMySQL(t, server)
 			s.run(t, `SET GLOBAL read_only = ON`)
 			defer s.run(t, `SET GLOBAL read_only = OFF`)

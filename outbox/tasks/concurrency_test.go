@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/outbox"
 )
 
@@ -17,16 +18,16 @@ import (
 func TestOrderOfWaitingTransactions(t *testing.T) { everywhere(t, testOrderOfWaitingTransactions) }
 
 func testOrderOfWaitingTransactions(t *testing.T, s *service) {
-	const between, rounds = 2000, 15
+	const between = 2000
 	r := s.relay(t, "one").lead(t)
-	for round := range rounds {
+	for delay := 0; delay < 75; delay += long.Or(20, 5) {
 		tx := s.begin(t)
 		s.event(t, tx, outbox.Event{Type: "first", OrderingKey: "order-1"})
 		s.run(t, `INSERT INTO shop.outbox_task (ordering_key, body) VALUES ('order-2', '')`+
 			strings.Repeat(`, ('order-2', '')`, between-1))
 		var writing sync.WaitGroup
 		writing.Go(func() {
-			for range 5 * round { // a little later each time
+			for range delay { // a little later each time
 				_, _ = tx.ExecContext(t.Context(), `SELECT 1`)
 			}
 			if err := tx.Commit(); err != nil {

@@ -15,8 +15,8 @@ import (
 )
 
 // TestMySQLErrorsNameTheRemedy: the error explains how to fix the outbox. The same store works again after the fix.
+// It makes the whole server read-only, so it doesn't run in parallel with other tests.
 func TestMySQLErrorsNameTheRemedy(t *testing.T) {
-	t.Parallel()
 	for _, server := range mysqltest.Servers {
 		t.Run(server.Name, func(t *testing.T) {
 			t.Parallel()

@@ -160,9 +160,10 @@ func start(install string, servers ...string) (*running, error) {
 		return nil, err
 	}
 	const aio = "--innodb-use-native-aio=0" // the kernel's AIO contexts are limited system-wide
+	const noSync, noDoubleWrite = "--innodb-flush-method=nosync", "--innodb-doublewrite=0"
 	// A starting server deletes the temporary tables in TMPDIR, even those that another server is using.
 	environment := append(os.Environ(), "TMPDIR="+folder)
-	prepare := exec.Command(program, "--no-defaults", "--initialize-insecure", data, aio)
+	prepare := exec.Command(program, "--no-defaults", "--initialize-insecure", data, aio, noSync, noDoubleWrite)
 	if install != "" {
 		prepare = exec.Command(install, "--no-defaults", data, aio,
 			"--auth-root-authentication-method=normal", "--skip-test-db")
@@ -173,6 +174,7 @@ func start(install string, servers ...string) (*running, error) {
 	}
 	server := exec.Command("/bin/sh", "-c", supervise, "mysqltest", folder, program, "--no-defaults", data, aio,
 		"--socket="+r.socket, "--skip-networking", "--pid-file="+filepath.Join(folder, "pid"),
+		noSync, noDoubleWrite, "--performance-schema=0",
 		"--loose-skip-mysqlx", // MySQL's second protocol has one socket for all servers
 		"--skip-log-bin", "--innodb-flush-log-at-trx-commit=0", "--ssl-cert="+certificate, "--ssl-key="+certificate)
 	server.SysProcAttr, server.Dir, server.Env = attributes, "/", environment
