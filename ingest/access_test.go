@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -56,7 +57,7 @@ func TestChallenges(t *testing.T) {
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.VariantNames() {
-			source, err := catalog.Mock(name, variant)
+			source, err := mocksource.Shared(catalog, name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}

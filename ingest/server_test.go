@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -34,7 +35,7 @@ func TestNoSecretIsKept(t *testing.T) {
 				continue // yields nothing without settings
 			}
 			t.Run(name+" "+variant, func(t *testing.T) {
-				source, err := catalog.Mock(name, variant)
+				source, err := mocksource.Shared(catalog, name, variant)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -94,7 +95,7 @@ func TestNoSheetLosesAHeader(t *testing.T) {
 			if name == "hmac" {
 				continue // yields nothing without settings
 			}
-			source, err := catalog.Mock(name, variant)
+			source, err := mocksource.Shared(catalog, name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}

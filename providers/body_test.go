@@ -14,6 +14,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -87,7 +88,7 @@ func TestEncodedBodies(t *testing.T) {
 func TestEverySheetReadsGzip(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range []string{"stripe", "github", "slack", "adyen", "mailgun", "twilio", "cloudevents-http"} {
-		source, err := sharedMock(catalog, name, "")
+		source, err := mocksource.Shared(catalog, name, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,6 +14,7 @@ const mark = "\ufeff"
 
 // A byte order mark doesn't change a document's values (RFC 8259, section 8.1), and is stored with the document.
 func TestByteOrderMark(t *testing.T) {
+	t.Parallel()
 	for _, mk := range mocks(t) {
 		if !slices.Contains([]byte("{[<"), mk.genuine.Body[0]) {
 			continue

@@ -192,6 +192,7 @@ biz_key: {types: [paid], from: "{json:order}"}
 
 // A sheet's keys are found in its sample, and its once-only types are types of the vendor.
 func TestKeysOfSamples(t *testing.T) {
+	t.Parallel()
 	catalog, err := Embedded()
 	if err != nil {
 		t.Fatal(err)

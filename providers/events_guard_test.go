@@ -19,6 +19,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -357,7 +358,7 @@ func TestFetchOfAnUnreadableEvent(t *testing.T) {
 	}
 }
 
-var listedEvents = flag.Int("listed-events", 10000, "the number of events in TestListMemory")
+var listedEvents = flag.Int("listed-events", long.Or(5000, 10000), "the number of events in TestListMemory")
 
 // The test is not parallel, because it measures the heap of the process.
 func TestListMemory(t *testing.T) {

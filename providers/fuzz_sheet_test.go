@@ -28,6 +28,7 @@ func FuzzSheet(f *testing.F) {
 		`{"signature": {"in": "query:a", "key": "hex"}}`, []byte("a=b&c"))
 
 	f.Fuzz(func(t *testing.T, text []byte, settings string, body []byte) {
+		t.Parallel()
 		line, _, _ := strings.Cut(string(text), "\n")
 		s, err := parseSheet(strings.TrimPrefix(line, "name: ")+".yaml", text)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
 )
@@ -59,7 +60,7 @@ var allMocks = sync.OnceValues(func() ([]*mock, error) {
 			return nil, err
 		}
 		for _, variant := range provider.Variants {
-			source, err := sharedMock(catalog, name, variant.Name)
+			source, err := mocksource.Shared(catalog, name, variant.Name)
 			if err != nil {
 				return nil, err
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -18,7 +19,7 @@ func TestEveryMockIsRecognized(t *testing.T) {
 	for _, name := range catalog.Names() {
 		p, _ := catalog.Provider(name)
 		for _, variant := range p.VariantNames() {
-			mock, err := sharedMock(catalog, name, variant)
+			mock, err := mocksource.Shared(catalog, name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -99,7 +100,7 @@ func TestSheetsKeepSecrets(t *testing.T) {
 			if variant.Scheme != "token" {
 				continue
 			}
-			source, err := sharedMock(catalog, name, variant.Name)
+			source, err := mocksource.Shared(catalog, name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -155,7 +156,7 @@ func TestSecretsInFiles(t *testing.T) {
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
 		for _, variant := range provider.VariantNames() {
-			source, err := sharedMock(catalog, name, variant)
+			source, err := mocksource.Shared(catalog, name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}

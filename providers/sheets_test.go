@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -113,6 +114,7 @@ func TestStrangers(t *testing.T) {
 
 // An id is never derived from an empty value. White space and an empty object count as missing, like null.
 func TestBlankIsNothing(t *testing.T) {
+	t.Parallel()
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
 		p, _ := catalog.Provider(name)
@@ -120,7 +122,7 @@ func TestBlankIsNothing(t *testing.T) {
 			if name == "hmac" { // needs settings
 				continue
 			}
-			source, err := sharedMock(catalog, name, variant.Name)
+			source, err := mocksource.Shared(catalog, name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -217,7 +219,7 @@ func TestDividedElsewhere(t *testing.T) {
 			if variant.Unsigned || name == "hmac" {
 				continue
 			}
-			source, err := sharedMock(catalog, name, variant.Name)
+			source, err := mocksource.Shared(catalog, name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}

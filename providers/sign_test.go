@@ -162,6 +162,7 @@ func TestVerifySaysWhichSecret(t *testing.T) {
 
 // A mock of each provider accepts its own signed requests and refuses forged ones.
 func TestMock(t *testing.T) {
+	t.Parallel()
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -87,7 +88,7 @@ func TestNothingIsVerifiedWithNothing(t *testing.T) {
 			if v, _ := provider.Variant(variant); v.Scheme == "none" {
 				continue
 			}
-			mock, err := sharedMock(catalog, name, variant)
+			mock, err := mocksource.Shared(catalog, name, variant)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
 )
@@ -35,6 +36,7 @@ var furtherTypes = map[string][]string{
 // TestSuggestedLookupKeys: each key that a sheet suggests has a value in one of the provider's vectors or samples, and
 // the keys of a variant fit that variant's own sample.
 func TestSuggestedLookupKeys(t *testing.T) {
+	t.Parallel()
 	catalog, err := providers.Embedded()
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +51,7 @@ func TestSuggestedLookupKeys(t *testing.T) {
 				continue
 			}
 			suggests = true
-			source, err := catalog.Mock(name, variant.Name)
+			source, err := mocksource.Shared(catalog, name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -29,6 +29,7 @@ const defaultRow = "(default)"
 
 // Stored sources keep the ids, types, keys and event times that the latest release gave their messages.
 func TestReleasedVariants(t *testing.T) {
+	t.Parallel()
 	catalog, err := providers.Embedded()
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
 )
@@ -23,7 +24,7 @@ func TestSuggestedTenantKeys(t *testing.T) {
 			if variant.TenantKey == "" {
 				continue
 			}
-			source, err := catalog.Mock(name, variant.Name)
+			source, err := mocksource.Shared(catalog, name, variant.Name)
 			if err != nil {
 				t.Fatal(err)
 			}
