@@ -96,7 +96,7 @@ func (s *apiServer) start(t *testing.T, name string, args ...string) {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), lessGC), log, log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +112,7 @@ func (s *apiServer) start(t *testing.T, name string, args ...string) {
 func (s *apiServer) run(t *testing.T, name string, args ...string) (string, error) {
 	t.Helper()
 	cmd := tool(t, name, args...)
-	cmd.Env = []string{"KUBECONFIG=" + s.kubeconfig, "HOME=" + s.dir}
+	cmd.Env = []string{"KUBECONFIG=" + s.kubeconfig, "HOME=" + s.dir, lessGC}
 	out, err := cmd.CombinedOutput()
 	return strings.TrimSpace(string(out)), err
 }

@@ -170,6 +170,9 @@ func tool(t *testing.T, name string, args ...string) *exec.Cmd {
 	return exec.CommandContext(t.Context(), name, args...)
 }
 
+// lessGC saves processor time in Helm and in the programs of Kubernetes, which run only briefly here.
+const lessGC = "GOGC=400"
+
 // template runs helm template with an image, the values, and more arguments.
 func template(t *testing.T, release, values string, args ...string) ([]byte, error) {
 	t.Helper()
@@ -179,7 +182,7 @@ func template(t *testing.T, release, values string, args ...string) ([]byte, err
 		[]string{"template", release, "./inboxd", "--namespace", "hooks", "--values", image}, args,
 		[]string{"--values", "-"})...)
 	var stderr bytes.Buffer
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+os.DevNull)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+os.DevNull, lessGC)
 	cmd.Stdin, cmd.Stderr = strings.NewReader(values), &stderr
 	out, err := cmd.Output()
 	if err != nil {
