@@ -3,9 +3,11 @@ package main
 import (
 	"context"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
@@ -43,7 +45,8 @@ func TestKilledInTurn(t *testing.T) {
 	for name := range services {
 		urls[name] = pgtest.New(t).URL
 	}
-	const orders = 1500
+	rounds := long.Or(1, 2) // each kills every process
+	orders := long.Or(400, 1500)
 	s, err := newStage(ctx, urls, orders, t.Output())
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +59,7 @@ func TestKilledInTurn(t *testing.T) {
 	collected := make(chan error, 1)
 	go func() { collected <- s.collect(ctx, orders) }()
 	victims := []string{"inboxd", "orders", "stock", "notifications", "queue", "invoices"}
-	victims = append(victims, victims...)
+	victims = slices.Repeat(victims, rounds)
 	for i, name := range victims {
 		for paid := 0; paid < orders*(i+1)/(len(victims)+1); {
 			if err := pause(ctx); err != nil {
