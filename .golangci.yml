@@ -318,6 +318,7 @@ linters:
             - github.com/inboxd/inboxd/internal/lib/loopback$ # tests start servers
             - github.com/inboxd/inboxd/internal/lib/memo$
             - github.com/inboxd/inboxd/queue
+            - github.com/inboxd/inboxd/internal/testing/ # test-support limits it to tests
           deny:
             - pkg: github.com/inboxd/inboxd
               desc: a driver of a queue knows no part
