@@ -108,15 +108,20 @@ SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 30000) AS n
 	}
 }
 
+// closeSessions closes the store, and waits until its sessions have ended and so have reported their statistics.
+func (f *fixture) closeSessions(t *testing.T) {
+	t.Helper()
+	f.Close()
+	const open = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`
+	for f.Value(t, open) > 0 {
+		time.Sleep(time.Millisecond)
+	}
+}
+
 // closeAndCount closes the store, and returns how many rows and index entries of delivery were read.
 func (f *fixture) closeAndCount(t *testing.T) int64 {
 	t.Helper()
-	f.Close()
-	for f.Value(t,
-		`SELECT count(*) FROM pg_stat_activity `+
-			`WHERE datname = current_database() AND application_name = 'inboxd'`) > 0 {
-		continue // a connection reports its statistics on close
-	}
+	f.closeSessions(t)
 	return f.Value(t, `
 SELECT (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'delivery') + sum(idx_tup_read)::bigint
 FROM pg_stat_user_indexes WHERE relname = 'delivery'`)

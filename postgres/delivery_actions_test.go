@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 
@@ -598,7 +599,7 @@ func TestListsWalkInSteps(t *testing.T) {
 	f := newFixture(t)
 	other := f.AddHandler(t, "other")
 	f.ReadVersion(t)
-	const total = 12_000
+	total := long.Or(6000, 12_000) // a page scans 5,000
 	for from := 0; from < total; from += 1000 {
 		var batch []inbox.Message
 		for i := from; i < from+1000; i++ {

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 
@@ -304,10 +305,8 @@ func TestAcceptIntoLane(t *testing.T) {
 // claims. All messages of a key are done, in the order of their numbers, and no transaction deadlocks.
 func TestOrderUnderContention(t *testing.T) {
 	t.Parallel()
-	const (
-		keys     = 20
-		messages = 1500
-	)
+	const keys = 20
+	messages := long.Or(450, 1500)
 	f := newFixture(t)
 	f.KeepOrder(t, inbox.WhenParkedSkip)
 	var (
@@ -333,7 +332,7 @@ func TestOrderUnderContention(t *testing.T) {
 	}
 	for w := range 4 {
 		wg.Go(func() {
-			for turn := 0; finished.Load() < messages && !t.Failed(); turn++ {
+			for turn := 0; finished.Load() < int64(messages) && !t.Failed(); turn++ {
 				token := inbox.Token{1, byte(w), byte(turn >> 16), byte(turn >> 8), byte(turn), 6: 0x40, 8: 0x80}
 				claims, _, err := f.Claim(t.Context(), storetest.Owner, token, []inbox.Want{
 					{HandlerID: f.HandlerID, Free: 8, Lease: storetest.Lease},
@@ -374,7 +373,7 @@ func TestOrderUnderContention(t *testing.T) {
 			t.Errorf("%s was done in the order %v", key, seen[key])
 		}
 	}
-	if n := f.Value(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`); n != messages {
+	if n := f.Value(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`); n != int64(messages) {
 		t.Errorf("%d are done, want %d", n, messages)
 	}
 	if n := f.Value(t, `SELECT count(*) FROM lane`); n != 0 {

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -24,9 +25,9 @@ import (
 func TestModel(t *testing.T) {
 	given := make(map[string]bool)
 	flag.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	checks, steps := "50", "45"
+	checks, steps := long.Or("15", "50"), "45" // fewer than 10 sequences miss a transition
 	if testing.Short() {
-		checks, steps = "250", "90" // rapid then runs a fifth and a half of these, and fewer would miss a transition
+		checks, steps = "75", "90" // rapid then runs a fifth and a half of these
 	}
 	for name, value := range map[string]string{"seed": "1", "checks": checks, "steps": steps, "nofailfile": "true"} {
 		if name = "rapid." + name; !given[name] {

@@ -23,6 +23,31 @@ func TestListsWithinReach(t *testing.T) {
 	f.Exec(t, `UPDATE attempt SET source_id = $1 WHERE id % 3 = 1`, bank)
 
 	everything := messagesOf(t, f, inbox.Filter{}, 500)
+	filters := []inbox.Filter{
+		{},
+		{MessageType: "paid"},
+		{BizKey: "order 1"},
+		{OrderingKey: "cart 1"},
+		{MessageID: "m03"},
+		{From: time.Now().Add(-time.Hour)},
+		{To: time.Now().Add(-time.Hour)},
+		{ErrorClass: inbox.ClassTimeout},
+		{ResponseStatus: 500},
+		{ResponseStatus: 500, BizKey: "order 1"},
+		{SourceID: f.SourceID},
+		{HandlerID: f.HandlerID},
+	}
+	for _, status := range inbox.Statuses() {
+		filters = append(filters, inbox.Filter{Status: status}, inbox.Filter{Status: status, MessageType: "refunded"},
+			inbox.Filter{Status: status, BizKey: "order 1"})
+	}
+	// The unrestricted lists of each filter. A message's status depends on the rows within reach, so it is applied later.
+	allMessages, allDeliveries := make([][]*inbox.MessageState, len(filters)), make([][]inbox.DeliveryState, len(filters))
+	for i, filter := range filters {
+		allDeliveries[i] = f.Deliveries(t, filter, 500)
+		filter.Status = ""
+		allMessages[i] = messagesOf(t, f, filter, 500)
+	}
 	for name, reach := range map[string]*inbox.Reach{
 		"one source":               {Sources: []int64{f.SourceID}},
 		"both sources":             {Sources: []int64{f.SourceID, bank}},
@@ -31,31 +56,10 @@ func TestListsWithinReach(t *testing.T) {
 		"a source, and no handler": {Sources: []int64{bank}, Handlers: []int64{}},
 		"nothing":                  {Sources: []int64{}, Handlers: []int64{}},
 	} {
-		filters := []inbox.Filter{
-			{},
-			{MessageType: "paid"},
-			{BizKey: "order 1"},
-			{OrderingKey: "cart 1"},
-			{MessageID: "m03"},
-			{From: time.Now().Add(-time.Hour)},
-			{To: time.Now().Add(-time.Hour)},
-			{ErrorClass: inbox.ClassTimeout},
-			{ResponseStatus: 500},
-			{ResponseStatus: 500, BizKey: "order 1"},
-			{SourceID: f.SourceID},
-			{HandlerID: f.HandlerID},
-		}
-		for _, status := range inbox.Statuses() {
-			filters = append(filters, inbox.Filter{Status: status}, inbox.Filter{Status: status, MessageType: "refunded"},
-				inbox.Filter{Status: status, BizKey: "order 1"})
-		}
-		for _, filter := range filters {
-			// Filter the unrestricted list, then restrict it. A status depends on the remaining rows, so the test applies it.
-			wide := filter
-			wide.Status = ""
+		for i, filter := range filters {
 			var messages, deliveries []string
 			chosen := map[int64]bool{}
-			for _, m := range messagesOf(t, f, wide, 500) {
+			for _, m := range allMessages[i] {
 				chosen[m.ID] = true
 			}
 			for _, m := range everything {
@@ -76,7 +80,7 @@ func TestListsWithinReach(t *testing.T) {
 					messages = append(messages, fmt.Sprintf("%d %s", m.ID, m.Status))
 				}
 			}
-			for _, d := range f.Deliveries(t, filter, 500) {
+			for _, d := range allDeliveries[i] {
 				if reach.Source(d.SourceID) && reach.Handler(d.DeliveryID.Handler) {
 					deliveries = append(deliveries, d.DeliveryID.String()+" "+string(d.Status))
 				}

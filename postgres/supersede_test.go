@@ -153,6 +153,47 @@ WHERE result = 'DONE' AND message_id IN ('a80', 'b80')`); n != 2 {
 	f.CheckClean(t)
 }
 
+// newRepeatingFixture also names the message type at the handler, which a replay needs in order to be a state.
+func newRepeatingFixture(t *testing.T) *fixture {
+	t.Helper()
+	f := newLatestFixture(t)
+	f.Exec(t, `UPDATE handler SET message_types = ARRAY [$1]`, f.NewMessage("").MessageType)
+	f.ReadVersion(t)
+	return f
+}
+
+// TestOverlappingStates: the handler may have applied the older state last, so the newest is sent again.
+func TestOverlappingStates(t *testing.T) {
+	t.Parallel()
+	f := newRepeatingFixture(t)
+	f.MustInsert(t, f.latest("old", "a", 1, 0, false))
+	old := f.MustClaim(t, 1)[0]
+	f.MustInsert(t, f.latest("new", "a", 2, 0, false))
+	f.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'PENDING'`) // its wait has ended
+	newest := f.MustClaim(t, 1)[0]
+	f.MustRecord(t, storetest.Done(old))
+	f.MustRecord(t, storetest.Done(newest))
+	f.wantUnfinished(t, "new")
+	f.CheckClean(t)
+}
+
+// TestStateAcceptedBeforeTheSetting: the replay of an older state finds the newest in the ledger, and repeats it.
+func TestStateAcceptedBeforeTheSetting(t *testing.T) {
+	t.Parallel()
+	f := newRepeatingFixture(t)
+	old := f.MustInsert(t, f.latest("old", "a", 1, 0, false))[0]
+	f.MustRecord(t, storetest.DoneAll(f.MustClaim(t, 1))...)
+	f.MustInsert(t, f.latest("new", "a", 2, 0, false))
+	f.MustRecord(t, storetest.DoneAll(f.MustClaim(t, 1))...)
+	f.Exec(t, `DELETE FROM latest_state`) // as when latest_only is turned on
+	if _, err := f.Replay(t.Context(), storetest.Operator, old.ID, nil); err != nil {
+		t.Fatal(err)
+	}
+	f.MustRecord(t, storetest.DoneAll(f.MustClaim(t, 1))...)
+	f.wantUnfinished(t, "new")
+	f.CheckClean(t)
+}
+
 func TestStatesOfUnknownAge(t *testing.T) {
 	t.Parallel()
 	f := newLatestFixture(t)
