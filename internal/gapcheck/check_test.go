@@ -3,6 +3,7 @@ package gapcheck_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,50 +14,54 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
+	"github.com/inboxd/inboxd/internal/testing/long"
 )
 
 type counts = inbox.GapCounts
 
-// TestOutage loses ten hours of 5,000 events.
+// TestOutage loses ten hours of fifty.
 func TestOutage(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "stripe")
-	const step = 36 * time.Second // 1,000 events in ten hours
-	w.Add(2500, w.ago(51*time.Hour), step, "payment_intent.succeeded")
-	w.Add(2500, w.ago(26*time.Hour), step, "charge.refunded")
+	n := long.Or(250, 1000) // events in ten hours; more than a batch
+	step, listed, missing := 10*time.Hour/time.Duration(n), int64(5*n), int64(n)
+	w.Add(5*n/2, w.ago(51*time.Hour), step, "payment_intent.succeeded")
+	w.Add(5*n/2, w.ago(26*time.Hour), step, "charge.refunded")
 	w.change(func(s *inbox.Source) { s.Settings = json.RawMessage(`{"biz_key": {"types": ["payment_intent.*"]}}`) })
-	w.post(0, 2000)
-	w.post(3000, 5000)
+	w.post(0, 2*n)
+	w.post(3*n, 5*n)
 	w.lead()
 	w.scheduled(1)
-	since, lost := w.ago(72*time.Hour), numbers(2000, 3000)
+	since, lost := w.ago(72*time.Hour), numbers(2*n, 3*n)
 
-	w.run(inbox.GapCheck{Since: since}, counts{Listed: 5000, Missing: 1000, New: 1000})
+	w.run(inbox.GapCheck{Since: since}, counts{Listed: listed, Missing: missing, New: missing})
 	w.expectMissing(lost)
 	w.expectFetched(nil)
-	w.run(inbox.GapCheck{Since: since}, counts{Listed: 5000, Missing: 1000})
-	if told := w.told(inbox.NoticeGapFound); len(told) != 1 || !strings.Contains(told[0], "Still missing: 1000.") {
+	w.run(inbox.GapCheck{Since: since}, counts{Listed: listed, Missing: missing})
+	told := w.told(inbox.NoticeGapFound)
+	if len(told) != 1 || !strings.Contains(told[0], fmt.Sprintf("Still missing: %d.", n)) {
 		t.Errorf("after two checks of the same gap, the notices are %q; want one", told)
 	}
 
 	// The provider retries one webhook while the check runs.
 	var retry sync.Once
-	w.OnRequest(func(*http.Request) { retry.Do(func() { w.post(2700, 2701) }) })
-	w.run(inbox.GapCheck{Since: since, Store: true}, counts{Listed: 5000, Stored: 999})
-	lost = slices.Delete(lost, 700, 701)
+	retried := n * 7 / 10
+	w.OnRequest(func(*http.Request) { retry.Do(func() { w.post(2*n+retried, 2*n+retried+1) }) })
+	w.run(inbox.GapCheck{Since: since, Store: true}, counts{Listed: listed, Stored: missing - 1})
+	lost = slices.Delete(lost, retried, retried+1)
 	w.expectFetched(lost)
 	if m := w.fetched()[0]; m.BizKey == "" || m.OrderingKey == "" || m.EventTime.IsZero() {
 		t.Errorf("the first message is %+v; the comparison with its webhook needs keys and a time", m)
 	}
 	w.expectMissing(nil)
-	w.run(inbox.GapCheck{Since: since, Store: true}, counts{Listed: 5000})
+	w.run(inbox.GapCheck{Since: since, Store: true}, counts{Listed: listed})
 
-	w.post(2000, 2100)
+	w.post(2*n, 2*n+100)
 	w.expectFetched(lost)
 	var messages int
 	check(t, w.pool.QueryRow(t.Context(), `SELECT count(*) FROM inbox_message`).Scan(&messages))
-	if messages != 5000 {
-		t.Errorf("after late webhooks there are %d messages, want 5000", messages)
+	if messages != 5*n {
+		t.Errorf("after late webhooks there are %d messages, want %d", messages, listed)
 	}
 }
 
