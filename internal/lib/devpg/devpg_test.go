@@ -574,7 +574,7 @@ func TestStartCancelled(t *testing.T) {
 
 func TestFrom(t *testing.T) {
 	t.Parallel()
-	source := start(t, Options{Dir: testDir(t)})
+	source := startCopy(t, Options{Dir: testDir(t)})
 	mustQuery(t, source.URL(""), "CREATE TABLE kept (n int)")
 	if _, err := Start(t.Context(), Options{Dir: testDir(t), From: source.Dir()}); !errors.Is(err, ErrInUse) {
 		t.Errorf("Start from a running cluster = %v, want ErrInUse", err)
