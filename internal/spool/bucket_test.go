@@ -21,7 +21,7 @@ func (r *rig) traffic(t *testing.T, instances int, deadline, outage time.Duratio
 	for range instances {
 		all = append(all, r.start(t))
 	}
-	time.Sleep(2 * waryFor)
+	time.Sleep(2 * troubleWindow)
 	var sending sync.WaitGroup
 	start, sent := time.Now(), 0
 	for key := range senders {
@@ -85,7 +85,7 @@ func TestSpoolingEndsInASlowBucket(t *testing.T) {
 	}
 }
 
-// A store may also be slow because it is overloaded. More rounds would then make writes miss their deadlines.
+// A store may also be slow because it is overloaded. More scans would then make writes miss their deadlines.
 func TestSpoolingEndsInABusyBucket(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -146,7 +146,7 @@ func TestCallsOfAnIdleInstance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, calls := newRig(), make(map[string]int)
 		r.start(t)
-		time.Sleep(2 * waryFor)
+		time.Sleep(2 * troubleWindow)
 		r.with(func() { r.fault = func(operation, _ string) error { calls[operation]++; return nil } })
 		time.Sleep(time.Hour)
 		r.with(func() {

@@ -49,7 +49,7 @@ func (db *DB) AwaitBreak(ctx context.Context, d time.Duration) error {
 }
 
 // Probe implements Database. The database may refuse the probe's connection while the others work. That isn't an
-// outage, but the instance could miss a short one, so it must stay wary.
+// outage, but the instance could miss a short one, so it counts as a sign of trouble.
 func (db *DB) Probe(ctx context.Context, used bool) (inUse bool, err error) {
 	if inUse, err = db.probe(ctx, db.Watched, used); err != nil {
 		_, err = db.probe(ctx, db.Shared, used)

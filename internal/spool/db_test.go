@@ -20,8 +20,8 @@ func TestProbeWithoutItsConnection(t *testing.T) {
 	}
 	defer refused.Close()
 	db := &spool.DB{Watched: refused, Shared: storetest.New(t).DB}
-	if wary, err := db.Probe(t.Context(), false); err != nil || !wary {
-		t.Errorf("the probe returns %t, %v; want a reason to be wary, and no error", wary, err)
+	if trouble, err := db.Probe(t.Context(), false); err != nil || !trouble {
+		t.Errorf("the probe returns %t, %v; want a sign of trouble, and no error", trouble, err)
 	}
 	db.Shared = refused
 	if _, err := db.Probe(t.Context(), false); err == nil {

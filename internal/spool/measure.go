@@ -16,7 +16,7 @@ import (
 const (
 	measureEvery   = 5 * time.Second
 	measureTimeout = time.Minute
-	// While a spool stays empty, the rounds' lists serve as its measurements. Only this often is it listed whole.
+	// While a spool stays empty, the scans' lists serve as its measurements. Only this often is it listed whole.
 	quietMeasureEvery = 5 * time.Minute
 	leaveTimeout      = 3 * time.Second
 )
@@ -77,7 +77,7 @@ func (s *Spool) measureTask() periodic.Task {
 
 // staysEmpty reports whether a bucket was empty at the last measurement, and nothing has happened since.
 func (s *Spool) staysEmpty(last *tally.Spool) bool {
-	return !s.cfg.isFolder() && last != nil && last.Files+last.HeldFiles == 0 && !s.wary() &&
+	return !s.cfg.isFolder() && last != nil && last.Files+last.HeldFiles == 0 && !s.recentlyInTrouble() &&
 		s.since(&s.emptyAt) < 2*listEvery
 }
 

@@ -9,29 +9,29 @@ import (
 )
 
 // This file decides whether a request may go to the database. An ordered request must not overtake one that is in the
-// spool. Asking the store for each would be slow, so an instance asks only while it is wary: from any sign of trouble
-// until waryFor later. It learns of trouble from its own commits, from its probe, and from the files that it lists.
+// spool. Asking the store for each would be slow, so an instance asks only within troubleWindow of a sign of trouble.
+// It learns of trouble from its own commits, from its probe, and from the files that it lists.
 
 const (
 	probeEvery = 500 * time.Millisecond
 	// probeValid is how long a successful probe shows that there is no outage. A longer gap is a sign of trouble.
 	probeValid = 1500 * time.Millisecond
-	// waryFor covers the time by which instances find the database at different moments after a failover.
-	waryFor = 30 * time.Second
+	// troubleWindow covers the time by which instances find the database at different moments after a failover.
+	troubleWindow = 30 * time.Second
 	// brokenPatience is how long ordered requests keep trying a store that fails. It covers the loss of a node.
 	brokenPatience = 20 * time.Second
 
-	// orderWait is how long a request waits for a round in a fast store.
+	// orderWait is how long a request waits for a scan in a fast store.
 	orderWait    = 500 * time.Millisecond
 	maxOrderWait = 2 * time.Second
-	// latePatience is how long rounds may keep ending too late before that is trouble.
+	// latePatience is how long scans may keep ending too late before that is trouble.
 	latePatience = time.Minute
 )
 
 func (s *Spool) troubled() { s.troubledAt.Store(s.now()) }
 
-func (s *Spool) wary() bool {
-	return s.since(&s.troubledAt) < waryFor || s.since(&s.workedAt) > probeValid
+func (s *Spool) recentlyInTrouble() bool {
+	return s.since(&s.troubledAt) < troubleWindow || s.since(&s.workedAt) > probeValid
 }
 
 // DatabaseFailed notes that a commit has failed or is late.
@@ -48,21 +48,21 @@ func (s *Spool) DatabaseDown() bool { return s.failedAt.Load() > s.workedAt.Load
 // It returns false once the store has failed for a while, because receiving comes first.
 func (s *Spool) MayOvertake(left time.Duration) bool {
 	switch {
-	case !s.wary() || s.foreign() != nil || s.brokenFor() > brokenPatience:
+	case !s.recentlyInTrouble() || s.foreign() != nil || s.brokenFor() > brokenPatience:
 		return false
 	case s.behind.Load():
 		return true
 	}
 	// A request that gives up is spooled, and the next one must wait for that file. So spooling ends only if requests
-	// wait for a whole round, at the store's pace. Enough time must be left for a write.
+	// wait for a whole scan, at the store's pace. Enough time must be left for a write.
 	call := s.pace()
 	wait := max(min(orderWait, left/4), min(orderWait+4*call, left-2*call, left*3/5, maxOrderWait))
-	next := s.nextRound()
+	next := s.nextScan()
 	select {
 	case <-next.done:
 		return !next.emptied
 	case <-time.After(wait):
-		if s.since(&s.lateAt) > waryFor {
+		if s.since(&s.lateAt) > troubleWindow {
 			s.lateSince.Store(s.now())
 		}
 		s.lateAt.Store(s.now())
@@ -72,7 +72,7 @@ func (s *Spool) MayOvertake(left time.Duration) bool {
 
 // tooSlow returns an error if spooling doesn't end, because requests keep giving up their wait.
 func (s *Spool) tooSlow() error {
-	if s.since(&s.lateAt) > waryFor || s.since(&s.lateSince)-s.since(&s.lateAt) < latePatience {
+	if s.since(&s.lateAt) > troubleWindow || s.since(&s.lateSince)-s.since(&s.lateAt) < latePatience {
 		return nil
 	}
 	return fmt.Errorf("ordered requests keep being spooled, because checking the spool takes too long for their "+

@@ -17,9 +17,9 @@ const (
 	folderRenewal = 5 * time.Second
 	renewalSlack  = 10 * time.Second
 
-	// A round takes files only after a verdict of at most this age. While rounds are likely, it is renewed earlier.
-	verdictValid     = 5 * time.Second
-	waryVerdictEvery = 2 * time.Second
+	// A scan takes files only after a verdict of at most this age. While scans are likely, it is renewed earlier.
+	verdictValid    = 5 * time.Second
+	ownerCheckEvery = 2 * time.Second
 )
 
 func (f Files) renewal() time.Duration {
@@ -148,7 +148,7 @@ func (s *Spool) ownerTask() periodic.Task {
 			return periodic.ErrSkipped
 		}
 		due := time.Since(renewed) >= s.cfg.renewal()
-		if worked = true; !due && s.Owned() && !s.wary() {
+		if worked = true; !due && s.Owned() && !s.recentlyInTrouble() {
 			return periodic.ErrSkipped
 		}
 		if err := s.CheckOwner(ctx, 0); errors.Is(err, ErrForeign) || errors.Is(err, errUndecided) {
@@ -165,7 +165,7 @@ func (s *Spool) ownerTask() periodic.Task {
 		}
 		return nil
 	}
-	return periodic.Task{Name: "spool_owner", Every: waryVerdictEvery, Timeout: 2 * checkTimeout, Do: do}
+	return periodic.Task{Name: "spool_owner", Every: ownerCheckEvery, Timeout: 2 * checkTimeout, Do: do}
 }
 
 // recordLastProbe records until when the database has worked, so that a copy from just before an outage is recognized.

@@ -56,7 +56,7 @@ func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
 	return all, first
 }
 
-// sharedRead is the read of a file, which all rounds of an instance use. Otherwise a store that is slow because it is
+// sharedRead is the read of a file, which all scans of an instance use. Otherwise a store that is slow because it is
 // busy would get more calls.
 type sharedRead struct {
 	opened

@@ -69,7 +69,7 @@ type Spool struct {
 	troubledAt atomic.Int64 // the last sign that an instance may have spooled a request
 	emptyAt    atomic.Int64 // when the last list began that found no file
 	slowCallAt atomic.Int64 // when slowCall was measured
-	lateAt     atomic.Int64 // when a request last gave up waiting for a round
+	lateAt     atomic.Int64 // when a request last gave up waiting for a scan
 	lateSince  atomic.Int64 // since when requests have kept doing so
 
 	slowCall atomic.Int64 // see callTime
@@ -77,10 +77,10 @@ type Spool struct {
 	verdict  atomic.Pointer[verdict]
 
 	behind     atomic.Bool   // the spool has more files than a request waits for
-	wake       chan struct{} // starts a regular round
-	awaited    chan struct{} // starts round
-	round      atomic.Pointer[round]
-	committing sync.Mutex          // lets one round commit at a time
+	wake       chan struct{} // starts a regular scan
+	awaited    chan struct{} // starts scan
+	scan       atomic.Pointer[scan]
+	committing sync.Mutex          // lets one scan commit at a time
 	committed  sync.Map            // see isCommitted
 	reads      sync.Map            // of *sharedRead, by name
 	calls      *semaphore.Weighted // see beginCall
@@ -88,7 +88,7 @@ type Spool struct {
 	mu       sync.Mutex // guards the fields below
 	storeErr error      // why the store can't be used; nil if it can
 	brokenAt time.Time  // when storeErr was first set
-	takeErr  error      // why the last round failed
+	takeErr  error      // why the last scan failed
 	failing  map[string]*failure
 }
 
@@ -99,7 +99,7 @@ func New(cfg Config) *Spool {
 		writes: make(chan *write), stopped: make(chan struct{}), wake: make(chan struct{}, 1),
 		awaited: make(chan struct{}, 1), calls: semaphore.NewWeighted(concurrency), failing: make(map[string]*failure),
 	}
-	s.round.Store(newRound())
+	s.scan.Store(newScan())
 	s.verdict.Store(&verdict{err: errUndecided})
 	s.metrics.limit.Set(float64(cfg.MaxBytes))
 	return s
@@ -113,8 +113,8 @@ type Take func(ctx context.Context, requests []*Request) error
 func (s *Spool) Run(ctx context.Context, take Take) {
 	var wg sync.WaitGroup
 	wg.Go(func() { s.runWriter(ctx) })
-	wg.Go(func() { s.runRegularRounds(ctx, take) })
-	wg.Go(func() { s.runAwaitedRounds(ctx, take) })
+	wg.Go(func() { s.runRegularScans(ctx, take) })
+	wg.Go(func() { s.runAwaitedScans(ctx, take) })
 	// The probe and the check log what their failures mean for requests.
 	wg.Go(func() { periodic.Run(ctx, zerolog.Nop(), s.probeTask(), s.checkTask()) })
 	periodic.Run(ctx, s.cfg.Logger, s.ownerTask(), s.measureTask())

@@ -269,9 +269,9 @@ func TestOrderThroughOutages(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := newRig()
 			one, other := r.start(t), r.start(t)
-			time.Sleep(2*waryFor + 100*time.Millisecond)
-			if other.wary() {
-				t.Fatal("an instance is wary without trouble")
+			time.Sleep(2*troubleWindow + 100*time.Millisecond)
+			if other.recentlyInTrouble() {
+				t.Fatal("an instance sees trouble where there is none")
 			}
 			var sent []string
 			send := func(s *Spool) bool {
@@ -299,12 +299,12 @@ func TestOthersLearnOfOverflow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig()
 		one, other := r.start(t), r.start(t)
-		time.Sleep(2*waryFor + 100*time.Millisecond)
+		time.Sleep(2*troubleWindow + 100*time.Millisecond)
 		if err := one.Write(&Request{}, time.Second); err != nil {
 			t.Fatal(err)
 		}
-		if time.Sleep(time.Second); !other.wary() {
-			t.Error("the other instance isn't wary")
+		if time.Sleep(time.Second); !other.recentlyInTrouble() {
+			t.Error("the other instance hasn't noticed the trouble")
 		}
 	})
 }
@@ -319,7 +319,7 @@ func TestListThatMissesAnOlderFile(t *testing.T) {
 			s.writeFile(t.Context(), []*write{{&Request{Source: name}, 0, make(chan error, 1)}})
 		}
 		r.hidden = slices.Min(slices.Collect(maps.Keys(r.files)))
-		if _, err := s.takeRound(t.Context(), r.take, nil); err != nil {
+		if _, err := s.runScan(t.Context(), r.take, nil); err != nil {
 			t.Fatal(err)
 		}
 		r.want(t, "first", "second")

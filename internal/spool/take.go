@@ -16,7 +16,7 @@ import (
 const (
 	listTimeout = 10 * time.Second
 
-	// The files of one round. S3 lists a thousand in one response, and a folder is always listed whole.
+	// The files of one scan. S3 lists a thousand in one response, and a folder is always listed whole.
 	bucketPage = 1000
 	folderPage = 50_000
 
@@ -33,11 +33,11 @@ const (
 	stepFiles   = 128 // with stepBytes, limits what is in memory
 	stepBytes   = 8 << 20
 	stepTimeout = 2 * time.Minute
-	concurrency = 24 // of the reads and deletions of all rounds
+	concurrency = 24 // of the reads and deletions of all scans
 )
 
-// takeRound takes in the oldest files, and reports whether it found any. awaited ends as soon as they are committed.
-func (s *Spool) takeRound(ctx context.Context, take Take, awaited *round) (took bool, err error) {
+// runScan takes in the oldest files, and reports whether it found any. awaited ends as soon as they are committed.
+func (s *Spool) runScan(ctx context.Context, take Take, awaited *scan) (took bool, err error) {
 	if s.foreign() != nil || s.DatabaseDown() && s.behind.Load() {
 		return false, nil
 	}
@@ -74,7 +74,7 @@ func (s *Spool) takeRound(ctx context.Context, take Take, awaited *round) (took 
 }
 
 // takeFiles commits files in steps, and removes them.
-func (s *Spool) takeFiles(ctx context.Context, take Take, files []file, awaited *round) (took bool, _ error) {
+func (s *Spool) takeFiles(ctx context.Context, take Take, files []file, awaited *scan) (took bool, _ error) {
 	for len(files) > 0 {
 		step := nextStep(files)
 		committed, err := s.commit(ctx, take, step)
@@ -176,7 +176,7 @@ func (s *Spool) commit(ctx context.Context, take Take, files []file) ([]opened, 
 	return all, nil
 }
 
-// isCommitted reports whether another round of this instance has just committed a file, and will remove it.
+// isCommitted reports whether another scan of this instance has just committed a file, and will remove it.
 func (s *Spool) isCommitted(name string) bool {
 	_, found := s.committed.Load(name)
 	return found
