@@ -32,15 +32,15 @@ func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-p.wake:
-			p.round.left = len(p.cfg.Snapshots.Current().Handlers)
+			p.rotation.left = len(p.cfg.Snapshots.Current().Handlers)
 		case <-timer.C:
-			if poll == p.cfg.PollMax && p.skipRound(ctx) {
+			if poll == p.cfg.PollMax && p.skipRotation(ctx) {
 				p.cfg.Metrics.claimTurn.SetToCurrentTime()
 				timer.Reset(poll)
 				continue
 			}
-			if p.round.left <= 0 {
-				p.round.left = len(p.cfg.Snapshots.Current().Handlers)
+			if p.rotation.left <= 0 {
+				p.rotation.left = len(p.cfg.Snapshots.Current().Handlers)
 			}
 		}
 		started := time.Now()
@@ -78,7 +78,7 @@ func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 	}
 	claims, now, err := p.runClaim(ctx, wants)
 	if err != nil {
-		p.round.skips = 0 // don't skip the next claim: it releases any rows that this one committed
+		p.rotation.skips = 0 // don't skip the next claim: it releases any rows that this one committed
 		p.cfg.Logger.Warn().Err(err).Msg("can't claim deliveries; retrying")
 		p.polls.fail(wants, err)
 		return false, false
@@ -105,8 +105,8 @@ func (p *Processor) wants(
 ) (wants []inbox.Want, more bool) {
 	p.receiveGrants()
 	var asks []inbox.PaceAsk
-	in := p.round.part(len(snapshot.Handlers))
-	more = p.round.left > 0
+	in := p.rotation.part(len(snapshot.Handlers))
+	more = p.rotation.left > 0
 	for i, h := range snapshot.Handlers {
 		state, mode := p.state(h.ID), p.mode(h)
 		state.breaker.passRejected.Store(h.PassRejected)

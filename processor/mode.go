@@ -14,8 +14,8 @@ type mode interface {
 	serves(h *inbox.Handler) bool
 	// allowsExpress reports whether the insert may claim the handler's deliveries now.
 	allowsExpress(h *inbox.Handler) bool
-	// needsRound reports whether a due delivery of the handler keeps a poll from skipping its round.
-	needsRound(h *inbox.Handler) bool
+	// needsRotation reports whether a due delivery of the handler keeps a poll from skipping its rotation.
+	needsRotation(h *inbox.Handler) bool
 	// room returns how many deliveries to claim. If there is no room, soon reports whether to check again before the
 	// next poll.
 	room(h *inbox.Handler, state *handlerState, now time.Time) (free int, soon bool)
@@ -38,7 +38,7 @@ type pushMode struct{ p *Processor }
 
 func (m pushMode) serves(h *inbox.Handler) bool        { return m.p.cfg.Serves(h) }
 func (m pushMode) allowsExpress(h *inbox.Handler) bool { return m.serves(h) }
-func (pushMode) needsRound(*inbox.Handler) bool        { return true }
+func (pushMode) needsRotation(*inbox.Handler) bool     { return true }
 
 func (pushMode) room(h *inbox.Handler, state *handlerState, now time.Time) (free int, soon bool) {
 	free = state.slotQueue.capacity(state.slots(h), now)
@@ -57,9 +57,9 @@ func (m pushMode) start(workCtx context.Context, b *batch, h *inbox.Handler, _ m
 // pullMode hands deliveries to the polls that wait for them.
 type pullMode struct{ p *Processor }
 
-func (m pullMode) serves(h *inbox.Handler) bool     { return m.p.polls.demand(h.ID) > 0 }
-func (pullMode) allowsExpress(*inbox.Handler) bool  { return false }
-func (m pullMode) needsRound(h *inbox.Handler) bool { return m.serves(h) }
+func (m pullMode) serves(h *inbox.Handler) bool        { return m.p.polls.demand(h.ID) > 0 }
+func (pullMode) allowsExpress(*inbox.Handler) bool     { return false }
+func (m pullMode) needsRotation(h *inbox.Handler) bool { return m.serves(h) }
 
 // room is 0 while an earlier claim is being read, because that claim may answer all waiting polls.
 func (m pullMode) room(h *inbox.Handler, state *handlerState, _ time.Time) (free int, soon bool) {

@@ -97,7 +97,7 @@ type Processor struct {
 	// Only the claim loop accesses the following fields, except that fetchGrants sends to the channel.
 	grants         chan []inbox.Pace // capacity 1; the reply to the latest request for rate limit grants
 	awaitingGrants bool              // a request for grants is in flight
-	round          round
+	rotation       rotation
 }
 
 // handlerState is this instance's in-memory state for one handler.

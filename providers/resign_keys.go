@@ -107,7 +107,7 @@ func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry
 		return nil, resign.ErrUnverified
 	}
 	secrets := s.chooseSecrets(verified)
-	round := retry / len(secrets)
+	cycle := retry / len(secrets)
 	if !s.v.spec.signature.several {
 		secrets = secrets[retry%len(secrets):][:1]
 	}
@@ -121,7 +121,7 @@ func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry
 	}
 	if s.scheme.Kind == resign.PlainSecret {
 		// The token isn't stored, so nothing shows whether key=abc is all of it or a line of a settings file.
-		chosen = chosen[round%len(chosen):]
+		chosen = chosen[cycle%len(chosen):]
 	}
 	if !s.v.spec.signature.several {
 		chosen = chosen[:1]

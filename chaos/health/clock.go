@@ -12,28 +12,28 @@ import (
 	"github.com/inboxd/inboxd/chaos/internal/judge"
 )
 
-// clock counts the test's rounds. A round is a second's pause and one query, so it is longer while the machine or
-// PostgreSQL is busy. Traffic, faults and deadlines all follow the rounds.
+// clock counts the test's ticks. A tick is a second's pause and one query, so it is longer while the machine or
+// PostgreSQL is busy. Traffic, faults and deadlines all follow the ticks.
 type clock struct {
 	start time.Time
 
-	mu     sync.Mutex
-	rounds []judge.Time  // when each round ended; only appended to
-	next   chan struct{} // closed and replaced at the end of each round
+	mu    sync.Mutex
+	ticks []judge.Time  // when each tick ended; only appended to
+	next  chan struct{} // closed and replaced at the end of each tick
 }
 
 func newClock() *clock { return &clock{start: time.Now(), next: make(chan struct{})} }
 
 func (c *clock) now() judge.Time { return time.Since(c.start) }
 
-// tick counts rounds until ctx is done.
-func (c *clock) tick(ctx context.Context, db *pgxpool.Pool) {
+// countTicks counts ticks until ctx is done.
+func (c *clock) countTicks(ctx context.Context, db *pgxpool.Pool) {
 	for pause(ctx, time.Second) {
 		if db.Ping(ctx) != nil {
 			continue
 		}
 		c.mu.Lock()
-		c.rounds = append(c.rounds, c.now())
+		c.ticks = append(c.ticks, c.now())
 		close(c.next)
 		c.next = make(chan struct{})
 		c.mu.Unlock()
@@ -43,10 +43,10 @@ func (c *clock) tick(ctx context.Context, db *pgxpool.Pool) {
 func (c *clock) ended() []judge.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.rounds
+	return c.ticks
 }
 
-// wait waits for the end of n rounds. It returns false if ctx is done first.
+// wait waits for the end of n ticks. It returns false if ctx is done first.
 func (c *clock) wait(ctx context.Context, n int) bool {
 	for range n {
 		c.mu.Lock()
@@ -61,7 +61,7 @@ func (c *clock) wait(ctx context.Context, n int) bool {
 	return ctx.Err() == nil
 }
 
-// await calls try in each round until it returns nil, and returns its last error after n rounds.
+// await calls try in each tick until it returns nil, and returns its last error after n ticks.
 func (c *clock) await(ctx context.Context, n int, try func() error) error {
 	last := len(c.ended()) + n
 	for {

@@ -172,7 +172,7 @@ type claim struct {
 	Body  []byte `json:"body_base64"`
 }
 
-// work is the worker of a pull handler. It polls all the time, or empties the backlog every 30 rounds if the handler
+// work is the worker of a pull handler. It polls all the time, or empties the backlog every 30 ticks if the handler
 // has promised an interval.
 func (h *handler) work(ctx context.Context) {
 	var claims sync.WaitGroup

@@ -63,7 +63,7 @@ func run(ctx context.Context, o *options) (err error) {
 	var ticking sync.WaitGroup
 	defer ticking.Wait()
 	defer cancel()
-	ticking.Go(func() { t.tick(ctx, t.admin) })
+	ticking.Go(func() { t.countTicks(ctx, t.admin) })
 
 	var starting errgroup.Group
 	starting.SetLimit(4)

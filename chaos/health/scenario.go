@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/chaos/internal/judge"
 )
 
-// The lengths of a scenario's phases, in rounds.
+// The lengths of a scenario's phases, in ticks.
 const (
 	warmUp = 12
 
@@ -119,7 +119,7 @@ func (s *scenario) play(ctx context.Context) {
 	// Nobody may see the fault, but inboxd may warn about it.
 	end := s.state(judge.Trouble{What: "the fault " + s.fault.name + " is in place"})
 	s.hold(ctx, max(minHold, began+minFault-len(s.in.ended())))
-	for rounds := 0; s.trouble() < s.want && !s.failed() && rounds < minFault; rounds += 3 {
+	for ticks := 0; s.trouble() < s.want && !s.failed() && ticks < minFault; ticks += 3 {
 		s.hold(ctx, 0) // the evidence for a page depends on when retries fall
 	}
 	repair()
@@ -177,7 +177,7 @@ func (s *scenario) stateWarning(subject judge.Subject, what string) (end func())
 	return s.state(judge.Trouble{Subject: subject, What: what, Severity: judge.Warning, Limit: time.Minute, Clear: true})
 }
 
-// expect adds a violation unless check returns nil within 30 rounds.
+// expect adds a violation unless check returns nil within 30 ticks.
 func (s *scenario) expect(ctx context.Context, what string, check func() error) {
 	if err := s.in.await(ctx, 30, check); err != nil && ctx.Err() == nil {
 		s.violations = append(s.violations, what+": "+err.Error())
@@ -193,14 +193,14 @@ func (s *scenario) judge() judge.Verdict {
 		h.Handlers = append(h.Handlers, handler.observed())
 	}
 	h.Alerts, h.Heartbeats, _ = s.in.oncall.received(s.subjects)
-	h.Rounds, h.Now = s.in.ended(), s.in.now()
+	h.Ticks, h.Now = s.in.ended(), s.in.now()
 	s.history, s.verdict = h, judge.Judge(h)
 	return s.verdict
 }
 
-// hold waits for the given number of rounds, and then until all trouble has an incident or can't get one in time.
-func (s *scenario) hold(ctx context.Context, rounds int) {
-	for s.in.wait(ctx, rounds); rounds < maxFault && s.in.wait(ctx, 3); rounds += 3 {
+// hold waits for the given number of ticks, and then until all trouble has an incident or can't get one in time.
+func (s *scenario) hold(ctx context.Context, ticks int) {
+	for s.in.wait(ctx, ticks); ticks < maxFault && s.in.wait(ctx, 3); ticks += 3 {
 		v := s.judge()
 		missed := slices.ContainsFunc(v.Violations, func(v judge.Violation) bool { return v.Rule == judge.Missed })
 		if missed || v.Silenced {
@@ -214,19 +214,19 @@ func (s *scenario) hold(ctx context.Context, rounds int) {
 	}
 }
 
-// recover waits for at least the given number of rounds, and until no trouble is left and the judge awaits nothing.
+// recover waits for at least the given number of ticks, and until no trouble is left and the judge awaits nothing.
 // Meanwhile it presses the buttons that the console offers for messages that wait for an operator.
 func (s *scenario) recover(ctx context.Context, least int) {
-	for rounds := 0; s.in.wait(ctx, 3); rounds += 3 {
+	for ticks := 0; s.in.wait(ctx, 3); ticks += 3 {
 		v := s.judge()
-		if rounds >= least && len(v.Ongoing) == 0 && !v.Awaited {
+		if ticks >= least && len(v.Ongoing) == 0 && !v.Awaited {
 			return
 		}
-		if rounds >= maxRecovery {
-			s.violations = append(s.violations, fmt.Sprintf("no recovery %d rounds after the repair: %v", rounds, v.Ongoing))
+		if ticks >= maxRecovery {
+			s.violations = append(s.violations, fmt.Sprintf("no recovery %d ticks after the repair: %v", ticks, v.Ongoing))
 			return
 		}
-		if rounds%9 == 3 {
+		if ticks%9 == 3 {
 			s.act(ctx)
 		}
 	}

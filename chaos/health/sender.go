@@ -29,8 +29,8 @@ func sourceSettings(idField string) string {
 
 // traffic is a number of requests that is sent at regular intervals.
 type traffic struct {
-	name          string
-	count, rounds int
+	name         string
+	count, ticks int
 }
 
 var (
@@ -41,8 +41,8 @@ var (
 	bursts = traffic{"bursts", 15, 40}
 )
 
-func (t traffic) due(round int) int {
-	if t.count == 0 || round%t.rounds != 0 {
+func (t traffic) due(tick int) int {
+	if t.count == 0 || tick%t.ticks != 0 {
 		return 0
 	}
 	return t.count
@@ -99,14 +99,14 @@ func (s *sender) change(change func(*behavior)) {
 func (s *sender) run(ctx context.Context) {
 	var requests sync.WaitGroup
 	defer requests.Wait()
-	for round := 0; s.in.wait(ctx, 1); round++ {
+	for tick := 0; s.in.wait(ctx, 1); tick++ {
 		s.mu.Lock()
 		b := s.behavior
 		s.mu.Unlock()
-		for range b.traffic.due(round) {
+		for range b.traffic.due(tick) {
 			requests.Go(func() { s.send(ctx, b.alter) })
 		}
-		for range b.noise.due(round) {
+		for range b.noise.due(tick) {
 			requests.Go(func() { s.send(ctx, b.stranger) })
 		}
 	}

@@ -60,7 +60,7 @@ func play(p plan, r *rand.Rand) *world {
 		if (w.now+assess)%assessEvery == 0 {
 			w.assess()
 		}
-		w.history.Rounds = append(w.history.Rounds, seconds(w.now))
+		w.history.Ticks = append(w.history.Ticks, seconds(w.now))
 	}
 	w.history.Now = seconds(w.now)
 	w.history.Handlers = []judge.Handler{{Name: "books", Ordered: p.ordered, Timeout: p.handler.Timeout, Calls: w.calls}}

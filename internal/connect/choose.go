@@ -18,7 +18,7 @@ import (
 // PathToken is the Setting of the choice for which the caller must generate a secret.
 const PathToken = "path_token"
 
-// breakerFailures is the default concurrency, so one round of failed attempts opens the breaker.
+// breakerFailures is the default concurrency, so one failed attempt in each slot opens the breaker.
 const breakerFailures = 10
 
 // Choice is the decision on one setting of a source or its handler.

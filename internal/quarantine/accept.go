@@ -187,7 +187,7 @@ func (a *acceptance) storeApart(
 			return nil, err
 		}
 		for i, at := range places {
-			// The body may be stored already with another query, and both with another type. Each round extends the id.
+			// The body may be stored already with another query, and both with another type. Each pass extends the id.
 			for own[i].DifferentQuery || own[i].OtherType != typerule.Same {
 				next, _, allowed := apart[i].Separate(own[i])
 				if !allowed && !a.wantsDifferent() {

@@ -22,9 +22,9 @@ const Never Time = math.MaxInt64
 type History struct {
 	Now Time
 
-	// Rounds has the times at which the test's rounds ended, in order. A round takes at least a second, and longer on
-	// a busy machine. inboxd's deadlines are counted in rounds, so that they grow with the load.
-	Rounds []Time
+	// Ticks has the times at which the test's ticks ended, in order. A tick takes at least a second, and longer on
+	// a busy machine. inboxd's deadlines are counted in ticks, so that they grow with the load.
+	Ticks []Time
 
 	Source   string
 	Requests []Request
@@ -169,11 +169,11 @@ type Alert struct {
 	Findings []string // the kinds that it announces as new
 }
 
-// after returns the end of the round that is as many rounds after t as d has seconds, or Never if it is still to come.
+// after returns the end of the tick that is as many ticks after t as d has seconds, or Never if it is still to come.
 func (h *History) after(t Time, d time.Duration) Time {
-	first, _ := slices.BinarySearch(h.Rounds, t)
-	if i := first + int(d/time.Second); i < len(h.Rounds) {
-		return h.Rounds[i]
+	first, _ := slices.BinarySearch(h.Ticks, t)
+	if i := first + int(d/time.Second); i < len(h.Ticks) {
+		return h.Ticks[i]
 	}
 	return Never
 }

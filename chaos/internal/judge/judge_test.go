@@ -29,11 +29,11 @@ func history(steps ...step) *judge.History {
 	return h
 }
 
-func clock(now int, round time.Duration) step {
+func clock(now int, tick time.Duration) step {
 	return func(h *judge.History) {
-		h.Now, h.Rounds = at(now), nil
-		for t := round; t <= h.Now; t += round {
-			h.Rounds = append(h.Rounds, t)
+		h.Now, h.Ticks = at(now), nil
+		for t := tick; t <= h.Now; t += tick {
+			h.Ticks = append(h.Ticks, t)
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 // successive claims check one part each. Otherwise checking idle handlers would dominate the time of a claim.
 const maxIdlePerClaim = 512
 
-// maxSkippedRounds is the maximum number of consecutive polls that may skip their round.
-const maxSkippedRounds = 60
+// maxSkippedRotations is the maximum number of consecutive polls that may skip their rotation.
+const maxSkippedRotations = 60
 
 // DueStore lets an idle instance with thousands of handlers poll with one cheap query instead of many claims.
 type DueStore interface {
@@ -19,37 +19,37 @@ type DueStore interface {
 	DueHandlers(ctx context.Context) ([]int64, error)
 }
 
-// round tracks one pass over all handlers, which takes several claims if there are many handlers. Only the claim loop
-// accesses it.
-type round struct {
+// rotation tracks one pass over all handlers, which takes several claims if there are many handlers. Only the claim
+// loop accesses it.
+type rotation struct {
 	next int // index of the first handler of the next part
-	left int // handlers still to check in this round
+	left int // handlers still to check in this rotation
 
-	skips int // polls that may still skip their round
+	skips int // polls that may still skip their rotation
 }
 
-// skipRound reports whether a poll can skip its round, because there are many handlers and none has a due delivery.
-func (p *Processor) skipRound(ctx context.Context) bool {
+// skipRotation reports whether a poll can skip its rotation: there are many handlers and none has a due delivery.
+func (p *Processor) skipRotation(ctx context.Context) bool {
 	snapshot := p.cfg.Snapshots.Current()
-	if p.cfg.Due == nil || p.round.left > 0 || len(snapshot.Handlers) <= maxIdlePerClaim {
+	if p.cfg.Due == nil || p.rotation.left > 0 || len(snapshot.Handlers) <= maxIdlePerClaim {
 		return false
 	}
-	if p.round.skips--; p.round.skips < 0 {
-		p.round.skips = maxSkippedRounds
+	if p.rotation.skips--; p.rotation.skips < 0 {
+		p.rotation.skips = maxSkippedRotations
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
-	due, err := p.cfg.Due.DueHandlers(ctx) // on an error the round runs, and its claim logs the problem
+	due, err := p.cfg.Due.DueHandlers(ctx) // on an error the rotation runs, and its claim logs the problem
 	return err == nil && !slices.ContainsFunc(due, func(id int64) bool {
 		h := snapshot.Handler(id)
-		return h != nil && !h.Paused && p.mode(h).needsRound(h)
+		return h != nil && !h.Paused && p.mode(h).needsRotation(h)
 	})
 }
 
-// part advances the round. The returned function reports whether the next claim checks the handler at index i of the
-// snapshot even if that handler is idle.
-func (r *round) part(handlers int) (in func(i int) bool) {
+// part advances the rotation. The returned function reports whether the next claim checks the handler at index i of
+// the snapshot even if that handler is idle.
+func (r *rotation) part(handlers int) (in func(i int) bool) {
 	if handlers <= maxIdlePerClaim {
 		r.next, r.left = 0, 0
 		return func(int) bool { return true }

@@ -44,7 +44,7 @@ func TestManyHandlers(t *testing.T) {
 		before := q.looks()
 		later(time.Minute)
 		if n := q.looks() - before; n > 2*10 {
-			t.Errorf("%d claims in a quiet minute, want two rounds of ten parts at most", n)
+			t.Errorf("%d claims in a quiet minute, want two rotations of ten parts at most", n)
 		}
 		for range 3 { // a wake-up is lost
 			q.mu.Lock()
