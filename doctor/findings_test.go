@@ -107,7 +107,7 @@ func TestAlertsFollowTheTable(t *testing.T) {
 func TestIncidentsFollowTheTable(t *testing.T) {
 	t.Parallel()
 	table := findingTable(t)
-	// No assessment has these; see TestIncidents and TestDeputy in health.
+	// No assessment has these; see TestIncidents and TestFallbackWatcher in health.
 	seen := map[string][]string{"deliveries_discarded": {"warning"}, "no_leader": {"critical"}}
 	see := func(trouble tally.Trouble) {
 		if severity := string(trouble.Severity); !slices.Contains(seen[trouble.Kind], severity) {

@@ -202,9 +202,9 @@ func (g *Gateway) openProcessor(context.Context) error {
 	}
 	serves, registry := g.serves, g.registry
 	if !g.hasRole("processor") {
-		deputy := health.NewDeputy(g.watcherConfig(g.reporter.LacksProcessor))
-		serves = func(h *inbox.Handler) bool { return deputy.Delivers(h) && g.serves(h) }
-		g.components = append(g.components, deputy.Run)
+		fallback := health.NewFallbackWatcher(g.watcherConfig(g.reporter.LacksProcessor))
+		serves = func(h *inbox.Handler) bool { return fallback.Delivers(h) && g.serves(h) }
+		g.components = append(g.components, fallback.Run)
 	}
 	noticesOnly := !g.hasRole("processor") && !g.hasRole("admin") // it needs no metrics and no wake-ups
 	if noticesOnly {

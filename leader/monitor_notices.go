@@ -36,11 +36,11 @@ func isUnrouted(f inbox.Finding) bool { return f.Kind == inbox.FindingUnrouted }
 func dueNotices(r *inbox.HealthRecord, a *inbox.Assessment, wasIdle bool, now time.Time) (notices []inbox.Notice) {
 	alarm := alarmOf(a)
 	// Pausing is not a recovery. Neither is discarding a handler's failed deliveries, which makes it idle.
-	unproven := a.State == inbox.HealthPaused || a.State == inbox.HealthIdle && a.HandlerID != 0
+	inactive := a.State == inbox.HealthPaused || a.State == inbox.HealthIdle && a.HandlerID != 0
 	// If it fails after it was idle, that is another problem, although no recovery was announced in between.
 	again := alarm != "" && alarm == r.Announced && a.HandlerID != 0 &&
 		(wasIdle || !r.ChangedAt.IsZero() && r.ChangedAt.Equal(a.Since))
-	if alarm == r.Announced && !again || unproven {
+	if alarm == r.Announced && !again || inactive {
 		r.ChangedAt = time.Time{}
 		return nil
 	}

@@ -36,7 +36,7 @@ type world struct {
 	attempts         int
 
 	record   inbox.HealthRecord
-	course   health.Course
+	tracker  health.Tracker
 	incident *health.Incident
 
 	history judge.History
@@ -194,9 +194,9 @@ func (w *world) assess() {
 	}
 	w.record.State, w.record.Wait = v.State, v.Wait
 	if v.Trouble.Severity == "" && w.incident == nil {
-		w.course = health.Course{}
+		w.tracker = health.Tracker{}
 	}
-	next, changed := w.course.Follow(w.incident, v.Trouble, clock(w.now))
+	next, changed := w.tracker.Follow(w.incident, v.Trouble, clock(w.now))
 	if !changed {
 		return
 	}

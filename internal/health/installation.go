@@ -141,8 +141,8 @@ func overdueTasks(in *tally.Instance, now time.Time) (problems []Problem) {
 	return problems
 }
 
-// MissingRoles returns a problem for each role that sources or handlers need and no running instance has. A Deputy
-// reports the role processor.
+// MissingRoles returns a problem for each role that sources or handlers need and no running instance has.
+// A FallbackWatcher reports the role processor.
 func MissingRoles(
 	instances []tally.Instance, sources []*inbox.Source, handlers []*inbox.Handler, now time.Time,
 ) (problems []Problem) {

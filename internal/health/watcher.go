@@ -49,7 +49,7 @@ type Watcher struct {
 	assessed chan assessed
 	workedAt atomic.Pointer[time.Time] // by Go's clock; nil if the latest turn has found that inboxd doesn't work
 
-	courses   map[inbox.Subject]*Course
+	trackers  map[inbox.Subject]*Tracker
 	discards  []tally.Discard
 	outage    outage
 	expiredAt time.Time
@@ -70,7 +70,7 @@ const (
 
 // NewWatcher returns a Watcher.
 func NewWatcher(cfg WatcherConfig) *Watcher {
-	return &Watcher{cfg: cfg, assessed: make(chan assessed, 1), courses: make(map[inbox.Subject]*Course)}
+	return &Watcher{cfg: cfg, assessed: make(chan assessed, 1), trackers: make(map[inbox.Subject]*Tracker)}
 }
 
 // Observe hands over the leader's assessments of all sources and handlers. It doesn't block.
@@ -90,7 +90,7 @@ func (w *Watcher) Works() bool {
 
 // Run watches until ctx is done. It also runs the checks, while this instance is the leader.
 func (w *Watcher) Run(ctx context.Context, checks ...periodic.Task) error {
-	reset := func() { clear(w.courses) }
+	reset := func() { clear(w.trackers) }
 	periodic.Lead(ctx, w.cfg.Logger, w.cfg.Leading, reset,
 		append(checks, periodic.Task{Name: "incidents", Do: w.watch})...)
 	return nil
@@ -138,18 +138,18 @@ func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, er
 	}
 	w.outage.follow(ctx, w.cfg.Store, problems)
 	troubles := w.troubles(problems, latest, open)
-	for subject := range w.courses {
+	for subject := range w.trackers {
 		if _, ok := troubles[subject]; !ok && open[subject] == nil && latest != nil {
-			delete(w.courses, subject)
+			delete(w.trackers, subject)
 		}
 	}
 	var changed []Incident
 	for _, subject := range slices.SortedFunc(maps.Keys(troubles), compareSubjects) {
-		if w.courses[subject] == nil {
-			w.courses[subject] = &Course{}
+		if w.trackers[subject] == nil {
+			w.trackers[subject] = &Tracker{}
 		}
 		t := troubles[subject]
-		if next, ok := w.courses[subject].Follow(open[subject], t.Trouble, w.cfg.Clock()); ok {
+		if next, ok := w.trackers[subject].Follow(open[subject], t.Trouble, w.cfg.Clock()); ok {
 			next.Subject, next.Name = subject, t.name
 			changed = append(changed, next)
 		}

@@ -30,19 +30,19 @@ func (s *oneIncident) Save(_ context.Context, incidents []health.Incident) error
 	return nil
 }
 
-func TestDeputy(t *testing.T) {
+func TestFallbackWatcher(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		alerts := &inbox.Handler{Incidents: true, Sources: []string{inbox.OwnSource}}
 		mixed := &inbox.Handler{Incidents: true, Sources: []string{inbox.OwnSource, "shop"}}
 		missing, notices := new(atomic.Bool), make(chan inbox.Notice, 100)
-		deputy := health.NewDeputy(health.WatcherConfig{
+		fallback := health.NewFallbackWatcher(health.WatcherConfig{
 			Store: &oneIncident{}, Leading: missing.Load, Clock: time.Now,
 			Tell:     func(_ context.Context, n inbox.Notice) error { notices <- n; return nil },
 			Snapshot: func() *inbox.Snapshot { return &inbox.Snapshot{Handlers: []*inbox.Handler{alerts}} },
 			Problems: func() []health.Problem { return nil },
 		})
-		go func() { _ = deputy.Run(t.Context()) }()
+		go func() { _ = fallback.Run(t.Context()) }()
 		for _, step := range []struct {
 			name              string
 			seconds, notices  int
@@ -57,9 +57,9 @@ func TestDeputy(t *testing.T) {
 		} {
 			missing.Store(step.missing)
 			time.Sleep(time.Duration(step.seconds) * time.Second)
-			if len(notices) != step.notices || deputy.Delivers(alerts) != step.delivers || deputy.Delivers(mixed) {
+			if len(notices) != step.notices || fallback.Delivers(alerts) != step.delivers || fallback.Delivers(mixed) {
 				t.Fatalf("%s: %d notices; it delivers alerts: %t, and messages: %t",
-					step.name, len(notices), deputy.Delivers(alerts), deputy.Delivers(mixed))
+					step.name, len(notices), fallback.Delivers(alerts), fallback.Delivers(mixed))
 			}
 		}
 		if n := <-notices; n.Type != inbox.NoticeIncidentOpened || n.Severity != "critical" {

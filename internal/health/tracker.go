@@ -8,8 +8,8 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
-// Course is what the leader remembers of one subject's trouble. A new leader begins again, which only delays a change.
-type Course struct {
+// Tracker is what the leader remembers of one subject's trouble. A new leader begins again, which only delays a change.
+type Tracker struct {
 	warning, critical span                 // warning includes critical trouble
 	refreshedAt       time.Time            // of the stored summary
 	kinds             map[string]time.Time // since when the trouble has had each kind of finding
@@ -39,35 +39,35 @@ func (s *span) hasLasted(t tally.Trouble, now time.Time) bool {
 //
 // An incident opens or becomes critical when the trouble has lasted a minute. It becomes a warning or closes when that
 // trouble has been over for a minute. So neither a restart nor a handler that comes and goes wakes anybody twice.
-func (c *Course) Follow(open *Incident, t tally.Trouble, now time.Time) (next Incident, changed bool) {
-	if open != nil && c.warning.until.IsZero() { // it is the former leader's
-		c.warning.until, c.critical.until = now, now
+func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next Incident, changed bool) {
+	if open != nil && tr.warning.until.IsZero() { // it is the former leader's
+		tr.warning.until, tr.critical.until = now, now
 	}
-	c.warning.see(t, t.Severity != "", now)
-	c.critical.see(t, t.Severity == tally.Critical, now)
-	seen := &c.warning
+	tr.warning.see(t, t.Severity != "", now)
+	tr.critical.see(t, t.Severity == tally.Critical, now)
+	seen := &tr.warning
 	if t.Severity == tally.Critical {
-		seen = &c.critical
+		seen = &tr.critical
 	}
 	lasted := t.Severity != "" && seen.hasLasted(t, now)
-	unknown, due := c.newKinds(open, t, now)
+	unknown, due := tr.newKinds(open, t, now)
 	switch {
 	case open == nil && (!lasted || t.Unproven):
 		return next, false
 	case open == nil:
-		next = Incident{BeganAt: earliest(t.Since, c.warning.since), OpenedAt: now}
-	case t.Severity == "" && now.Sub(c.warning.until) >= patience:
+		next = Incident{BeganAt: earliest(t.Since, tr.warning.since), OpenedAt: now}
+	case t.Severity == "" && now.Sub(tr.warning.until) >= patience:
 		next = *open
 		next.ClosedAt, next.Summary = now, ""
 		return next, true
-	case t.Severity == open.Severity && (due || now.Sub(c.refreshedAt) >= refreshEach || t.Affected > open.Affected),
+	case t.Severity == open.Severity && (due || now.Sub(tr.refreshedAt) >= refreshEach || t.Affected > open.Affected),
 		t.Severity == tally.Critical && open.Severity == tally.Warning && lasted && !t.Unproven,
-		t.Severity == tally.Warning && open.Severity == tally.Critical && lasted && t.Until.Sub(c.critical.until) >= patience:
+		t.Severity == tally.Warning && open.Severity == tally.Critical && lasted && t.Until.Sub(tr.critical.until) >= patience:
 		next = *open
 	default:
 		return next, false
 	}
-	if c.refreshedAt = now; due || next.Severity != t.Severity { // the notice will describe all findings
+	if tr.refreshedAt = now; due || next.Severity != t.Severity { // the notice will describe all findings
 		next.kinds += unknown
 	}
 	next.Severity, next.Kind, next.Summary, next.Affected = t.Severity, t.Kind, t.Summary, max(next.Affected, t.Affected)
@@ -75,13 +75,13 @@ func (c *Course) Follow(open *Incident, t tally.Trouble, now time.Time) (next In
 }
 
 // newKinds returns the kinds of finding that the incident hasn't had. They are due when one has lasted 30 s.
-func (c *Course) newKinds(open *Incident, t tally.Trouble, now time.Time) (unknown string, due bool) {
-	before := c.kinds
-	c.kinds = make(map[string]time.Time)
+func (tr *Tracker) newKinds(open *Incident, t tally.Trouble, now time.Time) (unknown string, due bool) {
+	before := tr.kinds
+	tr.kinds = make(map[string]time.Time)
 	for kind := range strings.FieldsSeq(t.Kinds) {
-		if c.kinds[kind].IsZero() && (open == nil || !slices.Contains(strings.Fields(open.kinds), kind)) {
-			c.kinds[kind] = earliest(before[kind], now)
-			unknown, due = unknown+" "+kind, due || !t.Unproven && t.Until.Sub(c.kinds[kind]) >= patience/2
+		if tr.kinds[kind].IsZero() && (open == nil || !slices.Contains(strings.Fields(open.kinds), kind)) {
+			tr.kinds[kind] = earliest(before[kind], now)
+			unknown, due = unknown+" "+kind, due || !t.Unproven && t.Until.Sub(tr.kinds[kind]) >= patience/2
 		}
 	}
 	return unknown, due
