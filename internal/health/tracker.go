@@ -8,11 +8,12 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
-// Tracker is what the leader remembers of one subject's trouble. A new leader begins again, which only delays a change.
+// Tracker follows one subject's trouble over time, and decides when its incident changes. A new leader begins with an
+// empty Tracker, which only delays a change.
 type Tracker struct {
 	warning, critical span                 // warning includes critical trouble
 	refreshedAt       time.Time            // of the stored summary
-	kinds             map[string]time.Time // since when the trouble has had each kind of finding
+	kinds             map[string]time.Time // since when the trouble has had each kind of finding that the incident lacks
 }
 
 // span is the time during which the leader has seen trouble.
@@ -40,49 +41,104 @@ func (s *span) hasLasted(t tally.Trouble, now time.Time) bool {
 // An incident opens or becomes critical when the trouble has lasted a minute. It becomes a warning or closes when that
 // trouble has been over for a minute. So neither a restart nor a handler that comes and goes wakes anybody twice.
 func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next Incident, changed bool) {
-	if open != nil && tr.warning.until.IsZero() { // it is the former leader's
+	tr.observe(open, t, now)
+	newKinds := tr.observeKinds(open, t, now)
+	kindsDue := tr.newKindHasLasted(t)
+	switch {
+	case open == nil:
+		if !tr.justifiesAlert(t, now) {
+			return Incident{}, false
+		}
+		next = Incident{BeganAt: earliest(t.Since, tr.warning.since), OpenedAt: now}
+	case tr.isOver(t, now):
+		next = *open
+		next.ClosedAt, next.Summary = now, ""
+		return next, true
+	case tr.needsUpdate(open, t, kindsDue, now):
+		next = *open
+	default:
+		return Incident{}, false
+	}
+	tr.refreshedAt = now
+	sendsNotice := kindsDue || next.Severity != t.Severity
+	if sendsNotice {
+		next.kinds += newKinds // the notice will describe all findings
+	}
+	next.Severity, next.Kind, next.Summary = t.Severity, t.Kind, t.Summary
+	next.Affected = max(next.Affected, t.Affected)
+	return next, true
+}
+
+// observe extends or ends the spans.
+func (tr *Tracker) observe(open *Incident, t tally.Trouble, now time.Time) {
+	openedByFormerLeader := open != nil && tr.warning.until.IsZero()
+	if openedByFormerLeader {
 		tr.warning.until, tr.critical.until = now, now
 	}
 	tr.warning.see(t, t.Severity != "", now)
 	tr.critical.see(t, t.Severity == tally.Critical, now)
-	seen := &tr.warning
-	if t.Severity == tally.Critical {
-		seen = &tr.critical
-	}
-	lasted := t.Severity != "" && seen.hasLasted(t, now)
-	unknown, due := tr.newKinds(open, t, now)
-	switch {
-	case open == nil && (!lasted || t.Unproven):
-		return next, false
-	case open == nil:
-		next = Incident{BeganAt: earliest(t.Since, tr.warning.since), OpenedAt: now}
-	case t.Severity == "" && now.Sub(tr.warning.until) >= patience:
-		next = *open
-		next.ClosedAt, next.Summary = now, ""
-		return next, true
-	case t.Severity == open.Severity && (due || now.Sub(tr.refreshedAt) >= refreshEach || t.Affected > open.Affected),
-		t.Severity == tally.Critical && open.Severity == tally.Warning && lasted && !t.Unproven,
-		t.Severity == tally.Warning && open.Severity == tally.Critical && lasted && t.Until.Sub(tr.critical.until) >= patience:
-		next = *open
-	default:
-		return next, false
-	}
-	if tr.refreshedAt = now; due || next.Severity != t.Severity { // the notice will describe all findings
-		next.kinds += unknown
-	}
-	next.Severity, next.Kind, next.Summary, next.Affected = t.Severity, t.Kind, t.Summary, max(next.Affected, t.Affected)
-	return next, true
 }
 
-// newKinds returns the kinds of finding that the incident hasn't had. They are due when one has lasted 30 s.
-func (tr *Tracker) newKinds(open *Incident, t tally.Trouble, now time.Time) (unknown string, due bool) {
+// observeKinds notes the kinds of finding that the incident hasn't had, and returns them, each after a space.
+func (tr *Tracker) observeKinds(open *Incident, t tally.Trouble, now time.Time) (newKinds string) {
+	var known []string
+	if open != nil {
+		known = strings.Fields(open.kinds)
+	}
 	before := tr.kinds
 	tr.kinds = make(map[string]time.Time)
 	for kind := range strings.FieldsSeq(t.Kinds) {
-		if tr.kinds[kind].IsZero() && (open == nil || !slices.Contains(strings.Fields(open.kinds), kind)) {
-			tr.kinds[kind] = earliest(before[kind], now)
-			unknown, due = unknown+" "+kind, due || !t.Unproven && t.Until.Sub(tr.kinds[kind]) >= patience/2
+		if slices.Contains(known, kind) {
+			continue
+		}
+		known = append(known, kind)
+		tr.kinds[kind] = earliest(before[kind], now)
+		newKinds += " " + kind
+	}
+	return newKinds
+}
+
+// newKindHasLasted reports whether a new kind of finding has lasted long enough for a notice.
+func (tr *Tracker) newKindHasLasted(t tally.Trouble) bool {
+	if t.Unproven {
+		return false
+	}
+	for _, since := range tr.kinds {
+		if t.Until.Sub(since) >= patience/2 {
+			return true
 		}
 	}
-	return unknown, due
+	return false
+}
+
+// justifiesAlert reports whether the trouble may open an incident, or make one critical.
+func (tr *Tracker) justifiesAlert(t tally.Trouble, now time.Time) bool {
+	switch {
+	case t.Severity == "", t.Unproven:
+		return false
+	case t.Severity == tally.Critical:
+		return tr.critical.hasLasted(t, now)
+	default:
+		return tr.warning.hasLasted(t, now)
+	}
+}
+
+// isOver reports whether there has been no trouble for long enough to close the incident.
+func (tr *Tracker) isOver(t tally.Trouble, now time.Time) bool {
+	return t.Severity == "" && now.Sub(tr.warning.until) >= patience
+}
+
+// needsUpdate reports whether an open incident must be refreshed, raised or lowered.
+func (tr *Tracker) needsUpdate(open *Incident, t tally.Trouble, kindsDue bool, now time.Time) bool {
+	switch {
+	case open.Severity == t.Severity:
+		stale := now.Sub(tr.refreshedAt) >= refreshEach
+		return kindsDue || stale || t.Affected > open.Affected
+	case open.Severity == tally.Warning && t.Severity == tally.Critical:
+		return tr.justifiesAlert(t, now)
+	case open.Severity == tally.Critical && t.Severity == tally.Warning:
+		criticalIsOver := t.Until.Sub(tr.critical.until) >= patience
+		return criticalIsOver && tr.warning.hasLasted(t, now)
+	}
+	return false
 }

@@ -91,13 +91,28 @@ func (v *Verdict) trouble(t tally.Trouble) {
 	}
 }
 
-// worse returns the trouble that is more severe, or else proven, or else has its own cause, or else a.
+// worse returns the trouble that matters more. Of two with the same severity, that is b only if it has evidence or a
+// cause of its own that a lacks.
 func worse(a, b tally.Trouble) tally.Trouble {
-	if a.Severity == "" || a.Severity == tally.Warning && b.Severity == tally.Critical ||
-		a.Severity == b.Severity && (a.Unproven && !b.Unproven || a.Shared && !b.Shared) {
+	switch {
+	case a.Severity == "", moreSevere(b.Severity, a.Severity):
+		return b
+	case moreSevere(a.Severity, b.Severity):
+		return a
+	}
+	addsEvidence := a.Unproven && !b.Unproven
+	addsOwnCause := a.Shared && !b.Shared
+	if addsEvidence || addsOwnCause {
 		return b
 	}
 	return a
+}
+
+// severities lists the severities from lowest to highest.
+var severities = []tally.Severity{"", tally.Warning, tally.Critical}
+
+func moreSevere(a, b tally.Severity) bool {
+	return slices.Index(severities, a) > slices.Index(severities, b)
 }
 
 // fail notes that messages as such don't get through.

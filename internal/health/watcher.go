@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -103,8 +102,9 @@ func (w *Watcher) watch(ctx context.Context) error {
 	case <-ctx.Done():
 		return nil
 	case a := <-w.assessed:
-		if latest = &a; time.Since(a.at) > watchEvery { // left over from an earlier term
-			latest = nil
+		fromEarlierTerm := time.Since(a.at) > watchEvery
+		if !fromEarlierTerm {
+			latest = &a
 		}
 	case <-time.After(watchEvery):
 	}
@@ -179,98 +179,6 @@ func (w *Watcher) tidy(ctx context.Context) error {
 		}
 	}
 	return err
-}
-
-var installation inbox.Subject
-
-// named is the trouble of a subject, with the subject's name.
-type named struct {
-	tally.Trouble
-	name string
-}
-
-// troubles returns the trouble of each subject that has some or that has an open incident.
-//
-// Trouble without a cause of its own belongs to the installation while the installation has a problem that may
-// explain it, or an incident that is ending. So one fault is one incident, however much it affects.
-func (w *Watcher) troubles(
-	problems []Problem, latest *assessed, open map[inbox.Subject]*Incident,
-) map[inbox.Subject]named {
-	var parts []tally.Trouble
-	for _, p := range problems {
-		parts = append(parts, p.Trouble)
-	}
-	troubles := make(map[inbox.Subject]named)
-	if latest == nil {
-		troubles[installation] = named{Trouble: w.sum(parts)}
-		return troubles
-	}
-	for subject, i := range open {
-		troubles[subject] = named{name: i.Name}
-	}
-	w.discards = latest.discards
-	for _, d := range w.discards {
-		if w.cfg.Clock().Sub(d.Last) < patience {
-			troubles[inbox.Subject{HandlerID: d.HandlerID}] = named{discarded(d), d.Handler}
-		}
-	}
-	explained := slices.ContainsFunc(problems, func(p Problem) bool { return !p.Apart }) ||
-		slices.ContainsFunc(latest.all, func(a inbox.Assessment) bool { return a.Trouble.Database })
-	for i := range latest.all {
-		switch a := &latest.all[i]; {
-		case a.Trouble.Severity == "":
-		case a.Trouble.Shared && explained && (open[a.Subject] == nil || open[a.Subject].Severity != a.Trouble.Severity):
-			parts = append(parts, a.Trouble)
-			delete(troubles, a.Subject) // an incident about something else stays as it is
-		case !a.Trouble.Shared, open[a.Subject] != nil, open[installation] == nil, len(problems) > 0:
-			troubles[a.Subject] = named{a.Trouble, a.Name}
-		}
-	}
-	troubles[installation] = named{Trouble: w.sum(parts)}
-	return troubles
-}
-
-// shownParts is the number of parts that the summary of the installation's incident describes. It also has the
-// first part of each kind.
-const shownParts = 4
-
-// sum returns the installation's trouble. It has the highest severity of the parts, and the times of the parts that
-// have that severity.
-func (w *Watcher) sum(parts []tally.Trouble) (all tally.Trouble) {
-	for _, t := range parts {
-		all.Severity = worse(tally.Trouble{Severity: all.Severity}, t).Severity
-		all.Affected += t.Affected
-	}
-	var texts []string
-	for _, t := range parts {
-		if t.Severity == all.Severity {
-			all.Since, all.Until = earliest(all.Since, t.Since), latest(all.Until, t.Until)
-		}
-		if len(texts) < shownParts || !strings.Contains(all.Kinds, t.Kinds) {
-			texts, all.Kinds = append(texts, t.Summary), all.Kinds+" "+t.Kinds
-		}
-	}
-	if more := len(parts) - len(texts); more > 0 {
-		texts = append(texts, count(int64(more), "more problem is", "more problems are")+" part of this incident.")
-	}
-	if len(parts) > 0 {
-		all.Kind, all.Summary = parts[0].Kind, w.outage.text()+strings.Join(texts, " ")
-		all.Affected += max(w.outage.stored, w.outage.waiting)
-	}
-	return all
-}
-
-// discarded is trouble that is over as soon as it is known, so its Since lets the incident open at once.
-func discarded(d tally.Discard) tally.Trouble {
-	return tally.Trouble{
-		Severity: tally.Warning, Since: d.Last.Add(-patience), Until: d.Last, Affected: d.Total,
-		Kind: "deliveries_discarded", Summary: discardText(d),
-	}
-}
-
-func discardText(d tally.Discard) string {
-	return count(d.Total, "delivery was", "deliveries were") + " discarded, because the handler " + d.Handler +
-		" was deleted. The messages are still stored, and can be replayed to another handler."
 }
 
 func compareSubjects(a, b inbox.Subject) int {

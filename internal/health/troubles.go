@@ -1,0 +1,162 @@
+package health
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+)
+
+// This file decides to whose incident a trouble belongs: that of its source or handler, or the installation's.
+
+var installation inbox.Subject
+
+// named is the trouble of a subject, with the subject's name.
+type named struct {
+	tally.Trouble
+	name string
+}
+
+// troubles returns the trouble of each subject that has some or that has an open incident.
+//
+// Trouble without a cause of its own belongs to the installation while the installation has a problem that may
+// explain it, or an incident that is ending. So one fault is one incident, however much it affects.
+func (w *Watcher) troubles(
+	problems []Problem, latest *assessed, open map[inbox.Subject]*Incident,
+) map[inbox.Subject]named {
+	var parts []tally.Trouble
+	for _, p := range problems {
+		parts = append(parts, p.Trouble)
+	}
+	troubles := make(map[inbox.Subject]named)
+	if latest == nil {
+		troubles[installation] = named{Trouble: w.sum(parts)}
+		return troubles
+	}
+	for subject, i := range open {
+		troubles[subject] = named{name: i.Name}
+	}
+	w.discards = latest.discards
+	for _, d := range w.discards {
+		if w.cfg.Clock().Sub(d.Last) < patience {
+			troubles[inbox.Subject{HandlerID: d.HandlerID}] = named{discarded(d), d.Handler}
+		}
+	}
+	explained := explainsSharedTrouble(problems, latest.all)
+	recovering := open[installation] != nil && len(problems) == 0
+	for i := range latest.all {
+		a := &latest.all[i]
+		switch attribute(a.Trouble, open[a.Subject], explained, recovering) {
+		case toSubject:
+			troubles[a.Subject] = named{a.Trouble, a.Name}
+		case toInstallation:
+			parts = append(parts, a.Trouble)
+			delete(troubles, a.Subject) // an incident about something else stays as it is
+		case toNobody:
+		}
+	}
+	troubles[installation] = named{Trouble: w.sum(parts)}
+	return troubles
+}
+
+// explainsSharedTrouble reports whether the installation has a problem that may affect sources and handlers.
+func explainsSharedTrouble(problems []Problem, all []inbox.Assessment) bool {
+	affectsOthers := func(p Problem) bool { return !p.Apart }
+	blamesDatabase := func(a inbox.Assessment) bool { return a.Trouble.Database }
+	return slices.ContainsFunc(problems, affectsOthers) || slices.ContainsFunc(all, blamesDatabase)
+}
+
+// attribution says to whose incident a trouble belongs.
+type attribution int
+
+const (
+	toNobody attribution = iota
+	toSubject
+	toInstallation
+)
+
+// attribute decides on the trouble of a source or handler. own is that subject's open incident, or nil. explained and
+// recovering describe the installation: it has a problem that may be the cause, or an incident that is ending.
+func attribute(t tally.Trouble, own *Incident, explained, recovering bool) attribution {
+	alreadyReported := own != nil && own.Severity == t.Severity
+	switch {
+	case t.Severity == "":
+		return toNobody
+	case !t.Shared, alreadyReported:
+		return toSubject
+	case explained:
+		return toInstallation
+	case recovering && own == nil:
+		return toNobody // it may still be catching up
+	default:
+		return toSubject
+	}
+}
+
+// shownParts is the number of parts that the summary of the installation's incident describes. It also has the
+// first part of each kind.
+const shownParts = 4
+
+// sum returns the installation's trouble. It has the highest severity of the parts, and the times of the parts that
+// have that severity.
+func (w *Watcher) sum(parts []tally.Trouble) tally.Trouble {
+	if len(parts) == 0 {
+		return tally.Trouble{}
+	}
+	summary, kinds := summarizeParts(parts)
+	all := tally.Trouble{
+		Severity: highestSeverity(parts),
+		Affected: max(w.outage.stored, w.outage.waiting),
+		Kind:     parts[0].Kind,
+		Kinds:    kinds,
+		Summary:  w.outage.text() + summary,
+	}
+	for _, t := range parts {
+		all.Affected += t.Affected
+		if t.Severity == all.Severity {
+			all.Since = earliest(all.Since, t.Since)
+			all.Until = latest(all.Until, t.Until)
+		}
+	}
+	return all
+}
+
+func highestSeverity(parts []tally.Trouble) (highest tally.Severity) {
+	for _, t := range parts {
+		if moreSevere(t.Severity, highest) {
+			highest = t.Severity
+		}
+	}
+	return highest
+}
+
+// summarizeParts joins the summaries and the kinds of the parts that are shown, and counts the other parts.
+func summarizeParts(parts []tally.Trouble) (summary, kinds string) {
+	var texts []string
+	for _, t := range parts {
+		firstOfItsKind := !strings.Contains(kinds, t.Kinds)
+		if len(texts) < shownParts || firstOfItsKind {
+			texts = append(texts, t.Summary)
+			kinds += " " + t.Kinds
+		}
+	}
+	more := len(parts) - len(texts)
+	if more > 0 {
+		texts = append(texts, count(int64(more), "more problem is", "more problems are")+" part of this incident.")
+	}
+	return strings.Join(texts, " "), kinds
+}
+
+// discarded is trouble that is over as soon as it is known, so its Since lets the incident open at once.
+func discarded(d tally.Discard) tally.Trouble {
+	return tally.Trouble{
+		Severity: tally.Warning, Since: d.Last.Add(-patience), Until: d.Last, Affected: d.Total,
+		Kind: "deliveries_discarded", Summary: discardText(d),
+	}
+}
+
+func discardText(d tally.Discard) string {
+	return count(d.Total, "delivery was", "deliveries were") + " discarded, because the handler " + d.Handler +
+		" was deleted. The messages are still stored, and can be replayed to another handler."
+}
