@@ -123,6 +123,8 @@
 //	unsigned_places   unsigned places on which an id, type or key deliberately depends; body means the whole body.
 //	                  CheckWarnings reports places that are missing from this list
 //	warnings          texts on how messages can be forged or missed, and how to prevent it. Sources show them
+//	path_token        true if inboxd connect should give sources a secret URL. The default is true if a warning has the
+//	                  words "path token". A source with an unsigned body, id, type or key gets one even with false
 //	timestamp           in           a signed place, or a place in the token
 //	                    unit         s, ms, s-or-ms, date (UTC by default), utc+3, utc+5:30, utc+6, utc+7, utc+8
 //	                    tolerance    a duration that applies in both directions, or off

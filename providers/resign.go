@@ -12,18 +12,23 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
-// ResignScheme describes a source's scheme for handlers with as_provider. It needs no secret.
+// ResignScheme describes a source's scheme for handlers with as_provider, and for inboxd connect. It needs no
+// secret.
 func (c *Catalog) ResignScheme(src *inbox.Source) (resign.Scheme, error) {
 	if !src.TakesRequests() {
 		return resign.Scheme{}, nil
 	}
-	configured, _, err := c.configured(src)
+	configured, r, err := c.configured(src)
 	if err != nil {
 		return resign.Scheme{}, err
 	}
 	scheme := configured.resignScheme()
 	if _, sheet, _ := c.variant(src.Provider, src.Variant); sheet.timestamp.in != nil {
 		scheme.Lifetime = sheet.timestamp.tolerance // the source's own tolerance says nothing about the app's
+	}
+	if len(r.errs) == 0 {
+		configured.dropUnusedIdentity()
+		scheme.NeedsPathToken = configured.needsPathToken()
 	}
 	return scheme, nil
 }

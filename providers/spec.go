@@ -43,6 +43,7 @@ type spec struct {
 	keyChosen       bool         // the source's settings have the ordering key
 
 	warnings       []string // how messages can be forged or missed, and how to prevent it
+	pathToken      *bool    // whether sources need a secret URL; nil if the sheet doesn't say
 	unsignedPlaces []string // declared unsigned places that ids, types or keys depend on
 	replacedBy     string   // the variant that new sources should use instead
 }
@@ -94,6 +95,10 @@ func (s *spec) members(r *reader) map[string]func(node) {
 	members["per_tenant"] = r.placeNames(&s.perTenant, fieldPlaces)
 	members["partly_per_tenant"] = r.placeNames(&s.partlyPerTenant, fieldPlaces)
 	members["warnings"] = r.texts(&s.warnings)
+	members["path_token"] = func(n node) {
+		s.pathToken = new(bool) // a variant must not change the value that it has inherited
+		r.flag(s.pathToken)(n)
+	}
 	members["unsigned_places"] = r.placeNames(&s.unsignedPlaces, declarablePlaces)
 	maps.Copy(members, s.identity.members(r))
 	return members

@@ -19,14 +19,38 @@ func (c *Catalog) Warnings(src *inbox.Source) []string {
 	if err != nil || len(r.errs) > 0 {
 		return nil
 	}
-	if len(configured.identity.bizKey.types) == 0 { // the sheet only suggests a key
-		configured.identity.bizKey.from, configured.items.identity.bizKey.from = nil, nil
-	}
-	if !configured.items.split {
-		configured.items.identity = identitySpec{}
-	}
+	configured.dropUnusedIdentity()
 	sheet, _ := c.sheet(src.Provider)
 	return append(configured.allWarnings(), sheet.repeatWarning(&configured)...)
+}
+
+// dropUnusedIdentity removes the templates that a source with these settings never reads.
+func (s *spec) dropUnusedIdentity() {
+	if len(s.identity.bizKey.types) == 0 { // the sheet only suggests a key
+		s.identity.bizKey.from, s.items.identity.bizKey.from = nil, nil
+	}
+	if !s.items.split {
+		s.items.identity = identitySpec{}
+	}
+}
+
+// leavesBodyUnsigned reports whether a request's signature is also valid for another body.
+func (s *spec) leavesBodyUnsigned() bool {
+	isJWT := strings.HasPrefix(s.signature.scheme, "jwt-")
+	return s.unsigned || isJWT && !s.isSigned(place{kind: inBody})
+}
+
+// needsPathToken reports whether the signature alone doesn't stop every forgery.
+func (s *spec) needsPathToken() bool {
+	return s.asksForPathToken() || s.leavesBodyUnsigned() || len(s.unsignedUses()) > 0
+}
+
+func (s *spec) asksForPathToken() bool {
+	if s.pathToken != nil {
+		return *s.pathToken
+	}
+	// Users' sheets that were written for 0.4.0 could ask only with these words.
+	return strings.Contains(strings.Join(s.warnings, " "), "path token")
 }
 
 // repeatWarning explains {fresh} if a source may choose its id, and that id is the body's hash or isn't chosen yet.
@@ -49,7 +73,7 @@ const replayAdvice = "If the source has no path token, add one, so that its URL 
 // allWarnings returns the sheet's warnings, followed by the warnings that its signature implies.
 func (s *spec) allWarnings() []string {
 	warnings := slices.Clone(s.warnings)
-	if s.unsigned || strings.HasPrefix(s.signature.scheme, "jwt-") && !s.isSigned(place{kind: inBody}) {
+	if s.leavesBodyUnsigned() {
 		warnings = append(warnings, "The signature doesn't protect the body. Anyone who has seen a request can resend it "+
 			"with another body, and so choose the id, the type and the keys. "+replayAdvice)
 	}

@@ -75,7 +75,7 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 	}
 	return Plan{
 		Variant: v,
-		Source:  slices.Concat(variant(p, v), pathToken(catalog, &source, scheme), keys(&source, v), gapCheck(p, &source)),
+		Source:  slices.Concat(variant(p, v), pathToken(&source, scheme), keys(&source, v), gapCheck(p, &source)),
 		Handler: slices.Concat(asProvider(&source, scheme), ordering(catalog.OrderingKey(&source)), recovery()),
 	}, nil
 }
@@ -103,12 +103,12 @@ func variant(p *providers.Provider, v providers.Variant) []Choice {
 	return []Choice{c}
 }
 
-func pathToken(catalog *providers.Catalog, source *inbox.Source, scheme resign.Scheme) []Choice {
+func pathToken(source *inbox.Source, scheme resign.Scheme) []Choice {
 	c := Choice{Setting: PathToken, Value: true, flags: "--new-path-token"}
 	switch {
 	case scheme.Kind == resign.Nothing:
 		c.Reason = "The provider sends no signature, password or token, so the URL must be secret."
-	case strings.Contains(strings.Join(catalog.Warnings(source), " "), "path token"):
+	case scheme.NeedsPathToken:
 		c.Reason = "The sheet asks for a secret URL, because the signature alone doesn't stop every forgery."
 	default:
 		return nil

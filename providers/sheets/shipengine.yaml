@@ -13,6 +13,7 @@ facts:
     - >-
       Detail: Only tracking events have an ordering key and an event time.
   sources: [docs.shipstation.com]
+path_token: true
 warnings:
   - >-
     ShipEngine signs the webhooks of all customers with the same key, and the signature doesn't identify the account.

@@ -35,6 +35,7 @@ variants:
       encoding: base64
     signed: "{header:X-Shipengine-Timestamp}.{body}"
     timestamp: {in: "header:X-Shipengine-Timestamp", unit: date, tolerance: 5m}
+    path_token: true
     warnings:
       - >-
         ShipStation signs the webhooks of all customers with the same key, and the signature doesn't identify the

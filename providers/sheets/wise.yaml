@@ -14,6 +14,7 @@ facts:
       Detail: Variant original gives payout failures, card transactions and card orders no ordering key. Other events
       without data.resource.id have none in either variant.
   sources: [transferwise/digital-signatures-examples, docs.wise.com]
+path_token: true
 warnings:
   - >-
     Wise signs the webhooks of all customers with the same key. Any other customer can point a webhook at this URL,

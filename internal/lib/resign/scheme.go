@@ -27,6 +27,10 @@ type Scheme struct {
 	SignsURL bool
 	Splits   bool // the signature covers a batch, of which each item is a message
 	HasPing  bool
+
+	// NeedsPathToken means that the signature doesn't stop every forgery, so the source's URL should be secret. The
+	// scheme of a Signer doesn't set it.
+	NeedsPathToken bool
 }
 
 // String says what a handler with as_provider gets, and whether the provider's own signature expires.
