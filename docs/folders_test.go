@@ -19,8 +19,12 @@ import (
 // folderRow is a row of ARCHITECTURE.md's table of folders.
 var folderRow = regexp.MustCompile("(?m)^\\| `([\\w/]+)` \\| [^|]+ \\|$")
 
-// rowOf returns the row that describes a folder. The small libraries share one, and so does the test support.
+// rowOf returns the row that describes a folder. The small libraries share one. So do the test support and the system
+// tests.
 func rowOf(folder string) string {
+	if strings.HasPrefix(folder, "e2e/") {
+		return "e2e"
+	}
 	if parent := path.Dir(folder); parent == "internal/lib" || parent == "internal/testing" {
 		return parent
 	}
