@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -84,6 +85,25 @@ func TestFolders(t *testing.T) {
 	for _, folder := range rows {
 		if there, err := filepath.Glob("../" + folder + "/*"); err != nil || len(there) == 0 {
 			t.Errorf("ARCHITECTURE.md has a row for %s, which isn't there", folder)
+		}
+	}
+}
+
+// TestHoldsNameFiles: each row of ARCHITECTURE.md's table of what holds a delivery back ends in files that exist.
+func TestHoldsNameFiles(t *testing.T) {
+	t.Parallel()
+	_, table, found := strings.Cut(string(readFile(t, "../ARCHITECTURE.md")), "| decided in |\n|---|---|---|---|\n")
+	if !found {
+		t.Fatal("ARCHITECTURE.md has no table of what holds a delivery back")
+	}
+	table, _, _ = strings.Cut(table, "\n\n")
+	for row := range strings.Lines(table) {
+		cells := strings.Split(strings.Trim(row, "|\n"), "|")
+		for file := range strings.SplitSeq(cells[len(cells)-1], ",") {
+			file = strings.Trim(file, " `")
+			if info, err := os.Stat("../" + file); err != nil || info.IsDir() {
+				t.Errorf("ARCHITECTURE.md names the file %q, which isn't there, in the row %s", file, row)
+			}
 		}
 	}
 }
