@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/waiting"
 	"github.com/inboxd/inboxd/queue"
 )
 
@@ -49,11 +50,17 @@ type Broker struct {
 // limit is the timeout for a test whose expected event never happens.
 const limit = 3 * time.Minute
 
-// Run tests the driver against the contract. The tests that wait for timeouts run beside the others, each on its own
-// queue. So b's functions must be safe for concurrent use, except for Stop and Start.
+// Run tests the driver against the contract.
 func Run(t *testing.T, b Broker) {
-	var waiting sync.WaitGroup
-	start := func(name string, test func(*fixture)) { waiting.Go(func() { b.run(t, name, test) }) }
+	// For inboxd's own drivers, the tests that wait for timeouts run beside the others, each on its own queue. The
+	// functions of another Broker needn't be safe for that.
+	var slow sync.WaitGroup
+	start := func(name string, test func(*fixture)) {
+		slow.Go(func() { b.run(t, name, test) })
+		if !waiting.Declared() {
+			slow.Wait()
+		}
+	}
 	start("two instances keep the order", twoKeepOrder)
 	start("a server that is silent is no empty queue", tellsSilence)
 	start("deliveries wait while the server is unreachable", waitsWhileDown)
@@ -92,7 +99,7 @@ func Run(t *testing.T, b Broker) {
 			b.run(t, test.name, test.run)
 		}
 	}
-	waiting.Wait()
+	slow.Wait()
 	if b.Stop != nil {
 		b.run(t, "a reader and what is confirmed outlive a restart of the server", survivesRestart)
 	}

@@ -7,8 +7,14 @@ import (
 	"strconv"
 )
 
+var declared bool
+
+// Declared reports whether this test binary has called Parallel. Only inboxd's own tests can.
+func Declared() bool { return declared }
+
 // Parallel lets at least n parallel tests run at a time, unless -parallel is given. Call it in TestMain.
 func Parallel(n int) {
+	declared = true
 	flag.Parse()
 	given := false
 	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "test.parallel" })
