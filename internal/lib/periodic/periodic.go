@@ -83,14 +83,24 @@ func (t *Task) repeat(ctx context.Context, log zerolog.Logger) {
 	}
 	retry, loggedAt, logged := firstRetry, time.Time{}, false
 	limit := cmp.Or(t.Timeout, max(t.Every, longestRun)) + time.Minute
-	for pause := t.Delay; Sleep(ctx, pause); {
+	trigger := newTrigger(ctx, t.Name)
+	for pause := t.Delay + trigger.delay; ; {
+		reply := trigger.wait(pause)
+		if ctx.Err() != nil {
+			reply(ErrNotRunning)
+			return
+		}
 		var err error
 		overdue := time.AfterFunc(limit, func() { results.overdue(t.Name, limit) })
 		pause, err = t.once(work)
-		if overdue.Stop(); ctx.Err() != nil || errors.Is(err, ErrSkipped) {
+		overdue.Stop()
+		if ctx.Err() != nil || errors.Is(err, ErrSkipped) {
+			reply(err)
 			continue
 		}
-		if results.record(t.Name, err); err == nil {
+		results.record(t.Name, err)
+		reply(err)
+		if err == nil {
 			if logged {
 				log.Info().Str("task", t.Name).Msg("a background task works again")
 			}
