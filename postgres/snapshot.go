@@ -152,7 +152,10 @@ func (db *DB) readVersion(ctx context.Context) (version int64, installation stri
 	if err := db.pool.QueryRow(ctx, readVersion).Scan(&version, &installation, &now); err != nil {
 		return 0, "", now, err
 	}
-	db.clockOffset.Store(int64(now.Sub(asked) - time.Since(asked)/2))
+	// The database has read its clock at some time during the query. The known offset stays if it fits that, so a slow
+	// query doesn't move the instance's time.
+	least, most := time.Until(now), now.Sub(asked)
+	db.clockOffset.Store(min(max(db.clockOffset.Load(), int64(least)), int64(most)))
 	return version, installation, now, nil
 }
 
