@@ -94,9 +94,10 @@ WHERE (unrouted_seen, unrouted_changes) <> (@seen::bigint, @changes::bigint)`
 )
 
 const (
-	// readUnroutedScan reports what has happened since the leader's latest collection.
+	// readUnroutedScan reports what has happened since the leader's latest collection. Operators' changes can only
+	// remove messages from the sample, so they don't matter while it is empty.
 	readUnroutedScan = `
-SELECT unrouted_seen, unrouted_changes <> ` + operatorChanges + `,
+SELECT unrouted_seen, EXISTS (SELECT FROM unrouted) AND unrouted_changes <> ` + operatorChanges + `,
        coalesce((SELECT max(id) FROM outcome WHERE result = 'UNROUTED') > unrouted_seen, false)
 FROM leader`
 

@@ -90,6 +90,8 @@ WHERE e.reported AND NOT e.dismissed AND NOT ` + gapEventArrived
 const gapEventArrived = `
 coalesce((SELECT true FROM inbox_key AS k WHERE k.source_id = e.source_id AND k.message_id = e.message_id), false)`
 
+const hasAPIKey = `SELECT EXISTS (SELECT FROM source WHERE deleted_at IS NULL AND api_key IS NOT NULL)`
+
 const readGapStates = `
 SELECT s.id, now(), o.missing, o.refused, o.oldest, coalesce(o.problem, ''), coalesce(o.refused_for, ''),
        EXISTS (SELECT FROM gap_event WHERE source_id = s.id AND dismissed),
@@ -125,6 +127,11 @@ func Measure(ctx context.Context, db *DB, within *inbox.Reach, v *inbox.Vitals) 
 }
 
 func (db *DB) gapStates(ctx context.Context, within *inbox.Reach) (map[int64]*inbox.GapState, error) {
+	// Every assessment of health comes here, and planning readGapStates is a large part of it.
+	var anyKey bool
+	if err := db.pool.QueryRow(ctx, hasAPIKey).Scan(&anyKey); err != nil || !anyKey {
+		return map[int64]*inbox.GapState{}, err
+	}
 	// Read the records first. If they were newer than the events, a span with missing events could seem complete.
 	args := pg.WithReach(within, pgx.StrictNamedArgs{})
 	delete(args, "handlers")
