@@ -22,7 +22,7 @@ type folder struct{ dir string }
 // runFolder returns this run's folder, and starts the supervisor that removes it. A run is everything that one go
 // command starts. A test binary that was started in another way is its own run.
 var runFolder = sync.OnceValues(func() (folder, error) {
-	f, err := openFolder(os.TempDir(), runOwner())
+	f, err := openFolder(serversParent(), runOwner())
 	if err != nil {
 		return folder{}, fmt.Errorf("create the folder of the test server: %w", err)
 	}

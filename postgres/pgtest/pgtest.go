@@ -281,8 +281,11 @@ func migrate(ctx context.Context, url string) error {
 		return fmt.Errorf("connect to the migrated database: %w", err)
 	}
 	_, err = conn.Exec(ctx, makeYesterday)
+	if err == nil {
+		_, err = conn.Exec(ctx, compactCatalog)
+	}
 	if err := errors.Join(err, conn.Close(ctx)); err != nil {
-		return fmt.Errorf("create yesterday's partitions: %w", err)
+		return fmt.Errorf("prepare the migrated database: %w", err)
 	}
 	return postgres.KeepNumbers(ctx, url)
 }
@@ -292,6 +295,10 @@ func migrate(ctx context.Context, url string) error {
 const makeYesterday = `
 SELECT make_partition(t, (now() AT TIME ZONE 'UTC')::date - 1)
 FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t`
+
+// compactCatalog removes the dead rows that the migrations leave, which each new connection of each copy would read.
+const compactCatalog = `
+VACUUM (FULL, ANALYZE) pg_class, pg_attribute, pg_index, pg_constraint, pg_type, pg_depend, pg_inherits, pg_proc`
 
 // dropStale drops the templates from before yesterday. A run that started before midnight may still use yesterday's.
 func dropStale(ctx context.Context, conn *pgx.Conn) error {

@@ -22,6 +22,9 @@ var settings = map[string]string{
 	"jit":              "off", // for the tests' own queries too
 	"max_connections":  "300",
 	"shared_buffers":   "64MB",
+
+	"shared_preload_libraries": "plpgsql", // or each of thousands of connections would load it
+	"wal_init_zero":            "off",
 }
 
 // sharedServer returns the URL of the server that all test processes of this run share. It starts the server if
@@ -44,8 +47,10 @@ func sharedServer(ctx context.Context) (string, error) {
 	if err := devpg.Remove(ctx, dir); err != nil {
 		return "", err
 	}
+	shared := maps.Clone(settings)
+	shared["max_connections"] = "600"
 	// Don't stop it here. It outlives this process, and the supervisor stops it when the run ends.
-	c, err := devpg.Start(ctx, devpg.Options{Dir: dir, Settings: settings, Database: "postgres"})
+	c, err := devpg.Start(ctx, devpg.Options{Dir: dir, Settings: shared, Database: "postgres"})
 	if err != nil {
 		return "", err
 	}
