@@ -1,10 +1,8 @@
 // Alerts: the offer while no handler gets notices, and the form behind it.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, open, start } from './inboxd.mjs'
+import { handler, look, open, start } from './inboxd.mjs'
 import { shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('an admin is offered alerts until a handler gets notices', async t => {
   const inboxd = await start(t)

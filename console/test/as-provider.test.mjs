@@ -1,9 +1,7 @@
 // Signing as the provider: the suggestion for a signature that expires, the setting, and the ping's note.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, open, start } from './inboxd.mjs'
-
-after(close)
+import { handler, look, open, start } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('an admin is told that a signature expires, and lets inboxd sign again', async t => {
   const inboxd = await start(t)

@@ -1,9 +1,7 @@
 // The tenants that wait for a handler's rate, and the link from a superseded delivery.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, lookAround, open, start, until } from './inboxd.mjs'
-
-after(close)
+import { lookAround, open, start, until } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('an operator finds a waiting tenant, releases it, and follows a superseded message', async t => {
   const inboxd = await start(t)

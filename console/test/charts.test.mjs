@@ -1,11 +1,9 @@
 // Tests the charts and the summaries in lists.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, lookAround, open, start, until } from './inboxd.mjs'
+import { handler, lookAround, open, start, until } from './inboxd.mjs'
 import { seed } from './seed.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('a chart has a scale, values and ranges, and opens the messages of a time', async t => {
   const inboxd = await start(t)

@@ -1,10 +1,8 @@
 // The guide gives an existing app the safe settings, and the page System lists the safeguards that are missing.
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
-import { after, test } from 'node:test'
-import { close, handler, look, open, start, until } from './inboxd.mjs'
-
-after(close)
+import { handler, look, open, start, until } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('the guide connects an app before the secret exists, and sends it no made-up event', async t => {
   const inboxd = await start(t)

@@ -1,10 +1,8 @@
 // Erasing one message, and all messages that a search finds.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, look, open, start } from './inboxd.mjs'
+import { look, open, start } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('an admin erases a message, and then a customer', async t => {
   const inboxd = await start(t)

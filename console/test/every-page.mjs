@@ -2,7 +2,7 @@
 // commands if anything took them for that.
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
-import { handler, lookAround, open, screens, start, until } from './inboxd.mjs'
+import { handler, long, lookAround, open, screens, start, twoScreens, until } from './inboxd.mjs'
 
 const script = `"><img src=x onerror=alert(1)><script>alert(2)</script>`
 const texts = [script, `javascript:alert(3)//'"\`$(touch x)`, '\u202egnp.exe <b>&amp;</b>', 'W'.repeat(2000)]
@@ -72,6 +72,13 @@ async function hostile(
   return [['messages/' + items[1].message, 'jobs/' + id, 'handlers/down', 'sources/strangers'], long]
 }
 
+/** An admin sees all that the others see. */
+const screensOf = {
+  admin: screens,
+  operate: long ? twoScreens : [twoScreens[1]],
+  read: long ? twoScreens : [twoScreens[0]]
+}
+
 /** visitAs checks every page that these roles see. */
 export async function visitAs(/** @type {import('node:test').TestContext} */ t, /** @type {string[]} */ roles) {
   const inboxd = await start(t)
@@ -88,8 +95,7 @@ export async function visitAs(/** @type {import('node:test').TestContext} */ t, 
       await t.test(name, async () => {
         await page.goto(at, { waitUntil: 'networkidle' })
         await page.locator('main h1').waitFor()
-        // An admin sees all that the others see.
-        await lookAround(page, name, role === 'admin' ? screens : [screens[0], screens[3]])
+        await lookAround(page, name, screensOf[role])
         assert.equal(await page.evaluate(() => document.images.length), 0, 'there is an image')
         assert.doesNotMatch(await page.locator('body').innerText(), /\u202e/, 'text is turned round')
         assert.doesNotMatch((await page.locator('main').textContent()) ?? '', /undefined|NaN|\[object /)

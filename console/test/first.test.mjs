@@ -1,10 +1,8 @@
 // From an empty installation to a provider's first event, then what its source shows and what was refused.
 import assert from 'node:assert/strict'
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import { after, test } from 'node:test'
-import { close, handler, look, lookAround, narrow, open, start, until } from './inboxd.mjs'
-
-after(close)
+import { handler, look, lookAround, narrow, open, start, until } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 /** fromStripe posts an event as Stripe signs it, and returns the status. */
 async function fromStripe(inboxd, source, secret, id) {

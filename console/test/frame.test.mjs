@@ -1,10 +1,8 @@
 // The frame around the pages: sign-in, notifications and preferences.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, look, lookAround, open, start, until } from './inboxd.mjs'
+import { look, lookAround, open, start, until } from './inboxd.mjs'
 import { seed } from './seed.mjs'
-
-after(close)
+import { lockClipboard, test } from './suite.mjs'
 
 test('a user who is not signed in is asked for a token', async t => {
   const inboxd = await start(t)
@@ -33,6 +31,7 @@ test('a page without TLS copies, too', async t => {
   await page.goto(inboxd.url.replace('127.0.0.1', 'inboxd.test') + '/console/sources/shop')
   await page.getByLabel('Token').fill(await inboxd.token('read'))
   await page.getByRole('button', { name: 'Sign in' }).click()
+  await lockClipboard(t)
   await page.getByRole('button', { name: 'Copy the URL' }).click()
   await page.goto('/console/') // where a script may read the clipboard
   assert.equal(await page.evaluate(() => navigator.clipboard.readText()), inboxd.public + '/in/shop')

@@ -4,10 +4,8 @@ import { createHmac } from 'node:crypto'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { after, test } from 'node:test'
-import { close, handler, look, open, start, until } from './inboxd.mjs'
-
-after(close)
+import { handler, look, open, start, until } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('an operator enters a key, finds missing events and takes them in', async t => {
   const created = Math.floor(Date.now() / 1000) - 7200

@@ -1,10 +1,8 @@
 // Handlers: creating one, testing its subscription, changing it, and handling an incident.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, lookAround, open, start, until } from './inboxd.mjs'
+import { handler, look, lookAround, open, start, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 const focused = element => element.and(element.page().locator(':focus')).waitFor()
 

@@ -22,16 +22,20 @@ const worlds = process.env.INBOXD_TEST_WORLDS ?? ''
 /** The folder for screenshots of the pages that the tests check. */
 const pictures = process.env.INBOXD_TEST_PICTURES
 
+/** Whether this is the long run, which tries every combination of role, width and theme. */
+export const long = Boolean(process.env.TEST_LONG)
+
 /** The timeout for anything that a test waits for. */
-const patience = 120_000
+const patience = 240_000
 
 /** until waits until f returns a truthy value, and returns that value. */
 export async function until(f) {
-  for (const end = Date.now() + patience; ; ) {
+  for (const began = Date.now(); ; ) {
     const value = await f()
     if (value) return value
-    assert.ok(Date.now() < end, `this never held: ${f}`)
-    await new Promise(resolve => setTimeout(resolve, 20))
+    const waited = Date.now() - began
+    assert.ok(waited < patience, `this never held: ${f}`)
+    await new Promise(resolve => setTimeout(resolve, Math.min(20 + waited / 5, 1000)))
   }
 }
 
@@ -149,7 +153,7 @@ export async function handler(/** @type {Test} */ t, answer = (/** @type {Receiv
 }
 
 let launched
-/** The browser can reach only this machine, and is shared by the tests of a file. */
+/** The browser can reach only this machine, and is shared by the tests of a process. */
 export async function launch() {
   launched ??= chromium.launch({
     executablePath: process.env.CHROMIUM,
@@ -165,15 +169,18 @@ export async function launch() {
   })
   return await launched
 }
-/** close ends the browser: call it by after() in each file. */
+/** close ends the browser. */
 export const close = async () => await (await launched)?.close()
 
 export const wide = { width: 1440, height: 900 }
 export const narrow = { width: 390, height: 844 }
-/** screens are the ways in which a page is seen. */
-export const screens = Object.entries({ wide, narrow }).flatMap(([width, size]) =>
+const allScreens = Object.entries({ wide, narrow }).flatMap(([width, size]) =>
   /** @type {const} */ (['light', 'dark']).map(theme => ({ name: `${width}-${theme}`, size, theme }))
 )
+/** twoScreens have each width and each theme once. */
+export const twoScreens = [allScreens[0], allScreens[3]]
+/** screens are the ways in which a page is seen. */
+export const screens = long || pictures ? allScreens : twoScreens
 
 /**
  * open signs in and returns a page. When the test ends, nothing may be in the browser's log, apart from what `allow`

@@ -1,9 +1,7 @@
 // Incidents: their page, their lines on the overview, and the settings that belong to them.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, lookAround, open, start, until } from './inboxd.mjs'
-
-after(close)
+import { handler, lookAround, open, start, until } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('an open incident is on the overview and in the list', async t => {
   const inboxd = await start(t)

@@ -1,9 +1,7 @@
 // Listeners on the page Handlers and in the audit log.
-import { after, test } from 'node:test'
-import { close, look, open, start } from './inboxd.mjs'
+import { look, open, start } from './inboxd.mjs'
 import { shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('a listener is shown until it stops', async t => {
   const inboxd = await start(t)

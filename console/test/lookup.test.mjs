@@ -1,9 +1,7 @@
 // Finding an order: its timeline across sources, the search of bodies, and a source's lookup keys.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, lookAround, open, start, until } from './inboxd.mjs'
-
-after(close)
+import { handler, lookAround, open, start, until } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('order 2 was paid but not shipped', async t => {
   const inboxd = await start(t)

@@ -2,10 +2,8 @@
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { after, test } from 'node:test'
-import { close, handler, look, lookAround, open, screens, start, until } from './inboxd.mjs'
-
-after(close)
+import { handler, look, lookAround, open, start, twoScreens, until } from './inboxd.mjs'
+import { lockClipboard, test } from './suite.mjs'
 
 const secret = 'the shop and the tests know it'
 
@@ -160,6 +158,7 @@ test('search, select and replay', async t => {
   await page.keyboard.press('Tab')
   await page.getByText("curl --globoff 'http://localhost:4000/events'").waitFor()
   await look(page, 'curl')
+  await lockClipboard(t)
   await page.getByRole('button', { name: 'Copy the command' }).click()
   await until(async () => (await page.evaluate(() => navigator.clipboard.readText())).startsWith("printf %s '{"))
   await page.getByRole('button', { name: 'Close' }).click()
@@ -269,7 +268,7 @@ test('untrusted text is never rendered as markup', async t => {
     await page.locator('main').getByText('onerror=alert').first().waitFor()
     assert.equal(await page.locator('main img, main script, main a[href^="javascript"]').count(), 0)
     assert.match(await page.title(), / – inboxd$/)
-    await lookAround(page, 'strangers' + at.replace(/\W+/g, '-'), [screens[0], screens[3]])
+    await lookAround(page, 'strangers' + at.replace(/\W+/g, '-'), twoScreens)
   }
 
   // A body that calls itself a page is saved as it came, under a name that no browser opens as one.

@@ -1,10 +1,8 @@
 // The support tasks after an outage, in one scene: each page must say what has happened.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, lookAround, open, screens, start, until } from './inboxd.mjs'
+import { handler, look, lookAround, open, start, twoScreens, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 const orders = 200
 const history = /\/stats\/history/
@@ -91,7 +89,7 @@ test('after an outage, the charts, lists, results and the audit agree', async t 
       .getByRole('row', { name: /order.paid.* books Answered 422 Parked/ })
       .first()
       .waitFor()
-    await lookAround(page, 'outage-attempts', [screens[0], screens[3]])
+    await lookAround(page, 'outage-attempts', twoScreens)
   })
 
   await t.test('a good ping takes the red off the failure, and a retry reports in a sentence', async () => {
@@ -159,7 +157,7 @@ test('after an outage, the charts, lists, results and the audit agree', async t 
     assert.deepEqual((await rows()).slice(0, 5), [erased, ...ofBooks])
     assert.doesNotMatch(await page.getByRole('row', { name: /books resumed/ }).innerText(), /paused/)
     assert.equal(await page.getByRole('link', { name: 'Older' }).count(), 0)
-    await lookAround(page, 'outage-audit', [screens[0], screens[3]])
+    await lookAround(page, 'outage-audit', twoScreens)
     await go('/audit?object=books')
     for (const deed of ofBooks) await text(deed)
     assert.deepEqual(await rows(), [...ofBooks, 'Handler books created'])

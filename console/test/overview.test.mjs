@@ -1,11 +1,9 @@
 // Tests the overview: the problems that need attention, and the buttons that fix them.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, lookAround, narrow, open, start, until } from './inboxd.mjs'
+import { handler, look, lookAround, narrow, open, start, until } from './inboxd.mjs'
 import { seed } from './seed.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 const cardOf = (page, name) => page.getByRole('listitem', { name, exact: true })
 const press = (within, name) => within.getByRole('button', { name, exact: true }).click()

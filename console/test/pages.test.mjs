@@ -1,7 +1,4 @@
-import { after, test } from 'node:test'
 import { visitAs } from './every-page.mjs'
-import { close } from './inboxd.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('every page, as an admin', t => visitAs(t, ['admin']))

@@ -1,11 +1,9 @@
 // Parked deliveries: from an outage to a job, and what a job did.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { after, test } from 'node:test'
-import { close, handler, look, lookAround, open, start, until } from './inboxd.mjs'
+import { handler, look, lookAround, open, start, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { lockClipboard, test } from './suite.mjs'
 
 const hostile = `<img src=x onerror=alert(1)>'; echo "$(id)" \`id\` ${'x'.repeat(300)}`
 
@@ -124,6 +122,7 @@ test('a sender’s control characters never reach the clipboard', async t => {
   await post(inboxd, { id: 'evt', type: 'a\u202eb', body: { 'a\u009b': '\u009b2J\u007f' } })
   const { id } = (await inboxd.call('GET', '/messages')).items[0]
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: `/messages/${id}` })
+  await lockClipboard(t)
   const copied = async name => {
     await page.evaluate(() => navigator.clipboard.writeText(''))
     await page.getByRole('button', { name }).click()

@@ -1,9 +1,7 @@
 // A secret that seems to be a placeholder is stored only after a question.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, open, start } from './inboxd.mjs'
-
-after(close)
+import { handler, look, open, start } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('a person is asked before a placeholder becomes a secret', async t => {
   const inboxd = await start(t)

@@ -2,11 +2,9 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import http from 'node:http'
-import { after, test } from 'node:test'
-import { close, open, start } from './inboxd.mjs'
+import { open, start } from './inboxd.mjs'
 import { provider } from './openid.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 const prefix = '/ops/inboxd'
 

@@ -1,10 +1,8 @@
 // Pull handlers: the form that creates one, its page, and its rows in the lists.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, look, open, start } from './inboxd.mjs'
+import { look, open, start } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('an admin creates a pull handler, and sees whether a worker polls', async t => {
   const inboxd = await start(t)

@@ -1,10 +1,8 @@
 // Each page that offers a retry shows the result of the retried deliveries.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, narrow, open, start, until } from './inboxd.mjs'
+import { handler, look, narrow, open, start, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('a retry that fails again is not shown as done', async t => {
   const inboxd = await start(t)

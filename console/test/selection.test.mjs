@@ -1,11 +1,9 @@
 // A bug made books answer 200 without doing its work. What it has accepted since then must reach it again.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { after, test } from 'node:test'
-import { close, handler, look, lookAround, open, screens, start, until } from './inboxd.mjs'
+import { handler, look, lookAround, open, start, twoScreens, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 const ids = (prefix, n) => Array.from({ length: n }, (_, i) => `${prefix}_${i}`)
 
@@ -88,7 +86,7 @@ test('replay exactly what a handler has accepted since a time', async t => {
       assert.equal(await page.locator('table.messages tbody tr').count(), 50)
     })
   )
-  await lookAround(page, 'selection', [screens[0], screens[3]])
+  await lookAround(page, 'selection', twoScreens)
 
   await t.test('on the command line', () =>
     reaches(async () => {
@@ -117,7 +115,7 @@ test('replay exactly what a handler has accepted since a time', async t => {
     await button('Replay…').click()
     await button('Replay 1 to books').waitFor()
     await dialog.getByLabel('shipping').check()
-    await lookAround(page, 'selection-dialog', [screens[0], screens[3]])
+    await lookAround(page, 'selection-dialog', twoScreens)
     await dialog.getByLabel('books').uncheck()
     await button('Replay 1 to shipping').click()
     const conditions = 'were routed to books, were picked by number (1 message) and were delivered since'

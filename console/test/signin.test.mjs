@@ -5,11 +5,9 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
-import { after, test } from 'node:test'
-import { close, look, lookAround, open, start } from './inboxd.mjs'
+import { look, lookAround, open, start } from './inboxd.mjs'
 import { provider } from './openid.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 const refused = /status of 401/
 

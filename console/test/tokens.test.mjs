@@ -1,10 +1,8 @@
 // The pages Tokens and Audit.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, look, lookAround, open, start } from './inboxd.mjs'
+import { look, lookAround, open, start } from './inboxd.mjs'
 import { seed } from './seed.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('a token is created, used and revoked', async t => {
   const inboxd = await start(t)

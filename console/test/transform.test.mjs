@@ -1,10 +1,8 @@
 // Transforms: testing one beside its input, saving it, and finding the sent body in the timeline.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, look, open, start, until } from './inboxd.mjs'
+import { handler, look, open, start, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 test('an admin tries a transform, saves it, and sees what was sent', async t => {
   const inboxd = await start(t)

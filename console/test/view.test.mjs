@@ -1,26 +1,26 @@
 // Runs view.test.tsx in the browser, under a policy like the console's. It runs once with the view layer and once with
 // Preact instead. The second run shows whether a test expects more than other libraries offer.
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { after, test } from 'node:test'
-import { close, launch } from './inboxd.mjs'
-
-after(close)
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import { launch } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 const policy =
   "default-src 'none'; script-src 'self'; style-src 'self'; require-trusted-types-for 'script'; trusted-types 'none'"
 const html = '<!doctype html><html lang="en"><title>view</title><body><script src="/test.js"></script>'
 
 /** bundle runs esbuild as CI has compiled it for go generate, whatever the tests are compiled with. */
-function bundle(/** @type {string} */ tsconfig) {
+async function bundle(/** @type {string} */ tsconfig) {
   const esbuild = ['run', '-race=false', '-modfile=../tools/go.mod', 'github.com/evanw/esbuild/cmd/esbuild']
   const args = ['test/view.test.tsx', '--bundle', '--log-level=warning', '--tsconfig=' + tsconfig]
-  return execFileSync('go', [...esbuild, ...args], { env: { ...process.env, CGO_ENABLED: '0' } })
+  const env = { ...process.env, CGO_ENABLED: '0' }
+  return (await promisify(execFile)('go', [...esbuild, ...args], { env })).stdout
 }
 
 for (const preact of [false, true]) {
   test(`the view layer${preact ? ', with Preact in its place' : ''}`, async t => {
-    const script = bundle(preact ? 'test/preact.json' : 'ui/tsconfig.json')
+    const script = await bundle(preact ? 'test/preact.json' : 'ui/tsconfig.json')
     const page = await (await launch()).newPage()
     t.after(() => page.close())
     /** @type {string[]} */

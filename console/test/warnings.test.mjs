@@ -1,9 +1,7 @@
 // A sheet's warnings, where a source is created and where it is shown.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, look, open, start } from './inboxd.mjs'
-
-after(close)
+import { look, open, start } from './inboxd.mjs'
+import { test } from './suite.mjs'
 
 test('the warnings of a sheet are shown before a source is created, and on its page', async t => {
   const inboxd = await start(t)

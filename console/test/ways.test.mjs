@@ -1,22 +1,21 @@
-// The main tasks in the console, from start to finish: as every role, on every screen.
+// The main tasks in the console, from start to finish: as every role, on wide and narrow screens.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
-import { close, handler, lookAround, narrow, open, screens, start, until, wide } from './inboxd.mjs'
+import { handler, long, lookAround, narrow, open, screens, start, until, wide } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
-
-after(close)
+import { test } from './suite.mjs'
 
 /** @typedef {import('playwright-core').Page} Page */
 
 const widths = Object.entries({ wide, narrow }).map(([name, size]) => ({ name, size }))
-const viewers = widths.flatMap(screen =>
+const everyViewer = widths.flatMap(screen =>
   ['read', 'operate', 'admin'].map(role => ({ ...screen, role, name: `${role}-${screen.name}` }))
 )
+const viewers = everyViewer.filter(({ name }) => long || ['read-wide', 'operate-narrow', 'admin-wide'].includes(name))
 
-/** look checks a page in both themes. A theme changes only colours, so the tasks aren't repeated for it. */
+/** look checks a page in the themes of its width. A theme changes only colours, so the tasks aren't repeated for it. */
 function look(/** @type {Page} */ page, name) {
   const themes = screens.filter(({ size }) => size.width === page.viewportSize()?.width)
-  assert.equal(themes.length, 2)
+  assert.equal(themes.length, screens.length / 2)
   return lookAround(page, name, themes)
 }
 
@@ -91,7 +90,7 @@ test('from the first run to a delivered event', async t => {
 })
 
 test('from an outage to a job for one cause', async t => {
-  const { inboxd, received } = await outage(t, ['books', 'mail', 'tax'])
+  const { inboxd, received } = await outage(t, ['books', 'mail', 'tax', 'stock', 'crm'])
   for (const viewer of viewers)
     await t.test(viewer.name, async t => {
       const page = await enter(t, inboxd, viewer)

@@ -14,11 +14,12 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
+	"github.com/inboxd/inboxd/internal/testing/long"
 )
 
 var (
 	firstSeed = flag.Uint64("seed", 1, "the first seed of TestCombined")
-	seeds     = flag.Uint64("seeds", 4, "the number of seeds of TestCombined")
+	seeds     = flag.Uint64("seeds", long.Or[uint64](2, 4), "the number of seeds of TestCombined")
 )
 
 var (
@@ -104,7 +105,8 @@ func newScenario(t *testing.T, seed uint64) *scenario {
 
 // plan returns the steps in random order. The rare ones are in every plan.
 func (s *scenario) plan() []func(*testing.T) {
-	steps := append(slices.Repeat([]func(*testing.T){s.step}, 150), s.killDatabase, s.loseWebhooks, s.retryFailed,
+	steps := append(slices.Repeat([]func(*testing.T){s.step}, long.Or(60, 150)),
+		s.killDatabase, s.loseWebhooks, s.retryFailed,
 		func(t *testing.T) { s.Expect(t, 0, "handlers change "+s.addHandler(t)+" --since all") })
 	for _, source := range []string{"stripe", "gocardless", oneOf(s, "shops", "github", "woocommerce")} {
 		steps = append(steps, func(t *testing.T) { s.useWrongSecret(t, source) })

@@ -12,9 +12,10 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/long"
 )
 
-var applyEntries = flag.Int("apply-entries", 100, "the number of entries in TestApplyOfManyEntries")
+var applyEntries = flag.Int("apply-entries", long.Or(20, 100), "the number of entries in TestApplyOfManyEntries")
 
 // asTeam returns the instance with an admin's token for the names that begin with "a-".
 func asTeam(t *testing.T, i *rig.Instance) *rig.Instance {

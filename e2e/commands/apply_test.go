@@ -20,6 +20,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/program"
 )
 
@@ -112,10 +113,11 @@ func TestExportToEmptyInstallation(t *testing.T) {
 		`"pull": true, "timeout": "5m"`,
 		`"url": "amqp://127.0.0.1:9/?routing_key=k", "credentials": {"basic": {"username": "u", "password": "SECRET"}}`,
 	}
-	for n := range 149 {
+	each := long.Or(16, 150)
+	for n := range each - 1 { // besides the shop
 		create("/sources", fmt.Sprint("s", n), sources[n%len(sources)])
 	}
-	for n := range 150 {
+	for n := range each {
 		create("/handlers", fmt.Sprint("h", n), fmt.Sprintf(`"sources": ["s%d"], `, n/2)+handlers[n%len(handlers)])
 	}
 
@@ -127,7 +129,7 @@ func TestExportToEmptyInstallation(t *testing.T) {
 		t.Error(err)
 	}
 	applyText(t, first, 0, export, "--dry-run", "no differences")
-	output := applyText(t, second, 0, export, "", "300 created, 0 changed",
+	output := applyText(t, second, 0, export, "", fmt.Sprint(2*each, " created, 0 changed"),
 		"the source shop accepts no messages until you enter its secrets\n    inboxd sources change shop --secret-file",
 		"the source s3 accepts no messages until you enter its access.path_token",
 		"the handler h1 is sent nothing until you enter its url", "signing secrets were generated and not shown")

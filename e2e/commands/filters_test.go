@@ -196,8 +196,10 @@ func newFilterWorld(t *testing.T, doc *openapi3.T, f filters.Filter) *filterWorl
 		slices.Reverse(w.order)
 	}
 	w.Instance = w.Start(t)
-	w.advance(t, "unrouted", func(name string) { w.receive(t, name) })
-	w.Quarantined(t, 2)
+	w.advance(t, "unrouted", func(name string) {
+		w.receive(t, name)
+		w.Quarantined(t, len(w.numbers)) // a slow insert makes a refused request's time later
+	})
 	handler, _ := rig.Answers(t, func(id string) int {
 		if w.fixed.Load() {
 			return map[string]int{"alpha.message_id": 201, "omega.message_id": 200}[id]

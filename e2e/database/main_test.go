@@ -7,4 +7,4 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
-func TestMain(m *testing.M) { rig.Main(m) }
+func TestMain(m *testing.M) { rig.MainOfSlowTests(m) }

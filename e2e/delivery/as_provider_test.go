@@ -16,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/receiver"
 )
@@ -126,7 +127,7 @@ func TestAsProviderForEverySheet(t *testing.T) {
 	second := rig.NewWorld(t)
 	app := second.Start(t, func(cfg *gateway.Config) { cfg.Settings.PublicURL = "https://app.example" })
 	var names []string
-	for _, provider := range catalog.Names() {
+	for _, provider := range rig.SomeSheets(catalog) {
 		p, _ := catalog.Provider(provider)
 		for _, variant := range p.VariantNames() {
 			mock, _ := catalog.Mock(provider, variant)
@@ -157,7 +158,7 @@ func TestAsProviderForEverySheet(t *testing.T) {
 			}
 		}
 	}
-	if len(names) < 120 {
+	if len(names) < long.Or(14, 120) {
 		t.Errorf("only %d variants can be signed", len(names))
 	}
 	rig.Eventually(t, "all attempts have ended", func() bool {

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/long"
 )
 
 // TestIntakeBesideManyChanges: while handlers are registered one after the other, at one instance and by several
@@ -18,7 +19,7 @@ func TestIntakeBesideManyChanges(t *testing.T) {
 	one, two := w.Start(t), w.Start(t)
 	rig.RegisterShop(t, one)
 	down := rig.NewDownstream(t, nil)
-	const scripts, handlers = 4, 50
+	scripts, handlers := 4, long.Or(15, 50)
 	var registering errgroup.Group
 	for script := range scripts {
 		registering.Go(func() error {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/program"
 )
 
@@ -59,7 +60,7 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 	p := w.StartProcess(t, addresses[0], addresses[1])
 	rig.RegisterShop(t, &p.Instance)
 	rig.RegisterHandler(t, &p.Instance, "books", "http://127.0.0.1:1", map[string]any{"paused": true})
-	const parked = 50_000
+	parked := long.Or(5000, 50_000)
 	parkMany(t, w, parked)
 
 	retry := map[string]any{
@@ -67,12 +68,12 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 	}
 	var plan client.JobPlan
 	p.Call(t, http.MethodPost, "/jobs", retry, &plan)
-	if plan.Deliveries != parked && plan.AtLeast == nil { // planning stops early if it is slow, and reports that
+	if int(plan.Deliveries) != parked && plan.AtLeast == nil { // planning stops early if it is slow, and reports that
 		t.Errorf("the plan is %+v, want %d", plan, parked)
 	}
-	retry["dry_run"], retry["pace"] = false, 500 // it takes minutes, so that the kill comes in its middle
+	retry["dry_run"], retry["pace"] = false, parked/200 // it takes minutes, so that the kill comes in its middle
 	id := makeJob(t, &p.Instance, retry)
-	rig.Eventually(t, "the job is at work", func() bool { return w.Count(t, `SELECT moved FROM job`) >= 2000 })
+	rig.Eventually(t, "the job is at work", func() bool { return w.Count(t, `SELECT moved FROM job`) >= parked/50 })
 	p.Kill()
 	var moved, linked, pending int
 	rig.Eventually(t, "the server knows that the process is gone", func() bool {
@@ -81,7 +82,7 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 	})
 	moved, linked = w.Count(t, `SELECT moved FROM job`), w.Count(t, `SELECT count(*) FROM job_delivery`)
 	pending = w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'PENDING'`)
-	if moved != linked || moved != pending || moved < 2000 || moved >= parked {
+	if moved != linked || moved != pending || moved < parked/50 || moved >= parked {
 		t.Fatalf("after the kill: %d moved, %d linked, %d PENDING; want three times one number in the middle", moved, linked,
 			pending)
 	}
@@ -97,10 +98,11 @@ func TestJobOutlivesItsProcess(t *testing.T) {
 		return job.Status == client.JobDone
 	})
 	job := readJob(t, &p.Instance, id)
-	if job.Selected != parked || job.Moved != parked || job.Skipped != 0 || job.Progress != 1 || job.Error != nil {
+	if int(job.Selected) != parked || int(job.Moved) != parked || job.Skipped != 0 || job.Progress != 1 ||
+		job.Error != nil {
 		t.Errorf("the job is %+v, want %d moved", job, parked)
 	}
-	if !slices.IsSorted(seen) || seen[0] < float64(moved)/parked/2 {
+	if !slices.IsSorted(seen) || seen[0] < float64(moved)/float64(parked)/2 {
 		t.Errorf("its progress went back: %v", seen)
 	}
 	for sql, want := range map[string]int{

@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/long"
 )
 
 // TestStuckKeyBlocksNoOther: a key whose first message fails again and again, with a thousand behind it, takes nothing
@@ -41,7 +42,7 @@ func TestStuckKeyBlocksNoOther(t *testing.T) {
 		"ordering": "key", "max_retry_count": 100, "backoff_base": "3s", "backoff_cap": "3s",
 	})
 
-	const followers = 1000
+	followers := long.Or(150, 1000)
 	to := func() string { return i.Public }
 	rig.PostOrders(t, to, []string{"A"}, 1+followers)
 	var others []string
@@ -66,7 +67,7 @@ func TestStuckKeyBlocksNoOther(t *testing.T) {
 		return len(blocked.Items) == 1
 	})
 	if k := blocked.Items[0]; k.OrderingKey != "A" || k.Source != "shop" || k.Status != "FAILED" ||
-		k.Waiting.Count != followers || k.NextRetryTime == nil {
+		int(k.Waiting.Count) != followers || k.NextRetryTime == nil {
 		t.Errorf("the blocked key is %+v, want A with %d waiting", k, followers)
 	}
 
@@ -105,13 +106,13 @@ func TestOrderAcrossInstances(t *testing.T) {
 	for n := range 100 {
 		keys = append(keys, fmt.Sprint("order ", n))
 	}
-	const each = 100
+	each := long.Or(20, 100)
 	sent := make(chan struct{})
 	go func() {
 		defer close(sent)
 		rig.PostOrders(t, func() string { return instances[rand.IntN(2)].Public }, keys, each)
 	}()
-	rig.Eventually(t, "some are delivered", func() bool { return w.Count(t, `SELECT count(*) FROM outcome`) > 1000 })
+	rig.Eventually(t, "some are delivered", func() bool { return w.Count(t, `SELECT count(*) FROM outcome`) > 10*each })
 	instances[2].Kill()
 	w.StartProcess(t, addresses[4], addresses[5])
 	<-sent

@@ -22,20 +22,25 @@ func TestFailingTasks(t *testing.T) {
 		series := fmt.Sprintf(`inboxd_task_timestamp_seconds{event=%q,task=%q}`, event, task)
 		rig.Eventually(t, series, func() bool { return leader.Metric(t, series) > 0 })
 	}
+	if leader.RunTask(t, "partitions") == nil {
+		t.Error("partitions are created without their function")
+	}
 	await("partitions", "failing_since")
 	w.Exec(t, `ALTER FUNCTION hidden RENAME TO make_partition`)
 	await("retention", "failing_since")
 	await("reclaim", "failing_since")
 
-	// The leader needs a minute for the missing days. On a slow machine it may have created them all by now.
+	// In the long run, the leader may have created all missing days by now.
 	const days = `SELECT count(*) FROM pg_inherits WHERE inhparent = 'inbox_message'::regclass`
 	before := w.Count(t, days)
-	rig.Eventually(t, "another day has partitions", func() bool { return w.Count(t, days) > min(before, 14) })
+	if err := leader.RunTask(t, "partitions"); err != nil || w.Count(t, days) <= min(before, 14) {
+		t.Errorf("no other day has partitions: %v", err)
+	}
 
 	w.Exec(t, `ALTER TABLE delivery RENAME hidden TO lease_until`)
 	w.Exec(t, `ALTER TABLE hidden_lane RENAME TO lane`)
 	failure := regexp.MustCompile(`(?m)^retention .*list expired partitions.*SQLSTATE 42P01`)
-	rig.Eventually(t, "the other instance shows it", func() bool {
+	leader.Reported(t, "the other instance shows it", func() bool {
 		return failure.MatchString(other.Command(t, 0, "system"))
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/ingest"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -209,7 +210,7 @@ func TestPostgresRestarts(t *testing.T) {
 	rig.RegisterHandler(t, &p.Instance, "books", handler.URL, map[string]any{"timeout": "1s"})
 	load := rig.StartLoad(8, func() string { return p.Public })
 
-	for round := range 10 {
+	for round := range long.Or(4, 10) {
 		before := load.Count()
 		rig.Eventually(t, "messages are acknowledged", func() bool { return load.Count() > before+50 })
 		if round%2 == 0 {

@@ -15,5 +15,5 @@ func TestMain(m *testing.M) {
 	if err != nil {
 		panic(err)
 	}
-	rig.Main(m)
+	rig.MainOfSlowTests(m)
 }

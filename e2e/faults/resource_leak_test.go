@@ -1,7 +1,6 @@
 package faults_test
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -13,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/long"
 )
 
 // Tests of an instance's use of memory, connections and the database.
@@ -132,7 +132,9 @@ func TestConnectionsToOneHandler(t *testing.T) {
 	})
 	rig.RegisterHandler(t, i, "books", handler.URL, map[string]any{"concurrency": slots})
 	load := rig.StartLoad(16, func() string { return i.Public })
-	rig.Eventually(t, "thousands are delivered", func() bool { return handler.Distinct() >= 3000 })
+	rig.Eventually(t, "many are delivered", func() bool {
+		return min(load.Count(), handler.Distinct()) >= long.Or(1000, 3000)
+	})
 	load.Stop()
 	// Idle connections are closed after some seconds and reopened, which happens more often on a slow machine.
 	if n := int(connections.Load()); n > handler.Distinct()/5 {
@@ -148,10 +150,11 @@ func TestIdle(t *testing.T) {
 	w := rig.NewWorld(t)
 	w.Exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, result)
 SELECT n, 1, 1, now(), now(), n, 'DONE' FROM generate_series(1, 100000) AS n`)
+	started := time.Now()
 	i := w.Start(t)
 	rig.RegisterShop(t, i)
 	rig.RegisterHandler(t, i, "books", rig.NewDownstream(t, nil).URL, nil)
-	rig.Eventually(t, "it leads", func() bool { return i.Metric(t, "inboxd_leader_turn_timestamp_seconds") > 0 })
+	i.Reported(t, "it leads", func() bool { return i.Metric(t, "inboxd_leader_turn_timestamp_seconds") > 0 })
 
 	// Asked from another database, so that the questions aren't among the answers.
 	cfg := w.Pool.Config()
@@ -163,36 +166,23 @@ SELECT n, 1, 1, now(), now(), n, 'DONE' FROM generate_series(1, 100000) AS n`)
 	}
 	defer outside.Close()
 	w.Pool.Reset()
-	used := func() (transactions, rows int64) {
-		t.Helper()
+	// Sessions report their statistics late and in bursts, so the rate between two readings can be too high. The count
+	// since the instance's start can't, however slow the machine is.
+	var transactions, rows int64
+	rig.Eventually(t, "the instance has made many more transactions than its start needs", func() bool {
 		err := outside.QueryRow(t.Context(), `SELECT xact_commit + xact_rollback, tup_returned FROM pg_stat_database
 		WHERE datname = $1`, name).Scan(&transactions, &rows)
 		if err != nil {
-			t.Fatal(errors.New("the server counts nothing"), err)
+			t.Fatal(err)
 		}
-		return transactions, rows
+		return transactions >= 700
+	})
+	rate := float64(transactions) / time.Since(started).Seconds()
+	t.Logf("%.1f transactions a second, which read %d rows each", rate, rows/transactions)
+	if rate > 40 {
+		t.Errorf("%.0f transactions a second while there is nothing to do", rate)
 	}
-	asked := func(total int64) (transactions, rows int64) {
-		t.Helper()
-		rig.Eventually(t, "the instance has asked some", func() bool {
-			transactions, rows = used()
-			return transactions >= total
-		})
-		return transactions, rows
-	}
-	// Sessions report their statistics up to 10 s later, and in bursts. So the start must be long past, and the measured
-	// time much longer than a burst.
-	transactions, _ := used()
-	transactions, rows := asked(transactions + 400)
-	started := time.Now()
-	now, read := asked(transactions + 200)
-	took := time.Since(started).Seconds()
-	t.Logf("%.1f transactions and %.0f rows a second", float64(now-transactions)/took, float64(read-rows)/took)
-	// A slow machine makes them fewer, never more.
-	if each := float64(now-transactions) / took; each > 40 {
-		t.Errorf("%.0f transactions a second while there is nothing to do", each)
-	}
-	if each := (read - rows) / (now - transactions); each > 1000 {
+	if each := rows / transactions; each > 1000 {
 		t.Errorf("%d rows are read by each transaction, with 100000 that are done", each)
 	}
 }

@@ -73,7 +73,7 @@ func TestAlerts(t *testing.T) {
 	run(0, "handlers pause teams") // its next attempt would be 15 s away
 	fakes["slack"].Fail(http.StatusNotFound)
 	i.Post(t, "order 2")
-	rig.Eventually(t, "slack is failing", func() bool {
+	i.Reported(t, "slack is failing", func() bool {
 		return strings.Contains(run(0, "handlers get slack"), "Nobody gets its alerts")
 	})
 	if text := run(1, "doctor"); !strings.Contains(text, "Slack no longer has this webhook") {

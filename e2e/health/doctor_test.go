@@ -238,7 +238,7 @@ func TestDoctorsFindings(t *testing.T) {
 				cure()
 			}
 			runFix(t, w, i, found, test.input)
-			rig.Eventually(t, "it is fixed", func() bool {
+			i.Reported(t, "it is fixed", func() bool {
 				return !slices.ContainsFunc(i.Findings(t), func(f client.Finding) bool { return f.Kind == test.kind })
 			})
 		})
@@ -341,8 +341,10 @@ CREATE TABLE outcome_20200101 PARTITION OF outcome FOR VALUES FROM ('2020-01-01Z
 	if find("partitions_missing") == nil {
 		t.Error("it finds no missing partition")
 	}
-	w.Start(t)
-	rig.Eventually(t, "the leader makes them", func() bool { return find("partitions_missing") == nil })
+	leader := w.Start(t)
+	rig.Eventually(t, "the leader makes them", func() bool {
+		return leader.RunTask(t, "partitions") == nil && find("partitions_missing") == nil
+	})
 	w.Exec(t, `INSERT INTO goose_db_version (version_id, is_applied) VALUES (9999, true)`)
 	if find("schema_new") == nil {
 		t.Error("it finds no newer schema")
@@ -370,7 +372,7 @@ func TestDoctorWithAnotherKey(t *testing.T) {
 	rig.PostOne(t, i, "m1", http.StatusOK)
 	rig.Eventually(t, "the handler has the message", func() bool { return books.Distinct() == 1 })
 	var found []client.Finding
-	rig.Eventually(t, "the instance has reported that it can use the secrets", func() bool {
+	i.Reported(t, "the instance has reported that it can use the secrets", func() bool {
 		found = i.Findings(t)
 		return !slices.Contains(rig.Kinds(found), "instance_secrets")
 	})

@@ -447,7 +447,7 @@ func (p *patient) pausedConsumer() func(client.Finding) {
 	publish()
 	p.connect(map[string]any{"provider": "queue", "queue": b.Address + "/?stream=in&consumer=inboxd"})
 	p.await(1, "outcome", `result = 'DONE'`)
-	rig.Eventually(p.T, "the message is counted", func() bool { return p.health().State == client.HealthHealthy })
+	p.until("the message is counted", func() bool { return p.health().State == client.HealthHealthy })
 	p.w.Exec(p.T, `UPDATE source_traffic SET accepted_at = accepted_at - interval '2 min' WHERE `+p.record())
 	_, err = js.PauseConsumer(p.Context(), "in", "inboxd", time.Now().Add(time.Hour))
 	p.must(err)

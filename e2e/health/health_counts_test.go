@@ -118,7 +118,7 @@ func TestOnlyTheProvidersRequestsCount(t *testing.T) {
 		}
 	}
 	send(false)
-	rig.Eventually(t, "they are counted", func() bool {
+	i.Reported(t, "they are counted", func() bool {
 		return w.Count(t, `SELECT count(*) FROM tally WHERE total = 6`) == 1
 	})
 	if found := rig.Kinds(i.Findings(t)); slices.Contains(found, "source_refusing") {
@@ -129,7 +129,7 @@ func TestOnlyTheProvidersRequestsCount(t *testing.T) {
 	if found.Severity != client.SeverityError || !strings.Contains(found.Commands[0], "--body-limit") {
 		t.Errorf("the finding is %+v, want an error with the flag", found)
 	}
-	rig.Eventually(t, "the metric agrees", func() bool {
+	i.Reported(t, "the metric agrees", func() bool {
 		return i.Metric(t, `inboxd_source_refusing{source="shop"}`) == 1
 	})
 }

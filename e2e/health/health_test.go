@@ -129,7 +129,7 @@ func (p *patient) until(what string, holds func() bool) {
 			p.Logf("its health is %+v, and its notices are %v", p.health(), p.announced())
 		}
 	}()
-	rig.Eventually(p.T, what, holds)
+	p.i.Reported(p.T, what, holds)
 	held = true
 }
 
@@ -171,9 +171,8 @@ func (p *patient) allSay(state client.HealthState) {
 		source, handler = "", p.name
 	}
 	p.until("the metric says "+string(state), func() bool {
-		_, metrics := rig.Get(p.T, p.i.Admin+"/metrics")
-		series := fmt.Sprintf("inboxd_health{handler=%q,source=%q,state=%q} 1", handler, source, state)
-		return strings.Contains(metrics, series)
+		series := fmt.Sprintf("inboxd_health{handler=%q,source=%q,state=%q}", handler, source, state)
+		return p.i.Metric(p.T, series) == 1
 	})
 	p.until("the API says "+string(state), func() bool {
 		health := p.health()

@@ -90,7 +90,7 @@ func TestLeaderNotices(t *testing.T) {
 		"sources": []string{"inboxd"}, "message_types": []string{string(inbox.NoticeSourceSilent)},
 	})
 	w.Exec(t, `UPDATE source SET created_at = now() - interval '1 hour', silent_after = '1 minute' WHERE name = 'shop'`)
-	rig.Eventually(t, "the pager was told of the silent source", func() bool { return pager.Distinct() == 1 })
+	i.Reported(t, "the pager was told of the silent source", func() bool { return pager.Distinct() == 1 })
 }
 
 // TestFirstRefusalIsReported: after one request, a mistyped secret shows in the source list and reaches the pager. It
@@ -119,7 +119,7 @@ func TestFirstRefusalIsReported(t *testing.T) {
 			t.Errorf("%v doesn't say what is wrong:\n%s", args, text)
 		}
 	}
-	rig.Eventually(t, "the pager was told", func() bool { return pager.Distinct() == 1 })
+	i.Reported(t, "the pager was told", func() bool { return pager.Distinct() == 1 })
 	i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{rig.ShopSecret}}, nil)
 	if text := i.Command(t, 0, "sources", "list"); !strings.Contains(text, "has accepted no request since") {
 		t.Errorf("nothing has shown that the change has helped, and it says:\n%s", text)

@@ -174,7 +174,7 @@ func TestThreeCommandsSatisfyTheDoctor(t *testing.T) {
 	cluster := pgtest.Cluster(t, map[string]string{"fsync": "on", "full_page_writes": "on", "autovacuum": "on"})
 	monitor, _ := recorder(t)
 	d := newMachine(t, emptied(t, rig.WorldAt(t, cluster.URL("")))).With("MONITOR="+monitor, "SECRET="+endpointSecret)
-	_, log := serveAsPrinted(t, d, d.Expect(t, 0,
+	_, log := serveAsPrinted(t, d.With(rig.AllTasks+"=1"), d.Expect(t, 0,
 		`$SETUP --database-url "$DB" --public-url $PUBLIC --alert-url $MONITOR/alerts --heartbeat-url $MONITOR/beat`))
 	d.Expect(t, 0, `echo $SECRET | inboxd connect stripe --to $MONITOR/app --secret-file -`)
 	rig.Eventually(t, "the leader works", func() bool { return strings.Contains(log.String(), "created partitions") })

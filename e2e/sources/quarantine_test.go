@@ -293,7 +293,7 @@ func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 		`inboxd_source_silent{source="quiet"} 1`,
 	}
 	text := ""
-	rig.Eventually(t, "the leader tells of both", func() bool {
+	leader.Reported(t, "the leader tells of both", func() bool {
 		text = rig.Scrape(t, leader)
 		return !slices.ContainsFunc(want, func(line string) bool { return !strings.Contains(text, line+"\n") })
 	})

@@ -25,7 +25,7 @@ func TestSendSignsEverySheet(t *testing.T) {
 		"none": `{"message_id": "{json:id}"}`,
 	}
 	// A source that reads a queue accepts no requests.
-	names := slices.DeleteFunc(catalog.Names(), func(name string) bool { return name == inbox.ProviderQueue })
+	names := slices.DeleteFunc(rig.SomeSheets(catalog), func(name string) bool { return name == inbox.ProviderQueue })
 	t.Run("sheets", func(t *testing.T) {
 		for _, name := range names {
 			t.Run(name, func(t *testing.T) {

@@ -6,18 +6,21 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"io/fs"
+	"flag"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/inboxd/inboxd/e2e/internal/background"
 	"github.com/inboxd/inboxd/internal/lib/loopback"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
@@ -31,18 +34,11 @@ const console = "../../../console"
 // subjectOf returns the name of the package that runs a test file.
 func subjectOf(name string) string {
 	switch name {
-	case "erasure", "lookup", "messages", "parked", "retry", "selection":
-		return "messages"
-	case "connect", "first", "gaps", "placeholder", "ways":
+	case "erasure", "lookup", "messages", "outage", "parked", "retry", "selection", "charts", "overview":
+		return "operating"
+	case "alerts", "as-provider", "bursts", "connect", "first", "gaps", "handlers", "listeners", "placeholder", "pull",
+		"transform", "ways":
 		return "setup"
-	case "alerts", "as-provider", "bursts", "handlers", "listeners", "pull", "transform":
-		return "handlers"
-	case "charts", "incidents", "overview":
-		return "overview"
-	case "frame", "prefix", "signin", "tokens":
-		return "access"
-	case "roles":
-		return "roles"
 	}
 	return "pages"
 }
@@ -52,6 +48,8 @@ func Main(m *testing.M) {
 	if os.Getenv(asInboxd) != "" {
 		_ = os.Unsetenv(asInboxd)
 		_ = os.Setenv("INBOXD_CONFIG_DIR", os.DevNull) // ignore the profiles of the user who runs the tests
+		periodic.DefaultControl = &background.New().Control
+		debug.SetGCPercent(400) // as program.Main does
 		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 		defer stop()
 		os.Exit(program.Run(ctx, os.Args[1:], os.Stdout, os.Stderr, nil))
@@ -67,6 +65,7 @@ func Run(t *testing.T, subject string) {
 		t.Skip("-short starts no browser")
 	}
 	t.Parallel()
+	files := filesOf(t, subject)
 	// The build without windows is quicker.
 	headless, _ := exec.LookPath("chromium-headless-shell")
 	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), headless, "chromium"))
@@ -101,30 +100,39 @@ func Run(t *testing.T, subject string) {
 	if err := os.Symlink(executable, self); err != nil {
 		t.Fatal(err)
 	}
-	files, err := fs.Glob(os.DirFS(console), "test/*.test.mjs")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no tests in the folder test", err)
+	cmd := exec.CommandContext(t.Context(), "node", append([]string{"--test-reporter=spec", "test/run.mjs"}, files...)...)
+	cmd.Dir = console
+	cmd.Env = append(os.Environ(), asInboxd+"=1", "CHROMIUM="+chromium, "GORACE=atexit_sleep_ms=0 halt_on_error=1",
+		"INBOXD_TEST_PROGRAM="+self, "INBOXD_TEST_WORLDS="+worlds.URL)
+	cmd.Stdout, cmd.Stderr = t.Output(), t.Output()
+	if err := cmd.Run(); err != nil {
+		t.Error(err)
 	}
-	for _, file := range files {
-		name := strings.TrimSuffix(filepath.Base(file), ".test.mjs")
-		if subjectOf(name) != subject {
+}
+
+var only = flag.String("file", "", "run only the browser tests in console/test/`NAME`.test.mjs")
+
+// filesOf returns the names of a subject's test files.
+func filesOf(t *testing.T, subject string) (files []string) {
+	entries, err := os.ReadDir(console + "/test") // go test's cached result now depends on all of them
+	if err != nil {
+		t.Fatal(err)
+	}
+	matched := false
+	for _, entry := range entries {
+		name, isTest := strings.CutSuffix(entry.Name(), ".test.mjs")
+		if !isTest || *only != "" && name != *only {
 			continue
 		}
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			// Read it, so that a change invalidates go test's cached result.
-			if _, err := os.ReadFile(filepath.Join(console, file)); err != nil {
-				t.Fatal(err)
-			}
-			cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=spec", file)
-			cmd.Dir = console
-			cmd.Env = append(os.Environ(), asInboxd+"=1", "CHROMIUM="+chromium, "GORACE=atexit_sleep_ms=0 halt_on_error=1",
-				"INBOXD_TEST_PROGRAM="+self, "INBOXD_TEST_WORLDS="+worlds.URL)
-			if out, err := cmd.CombinedOutput(); err != nil {
-				t.Errorf("%v\n%s", err, out)
-			}
-		})
+		matched = true
+		if subjectOf(name) == subject {
+			files = append(files, entry.Name())
+		}
 	}
+	if !matched {
+		t.Fatalf("console/test has no file %s.test.mjs", cmp.Or(*only, "*"))
+	}
+	return files
 }
 
 // missing skips the test if a program isn't installed. In CI it fails the test.

@@ -51,7 +51,7 @@ func (i *Instance) Findings(t *testing.T) []client.Finding {
 // Finding waits for one of a kind.
 func (i *Instance) Finding(t *testing.T, kind string) (found client.Finding) {
 	t.Helper()
-	Eventually(t, "inboxd doctor finds "+kind, func() bool {
+	i.Reported(t, "inboxd doctor finds "+kind, func() bool {
 		list := i.Findings(t)
 		n := slices.IndexFunc(list, func(f client.Finding) bool { return f.Kind == kind })
 		if n >= 0 {
@@ -65,7 +65,7 @@ func (i *Instance) Finding(t *testing.T, kind string) (found client.Finding) {
 // FindingWith waits for a finding of a kind whose problem has a text.
 func (i *Instance) FindingWith(t *testing.T, kind, text string) (found client.Finding) {
 	t.Helper()
-	Eventually(t, "the finding "+kind+" says "+text, func() bool {
+	i.Reported(t, "the finding "+kind+" says "+text, func() bool {
 		found = i.Finding(t, kind)
 		return strings.Contains(found.Problem, text)
 	})
@@ -75,5 +75,5 @@ func (i *Instance) FindingWith(t *testing.T, kind, text string) (found client.Fi
 // AwaitNoFinding waits until there is no finding of the kind.
 func (i *Instance) AwaitNoFinding(t *testing.T, kind string) {
 	t.Helper()
-	Eventually(t, "the finding "+kind+" has ended", func() bool { return !slices.Contains(Kinds(i.Findings(t)), kind) })
+	i.Reported(t, "the finding "+kind+" has ended", func() bool { return !slices.Contains(Kinds(i.Findings(t)), kind) })
 }

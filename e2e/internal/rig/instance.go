@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/rs/zerolog"
 
+	"github.com/inboxd/inboxd/e2e/internal/background"
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lanes"
@@ -107,6 +108,8 @@ type Instance struct {
 	Public, Admin string
 	Token         string
 	Stop          func() error // stops it in order and waits
+
+	tasks *background.Tasks // nil in a process of its own
 }
 
 // DefaultConfig returns the configuration of a gateway with the default settings.
@@ -135,7 +138,8 @@ func (w *World) Start(t *testing.T, change ...func(*gateway.Config)) *Instance {
 			WantNoRepair(t, message)
 		}
 	}))
-	ctx, cancel := context.WithCancel(context.Background())
+	tasks := background.New()
+	ctx, cancel := context.WithCancel(tasks.Attach(context.Background()))
 	g, err := gateway.New(ctx, cfg)
 	if err != nil {
 		cancel()
@@ -143,7 +147,7 @@ func (w *World) Start(t *testing.T, change ...func(*gateway.Config)) *Instance {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- g.Run(ctx) }()
-	i := &Instance{Public: g.PublicURL(), Admin: g.AdminURL(), Token: w.Token}
+	i := &Instance{Public: g.PublicURL(), Admin: g.AdminURL(), Token: w.Token, tasks: tasks}
 	i.Stop = sync.OnceValue(func() error { cancel(); return <-ended })
 	t.Cleanup(func() {
 		if err := i.Stop(); err != nil {

@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/testing/long"
 )
 
 // Load sends messages of the shop until it is stopped, each until it is answered 2xx, as a provider does.
@@ -18,7 +21,7 @@ type Load struct {
 	Statuses map[int]int
 	Errors   []error       // requests without an answer
 	Refusals []http.Header // headers of the 503s
-	lastAck  time.Time
+	counted  int           // the last result of Count
 	cancel   context.CancelFunc
 	senders  sync.WaitGroup
 }
@@ -39,10 +42,25 @@ func StartLoad(senders int, target func() string) *Load {
 					}
 					time.Sleep(20 * time.Millisecond) // a provider that sends again waits a little
 				}
+				l.rest(ctx)
 			}
 		})
 	}
 	return l
+}
+
+// burst is the number of messages that are sent at full speed after each call of Count.
+const burst = 300
+
+// rest slows a sender down while the test waits for something other than messages, such as a lease or a shutdown.
+// Tests count before they inject a fault, so the fault meets the full load.
+func (l *Load) rest(ctx context.Context) {
+	l.Mu.Lock()
+	unwatched := len(l.acked) > l.counted+burst
+	l.Mu.Unlock()
+	if unwatched {
+		periodic.Sleep(ctx, long.Or(200*time.Millisecond, 0))
+	}
 }
 
 func (l *Load) send(client *http.Client, target func() string, id string) bool {
@@ -65,7 +83,6 @@ func (l *Load) send(client *http.Client, target func() string, id string) bool {
 		return false
 	}
 	l.acked[id] = time.Now()
-	l.lastAck = time.Now()
 	return true
 }
 
@@ -73,7 +90,8 @@ func (l *Load) send(client *http.Client, target func() string, id string) bool {
 func (l *Load) Count() int {
 	l.Mu.Lock()
 	defer l.Mu.Unlock()
-	return len(l.acked)
+	l.counted = len(l.acked)
+	return l.counted
 }
 
 // Stop stops the senders and waits for them.

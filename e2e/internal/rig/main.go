@@ -11,28 +11,41 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"runtime"
 	"runtime/debug"
-	"strconv"
 	"testing"
 
+	"github.com/inboxd/inboxd/e2e/internal/background"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/testing/waiting"
 	"github.com/inboxd/inboxd/program"
 )
 
 // AsInboxd makes the test binary act as inboxd. So a test can start and kill it as a process, with the race detector.
 const AsInboxd = "INBOXD_TEST_AS_INBOXD"
 
+// AllTasks makes such a process run all background tasks by their intervals, also those that [background.New] holds.
+const AllTasks = "INBOXD_TEST_ALL_TASKS"
+
 // ThroughProxy names a proxy for all requests that such a process sends as a client, including those to loopback.
 const ThroughProxy = "INBOXD_TEST_PROXY"
 
 // Main is the TestMain of a package of system tests.
-func Main(m *testing.M) {
+func Main(m *testing.M) { run(m, 6) }
+
+// MainOfSlowTests is like Main, for tests that mostly wait for leases and timeouts. It runs more of them at a time.
+// Other tests would only slow each other down, while the polls of their instances go on.
+func MainOfSlowTests(m *testing.M) { run(m, 12) }
+
+func run(m *testing.M, parallel int) {
 	if system := os.Getenv(asBroker); system != "" {
 		serveBroker(system, os.Args[1], os.Args[2])
 	}
 	if os.Getenv(AsInboxd) != "" {
 		if proxy, err := url.Parse(os.Getenv(ThroughProxy)); err == nil && proxy.Host != "" {
 			http.DefaultTransport.(*http.Transport).Proxy = http.ProxyURL(proxy)
+		}
+		if os.Getenv(AllTasks) == "" {
+			periodic.DefaultControl = &background.New().Control
 		}
 		program.Main(nil)
 	}
@@ -46,10 +59,7 @@ func Main(m *testing.M) {
 	_ = os.Setenv("INBOXD_COMPLETION_TIMEOUT", Patience.String()) // the default is too short for a busy machine
 	// with the race detector, the collector would take a tenth of the time
 	debug.SetGCPercent(400)
-	// Most tests wait for a lease, an outage or a process, so more of them run concurrently than there are processors.
-	if parallel := flag.Lookup("test.parallel"); parallel.Value.String() == parallel.DefValue {
-		_ = parallel.Value.Set(strconv.Itoa(3 * runtime.GOMAXPROCS(0)))
-	}
+	waiting.Parallel(parallel)
 	// Commands must not use the profiles of the user who runs the tests.
 	config, err := os.MkdirTemp("", "inboxd-config-")
 	if err != nil {

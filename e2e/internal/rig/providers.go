@@ -11,6 +11,8 @@ import (
 
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
+	"github.com/inboxd/inboxd/internal/testing/long"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // Acme is the sheet of a user's own provider.
@@ -71,4 +73,13 @@ func PostStripe(t *testing.T, i *Instance, source, secret string, body []byte) (
 	}
 	_ = response.Body.Close()
 	return response.StatusCode, response.Header
+}
+
+// SomeSheets returns sheets that sign in different ways, and in the long run all sheets. The tests of the packages
+// providers and ingest always try all.
+func SomeSheets(catalog *providers.Catalog) []string {
+	return long.Or([]string{
+		"adyen", "discord", "github", "gitlab", "gocardless", "hmac", "hubspot", "mailgun", "none", "paddle", "paypal",
+		"shopify", "slack", "square", "stripe", "svix", "twilio",
+	}, catalog.Names())
 }

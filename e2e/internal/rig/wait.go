@@ -12,12 +12,12 @@ const Patience = 5 * time.Minute
 func Eventually(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	began := time.Now()
-	for !holds() {
+	for checked := began; !holds(); checked = time.Now() {
 		waited := time.Since(began)
 		if waited > Patience {
 			t.Fatalf("not within %s: %s", Patience, what)
 		}
-		// Each check costs a query or a request, so long waits check less often.
-		time.Sleep(min(max(waited/10, 5*time.Millisecond), 100*time.Millisecond))
+		// Each check costs a query or a request, so long waits and slow checks check less often.
+		time.Sleep(min(max(waited/5, 2*time.Since(checked), 5*time.Millisecond), time.Second))
 	}
 }
