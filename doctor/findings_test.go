@@ -60,7 +60,7 @@ func TestTableHasEachFinding(t *testing.T) {
 		matches(t, `\.(?:report|advise)\((?:severity(\w*)|v\.severity\(\)),\s"(\w+)"`, "*.go"),
 		matches(t, `()(?:kind :?=|(?:away|stalled|behind|unmeasured):) "(\w+)"`, "*.go"),
 		matches(t, `(?:Severity(\w+), (?:Kind: )?|Kind: |= )"([a-z]+_[a-z_]+)"`, "../program/doctor.go",
-			"../internal/health/installation.go", "../internal/health/watcher.go"),
+			"../internal/health/installation.go", "../internal/health/troubles.go"),
 		matches(t, `inbox\.Severity(\w+), Kind: "(\w+)"`, "../gateway/*.go", "../api/*.go"),
 	) {
 		severity, kind := strings.ToLower(m[1]), m[2]
