@@ -5,7 +5,7 @@ import (
 	"syscall"
 )
 
-// serversParent returns the directory for the servers' files. Each database has about 600 files, which a file system
+// serversParent returns the directory for the servers' files. Each database has hundreds of files, which a file system
 // in memory creates and removes much faster. All processes of a run must choose alike, so the file system's size
 // decides, and not its free space.
 func serversParent() string {
