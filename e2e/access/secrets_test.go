@@ -333,7 +333,7 @@ func TestPauseIsEffectiveEverywhere(t *testing.T) {
 	rig.Eventually(t, "deliveries", func() bool { return handler.Distinct() > 20 })
 	one.Call(t, http.MethodPost, "/handlers/books/pause", nil, nil)
 	rig.Eventually(t, "two hundred messages come in and none is delivered", func() bool {
-		return w.Count(t,
+		return l.Count() > 200 && w.Count(t,
 			`SELECT count(*) FROM inbox_message WHERE received_at > (SELECT max(claimed_at) FROM outcome)`) > 200
 	})
 	l.Stop()

@@ -21,7 +21,7 @@ type Load struct {
 	Statuses map[int]int
 	Errors   []error       // requests without an answer
 	Refusals []http.Header // headers of the 503s
-	counted  int           // the last result of Count
+	counted  time.Time     // when Count was last called
 	cancel   context.CancelFunc
 	senders  sync.WaitGroup
 }
@@ -29,7 +29,7 @@ type Load struct {
 // StartLoad starts senders that send to the URL that target currently returns.
 func StartLoad(senders int, target func() string) *Load {
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &Load{acked: make(map[string]time.Time), Statuses: make(map[int]int), cancel: cancel}
+	l := &Load{acked: make(map[string]time.Time), Statuses: make(map[int]int), counted: time.Now(), cancel: cancel}
 	for sender := range senders {
 		l.senders.Go(func() {
 			client := &http.Client{Transport: &http.Transport{}, Timeout: 15 * time.Second}
@@ -49,14 +49,14 @@ func StartLoad(senders int, target func() string) *Load {
 	return l
 }
 
-// burst is the number of messages that are sent at full speed after each call of Count.
-const burst = 300
+// burst is how long senders keep their full speed after a call of Count. It outlasts a pause of Eventually.
+const burst = 2 * time.Second
 
 // rest slows a sender down while the test waits for something other than messages, such as a lease or a shutdown.
 // Tests count before they inject a fault, so the fault meets the full load.
 func (l *Load) rest(ctx context.Context) {
 	l.Mu.Lock()
-	unwatched := len(l.acked) > l.counted+burst
+	unwatched := time.Since(l.counted) > burst
 	l.Mu.Unlock()
 	if unwatched {
 		periodic.Sleep(ctx, long.Or(200*time.Millisecond, 0))
@@ -90,8 +90,8 @@ func (l *Load) send(client *http.Client, target func() string, id string) bool {
 func (l *Load) Count() int {
 	l.Mu.Lock()
 	defer l.Mu.Unlock()
-	l.counted = len(l.acked)
-	return l.counted
+	l.counted = time.Now()
+	return len(l.acked)
 }
 
 // Stop stops the senders and waits for them.
