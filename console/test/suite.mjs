@@ -3,11 +3,11 @@
 
 /** @typedef {import('node:test').TestContext} Test */
 
-/** @type {Array<{ name: string, run: (t: Test) => Promise<unknown> }>} */
+/** @type {Array<{ name: string, run: (t: Test) => Promise<void> }>} */
 export const tests = []
 
 /** test adds a test. It must share nothing with other tests. */
-export function test(/** @type {string} */ name, /** @type {(t: Test) => Promise<unknown>} */ run) {
+export function test(/** @type {string} */ name, /** @type {(t: Test) => Promise<void>} */ run) {
   tests.push({ name, run })
 }
 

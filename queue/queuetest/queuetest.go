@@ -14,7 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/testing/waiting"
+	"github.com/inboxd/inboxd/internal/testing/waiting" //nolint:depguard // this package is test support too
 	"github.com/inboxd/inboxd/queue"
 )
 
