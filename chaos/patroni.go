@@ -53,15 +53,32 @@ func (c *cluster) startDatabases(ctx context.Context) error {
 			return err
 		}
 	}
+	return c.createDatabase(ctx)
+}
+
+// createDatabase creates inboxd's role and database, and waits until all servers have them. A client gives up at the
+// first server that doesn't know its role or its database, even if that is a standby.
+func (c *cluster) createDatabase(ctx context.Context) error {
 	if err := await(ctx, "PostgreSQL has a primary and two standbys", func() error {
 		_, err := c.replication(ctx)
 		return err
 	}); err != nil {
 		return err
 	}
-	_, err = c.sql(ctx, "postgres", "CREATE ROLE inboxd LOGIN PASSWORD '"+c.password+"'",
+	_, err := c.sql(ctx, "postgres", "CREATE ROLE inboxd LOGIN PASSWORD '"+c.password+"'",
 		"CREATE DATABASE inboxd OWNER inboxd")
-	return err
+	if err != nil {
+		return err
+	}
+	for _, n := range c.databases {
+		if err := await(ctx, n.Name+" has the database", func() error {
+			_, err := c.psql(ctx, fmt.Sprintf("postgres://inboxd@%s/inboxd", n.Address), "SELECT")
+			return err
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // databaseOwner returns the account postgres if the test runs as root, which PostgreSQL refuses. Otherwise it is nil.
@@ -85,7 +102,11 @@ func (c *cluster) databaseURL(role string) string {
 
 // sql runs statements on the primary, in the database that is named after the role.
 func (c *cluster) sql(ctx context.Context, role string, statements ...string) (string, error) {
-	args := []string{"-XAtq", "--set=ON_ERROR_STOP=1", c.databaseURL(role)}
+	return c.psql(ctx, c.databaseURL(role), statements...)
+}
+
+func (c *cluster) psql(ctx context.Context, url string, statements ...string) (string, error) {
+	args := []string{"-XAtq", "--set=ON_ERROR_STOP=1", url}
 	for _, statement := range statements {
 		args = append(args, "--command", statement)
 	}
