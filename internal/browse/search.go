@@ -152,6 +152,9 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 	}
 	ctx = s.withAnswers(ctx, piece)
 	looked := s.Messages
+	if looked == 0 { // or a slow database would leave time for only one message on each page
+		s.started = time.Now()
+	}
 	var found []*inbox.MessageState
 	place := make(map[int64]int) // each match's position among the messages that the page has searched
 	for i, m := range piece {
