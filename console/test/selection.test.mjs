@@ -44,8 +44,9 @@ test('replay exactly what a handler has accepted since a time', async t => {
   const page = await open(t, inboxd, { token })
   const dialog = page.getByRole('dialog')
   const button = name => page.getByRole('button', { name, exact: true })
+  // If its target moves, Playwright stops a click at the window and repeats it. So only the document's clicks count.
   await page.addInitScript(() =>
-    addEventListener(
+    document.addEventListener(
       'click',
       () => sessionStorage.setItem('clicks', String(Number(sessionStorage['clicks']) + 1)),
       true

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -111,18 +112,25 @@ func TestSlowSenderIsAskedToRetry(t *testing.T) {
 	_, _ = io.WriteString(conn, head+strings.Repeat("x", 1<<20-1))
 	rig.Eventually(t, "its bytes have come", func() bool { return i.Metric(t, "inboxd_intake_bytes") == 1<<20 })
 	body := []byte(`"` + strings.Repeat("x", 1<<20-3) + `"`)
-	var others sync.WaitGroup
+	var (
+		others   sync.WaitGroup
+		answered atomic.Bool
+	)
 	for n := range 2 {
 		others.Go(func() {
-			status, _, err := rig.PostShop(t.Context(), &http.Client{}, i.Public, fmt.Sprint("m", n), body)
-			if status != http.StatusOK {
-				t.Errorf("a request that needs its room: %d, %v", status, err)
+			for !answered.Load() { // the room is needed only while both requests are in flight
+				status, _, err := rig.PostShop(t.Context(), &http.Client{}, i.Public, fmt.Sprint("m", n), body)
+				if status != http.StatusOK {
+					t.Errorf("a request that needs its room: %d, %v", status, err)
+					return
+				}
 			}
 		})
 	}
 	if status, header := conn.answer(t); status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" {
 		t.Errorf("the slow sender is answered %d, Retry-After %q; want 503", status, header.Get("Retry-After"))
 	}
+	answered.Store(true)
 	others.Wait()
 	if n := i.Metric(t, "inboxd_intake_bytes"); n != 0 {
 		t.Errorf("%v bytes are still taken", n)

@@ -1,6 +1,7 @@
 package rabbit_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -9,6 +10,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -158,13 +160,22 @@ func TestTokenIsRenewed(t *testing.T) { onEach(t, testTokenIsRenewed) }
 
 func testTokenIsRenewed(t *testing.T, s *rabbittest.Server) {
 	declare(t, s, "oauth", amqp.Table{"x-queue-type": "quorum"})
-	first, second := token(time.Now().Add(15*time.Second)), token(time.Now().Add(time.Hour))
-	var current atomic.Pointer[string]
-	current.Store(&first)
+	var (
+		mu           sync.Mutex
+		short, final string // until there is a final token, each call gets a new short one, however slow the machine is
+	)
+	current := func(context.Context) (string, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if final == "" {
+			short = token(time.Now().Add(15 * time.Second))
+		}
+		return cmp.Or(final, short), nil
+	}
 	var dials atomic.Int64
 	with := func(query string) queue.Config {
 		cfg := config(t, "amqp://"+s.Addr+"/?"+query, &inbox.Credentials{OAuth2: &inbox.OAuth2Credential{}})
-		cfg.Token = func(context.Context) (string, error) { return *current.Load(), nil }
+		cfg.Token = current
 		return through(cfg, func(c net.Conn) net.Conn { dials.Add(1); return c })
 	}
 	r := open(t, with("queue=oauth"))
@@ -186,7 +197,10 @@ func testTokenIsRenewed(t *testing.T, s *rabbittest.Server) {
 	}
 	pass()
 	before := dials.Load()
-	current.Store(&second)
+	mu.Lock()
+	first := short
+	final = token(time.Now().Add(time.Hour))
+	mu.Unlock()
 	for range time.Tick(200 * time.Millisecond) { // until the server refuses the first token
 		conn, err := amqp.Dial("amqp://inboxd:" + first + "@" + s.Addr)
 		if err != nil {
