@@ -114,6 +114,7 @@ func TestIncidentsFollowTheTable(t *testing.T) {
 			seen[trouble.Kind] = append(seen[trouble.Kind], severity)
 		}
 	}
+	extents := strings.NewReplacer(string(health.MostFail), "", string(health.NoneGetsThrough), "")
 	for seed := range uint64(10_000) {
 		j, e := randomJudge(rand.New(rand.NewPCG(seed, 0))), &examination{}
 		e.instances(j.Vitals, j.Sources, j.Handlers)
@@ -122,7 +123,7 @@ func TestIncidentsFollowTheTable(t *testing.T) {
 			see(p.Trouble)
 		}
 		for _, a := range j.Assess(nil) {
-			if e.found = append(e.found, a.Findings...); len(strings.Fields(a.Trouble.Kinds)) == 1 {
+			if e.found = append(e.found, a.Findings...); len(strings.Fields(extents.Replace(a.Trouble.Kinds))) == 1 {
 				see(a.Trouble)
 			}
 		}
@@ -198,7 +199,8 @@ func randomJudge(r *rand.Rand) *Judge {
 	task := rarely(r, health.TaskClaim, health.HeartbeatUnknown, health.PartitionsEnding, health.PublicURLFailing,
 		health.CertificateExpiring)
 	v.Counts = tally.Counts{
-		Skipped: map[int64]tally.Tally{1: counted()}, OldestWaiting: map[int64]time.Time{1: at()},
+		OrderBreaks: rarely(r, map[int64]tally.OrderBreaks{1: {Count: 1, At: at()}}),
+		Skipped:     map[int64]tally.Tally{1: counted()}, OldestWaiting: map[int64]time.Time{1: at()},
 		DeletedSources: rarely(r, h.Sources),
 		Instances: []tally.Instance{{
 			At: at(), Roles: []string{"admin"}, Faults: rarely(r, tally.Faults{Sources: []int64{1, 2}, SameCause: 2}),

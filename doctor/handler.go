@@ -57,6 +57,7 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 	counts := &index.vitals.Counts
 	m.Activity, m.blocked = index.vitals.Activity[h.ID], index.blocked[h.Name]
 	m.OldestWaiting, m.Skipped, m.Progress = counts.OldestWaiting[h.ID], counts.Skipped[h.ID], counts.Progress[h.ID]
+	m.Types, m.OrderBreaks = counts.Types[h.ID], counts.OrderBreaks[h.ID]
 	m.Sourceless = len(h.Sources) > 0 && !slices.ContainsFunc(h.Sources, func(name string) bool {
 		_, deleted := slices.BinarySearch(counts.DeletedSources, name)
 		return !deleted
@@ -100,6 +101,7 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 			formatCount(parked, "delivery is", "deliveries are"), h.Name, m.parked.Error), effect).addActions(retryAll(h.Name))
 	}
 	v.failedExpression(h, m.Skipped)
+	v.orderBreaks(h, m.OrderBreaks)
 	v.doubtfulTypes(h)
 	if m.Sourceless {
 		v.report(severityNote, "handler_without_source",
@@ -206,9 +208,15 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		effect = m.waiting() + " inboxd retries them with backoff. " +
 			"After you fix the handler, you can retry them immediately."
 	}
-	if m.Through > 0 && m.Missed > m.Through {
+	switch {
+	case v.Extent == health.NoneGetsThrough && !m.DoneAt.IsZero():
+		effect = "No message has got through since " + formatTime(m.DoneAt) + ". " + effect
+	case v.Extent != health.NoneGetsThrough && m.Through > 0 && m.Missed > m.Through:
 		effect = fmt.Sprintf("Only %d of %d recent messages got through at the first attempt. %s",
 			m.Through, m.Through+m.Missed, effect)
+	}
+	if v.Extent != health.NoneGetsThrough {
+		effect += failingTypes(h, m.Types.Failing)
 	}
 	f := v.report(severityError, "handler_failing",
 		"The handler "+h.Name+" is failing: "+cmp.Or(m.lastError(), "its latest attempts have failed"), effect)

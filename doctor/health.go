@@ -98,6 +98,9 @@ func (v *verdict) summarized() tally.Trouble {
 	for _, f := range causes {
 		texts, t.Kinds = append(texts, f.Problem, f.Effect), t.Kinds+" "+f.Kind
 	}
+	if v.Extent != "" {
+		t.Kinds += " " + string(v.Extent)
+	}
 	if len(causes) == 0 {
 		t.Kind, t.Summary = "health_unknown", "The health of "+v.name+" is "+string(v.State)+"."
 		return t

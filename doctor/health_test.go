@@ -208,6 +208,36 @@ func TestTroubleOfABadMessage(t *testing.T) {
 	}
 }
 
+// TestExtentOfAFailure: a handler that always rejects most of its messages must not hide an outage.
+func TestExtentOfAFailure(t *testing.T) {
+	t.Parallel()
+	const named = `These types fail: "charge.updated". If the handler doesn't need a type, filter it out: ` +
+		`inboxd handlers change app --expression 'message_type != "charge.updated"'`
+	for _, test := range []struct {
+		name, kinds, says string
+		doneAgo           int
+		onlyUsual         bool
+	}{
+		{"some get through", "handler_failing most_fail", named, 1, true},
+		{"only the rejected type has arrived lately", "handler_failing most_fail", named, 100, true},
+		{"a type that worked fails too", "handler_failing none_gets_through", "No message has got through since", 100, false},
+	} {
+		backlog := map[inbox.Status]inbox.Count{inbox.Failed: {N: 70}}
+		judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app"}}, Vitals: &inbox.Vitals{
+			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{{HandlerID: 1, Backlog: backlog}}},
+			Activity: map[int64]inbox.Activity{1: {DoneAt: ago(test.doneAgo), FailedAt: ago(1), Recent: "-+--"}},
+			Counts: tally.Counts{
+				Progress: map[int64]tally.Progress{1: {Through: 30, Missed: 70, Stuck: 70}},
+				Types:    map[int64]tally.Types{1: {Failing: []string{"charge.updated"}, OnlyUsual: test.onlyUsual}},
+			},
+		}}
+		got := judge.Assess(nil)[0].Trouble
+		if strings.TrimSpace(got.Kinds) != test.kinds || !strings.Contains(got.Summary, test.says) {
+			t.Errorf("%s: the trouble is %q: %s\nwant %q: %s", test.name, got.Kinds, got.Summary, test.kinds, test.says)
+		}
+	}
+}
+
 // TestQueueHealth assesses a queue every 10 s for two minutes, as the leader does.
 func TestQueueHealth(t *testing.T) {
 	t.Parallel()

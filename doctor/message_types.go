@@ -2,6 +2,8 @@ package doctor
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/typelist"
@@ -22,4 +24,25 @@ func (v *verdict) doubtfulTypes(h *inbox.Handler) {
 				"write ? for each space or separator in it.",
 		).addCommand("inboxd handlers change " + h.Name + " --type TYPE,TYPE")
 	}
+}
+
+// failingTypes returns sentences that name the types on which a handler fails, with a space before them, or "".
+func failingTypes(h *inbox.Handler, types []string) string {
+	const shown = 5
+	if len(types) == 0 || types[0] == "" {
+		return ""
+	}
+	var names []string
+	for _, messageType := range types[:min(len(types), shown)] {
+		names = append(names, strconv.Quote(messageType))
+	}
+	filter := "message_type != " + names[0]
+	if h.Expression != "" {
+		filter = "(" + h.Expression + ") && " + filter
+	}
+	if len(types) > shown {
+		names = append(names, "and others")
+	}
+	return fmt.Sprintf(" These types fail: %s. If the handler doesn't need a type, filter it out: "+
+		"inboxd handlers change %s --expression %s", strings.Join(names, ", "), h.Name, ShellWord(filter))
 }

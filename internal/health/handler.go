@@ -42,6 +42,10 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 	if m.ExpiredLease.N > 0 {
 		v.warn(tally.Trouble{Shared: true})
 	}
+	// A break of order is over as soon as it is known, so its Since lets the incident open at once.
+	if at := m.OrderBreaks.At; v.recent(at, patience) {
+		v.warn(tally.Trouble{Since: at.Add(-patience), Until: at})
+	}
 	// The state stays degraded, because the failures may be intended.
 	if skipped := &m.Skipped; skipped.Total >= inbox.RefusedRun && m.DoneAt.Before(skipped.First.Add(reportLag)) {
 		v.trouble(tally.Trouble{Severity: tally.Critical, Since: skipped.First})
@@ -113,6 +117,7 @@ func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts, began time.Tim
 		v.Cause = BreakerOpen
 	}
 	v.raise(inbox.HealthFailing)
+	v.Extent = v.extent(m)
 	stalled := v.Cause != BreakerOpen && m.extendedBy(h) == 0 && v.Waited > limit(h, m) &&
 		v.overdue(m.OldestDue, limit(h, m))
 	parked := m.count(inbox.ManualRequired) > 0 && v.overdue(m.FailedAt, patience)
@@ -124,6 +129,18 @@ func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts, began time.Tim
 	default: // a warning now would precede every page
 		v.trouble(tally.Trouble{Severity: tally.Critical, Since: began, Unproven: true})
 	}
+}
+
+// extent doesn't count it as an outage if only the usual types have arrived and failed since the last success.
+func (v *Verdict) extent(m *HandlerFacts) Extent {
+	onlyUsual := m.Types.OnlyUsual && !m.Unanswered && m.OpenBreaker == nil
+	switch {
+	case !v.recent(m.DoneAt, failureDelay) && !onlyUsual:
+		return NoneGetsThrough
+	case v.recent(m.FailedAt, failureDelay):
+		return MostFail
+	}
+	return ""
 }
 
 // delays judges a handler that isn't failing.

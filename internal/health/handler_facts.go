@@ -15,7 +15,9 @@ type HandlerFacts struct {
 	tally.Progress
 	OldestWaiting time.Time   // when the oldest PENDING or FAILED message was received
 	Skipped       tally.Tally // zero if the failures of its expression are intended
-	Sourceless    bool        // all sources that it names were deleted
+	Types         tally.Types
+	OrderBreaks   tally.OrderBreaks
+	Sourceless    bool // all sources that it names were deleted
 }
 
 // hasFailures reports whether an unfinished delivery has failed.

@@ -15,6 +15,8 @@ const (
 	shareWindow = 3 * time.Minute
 	shareSample = 5000 // messages
 
+	typedHandlers = 20 // at most so many handlers have their types measured, which takes four statements each
+
 	readClaims = `
 SELECT handler_id, count(*) FILTER (WHERE retry_count > 0),
        coalesce(max(lease_until - claimed_at) FILTER (WHERE lease_until > now()), '0')
@@ -55,7 +57,8 @@ WHERE id >= began
 GROUP BY handler_id, step HAVING step = 1 OR count(*) >= 30`
 )
 
-// measureProgress sets v.Counts.Progress. It reads recent messages only while a handler has several failed deliveries.
+// measureProgress sets v.Counts.Progress and v.Counts.Types. It reads recent messages only while a handler has several
+// failed deliveries.
 func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *inbox.Vitals) error {
 	if len(v.Handlers) == 0 {
 		return nil
@@ -76,6 +79,12 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	}
 	if err != nil || suspects == nil {
 		return err
+	}
+	v.Counts.Types = make(map[int64]tally.Types, len(suspects))
+	for _, handler := range suspects[:min(len(suspects), typedHandlers)] {
+		if v.Counts.Types[handler], err = measureTypes(ctx, pool, handler, args["sources"].([]int64), v.At); err != nil {
+			return err
+		}
 	}
 	since := v.At.Add(-shareWindow)
 	if args["first"], err = pg.FirstAt(ctx, pool, since); err != nil {

@@ -59,3 +59,33 @@ func TestProgressOfManyMessages(t *testing.T) {
 		t.Errorf("%d messages of the sample were missed, want about 1500", got)
 	}
 }
+
+func TestFailingTypes(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	for n, step := range []struct {
+		messageType string
+		result      func(inbox.Claim) inbox.Result
+		want        string
+	}{
+		{"unknown", storetest.Failed, "{[] false}"},
+		{"paid", storetest.Done, "{[] false}"},
+		{"unknown", storetest.Failed, "{[unknown] true}"},
+		{"paid", storetest.Failed, "{[unknown paid] false}"},
+		{"shipped", storetest.Done, "{[unknown paid] true}"},
+	} {
+		m := f.NewMessage(fmt.Sprint(n))
+		m.MessageType = step.messageType
+		f.MustInsert(t, m)
+		result := step.result(f.MustClaim(t, 1)[0])
+		result.Delay = time.Hour
+		f.MustRecord(t, result)
+		v, err := f.Vitals(t.Context(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(v.Counts.Types[f.HandlerID]); got != step.want {
+			t.Errorf("after message %d, the types are %s, want %s", n, got, step.want)
+		}
+	}
+}

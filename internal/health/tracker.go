@@ -14,7 +14,12 @@ type Tracker struct {
 	warning, critical span                 // warning includes critical trouble
 	refreshedAt       time.Time            // of the stored summary
 	kinds             map[string]time.Time // since when the trouble has had each kind of finding that the incident lacks
+	downAt            time.Time            // when no message last got through; at first, when the tracking began
 }
+
+// newOutageAfter is how long messages must have got through before another outage is announced in the same incident. An
+// incident can last for weeks if a handler always rejects most of its messages.
+const newOutageAfter = 10 * time.Minute
 
 // span is the time during which the leader has seen trouble.
 type span struct {
@@ -63,6 +68,9 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 	sendsNotice := kindsDue || next.Severity != t.Severity
 	if sendsNotice {
 		next.kinds += newKinds // the notice will describe all findings
+		if isDown(t) {
+			tr.downAt = now
+		}
 	}
 	next.Severity, next.Kind, next.Summary = t.Severity, t.Kind, t.Summary
 	next.Affected = max(next.Affected, t.Affected)
@@ -85,6 +93,9 @@ func (tr *Tracker) observeKinds(open *Incident, t tally.Trouble, now time.Time) 
 	if open != nil {
 		known = strings.Fields(open.kinds)
 	}
+	if tr.isNewOutage(t, now) {
+		known = slices.DeleteFunc(known, func(kind string) bool { return kind == string(NoneGetsThrough) })
+	}
 	before := tr.kinds
 	tr.kinds = make(map[string]time.Time)
 	for kind := range strings.FieldsSeq(t.Kinds) {
@@ -97,6 +108,16 @@ func (tr *Tracker) observeKinds(open *Incident, t tally.Trouble, now time.Time) 
 	}
 	return newKinds
 }
+
+// isNewOutage reports whether no message gets through, long after that was last so.
+func (tr *Tracker) isNewOutage(t tally.Trouble, now time.Time) bool {
+	if tr.downAt.IsZero() || isDown(t) && now.Sub(tr.downAt) < newOutageAfter {
+		tr.downAt = now
+	}
+	return isDown(t) && now.Sub(tr.downAt) >= newOutageAfter
+}
+
+func isDown(t tally.Trouble) bool { return strings.Contains(t.Kinds, string(NoneGetsThrough)) }
 
 // newKindHasLasted reports whether a new kind of finding has lasted long enough for a notice.
 func (tr *Tracker) newKindHasLasted(t tally.Trouble) bool {

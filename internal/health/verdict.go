@@ -47,6 +47,16 @@ const (
 	Retrying
 )
 
+// Extent says how much fails at a handler whose attempts fail. An incident announces it like a kind of finding, so a
+// handler that always fails on most messages can't hide that it has begun to fail on all.
+type Extent string
+
+// The extents.
+const (
+	MostFail        Extent = "most_fail"
+	NoneGetsThrough Extent = "none_gets_through"
+)
+
 // Verdict is the health of a source or handler.
 type Verdict struct {
 	State   inbox.HealthState
@@ -57,6 +67,8 @@ type Verdict struct {
 	Waited   time.Duration // how long work has been owed without progress
 	Refused  Refused       // for NotTaken and Unconfirmed
 	Unstored Refused       // the requests that the database has just failed to store, whatever the cause is
+
+	Extent Extent // "" if it isn't clear
 
 	now    time.Time
 	before inbox.HealthRecord

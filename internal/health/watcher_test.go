@@ -35,6 +35,8 @@ var (
 	warning  = tally.Trouble{Severity: tally.Warning, Summary: "One is parked.", Affected: 1, Kinds: "parked"}
 	skipping = tally.Trouble{Severity: tally.Warning, Kinds: "parked skipped"}
 	stalled  = tally.Trouble{Severity: tally.Critical, Shared: true, Summary: "28 messages wait."}
+	mostFail = tally.Trouble{Severity: tally.Critical, Summary: "It answered 500.", Kinds: "failing most_fail"}
+	allFail  = tally.Trouble{Severity: tally.Critical, Summary: "It answered 500.", Kinds: "failing none_gets_through"}
 	unstored = tally.Trouble{Severity: tally.Critical, Shared: true, Database: true}
 )
 
@@ -87,6 +89,15 @@ func TestIncidents(t *testing.T) {
 			{seconds: 80, books: skipping},
 			{seconds: 80, books: warning},
 			{seconds: 80, books: skipping, newLeader: true},
+		}},
+		{"most fail, and then all", "opened critical books, updated critical books", []phase{
+			{seconds: 80, books: mostFail},
+			{seconds: 80, books: allFail},
+			{seconds: 80, books: mostFail},
+			{seconds: 900, books: allFail},
+		}},
+		{"all fail again much later", "opened critical books, updated critical books, updated critical books", []phase{
+			{seconds: 80, books: allFail}, {seconds: 900, books: mostFail}, {seconds: 200, books: allFail},
 		}},
 		{"a second finding that passes", "opened warning books", []phase{
 			{seconds: 80, books: warning}, {seconds: 20, books: skipping}, {seconds: 80, books: warning},

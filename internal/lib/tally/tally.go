@@ -62,12 +62,14 @@ func (a *Answers) Of(kind Kind) *Tally {
 
 // Counts are the measurements for health that belong to no source.
 type Counts struct {
-	Skipped        map[int64]Tally     // by handler id
-	OldestWaiting  map[int64]time.Time // by handler id: when its oldest PENDING or FAILED message was received
-	Progress       map[int64]Progress  // by handler id
-	Discards       []Discard           // of the handlers that were deleted recently
-	DeletedSources []string            // sorted; without the names that are in use again
-	Instances      []Instance          // empty for a scoped token
+	Skipped        map[int64]Tally       // by handler id
+	OldestWaiting  map[int64]time.Time   // by handler id: when its oldest PENDING or FAILED message was received
+	Progress       map[int64]Progress    // by handler id
+	Types          map[int64]Types       // by handler id, while it has several failed deliveries
+	OrderBreaks    map[int64]OrderBreaks // by handler id
+	Discards       []Discard             // of the handlers that were deleted recently
+	DeletedSources []string              // sorted; without the names that are in use again
+	Instances      []Instance            // empty for a scoped token
 }
 
 // Progress describes a handler's attempts in flight, and what has become of its recent messages.
@@ -79,6 +81,22 @@ type Progress struct {
 	Through int64 // delivered by the first attempt
 	Missed  int64 // an attempt has failed, or they wait behind a delivery that has failed
 	Stuck   int64 // the failed deliveries, older than 30 s, that are among them or block them
+}
+
+// Types describes the types of a handler's failed deliveries.
+type Types struct {
+	Failing []string // the most frequent first
+	// OnlyUsual is true if the handler has accepted messages, and none of their types has begun to fail since the last.
+	OnlyUsual bool
+}
+
+// OrderBreaks are the messages that a handler has accepted after newer ones, because they were passed or quarantined.
+type OrderBreaks struct {
+	Count  int64
+	Latest int64     // a message's number
+	At     time.Time // when that was found
+	Resend []int64   // the messages that restore the order, sorted
+	More   bool      // Resend lacks those of some objects
 }
 
 // Discard counts the deliveries that a deleted handler never got.

@@ -1,0 +1,61 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/browse"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// readFailed samples a handler's failed deliveries. It takes those that are due first, and the newest, which may wait
+// in a lane.
+const readFailed = `
+SELECT id, received_at, first_failed_at
+FROM ((SELECT * FROM delivery WHERE handler_id = @handler AND status IN ('PENDING', 'FAILED')
+       ORDER BY next_retry_time, id LIMIT 100)
+      UNION ALL
+      (SELECT * FROM delivery ORDER BY id DESC LIMIT 300)) AS d
+WHERE handler_id = @handler AND first_failed_at IS NOT NULL
+  AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))`
+
+// measureTypes compares the types that fail at a handler with those that it has accepted.
+func measureTypes(
+	ctx context.Context, conn pg.Conn, handler int64, sources []int64, now time.Time,
+) (tally.Types, error) {
+	var (
+		id                   int64
+		receivedAt, failedAt time.Time
+		messages             pg.IDSpan
+	)
+	firstFailed := make(map[int64]time.Time)
+	rows, _ := conn.Query(ctx, readFailed, pg.Planned, pgx.StrictNamedArgs{"handler": handler, "sources": sources})
+	if _, err := pgx.ForEachRow(rows, []any{&id, &receivedAt, &failedAt}, func() error {
+		messages.Add(id, receivedAt)
+		firstFailed[id] = failedAt
+		return nil
+	}); err != nil || len(firstFailed) == 0 {
+		return tally.Types{}, err
+	}
+	types, err := browse.MessageTypes(ctx, conn, messages)
+	if err != nil {
+		return tally.Types{}, err
+	}
+	accepted, err := browse.LatestAccepted(ctx, conn, handler, sources, now.Add(-24*time.Hour))
+	failures, usual := make(map[string]int), len(accepted) > 0
+	for id, messageType := range types {
+		failures[messageType]++
+		worked := slices.ContainsFunc(accepted, func(a browse.Accepted) bool { return a.Type == messageType })
+		if worked && firstFailed[id].After(accepted[0].At) {
+			usual = false
+		}
+	}
+	mostFirst := func(a, b string) int { return cmp.Or(cmp.Compare(failures[b], failures[a]), cmp.Compare(a, b)) }
+	return tally.Types{Failing: slices.SortedFunc(maps.Keys(failures), mostFirst), OnlyUsual: usual}, err
+}
