@@ -223,7 +223,7 @@ func (a *alertAttempt) refused(answer alert.Answer) {
 	}
 	switch {
 	case answer.Limited():
-		r.Delay, r.Uncounted = answer.Wait, true
+		r.Delay, r.AskedFor, r.Uncounted = answer.Wait, answer.Wait, true
 	case answer.Permanent || slices.Contains(a.handler.PermanentStatuses, answer.Status):
 		r.Verdict = inbox.VerdictPermanent
 	case answer.Status >= 300 && answer.Status <= 399: // its Location may repeat the secret

@@ -47,6 +47,7 @@ func (t *httpTarget) judge(
 	at, err := time.Parse(time.RFC3339, resp.Header.Get("Inbox-Retry-At"))
 	if err == nil && r.Verdict == inbox.VerdictRetry && at.After(now) {
 		r.Delay = min(at.Sub(now), inbox.MaxRetryAfter)
+		r.AskedFor = r.Delay
 	}
 	if reason := resp.Header.Get("Inbox-Reason"); reason != "" {
 		r.Error = inbox.ErrorText(r.Error + ": " + string(mask([]byte(reason))))
@@ -85,7 +86,8 @@ func judgeFailure(h *inbox.Handler, resultHeader string, resp *http.Response, no
 	r.Gone = resp.StatusCode == http.StatusGone
 	if resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable {
 		if after := retryAfter(resp.Header.Get("Retry-After"), now); after > 0 {
-			r.Delay = max(min(after, h.Backoff.Cap), h.Backoff.Jittered(r.RetryCount))
+			r.AskedFor = min(after, h.Backoff.Cap)
+			r.Delay = max(r.AskedFor, h.Backoff.Jittered(r.RetryCount))
 		}
 	}
 }

@@ -41,6 +41,7 @@ func (x *progress) trace(scheme string) *httptrace.ClientTrace {
 // failed fills in r for a request that got no response. ctx is the processor's context, and limited is the request's
 // context, which is derived from it.
 func (x *progress) failed(ctx, limited context.Context, err error, timeout time.Duration, r *inbox.Result) {
+	r.Unreached = !x.connected.Load()
 	switch {
 	case ctx.Err() != nil && !x.connected.Load():
 		r.Verdict = inbox.VerdictRelease

@@ -55,6 +55,7 @@ func (t *functionTarget) forward(
 	result.Delay = h.Backoff.Jittered(c.RetryCount)
 	if again, ok := errors.AsType[*inbox.RetryError](err); ok && again.After > 0 {
 		result.Delay = min(again.After, inbox.MaxRetryAfter)
+		result.AskedFor = result.Delay
 	}
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		result.Class = inbox.ClassTimeout

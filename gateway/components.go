@@ -20,6 +20,8 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lookup"
+	"github.com/inboxd/inboxd/internal/orderbreak"
+	"github.com/inboxd/inboxd/internal/retries"
 	"github.com/inboxd/inboxd/internal/tenants"
 	"github.com/inboxd/inboxd/leader"
 	"github.com/inboxd/inboxd/outbox/tasks"
@@ -289,7 +291,8 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 		Logger: log,
 	}
 	g.components = append(g.components, upkeep.Run, func(ctx context.Context) error {
-		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task())
+		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task(), orderbreak.Task(g.leaderDB.Pool()),
+			retries.NewDB(g.leaderDB.Pool()).Task(g.snapshots.Current, g.wakeProcessors))
 		return nil
 	})
 	return nil

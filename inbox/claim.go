@@ -49,7 +49,7 @@ type Claim struct {
 	Installation string
 
 	// Early marks an attempt that Handler.PassRejected adds to the regular ones. It uses up no retry. If ProbeUntil is
-	// set, the delivery is ahead of its turn, and must be released unless it is sent by then, on the database's clock.
+	// set, the delivery may be ahead of its turn, and must be released unless it is sent by then, on the database's clock.
 	Early      bool
 	ProbeUntil time.Time
 }
@@ -149,6 +149,8 @@ type Result struct {
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
 	Gone           bool          // the handler responded that it wants no more messages
 	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored
+	AskedFor       time.Duration // the part of Delay that the handler has asked for, as with Retry-After
+	Unreached      bool          // no connection was established, so the handler hasn't seen the message
 }
 
 // Rejected reports whether the handler's own code has refused the message, without asking for time. A status from 502

@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/retries"
 )
 
-const (
-	earlyEvery = 10 * time.Second
-	earlyPage  = 10_000
-)
+const earlyPage = 5000
 
 // earlyStore is the part of a Store that handlers with pass_rejected need.
 type earlyStore interface {
@@ -18,7 +17,7 @@ type earlyStore interface {
 
 // retryEarly starts the early attempts of the handlers with pass_rejected.
 func (l *Leader) retryEarly(ctx context.Context) (wait time.Duration, failed error) {
-	wait = earlyEvery
+	wait = retries.SampleEvery
 	store, ok := l.cfg.Store.(earlyStore)
 	if !ok {
 		return wait, nil

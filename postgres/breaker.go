@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -37,29 +36,6 @@ DELETE FROM breaker
 WHERE handler_id IN (SELECT handler_id FROM breaker WHERE owner = @owner AND handler_id <> ALL (@handlers::bigint[]))
       OR seen_at <= now() - ` + pg.BreakerSeen + `
 `
-
-	// hasten scans a page of a handler's waiting deliveries in index order. It makes those due now that failed because of
-	// the handler rather than the message. It skips deliveries that have used half of their retries, because such a
-	// delivery may be what keeps opening the breaker.
-	hasten = `
-WITH waiting AS MATERIALIZED (
-    SELECT * FROM delivery
-    WHERE handler_id = @handler AND status IN ('PENDING', 'FAILED')
-      AND (next_retry_time, id) > (greatest(@due::timestamptz, now()), @message::bigint)
-    ORDER BY next_retry_time, id LIMIT @page
-    FOR UPDATE SKIP LOCKED
-), failed AS MATERIALIZED (
-    SELECT id, handler_id FROM waiting AS w
-    WHERE status = 'FAILED' AND 2 * (retry_count - 1) < max_retry_count
-      AND (SELECT a.class <> 'result' AND a.response_status <> ALL (@messages::integer[]) FROM attempt AS a
-           WHERE a.id = w.id AND a.handler_id = w.handler_id AND a.claim_seq = w.claim_seq AND NOT a.stale
-             AND a.finished_at >= w.received_at - @slack::interval LIMIT 1)
-    ORDER BY next_retry_time, id LIMIT @most
-), hastened AS (
-    UPDATE delivery AS d SET next_retry_time = now()
-    FROM failed AS f WHERE d.id = ANY (ARRAY [f.id]) AND d.handler_id = f.handler_id
-)
-SELECT next_retry_time, id FROM waiting ORDER BY next_retry_time, id OFFSET @page - 1`
 
 	allowTrials = `
 INSERT INTO handler_pace AS p (handler_id, given_until, trial_at)
@@ -168,25 +144,6 @@ func (db *DB) AllowTrials(ctx context.Context, pauses map[int64]time.Duration) (
 		return nil, fmt.Errorf("request trial attempts: %w", pg.MapError(err))
 	}
 	return allowed, nil
-}
-
-// hastenPage is the minimum number of deliveries that Hasten scans.
-const hastenPage = 100
-
-// Hasten makes up to most of a handler's deliveries due now, if they are waiting because the handler failed. It skips
-// deliveries whose response status is in messages, and deliveries for which the handler chose the retry time. It scans
-// one page after the given place, and returns the place to continue from, or zero after the last page.
-func (db *DB) Hasten(
-	ctx context.Context, handler int64, after inbox.Place, messages []int, most int,
-) (next inbox.Place, err error) {
-	err = db.pool.QueryRow(ctx, hasten, pg.Planned, pgx.StrictNamedArgs{
-		"handler": handler, "due": after.Due, "message": after.Message, "messages": messages, "slack": pg.LedgerSlack,
-		"page": max(most, hastenPage), "most": most,
-	}).Scan(&next.Due, &next.Message)
-	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return next, fmt.Errorf("reschedule failed deliveries: %w", pg.MapError(err))
-	}
-	return next, nil
 }
 
 func (b *handlerBreaker) notice(t inbox.NoticeType, text string) inbox.Notice {

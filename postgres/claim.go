@@ -92,6 +92,22 @@ func (db *DB) Claim(
 			bounds[i] = pgtype.Timestamptz{InfinityModifier: pgtype.NegativeInfinity, Valid: true}
 		}
 	}
+	return db.runClaim(ctx, token, func(batch *pgx.Batch, read func(pgx.Rows) error) {
+		for i := range byTenant {
+			byTenant[i].queue(batch, owner, uuidOf(token)).Query(read)
+		}
+		batch.Queue(claimReady, pgx.StrictNamedArgs{
+			"handlers": handlers, "free": free, "bounds": bounds, "leases": leases, "token": uuidOf(token), "owner": owner,
+		}).Query(read)
+	})
+}
+
+func uuidOf(token inbox.Token) pgtype.UUID { return pgtype.UUID{Bytes: token, Valid: true} }
+
+// runClaim runs the statements that queue adds. Each must end with claimThese, and pass its rows to read.
+func (db *DB) runClaim(
+	ctx context.Context, token inbox.Token, queue func(batch *pgx.Batch, read func(pgx.Rows) error),
+) ([]inbox.Claim, time.Time, error) {
 	var (
 		claims                             []inbox.Claim
 		now                                time.Time
@@ -123,22 +139,15 @@ func (db *DB) Claim(
 	if len(failed) > 0 {
 		batch.Queue(releaseFailedClaims, pgx.StrictNamedArgs{"tokens": failed})
 	}
-	read := func(rows pgx.Rows) error {
+	queue(batch, func(rows pgx.Rows) error {
 		_, err := pgx.ForEachRow(rows, []any{
 			&now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
 			&installation, &early, &probeUntil,
 		}, claim)
 		return err
-	}
-	uuid := pgtype.UUID{Bytes: token, Valid: true}
-	for i := range byTenant {
-		byTenant[i].queue(batch, owner, uuid).Query(read)
-	}
-	batch.Queue(claimReady, pgx.StrictNamedArgs{
-		"handlers": handlers, "free": free, "bounds": bounds, "leases": leases, "token": uuid, "owner": owner,
-	}).Query(read)
+	})
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
-		db.failedClaims.add(append(failed, uuid)...)
+		db.failedClaims.add(append(failed, uuidOf(token))...)
 		return nil, time.Time{}, fmt.Errorf("claim deliveries: %w", pg.MapError(err))
 	}
 	return claims, now, nil

@@ -41,7 +41,7 @@ ORDER BY slot_name`
 SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_id,
        coalesce((SELECT min(a.finished_at) - f.received_at FROM attempt AS a
                  WHERE (a.id, a.handler_id) = (f.id, h.id) AND a.finished_at >= f.received_at
-                   AND a.response_status IN (400, 401, 403, 500) AND strpos(f.last_error, a.error) > 0), '0')
+                   AND a.response_status = ANY (@refusals) AND strpos(f.last_error, a.error) > 0), '0')
 FROM handler AS h
 CROSS JOIN LATERAL (
     (SELECT *
@@ -59,9 +59,12 @@ CROSS JOIN LATERAL (
 WHERE h.deleted_at IS NULL AND (@handlers::bigint[] IS NULL OR h.id = ANY (@handlers))`
 )
 
+// signatureRefusals are the statuses with which apps answer a wrong signature.
+var signatureRefusals = []int32{400, 401, 403, 500}
+
 // LatestFailures returns each handler's most recently failed deliveries.
 func (db *DB) LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.LatestFailure, error) {
-	args := pg.WithReach(within, pgx.StrictNamedArgs{"look": statsLeast})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"look": statsLeast, "refusals": signatureRefusals})
 	rows, _ := db.pool.Query(ctx, readLatestFailures, pg.Planned, args)
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.LatestFailure])
 	if err != nil {

@@ -17,19 +17,20 @@ import (
 
 // retryOne is transition 14 of docs/design/states.md. A delivery in a lane, even a FAILED head, goes back to WAITING,
 // and the lane continues with its lowest id. claim_seq identifies the failure that the operator saw, so a delivery
-// that has failed again since doesn't match.
+// that has failed again since doesn't match. With pass_rejected, a failed delivery may already be WAITING.
 const retryOne = `
 WITH parked AS (
     SELECT * FROM delivery AS d
-    WHERE d.id = @id AND d.handler_id = @handler AND d.status IN ('MANUAL_REQUIRED', 'FAILED')
-      AND d.claim_seq = @claim_seq
+    WHERE d.id = @id AND d.handler_id = @handler AND d.claim_seq = @claim_seq
+      AND (d.status IN ('MANUAL_REQUIRED', 'FAILED') OR d.status = 'WAITING' AND d.first_failed_at IS NOT NULL
+           AND (SELECT pass_rejected FROM handler WHERE id = d.handler_id))
       AND EXISTS (SELECT FROM handler AS h WHERE h.id = d.handler_id AND h.deleted_at IS NULL)
     FOR UPDATE
 ), moved AS (
     UPDATE delivery AS d
     SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0, requested = true,
         next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END,
-        resume_at = NULL, first_failed_at = NULL, last_failed_at = NULL, chances = NULL
+        resume_at = NULL, first_failed_at = NULL, last_failed_at = NULL, type_hash = NULL, woken = NULL
     FROM parked AS p WHERE d.id = p.id AND d.handler_id = p.handler_id
     RETURNING d.id
 )` + pg.AuditParked + `WHERE EXISTS (SELECT FROM moved)`

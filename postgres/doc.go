@@ -7,8 +7,9 @@
 //   - duplicate, duplicate_type, former_id, bizkey: detect messages with a known id or business key
 //   - stopped: park the deliveries whose expression was stopped
 //   - lane, late_arrival: ordered delivery, and late arrivals
-//   - retry_early, pass: pass_rejected
-//   - wakeup, claim, claim_failed, rate_limit, breaker, breaker_request: which instance delivers a message, and when
+//   - pass: the calls of internal/retries, for pass_rejected and for retries after a recovery
+//   - wakeup, claim, claim_failed, rate_limit: which instance delivers a message, and when
+//   - breaker, breaker_request, claim_pending: open breakers, their trials, and what may go past them
 //   - claim_tenants: the rates of tenants
 //   - supersede_rules, supersede, supersede_record, supersede_stored: latest_only
 //   - source_keys, per_tenant: a message's object, tenant and lookup keys, and keys that are counted for each tenant

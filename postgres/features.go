@@ -12,6 +12,7 @@ import (
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/jobs"
 	"github.com/inboxd/inboxd/internal/lanes"
+	"github.com/inboxd/inboxd/internal/orderbreak"
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/relaystate"
@@ -102,7 +103,16 @@ func (c core) Insert(
 	}
 	params := c.db.insertParams(version, messages, &at)
 	defer params.free()
-	return c.db.insertIn(ctx, tx, params, messages)
+	stored, err := c.db.insertIn(ctx, tx, params, messages)
+	if err != nil || len(c.db.lanesOfMessages(messages)) == 0 {
+		return stored, err
+	}
+	return stored, orderbreak.NoteQuarantined(ctx, tx, pg.Column(stored, func(s *inbox.Stored) int64 {
+		if s.Duplicate {
+			return 0
+		}
+		return s.ID
+	}))
 }
 
 func (core) Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, stored []inbox.Stored) error {

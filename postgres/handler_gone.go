@@ -13,13 +13,16 @@ import (
 )
 
 const (
-	// acceptedRecently scans the newest outcomes of all handlers, because outcomes have no index by handler.
+	// acceptedRecently scans the newest outcomes of all handlers, because outcomes have no index by handler. A
+	// quiet handler's may not be among them. Its activity is written seconds late, so it serves only for long times.
 	acceptedRecently = `
 SELECT EXISTS (
     SELECT FROM (
         SELECT handler_id, result FROM outcome WHERE finished_at > now() - @within::interval
         ORDER BY finished_at DESC LIMIT 10000
-    ) AS latest WHERE handler_id = @id AND result = 'DONE')`
+    ) AS latest WHERE handler_id = @id AND result = 'DONE')
+    OR EXISTS (SELECT FROM handler_activity
+               WHERE handler_id = @id AND @pass_rejected::boolean AND done_at > now() - @within::interval)`
 
 	pauseGone = `
 UPDATE handler SET paused = true, pause_reason = @reason, updated_at = now()
@@ -34,7 +37,7 @@ func (db *DB) PauseGone(
 	ctx context.Context, h *inbox.Handler, within time.Duration, reason string,
 ) (gone bool, err error) {
 	var accepted bool
-	args := pgx.StrictNamedArgs{"id": h.ID, "within": within}
+	args := pgx.StrictNamedArgs{"id": h.ID, "within": within, "pass_rejected": h.PassRejected}
 	err = db.pool.QueryRow(ctx, acceptedRecently, pg.Planned, args).Scan(&accepted)
 	if err != nil || accepted {
 		return false, pg.MapError(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/orderbreak"
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/relaystate"
 )
@@ -34,7 +35,10 @@ func (db *DB) measureGaps(ctx context.Context, within *inbox.Reach, v *inbox.Vit
 	return gapcheck.Measure(ctx, db.gapDB, within, v)
 }
 
-func (db *DB) measureCounts(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
+func (db *DB) measureCounts(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) (err error) {
+	if v.Counts.OrderBreaks, err = orderbreak.Measure(ctx, db.pool, within); err != nil {
+		return err
+	}
 	return health.Measure(ctx, db.pool, within, v)
 }
 

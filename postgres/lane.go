@@ -28,18 +28,23 @@ FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @
 
 	// lockLanes locks the lanes and creates missing ones. An update whose condition is false locks the row without
 	// writing it. @again makes a lane rescan all its waiting deliveries, because a message with a lower id may join.
+	// If a delivery of the lane has failed with pass_rejected, the change also calls for a review by internal/retries.
 	lockLanes = `
 INSERT INTO lane AS l (handler_id, source_id, ordering_key, tenants_known)
 SELECT *, (SELECT tenant_key <> '' FROM source WHERE id = g.source_id) FROM (` + givenLanes + `) AS g
 ORDER BY handler_id, source_id, ordering_key
-ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET next = 0 WHERE @again::boolean`
+ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE
+SET next = CASE WHEN @again::boolean THEN 0 ELSE l.next END, untried = CASE WHEN NOT @again THEN l.untried END,
+    review_at = CASE WHEN l.review_at > now() THEN now() ELSE l.review_at END
+WHERE @again OR l.review_at > now()`
 
-	// laneBlocked is true if the waiting deliveries of lane l must wait for its head.
+	// laneBlocked is true if the waiting deliveries of lane l must wait for its head. A parked head that has been
+	// passed blocks nothing.
 	laneBlocked = `EXISTS (
     SELECT FROM delivery AS d
     WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.ordering_key = l.ordering_key
       AND (d.status IN ('PENDING', 'FAILED', 'PROCESSING')
-           OR d.status = 'MANUAL_REQUIRED'
+           OR d.status = 'MANUAL_REQUIRED' AND (l.head < l.passed_by) IS NOT TRUE
               AND (SELECT h.when_parked FROM handler AS h WHERE h.id = l.handler_id) = 'block'))`
 
 	// waitingInLane uses a range on the key, so that only the index of waiting deliveries provides the order. With an
@@ -50,7 +55,7 @@ ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET next = 0 WHERE @
 
 	// stepLanes is transition 16 of docs/design/states.md. In a lane that isn't blocked, the first waiting delivery
 	// becomes the head. If none is waiting, the lane is deleted. No delivery below l.next is waiting, so the search skips
-	// the dead index entries of earlier deliveries. A head that has stepped back for a probe resumes its backoff.
+	// the dead index entries of earlier deliveries. A delivery that has failed before resumes its backoff.
 	stepLanes = `
 WITH free AS MATERIALIZED (
     SELECT l.handler_id, l.source_id, l.ordering_key, w.id
@@ -195,10 +200,11 @@ func (db *DB) lanesOfMessages(batch []inbox.Message) (lanes []inbox.Lane) {
 }
 
 // lanesOfResults returns the lanes that may advance, because a result finishes or parks one of their deliveries,
-// or starts or ends a probe.
-func lanesOfResults(results []inbox.Result) (lanes []inbox.Lane) {
+// or ends a probe. It includes the lanes that internal/retries steers.
+func (db *DB) lanesOfResults(results []inbox.Result) (lanes []inbox.Lane) {
 	for _, r := range results {
-		if r.OrderingKey != "" && (r.Verdict == inbox.VerdictDone || mayPark(r) || r.Early) {
+		ends := r.Verdict == inbox.VerdictDone || mayPark(r) || !r.ProbeUntil.IsZero()
+		if r.OrderingKey != "" && (ends || db.isSteered(r)) {
 			lanes = append(lanes, r.Lane())
 		}
 	}
@@ -291,6 +297,7 @@ WITH blocked AS MATERIALIZED (
     FROM (` + walkLanes + `) AS l
     LEFT JOIN delivery AS d
          ON (d.id, d.handler_id) = (l.head, l.handler_id) AND d.status IN ('FAILED', 'MANUAL_REQUIRED')
+            AND (l.head < l.passed_by) IS NOT TRUE
     WHERE l.handler_id = @handler AND (d.id IS NOT NULL OR l.more)
     ORDER BY l.source_id, l.ordering_key LIMIT @limit
 )

@@ -4,20 +4,21 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
 	"pgregory.net/rapid"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 
-// This file is the model of transitions 24 to 27, and its steps. TestPassRejected covers their times.
+// This file is the model of transitions 24 to 27, and its steps. The rules of internal/retries choose a lane's head and
+// its time, and have their own tests. The model checks that the choice is allowed, and follows it.
 
 // modelPassing is a delivery's state for pass_rejected.
 type modelPassing struct {
-	early, probe        bool
-	resume              int // with early: when its regular retry is due
-	failedAt            int // 0 until it fails
-	chances, probesLeft int
+	early, probe bool
+	resume       int // with early: when its regular retry is due
+	hasFailed    bool
 }
 
 func byNumber(a, b *modelDelivery) int { return cmp.Compare(a.message.id, b.message.id) }
@@ -27,33 +28,6 @@ func (m *model) waitingWith(d *modelDelivery) []*modelDelivery {
 	return slices.SortedFunc(slices.Values(m.filter(func(o *modelDelivery) bool {
 		return d.inLane() && o.is(inbox.Waiting) && o.handler == d.handler && o.message.orderKey == d.message.orderKey
 	})), byNumber)
-}
-
-// retryEarly is transition 24, long after the failures and after a success.
-func (m *model) retryEarly() {
-	for _, d := range m.deliveries {
-		if d.is(inbox.Failed) && d.due > m.now {
-			m.seen["24"]++
-			d.early, d.resume, d.due, d.probesLeft = true, d.due, m.now, 0
-			if d.chances++; d.chances > 1 && len(m.waitingWith(d)) > 0 {
-				d.probesLeft = 3
-			}
-		}
-	}
-}
-
-// startProbe is transition 25, for the rejection of d.
-func (m *model) startProbe(d *modelDelivery) {
-	next := slices.DeleteFunc(m.waitingWith(d), func(o *modelDelivery) bool { return d.probe && byNumber(o, d) < 0 })
-	if !d.early && !d.probe || d.probesLeft == 0 || len(next) == 0 {
-		return
-	}
-	if d.probesLeft == 1 {
-		slices.SortStableFunc(next, func(a, b *modelDelivery) int { return cmp.Compare(a.failedAt, b.failedAt) })
-	}
-	m.seen["25"]++
-	next[0].status, next[0].due, next[0].probe, next[0].probesLeft = inbox.Pending, m.now, true, d.probesLeft-1
-	d.probe = true // it steps back like one
 }
 
 // endProbe is transition 26.
@@ -66,11 +40,77 @@ func (m *model) endProbe(d *modelDelivery) {
 
 // pass is transition 27, for the success of d.
 func (m *model) pass(d *modelDelivery) {
-	for _, o := range m.waitingWith(d) {
-		if d.probe && byNumber(o, d) < 0 && o.failedAt > 0 {
-			m.seen["27"]++
-			o.status, o.due, o.passed, o.chances = inbox.Failed, m.now, true, max(o.chances, 3)
+	if d.probe && slices.ContainsFunc(m.waitingWith(d), func(o *modelDelivery) bool { return byNumber(o, d) < 0 }) {
+		m.seen["27"]++
+	}
+}
+
+// readChoices also moves the times that the rules have chosen out of reach, so that the test's speed doesn't matter.
+const readChoices = `
+WITH later AS (
+    UPDATE delivery SET next_retry_time = now() + interval '1 h' WHERE status = 'FAILED' AND next_retry_time > now()
+)
+SELECT d.id, d.handler_id, d.status, d.next_retry_time <= now(), d.resume_at IS NOT NULL, (d.resume_at > now()) IS TRUE,
+       d.probe_until IS NOT NULL, (d.id < l.passed_by) IS TRUE
+FROM delivery AS d JOIN handler AS h ON h.id = d.handler_id AND h.pass_rejected
+LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
+ORDER BY d.id`
+
+type modelChoice struct {
+	Message, Handler                   int64
+	Status                             inbox.Status
+	Due, Early, Later, Probe, IsPassed bool
+}
+
+// followRules is transitions 24 and 25. It follows the steps in which the rules run.
+func (r *modelRun) followRules(t *rapid.T) {
+	if !slices.ContainsFunc(r.handlers, func(h *modelHandler) bool { return h.passes }) {
+		return
+	}
+	r.advanceLanes()
+	rows, _ := r.db.Pool.Query(t.Context(), readChoices)
+	choices, err := pgx.CollectRows(rows, pgx.RowToStructByPos[modelChoice])
+	r.must(t, err)
+	movable := []inbox.Status{inbox.Pending, inbox.Failed, inbox.Waiting}
+	var heads []*modelDelivery
+	for _, c := range choices {
+		d := r.delivery(c.Message, c.Handler)
+		if d.passed = c.IsPassed; !d.is(movable...) || !slices.Contains(movable, c.Status) {
+			continue // endStep reports a difference
 		}
+		if c.Status != inbox.Waiting && (d.is(inbox.Waiting) || c.Probe && !d.probe) {
+			heads = append(heads, d)
+		}
+		r.follow(t, d, c)
+	}
+	for _, d := range heads {
+		r.seen["25"]++
+		for _, o := range r.waitingWith(d) {
+			if byNumber(o, d) < 0 && (!o.hasFailed || !d.probe) {
+				failModel(t, "%s goes before %s; that has failed: %t; it is a probe: %t", d, o, o.hasFailed, d.probe)
+			}
+		}
+	}
+}
+
+func (r *modelRun) follow(t *rapid.T, d *modelDelivery, c modelChoice) {
+	wasDue := !d.is(inbox.Waiting) && d.due <= r.now
+	switch {
+	case c.Due && !d.hasFailed && d.notBefore > r.now, c.Early && c.Status != inbox.Waiting && !d.hasFailed:
+		failModel(t, "%s is sent early, although it hasn't failed", d)
+	case c.Due && !wasDue && d.is(inbox.Failed) && !c.Early:
+		failModel(t, "%s is sent before its retry is due, and that uses up the retry", d)
+	case c.Due && !wasDue:
+		d.due = r.now
+		if c.Early {
+			r.seen["24"]++
+		}
+	case !c.Due:
+		d.due = modelLater
+	}
+	d.status, d.early, d.probe, d.resume = c.Status, c.Early, c.Probe, r.now
+	if c.Later {
+		d.resume = modelLater
 	}
 }
 
@@ -83,15 +123,16 @@ func (r *modelRun) reject(t *rapid.T) {
 		_, err := r.db.Pool.Exec(t.Context(), `
 UPDATE delivery SET first_failed_at = first_failed_at - interval '9 d',
                     last_failed_at = last_failed_at - interval '9 d';
-INSERT INTO handler_activity (handler_id, attempted_at, done_at, recent, unanswered)
-SELECT id, now(), now() - interval '1 h', '', false FROM handler
-ON CONFLICT (handler_id) DO UPDATE SET done_at = excluded.done_at`)
+UPDATE lane SET review_at = now() WHERE review_at IS NOT NULL;
+UPDATE handler_turn SET given_at = NULL, recovered_at = NULL`)
 		r.must(t, err)
 		for _, h := range r.handlers {
-			_, err := r.db.RetryEarly(t.Context(), h.id, 1000)
-			r.must(t, err)
+			if h.passes {
+				_, err := r.db.RetryEarly(t.Context(), h.id, 1000)
+				r.must(t, err)
+			}
 		}
-		r.retryEarly()
+		r.followRules(t)
 		r.endStep(t)
 		r.claimUpTo(t, 100)
 		claims := slices.DeleteFunc(slices.Clone(r.held), func(c *heldClaim) bool { return !c.current() })

@@ -24,7 +24,7 @@ func (m *model) stepBack(accepted []*modelMessage) {
 		if d.is(inbox.Failed) && !d.early {
 			d.early, d.resume = true, d.due
 		}
-		d.status, d.probe, d.probesLeft = inbox.Waiting, false, 0
+		d.status, d.probe = inbox.Waiting, false
 	}
 }
 

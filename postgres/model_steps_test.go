@@ -241,7 +241,8 @@ func (r *modelRun) claimUpTo(t *rapid.T, free int) {
 		r.seen["6"]++
 		r.hold(t, c)
 	}
-	missing = slices.DeleteFunc(missing, func(d *modelDelivery) bool { return d.is(inbox.Processing) })
+	// With pass_rejected, one step has several transactions, so the model doesn't know the order of the due times.
+	missing = slices.DeleteFunc(missing, func(d *modelDelivery) bool { return d.is(inbox.Processing) || d.handler.passes })
 	if len(missing) > 0 || len(claims) != want {
 		failModel(t, "Claim returned %d deliveries, want %d; it left %v", len(claims), want, missing)
 	}
@@ -308,7 +309,6 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 	r.must(t, err)
 	var ended []*modelClaim
 	first := 0 // of the transaction; a second result for a delivery begins a new one
-	defer func() { r.settleClaims(ended) }()
 	for i, c := range claims {
 		if slices.ContainsFunc(claims[first:i], func(o *heldClaim) bool { return o.DeliveryID == c.DeliveryID }) {
 			r.settleClaims(ended)
@@ -324,6 +324,8 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 				i+1, c, recorded[i], !counts, status)
 		}
 	}
+	r.settleClaims(ended)
+	r.followRules(t)
 }
 
 // expire lets a lease expire. Usually the leader then reclaims; otherwise the result can still arrive first.

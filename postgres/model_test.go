@@ -49,7 +49,7 @@ type modelDelivery struct {
 	succeeded         bool        // any of its runs is DONE or was superseded
 	accepted          bool        // the handler has accepted any of its runs
 	requested         bool        // an operator has asked for this run
-	passed            bool        // it has left its lane
+	passed            bool        // a later delivery of its lane was accepted
 	modelPassing
 }
 
@@ -68,7 +68,7 @@ const modelLater = 1 << 30
 func (d *modelDelivery) String() string { return d.message.name + "→" + d.handler.name }
 
 func (d *modelDelivery) inLane() bool {
-	return d.handler.ordered && d.message.orderKey != "" && !d.passed
+	return d.handler.ordered && d.message.orderKey != ""
 }
 
 func (d *modelDelivery) is(statuses ...inbox.Status) bool { return slices.Contains(statuses, d.status) }
@@ -152,8 +152,8 @@ func (m *model) takeKey(message *modelMessage) bool {
 
 // holdsLane reports whether the other deliveries of its lane must wait for this one.
 func (d *modelDelivery) holdsLane() bool {
-	return d.inLane() &&
-		(d.is(inbox.Pending, inbox.Failed, inbox.Processing) || d.is(inbox.ManualRequired) && d.handler.blocks)
+	blocks := d.is(inbox.ManualRequired) && d.handler.blocks && !d.passed
+	return d.inLane() && (d.is(inbox.Pending, inbox.Failed, inbox.Processing) || blocks)
 }
 
 // advanceLanes is transition 16, which ends every step.
@@ -226,9 +226,6 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 		}
 		m.endProbe(d)
 	default:
-		if r.Verdict == inbox.VerdictRetry {
-			m.startProbe(d)
-		}
 		m.seen[m.fail(d, r, "8", "9")]++
 	}
 	return true
@@ -237,7 +234,7 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 // fail applies a failed attempt, and returns retried or parked.
 func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) string {
 	d.attempts++
-	d.failedAt, d.probesLeft, r.Uncounted = m.now+1, 0, r.Uncounted || d.early || d.probe
+	d.hasFailed, r.Uncounted = true, r.Uncounted || d.early
 	if r.Verdict == inbox.VerdictPermanent || d.retries == modelMaxRetries && !r.Uncounted {
 		d.status = inbox.ManualRequired
 		return parked
@@ -250,8 +247,9 @@ func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) s
 		d.retries++
 	}
 	if d.early {
-		d.due, d.early = max(m.now, d.resume), d.probe
+		d.due = max(m.now, d.resume)
 	}
+	d.early, d.resume = d.probe, d.due
 	m.endProbe(d)
 	return retried
 }
@@ -276,7 +274,8 @@ func (m *model) endWaits() {
 
 // retry is transition 14. Like finish and replay, it returns false if a guard refuses it.
 func (m *model) retry(d *modelDelivery, shownFence int64) bool {
-	if !d.is(inbox.ManualRequired, inbox.Failed) || d.fence != shownFence {
+	waitsAfterFailure := d.is(inbox.Waiting) && d.hasFailed && d.handler.passes
+	if !d.is(inbox.ManualRequired, inbox.Failed) && !waitsAfterFailure || d.fence != shownFence {
 		return shownFence == 0 && m.endDelay(d)
 	}
 	m.seen["14"]++

@@ -24,7 +24,7 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @toke
      AS r (id, handler_id, token)
 CROSS JOIN LATERAL (
     SELECT id, handler_id, claim_token, source_id, claim_seq, replay_no, retry_count, max_retry_count, received_at,
-           claimed_at, coalesce(ordering_key, ''), ` + isEarly + `
+           claimed_at, coalesce(ordering_key, ''), ` + isEarly + `, probe_until
     FROM delivery AS d WHERE id = r.id AND handler_id = r.handler_id LIMIT 1
 ) AS d
 WHERE d.claim_token = r.token`
@@ -62,7 +62,7 @@ func (db *DB) Claims(
 		batch.Queue(readCurrentClaims, refArgs(refs)).Query(func(rows pgx.Rows) error {
 			_, err := pgx.ForEachRow(rows, []any{
 				&now, &c.Message, &c.Handler, &token, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
-				&c.MaxRetryCount, &c.ReceivedAt, &c.ClaimedAt, &c.OrderingKey, &c.Early,
+				&c.MaxRetryCount, &c.ReceivedAt, &c.ClaimedAt, &c.OrderingKey, &c.Early, pg.Nullable(&c.ProbeUntil),
 			}, add)
 			return err
 		})

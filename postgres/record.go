@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/retries"
 )
 
 // Each statement below checks the claim's token, and leaves a row with another token unchanged.
@@ -44,6 +45,9 @@ SELECT id, handler_id, 'DONE' FROM finished`
 
 	failureParks = `r.permanent OR d.retry_count >= d.max_retry_count AND NOT r.uncounted AND NOT ` + isEarly
 
+	// retryTime is that of the next regular attempt, which an early one doesn't change.
+	retryTime = `CASE WHEN ` + isEarly + ` THEN greatest(d.resume_at, now(), now() + r.asked) ELSE now() + r.delay END`
+
 	// recordFailed sets deliveries to FAILED, or to MANUAL_REQUIRED if no retries are left or the failure is permanent.
 	// An uncounted or early failure doesn't use up a retry. A probe returns to its place in the lane.
 	recordFailed = `
@@ -52,8 +56,10 @@ WITH result AS (
     FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
                 (SELECT @permanent::boolean[]), (SELECT @uncounted::boolean[]), (SELECT @delays::interval[]),
                 (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]),
-                (SELECT @durations::interval[]), (SELECT @errors::text[]), (SELECT @bodies::bytea[]))
-         AS r (id, handler_id, token, permanent, uncounted, delay, tried, class, response_status, duration, error, body)
+                (SELECT @durations::interval[]), (SELECT @errors::text[]), (SELECT @bodies::bytea[]),
+                (SELECT @failures::text[]), (SELECT @asked::interval[]))
+         AS r (id, handler_id, token, permanent, uncounted, delay, tried, class, response_status, duration, error, body,
+               failure, asked)
 ), moved AS (
     UPDATE delivery AS d
     SET status = CASE WHEN ` + failureParks + ` THEN 'MANUAL_REQUIRED'
@@ -61,9 +67,9 @@ WITH result AS (
         retry_count = CASE WHEN r.permanent OR r.uncounted OR ` + isEarly + `
                            THEN d.retry_count ELSE least(d.retry_count + 1, d.max_retry_count) END,
         next_retry_time = CASE WHEN ` + failureParks + ` OR d.probe_until IS NOT NULL THEN 'infinity'
-                               WHEN d.resume_at IS NULL OR r.class = 'result' OR r.response_status = 429
-                               THEN now() + r.delay ELSE greatest(d.resume_at, now()) END,
-        resume_at = CASE WHEN d.probe_until IS NOT NULL THEN d.resume_at END, probe_until = NULL, probes_left = NULL,
+                               ELSE ` + retryTime + ` END,
+        resume_at = CASE WHEN d.probe_until IS NOT NULL THEN ` + retryTime + ` END,
+        probe_until = NULL, probes_left = NULL, woken = NULL, last_failure = r.failure, asked_until = now() + r.asked,
         first_failed_at = coalesce(d.first_failed_at, now()), last_failed_at = now(),
         last_error = r.error, last_class = r.class, last_response_status = r.response_status,
         claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
@@ -84,7 +90,8 @@ SELECT id, handler_id, status FROM moved`
 	recordReleased = `
 UPDATE delivery AS d
 SET status = CASE WHEN d.probe_until IS NOT NULL THEN 'WAITING' WHEN d.retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END,
-    next_retry_time = CASE WHEN d.probe_until IS NULL THEN now() ELSE 'infinity' END, probe_until = NULL,
+    next_retry_time = CASE WHEN d.probe_until IS NULL THEN now() ELSE 'infinity' END,
+    probe_until = NULL, probes_left = NULL,
     claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
      AS r (id, handler_id, token)
@@ -152,9 +159,10 @@ func distinctDeliveries(results []inbox.Result) int {
 // recordDistinct is Record for results of different deliveries.
 func (db *DB) recordDistinct(ctx context.Context, owner string, results []inbox.Result) ([]inbox.Recorded, error) {
 	recorded := make([]inbox.Recorded, len(results))
-	err := db.persist(ctx, func(conn *pgx.Conn) error {
-		at, err := db.recordAndNotify(ctx, conn, owner, results)
-		if err != nil {
+	var steered *retries.Results
+	err := db.persist(ctx, func(conn *pgx.Conn) (err error) {
+		var at map[inbox.DeliveryID]inbox.Status
+		if at, steered, err = db.recordAndNotify(ctx, conn, owner, results); err != nil {
 			return err
 		}
 		var lost []inbox.Result
@@ -190,25 +198,27 @@ func (db *DB) recordDistinct(ctx context.Context, owner string, results []inbox.
 	if err != nil {
 		return nil, fmt.Errorf("record %d results: %w", len(results), err)
 	}
+	steered.FollowUp(ctx)
 	return recorded, nil
 }
 
-// recordAndNotify records results. It uses an explicit transaction only for a handler with latest_only, or if a
-// delivery may be parked and a handler subscribes to that notice.
+// recordAndNotify records results. It uses an explicit transaction only for a handler with latest_only, for the
+// rules of pass_rejected, or if a delivery may be parked and a handler subscribes to that notice.
 func (db *DB) recordAndNotify(
 	ctx context.Context, conn *pgx.Conn, owner string, results []inbox.Result,
-) (at map[inbox.DeliveryID]inbox.Status, err error) {
+) (at map[inbox.DeliveryID]inbox.Status, steered *retries.Results, err error) {
 	notifies := slices.ContainsFunc(results, mayPark) && db.hasSubscriber(inbox.NoticeParked)
-	if !notifies && !slices.ContainsFunc(results, db.mayBeState) {
-		return db.record(ctx, db.on(conn), owner, results)
+	if !notifies && !slices.ContainsFunc(results, db.mayBeState) && !slices.ContainsFunc(results, db.isSteered) {
+		at, err = db.record(ctx, db.on(conn), owner, results)
+		return at, nil, err
 	}
 	err = pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) (err error) {
-		if at, err = db.recordAndSettle(ctx, tx, owner, results); err != nil {
+		if at, steered, err = db.recordAndSteer(ctx, tx, owner, results); err != nil {
 			return err
 		}
 		return db.notifyParked(ctx, tx, at)
 	})
-	return at, err
+	return at, steered, err
 }
 
 func mayPark(r inbox.Result) bool {
@@ -240,11 +250,10 @@ func (db *DB) record(
 		inOrder[i].InOrder.Key = pg.WithTenant(r.InOrder.Key, tenants[r.Message])
 	}
 	at := make(map[inbox.DeliveryID]inbox.Status, len(results))
-	lanes := lanesOfResults(results)
+	lanes := db.lanesOfResults(results)
 	err = pg.KeepPlans(ctx, conn, func(batch *pgx.Batch) {
 		if len(lanes) > 0 {
 			batch.Queue(lockLanes, lockArgs(lanes, newestID))
-			queueProbes(batch, results)
 			defer queueSteps(batch, lanes)
 		}
 		for _, part := range []struct {
@@ -283,7 +292,7 @@ func claimArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{
 		"ids":      pg.Column(results, func(r *inbox.Result) int64 { return r.Message }),
 		"handlers": pg.Column(results, func(r *inbox.Result) int64 { return r.Handler }),
-		"tokens":   pg.Column(results, func(r *inbox.Result) pgtype.UUID { return pgtype.UUID{Bytes: r.Token, Valid: true} }),
+		"tokens":   pg.Column(results, func(r *inbox.Result) pgtype.UUID { return uuidOf(r.Token) }),
 	}
 }
 
@@ -325,6 +334,13 @@ func failedArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args["permanent"] = pg.Column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
 	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted })
 	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration { return r.Delay })
+	args["failures"] = pg.Column(results, func(r *inbox.Result) string { return string(retries.Classify(r)) })
+	args["asked"] = pg.Column(results, func(r *inbox.Result) *time.Duration {
+		if d, asked := retries.AskedFor(r); asked {
+			return &d
+		}
+		return nil
+	})
 	return args
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/retries"
 )
 
 // FinishWith runs work in the transaction that records a claimed delivery as done, so that both commit or neither
@@ -16,7 +17,10 @@ import (
 // Record can then determine it from the claim's token.
 func (db *DB) FinishWith(ctx context.Context, done inbox.Result, work func(pgx.Tx) error) error {
 	started := time.Now()
-	var failed error // the error of work, which is returned unchanged
+	var (
+		failed  error // the error of work, which is returned unchanged
+		steered *retries.Results
+	)
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		if failed = work(tx); failed != nil {
 			return failed
@@ -25,12 +29,16 @@ func (db *DB) FinishWith(ctx context.Context, done inbox.Result, work func(pgx.T
 		if _, err := tx.Exec(ctx, limitIdleNow); err != nil { // work may be idle, but not while a lane is locked
 			return err
 		}
-		finished, err := db.recordAndSettle(ctx, tx, "", []inbox.Result{done})
+		finished, results, err := db.recordAndSteer(ctx, tx, "", []inbox.Result{done})
+		steered = results
 		if err == nil && len(finished) == 0 {
 			err = fmt.Errorf("the claim was lost while the function ran: %w", inbox.ErrConflict)
 		}
 		return err
 	})
+	if err == nil {
+		steered.FollowUp(ctx)
+	}
 	if err == nil || failed != nil {
 		return failed
 	}

@@ -81,7 +81,7 @@ func (db *DB) recordAndSettle(
 	if err != nil {
 		return nil, err
 	}
-	lanes, objects := lanesOfResults(results), []objectID(nil)
+	lanes, objects := db.lanesOfResults(results), []objectID(nil)
 	for _, c := range claimed {
 		if c.key != "" {
 			objects = append(objects, c.objectID)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/orderbreak"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -49,5 +50,5 @@ func (db *DB) Timeline(ctx context.Context, id int64) (*inbox.Timeline, error) {
 	t := inbox.NewTimeline(m, attempts.Items, outcomes.Items, acts.Items, now)
 	t.AddDifferent(different, kept)
 	t.AddSent(sent)
-	return t, nil
+	return t, orderbreak.Explain(ctx, db.pool, t)
 }

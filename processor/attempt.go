@@ -95,8 +95,9 @@ func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int
 // serve occupies one slot of a handler. It attempts queued deliveries one after another until the queue is empty.
 func (p *Processor) serve(workCtx context.Context, state *handlerState, t queuedDelivery) {
 	growStack()
-	for ok := true; ok; t, ok = state.slotQueue.passSlot(t.batch.snapshot.Handler(t.claim.Handler).Concurrency) {
+	for ok := true; ok; {
 		p.finish(t.batch, p.attempt(workCtx, t.batch, t.claim, t.message))
+		t, ok = state.slotQueue.passSlot(state.concurrency(t.batch.snapshot.Handler(t.claim.Handler)))
 	}
 }
 
@@ -146,6 +147,7 @@ func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m 
 	}
 	if result.Verdict != inbox.VerdictRelease {
 		p.countAttempt(b, handler, &result)
+		b.states[c.Handler].observe(handler, &result)
 	}
 	return result
 }

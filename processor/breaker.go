@@ -11,6 +11,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/spans"
+	"github.com/inboxd/inboxd/internal/retries"
 )
 
 // BreakerStore shares the state of circuit breakers between instances.
@@ -40,9 +41,7 @@ type HasteStore interface {
 //
 // The zero breaker is closed.
 type breaker struct {
-	// passRejected is the handler's setting. Rejections then blame the message, or many of them would keep the breaker
-	// open against the messages that the handler accepts.
-	passRejected atomic.Bool
+	passRejected atomic.Bool // the handler's setting
 
 	mu       sync.Mutex // guards all other fields
 	settings inbox.Breaker
@@ -56,6 +55,11 @@ type breaker struct {
 	tryUntil time.Time // this instance may start a trial until then; zero if it has no permission
 	trying   bool
 	trial    inbox.ClaimRef // the trial of a pull handler, once a worker has it
+
+	// These are used with pass_rejected.
+	newestAccepted int64     // the highest number among the messages that the handler has accepted
+	untriedAt      time.Time // when the next message may go past the open breaker
+	probeUntil     time.Time // until when a probe may follow the latest failure
 
 	requested     time.Time // time of the latest trial request from an operator that was accepted
 	requestFailed bool      // the requested trial has failed
@@ -112,7 +116,7 @@ func (b *breaker) claimed() int {
 func (b *breaker) opened(generation int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.open && generation != b.generation
+	return b.open && generation != b.generation && generation != pastGeneration
 }
 
 // reset starts a new generation and clears the history of attempts.
@@ -133,17 +137,22 @@ func (b *breaker) close() {
 func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	failed, known := blamesHandler(r)
-	if b.passRejected.Load() && r.Rejected() {
-		failed = false
+	failed, known := b.blamesHandler(r)
+	if r.Verdict == inbox.VerdictDone && b.passRejected.Load() {
+		b.newestAccepted = max(b.newestAccepted, r.Message)
+	}
+	if b.open && r.OrderingKey != "" {
+		b.probeUntil = time.Now().Add(time.Second)
 	}
 	switch {
+	case generation == pastGeneration:
+		return known && b.finishedPast(r, failed)
 	case generation != b.generation:
-		if failed && !b.open { // the handler has recovered since the attempt began, so retry immediately
-			r.Delay = 0
+		if _, asked := retries.AskedFor(r); failed && !asked && !b.open {
+			r.Delay = 0 // the handler has recovered since the attempt began
 		}
 		return false
-	case !known, failed && r.Early && !b.open: // an early attempt repeats a failure that was already counted
+	case !known, failed && !b.open && retries.IsRepeat(r, b.newestAccepted):
 		b.trying = false
 		return false
 	case b.open && !failed:
@@ -173,6 +182,7 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 func (b *breaker) fail(r *inbox.Result) {
 	b.reset(true)
 	b.reason, b.trialAt = r.Error, time.Now().Add(b.settings.Pause)
+	b.untriedAt = time.Now().Add(retries.UntriedEvery)
 }
 
 // isOpen reports whether the breaker is open. If it is, reason is the error of the latest failed attempt.
@@ -182,20 +192,14 @@ func (b *breaker) isOpen() (reason string, open bool) {
 	return b.reason, b.open
 }
 
-// messageStatuses are the HTTP statuses that blame the message, not the handler.
-var messageStatuses = []int{400, 409, 413, 415, 422}
-
 // blamesHandler reports whether a result shows a problem with the handler rather than with one message. known is false
 // if nothing was sent, so that the result says nothing about the handler.
-func blamesHandler(r *inbox.Result) (failed, known bool) {
-	switch {
-	case r.Verdict == inbox.VerdictRelease,
-		r.Verdict == inbox.VerdictPermanent && (r.Class == inbox.ClassLate || r.Class == inbox.ClassRequest):
-		return false, false
-	case r.Verdict != inbox.VerdictRetry, r.Class == inbox.ClassResult:
-		return false, true
+func (b *breaker) blamesHandler(r *inbox.Result) (failed, known bool) {
+	if r.Verdict == inbox.VerdictRelease || r.Verdict == inbox.VerdictDone {
+		return false, r.Verdict == inbox.VerdictDone
 	}
-	return !slices.Contains(messageStatuses, r.ResponseStatus), true
+	failure := retries.Classify(r)
+	return r.Verdict == inbox.VerdictRetry && failure.BlamesHandler(b.passRejected.Load()), failure != retries.NotSent
 }
 
 // logBreaker logs that the result opened or closed a breaker.
@@ -276,7 +280,7 @@ func (p *Processor) hasten(ctx context.Context, handler int64, after inbox.Place
 	}
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
-	next, err := p.cfg.Haste.Hasten(ctx, handler, after, messageStatuses, most)
+	next, err := p.cfg.Haste.Hasten(ctx, handler, after, retries.MessageStatuses, most)
 	if err != nil {
 		if ctx.Err() == nil {
 			p.cfg.Logger.Warn().Err(err).Int64("handler_id", handler).

@@ -71,7 +71,10 @@ func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 // claimed any delivery. more reports whether further deliveries may be ready.
 func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 	snapshot, started := p.cfg.Snapshots.Current(), time.Now()
-	wants, more := p.wants(workCtx, snapshot, started)
+	wants, past, more := p.wants(workCtx, snapshot, started)
+	for _, w := range past {
+		p.claimPast(ctx, workCtx, snapshot, w)
+	}
 	if len(wants) == 0 {
 		p.cfg.Metrics.claimTurn.SetToCurrentTime()
 		return false, more
@@ -93,16 +96,21 @@ func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 	if len(claims) == 0 {
 		return false, more
 	}
-	p.cfg.Metrics.transitions.WithLabelValues(string(inbox.Processing)).Add(float64(len(claims)))
-	p.attempts.Go(func() { p.read(workCtx, b) })
+	p.start(workCtx, b)
 	return true, more
 }
 
-// wants returns how many deliveries to claim for each handler, according to its free capacity. more reports whether
-// some handlers need to be checked again without waiting for the next poll.
+// start starts loading and sending the messages of committed claims.
+func (p *Processor) start(workCtx context.Context, b *batch) {
+	p.cfg.Metrics.transitions.WithLabelValues(string(inbox.Processing)).Add(float64(len(b.claims)))
+	p.attempts.Go(func() { p.read(workCtx, b) })
+}
+
+// wants returns how many deliveries to claim for each handler, according to its free capacity. past has the handlers
+// whose open breaker lets one through. more reports whether some need to be checked again before the next poll.
 func (p *Processor) wants(
 	workCtx context.Context, snapshot *inbox.Snapshot, now time.Time,
-) (wants []inbox.Want, more bool) {
+) (wants []inbox.Want, past []pastWant, more bool) {
 	p.receiveGrants()
 	var asks []inbox.PaceAsk
 	in := p.rotation.part(len(snapshot.Handlers))
@@ -121,10 +129,18 @@ func (p *Processor) wants(
 		if h.Breaker.Failures > 0 {
 			free = state.breaker.slots(free, h.Breaker)
 		}
+		var onlyProbe, goesPast bool
+		if free == 0 && h.PassRejected {
+			if onlyProbe, goesPast = state.breaker.letsPast(now); goesPast {
+				free = 1
+			}
+		}
 		if h.Rate() > 0 && free > 0 {
 			free, asks = p.applyRateLimit(h, state, free, asks)
 		}
-		if free > 0 {
+		if free > 0 && goesPast {
+			past = append(past, pastWant{inbox.Want{HandlerID: h.ID, Free: 1, Lease: h.Lease()}, onlyProbe})
+		} else if free > 0 {
 			bound := state.cursor.next(now)
 			wants = append(wants, inbox.Want{
 				HandlerID: h.ID, Free: free, Bound: bound, Lease: h.Lease(), TenantRate: h.TenantRate,
@@ -133,7 +149,7 @@ func (p *Processor) wants(
 		}
 	}
 	p.requestGrants(workCtx, asks)
-	return wants, more
+	return wants, past, more
 }
 
 // state returns a handler's state, and creates it if necessary. Only the claim loop may call it. As the only writer of

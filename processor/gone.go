@@ -22,15 +22,21 @@ type GoneStore interface {
 // goneWindow is how recent a successful delivery must be to keep a handler's first 410 from pausing it.
 const goneWindow = 24 * time.Hour
 
+// goneRecheck is how long a success spares the store the question, with pass_rejected.
+const goneRecheck = time.Minute
+
 // goneDetector decides whether a handler that answers 410 is gone for good. Standard Webhooks tells the sender to stop
 // after a 410. But some applications answer 410 for a single message, such as one about a deleted order. So a handler
 // with a recent success is tried again, and counts as gone only if it has accepted no message since the first 410.
 //
 // If only one message ever got the 410, that message is parked and the handler is not paused. Otherwise one bad
 // message in a quiet hour would block all later messages.
+//
+// With pass_rejected, each 410 is a rejection while the handler has a success within goneWindow.
 type goneDetector struct {
 	first       atomic.Pointer[goneAnswer] // the first 410 since the last success; nil if there is none
 	goneVersion atomic.Int64               // the handler's UpdatedAt when it was found gone; 0 if it wasn't
+	checkedAt   atomic.Int64               // with pass_rejected: when it was last seen to work, in Unix seconds
 }
 
 // goneAnswer records a 410 response.
@@ -51,6 +57,9 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 	if r.Verdict == inbox.VerdictDone && d.first.Load() != nil {
 		d.first.Store(nil)
 	}
+	if r.Verdict == inbox.VerdictDone && h.PassRejected {
+		d.checkedAt.Store(time.Now().Unix())
+	}
 	if p.cfg.Gone == nil || !r.Gone || r.Verdict != inbox.VerdictRetry {
 		return
 	}
@@ -59,7 +68,12 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 		return
 	}
 	within := goneWindow
-	if first := d.first.Load(); first != nil {
+	switch first := d.first.Load(); {
+	case h.PassRejected:
+		if time.Since(time.Unix(d.checkedAt.Load(), 0)) < goneRecheck {
+			return
+		}
+	case first != nil:
 		if r.Message != first.message {
 			first.others.Store(true)
 		}
@@ -70,7 +84,7 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 			r.Verdict = inbox.VerdictPermanent
 			return
 		}
-	} else if !d.first.CompareAndSwap(nil, &goneAnswer{at: time.Now(), message: r.Message}) {
+	case !d.first.CompareAndSwap(nil, &goneAnswer{at: time.Now(), message: r.Message}):
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), recordTimeout) // a shutdown must not cancel it
@@ -85,5 +99,7 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 	if gone {
 		d.goneVersion.Store(h.UpdatedAt.UnixNano())
 		r.Uncounted = true
+	} else if err == nil {
+		d.checkedAt.Store(time.Now().Unix())
 	}
 }

@@ -48,7 +48,8 @@ func (pushMode) room(h *inbox.Handler, state *handlerState, now time.Time) (free
 func (pushMode) enqueue(d queuedDelivery) { d.batch.states[d.claim.Handler].slotQueue.enqueue(d) }
 
 func (m pushMode) start(workCtx context.Context, b *batch, h *inbox.Handler, _ map[int64]*inbox.Message) {
-	state, slots := b.states[h.ID], h.Concurrency
+	state := b.states[h.ID]
+	slots := state.concurrency(h)
 	for t, ok := state.slotQueue.acquireSlot(slots); ok; t, ok = state.slotQueue.acquireSlot(slots) {
 		m.p.attempts.Go(func() { m.p.serve(workCtx, state, t) })
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/retries"
 )
 
 // Store is the database access that the processor needs.
@@ -113,14 +114,36 @@ type handlerState struct {
 	// large and the disk is slow. A load that times out sets it to half of the outstanding claims. Every other load
 	// raises it by one. Zero means no limit.
 	readLimit atomic.Int64
+
+	limitMu sync.Mutex
+	limit   retries.Limit // unused without pass_rejected
+}
+
+// concurrency returns how many attempts may be in flight.
+func (s *handlerState) concurrency(h *inbox.Handler) int {
+	if !h.PassRejected {
+		return h.Concurrency
+	}
+	s.limitMu.Lock()
+	defer s.limitMu.Unlock()
+	return s.limit.Slots(h)
+}
+
+// observe lets the result of an attempt that was sent change the concurrency.
+func (s *handlerState) observe(h *inbox.Handler, r *inbox.Result) {
+	if h.PassRejected {
+		s.limitMu.Lock()
+		defer s.limitMu.Unlock()
+		s.limit.Observe(h, r)
+	}
 }
 
 // slots returns the number of concurrent attempts to claim deliveries for.
 func (s *handlerState) slots(h *inbox.Handler) int {
 	if readLimit := int(s.readLimit.Load()); readLimit > 0 {
-		return min(h.Concurrency, readLimit)
+		return min(s.concurrency(h), readLimit)
 	}
-	return h.Concurrency
+	return s.concurrency(h)
 }
 
 // New returns a Processor. Call Run to start it.

@@ -73,6 +73,9 @@ func resultOf(h *inbox.Handler, report inbox.Report, c inbox.StoredClaim, now ti
 	default:
 		r.Class, r.Delay = inbox.ClassFunction, h.Backoff.Jittered(c.RetryCount)
 	}
+	if r.Class == inbox.ClassResult {
+		r.AskedFor = r.Delay
+	}
 	r.Error = "the worker reported " + word
 	if report.Reason != "" {
 		r.Error = inbox.ErrorText(r.Error + ": " + report.Reason)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/spans"
+	"github.com/inboxd/inboxd/internal/retries"
 )
 
 const (
@@ -128,21 +129,25 @@ func (r *recorder) record(ctx context.Context, batch []inbox.Result) {
 	}
 }
 
-// isLatestOnly reports whether a newer state may have waited for a result of the handler.
-func (r *recorder) isLatestOnly(handler int64) bool {
+// mayFreeOthers reports whether another delivery may be due because of a result. A newer state may have waited for it,
+// and the rules of pass_rejected may have started a probe or woken failed deliveries.
+func (r *recorder) mayFreeOthers(result *inbox.Result, status inbox.Status) bool {
+	inLane := result.OrderingKey != ""
+	if inLane && (status == inbox.Done || status == inbox.ManualRequired || status == inbox.Waiting) {
+		return true
+	}
 	if r.cfg.Snapshots == nil {
 		return false
 	}
-	h := r.cfg.Snapshots.Current().Handler(handler)
-	return h != nil && h.LatestOnly
+	h := r.cfg.Snapshots.Current().Handler(result.Handler)
+	return h != nil && (h.LatestOnly || h.PassRejected && retries.Concerns(result))
 }
 
 func (r *recorder) count(batch []inbox.Result, recorded []inbox.Recorded) {
 	r.resultCounter.add(batch, recorded)
 	lanesAdvanced := false
 	for i, rec := range recorded {
-		ended := rec.Status == inbox.Done || rec.Status == inbox.ManualRequired || rec.Status == inbox.Waiting
-		lanesAdvanced = lanesAdvanced || ended && batch[i].OrderingKey != "" || r.isLatestOnly(batch[i].Handler)
+		lanesAdvanced = lanesAdvanced || r.mayFreeOthers(&batch[i], rec.Status)
 		if rec.Stale {
 			if batch[i].Verdict != inbox.VerdictRelease {
 				r.cfg.Metrics.stale.Inc()

@@ -2,11 +2,11 @@ package processor
 
 import (
 	"context"
-	"net/http"
 	"sync"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/retries"
 )
 
 // ResultStore sums the counts of attempt results from all instances.
@@ -55,14 +55,9 @@ func (t *resultCounter) add(batch []inbox.Result, recorded []inbox.Recorded) {
 		default:
 			n.Failed++
 		}
-		t.appendRecent(n.HandlerID, resultLetter(&batch[i], rec.Status), rec.Status != inbox.Done && !isAnswer(&batch[i]))
+		unanswered := rec.Status != inbox.Done && !retries.Classify(&batch[i]).IsAnswer()
+		t.appendRecent(n.HandlerID, resultLetter(&batch[i], rec.Status), unanswered)
 	}
-}
-
-// isAnswer reports whether a failure is the answer of the handler's own code.
-func isAnswer(r *inbox.Result) bool {
-	return r.Class == inbox.ClassResult || r.Class == inbox.ClassFunction || r.Class == inbox.ClassUnroutable ||
-		r.Class == inbox.ClassStatus && r.ResponseStatus <= http.StatusNotImplemented // 502 and up may be a proxy's
 }
 
 // resultLetter returns the letter that represents an attempt in the handler's recent results.
@@ -72,7 +67,7 @@ func resultLetter(r *inbox.Result, status inbox.Status) string {
 		return inbox.AttemptDone
 	case r.Class == inbox.ClassLate:
 		return "" // nothing was sent
-	case isAnswer(r) && (r.RetryCount > 0 || r.Early):
+	case retries.Classify(r).IsAnswer() && (r.RetryCount > 0 || r.Early):
 		return inbox.AttemptRefused
 	}
 	return inbox.AttemptFailed

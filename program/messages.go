@@ -171,6 +171,9 @@ func eventDetail(e client.Event) untrusted {
 	detail := orDash(e.Detail)
 	if e.ResponseStatus != nil && (e.Kind == client.EventKindDone || detail == "") {
 		detail = untrusted(fmt.Sprintf("answered %d", *e.ResponseStatus))
+		if e.Detail != nil && *e.Detail != "" { // it was accepted late or out of order
+			detail = untrusted(*e.Detail+"; ") + detail
+		}
 	}
 	if e.Duration != nil {
 		body := ""

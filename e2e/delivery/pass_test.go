@@ -1,36 +1,187 @@
 package delivery_test
 
 import (
+	"fmt"
 	"net/http"
+	"strings"
+	"sync/atomic"
 	"testing"
 
+	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
-// TestARejectedMessageIsPassed: the leader and a processor pass the message, and its timeline says so. The backoff is
-// much shorter than the leader's interval.
-func TestARejectedMessageIsPassed(t *testing.T) {
+// passingHandler starts an instance whose handler app has the settings of connect, and a backoff that no test outlasts.
+func passingHandler(t *testing.T, status func(id string) int) (*rig.World, *rig.Instance) {
+	t.Helper()
 	t.Parallel()
 	w := rig.NewWorld(t)
 	i := w.Start(t)
-	url, _ := rig.Answers(t, func(id string) int {
-		if id == "will_be_due" {
+	url, _ := rig.Answers(t, status)
+	rig.RegisterOrders(t, i)
+	rig.RegisterHandler(t, i, "app", url, map[string]any{
+		"ordering": "key", "when_parked": "skip", "pass_rejected": true, "breaker_failures": 10, "breaker_pause": "1h",
+		"backoff_base": "1h", "backoff_cap": "1h",
+	})
+	return w, i
+}
+
+func awaitDone(t *testing.T, w *rig.World, n int) {
+	t.Helper()
+	rig.Eventually(t, fmt.Sprint(n, " deliveries are done"), func() bool {
+		return w.Count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == n
+	})
+}
+
+// endHold waits until n deliveries have failed, and makes that a minute ago.
+func endHold(t *testing.T, w *rig.World, i *rig.Instance, n int) {
+	t.Helper()
+	rig.Eventually(t, "the deliveries have failed", func() bool {
+		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'FAILED'`) == n
+	})
+	w.Exec(t, `UPDATE delivery SET first_failed_at = first_failed_at - interval '1 min'`)
+	w.Exec(t, `UPDATE lane SET review_at = now()`)
+	if err := i.RunTask(t, "lane_review"); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// orderFinding returns the handler's finding order_broken, or nil.
+func orderFinding(t *testing.T, i *rig.Instance) *client.Finding {
+	t.Helper()
+	if err := i.RunTask(t, "order_breaks"); err != nil {
+		t.Fatal(err)
+	}
+	var h struct {
+		Health struct{ Findings []client.Finding }
+	}
+	i.Call(t, http.MethodGet, "/handlers/app", nil, &h)
+	for _, f := range h.Health.Findings {
+		if f.Kind == "order_broken" {
+			return &f
+		}
+	}
+	return nil
+}
+
+// restoreOrder runs the finding's command, which must send the given messages, and so end the finding.
+func restoreOrder(t *testing.T, w *rig.World, i *rig.Instance, messages ...string) {
+	t.Helper()
+	var f *client.Finding
+	i.Reported(t, "the handler has the finding", func() bool { f = orderFinding(t, i); return f != nil })
+	command := "replay --handler app --status DONE --messages " + strings.Join(messages, ",")
+	if len(f.Commands) != 1 || f.Commands[0] != "inboxd "+command {
+		t.Fatalf("the finding's commands are %q, want %q", f.Commands, command)
+	}
+	before := w.Count(t, `SELECT count(*) FROM outcome`)
+	i.Expect(t, 0, command)
+	awaitDone(t, w, before+len(messages))
+	i.Reported(t, "the finding has ended", func() bool { return orderFinding(t, i) == nil })
+	w.CheckClean(t)
+}
+
+// TestARejectedMessageIsPassed: the leader and a processor pass the message. If the app accepts it later, that is seen.
+func TestARejectedMessageIsPassed(t *testing.T) {
+	var fixed atomic.Bool
+	w, i := passingHandler(t, func(id string) int {
+		if id == "will_be_due" && !fixed.Load() {
 			return http.StatusInternalServerError
 		}
 		return http.StatusOK
 	})
-	rig.RegisterOrders(t, i)
-	rig.RegisterHandler(t, i, "app", url, map[string]any{
-		"ordering": "key", "pass_rejected": true, "breaker_failures": 1, "backoff_base": "4s", "backoff_cap": "4s",
-		"max_retry_count": 100,
-	})
 	rejected := i.MustPost(t, "will_be_due", `{"order": "a"}`)
 	paid := i.MustPost(t, "paid", `{"order": "a"}`)
-	w.Exec(t, `UPDATE delivery SET first_failed_at = now() - interval '1 min' WHERE status <> 'WAITING'`)
-
-	rig.Eventually(t, "the second message is delivered", func() bool {
-		return w.Count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 1
-	})
+	endHold(t, w, i, 1)
+	awaitDone(t, w, 1)
 	i.Expect(t, 0, "messages timeline "+rejected, "passed by message "+paid)
+	if f := orderFinding(t, i); f != nil {
+		t.Errorf("before the order is broken, the handler has the finding %+v", f)
+	}
+
+	fixed.Store(true)
+	shipped := i.MustPost(t, "shipped", `{"order": "a"}`)
+	awaitDone(t, w, 3)
+	i.Expect(t, 0, "messages timeline "+rejected, "already accepted the newer message "+paid)
+	restoreOrder(t, w, i, paid, shipped)
+}
+
+func TestTheQuarantineBreaksTheOrder(t *testing.T) {
+	w, i := passingHandler(t, func(string) int { return http.StatusOK })
+	i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"enabled": false}, nil)
+	status, _, err := rig.PostShop(t.Context(), http.DefaultClient, i.Public, "created", []byte(`{"order": "a"}`))
+	if status != http.StatusNotFound {
+		t.Fatalf("a disabled source answers %d, %v", status, err)
+	}
+	rig.Eventually(t, "the request is kept", func() bool { return w.Count(t, `SELECT count(*) FROM quarantine`) == 1 })
+	i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"enabled": true}, nil)
+	paid := i.MustPost(t, "paid", `{"order": "a"}`)
+	awaitDone(t, w, 1)
+
+	i.Expect(t, 0, "quarantine verify --source shop --refused-for source_disabled")
+	awaitDone(t, w, 2)
+	i.Expect(t, 0, "messages timeline created", "already accepted the newer message "+paid)
+	restoreOrder(t, w, i, paid)
+}
+
+// TestBadMessagesDontKeepTheBreakerOpen: no trial comes within the test, and it would take a bad message.
+func TestBadMessagesDontKeepTheBreakerOpen(t *testing.T) {
+	w, i := passingHandler(t, func(id string) int {
+		if strings.HasPrefix(id, "bad") {
+			return http.StatusBadGateway
+		}
+		return http.StatusOK
+	})
+	for n := range 10 {
+		i.MustPost(t, fmt.Sprint("bad", n), fmt.Sprintf(`{"order": "%d"}`, n))
+	}
+	isOpen := func() bool { return w.Count(t, `SELECT count(*) FROM breaker`) == 1 }
+	rig.Eventually(t, "the breaker is open", isOpen)
+	i.MustPost(t, "behind a bad one", `{"order": "3"}`)
+	endHold(t, w, i, 10)
+	awaitDone(t, w, 1)
+	rig.Eventually(t, "the breaker is closed", func() bool { return !isOpen() })
+
+	for n := range 12 {
+		i.MustPost(t, fmt.Sprint("bad again", n), fmt.Sprintf(`{"order": "again %d"}`, n))
+	}
+	rig.Eventually(t, "the breaker is open again", isOpen)
+	i.MustPost(t, "of another key", `{"order": "other"}`)
+	awaitDone(t, w, 2)
 	w.CheckClean(t)
+}
+
+func TestGoneIsARejectionAfterASuccess(t *testing.T) {
+	w, i := passingHandler(t, func(id string) int {
+		if strings.HasPrefix(id, "gone") {
+			return http.StatusGone
+		}
+		return http.StatusOK
+	})
+	isPaused := func() bool { return w.Count(t, `SELECT count(*) FROM handler WHERE paused`) == 1 }
+	i.MustPost(t, "gone first", `{"order": "a"}`)
+	rig.Eventually(t, "a handler that has accepted nothing is paused", isPaused)
+
+	i.Expect(t, 0, "handlers resume app")
+	i.MustPost(t, "paid", `{"order": "b"}`)
+	awaitDone(t, w, 1)
+	i.MustPost(t, "gone second", `{"order": "c"}`)
+	i.MustPost(t, "gone third", `{"order": "d"}`)
+	i.MustPost(t, "shipped", `{"order": "d"}`)
+	endHold(t, w, i, 3)
+	if awaitDone(t, w, 2); isPaused() {
+		t.Error("a handler that has just accepted messages is paused")
+	}
+}
+
+// TestAnOlderEventArrivesLast: the order is that of arrival, so only the timeline can show the provider's disorder.
+func TestAnOlderEventArrivesLast(t *testing.T) {
+	w, i := passingHandler(t, func(string) int { return http.StatusOK })
+	completed := i.MustPost(t, "completed", `{"order": "a"}`)
+	paid := i.MustPost(t, "paid", `{"order": "a"}`)
+	awaitDone(t, w, 2)
+	if out := i.Command(t, 0, "messages", "timeline", paid); strings.Contains(out, "out of order") {
+		t.Errorf("without event times, the timeline is\n%s", out)
+	}
+	w.Exec(t, `UPDATE inbox_message SET event_time = now() - id * interval '2 s'`)
+	i.Expect(t, 0, "messages timeline "+paid, "message "+completed+", which arrived earlier but has a later event time")
 }

@@ -181,7 +181,7 @@ func ordering(hasKey bool, spans string) []Choice {
 	}
 	return []Choice{{
 		Setting: "ordering", Value: inbox.OrderingKey, flags: "--ordering key --when-parked skip --pass-rejected",
-		Reason:       "The events of one object arrive in order, also after an outage.",
+		Reason:       "An object's events keep their order of arrival, also after an outage.",
 		cost:         "After an outage, retries arrive in any order, so an old event can overwrite a newer state.",
 		handlerLacks: func(h *inbox.Handler) bool { return h.Ordering != inbox.OrderingKey },
 	}, {

@@ -119,7 +119,7 @@ FROM parked`
 INSERT INTO lane AS l (handler_id, source_id, ordering_key, head, moved_head)
 SELECT * FROM unnest(@handlers::bigint[], @sources::bigint[], @keys::text[], @heads::bigint[], @moved::bigint[])
 ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE
-SET head = excluded.head, next = 0, moved_head = coalesce(excluded.moved_head, l.moved_head),
+SET head = excluded.head, next = 0, untried = NULL, moved_head = coalesce(excluded.moved_head, l.moved_head),
     tenants_known = (SELECT tenant_key <> '' FROM source WHERE id = l.source_id)`
 
 	// dropHeadless deletes the rows that only the lock has created.

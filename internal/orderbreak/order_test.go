@@ -1,0 +1,57 @@
+package orderbreak
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// accepted parses acceptances in their order, such as "2 1@9": message 2, and then message 1 with the event time 9.
+func accepted(text string) (all []acceptance) {
+	for i, word := range strings.Fields(text) {
+		a, hour := acceptance{At: time.Unix(int64(i+1), 0)}, int64(0)
+		if n, _ := fmt.Sscanf(word, "%d@%d", &a.Message, &hour); n == 2 {
+			a.EventTime = time.Unix(hour*3600, 0)
+		}
+		all = append(all, a)
+	}
+	return all
+}
+
+func TestExplain(t *testing.T) {
+	t.Parallel()
+	for order, want := range map[string]string{
+		"1 2":     "",
+		"1@5 2@5": "",
+		"2@1 1@2": "", // the first to arrive is the newer one
+		"2 3 1":   "the newer message 3",
+		"2@5 1@5": "the newer message 2",
+		"1@2 2@1": "message 1, which arrived earlier but has a later event time",
+	} {
+		all := accepted(order)
+		if got := explain(all[len(all)-1], all); !strings.HasSuffix(got, want) || want == "" && got != "" {
+			t.Errorf("after %s, explain = %q, want %q", order, got, want)
+		}
+	}
+}
+
+func TestToResend(t *testing.T) {
+	t.Parallel()
+	for order, want := range map[string][]int64{
+		"1 2 3":   nil,
+		"2 3":     nil, // the late message isn't accepted yet
+		"2 1":     {2},
+		"2 1 3":   {2, 3}, // or 2 would overwrite 3
+		"1 3 2":   {3},    // 2 was sent again without 3
+		"2@1 1@2": nil,    // a child that had to wait for its parent
+	} {
+		all := slices.SortedFunc(slices.Values(accepted(order)), func(a, b acceptance) int {
+			return int(a.Message - b.Message)
+		})
+		if got := toResend(1, all); !slices.Equal(got, want) {
+			t.Errorf("after %s, toResend = %v, want %v", order, got, want)
+		}
+	}
+}

@@ -1,0 +1,141 @@
+package retries_test
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/retries"
+	"github.com/inboxd/inboxd/internal/testing/storetest"
+)
+
+// passingApp plays an app, a processor and the leader on a real database. Time passes by ageing the rows.
+type passingApp struct {
+	*storetest.Fixture
+	t       *testing.T
+	backoff inbox.Backoff
+	age     time.Duration
+
+	outage   int // the status of all answers, except to the type that the app ignores; 0 while it works
+	askedFor time.Duration
+	stale    int // the number of further answers that fail anyway
+
+	names            map[int64]string
+	accepted         []string
+	requests, probes int
+}
+
+func newPassingApp(t *testing.T) *passingApp {
+	t.Helper()
+	t.Parallel()
+	a := &passingApp{
+		Fixture: storetest.New(t), t: t, names: map[int64]string{},
+		backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour},
+	}
+	a.Exec(t, `UPDATE handler SET pass_rejected = true`)
+	a.KeepOrder(t, inbox.WhenParkedSkip)
+	if err := a.Snapshots().Refresh(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+// store stores messages whose key is their first letter; those with "-" have none. The app rejects those that end with
+// "!". It also rejects the type of those that end with "?", and ignores the type of those that end with "~".
+func (a *passingApp) store(names ...string) {
+	var batch []inbox.Message
+	for _, name := range names {
+		m := a.Ordered(name, name[:1])
+		if name[0] == '-' {
+			m = a.NewMessage(name)
+		}
+		m.MessageType = cmp.Or(map[byte]string{'?': "unknown", '~': "ignored"}[name[len(name)-1]], "paid")
+		m.Routes[0].MaxRetryCount = 36
+		batch = append(batch, m)
+	}
+	for i, stored := range a.MustInsert(a.t, batch...) {
+		a.names[stored.ID] = names[i]
+	}
+}
+
+func (a *passingApp) send(names string) {
+	a.store(strings.Fields(names)...)
+	a.review()
+}
+
+// review is the leader's review, followed by all attempts that are due.
+func (a *passingApp) review() {
+	if _, err := retries.NewDB(a.DB.Pool()).Review(a.t.Context(), []int64{a.HandlerID}); err != nil {
+		a.t.Fatal(err)
+	}
+	for claims := a.MustClaim(a.t, 100); len(claims) > 0; claims = a.MustClaim(a.t, 100) {
+		var results []inbox.Result
+		for _, c := range claims {
+			results = append(results, a.answer(c))
+		}
+		a.MustRecord(a.t, results...)
+	}
+}
+
+func (a *passingApp) answer(c inbox.Claim) inbox.Result {
+	if a.requests++; !c.ProbeUntil.IsZero() {
+		a.probes++
+	}
+	name, r := a.names[c.Message], storetest.Failed(c)
+	switch r.Delay = max(a.backoff.Delay(c.RetryCount), a.askedFor); {
+	case a.outage < 0:
+		r.Class, r.ResponseStatus, r.Unreached = inbox.ClassConnection, 0, true
+	case a.outage != 0 && !strings.HasSuffix(name, "~"):
+		r.ResponseStatus, r.AskedFor = a.outage, a.askedFor
+	case a.stale > 0:
+		a.stale--
+	case !strings.ContainsAny(name, "!?"):
+		a.accepted, r = append(a.accepted, name), storetest.Done(c)
+		err := a.CountResults(a.t.Context(), []inbox.Results{{SourceID: c.SourceID, HandlerID: c.Handler, Done: 1}})
+		if err != nil {
+			a.t.Fatal(err)
+		}
+	}
+	return r
+}
+
+const ageRows = `
+WITH activity AS (UPDATE handler_activity SET done_at = done_at - $1::interval),
+outcomes AS (UPDATE outcome SET finished_at = finished_at - $1),
+lanes AS (UPDATE lane SET review_at = review_at - $1, turn_order = turn_order - $1),
+turns AS (
+    UPDATE handler_turn
+    SET given_at = given_at - $1, recovered_at = recovered_at - $1, accepted_types = (
+        SELECT jsonb_object_agg(key, jsonb_build_object('First', (value ->> 'First')::timestamptz - $1,
+                                                        'Last', (value ->> 'Last')::timestamptz - $1))
+        FROM jsonb_each(accepted_types))
+)
+UPDATE delivery
+SET next_retry_time = next_retry_time - $1, resume_at = resume_at - $1, asked_until = asked_until - $1,
+    first_failed_at = first_failed_at - $1, last_failed_at = last_failed_at - $1`
+
+func (a *passingApp) wait(d time.Duration) {
+	const step = 5 * time.Second
+	for range d / step {
+		a.Exec(a.t, ageRows, step)
+		if a.age += step; a.age%retries.SampleEvery == 0 {
+			if _, err := a.RetryEarly(a.t.Context(), a.HandlerID, 100); err != nil {
+				a.t.Fatal(err)
+			}
+		}
+		a.review()
+	}
+}
+
+// want compares the accepted messages, key by key.
+func (a *passingApp) want(want string) {
+	a.t.Helper()
+	slices.SortStableFunc(a.accepted, func(x, y string) int { return strings.Compare(x[:1], y[:1]) })
+	if got := strings.Join(a.accepted, " "); got != want {
+		a.t.Fatalf("the app has accepted %q, want %q", got, want)
+	}
+	a.CheckClean(a.t)
+}

@@ -1,0 +1,214 @@
+package retries
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// The fragments of readLanes. Each reads a bounded range of one index. Its ORDER BY has more columns than it needs, so
+// that no other index can provide the order, whatever the statistics say.
+const (
+	waitingInLane = `handler_id = l.handler_id AND source_id = l.source_id AND status = 'WAITING'`
+	hasFailed     = `first_failed_at IS NOT NULL AND type_hash IS NOT NULL`
+	failedInLane  = waitingInLane + ` AND ordering_key = l.ordering_key AND ` + hasFailed
+
+	headAndEnded = `
+    SELECT d.*, 0 AS scanned FROM unnest(ARRAY [l.head, g.ended]) AS given (id)
+    CROSS JOIN LATERAL (
+        SELECT * FROM delivery WHERE id = given.id AND handler_id = l.handler_id LIMIT 1 FOR UPDATE SKIP LOCKED
+    ) AS d WHERE d.ordering_key = l.ordering_key AND (d.id = l.head OR d.status = 'WAITING')`
+
+	// firstUntried finds the delivery that holds the lane. It also returns a failed one that has no type yet, and the
+	// last one that it may scan.
+	firstUntried = `
+    SELECT * FROM (
+        SELECT *, row_number() OVER (ORDER BY ordering_key, id) AS scanned FROM (
+            SELECT * FROM delivery
+            WHERE ` + waitingInLane + ` AND ordering_key <= l.ordering_key
+              AND (ordering_key, id) >= (l.ordering_key, greatest(l.next, l.untried))
+            ORDER BY ordering_key, id LIMIT (SELECT @scan::integer)
+        ) AS d
+    ) AS d WHERE NOT (` + hasFailed + `) OR asked_until IS NOT NULL OR scanned = @scan LIMIT 2`
+
+	oldestOfEachType = `
+    WITH RECURSIVE types AS (
+        (SELECT type_hash FROM delivery WHERE ` + failedInLane + ` ORDER BY type_hash, id LIMIT 1)
+        UNION ALL
+        SELECT next.* FROM types CROSS JOIN LATERAL (
+            SELECT type_hash FROM delivery WHERE ` + failedInLane + ` AND type_hash > types.type_hash
+            ORDER BY type_hash, id LIMIT 1
+        ) AS next
+    )
+    SELECT d.*, 0 FROM (SELECT * FROM types LIMIT 32) AS t CROSS JOIN LATERAL (
+        SELECT * FROM delivery WHERE ` + failedInLane + ` AND type_hash BETWEEN t.type_hash AND t.type_hash
+        ORDER BY type_hash, id LIMIT 2
+    ) AS d`
+
+	dueFirst = `
+    SELECT *, 0 FROM delivery WHERE ` + failedInLane + ` ORDER BY woken, resume_at NULLS FIRST LIMIT 10`
+)
+
+// readLanes reads what the rules need of locked lanes. It locks each head, because a claim doesn't lock the lane.
+const readLanes = `
+SELECT g.no, coalesce(l.head, 0), coalesce(l.passed_by, 0), coalesce(l.untried, 0), d.scanned, ` + rowColumns + `
+FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]),
+            (SELECT @ended::bigint[])) WITH ORDINALITY AS g (handler_id, source_id, ordering_key, ended, no)
+CROSS JOIN LATERAL (
+    SELECT * FROM lane
+    WHERE (handler_id, source_id, ordering_key) = (g.handler_id, g.source_id, g.ordering_key) LIMIT 1
+) AS l
+CROSS JOIN LATERAL (
+    (` + headAndEnded + `) UNION ALL (` + firstUntried + `) UNION ALL (` + oldestOfEachType + `)
+    UNION ALL (` + dueFirst + `)
+) AS d`
+
+// laneScan is how many of a lane's deliveries one read may scan.
+const laneScan = 1000
+
+const readHandlers = `
+SELECT now(), h.id, h.rate_limit, h.tenant_rate, a.done_at, t.recovered_at, coalesce(t.accepted_types, '{}')
+FROM handler AS h
+LEFT JOIN handler_activity AS a ON a.handler_id = h.id
+LEFT JOIN handler_turn AS t ON t.handler_id = h.id
+WHERE h.id = ANY (@handlers::bigint[])`
+
+// storedLane is a locked lane, with what has been read of it.
+type storedLane struct {
+	inbox.Lane
+	ended         *ended // nil in a review
+	head, untried int64
+	passedBy      int64
+	rows          []*row // sorted by number
+	found         int    // the number of rows from firstUntried
+	scannedTo     int64  // the last of them
+	scanIsFull    bool
+}
+
+// facts is what has been read in one transaction.
+type facts struct {
+	now      time.Time
+	handlers map[int64]*Handler
+	lanes    []*storedLane
+}
+
+// readFacts reads locked lanes and their handlers. It drops the lanes that no longer exist.
+func readFacts(ctx context.Context, tx pgx.Tx, lanes []*storedLane) (*facts, error) {
+	f := &facts{handlers: make(map[int64]*Handler), lanes: lanes}
+	args := pg.LaneArgs(pg.Column(lanes, func(l **storedLane) inbox.Lane { return (*l).Lane }))
+	args["scan"], args["ended"] = laneScan, pg.Column(lanes, func(l **storedLane) int64 {
+		return pg.OrZero((*l).ended).ID
+	})
+	err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
+		batch.Queue(readHandlers, pgx.StrictNamedArgs{"handlers": args["handlers"]}).Query(f.scanHandlers)
+		batch.Queue(readLanes, args).Query(f.scanLanes)
+	})
+	if err != nil {
+		return nil, err
+	}
+	f.lanes = slices.DeleteFunc(f.lanes, func(l *storedLane) bool { return len(l.rows) == 0 })
+	var untyped []*row
+	for _, l := range f.lanes {
+		slices.SortFunc(l.rows, func(a, b *row) int { return cmp.Compare(a.ID, b.ID) })
+		l.rows = slices.CompactFunc(l.rows, func(a, b *row) bool { return a.ID == b.ID })
+		for _, r := range l.rows {
+			if !r.hasType() && l.hasFailures() {
+				untyped = append(untyped, r)
+			}
+		}
+	}
+	return f, readTypes(ctx, tx, untyped)
+}
+
+func (f *facts) scanLanes(rows pgx.Rows) error {
+	var (
+		no, scanned             int
+		head, passedBy, untried int64
+		r                       row
+	)
+	_, err := pgx.ForEachRow(rows, append([]any{&no, &head, &passedBy, &untried, &scanned}, r.fields()...), func() error {
+		l := f.lanes[no-1]
+		l.head, l.passedBy, l.untried, l.rows = head, passedBy, untried, append(l.rows, new(r.complete()))
+		if scanned > 0 {
+			l.found++
+			l.scannedTo, l.scanIsFull = r.ID, scanned == laneScan
+		}
+		return nil
+	})
+	return err
+}
+
+func (f *facts) scanHandlers(rows pgx.Rows) error {
+	for rows.Next() {
+		var (
+			id               int64
+			h                = Handler{Types: make(map[int64]Span)}
+			rate, tenantRate float64
+		)
+		err := rows.Scan(&f.now, &id, &rate, &tenantRate, pg.Nullable(&h.AcceptedAt), pg.Nullable(&h.RecoveredAt), &h.Types)
+		if err != nil {
+			return err
+		}
+		for _, rate := range []float64{rate, tenantRate} {
+			if rate > 0 {
+				h.RateWait += time.Duration(min(1/rate, 1e6) * float64(time.Second))
+			}
+		}
+		h.forgetFuture(f.now)
+		f.handlers[id] = &h
+	}
+	return rows.Err()
+}
+
+// forgetFuture drops the times that were stored while the database's clock was ahead.
+func (h *Handler) forgetFuture(now time.Time) {
+	limit := now.Add(time.Minute) // now is the start of the transaction
+	maps.DeleteFunc(h.Types, func(_ int64, span Span) bool { return span.Last.After(limit) })
+	for _, t := range []*time.Time{&h.AcceptedAt, &h.RecoveredAt} {
+		if t.After(limit) {
+			*t = time.Time{}
+		}
+	}
+}
+
+func (l *storedLane) hasFailures() bool { return slices.ContainsFunc(l.rows, (*row).failed) }
+
+// row returns nil if the delivery wasn't read.
+func (l *storedLane) row(id int64) *row {
+	if at := slices.IndexFunc(l.rows, func(r *row) bool { return r.ID == id }); at >= 0 {
+		return l.rows[at]
+	}
+	return nil
+}
+
+// rules returns the lane as the rules see it. They don't see a delivery that must be parked, or any after it.
+func (l *storedLane) rules() *Lane {
+	lane := &Lane{PassedBy: l.passedBy}
+	for _, r := range l.rows {
+		if r.mustPark() {
+			break
+		}
+		lane.Deliveries = append(lane.Deliveries, r.Delivery)
+	}
+	return lane
+}
+
+// firstHolding returns a number below which all deliveries have failed and may be passed. complete is false if the
+// read has ended before it found the delivery that holds the lane.
+func (l *storedLane) firstHolding() (id int64, complete bool) {
+	id, complete = max(l.untried, l.rows[len(l.rows)-1].ID+1), true
+	if l.scanIsFull || l.found == 2 {
+		id, complete = l.scannedTo+1, false
+	}
+	if at := slices.IndexFunc(l.rows, (*row).holdsLane); at >= 0 && l.rows[at].ID < id {
+		return l.rows[at].ID, true
+	}
+	return id, complete
+}

@@ -1,0 +1,161 @@
+package retries
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// Concerns reports whether the rules must see a result of a handler with pass_rejected. They never see a healthy
+// message.
+func Concerns(r *inbox.Result) bool {
+	failedBefore := r.RetryCount > 0 || r.Early
+	if r.OrderingKey == "" {
+		return r.Verdict == inbox.VerdictDone && failedBefore
+	}
+	return r.Verdict == inbox.VerdictRetry || failedBefore || !r.ProbeUntil.IsZero()
+}
+
+// readEnded needs no lock, because only the result of a claim changes these columns.
+const readEnded = `
+SELECT r.no, d.claimed_at, d.replay_no,
+       coalesce((SELECT passed_by FROM lane
+                 WHERE (handler_id, source_id, ordering_key) = (d.handler_id, d.source_id, d.ordering_key)), 0),
+       ` + rowColumns + `
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
+     WITH ORDINALITY AS r (id, handler_id, token, no)
+CROSS JOIN LATERAL (SELECT * FROM delivery WHERE id = r.id AND handler_id = r.handler_id LIMIT 1) AS d
+WHERE d.claim_token = r.token`
+
+// ended is an attempt whose result is being recorded.
+type ended struct {
+	Attempt
+	result    *inbox.Result
+	typed     bool // Type is known
+	wasPassed bool
+	keepsTurn bool // its lane still has the turn afterwards
+}
+
+// Results applies the rules to a batch of results, in three steps: Begin, Steer and, after the commit, FollowUp.
+type Results struct {
+	db    *DB
+	ended []*ended
+}
+
+// Begin reads the deliveries of results that concern the rules. It must run in the transaction that records the
+// results, before that happens.
+func (db *DB) Begin(ctx context.Context, tx pgx.Tx, results []inbox.Result) (*Results, error) {
+	var (
+		no, replayNo int
+		claimedAt    time.Time
+		passedBy     int64
+		stored       row
+	)
+	all := &Results{db: db}
+	add := func() error {
+		r, result := stored.complete(), &results[no-1]
+		all.ended = append(all.ended, &ended{
+			result: result, typed: r.storedType != nil, wasPassed: r.ID < passedBy && replayNo == 0,
+			Attempt: Attempt{
+				Delivery: r.Delivery, Began: claimedAt, Ended: claimedAt.Add(result.Duration), Probe: r.probe,
+				Turn: Turn{Held: r.passesLeft != nil, Passes: pg.OrZero(r.passesLeft)},
+			},
+		})
+		return nil
+	}
+	return all, pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
+		batch.Queue(readEnded, pgx.StrictNamedArgs{
+			"ids":      pg.Column(results, func(r *inbox.Result) int64 { return r.Message }),
+			"handlers": pg.Column(results, func(r *inbox.Result) int64 { return r.Handler }),
+			"tokens": pg.Column(results, func(r *inbox.Result) pgtype.UUID {
+				return pgtype.UUID{Bytes: r.Token, Valid: true}
+			}),
+		}).Query(func(rows pgx.Rows) error {
+			_, err := pgx.ForEachRow(rows, append([]any{&no, &claimedAt, &replayNo, &passedBy}, stored.fields()...), add)
+			return err
+		})
+	})
+}
+
+// Steer plans the next step of each result's lane. The results must be recorded, and their lanes locked and advanced.
+// recorded has the deliveries whose claim was still valid.
+func (all *Results) Steer(ctx context.Context, tx pgx.Tx, recorded map[inbox.DeliveryID]inbox.Status) error {
+	all.ended = slices.DeleteFunc(all.ended, func(e *ended) bool { return recorded[e.result.DeliveryID] == "" })
+	var lanes []*storedLane
+	for _, e := range all.ended {
+		if e.result.OrderingKey != "" {
+			lanes = append(lanes, &storedLane{Lane: e.result.Lane(), ended: e})
+		}
+	}
+	if len(lanes) == 0 {
+		return nil
+	}
+	f, err := readFacts(ctx, tx, lanes)
+	if err != nil {
+		return err
+	}
+	var c changes
+	for _, l := range f.lanes {
+		c.steer(l, f.handlers[l.HandlerID], f.now)
+	}
+	slices.Sort(c.recovered)
+	return c.write(ctx, tx)
+}
+
+func (c *changes) steer(l *storedLane, h *Handler, now time.Time) {
+	lane, e, recoveredAt := l.rules(), l.ended, h.RecoveredAt
+	if e.result.Verdict == inbox.VerdictDone && lane.Accepted(h, &e.Attempt, now) {
+		c.passes = append(c.passes, pgx.StrictNamedArgs{
+			"actor": pg.SystemActor.Name, "handler": l.HandlerID, "source": l.SourceID, "key": l.OrderingKey, "by": e.ID,
+		})
+	}
+	if !h.RecoveredAt.Equal(recoveredAt) {
+		c.recovered = append(c.recovered, l.HandlerID)
+	}
+	var p Plan
+	switch {
+	case !l.canPlan(lane):
+	case e.result.Verdict == inbox.VerdictRetry:
+		p = lane.AfterFailure(h, &e.Attempt, now)
+	default:
+		p = lane.Plan(h, now)
+	}
+	e.keepsTurn = p.Turn.Held
+	c.store(l, lane, p, now)
+}
+
+// AcceptedLate returns the deliveries that the handler has accepted after later ones had passed them.
+func (all *Results) AcceptedLate() (late []inbox.Claim) {
+	for _, e := range all.ended {
+		if e.wasPassed && e.result.Verdict == inbox.VerdictDone {
+			late = append(late, e.result.Claim)
+		}
+	}
+	return late
+}
+
+// FollowUp spreads recoveries, and hands on the turns that have ended. It ignores errors: the leader does the same
+// work, only later, and reports them.
+func (all *Results) FollowUp(ctx context.Context) {
+	if all == nil {
+		return
+	}
+	recovered := make(map[[2]int64]int) // by handler and type
+	for _, e := range all.ended {
+		if e.result.Verdict == inbox.VerdictDone && e.typed && e.IsRecovery() {
+			recovered[[2]int64{e.result.Handler, e.Type}]++
+		}
+		if e.Turn.Held && !e.keepsTurn {
+			_, _ = all.db.giveTurn(ctx, e.result.Handler, handOverPage)
+		}
+	}
+	for of, n := range recovered {
+		_ = all.db.wakeType(ctx, of[0], of[1], n*WakeEach)
+	}
+}

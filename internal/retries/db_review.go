@@ -1,0 +1,128 @@
+package retries
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+const (
+	// findTroubled has a row for each handler that has a lane with a failed delivery.
+	findTroubled = `
+SELECT h.id, first.review_at <= now(),
+       (SELECT true FROM lane WHERE handler_id = h.id AND turn_order IS NOT NULL
+        ORDER BY turn_urgent DESC, turn_order LIMIT 1) IS TRUE
+FROM unnest(@handlers::bigint[]) AS h (id)
+CROSS JOIN LATERAL (
+    SELECT review_at FROM lane WHERE handler_id = h.id AND review_at IS NOT NULL ORDER BY review_at LIMIT 1
+) AS first`
+
+	lockDueLanes = `
+SELECT handler_id, source_id, ordering_key FROM lane WHERE handler_id = @handler AND review_at <= now()
+ORDER BY review_at LIMIT @page FOR UPDATE SKIP LOCKED`
+
+	reviewPage = 300 // lanes
+
+	// While a lane has a failed delivery, its new messages wait for the next review. A first failure needs none
+	// before Hold is over.
+	reviewTroubled = time.Second
+	reviewQuiet    = 10 * time.Second
+)
+
+// Progress is the result of a review.
+type Progress struct {
+	Troubled bool // a lane has a failed delivery
+	Moved    int  // deliveries, which may be due now
+	More     bool // further lanes may be due
+}
+
+// Task returns the leader's task, which calls Review. It calls ready if deliveries may have become due.
+func (db *DB) Task(snapshot func() *inbox.Snapshot, ready func()) periodic.Task {
+	step := func(ctx context.Context) (time.Duration, error) {
+		var handlers []int64
+		for _, h := range snapshot().Handlers {
+			if h.PassRejected && !h.Paused {
+				handlers = append(handlers, h.ID)
+			}
+		}
+		p, err := db.Review(ctx, handlers)
+		if p.Moved > 0 {
+			ready()
+		}
+		switch {
+		case p.More && err == nil:
+			return reviewTroubled / 10, nil
+		case p.Troubled:
+			return reviewTroubled, err
+		}
+		return reviewQuiet, err
+	}
+	return periodic.Task{Name: "lane_review", Timeout: time.Minute, Step: step}
+}
+
+// Review applies the rules to those lanes of the handlers that have changed, or whose time has come. It also gives each
+// handler's turn to the next lane.
+func (db *DB) Review(ctx context.Context, handlers []int64) (p Progress, failed error) {
+	if len(handlers) == 0 {
+		return p, nil
+	}
+	type troubled struct {
+		Handler      int64
+		Due, Waiting bool
+	}
+	rows, _ := db.pool.Query(ctx, findTroubled, pg.Planned, pgx.StrictNamedArgs{"handlers": handlers})
+	found, failed := pgx.CollectRows(rows, pgx.RowToStructByPos[troubled])
+	for _, h := range found {
+		p.Troubled = true
+		if h.Due {
+			failed = errors.Join(failed, db.reviewDue(ctx, h.Handler, &p))
+		}
+		if h.Due || h.Waiting {
+			moved, err := db.giveTurn(ctx, h.Handler, waitingPage)
+			p.Moved, failed = p.Moved+moved, errors.Join(failed, err)
+		}
+	}
+	if failed != nil {
+		return p, fmt.Errorf("review lanes with failed deliveries: %w", pg.MapError(failed))
+	}
+	return p, nil
+}
+
+func (db *DB) reviewDue(ctx context.Context, handler int64, progress *Progress) error {
+	return pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
+		f, err := lockAndRead(ctx, tx, lockDueLanes, handler, reviewPage)
+		if err != nil {
+			return err
+		}
+		var c changes
+		for _, l := range f.lanes {
+			lane, p := l.rules(), Plan{}
+			if l.canPlan(lane) {
+				p = lane.Plan(f.handlers[handler], f.now)
+			}
+			c.store(l, lane, p, f.now)
+		}
+		progress.Moved, progress.More = progress.Moved+len(c.moves), progress.More || len(f.lanes) == reviewPage
+		return c.write(ctx, tx)
+	})
+}
+
+// lockAndRead reads the lanes that a statement locks.
+func lockAndRead(ctx context.Context, tx pgx.Tx, lock string, handler int64, page int) (*facts, error) {
+	rows, _ := tx.Query(ctx, lock, pg.Planned, pgx.StrictNamedArgs{"handler": handler, "page": page})
+	lanes, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*storedLane, error) {
+		l := &storedLane{}
+		return l, row.Scan(&l.HandlerID, &l.SourceID, &l.OrderingKey)
+	})
+	if err != nil || len(lanes) == 0 {
+		return &facts{}, err
+	}
+	return readFacts(ctx, tx, lanes)
+}

@@ -1,0 +1,267 @@
+package retries_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/retries"
+	"github.com/inboxd/inboxd/internal/testing/storetest"
+)
+
+func TestPassRejected(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		sent, want string
+		within     time.Duration
+	}{
+		"one key":      {"a1! a2 a3", "a2 a3", time.Minute},
+		"two in a row": {"a1! a2! a3 a4", "a3 a4", time.Minute},
+		"six in a row": {"a1! a2! a3! a4! a5! a6! a7 a8", "a7 a8", 2 * time.Minute},
+		"two types":    {"a1! a2? a3", "a3", 2 * time.Minute},
+		"many keys": {
+			"a1! a2 b1! b2 c1! c2 d1! d2 e1! e2 f1! f2 g1! g2 h1! h2 i1! i2 j1! j2", "a2 b2 c2 d2 e2 f2 g2 h2 i2 j2",
+			time.Minute,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPassingApp(t)
+			a.send(test.sent)
+			a.wait(test.within)
+			a.want(test.want)
+			passed := a.Value(t, `
+SELECT count(*) FROM delivery AS d JOIN audit ON message = d.id AND action = 'delivery.pass'
+WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
+  AND coalesce(resume_at, next_retry_time) < now() + interval '1 h'`)
+			if want := strings.Count(test.sent, "!") + strings.Count(test.sent, "?"); int(passed) != want {
+				t.Errorf("%d deliveries were passed and are still retried in their lane, want %d", passed, want)
+			}
+		})
+	}
+	t.Run("the next message arrives during a long backoff", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base = time.Hour
+		a.send("a1!")
+		a.wait(time.Minute)
+		a.send("a2")
+		a.want("a2")
+	})
+	t.Run("many rejected messages get few early attempts", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base = time.Hour
+		a.send("a1? b1? c1? d1? e1? f1? -1? -2? -3? -4?")
+		a.requests = 0
+		if a.wait(time.Minute); a.requests > 4 {
+			t.Errorf("one rejected type got %d early attempts in a minute, want at most 4", a.requests)
+		}
+	})
+	t.Run("only the first of a rejected type holds its key", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.send("a1? a2")
+		a.wait(time.Minute)
+		a.send("a3? a4 a5? a6? a7")
+		a.want("a2 a4 a7")
+	})
+	t.Run("a bad message doesn't shorten the hold of the next", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.send("a1! a2")
+		a.wait(time.Minute)
+		a.send("a3! a4")
+		a.want("a2")
+	})
+	t.Run("passed messages keep their retries", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.Exec(t, `UPDATE handler SET when_parked = 'block'`)
+		a.ReadVersion(t)
+		a.backoff.Cap = a.backoff.Base
+		a.send("a1? a2? a3")
+		a.Exec(t, `UPDATE delivery SET max_retry_count = 14`)
+		a.wait(150 * time.Second)
+		a.send("a4")
+		a.want("a3 a4")
+		if n := a.Value(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED' AND retry_count = 14`); n != 2 {
+			t.Errorf("%d deliveries are parked after all their retries, want 2", n)
+		}
+	})
+	t.Run("an operator retries a passed message", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base = time.Hour
+		a.send("a1? a2? a3")
+		a.wait(time.Minute)
+		id := inbox.DeliveryID{Message: 2, Handler: a.HandlerID}
+		a.names[id.Message] = "a2"
+		claimSeq := a.Value(t, `SELECT claim_seq FROM delivery WHERE id = 2`)
+		if _, err := a.Retry(t.Context(), storetest.Operator, id, claimSeq); err != nil {
+			t.Fatal(err)
+		}
+		a.review()
+		a.want("a3 a2")
+	})
+	t.Run("the first attempt after a recovery fails", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base, a.outage = time.Hour, 500
+		a.send("a1 a2")
+		a.wait(time.Minute)
+		a.outage = 0
+		a.send("b1")
+		a.stale = 1
+		a.wait(40 * time.Second)
+		a.want("a1 a2 b1")
+	})
+	t.Run("the app asks for time", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base, a.outage = time.Hour, 429
+		a.send("a1 a2")
+		if a.wait(2 * time.Minute); a.requests != 1 {
+			t.Errorf("%d requests, want 1", a.requests)
+		}
+	})
+	t.Run("the app sends Retry-After", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.outage, a.askedFor = 503, time.Hour
+		a.send("a1 a2 -1")
+		if _, err := a.Hasten(t.Context(), a.HandlerID, inbox.Place{}, retries.MessageStatuses, 10); err != nil {
+			t.Fatal(err)
+		}
+		if a.wait(2 * time.Minute); a.requests != 2 {
+			t.Errorf("%d requests, want 2", a.requests)
+		}
+	})
+	t.Run("the next message waits for its delay", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.send("a1! a2")
+		a.Exec(t, `UPDATE delivery SET not_before = now() + interval '1 h' WHERE status = 'WAITING'`)
+		a.wait(2 * time.Minute)
+		a.want("")
+	})
+}
+
+// TestPassRejectedThroughAnOutage: order holds, early attempts use up no retry, and the backlog follows the recovery.
+func TestPassRejectedThroughAnOutage(t *testing.T) {
+	t.Parallel()
+	const turns = 18 // one every ten seconds, with two checks and up to three passes
+	for name, test := range map[string]struct {
+		status, probes int
+		sent, want     string
+	}{
+		"one message":            {400, 0, "a1", "a1"},
+		"one key":                {400, 3 * turns, "a1 a2 a3 a4 a5 a6", "a1 a2 a3 a4 a5 a6"},
+		"many keys":              {500, turns, "a1 a2 b1 b2 c1 c2 d1 d2 e1 e2 f1", "a1 a2 b1 b2 c1 c2 d1 d2 e1 e2 f1"},
+		"behind a rejected type": {500, 3 * turns, "a1? a2? a3 a4 a5", "a3 a4 a5"},
+		"behind a bad message":   {500, 3 * turns, "a1! a2 a3 a4", "a2 a3 a4"},
+		"a proxy answers":        {502, turns, "a1 a2", "a1 a2"},
+		"no connection":          {-1, 0, "a1 a2", "a1 a2"},
+		"it ignores a type":      {500, 3 * turns, "a1 a2 a3~ a4 b1 b2~ b3", "a3~ a1 a2 a4 b2~ b1 b3"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPassingApp(t)
+			a.backoff.Base, a.outage = time.Hour, test.status
+			a.send(test.sent)
+			a.wait(3 * time.Minute)
+			if n := a.Value(t, `SELECT max(retry_count) FROM delivery`); n != 1 || a.probes > test.probes {
+				t.Errorf("%d retries are used after %d probes, want 1 after at most %d", n, a.probes, test.probes)
+			}
+			a.outage = 0
+			a.wait(time.Minute)
+			a.want(test.want)
+		})
+	}
+	t.Run("without keys", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base, a.outage = time.Hour, 500
+		for n := range 100 {
+			a.store(fmt.Sprint("-", n))
+		}
+		a.wait(2 * time.Minute)
+		a.outage = 0
+		if a.wait(time.Minute); len(a.accepted) != 100 {
+			t.Errorf("the app has accepted %d of 100 messages a minute after its recovery", len(a.accepted))
+		}
+	})
+}
+
+// TestDeliveriesOfAnEarlierRelease: 0.4.0 has passed a1, which has left its lane, and is probing with b2.
+func TestDeliveriesOfAnEarlierRelease(t *testing.T) {
+	a := newPassingApp(t)
+	a.store("a1", "b1", "b2", "b3")
+	a.Exec(t, `
+UPDATE delivery SET claim_seq = nextval('claim_fence'), first_failed_at = now() - interval '1 h', last_class = 'status',
+                    last_failed_at = now() - interval '1 min', last_response_status = 500, chances = 3 WHERE id <= 2;
+UPDATE delivery SET status = 'FAILED', ordering_key = NULL, next_retry_time = now() + interval '1 h' WHERE id = 1;
+UPDATE delivery SET status = 'WAITING', next_retry_time = 'infinity', resume_at = now() + interval '1 h' WHERE id = 2;
+UPDATE delivery SET status = 'PENDING', next_retry_time = now(), probe_until = now() + interval '1 min', probes_left = 2
+WHERE id = 3;
+DELETE FROM lane WHERE ordering_key = 'a';
+UPDATE lane SET head = 3, next = 2`)
+	a.wait(time.Minute)
+	a.want("a1 b2 b1 b3")
+}
+
+// TestADecisionReadsFewRows: a key with a rejected type collects thousands of passed deliveries.
+func TestADecisionReadsFewRows(t *testing.T) {
+	const passed = 6500
+	a := newPassingApp(t)
+	a.backoff.Base = time.Hour
+	a.send("a1? a2")
+	a.wait(time.Minute) // so the plans are cached while the table is nearly empty
+	var names []string
+	for n := range passed {
+		names = append(names, fmt.Sprintf("a%d?", n+3))
+	}
+	a.store(names...)
+	a.Exec(t, `
+UPDATE delivery SET first_failed_at = now() - interval '2 h', last_failed_at = now(), last_failure = 'rejected',
+                    resume_at = now() + interval '1 h', type_hash = (SELECT type_hash FROM delivery WHERE id = 1)
+WHERE status = 'WAITING'`)
+	a.store("a-last")
+	for range passed/1000 + 1 { // the lane has yet to learn that they have all failed
+		a.review()
+	}
+	a.want("a2 a-last")
+
+	a.store("a-next")
+	a.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
+	c := a.MustClaim(t, 1)[0]
+	for _, plans := range []string{"force_generic_plan", "force_custom_plan"} {
+		tx, err := a.DB.Pool().Begin(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		read := func() (n int64) {
+			const sum = `
+SELECT sum(pg_stat_get_xact_tuples_returned(oid))::bigint, set_config('plan_cache_mode', $1, true) FROM pg_class
+WHERE relname LIKE 'delivery%'`
+			if err := tx.QueryRow(t.Context(), sum, plans).Scan(&n, nil); err != nil {
+				t.Fatal(err)
+			}
+			return n
+		}
+		before := read()
+		results, err := retries.NewDB(a.DB.Pool()).Begin(t.Context(), tx, []inbox.Result{storetest.Failed(c)})
+		if err == nil {
+			err = results.Steer(t.Context(), tx, map[inbox.DeliveryID]inbox.Status{c.DeliveryID: inbox.Failed})
+		}
+		if n := read() - before; err != nil || n == 0 || n > 100 {
+			t.Errorf("with %s, a decision reads %d rows and returns %v, want at most 100", plans, n, err)
+		}
+		_ = tx.Rollback(t.Context())
+	}
+}
+
+// TestOneLaneHasTheTurn: while a series is in flight, no other lane starts one, however long that takes.
+func TestOneLaneHasTheTurn(t *testing.T) {
+	a := newPassingApp(t)
+	a.backoff.Base, a.outage = time.Hour, 500
+	a.send("a1 a2 b1 b2 c1 c2")
+	for range 3 {
+		a.Exec(t, ageRows, time.Minute)
+		if _, err := retries.NewDB(a.DB.Pool()).Review(t.Context(), []int64{a.HandlerID}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if claims := a.MustClaim(t, 10); len(claims) != 1 {
+		t.Errorf("%d lanes have started a series, want 1", len(claims))
+	}
+}

@@ -1,0 +1,202 @@
+package retries
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+const (
+	labelDeliveries = `
+UPDATE delivery AS d SET type_hash = g.type_hash, woken = nullif(g.woken, false)
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @types::bigint[]),
+            (SELECT @woken::boolean[])) AS g (id, handler_id, type_hash, woken)
+WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
+
+	// moveDeliveries and planLanes are transition 25 of docs/design/states.md.
+	moveDeliveries = `
+UPDATE delivery AS d
+SET status = g.status, next_retry_time = coalesce(g.at, 'infinity'), resume_at = g.resume_at,
+    probe_until = g.probe_until, probes_left = g.passes
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @statuses::text[]),
+            (SELECT @at::timestamptz[]), (SELECT @resume_at::timestamptz[]), (SELECT @probe_until::timestamptz[]),
+            (SELECT @passes::integer[])) AS g (id, handler_id, status, at, resume_at, probe_until, passes)
+WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
+
+	planLanes = `
+UPDATE lane AS l
+SET head = g.head, next = least(l.next, l.head, g.head), review_at = g.review_at, untried = nullif(g.untried, 0),
+    passed_by = nullif(g.passed_by, 0), turn_urgent = g.urgent, turn_order = g.turn_order
+FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]),
+            (SELECT @heads::bigint[]), (SELECT @review_at::timestamptz[]), (SELECT @untried::bigint[]),
+            (SELECT @passed_by::bigint[]), (SELECT @urgent::boolean[]), (SELECT @orders::timestamptz[]))
+     AS g (handler_id, source_id, ordering_key, head, review_at, untried, passed_by, urgent, turn_order)
+WHERE l.handler_id = ANY (ARRAY [g.handler_id]) AND (l.source_id, l.ordering_key) = (g.source_id, g.ordering_key)`
+
+	// auditPassed is what the timeline shows of transition 27. The head may be a passed delivery again.
+	auditPassed = `
+INSERT INTO audit (actor, action, object, source_id, handler_id, message, reason, note)
+SELECT @actor, 'delivery.pass', d.id || '.' || l.handler_id, l.source_id, l.handler_id, d.id,
+       'passed by message ' || @by::bigint || ', which the handler accepted; it is still retried', ''
+FROM (SELECT * FROM lane WHERE (handler_id, source_id, ordering_key) = (@handler, @source, @key)) AS l
+CROSS JOIN LATERAL (
+    (SELECT id FROM delivery
+     WHERE ` + waitingInLane + ` AND (ordering_key, id) > (l.ordering_key, coalesce(l.passed_by, 0))
+       AND (ordering_key, id) < (l.ordering_key, @by) ORDER BY ordering_key, id LIMIT 1000)
+    UNION ALL
+    SELECT l.head WHERE l.head > coalesce(l.passed_by, 0) AND l.head < @by
+) AS d`
+
+	noteRecovery = `
+INSERT INTO handler_turn (handler_id, recovered_at) VALUES (@handler, now())
+ON CONFLICT (handler_id) DO UPDATE SET recovered_at = excluded.recovered_at`
+)
+
+// changes collects the decisions of one transaction.
+type changes struct {
+	labels    []label
+	moves     []move
+	lanes     []laneChange
+	passes    []pgx.StrictNamedArgs // of auditPassed
+	recovered []int64               // handlers, sorted
+}
+
+type label struct {
+	inbox.DeliveryID
+	messageType int64
+	woken       bool
+}
+
+type move struct {
+	inbox.DeliveryID
+	status                   inbox.Status
+	at, resumeAt, probeUntil time.Time
+	passes                   *int
+}
+
+type laneChange struct {
+	inbox.Lane
+	head, untried, passedBy int64
+	reviewAt                pgtype.Timestamptz // NULL while no delivery has failed
+	place                   Place
+}
+
+// canPlan reports whether the rules may choose the lane's head. They may not while a step of a series is under way.
+func (l *storedLane) canPlan(lane *Lane) bool {
+	head := l.row(l.head)
+	_, complete := l.firstHolding()
+	return complete && l.hasFailures() && head != nil && !head.probe && head.passesLeft == nil &&
+		(head.status == inbox.Pending || head.status == inbox.Failed) &&
+		len(lane.Deliveries) > 0 && lane.Deliveries[len(lane.Deliveries)-1].ID >= head.ID
+}
+
+// store adds what the rules have made of a lane. p is zero unless they could plan.
+func (c *changes) store(l *storedLane, lane *Lane, p Plan, now time.Time) {
+	change := laneChange{Lane: l.Lane, head: l.head}
+	if !l.hasFailures() && l.row(l.head) != nil {
+		c.lanes = append(c.lanes, change)
+		return
+	}
+	for i, d := range lane.Deliveries {
+		r := l.rows[i]
+		needsType := d.failed() || d.ID == p.Head
+		if needsType && (r.storedType == nil || *r.storedType != d.Type || r.Woken != d.Woken) {
+			c.labels = append(c.labels, label{inbox.DeliveryID{Message: d.ID, Handler: l.HandlerID}, d.Type, d.Woken})
+		}
+	}
+	untried, complete := l.firstHolding()
+	if !complete || l.row(l.head) == nil { // the next read goes on, or finds the head unlocked
+		p.ReviewAt = now
+	}
+	if p.Head != 0 {
+		change.head = p.Head
+		c.moveHead(l, p, now)
+	}
+	change.untried, change.passedBy, change.place = untried, lane.PassedBy, p.Place
+	change.reviewAt = pg.OrInfinity(p.ReviewAt, pgtype.Infinity)
+	c.lanes = append(c.lanes, change)
+}
+
+func (c *changes) moveHead(l *storedLane, p Plan, now time.Time) {
+	former, head := l.row(l.head), l.row(p.Head)
+	inSeries := p.Turn.Held || !p.ProbeUntil.IsZero()
+	keepsTime := p.At.Equal(head.nextAttempt) || !p.At.After(now) && !head.nextAttempt.After(now)
+	if former == head && keepsTime && !inSeries {
+		return
+	}
+	if former != head {
+		back := move{DeliveryID: inbox.DeliveryID{Message: former.ID, Handler: l.HandlerID}, status: inbox.Waiting}
+		if former.failed() {
+			back.resumeAt = former.Due
+		}
+		c.moves = append(c.moves, back)
+	}
+	m := move{
+		DeliveryID: inbox.DeliveryID{Message: head.ID, Handler: l.HandlerID}, status: inbox.Failed, at: p.At,
+		probeUntil: p.ProbeUntil,
+	}
+	if inSeries || !head.failed() { // an open breaker lets only PENDING deliveries through
+		m.status = inbox.Pending
+	}
+	if head.Due.After(p.At) {
+		m.resumeAt = head.Due
+	}
+	if p.Turn.Held {
+		m.passes = &p.Turn.Passes
+	}
+	c.moves = append(c.moves, m)
+}
+
+func (c *changes) write(ctx context.Context, tx pgx.Tx) error {
+	if len(c.lanes) == 0 {
+		return nil
+	}
+	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
+		for _, args := range c.passes {
+			batch.Queue(auditPassed, args)
+		}
+		if len(c.labels) > 0 {
+			batch.Queue(labelDeliveries, pgx.StrictNamedArgs{
+				"ids":      pg.Column(c.labels, func(l *label) int64 { return l.Message }),
+				"handlers": pg.Column(c.labels, func(l *label) int64 { return l.Handler }),
+				"types":    pg.Column(c.labels, func(l *label) int64 { return l.messageType }),
+				"woken":    pg.Column(c.labels, func(l *label) bool { return l.woken }),
+			})
+		}
+		if len(c.moves) > 0 {
+			batch.Queue(moveDeliveries, moveArgs(c.moves))
+		}
+		batch.Queue(planLanes, laneArgs(c.lanes))
+		for _, handler := range c.recovered {
+			batch.Queue(noteRecovery, pgx.StrictNamedArgs{"handler": handler})
+		}
+	})
+}
+
+func moveArgs(moves []move) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{
+		"ids":         pg.Column(moves, func(m *move) int64 { return m.Message }),
+		"handlers":    pg.Column(moves, func(m *move) int64 { return m.Handler }),
+		"statuses":    pg.Column(moves, func(m *move) string { return string(m.status) }),
+		"at":          pg.Column(moves, func(m *move) *time.Time { return pg.OrNullTime(m.at) }),
+		"resume_at":   pg.Column(moves, func(m *move) *time.Time { return pg.OrNullTime(m.resumeAt) }),
+		"probe_until": pg.Column(moves, func(m *move) *time.Time { return pg.OrNullTime(m.probeUntil) }),
+		"passes":      pg.Column(moves, func(m *move) *int { return m.passes }),
+	}
+}
+
+func laneArgs(lanes []laneChange) pgx.StrictNamedArgs {
+	args := pg.LaneArgs(pg.Column(lanes, func(l *laneChange) inbox.Lane { return l.Lane }))
+	args["heads"] = pg.Column(lanes, func(l *laneChange) *int64 { return pg.OrNull(l.head) })
+	args["review_at"] = pg.Column(lanes, func(l *laneChange) pgtype.Timestamptz { return l.reviewAt })
+	args["untried"] = pg.Column(lanes, func(l *laneChange) int64 { return l.untried })
+	args["passed_by"] = pg.Column(lanes, func(l *laneChange) int64 { return l.passedBy })
+	args["urgent"] = pg.Column(lanes, func(l *laneChange) bool { return l.place.Urgent })
+	args["orders"] = pg.Column(lanes, func(l *laneChange) *time.Time { return pg.OrNullTime(l.place.Order) })
+	return args
+}

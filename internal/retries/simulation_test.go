@@ -1,0 +1,168 @@
+package retries_test
+
+import (
+	"flag"
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+var firstSeed = flag.Uint64("seed", 1, "the first seed of TestFailingApps")
+
+const runsPerApp = 64
+
+// failingApp describes a kind of app, and what must hold for it. A limit of 0 isn't checked.
+type failingApp struct {
+	name  string
+	build func(s *scenario, keys int)
+
+	stale      int     // in any run
+	staleShare float64 // instead of stale: of the twins' stale keys, in all runs together
+	callShare  float64 // of the twins' calls, at busy apps
+	repeats    int     // in any run
+
+	behindBad, elsewhere, afterRecovery time.Duration
+}
+
+func outage(status int, failsAfter time.Duration) func(*scenario, int) {
+	return func(s *scenario, keys int) { s.addOutage(keys, status, failsAfter) }
+}
+
+func masked(failsAfter time.Duration) func(*scenario, int) {
+	return func(s *scenario, keys int) {
+		s.addOutage(keys, 500, failsAfter)
+		s.ignoreAType()
+	}
+}
+
+// poisoned has 30 bad events at a busy app, and one at a quiet app.
+func poisoned(answer int) func(*scenario, int) {
+	return func(s *scenario, keys int) {
+		s.addKeys(keys, time.Duration(keys)*5*time.Second)
+		if keys > 3 {
+			s.poison(30, answer)
+		} else {
+			s.poison(1, answer)
+		}
+	}
+}
+
+var failingApps = []failingApp{
+	{name: "is down, and answers 500", build: outage(500, quickly), stale: 1, afterRecovery: time.Minute},
+	{name: "is down behind a proxy", build: outage(502, quickly), stale: 1, afterRecovery: time.Minute, callShare: 1},
+	{name: "refuses connections", build: outage(refused, quickly), afterRecovery: time.Minute, callShare: 0.5},
+	{name: "is down, and fails slowly", build: outage(500, 5*time.Second), stale: 1, afterRecovery: time.Minute},
+	{name: "is down, and hangs", build: outage(hangs, timeout), stale: 1, afterRecovery: 90 * time.Second},
+	{name: "is down, but accepts a type that it ignores", build: masked(quickly), stale: 1, afterRecovery: time.Minute},
+	{name: "does that, and fails slowly", build: masked(5 * time.Second), stale: 1, afterRecovery: time.Minute},
+	{
+		name: "sends Retry-After", afterRecovery: time.Minute, callShare: 1,
+		build: func(s *scenario, keys int) {
+			s.addOutage(keys, pick(s, 429, 503), quickly)
+			s.retryAfter = pick(s, 10*time.Second, time.Minute, 5*time.Minute)
+		},
+	},
+	{name: "answers some events with 502", build: poisoned(502), behindBad: 3 * time.Minute, elsewhere: time.Minute},
+	{name: "answers some events with 410", build: poisoned(410), behindBad: 3 * time.Minute, elsewhere: time.Second},
+	{name: "hangs on some events", build: poisoned(hangs), behindBad: 20 * time.Minute, elsewhere: 4 * time.Minute},
+	{
+		name: "rejects some types", behindBad: 3 * time.Minute, elsewhere: time.Second,
+		build: func(s *scenario, keys int) {
+			s.addKeys(keys, time.Duration(keys)*5*time.Second)
+			s.rejectTypes(0.2 + s.random.Float64()/2)
+		},
+	},
+	{
+		name: "rejects a third of a busy key's events", behindBad: time.Minute,
+		build: func(s *scenario, _ int) {
+			for n := range 120 {
+				s.events = append(s.events, &event{at: time.Duration(n) * 5 * time.Second, version: n, kind: "updated"})
+			}
+			s.change(1.0/3, func(e *event) { e.kind, e.bad = "unknown", 400 })
+		},
+	},
+	{
+		name: "fails 30 % of its requests at random", staleShare: 0.01,
+		build: func(s *scenario, keys int) {
+			s.addKeys(keys, 400*time.Second)
+			s.failing = 0.3
+		},
+	},
+	{
+		name: "does that after an outage", staleShare: 0.05,
+		build: func(s *scenario, keys int) {
+			s.addOutage(keys, 500, quickly)
+			s.failing = 0.3
+		},
+	},
+	{
+		name: "rejects some types, and is down", stale: 1, afterRecovery: 5 * time.Minute,
+		build: func(s *scenario, keys int) {
+			s.addOutage(keys, pick(s, 500, 502, refused), quickly)
+			s.rejectTypes(0.3)
+		},
+	},
+	{
+		name: "gets children before their parents", behindBad: 3 * time.Minute,
+		build: func(s *scenario, keys int) {
+			for key := range keys {
+				parent := &event{at: s.between(time.Second, 400*time.Second), key: key, kind: "created"}
+				child := &event{at: parent.at - time.Second, key: key, version: 1, kind: "paid", parent: parent}
+				s.events = append(s.events, parent, child)
+			}
+			s.sort()
+		},
+	},
+	{
+		name: "has one worker, and a backlog", repeats: 12,
+		build: func(s *scenario, _ int) {
+			for key := range 60 {
+				s.events = append(s.events, &event{key: key, kind: "created"})
+			}
+			s.work = s.between(2*time.Second, 4*time.Second)
+		},
+	},
+}
+
+// TestFailingApps runs the rules against simulated apps, and beside each a twin that its provider feeds directly. Every
+// fourth app is busy, with 80 keys. The others have one to three. With -v, it prints the figures.
+func TestFailingApps(t *testing.T) {
+	t.Parallel()
+	for _, app := range failingApps {
+		t.Run(app.name, func(t *testing.T) {
+			t.Parallel()
+			var ours, twins outcome
+			for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
+				s, keys := &scenario{random: rand.New(rand.NewPCG(seed, 0))}, []int{80, 1, 2, 3}[seed%4]
+				app.build(s, keys)
+				got, twin := newWorld(s, seed).runInboxd(), newWorld(s, seed).runTwin()
+				app.check(t, seed, got)
+				if keys <= 3 {
+					got.calls, twin.calls = 0, 0
+				}
+				ours.add(got)
+				twins.add(twin)
+			}
+			t.Logf("inboxd: %s", ours.String())
+			t.Logf("twins:  %s", twins.String())
+			if app.staleShare > 0 && float64(ours.stale) > app.staleShare*float64(twins.stale) {
+				t.Errorf("%d keys end stale, want at most %g of the twins' %d", ours.stale, app.staleShare, twins.stale)
+			}
+			if app.callShare > 0 && float64(ours.calls) > app.callShare*float64(twins.calls) {
+				t.Errorf("%d calls, want at most %g of the twins' %d", ours.calls, app.callShare, twins.calls)
+			}
+		})
+	}
+}
+
+func (app *failingApp) check(t *testing.T, seed uint64, o outcome) {
+	t.Helper()
+	over := func(got, limit time.Duration) bool { return limit > 0 && got > limit }
+	switch {
+	case o.missing > 0, o.tooEarly > 0:
+		t.Errorf("seed %d: %d good events are missing, and %d came before their Retry-After", seed, o.missing, o.tooEarly)
+	case o.stale > app.stale && app.staleShare == 0, o.repeats > app.repeats,
+		over(o.behindBad, app.behindBad), over(o.elsewhere, app.elsewhere), over(o.afterRecovery, app.afterRecovery):
+		t.Errorf("seed %d is beyond a limit: %s", seed, o.String())
+	}
+}
