@@ -1,0 +1,195 @@
+//go:build apps
+
+// Package apps_test puts failing apps behind real instances with the settings of inboxd connect, in real time. It takes
+// about ten minutes, so it runs only with `.ci/run --long`. internal/retries tests the same apps in simulated time.
+package apps_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/e2e/internal/rig"
+)
+
+func TestMain(m *testing.M) { rig.MainOfSlowTests(m) }
+
+const secret = "whsec_c2VjcmV0IG9mIHRoZSB0ZXN0IGFwcHM"
+
+// event is a Stripe event that overwrites the state of its object with its version.
+type event struct {
+	ID   string `json:"id"`
+	Type string `json:"type"`
+	Data struct {
+		Object struct {
+			ID      string `json:"id"`
+			Kind    string `json:"object"`
+			Version int    `json:"version"`
+		} `json:"object"`
+	} `json:"data"`
+}
+
+// The types of events. The app handles the first two.
+const (
+	created, updated = "customer.created", "customer.updated"
+	ignored, unknown = "customer.deleted", "customer.source.expiring"
+)
+
+// app is behind one or two instances.
+type app struct {
+	t         *testing.T
+	world     *rig.World
+	processes []*rig.Process
+	sender    *http.Client
+	down      atomic.Bool
+
+	mu       sync.Mutex
+	versions map[string]int // sent, by object
+	newest   map[string]int // of the handled events
+	state    map[string]int
+	sentAt   map[string]time.Time // of the events that it is to handle
+	doneAt   map[string]time.Time
+	calls    map[string]int
+	runs     int
+}
+
+// newApp connects an app. answer returns the status for an event, and the app handles the event if that is 200.
+func newApp(t *testing.T, instances int, answer func(*app, *event, http.ResponseWriter, *http.Request) int) *app {
+	t.Parallel()
+	a := &app{
+		t: t, world: rig.NewWorld(t), sender: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}},
+		versions: map[string]int{}, newest: map[string]int{}, state: map[string]int{},
+		sentAt: map[string]time.Time{}, doneAt: map[string]time.Time{}, calls: map[string]int{},
+	}
+	server := rig.NewDownstream(t, func(w http.ResponseWriter, r *http.Request, body []byte) {
+		var e event
+		_ = json.Unmarshal(body, &e)
+		a.mu.Lock()
+		a.calls[e.ID]++
+		a.mu.Unlock()
+		status := answer(a, &e, w, r)
+		if status == http.StatusOK && e.Type != ignored {
+			a.handle(&e)
+		}
+		w.WriteHeader(status)
+	})
+	for range instances {
+		addresses := rig.FreeAddresses(t, 2)
+		a.processes = append(a.processes, a.world.StartProcess(t, addresses[0], addresses[1]))
+	}
+	file := filepath.Join(t.TempDir(), "secret")
+	if err := os.WriteFile(file, []byte(secret), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	a.processes[instances-1].Say(t, 0, "connect", "stripe", "--to", server.URL, "--secret-file", file)
+	return a
+}
+
+func (a *app) handle(e *event) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.runs++
+	a.state[e.Data.Object.ID] = e.Data.Object.Version
+	if a.doneAt[e.ID].IsZero() {
+		a.doneAt[e.ID] = time.Now()
+	}
+}
+
+// send posts the next event of an object to the last instance. The app is to handle it, unless the object's name begins
+// with "bad" and the event is its first.
+func (a *app) send(object, eventType string) {
+	e := event{Type: eventType}
+	a.mu.Lock()
+	a.versions[object]++
+	e.Data.Object.ID, e.Data.Object.Kind, e.Data.Object.Version = object, "customer", a.versions[object]
+	e.ID = fmt.Sprintf("evt_%s_%d", object, a.versions[object])
+	if (eventType == created || eventType == updated) && !e.isBad() {
+		a.sentAt[e.ID], a.newest[object] = time.Now(), a.versions[object]
+	}
+	a.mu.Unlock()
+	body, _ := json.Marshal(e)
+	url := a.processes[len(a.processes)-1].Public + "/in/stripe"
+	r, _ := http.NewRequestWithContext(a.t.Context(), http.MethodPost, url, strings.NewReader(string(body)))
+	r.Header.Set("Stripe-Signature", rig.StripeSignature(secret, time.Now(), body))
+	response, err := a.sender.Do(r)
+	if err != nil {
+		a.t.Error(err)
+		return
+	}
+	if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
+		a.t.Errorf("%s is answered with %d", e.ID, response.StatusCode)
+	}
+}
+
+func (e *event) isBad() bool {
+	return strings.HasPrefix(e.Data.Object.ID, "bad") && e.Data.Object.Version == 1
+}
+
+// sendAll sends the events of each of n objects, in order for each object.
+func (a *app) sendAll(prefix string, n int, types ...string) {
+	const senders = 8
+	var sending sync.WaitGroup
+	for first := range senders {
+		sending.Go(func() {
+			for object := first; object < n; object += senders {
+				for _, eventType := range types {
+					a.send(fmt.Sprint(prefix, object), eventType)
+				}
+			}
+		})
+	}
+	sending.Wait()
+}
+
+// await waits for all events that the app is to handle. It checks how long after they were sent, or after from, the
+// events of the objects with the prefix were handled.
+func (a *app) await(prefix string, from time.Time, limit time.Duration) {
+	a.t.Helper()
+	rig.Eventually(a.t, "the app has handled all events", func() bool {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		return len(a.doneAt) == len(a.sentAt)
+	})
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var longest time.Duration
+	for id, sent := range a.sentAt {
+		if sent.Before(from) {
+			sent = from
+		}
+		if strings.HasPrefix(id, "evt_"+prefix) {
+			longest = max(longest, a.doneAt[id].Sub(sent))
+		}
+	}
+	if a.t.Logf("the longest wait is %s", longest.Round(time.Second)); longest > limit {
+		a.t.Errorf("an event has waited for %s, want at most %s", longest, limit)
+	}
+}
+
+// wantStale checks how many objects don't have their newest state.
+func (a *app) wantStale(most int) {
+	a.t.Helper()
+	a.world.CheckClean(a.t)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	stale, calls := 0, 0
+	for object, version := range a.newest {
+		if a.state[object] != version {
+			stale++
+		}
+	}
+	for _, n := range a.calls {
+		calls += n
+	}
+	a.t.Logf("%d of %d objects are stale, after %d requests for %d events", stale, len(a.newest), calls, len(a.calls))
+	if stale > most {
+		a.t.Errorf("%d objects are stale, want at most %d", stale, most)
+	}
+}
