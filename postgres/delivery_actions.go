@@ -33,7 +33,7 @@ WITH parked AS (
         resume_at = NULL, first_failed_at = NULL, last_failed_at = NULL, type_hash = NULL, woken = NULL
     FROM parked AS p WHERE d.id = p.id AND d.handler_id = p.handler_id
     RETURNING d.id
-)` + pg.AuditParked + `WHERE EXISTS (SELECT FROM moved)`
+), ` + pg.NoteRetried + pg.AuditParked + `WHERE EXISTS (SELECT FROM moved)`
 
 // endDelay is transition 14a. The delivery must not overtake the earlier ones of its lane, so their delays end too.
 const endDelay = `

@@ -17,10 +17,11 @@ const isEarly = `(d.resume_at IS NOT NULL)`
 
 // isSteered reports whether the rules of pass_rejected must see a result.
 func (db *DB) isSteered(r inbox.Result) bool {
-	if !retries.Concerns(&r) {
-		return false
-	}
-	h := db.snapshot().Handler(r.Handler)
+	return retries.Concerns(&r) && db.passesRejected(r.Handler)
+}
+
+func (db *DB) passesRejected(handler int64) bool {
+	h := db.snapshot().Handler(handler)
 	return h != nil && h.PassRejected
 }
 

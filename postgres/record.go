@@ -263,7 +263,7 @@ func (db *DB) record(
 		}{
 			{recordDone, done, doneArgs},
 			{recordDoneInOrder, inOrder, doneInOrderArgs},
-			{recordFailed, failed, func(r []inbox.Result) pgx.StrictNamedArgs { return failedArgs(owner, r) }},
+			{recordFailed, failed, func(r []inbox.Result) pgx.StrictNamedArgs { return db.failedArgs(owner, r) }},
 			{recordReleased, released, claimArgs},
 		} {
 			if len(part.results) > 0 {
@@ -329,14 +329,14 @@ func notNil(b []byte) []byte {
 	return b
 }
 
-func failedArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
+func (db *DB) failedArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := attemptArgs(owner, results)
 	args["permanent"] = pg.Column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
 	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted })
 	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration { return r.Delay })
 	args["failures"] = pg.Column(results, func(r *inbox.Result) string { return string(retries.Classify(r)) })
 	args["asked"] = pg.Column(results, func(r *inbox.Result) *time.Duration {
-		if d, asked := retries.AskedFor(r); asked {
+		if d, asked := retries.AskedFor(r, db.passesRejected(r.Handler)); asked {
 			return &d
 		}
 		return nil

@@ -148,7 +148,7 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 	case generation == pastGeneration:
 		return known && b.finishedPast(r, failed)
 	case generation != b.generation:
-		if _, asked := retries.AskedFor(r); failed && !asked && !b.open {
+		if _, asked := retries.AskedFor(r, b.passRejected.Load()); failed && !asked && !b.open {
 			r.Delay = 0 // the handler has recovered since the attempt began
 		}
 		return false

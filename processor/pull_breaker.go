@@ -45,6 +45,10 @@ func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed boo
 	isTrial := b.trying && b.trial == inbox.ClaimRef{DeliveryID: r.DeliveryID, Token: r.Token}
 	claimedSinceFailure := time.Now().Add(-r.Duration).After(b.trialAt.Add(-settings.Pause))
 	counts := !b.open || isTrial || claimedSinceFailure && r.Verdict == inbox.VerdictDone
+	if !counts && b.passRejected.Load() { // it may have gone past the breaker
+		failed, _ := b.blamesHandler(r)
+		r.Uncounted = failed
+	}
 	b.mu.Unlock()
 	return counts && b.finished(generation, r)
 }

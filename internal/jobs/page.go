@@ -207,7 +207,7 @@ WITH chosen AS (
         resume_at = NULL, first_failed_at = NULL, last_failed_at = NULL, type_hash = NULL, woken = NULL
     FROM parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
     RETURNING d.*
-)` + linkMoved + `, audited AS (` + pg.AuditParked + `)
+), ` + pg.NoteRetried + linkMoved + `, audited AS (` + pg.AuditParked + `)
 SELECT count(*) FROM moved`
 
 	// finishChosen is transition 15 of docs/design/states.md.

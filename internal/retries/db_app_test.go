@@ -19,6 +19,8 @@ type passingApp struct {
 	backoff inbox.Backoff
 	age     time.Duration
 
+	latestOnly bool
+
 	outage   int // the status of all answers, except to the type that the app ignores; 0 while it works
 	askedFor time.Duration
 	stale    int // the number of further answers that fail anyway
@@ -37,10 +39,16 @@ func newPassingApp(t *testing.T) *passingApp {
 	}
 	a.Exec(t, `UPDATE handler SET pass_rejected = true`)
 	a.KeepOrder(t, inbox.WhenParkedSkip)
-	if err := a.Snapshots().Refresh(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	a.refresh()
 	return a
+}
+
+// refresh follows a change of the handler.
+func (a *passingApp) refresh() {
+	a.ReadVersion(a.t)
+	if err := a.Snapshots().Refresh(a.t.Context()); err != nil {
+		a.t.Fatal(err)
+	}
 }
 
 // store stores messages whose key is their first letter; those with "-" have none. The app rejects those that end with
@@ -53,7 +61,7 @@ func (a *passingApp) store(names ...string) {
 			m = a.NewMessage(name)
 		}
 		m.MessageType = cmp.Or(map[byte]string{'?': "unknown", '~': "ignored"}[name[len(name)-1]], "paid")
-		m.Routes[0].MaxRetryCount = 36
+		m.Routes[0].MaxRetryCount, m.Routes[0].LatestOnly = 36, a.latestOnly
 		batch = append(batch, m)
 	}
 	for i, stored := range a.MustInsert(a.t, batch...) {
@@ -76,7 +84,9 @@ func (a *passingApp) review() {
 		for _, c := range claims {
 			results = append(results, a.answer(c))
 		}
-		a.MustRecord(a.t, results...)
+		if a.MustRecord(a.t, results...); a.requests > 10_000 {
+			a.t.Fatal("the attempts don't end")
+		}
 	}
 }
 

@@ -34,9 +34,10 @@ WITH chosen AS MATERIALIZED (
     FROM (SELECT id, status FROM chosen WHERE status = 'FAILED'
           UNION SELECT id, 'WAITING' FROM lanes UNION SELECT head, 'FAILED' FROM lanes) AS w
     CROSS JOIN LATERAL (
-        SELECT * FROM delivery WHERE id = w.id AND handler_id = @handler LIMIT 1 FOR UPDATE SKIP LOCKED
+        SELECT * FROM delivery WHERE id = w.id AND handler_id = @handler AND status || '' = w.status
+        LIMIT 1 FOR UPDATE SKIP LOCKED
     ) AS d
-    WHERE d.status = w.status AND (d.asked_until > now()) IS NOT TRUE
+    WHERE (d.asked_until > now()) IS NOT TRUE
 )
 UPDATE delivery AS d
 SET woken = nullif(w.early, false),
@@ -173,7 +174,7 @@ func (db *DB) wakeType(ctx context.Context, handler, messageType int64, most int
 	rows, _, err := db.readRows(ctx, readLatestOfType,
 		pgx.StrictNamedArgs{"handler": handler, "type": messageType, "rest": Rest, "most": min(most, 1000)})
 	if err == nil {
-		_, err = db.wake(ctx, handler, rows)
+		_, err = db.wake(ctx, handler, slices.DeleteFunc(rows, func(r row) bool { return r.isOutdated() }))
 	}
 	return err
 }

@@ -20,11 +20,16 @@ const (
 	hasFailed     = `first_failed_at IS NOT NULL AND type_hash IS NOT NULL`
 	failedInLane  = waitingInLane + ` AND ordering_key = l.ordering_key AND ` + hasFailed
 
+	// headAndEnded doesn't lock a head in flight, because a worker could then not extend its lease.
 	headAndEnded = `
     SELECT d.*, 0 AS scanned FROM unnest(ARRAY [l.head, g.ended]) AS given (id)
     CROSS JOIN LATERAL (
-        SELECT * FROM delivery WHERE id = given.id AND handler_id = l.handler_id LIMIT 1 FOR UPDATE SKIP LOCKED
+        SELECT * FROM (SELECT * FROM delivery WHERE ` + isGiven + ` AND status || '' <> 'PROCESSING'
+                       LIMIT 1 FOR UPDATE SKIP LOCKED) AS idle
+        UNION ALL
+        (SELECT * FROM delivery WHERE ` + isGiven + ` AND status || '' = 'PROCESSING' LIMIT 1)
     ) AS d WHERE d.ordering_key = l.ordering_key AND (d.id = l.head OR d.status = 'WAITING')`
+	isGiven = `id = given.id AND handler_id = l.handler_id`
 
 	// firstUntried finds the delivery that holds the lane. It also returns a failed one that has no type yet, and the
 	// last one that it may scan.

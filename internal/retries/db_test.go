@@ -74,7 +74,7 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 	t.Run("passed messages keep their retries", func(t *testing.T) {
 		a := newPassingApp(t)
 		a.Exec(t, `UPDATE handler SET when_parked = 'block'`)
-		a.ReadVersion(t)
+		a.refresh()
 		a.backoff.Cap = a.backoff.Base
 		a.send("a1? a2? a3")
 		a.Exec(t, `UPDATE delivery SET max_retry_count = 14`)
@@ -98,6 +98,50 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		}
 		a.review()
 		a.want("a3 a2")
+		if n := a.Value(t, `SELECT count(*) FROM order_break WHERE id = 2`); n != 1 {
+			t.Error("the break of order isn't noted")
+		}
+	})
+	t.Run("a probe doesn't wait behind a backlog", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base = time.Hour
+		a.send("a1! a2")
+		a.Exec(t, ageRows, time.Minute)
+		if _, err := a.RetryEarly(t.Context(), a.HandlerID, 100); err != nil {
+			t.Fatal(err)
+		}
+		a.store("-1", "-2", "-3")
+		for range 3 { // two checks, and the pass
+			a.MustRecord(t, a.answer(a.MustClaim(t, 1)[0]))
+		}
+		a.want("a2")
+	})
+	t.Run("a passed message asks for no time", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base = time.Hour
+		a.send("a1! a2")
+		a.wait(time.Minute)
+		a.store("a3")
+		if _, err := a.RetryEarly(t.Context(), a.HandlerID, 100); err != nil {
+			t.Fatal(err)
+		}
+		r := storetest.Failed(a.MustClaim(t, 1)[0])
+		r.Class, r.Delay = inbox.ClassResult, 0
+		a.MustRecord(t, r)
+		if claims := a.MustClaim(t, 1); len(claims) > 0 {
+			t.Errorf("%s is sent again at once, although that uses up no retry", claims[0].DeliveryID)
+		}
+	})
+	t.Run("a rejected old state doesn't keep the newest repeating", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base, a.latestOnly = time.Hour, true
+		a.Exec(t, `UPDATE handler SET latest_only = true, message_types = '{paid}'`)
+		a.refresh()
+		a.send("a1!")
+		a.Exec(t, `UPDATE delivery SET requested = true`)
+		a.send("a2")
+		a.wait(3 * time.Minute)
+		a.want("a2")
 	})
 	t.Run("the first attempt after a recovery fails", func(t *testing.T) {
 		a := newPassingApp(t)

@@ -34,7 +34,7 @@ func Samples(h *Handler, rested []Delivery, now time.Time) (chosen []int64) {
 			g = group{timedOut: true}
 		}
 		restsLonger := g.timedOut && h.AcceptedAt.After(d.FirstFailed) && now.Sub(d.LastFailed) < now.Sub(d.FirstFailed)/20
-		if restsLonger || d.AskedUntil.After(now) {
+		if restsLonger || d.isOutdated() || d.AskedUntil.After(now) {
 			continue
 		}
 		if _, ok := longest[g]; !ok {

@@ -67,12 +67,14 @@ func IsRepeat(r *inbox.Result, newestAccepted int64) bool {
 // bad messages can't keep it open.
 const UntriedEvery = time.Second
 
-// AskedFor returns the time for which the handler has asked in a failed attempt, and whether it has.
-func AskedFor(r *inbox.Result) (time.Duration, bool) {
+// AskedFor returns the time for which the handler has asked in a failed attempt, and whether it has. With
+// pass_rejected, a 429 without a time asks for the backoff.
+func AskedFor(r *inbox.Result, passRejected bool) (time.Duration, bool) {
+	limited := passRejected && r.ResponseStatus == http.StatusTooManyRequests
 	switch {
 	case r.AskedFor > 0:
 		return r.AskedFor, true
-	case r.Class != inbox.ClassResult && r.ResponseStatus != http.StatusTooManyRequests:
+	case r.Class != inbox.ClassResult && !limited:
 		return 0, false
 	case r.Early: // its backoff may have grown long for another reason, and would stop the whole lane
 		return min(r.Delay, SampleEvery), true

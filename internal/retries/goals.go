@@ -48,7 +48,7 @@ func (l *Lane) goals(h *Handler, checkedAt time.Time) (goals []goal) {
 		if d.holdsLane() {
 			break
 		}
-		if d.timesOutAlone() {
+		if d.isSkipped() {
 			continue
 		}
 		ofType := slices.DeleteFunc(slices.Clone(checks), func(c *Delivery) bool { return c.Type != d.Type })
@@ -66,9 +66,13 @@ func (l *Lane) goals(h *Handler, checkedAt time.Time) (goals []goal) {
 
 // due returns when a delivery should be sent, if nothing were ahead of it.
 func (l *Lane) due(d *Delivery) time.Time {
-	asked := !d.AskedUntil.IsZero()
-	if d.failed() && (d.Woken || asked && l.wasPassed(d)) {
+	if d.failed() && d.Woken {
 		return d.AskedUntil
+	}
+	if d.failed() && d.holdsLane() && l.wasPassed(d) { // its backoff may be long, and the lane has been moving
+		if rested := latest(d.AskedUntil, d.LastFailed.Add(Rest)); rested.Before(d.Due) {
+			return rested
+		}
 	}
 	return d.Due
 }

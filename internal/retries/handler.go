@@ -57,7 +57,7 @@ func (h *Handler) TurnPause(urgent bool, now time.Time) time.Duration {
 }
 
 // probeWithin returns how soon after the preceding failure a probe must be sent. A handler that accepts nothing may
-// recover at any moment. At one that works, a probe may have to wait behind a backlog.
+// recover at any moment. At one that works, a probe may wait longer for a slot.
 func (h *Handler) probeWithin(now time.Time) time.Duration {
 	if h.Works(now) {
 		return time.Minute + h.RateWait

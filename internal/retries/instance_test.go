@@ -108,7 +108,11 @@ func (in *instance) follow(l *lane, p retries.Plan) {
 	if !staysDue {
 		in.ready = slices.DeleteFunc(in.ready, func(o *lane) bool { return o == l })
 		at(p.At, func() {
-			in.ready = append(in.ready, l)
+			place := len(in.ready)
+			if !p.ProbeUntil.IsZero() {
+				place = 0
+			}
+			in.ready = slices.Insert(in.ready, place, l)
 			in.claim()
 		})
 	}
@@ -283,7 +287,7 @@ func (in *instance) fail(d *retries.Delivery, r *inbox.Result) {
 	d.FirstFailed, d.LastFailed, d.Failure = cmp.Or(d.FirstFailed, now), now, retries.Classify(r)
 	d.Woken, d.AskedUntil = false, time.Time{}
 	r.Delay = max(r.AskedFor, time.Duration(float64(connected.Backoff.Delay(r.RetryCount))*(1+in.chance.Float64()/5)))
-	if asked, ok := retries.AskedFor(r); ok {
+	if asked, ok := retries.AskedFor(r, true); ok {
 		d.AskedUntil = now.Add(asked)
 	}
 	if !r.Early {

@@ -15,10 +15,11 @@ const Alone int64 = 0
 
 // Delivery is an unfinished delivery.
 type Delivery struct {
-	ID    int64
-	Type  int64     // a hash of its message's type, or Alone
-	Due   time.Time // of its next regular attempt
-	Woken bool      // it is to get an attempt before that
+	ID      int64
+	Type    int64     // a hash of its message's type, or Alone
+	Due     time.Time // of its next regular attempt
+	Woken   bool      // it is to get an attempt before that
+	IsState bool      // with latest_only: after each attempt of an older state, the handler gets the newest again
 
 	// These are zero until it fails.
 	FirstFailed, LastFailed time.Time
@@ -31,9 +32,12 @@ func (d *Delivery) failed() bool { return !d.FirstFailed.IsZero() }
 // holdsLane reports whether nothing may pass the delivery.
 func (d *Delivery) holdsLane() bool { return !d.failed() || !d.AskedUntil.IsZero() }
 
-// timesOutAlone reports whether the delivery isn't worth a check, which would delay each later one by a timeout.
-func (d *Delivery) timesOutAlone() bool {
-	return d.Type == Alone && d.Failure == TimedOut && !d.holdsLane()
+// isOutdated reports whether each attempt of the delivery would cause a repeat of a newer state.
+func (d *Delivery) isOutdated() bool { return d.Type == Alone && d.IsState }
+
+// isSkipped reports whether the delivery costs too much as a check. A timeout would delay each later delivery.
+func (d *Delivery) isSkipped() bool {
+	return !d.holdsLane() && (d.Type == Alone && d.Failure == TimedOut || d.isOutdated())
 }
 
 // Lane is a lane of a handler with pass_rejected, while none of its deliveries is in flight.
@@ -108,7 +112,7 @@ func (l *Lane) Accepted(h *Handler, a *Attempt, now time.Time) (passed bool) {
 // wakeFirst wakes the first failed delivery after the given number.
 func (l *Lane) wakeFirst(after int64) {
 	for i := range l.Deliveries {
-		if d := &l.Deliveries[i]; d.ID > after && d.failed() && !d.timesOutAlone() {
+		if d := &l.Deliveries[i]; d.ID > after && d.failed() && !d.isSkipped() {
 			d.Woken = true
 			return
 		}
