@@ -71,12 +71,16 @@ export class Inboxd {
     const child = spawn(program, ['serve', ...this.flags], { env: this.env, stdio: ['ignore', 'pipe', 'pipe'] })
     this.#process = child
     for (const stream of [child.stdout, child.stderr]) stream.on('data', text => (this.#log += text))
+    let answer = ''
     await until(async () => {
-      assert.equal(child.exitCode, null, 'inboxd ended: ' + this.#log)
-      return await fetch(this.url + '/readyz').then(
-        answer => answer.ok,
-        () => false
+      assert.equal(child.exitCode ?? child.signalCode, null, 'inboxd ended')
+      answer = await fetch(this.url + '/readyz').then(
+        response => response.text(),
+        error => String(error.cause)
       )
+      return answer.startsWith('ready\n')
+    }).catch(cause => {
+      throw new Error(`${this.url} isn't ready: ${answer}\n${this.#log}`, { cause })
     })
   }
 

@@ -11,9 +11,9 @@ import (
 
 // The range of ports to assign. It is below the ephemeral ports (from 32768 on Linux), which the system uses for
 // outgoing connections and for port 0. Another socket could take an ephemeral port before the server starts or
-// restarts.
+// restarts. It is above 10080, the highest port to which browsers and Node's fetch refuse to connect.
 const (
-	firstPort = 10_000
+	firstPort = 10_100
 	ports     = 22_000
 )
 
