@@ -5,6 +5,7 @@ package apps_test
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -155,4 +156,35 @@ func TestOneWorker(t *testing.T) {
 	if a.runs > events+12 { // those that were in flight before the first timeout
 		t.Errorf("%d events ran %d times", events, a.runs)
 	}
+}
+
+// TestAnOutageBehindARejectedType: the app always rejects 70 % of its events, which is a critical incident already.
+func TestAnOutageBehindARejectedType(t *testing.T) {
+	a := newApp(t, 1, func(a *app, e *event, _ http.ResponseWriter, _ *http.Request) int {
+		if a.down.Load() || e.Type == unknown {
+			return http.StatusInternalServerError
+		}
+		return http.StatusOK
+	})
+	var notices rig.LockedBuffer
+	oncall := rig.NewDownstream(t, func(_ http.ResponseWriter, _ *http.Request, body []byte) {
+		_, _ = notices.Write(body)
+	})
+	a.processes[0].Say(t, 0, "handlers", "create", "oncall", "--to", oncall.URL, "--source", "inboxd", "--incidents")
+	sent := 0
+	sendUntil := func(text string) {
+		rig.Eventually(t, "a notice says "+text, func() bool {
+			sent++
+			eventType := unknown
+			if sent%10 < 3 {
+				eventType = updated
+			}
+			a.send(fmt.Sprint("cus", sent%50), eventType)
+			return strings.Contains(notices.String(), text)
+		})
+	}
+	sendUntil(`These types fail: \"` + unknown)
+	a.down.Store(true)
+	sendUntil("another problem (none_gets_through)")
+	t.Log(notices.String())
 }
