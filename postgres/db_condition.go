@@ -45,9 +45,12 @@ SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_i
 FROM handler AS h
 CROSS JOIN LATERAL (
     (SELECT *
-     FROM (SELECT id, status, last_error, next_retry_time, source_id, received_at FROM delivery
-           WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
-           ORDER BY next_retry_time DESC, id DESC LIMIT @look) AS d
+     FROM ((SELECT id, ` + pg.ShownStatus + ` AS status, last_error, next_retry_time, source_id, received_at
+            FROM delivery WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
+            ORDER BY next_retry_time DESC, id DESC LIMIT @look)
+           UNION ALL
+           (SELECT id, 'FAILED', last_error, coalesce(resume_at, now()), source_id, received_at
+            FROM delivery WHERE handler_id = h.id AND ` + pg.IsPassed + ` LIMIT @look)) AS d
      WHERE status = 'FAILED' AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources)) LIMIT 1)
     UNION ALL
     (SELECT *

@@ -17,13 +17,12 @@ import (
 
 // retryOne is transition 14 of docs/design/states.md. A delivery in a lane, even a FAILED head, goes back to WAITING,
 // and the lane continues with its lowest id. claim_seq identifies the failure that the operator saw, so a delivery
-// that has failed again since doesn't match. With pass_rejected, a failed delivery may already be WAITING.
+// that has failed again since doesn't match.
 const retryOne = `
 WITH parked AS (
     SELECT * FROM delivery AS d
     WHERE d.id = @id AND d.handler_id = @handler AND d.claim_seq = @claim_seq
-      AND (d.status IN ('MANUAL_REQUIRED', 'FAILED') OR d.status = 'WAITING' AND d.first_failed_at IS NOT NULL
-           AND (SELECT pass_rejected FROM handler WHERE id = d.handler_id))
+      AND ` + pg.ShownStatus + ` IN ('MANUAL_REQUIRED', 'FAILED')
       AND EXISTS (SELECT FROM handler AS h WHERE h.id = d.handler_id AND h.deleted_at IS NULL)
     FOR UPDATE
 ), moved AS (

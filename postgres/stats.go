@@ -90,6 +90,7 @@ WITH claimed AS MATERIALIZED (
 SELECT h.id, h.name, h.paused, h.deleted_at IS NOT NULL,
        ready.pending, ready.failed, ready.looked >= share.n, ready.due, ready.oldest,
        coalesce(claimed.n, 0), coalesce(claimed.expired, 0), claimed.oldest, waiting.n, waiting.looked >= share.n,
+       passed.n, passed.looked >= share.n,
        parked.n, parked.looked >= share.n, parked.oldest, parked.blocked, parked.oldest_blocked
 FROM share
 CROSS JOIN handler AS h
@@ -99,7 +100,8 @@ CROSS JOIN LATERAL (
            count(*) FILTER (WHERE seen AND status = 'FAILED') AS failed,
            min(next_retry_time) FILTER (WHERE seen AND next_retry_time <= now()) AS due,
            min(received_at) FILTER (WHERE seen) AS oldest
-    FROM (SELECT status, next_retry_time, received_at, @sources::bigint[] IS NULL OR source_id = ANY (@sources) AS seen
+    FROM (SELECT ` + pg.ShownStatus + ` AS status, next_retry_time, received_at,
+                 @sources::bigint[] IS NULL OR source_id = ANY (@sources) AS seen
           FROM delivery
           WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
           ORDER BY next_retry_time, id LIMIT share.n) AS d
@@ -108,6 +110,11 @@ CROSS JOIN LATERAL (
     SELECT count(*) AS looked, count(*) FILTER (WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources)) AS n
     FROM (SELECT source_id FROM delivery WHERE handler_id = h.id AND status = 'WAITING' LIMIT share.n) AS d
 ) AS waiting
+CROSS JOIN LATERAL (
+    SELECT count(*) AS looked, count(*) FILTER (WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources)) AS n
+    FROM (SELECT source_id FROM delivery
+          WHERE waiting.looked > 0 AND handler_id = h.id AND ` + pg.IsPassed + ` LIMIT share.n) AS d
+) AS passed
 CROSS JOIN LATERAL (
     SELECT count(*) AS looked, count(*) FILTER (WHERE seen) AS n, min(received_at) FILTER (WHERE seen) AS oldest,
            count(*) FILTER (WHERE seen AND head) AS blocked,
@@ -148,19 +155,19 @@ func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, 
 	}))
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (w waiting, err error) {
 		var (
-			pending, failed, claims, expired, waits, parked int64
-			manyReady, manyWait, manyParked                 bool
-			due, oldest, oldestExpired, oldestParked        *time.Time
-			oldestBlocked                                   *time.Time
+			pending, failed, claims, expired, waits, passed, parked int64
+			manyReady, manyWait, manyPassed, manyParked             bool
+			due, oldest, oldestExpired, oldestParked                *time.Time
+			oldestBlocked                                           *time.Time
 		)
 		err = row.Scan(&w.HandlerID, &w.Handler, &w.Paused, &w.Deleted, &pending, &failed, &manyReady, &due, &oldest,
-			&claims, &expired, &oldestExpired, &waits, &manyWait,
+			&claims, &expired, &oldestExpired, &waits, &manyWait, &passed, &manyPassed,
 			&parked, &manyParked, &oldestParked, &w.blocked, &oldestBlocked)
 		w.Backlog = map[inbox.Status]inbox.Count{
 			inbox.Pending:        {N: pending, AtLeast: manyReady},
-			inbox.Failed:         {N: failed, AtLeast: manyReady},
+			inbox.Failed:         {N: failed + passed, AtLeast: manyReady || manyPassed},
 			inbox.Processing:     {N: claims, AtLeast: claims >= statsBacklog},
-			inbox.Waiting:        {N: waits, AtLeast: manyWait},
+			inbox.Waiting:        {N: max(waits-passed, 0), AtLeast: manyWait},
 			inbox.ManualRequired: {N: parked, AtLeast: manyParked},
 		}
 		w.ExpiredLease = inbox.Count{N: expired}

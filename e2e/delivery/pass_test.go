@@ -105,6 +105,44 @@ func TestARejectedMessageIsPassed(t *testing.T) {
 	restoreOrder(t, w, i, paid, shipped)
 }
 
+// TestPassedDeliveriesStayFailed: programs list, count and retry them like any failed delivery.
+func TestPassedDeliveriesStayFailed(t *testing.T) {
+	var fixed atomic.Bool
+	w, i := passingHandler(t, func(id string) int {
+		if id != "paid" && !fixed.Load() {
+			return http.StatusInternalServerError
+		}
+		return http.StatusOK
+	})
+	for _, id := range []string{"first", "second", "third", "paid"} {
+		i.MustPost(t, id, `{"order": "a"}`)
+	}
+	endHold(t, w, i, 1)
+	awaitDone(t, w, 1)
+	rig.Eventually(t, "the lane is at rest", func() bool {
+		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'FAILED' AND next_retry_time > now()`) == 1
+	})
+
+	var list client.DeliveryList
+	i.Call(t, http.MethodGet, "/deliveries?status=FAILED", nil, &list)
+	if len(list.Items) != 3 {
+		t.Errorf("%d deliveries are listed as FAILED, want 3", len(list.Items))
+	}
+	for _, d := range list.Items {
+		if d.Status != client.DeliveryStatusFAILED || d.NextRetryTime == nil {
+			t.Errorf("%s is %s, and its retry is due at %v", d.ID, d.Status, d.NextRetryTime)
+		}
+	}
+	i.Reported(t, "the finding counts all three", func() bool {
+		out, _ := i.Say(t, 0, "handlers", "get", "app")
+		return strings.Contains(out, "3 deliveries have failed")
+	})
+	fixed.Store(true)
+	i.Expect(t, 0, "deliveries retry --handler app", "3")
+	awaitDone(t, w, 4)
+	w.CheckClean(t)
+}
+
 func TestTheQuarantineBreaksTheOrder(t *testing.T) {
 	w, i := passingHandler(t, func(string) int { return http.StatusOK })
 	i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"enabled": false}, nil)

@@ -137,13 +137,15 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 const readDeliveries = `
 SELECT d.*, coalesce((SELECT name FROM handler AS h WHERE h.id = d.handler_id), '')
 FROM (
-    SELECT id, coalesce(handler_id, 0) AS handler_id, status, retry_count, max_retry_count,
-           CASE WHEN status IN ('PENDING', 'FAILED') THEN next_retry_time END, claim_seq, claimed_at, lease_until,
+    SELECT id, coalesce(handler_id, 0) AS handler_id, shown, retry_count, max_retry_count,
+           CASE WHEN status IN ('PENDING', 'FAILED') THEN next_retry_time
+                WHEN shown = 'FAILED' THEN coalesce(resume_at, now()) END,
+           claim_seq, claimed_at, lease_until,
            coalesce(owner, ''), replay_no, coalesce(ordering_key, ''), coalesce(last_error, ''),
            NULL::timestamptz AS finished_at, 0, NULL::interval, 0::bigint, 0::bigint,
-           CASE WHEN status IN ('FAILED', 'MANUAL_REQUIRED') THEN ` + lastClass + ` ELSE '' END,
-           CASE WHEN status IN ('FAILED', 'MANUAL_REQUIRED') THEN ` + lastStatus + ` ELSE 0 END
-    FROM delivery WHERE id = ANY (@ids)
+           CASE WHEN shown IN ('FAILED', 'MANUAL_REQUIRED') THEN ` + lastClass + ` ELSE '' END,
+           CASE WHEN shown IN ('FAILED', 'MANUAL_REQUIRED') THEN ` + lastStatus + ` ELSE 0 END
+    FROM (SELECT *, ` + pg.ShownStatus + ` AS shown FROM delivery WHERE id = ANY (@ids)) AS d
     UNION ALL
     (SELECT DISTINCT ON (id, handler_id)
             id, coalesce(handler_id, 0), result, greatest(attempts - 1, 0), max_retry_count,

@@ -51,8 +51,8 @@ SELECT id, received_at,
                AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
                AND ` + ofCause + `),
        count(*)
-FROM (SELECT id, handler_id, source_id, received_at, status, last_class, last_response_status FROM delivery
-      WHERE id < @before AND id >= @first ORDER BY id DESC LIMIT @step) AS d
+FROM (SELECT id, handler_id, source_id, received_at, ` + pg.ShownStatus + ` AS status, last_class, last_response_status
+      FROM delivery WHERE id < @before AND id >= @first ORDER BY id DESC LIMIT @step) AS d
 GROUP BY id, received_at
 ORDER BY id DESC`
 

@@ -188,7 +188,7 @@ WITH chosen AS (
                   AS c (id, handler_id, claim_seq)
 ), parked AS (
     SELECT d.* FROM chosen AS c JOIN delivery AS d ON (d.id, d.handler_id) = (c.id, c.handler_id)
-    WHERE d.status IN ('MANUAL_REQUIRED', 'FAILED') AND d.claim_seq = c.claim_seq
+    WHERE ` + pg.ShownStatus + ` IN ('MANUAL_REQUIRED', 'FAILED') AND d.claim_seq = c.claim_seq
       AND EXISTS (SELECT FROM handler AS h WHERE h.id = d.handler_id AND h.deleted_at IS NULL)
     ORDER BY d.id, d.handler_id
     FOR UPDATE OF d

@@ -102,6 +102,19 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 			t.Error("the break of order isn't noted")
 		}
 	})
+	t.Run("passed messages are erased", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.send("a1? a2? a3? a4")
+		a.wait(time.Minute)
+		for _, message := range []int64{2, 1} { // one that waits, and the head
+			if _, err := a.EraseMessage(t.Context(), storetest.Operator, message, true); err != nil {
+				t.Fatal(err)
+			}
+		}
+		a.names[3] = "a3"
+		a.send("a5")
+		a.want("a4 a3 a5")
+	})
 	t.Run("a probe doesn't wait behind a backlog", func(t *testing.T) {
 		a := newPassingApp(t)
 		a.backoff.Base = time.Hour
