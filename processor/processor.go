@@ -134,7 +134,7 @@ func (s *handlerState) observe(h *inbox.Handler, r *inbox.Result) {
 	if h.PassRejected {
 		s.limitMu.Lock()
 		defer s.limitMu.Unlock()
-		s.limit.Observe(h, r)
+		s.limit.Observe(h, r, s.slotQueue.outstanding.Load() > 1, time.Now())
 	}
 }
 

@@ -61,7 +61,7 @@ func TestThirtyBadEvents(t *testing.T) {
 	t.Parallel()
 	for status, limit := range map[int]time.Duration{502: time.Minute, 504: 4 * time.Minute} {
 		t.Run(fmt.Sprint(status), func(t *testing.T) {
-			a := newApp(t, 1, answerBad(status))
+			a := newApp(t, 2, answerBad(status))
 			a.sendAll("bad", 30, updated)
 			for n := range 40 {
 				a.send(fmt.Sprint("cus", n), updated)
@@ -77,7 +77,7 @@ func TestOneBadEventAtAQuietApp(t *testing.T) {
 	t.Parallel()
 	for status, limit := range map[int]time.Duration{502: 2 * time.Minute, 504: 4 * time.Minute} {
 		t.Run(fmt.Sprint(status), func(t *testing.T) {
-			a := newApp(t, 1, answerBad(status))
+			a := newApp(t, 2, answerBad(status))
 			a.sendAll("bad", 1, created, updated)
 			a.await("", time.Time{}, limit)
 			a.wantStale(0)
@@ -136,25 +136,32 @@ func TestAThirdOfABusyKeyIsRejected(t *testing.T) {
 	a.wantStale(0)
 }
 
+// TestOneWorker: each instance sends ten requests before any is answered, and the app gets to seven of them in time.
+// The rest run twice. With two instances, so do a few that are sent before the first timeout.
 func TestOneWorker(t *testing.T) {
+	t.Parallel()
 	const events = 60
-	var worker sync.Mutex
-	a := newApp(t, 1, func(*app, *event, http.ResponseWriter, *http.Request) int {
-		worker.Lock()
-		defer worker.Unlock()
-		<-time.After(4 * time.Second)
-		return http.StatusOK
-	})
-	a.sendAll("cus", events, created)
-	<-time.After(events * 4 * time.Second)
-	rig.Eventually(t, "all deliveries are done", func() bool {
-		return a.world.Count(t, `SELECT count(*) FROM delivery`) == 0
-	})
-	a.wantStale(0)
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.runs > events+12 { // those that were in flight before the first timeout
-		t.Errorf("%d events ran %d times", events, a.runs)
+	for instances, repeats := range map[int]int{1: 4, 2: 26} {
+		t.Run(fmt.Sprint(instances, " instances"), func(t *testing.T) {
+			var worker sync.Mutex
+			a := newApp(t, instances, func(*app, *event, http.ResponseWriter, *http.Request) int {
+				worker.Lock()
+				defer worker.Unlock()
+				<-time.After(4 * time.Second)
+				return http.StatusOK
+			})
+			a.sendAll("cus", events, created)
+			<-time.After(events * 4 * time.Second)
+			rig.Eventually(t, "all deliveries are done", func() bool {
+				return a.world.Count(t, `SELECT count(*) FROM delivery`) == 0
+			})
+			a.wantStale(0)
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			if t.Logf("%d events ran %d times", events, a.runs); a.runs > events+repeats {
+				t.Errorf("want at most %d repeats", repeats)
+			}
+		})
 	}
 }
 

@@ -48,6 +48,8 @@ type scenario struct {
 	retryAfter time.Duration
 	failing    float64       // the share of requests that fail at random
 	work       time.Duration // for each event; if set, the app has one worker
+	busyFor    time.Duration // that worker begins with other work, such as the requests of another instance
+	slowness   time.Duration // the average time of an answer; if set, the app has workers enough
 }
 
 func (s *scenario) between(low, high time.Duration) time.Duration {
@@ -131,7 +133,7 @@ type world struct {
 
 func newWorld(s *scenario, seed uint64) *world {
 	return &world{
-		scenario: s, chance: rand.New(rand.NewPCG(seed, 1)), state: map[int]int{},
+		scenario: s, chance: rand.New(rand.NewPCG(seed, 1)), state: map[int]int{}, workerFree: s.busyFor,
 		executed: map[*event]time.Duration{}, askedUntil: map[*event]time.Duration{},
 	}
 }
@@ -184,6 +186,9 @@ func (w *world) handle(e *event, start time.Duration) (status int, takes time.Du
 		return 500, quickly
 	}
 	takes = cmp.Or(w.work, 2*quickly)
+	if w.slowness > 0 {
+		takes = w.slowness/2 + time.Duration(w.chance.Int64N(int64(w.slowness)))
+	}
 	if _, again := w.executed[e]; again {
 		w.repeats++
 	} else {

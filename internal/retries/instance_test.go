@@ -222,7 +222,7 @@ func (in *instance) send(l *lane) {
 	in.call(in.messages[a.ID], func(r inbox.Result) {
 		a.Ended, r.Message, r.Early, r.RetryCount, r.Uncounted = in.time(), a.ID, early, in.retryCount[a.ID], wasOpen
 		in.inFlight--
-		in.limit.Observe(connected, &r)
+		in.limit.Observe(connected, &r, in.inFlight > 0, in.time())
 		in.count(&r, wasOpen)
 		in.claim()
 		in.after(storing, func() { in.record(l, a, &r) })

@@ -1,37 +1,61 @@
 package retries
 
-import "github.com/inboxd/inboxd/inbox"
+import (
+	"time"
 
-// Limit lowers the number of requests in flight while they time out in the handler's own queue. The handler still runs
-// such a request later, so each retry would be a repeat, and would make the queue longer. The zero Limit is ready.
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// Limit lowers the number of requests in flight, so that they don't time out in the handler's own queue. The handler
+// still runs such a request later, so each retry would be a repeat, and would make the queue longer. The zero Limit is
+// ready.
 type Limit struct {
-	slots float64 // 0 while the handler's concurrency applies
-	slow  bool    // the latest answer took over a third of the timeout
+	slots float64 // what timeouts have left; 0 while the handler's concurrency applies
+
+	// These describe the latest answer.
+	answeredAt time.Time
+	took       time.Duration
+	gap        time.Duration // since the answer before; 0 if no other request was waiting
 }
 
-// Slots returns how many requests may be in flight.
+// Slots returns how many requests may be in flight. It is no more than the handler answers within its timeout.
 func (l *Limit) Slots(h *inbox.Handler) int {
-	if l.slots == 0 {
-		return h.Concurrency
+	slots := h.Concurrency
+	if l.slots > 0 {
+		slots = min(slots, max(int(l.slots), l.harmless(h)))
 	}
-	return min(int(l.slots), h.Concurrency)
+	if l.gap > 0 {
+		slots = min(slots, max(int(h.Timeout/l.gap), 1))
+	}
+	return slots
 }
 
-// Observe takes the result of an attempt that was sent. A timeout among quick answers is the fault of its message, and
-// changes nothing. The closer the answers are to the timeout, the more slowly the limit rises again.
-func (l *Limit) Observe(h *inbox.Handler, r *inbox.Result) {
+// harmless returns how many requests even a single worker would answer in a third of the timeout. So timeouts among
+// quick answers change nothing: they are the fault of their messages.
+func (l *Limit) harmless(h *inbox.Handler) int {
+	if l.answeredAt.IsZero() {
+		return 2 // so that one bad message can't take all slots
+	}
+	return int(h.Timeout / 3 / max(l.took, time.Microsecond))
+}
+
+// Observe takes the result of an attempt that was sent, and whether others are still in flight. The closer the answers
+// are to the timeout, the more slowly the limit rises again.
+func (l *Limit) Observe(h *inbox.Handler, r *inbox.Result, othersWait bool, now time.Time) {
 	if r.Verdict != inbox.VerdictDone && Classify(r) == TimedOut {
-		if l.slow {
-			l.slots = float64(max(l.Slots(h)/2, 1))
-		}
+		l.slots = float64(max(l.Slots(h)/2, 1))
 		return
 	}
-	l.slow = r.Duration > h.Timeout/3
+	l.gap = 0
+	if othersWait {
+		l.gap = min(now.Sub(l.answeredAt), r.Duration)
+	}
+	l.answeredAt, l.took = now, r.Duration
 	switch {
 	case l.slots == 0:
-	case !l.slow:
+	case l.took < h.Timeout/3:
 		l.slots++
-	case r.Duration < h.Timeout*2/3:
+	case l.took < h.Timeout*2/3:
 		l.slots += 0.1
 	default:
 		l.slots += 0.01

@@ -47,6 +47,13 @@ func poisoned(answer int) func(*scenario, int) {
 	}
 }
 
+func backlog(keys int) (events []*event) {
+	for key := range keys {
+		events = append(events, &event{key: key, kind: "created"})
+	}
+	return events
+}
+
 var failingApps = []failingApp{
 	{name: "is down, and answers 500", build: outage(500, quickly), stale: 1, afterRecovery: time.Minute},
 	{name: "is down behind a proxy", build: outage(502, quickly), stale: 1, afterRecovery: time.Minute, callShare: 1},
@@ -114,13 +121,18 @@ var failingApps = []failingApp{
 		},
 	},
 	{
-		name: "has one worker, and a backlog", repeats: 12,
+		name: "has one worker, and a backlog", repeats: 3, // of the first ten, which are sent before any answer
+		build: func(s *scenario, _ int) { s.events, s.work = backlog(60), s.between(2*time.Second, 4*time.Second) },
+	},
+	{
+		name: "has one worker, which is busy at first", repeats: 15,
 		build: func(s *scenario, _ int) {
-			for key := range 60 {
-				s.events = append(s.events, &event{key: key, kind: "created"})
-			}
-			s.work = s.between(2*time.Second, 4*time.Second)
+			s.events, s.work, s.busyFor = backlog(60), s.between(2*time.Second, 4*time.Second), 40*time.Second
 		},
+	},
+	{
+		name: "has many slow workers, and a backlog", elsewhere: 7 * time.Minute, // ten slots need six minutes
+		build: func(s *scenario, _ int) { s.events, s.slowness = backlog(200), 18*time.Second },
 	},
 }
 
