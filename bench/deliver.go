@@ -210,6 +210,7 @@ func startServer(handle http.HandlerFunc) (server *http.Server, address string, 
 type sinkCommand struct {
 	Messages int64 `required:""`
 	Times    bool
+	Takes    time.Duration // for each request
 
 	// With these, the sink is a worker of the pull handler and doesn't listen.
 	PullFrom  string
@@ -261,6 +262,7 @@ func (cmd *sinkCommand) Run(ctx context.Context, p *Program) error {
 	} else {
 		server, address, err := startServer(func(_ http.ResponseWriter, r *http.Request) {
 			_, _ = io.Copy(io.Discard, r.Body)
+			time.Sleep(cmd.Takes)
 			count(r.Header.Get("Inbox-Message-Id"))
 		})
 		if err != nil {

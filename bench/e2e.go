@@ -19,8 +19,8 @@ type e2eCommand struct {
 	Size        int    `placeholder:"BYTES" help:"Send bodies of this size that consist of filler. By default, the bodies are generated events like a payment provider's, with 4.5 KB on average."`
 	Concurrency int    `default:"64" help:"Maximum number of concurrent requests to a handler."`
 	Rounds      int    `default:"5" help:"Number of rounds. The median is reported."`
-	Runs        string `default:"connect,ordered,three,pull,lookup,latency" help:"The runs that follow the one with one unordered handler in each round: connect (the settings of inboxd connect, and a spool), ordered (a handler with --ordering key), three (three handlers), pull (a pull handler), lookup (a source with two lookup keys), latency (at half the rate), or none."`
-	Against     string `placeholder:"FILE" type:"existingfile" help:"Another build of inboxd to compare with. It runs in turns with this one, on a database of its own, with an unordered and an ordered handler."`
+	Runs        string `default:"connect,slots,remote,low,key,slow,ordered,three,pull,lookup,latency" help:"The runs that follow the one with one unordered handler in each round, or none. With the settings of inboxd connect and a spool: connect, slots (with --concurrency), remote (the database is 1 ms away), low (100 a second), key (one ordering key), slow (an app of 200 ms). Without: ordered, three (handlers), pull, lookup (two keys), latency (at half the rate)."`
+	Against     string `placeholder:"FILE" type:"existingfile" help:"Another build of inboxd to compare with. It runs in turns with this one, on a database of its own."`
 
 	Spool bool `env:"-" help:"Repeat the runs with one unordered and one ordered handler with a spool that isn't needed, in the folder for temporary files."`
 
@@ -37,11 +37,14 @@ func (cmd *e2eCommand) Validate() error {
 			"give at least 1 connection, 1 message per connection, 1 round, a concurrency of 1 and %d bytes", minBody,
 		)
 	}
+	var known []string
+	for _, c := range connectRuns {
+		known = append(known, c.flag)
+	}
+	known = append(known, "ordered", "three", "pull", "lookup", "latency")
 	for run := range strings.SplitSeq(cmd.Runs, ",") {
-		if !slices.Contains([]string{"connect", "ordered", "three", "pull", "lookup", "latency", "none"}, run) {
-			return fmt.Errorf(
-				"--runs has %q; use connect, ordered, three, pull, lookup, latency or none, separated by commas", run,
-			)
+		if run != "none" && !slices.Contains(known, run) {
+			return fmt.Errorf("--runs has %q; use %s or none, separated by commas", run, strings.Join(known, ", "))
 		}
 	}
 	return nil
@@ -66,75 +69,92 @@ func (cmd *e2eCommand) measure(
 		}
 		defer func() { err = errors.Join(err, remove()) }()
 	}
-	return rounds(cmd.Rounds, log, func() ([]figure, error) { return cmd.round(ctx, this, other) })
+	return rounds(cmd.Rounds, log, func() ([]figure, error) {
+		r := &e2eRound{cmd: cmd, this: this, other: other}
+		r.once = func(subject e2eSubject, kind e2eKind) (e2eRun, error) { return cmd.runOnce(ctx, subject, kind) }
+		r.measure()
+		return r.figures, r.err
+	})
 }
 
-// round makes each selected run once.
-func (cmd *e2eCommand) round(ctx context.Context, this, other e2eSubject) (figures []figure, err error) {
-	// After an error, run does nothing, and the round returns that error.
-	run := func(subject e2eSubject, name string, kind e2eKind) (result e2eRun) {
-		if err != nil {
-			return result
-		}
-		if result, err = cmd.runOnce(ctx, subject, kind); err != nil {
-			err = fmt.Errorf("%s: %w", name, err)
-		}
+// e2eRound makes each selected run once.
+type e2eRound struct {
+	cmd         *e2eCommand
+	this, other e2eSubject
+	once        func(e2eSubject, e2eKind) (e2eRun, error)
+
+	figures []figure
+	err     error
+}
+
+// run does nothing after an error.
+func (r *e2eRound) run(subject e2eSubject, name string, kind e2eKind) (result e2eRun) {
+	if r.err != nil {
 		return result
 	}
-	add := func(more ...figure) { figures = append(figures, more...) }
-	compare := func(name string, kind e2eKind, own e2eRun) {
-		if cmd.Spool {
-			spooled := run(this, name+", with a spool", e2eKind{ordered: kind.ordered, spool: true})
-			add(spooled.figures(name + ", with a spool")...)
-			add(measured(name+", with a spool against without", spooled.rate/own.rate, "").atLeast(0.95),
-				measured(name+", with a spool: CPU against without", spooled.cpu()/own.cpu(), "").atMost(1.05))
-		}
-		if other.program == "" {
-			return
-		}
-		theirs := run(other, name+", other build", kind)
-		add(theirs.figures(name + ", other build")...)
-		add(measured(name+" against the other build", own.rate/theirs.rate, ""),
-			measured(name+": CPU against the other build", own.cpu()/theirs.cpu(), ""))
+	if result, r.err = r.once(subject, kind); r.err != nil {
+		r.err = fmt.Errorf("%s: %w", name, r.err)
 	}
+	return result
+}
 
-	plain := run(this, "e2e", e2eKind{profile: cmd.CPUProfile})
-	add(plain.figures("e2e")...)
-	figures[0], figures[1] = figures[0].atLeast(5000), figures[1].atMost(0.22)
-	add(measured("e2e: gateway memory", plain.memory, "MB").atMost(150), measured("e2e: body", plain.body, "bytes"))
-	compare("e2e", e2eKind{}, plain)
-	if name := "e2e, set-up of connect"; cmd.includes("connect") {
-		safe := run(this, name, e2eKind{connected: true, spool: true, profile: cmd.ConnectProfile})
-		add(safe.figures(name)...)
-		add(measured(name+" against bare", safe.rate/plain.rate, "").atLeast(0.85),
-			measured(name+": CPU against bare", safe.cpu()/plain.cpu(), ""))
+func (r *e2eRound) add(more ...figure) { r.figures = append(r.figures, more...) }
+
+func (r *e2eRound) compareBuilds(name string, kind e2eKind, own e2eRun) {
+	if r.other.program == "" {
+		return
 	}
+	kind.profile = ""
+	theirs := r.run(r.other, name+", other build", kind)
+	r.add(theirs.figures(name + ", other build")...)
+	r.add(measured(name+" against the other build", own.rate/theirs.rate, ""),
+		measured(name+": CPU against the other build", own.cpu()/theirs.cpu(), ""))
+}
+
+// compare repeats a run with a spool, and with the other build, if the flags ask for that.
+func (r *e2eRound) compare(name string, kind e2eKind, own e2eRun) {
+	if r.cmd.Spool {
+		spooled := r.run(r.this, name+", with a spool", e2eKind{ordered: kind.ordered, spool: true})
+		r.add(spooled.figures(name + ", with a spool")...)
+		r.add(measured(name+", with a spool against without", spooled.rate/own.rate, "").atLeast(0.95),
+			measured(name+", with a spool: CPU against without", spooled.cpu()/own.cpu(), "").atMost(1.05))
+	}
+	r.compareBuilds(name, kind, own)
+}
+
+func (r *e2eRound) measure() {
+	cmd := r.cmd
+	plain := r.run(r.this, "e2e", e2eKind{profile: cmd.CPUProfile})
+	r.add(plain.figures("e2e")...)
+	r.figures[0], r.figures[1] = r.figures[0].atLeast(5000), r.figures[1].atMost(0.22)
+	r.add(measured("e2e: gateway memory", plain.memory, "MB").atMost(150), measured("e2e: body", plain.body, "bytes"))
+	r.compare("e2e", e2eKind{}, plain)
+	r.measureConnect(plain)
 	if name := "e2e, ordered handler"; cmd.includes("ordered") {
-		ordered := run(this, name, e2eKind{ordered: true})
-		add(ordered.figures(name)...)
-		add(measured(name+" against unordered", ordered.rate/plain.rate, "").atLeast(0.8))
-		compare(name, e2eKind{ordered: true}, ordered)
+		ordered := r.run(r.this, name, e2eKind{ordered: true})
+		r.add(ordered.figures(name)...)
+		r.add(measured(name+" against unordered", ordered.rate/plain.rate, "").atLeast(0.8))
+		r.compare(name, e2eKind{ordered: true}, ordered)
 	}
 	if name := "e2e, three handlers"; cmd.includes("three") {
-		add(run(this, name, e2eKind{handlers: 3}).figures(name)...)
+		r.add(r.run(r.this, name, e2eKind{handlers: 3}).figures(name)...)
 	}
 	if name := "e2e, pull handler"; cmd.includes("pull") {
-		pulled := run(this, name, e2eKind{pull: true, profile: cmd.PullProfile})
-		add(pulled.figures(name)...)
-		add(measured(name+" against push", pulled.rate/plain.rate, "").atLeast(1.2))
+		pulled := r.run(r.this, name, e2eKind{pull: true, profile: cmd.PullProfile})
+		r.add(pulled.figures(name)...)
+		r.add(measured(name+" against push", pulled.rate/plain.rate, "").atLeast(1.2))
 	}
 	if name := "e2e, two lookup keys"; cmd.includes("lookup") {
-		keyed := run(this, name, e2eKind{lookupKeys: true})
-		add(keyed.figures(name)...)
-		add(measured(name+" against none", keyed.rate/plain.rate, "").atLeast(0.85),
+		keyed := r.run(r.this, name, e2eKind{lookupKeys: true})
+		r.add(keyed.figures(name)...)
+		r.add(measured(name+" against none", keyed.rate/plain.rate, "").atLeast(0.85),
 			measured(name+": CPU against none", keyed.cpu()/plain.cpu(), "").atMost(1.15))
 	}
 	if name := "e2e at half the rate"; cmd.includes("latency") {
-		half := run(this, name, e2eKind{rate: int(plain.rate / 2)})
-		add(measured(name+", answer to handler, p50", half.waits.p50, "ms").atMost(5),
+		half := r.run(r.this, name, e2eKind{rate: int(plain.rate / 2)})
+		r.add(measured(name+", answer to handler, p50", half.waits.p50, "ms").atMost(5),
 			measured(name+", answer to handler, p99", half.waits.p99, "ms").atMost(50))
 	}
-	return figures, err
 }
 
 // figures returns the rate, the CPU times and the storage of a run, in that order.

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -25,6 +26,12 @@ type e2eKind struct {
 
 	lookupKeys bool // the source has two lookup keys
 	connected  bool // source and handler have the settings of inboxd connect
+
+	share    int           // the run has this fraction of --messages, such as 40 for a fortieth; 0 means all
+	slots    int           // the handler's concurrency; 0 means --concurrency
+	oneKey   bool          // all events have the same ordering key
+	appTakes time.Duration // for each request
+	distance time.Duration // added to each round trip to the database
 }
 
 // e2eRun is the result of one run, without its warm-up. CPU times are in seconds per 1000 messages.
@@ -48,19 +55,22 @@ type e2eSubject struct {
 
 // runOnce measures from the first request until the last delivery is recorded, so any backlog counts.
 func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2eKind) (run e2eRun, err error) {
-	conn := subject.conn
+	conn, slots := subject.conn, cmp.Or(kind.slots, cmd.Concurrency)
+	messages := max(cmd.Messages/max(kind.share, 1), cmd.Connections)
 	if err := emptyTables(ctx, conn); err != nil {
 		return run, err
 	}
-	deliveries := max(kind.handlers, 1) * (cmd.Messages + warmUp(cmd.Messages))
-	sinkArgs := []string{"bench", "sink", fmt.Sprintf("--messages=%d", deliveries), "--times"}
+	deliveries := max(kind.handlers, 1) * (messages + warmUp(messages))
+	sinkArgs := []string{
+		"bench", "sink", fmt.Sprintf("--messages=%d", deliveries), "--times", "--takes=" + kind.appTakes.String(),
+	}
 	var sink *child
 	roles := "--roles=ingest,processor"
 	if kind.pull {
 		roles += ",admin"
-		err = register(ctx, conn, "", cmd.Concurrency, false)
+		err = register(ctx, conn, "", slots, false)
 	} else {
-		sink, err = startPushSink(ctx, conn, sinkArgs, cmd.Concurrency)
+		sink, err = startPushSink(ctx, conn, sinkArgs, slots)
 	}
 	if err == nil {
 		err = errors.Join(arrangeHandlers(ctx, conn, kind), arrangeLookupKeys(ctx, subject, kind))
@@ -72,7 +82,15 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	if err != nil {
 		return run, err
 	}
-	args := []string{"bench", "gateway", "--database-url=" + subject.databaseURL, roles, "--cpu-profile=" + kind.profile}
+	databaseURL := subject.databaseURL
+	if kind.distance > 0 {
+		var stop func()
+		if databaseURL, stop, err = moveAway(ctx, databaseURL, kind.distance); err != nil {
+			return run, err
+		}
+		defer stop()
+	}
+	args := []string{"bench", "gateway", "--database-url=" + databaseURL, roles, "--cpu-profile=" + kind.profile}
 	if kind.spool {
 		var (
 			spool  string
@@ -112,7 +130,8 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	}
 	load, err := startWarmLoad(ctx, "--to=http://"+address, "--database-url="+subject.sourceURL,
 		fmt.Sprintf("--rate=%d", kind.rate), fmt.Sprintf("--connections=%d", cmd.Connections),
-		fmt.Sprintf("--messages=%d", cmd.Messages), fmt.Sprintf("--size=%d", cmd.Size), "--times")
+		fmt.Sprintf("--messages=%d", messages), fmt.Sprintf("--size=%d", cmd.Size), "--times",
+		fmt.Sprintf("--one-key=%t", kind.oneKey))
 	if err != nil {
 		return run, err
 	}
@@ -124,22 +143,22 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	if err := errors.Join(load.readJSON(&sent), sink.readJSON(&got), awaitEmpty(ctx, conn)); err != nil {
 		return run, err
 	}
-	run.rate = float64(cmd.Messages) / time.Since(sent.Started).Seconds()
+	run.rate = float64(messages) / time.Since(sent.Started).Seconds()
 	cpu, err := gateway.stop()
 	if err != nil {
 		return run, err
 	}
-	thousands := float64(cmd.Messages) / 1000
+	thousands := float64(messages) / 1000
 	run.gatewayCPU = (cpu - atStart).Seconds() / thousands
 	run.postgresCPU = (serverCPU(ctx, conn) - before).Seconds() / thousands
 	run.memory = float64(gateway.cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) / 1000
-	waits := make([]time.Duration, cmd.Messages)
+	waits := make([]time.Duration, messages)
 	for n := range waits {
-		waits[n] = time.Duration(got.Arrived[warmUp(cmd.Messages)+n]-sent.Answered[n]) * time.Microsecond
+		waits[n] = time.Duration(got.Arrived[warmUp(messages)+n]-sent.Answered[n]) * time.Microsecond
 	}
 	run.waits = quantilesOf(waits)
 	filled, err := readStorage(ctx, conn)
-	stored := float64(cmd.Messages + warmUp(cmd.Messages))
+	stored := float64(messages + warmUp(messages))
 	run.body, run.disk, run.wal = sent.MeanBody, (filled.disk-empty.disk)/stored, (filled.wal-empty.wal)/stored
 	return run, err
 }

@@ -37,12 +37,15 @@ const (
 // to 8 KB with random ids, names and amounts.
 type eventGenerator struct {
 	object string // the id of the latest event's object, which is its ordering key
+	oneKey bool   // all events are updates of one object
 }
 
 // next returns an event with the given id. About one in a hundred has the ordering key of the event before it.
 func (g *eventGenerator) next(id string) ([]byte, error) {
 	var eventType, template string
 	switch n := rand.IntN(100); {
+	case g.oneKey:
+		eventType, template, g.object = "charge.updated", chargeTemplate, "ch_1"
 	case n < 3 && strings.HasPrefix(g.object, "ch_"):
 		eventType, template = "charge.updated", chargeTemplate
 	case n < 45:

@@ -234,6 +234,7 @@ type loadCommand struct {
 	Size        int    `required:""` // 0 means generated events
 	Rate        int    // messages per second; 0 means full speed
 	Times       bool
+	OneKey      bool
 
 	CountRefused bool // count the 503s, instead of failing at the first
 }
@@ -281,7 +282,7 @@ func (cmd *loadCommand) Run(ctx context.Context, p *Program) error {
 	warmUp := warmUp(cmd.Messages)
 	requests := make([][]byte, warmUp+cmd.Messages)
 	var (
-		events eventGenerator
+		events = eventGenerator{oneKey: cmd.OneKey}
 		size   int
 	)
 	for i := range requests {
