@@ -4577,6 +4577,12 @@ components:
           maxLength: 2048
           description: The http or https URL at which the app takes the provider's webhooks.
           x-oapi-codegen-extra-tags: {validate: "required,max=2048,handler_url"}
+        concurrency:
+          type: integer
+          minimum: 1
+          maximum: 1000
+          description: The maximum number of requests in flight to the app, per instance. By default 10.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
         dry_run: {type: boolean, description: Run all checks and create nothing.}
     Connected:
       type: object

@@ -23,7 +23,7 @@ func (s *server) ConnectProvider(
 	if !inbox.IsWebURL(request.Body.URL) {
 		return nil, invalid("url", "must be an http or https URL")
 	}
-	to := &NewHandler{Name: in.Name, URL: request.Body.URL, Sources: []string{in.Name}}
+	to := &NewHandler{Name: in.Name, URL: request.Body.URL, Sources: []string{in.Name}, Concurrency: request.Body.Concurrency}
 	choices, token, err := s.chooseSettings(in, to)
 	if err != nil {
 		return nil, err
@@ -43,6 +43,7 @@ func (s *server) ConnectProvider(
 		return nil, err
 	}
 	s.reload(ctx)
+	choices = append(choices, showChoice(connect.Concurrency(h.Concurrency)))
 	shown := s.showSource(source)
 	if path := inbox.SourcePath(source.Name) + "/" + token; token != "" && !dryRun {
 		shown.URL = new(cmp.Or(source.URL(s.cfg.PublicURL, path, ""), path))
@@ -68,7 +69,7 @@ func (s *server) chooseSettings(in *NewSource, to *NewHandler) (choices []Chosen
 	}
 	var values entry
 	for _, c := range slices.Concat(plan.Source, plan.Handler) {
-		choices = append(choices, ChosenSetting{Setting: c.Setting, Value: c.Shown(), Reason: c.Reason})
+		choices = append(choices, showChoice(c))
 		if access := or(in.Access, Access{}); c.Setting == connect.PathToken && or(access.PathToken, "") == "" {
 			token = rand.Text()
 			access.PathToken, in.Access = new(token), &access
@@ -78,6 +79,10 @@ func (s *server) chooseSettings(in *NewSource, to *NewHandler) (choices []Chosen
 	}
 	// Each request takes the fields that it has.
 	return choices, token, errors.Join(json.Unmarshal(toJSON(values), in), json.Unmarshal(toJSON(values), to))
+}
+
+func showChoice(c connect.Choice) ChosenSetting {
+	return ChosenSetting{Setting: c.Setting, Value: c.Shown(), Reason: c.Reason}
 }
 
 // createPair creates a source and its handler. Unlike an apply, it changes nothing that exists and sets no owner.

@@ -1427,6 +1427,9 @@ type ChosenSetting struct {
 
 // ConnectRequest Examples: {"source":{"name":"stripe","provider":"stripe"},"url":"https://shop.example/webhooks/stripe"}
 type ConnectRequest struct {
+	// Concurrency The maximum number of requests in flight to the app, per instance. By default 10.
+	Concurrency *int `json:"concurrency,omitempty" validate:"omitnil,min=1,max=1000"`
+
 	// DryRun Run all checks and create nothing.
 	DryRun *bool `json:"dry_run,omitempty"`
 

@@ -187,6 +187,11 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 	f := v.report(severityWarning, "handler_behind",
 		fmt.Sprintf("The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
 		m.waiting()+m.latestFailure())
+	if m.TimesOut && !h.Pull {
+		f.Effect += " Requests time out, so more at a time could overload the handler. Make it faster, or raise --timeout."
+		f.addPing(h)
+		return
+	}
 	var unanswered time.Duration
 	if m.Backlog[inbox.Processing].N > 0 {
 		unanswered = min(v.Waited, v.now.Sub(m.Activity.At))

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -181,6 +182,23 @@ func TestHandlerHealth(t *testing.T) {
 		}}
 		if got := summary(judge.Assess(nil)[0]); got != test.want {
 			t.Errorf("%s: it is %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+func TestMoreSlotsAreAdvisedOnlyWithoutTimeouts(t *testing.T) {
+	t.Parallel()
+	for _, timesOut := range []bool{false, true} {
+		stats := inbox.HandlerStats{HandlerID: 1, Backlog: map[inbox.Status]inbox.Count{inbox.Pending: {N: 9}}}
+		stats.OldestDue = ago(99)
+		judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app", Concurrency: 10}}, Vitals: &inbox.Vitals{
+			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{stats}},
+			Activity: map[int64]inbox.Activity{1: {At: ago(1), DoneAt: ago(1), Recent: "+"}},
+			Counts:   tally.Counts{Progress: map[int64]tally.Progress{1: {TimesOut: timesOut}}},
+		}}
+		f := judge.Assess(nil)[0].Findings[0]
+		if advised := slices.Contains(f.Commands, "inboxd handlers change app --concurrency 20"); advised == timesOut {
+			t.Errorf("requests time out: %t; the finding is %+v", timesOut, f)
 		}
 	}
 }

@@ -13,15 +13,16 @@ import (
 
 type connectCommand struct {
 	remoteFlags
-	Provider   string            `arg:"" help:"Provider for which your app was written, such as stripe. See inboxd providers list."`
-	AppURL     string            `name:"to" required:"" type:"url" placeholder:"URL" help:"URL at which your app takes the provider's webhooks."`
-	SecretFile []string          `placeholder:"F" help:"File with the provider's secret, which your app also has; - reads standard input. You can add the secret later."`
-	Name       string            `placeholder:"NAME" help:"Name of the source and the handler. The default is the provider's."`
-	Variant    *string           `placeholder:"V" help:"Variant of the provider's sheet. The default is the recommended one."`
-	Settings   string            `placeholder:"JSON" help:"Settings that the provider's sheet requires, as a JSON object."`
-	APIKeyFile string            `placeholder:"F" help:"File with the provider's API key, which turns the gap check on."`
-	APIConfig  map[string]string `mapsep:"none" placeholder:"NAME=VALUE" help:"A value that the gap check needs besides the API key."`
-	DryRun     bool              `help:"Create nothing, and print the YAML for inboxd apply, without secrets."`
+	Provider    string            `arg:"" help:"Provider for which your app was written, such as stripe. See inboxd providers list."`
+	AppURL      string            `name:"to" required:"" type:"url" placeholder:"URL" help:"URL at which your app takes the provider's webhooks."`
+	SecretFile  []string          `placeholder:"F" help:"File with the provider's secret, which your app also has; - reads standard input. You can add the secret later."`
+	Name        string            `placeholder:"NAME" help:"Name of the source and the handler. The default is the provider's."`
+	Variant     *string           `placeholder:"V" help:"Variant of the provider's sheet. The default is the recommended one."`
+	Settings    string            `placeholder:"JSON" help:"Settings that the provider's sheet requires, as a JSON object."`
+	APIKeyFile  string            `placeholder:"F" help:"File with the provider's API key, which turns the gap check on."`
+	APIConfig   map[string]string `mapsep:"none" placeholder:"NAME=VALUE" help:"A value that the gap check needs besides the API key."`
+	Concurrency *int              `placeholder:"N" help:"Maximum number of concurrent requests that each instance sends to your app. The default is 10."`
+	DryRun      bool              `help:"Create nothing, and print the YAML for inboxd apply, without secrets."`
 }
 
 func (cmd *connectCommand) Run(ctx context.Context, c *commandIO) error {
@@ -38,7 +39,7 @@ func (cmd *connectCommand) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	made, err := client.Read[client.Connected](api.ConnectProvider(ctx, client.ConnectRequest{
-		URL: cmd.AppURL, DryRun: &cmd.DryRun, Source: withFlags(client.NewSource{
+		URL: cmd.AppURL, Concurrency: cmd.Concurrency, DryRun: &cmd.DryRun, Source: withFlags(client.NewSource{
 			Name: cmp.Or(cmd.Name, cmd.Provider), Provider: cmd.Provider,
 			Settings: in.Settings, Secrets: in.Secrets, APIKey: in.APIKey,
 		}, &flags),

@@ -39,13 +39,15 @@ func TestConnect(t *testing.T) {
 	i.Expect(t, rig.ExitUsage, "connect stripe --to func:books", "http or https")
 	i.Expect(t, rig.ExitUsage, "connect gitlab"+to, "variant", "signing-token")
 	i.Expect(t, rig.ExitUsage, "connect paypal"+to, "webhook_id")
+	i.Expect(t, rig.ExitUsage, "connect stripe --concurrency 0"+to, "concurrency")
 	i.Expect(t, rig.ExitUsage, "connect outbox"+to, "must send webhooks")
 	asTeam(rig.ExitRefused, "connect stripe --name team-2"+to)
 	if after := i.Command(t, 0, "export"); after != before || strings.Contains(file, appSecret) {
 		t.Fatalf("the dry run printed\n%s\nand the installation has\n%s", file, after)
 	}
 
-	i.Expect(t, 0, "connect stripe"+to, "ordering: key", i.Public+"/in/stripe\n", "sources change stripe --secret-file")
+	i.Expect(t, 0, "connect stripe"+to, "ordering: key", "concurrency: 10", i.Public+"/in/stripe\n",
+		"sources change stripe --secret-file")
 	i.Expect(t, rig.ExitConflict, "connect stripe"+to+"/other", "Another source")
 	event := []byte(`{"id": "evt_1", "type": "invoice.paid"}`)
 	for _, guess := range []string{appSecret, "", "***", inbox.MissingSecret.Reveal()} {
@@ -60,9 +62,10 @@ func TestConnect(t *testing.T) {
 	i.Expect(t, 0, "apply --dry-run "+rig.YAMLFile(t, "stripe.yaml", file), "no differences")
 
 	key := rig.TempFile(t, rig.ListedSource(stripe, "team")["api_key"].(string))
-	rig.WantTexts(t, "a team's connect", asTeam(0, "connect stripe --name team --api-key-file "+key+to+secret),
-		"on_gap: report", "inboxd handlers ping team")
-	rig.WantTexts(t, "the export", i.Command(t, 0, "export"), "api_key")
+	rig.WantTexts(t, "a team's connect",
+		asTeam(0, "connect stripe --name team --concurrency 40 --api-key-file "+key+to+secret),
+		"on_gap: report", "concurrency: 40", "200 events a second", "inboxd handlers ping team")
+	rig.WantTexts(t, "the export", i.Command(t, 0, "export"), "api_key", "concurrency: 40")
 	found := rig.Kinds(rig.Findings(t, "--production", "--api", i.Admin, "--token", team))
 	if !slices.Contains(found, "not_examined") || slices.Contains(found, "no_spool") {
 		t.Errorf("a team's doctor finds %v", found)

@@ -214,3 +214,11 @@ func recovery() []Choice {
 		handlerLacks: func(h *inbox.Handler) bool { return !h.KeepAnswers && isHTTP(h) },
 	}}
 }
+
+// Concurrency explains the handler's concurrency, which only the user can choose. It is the first limit that apps meet.
+func Concurrency(n int) Choice {
+	return Choice{
+		Setting: "concurrency", Value: n,
+		Reason: fmt.Sprintf("An app that takes 200 ms gets up to %d events a second. --concurrency changes that.", 5*n),
+	}
+}

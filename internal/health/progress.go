@@ -25,6 +25,14 @@ WHERE status = 'PROCESSING' AND (@sources::bigint[] IS NULL OR source_id = ANY (
   AND (@handlers::bigint[] IS NULL OR handler_id = ANY (@handlers))
 GROUP BY handler_id`
 
+	// readTimeouts samples the failed deliveries of each handler, in the index delivery_failed.
+	readTimeouts = `
+SELECT h.id FROM unnest(@handlers::bigint[]) AS h (id)
+WHERE 'timeout' IN (
+    SELECT last_class FROM delivery
+    WHERE handler_id = h.id AND first_failed_at IS NOT NULL AND woken IS NULL AND status IN ('FAILED', 'WAITING')
+    ORDER BY type_hash DESC, greatest(last_failed_at, asked_until) DESC LIMIT 200)`
+
 	// readShares looks up what has become of the messages from @first on. If they are too many, it takes one out of
 	// each step ids, at a varying offset, because keys often come in turns. A small sample says nothing about a share.
 	// A delivery that waits in a lane shares the fate of the lane's head.
@@ -80,6 +88,15 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	if err != nil || suspects == nil {
 		return err
 	}
+	rows, _ = pool.Query(ctx, readTimeouts, pg.Planned, pgx.StrictNamedArgs{"handlers": suspects})
+	if _, err = pgx.ForEachRow(rows, []any{&id}, func() error {
+		p := all[id]
+		p.TimesOut = true
+		all[id] = p
+		return nil
+	}); err != nil {
+		return err
+	}
 	v.Counts.Types = make(map[int64]tally.Types, len(suspects))
 	for _, handler := range suspects[:min(len(suspects), typedHandlers)] {
 		if v.Counts.Types[handler], err = measureTypes(ctx, pool, handler, args["sources"].([]int64), v.At); err != nil {
@@ -94,7 +111,7 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	args["since"], args["old"], args["now"] = since, v.At.Add(-failureDelay), v.At
 	rows, _ = pool.Query(ctx, readShares, pg.Planned, args)
 	_, err = pgx.ForEachRow(rows, []any{&id, &p.Through, &p.Missed, &p.Stuck}, func() error {
-		p.Retrying, p.LongestLease = all[id].Retrying, all[id].LongestLease
+		p.Retrying, p.LongestLease, p.TimesOut = all[id].Retrying, all[id].LongestLease, all[id].TimesOut
 		all[id] = p
 		return nil
 	})

@@ -45,6 +45,20 @@ func TestProgress(t *testing.T) {
 	}
 }
 
+func TestProgressSeesTimeouts(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	for n, class := range []inbox.Class{inbox.ClassStatus, inbox.ClassStatus, inbox.ClassTimeout} {
+		f.MustInsert(t, f.NewMessage(fmt.Sprint("m", n)))
+		failed := storetest.Failed(f.MustClaim(t, 1)[0])
+		failed.Class, failed.Delay = class, time.Hour
+		f.MustRecord(t, failed)
+		if got := progress(t, f, nil).TimesOut; got != (class == inbox.ClassTimeout) {
+			t.Errorf("after a failure of the class %s, TimesOut is %t", class, got)
+		}
+	}
+}
+
 // Every second message fails, and every second one is in the sample.
 func TestProgressOfManyMessages(t *testing.T) {
 	t.Parallel()

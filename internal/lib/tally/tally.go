@@ -76,6 +76,7 @@ type Counts struct {
 type Progress struct {
 	Retrying     int64         // the attempts in flight that are retries
 	LongestLease time.Duration // from its claim to its end; it hasn't expired
+	TimesOut     bool          // some of its failed deliveries have timed out
 
 	// These count the messages of the last three minutes, from the first one that was missed.
 	Through int64 // delivered by the first attempt
