@@ -18,7 +18,7 @@ const (
 	minPartitionsAhead      = 24 * time.Hour   // the leader creates them two weeks ahead
 	maxSnapshotAge          = 10 * time.Minute // backups of small databases finish sooner
 	maxSnapshotTransactions = 1_000_000        // for a snapshot whose age is unknown
-	connectionsPerInstance  = 27               // must match docs/install.md
+	connectionsPerInstance  = 28               // must match docs/install.md
 	shortTimeoutEffect      = "inboxd raises the timeout to 5 s for its own statements. " +
 		"Embedded functions, and VACUUM behind a pooler, can still time out."
 	// Without the database, the checks can't tell which instances have a spool.

@@ -32,16 +32,6 @@ import (
 	"github.com/inboxd/inboxd/relay"
 )
 
-const (
-	// adminConnections is the size of the API's own pool, which keeps a slow list from delaying a commit.
-	adminConnections = 4
-	// leaderConnections is the size of the leader's own pool. Reusing connections matters: a connection's first query on
-	// a table with many partitions costs ten times as much as later ones.
-	leaderConnections = 2
-	// maintenanceConnections is the size of the pool for the leader's slow tasks: retention, archiving and VACUUM.
-	maintenanceConnections = 2
-)
-
 // openCatalog loads the sheets, and sets up the fetching of vendors' public keys.
 func (g *Gateway) openCatalog(context.Context) (err error) {
 	if g.catalog, err = g.cfg.Settings.Catalog(); err != nil {
@@ -81,19 +71,6 @@ func (g *Gateway) readEvent(source *inbox.Source, contentType string, body []byt
 	return g.catalog.ReadEvent(source, contentType, body)
 }
 
-// connect opens a separate connection pool.
-func (g *Gateway) connect(ctx context.Context, connections int, options ...postgres.Option) (*postgres.DB, error) {
-	if g.db != nil {
-		options = append(options, postgres.Beside(g.db))
-	}
-	db, err := postgres.Open(ctx, g.cfg.DatabaseURL, connections, options...)
-	if err != nil {
-		return nil, err
-	}
-	g.closers = append(g.closers, db.Close)
-	return db, nil
-}
-
 func (g *Gateway) openDatabase(ctx context.Context) error {
 	secrets, err := g.cfg.Settings.Secrets()
 	if err != nil {
@@ -123,11 +100,7 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 			Name: "recovery", Delay: jumpCheckInterval, Every: jumpCheckInterval, Timeout: jumpCheckInterval, Do: g.reportJumps,
 		})
 	}
-	options = append(options, postgres.WithSnapshots(g.snapshots))
-	if g.adminDB, err = g.connect(ctx, adminConnections, options...); err != nil {
-		return err
-	}
-	if g.leaderDB, err = g.connect(ctx, leaderConnections, options...); err != nil {
+	if err := g.openShares(ctx, append(options, postgres.WithSnapshots(g.snapshots))); err != nil {
 		return err
 	}
 	if !g.cfg.Settings.ReadOnly {
@@ -149,17 +122,14 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 // installation returns the name in the installation's webhook-ids, or "".
 func (g *Gateway) installation() string { return g.snapshots.Current().Installation }
 
-// openReadiness gives the readiness check its own connection. The instance still accepts messages while slow lists
-// occupy the API's pool, so it must still report that it is ready.
+// openReadiness keeps the readiness check out of the API's pool. The instance still accepts messages while slow lists
+// occupy that, so it must still report that it is ready.
 func (g *Gateway) openReadiness(ctx context.Context) error {
 	var options []postgres.Option
 	if g.cfg.Settings.ReadOnly {
 		options = append(options, postgres.ToRead())
 	}
-	db, err := g.connect(ctx, 1, options...)
-	if err != nil {
-		return err
-	}
+	db := g.checksDB.Share(1, options...)
 	g.readiness = &readiness{db: db, snapshots: g.snapshots, log: g.cfg.Log, reporter: g.reporter}
 	_, g.readiness.logins = dberr.WithLogins(ctx)
 	g.readiness.awaitsKey = func() bool { return g.cfg.Settings.keyFileError() != nil && !g.keyFile.needed.Load() }
@@ -239,7 +209,7 @@ func (p leaderPools) MakePartitions(ctx context.Context, ahead int) (int, error)
 }
 
 // openLeader creates the maintenance tasks that one instance with the role processor runs for all instances.
-func (g *Gateway) openLeader(ctx context.Context) error {
+func (g *Gateway) openLeader(context.Context) error {
 	if !g.hasRole("processor") {
 		return nil
 	}
@@ -262,10 +232,7 @@ func (g *Gateway) openLeader(ctx context.Context) error {
 		DB: lookup.NewDB(g.adminDB.Pool()), Sources: g.adminDB, Catalog: g.catalog, Leading: lead.Leading, Logger: log,
 	}
 	g.components = append(g.components, indexer.Run)
-	db, err := g.connect(ctx, maintenanceConnections)
-	if err != nil {
-		return err
-	}
+	db := g.maintenanceDB
 	store, err := settings.OpenArchive()
 	if err != nil {
 		return err
@@ -329,7 +296,7 @@ func (g *Gateway) openIngest(context.Context) error {
 			Count: settings.QuarantineCount, Bytes: settings.QuarantineBytes, Age: settings.QuarantineAge,
 		},
 		PublicURL: settings.PublicURL, TrustedProxies: proxies, BodyLimit: settings.BodyLimit,
-		IntakeBytes: settings.IntakeBytes, IntakeCount: settings.IntakeCount, Flushers: settings.Flushers,
+		IntakeBytes: settings.IntakeBytes, IntakeCount: settings.IntakeCount, Flushers: settings.poolSizes().flushers,
 		BatchRows: settings.BatchRows, CommitTimeout: settings.CommitTimeout,
 		Tracer: g.tracer, TrustedTraces: settings.TraceTrustedSources, Spool: g.spool,
 	})

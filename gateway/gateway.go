@@ -63,9 +63,10 @@ type Gateway struct {
 	tasks      []periodic.Task                   // the gateway's own; components start theirs
 	results    *periodic.Results                 // of all tasks
 
-	db        *postgres.DB // for ingest and processor
-	adminDB   *postgres.DB // for the API and jobs
-	leaderDB  *postgres.DB
+	db                               *postgres.DB // for ingest and processor; pools.go describes the others
+	adminDB, leaderDB, maintenanceDB *postgres.DB
+	checksDB                         *postgres.DB
+
 	snapshots *postgres.Snapshots
 	hints     *postgres.Hints
 	readiness *readiness

@@ -14,16 +14,13 @@ import (
 	"github.com/inboxd/inboxd/postgres"
 )
 
-// openReporter gives the instance's reports and the incidents their own connection. A lock on the tables of messages
-// can occupy all others.
-func (g *Gateway) openReporter(ctx context.Context) error {
+// openReporter gives the instance's reports and the incidents a connection of the pool for checks. A lock on the tables
+// of messages can occupy all others.
+func (g *Gateway) openReporter(context.Context) error {
 	if g.cfg.Settings.ReadOnly {
 		return nil
 	}
-	db, err := g.connect(ctx, 1)
-	if err != nil {
-		return err
-	}
+	db := g.checksDB.Share(1)
 	var (
 		checked *inbox.Snapshot
 		faults  tally.Faults

@@ -173,7 +173,7 @@ type Settings struct {
 	TrustedProxies []string `group:"Listeners" placeholder:"CIDR,…" help:"Networks of the proxies in front of the public listener. For requests from these networks, the client is the right-most address in X-Forwarded-For or Forwarded that is not a proxy. If both headers name a client, they must agree. Other senders' headers are ignored."`
 
 	CatalogSettings `group:"Requests"`
-	Connections     int           `group:"Requests" default:"16" help:"Size of the database connection pool for storing and delivering messages. The API, maintenance tasks and health checks use up to 11 more connections."`
+	Connections     int           `group:"Requests" default:"16" help:"Size of the database connection pool for storing and delivering messages. The API, maintenance tasks and health checks use up to 12 more connections, or 6 if this is less than --flushers plus 6."`
 	Flushers        int           `group:"Requests" default:"2" help:"Maximum number of concurrent transactions that store incoming messages. While one is running, the next starts only when at least as many messages are waiting."`
 	BatchRows       int           `group:"Requests" default:"256" help:"Maximum number of incoming messages stored in one transaction."`
 	BodyLimit       int64         `group:"Requests" default:"1048576" placeholder:"BYTES" help:"Maximum size of a request body. Larger bodies get a 413. A source's own limit, or a larger size that its provider is known to send, takes precedence."`
@@ -272,9 +272,8 @@ func (f *Settings) Check() error {
 			wrong("--%s must be more than zero", flag)
 		}
 	}
-	if f.Connections < f.Flushers+MinConnections {
-		wrong("--connections: %d is too few for %d flushers; use at least %d",
-			f.Connections, f.Flushers, f.Flushers+MinConnections)
+	if f.Connections == 1 {
+		wrong("--connections must be at least 2")
 	}
 	if f.IntakeBytes < f.BodyLimit {
 		wrong("--intake-bytes must be at least --body-limit")
@@ -325,8 +324,8 @@ func (f *Settings) trustedProxies() ([]netip.Prefix, error) {
 	return proxies, nil
 }
 
-// MinConnections is the number of connections that an instance needs in addition to one per flusher. It needs one each
-// for claiming, reading messages, refreshing the snapshot and LISTEN, and two for recording results.
+// MinConnections is the number of connections that an instance needs at full speed, in addition to one per flusher. It
+// needs one each for claiming, reading messages, refreshing the snapshot and LISTEN, and two for recording results.
 const MinConnections = 6
 
 // Secrets is like SecretSettings.Secrets, and also resolves the references that CredentialRefs allows.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/inboxd/inboxd/internal/lib/poolshare"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -27,7 +27,7 @@ func (db *DB) on(conn *pgx.Conn) configuredConn { return configuredConn{db, conn
 // configuredPool is a pool whose statements have inboxd's settings. Statements on raw have them only without a pooler.
 type configuredPool struct {
 	configuredConn
-	raw *pgxpool.Pool
+	raw *poolshare.Share
 }
 
 // own reports whether each connection has its own session. It is false until the first connection has checked.

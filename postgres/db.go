@@ -15,16 +15,16 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
+	"github.com/inboxd/inboxd/internal/lib/poolshare"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // DB is a connection pool for inboxd's database. It is safe for concurrent use.
 type DB struct {
 	features
+	*connections
 
 	pool             configuredPool
-	server           *server
-	settings         sessionSettings
 	missedPartitions atomic.Int64
 	lostNotices      atomic.Int64
 	expiry           expiryScan
@@ -35,11 +35,8 @@ type DB struct {
 	// The database's clock minus Go's in nanoseconds, as of the last snapshot check.
 	clockOffset   atomic.Int64
 	snapshots     atomic.Pointer[Snapshots] // nil until Snapshots is called
-	sessions      atomic.Int32              // a sessionKind
-	announced     atomic.Pointer[string]    // the application_name of new sessions; nil keeps the default
 	readOnlyOK    bool                      // a read-only database is acceptable
 	hasLaneKeeper bool                      // see KeepLanes
-	password      dsn.Password              // nil uses the URL's password
 	secrets       Secrets
 	expressions   inbox.Expressions
 	lookupValues  func(*inbox.Source, *inbox.Message) []inbox.LookupValue
@@ -48,10 +45,26 @@ type DB struct {
 	installation string // the name that the database must have; "" accepts any
 }
 
+// connections is what the shares of one pool have in common.
+type connections struct {
+	server    *server
+	settings  sessionSettings
+	password  dsn.Password           // nil uses the URL's password
+	sessions  atomic.Int32           // a sessionKind
+	announced atomic.Pointer[string] // the application_name of new sessions; nil keeps the default
+}
+
 // sessionName is the application_name unless the URL or Announce sets one.
 const sessionName = "inboxd"
 
-const maxConnLifetime = 5 * time.Minute
+const (
+	maxConnLifetime = 5 * time.Minute
+
+	// A pool shrinks soon after a burst. Each check changes which connection is used first, so if checks were more
+	// frequent, none would ever be idle for long enough.
+	maxConnIdleTime = 20 * time.Second
+	idleCheckEvery  = 30 * time.Second
+)
 
 // Open creates a pool of at most size connections. It connects only when a connection is needed, so it succeeds while
 // the database is unreachable, and fails only on an invalid URL. Without WithSecrets, the DB can't store secrets,
@@ -65,7 +78,9 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	// After a failover, connections may still lead to the old server, which is now read-only. A failed write makes the
 	// whole pool reconnect. A pool that only reads moves when its connections reach their lifetime.
 	cfg.MaxConnLifetime = min(cfg.MaxConnLifetime, maxConnLifetime)
-	db := &DB{server: &server{}, settings: ownSettings, password: dsn.PasswordOf(ctx)}
+	cfg.MaxConnIdleTime = min(cfg.MaxConnIdleTime, maxConnIdleTime)
+	cfg.HealthCheckPeriod = min(cfg.HealthCheckPeriod, idleCheckEvery)
+	db := &DB{connections: &connections{server: &server{}, settings: ownSettings, password: dsn.PasswordOf(ctx)}}
 	db.sessions.Store(int32(sessions))
 	_, logins := dberr.WithLogins(ctx)
 	keep := cfg.ConnConfig.OnPgError
@@ -97,9 +112,23 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	if err != nil {
 		return nil, fmt.Errorf("open the database pool: %w", err)
 	}
-	db.usePool(configuredPool{configuredConn{db, pool}, pool})
+	db.useShare(poolshare.New(pool))
 	db.server.add(pool)
 	return db, nil
+}
+
+// Share returns a DB that uses at most size of db's connections at a time, and none of its options. Close only db.
+func (db *DB) Share(size int, options ...Option) *DB {
+	part := &DB{connections: db.connections}
+	for _, option := range options {
+		option(part)
+	}
+	part.useShare(db.pool.raw.Limited(size))
+	return part
+}
+
+func (db *DB) useShare(share *poolshare.Share) {
+	db.usePool(configuredPool{configuredConn{db, share}, share})
 }
 
 // Pool returns the connections, for the stores of features that aren't embedded.
@@ -110,35 +139,31 @@ func (db *DB) Pool() pg.Pool { return db.pool }
 func (db *DB) MissedPartitions() int64 { return db.missedPartitions.Load() }
 
 // Close closes the pool, after waiting for the connections that are in use.
-func (db *DB) Close() { db.pool.raw.Close() }
+func (db *DB) Close() { db.pool.raw.Pool().Close() }
 
 // reconnect replaces all connections, and tries the hosts in the URL's order again.
 func (db *DB) reconnect() {
 	db.server.preferred.Store(nil)
-	db.pool.raw.Reset()
+	db.pool.raw.Pool().Reset()
 }
-
-// tryCommit fails whenever storing a message would: if the schema isn't migrated, or synchronous standbys don't
-// respond.
-const tryCommit = `SELECT guard_sequences(), (SELECT count(*) FROM (` + pg.AwaitStandbys + `) AS w)`
 
 // Ready returns nil if the database responds and confirms commits. Otherwise it returns ErrUnavailable.
 func (db *DB) Ready(ctx context.Context) error {
-	if err := db.Writable(ctx); err != nil || db.readOnlyOK {
-		return err
+	if db.readOnlyOK {
+		return db.Writable(ctx)
 	}
-	if _, err := db.pool.Exec(ctx, tryCommit, pg.Planned); err != nil {
-		return fmt.Errorf("query the database: %w", pg.MapError(err))
-	}
-	return nil
+	return db.checkWritable(ctx, `SELECT NOT `+pg.TryCommit)
 }
 
 // Writable is the part of Ready that needs no tables: the database responds, and isn't read-only.
 func (db *DB) Writable(ctx context.Context) error {
+	return db.checkWritable(ctx, `SELECT `+pg.IsReadOnly)
+}
+
+// checkWritable runs a query that returns whether the database is read-only.
+func (db *DB) checkWritable(ctx context.Context, query string) error {
 	var readOnly bool
-	err := db.pool.QueryRow(ctx, `SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'`).
-		Scan(&readOnly)
-	if err != nil {
+	if err := db.pool.QueryRow(ctx, query, pg.Planned).Scan(&readOnly); err != nil {
 		return fmt.Errorf("query the database: %w", pg.MapError(err))
 	}
 	if readOnly && !db.readOnlyOK {
@@ -152,7 +177,7 @@ func (db *DB) Writable(ctx context.Context) error {
 func (db *DB) AwaitBreak(ctx context.Context, d time.Duration) error {
 	quiet, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
-	conn, err := db.pool.raw.Acquire(quiet)
+	conn, err := db.pool.raw.Pool().Acquire(quiet)
 	if err == nil {
 		defer conn.Release()
 		if _, err = conn.Conn().WaitForNotification(quiet); pgconn.Timeout(err) {

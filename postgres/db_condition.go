@@ -86,10 +86,22 @@ func (db *DB) Condition(ctx context.Context) (*inbox.Condition, error) {
 	return c, nil
 }
 
+// makeRoom closes a connection of an instance's full pool, and keeps its place empty until done is called.
+func (db *DB) makeRoom(ctx context.Context) (done func()) {
+	if size := db.pool.raw.Pool().Stat(); size.MaxConns() > 1 && size.TotalConns() == size.MaxConns() {
+		if conn, release, err := db.pool.raw.Acquire(ctx); err == nil {
+			_ = conn.Close(ctx)
+			return release
+		}
+	}
+	return func() {}
+}
+
 func (db *DB) condition(ctx context.Context) (*inbox.Condition, error) {
 	db.conditionMu.Lock() // frequent callers must not use up the connections that instances need
 	defer db.conditionMu.Unlock()
-	cfg := db.pool.raw.Config().ConnConfig
+	defer db.makeRoom(ctx)()
+	cfg := db.pool.raw.Pool().Config().ConnConfig
 	if err := db.beforeConnect(ctx, cfg); err != nil {
 		return nil, err
 	}

@@ -15,4 +15,6 @@ const ClaimOfTenants = claimOfTenants
 const ResetFuturePending = resetFuturePending
 
 // ConnectTimeout bounds an attempt to connect.
-func (db *DB) ConnectTimeout() time.Duration { return db.pool.raw.Config().ConnConfig.ConnectTimeout }
+func (db *DB) ConnectTimeout() time.Duration {
+	return db.pool.raw.Pool().Config().ConnConfig.ConnectTimeout
+}

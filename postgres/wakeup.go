@@ -64,7 +64,7 @@ func (h *Hints) Listen(ctx context.Context, heard func()) error {
 }
 
 func (h *Hints) listen(ctx context.Context, heard func()) {
-	conn, err := h.db.pool.raw.Acquire(ctx)
+	conn, err := h.db.pool.raw.Pool().Acquire(ctx)
 	if err != nil {
 		return
 	}

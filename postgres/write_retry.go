@@ -23,14 +23,14 @@ func (p configuredPool) Persist(ctx context.Context, write func(pg.Session) erro
 // partition and retries. After a deadlock or a timeout, it retries once. After a connection or server error, it closes
 // the connection, which may still lead to the old, read-only server after a failover.
 func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
-	conn, err := db.pool.raw.Acquire(ctx)
+	conn, release, err := db.pool.raw.Acquire(ctx)
 	if err != nil {
 		return pg.MapError(err)
 	}
-	defer func() { conn.Release() }()
+	defer func() { release() }()
 	retried, made := false, false
 	for {
-		err := run(conn.Conn())
+		err := run(conn)
 		if err == nil || errors.Is(err, inbox.ErrStaleSnapshot) || errors.Is(err, erasure.ErrNoticeInFlight) {
 			return err
 		}
@@ -44,7 +44,7 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 			}
 			made = true
 			db.missedPartitions.Add(1)
-			if err := db.makeMissedDay(ctx, conn.Conn()); err != nil {
+			if err := db.makeMissedDay(ctx, conn); err != nil {
 				return pg.MapError(err)
 			}
 			continue
@@ -60,16 +60,15 @@ func (db *DB) persist(ctx context.Context, run func(*pgx.Conn) error) error {
 		case pg.FaultPooler:
 			if !retried {
 				retried = true
-				other, acquireErr := db.pool.raw.Acquire(ctx)
-				if acquireErr != nil {
-					return pg.MapError(acquireErr)
+				release() // the pool drops it, because it prepares statements; see fitsSessions
+				if conn, release, err = db.pool.raw.Acquire(ctx); err != nil {
+					release = func() {}
+					return pg.MapError(err)
 				}
-				conn.Release()
-				conn = other
 				continue
 			}
 		case pg.FaultUnavailable:
-			_ = conn.Conn().Close(ctx)
+			_ = conn.Close(ctx)
 		}
 		return pg.MapError(err)
 	}

@@ -69,7 +69,7 @@ func (db *DB) startJob(ctx context.Context, conn pg.Conn, j *inbox.Job) error {
 	var first int64
 	if !j.Filter.From.IsZero() {
 		var err error
-		if first, err = pg.FirstAt(ctx, db.pool, j.Filter.From.Add(-pg.ClockSkew)); err != nil {
+		if first, err = pg.FirstAt(ctx, conn, j.Filter.From.Add(-pg.ClockSkew)); err != nil {
 			return err
 		}
 	}

@@ -10,3 +10,11 @@ const FlushThis = `
 const AwaitStandbys = `
 SELECT pg_logical_emit_message(true, 'inboxd', ''), ` + FlushThis + `
 WHERE current_setting('synchronous_standby_names') <> ''`
+
+// IsReadOnly is true on a standby, and on a primary that an operator has fenced off.
+const IsReadOnly = `(pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on')`
+
+// TryCommit is false if the database is read-only. Otherwise it fails whenever storing a message would: if the schema
+// isn't migrated, or synchronous standbys don't respond.
+const TryCommit = `CASE WHEN ` + IsReadOnly + ` THEN false
+     ELSE (SELECT guard_sequences() AND count(*) >= 0 FROM (` + AwaitStandbys + `) AS w) END`

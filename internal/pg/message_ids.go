@@ -43,8 +43,8 @@ WITH RECURSIVE step AS (
 SELECT coalesce(max(low), 0) FROM step`
 
 // FirstAt returns the approximate id of the first message that was received at t or later.
-func FirstAt(ctx context.Context, pool Pool, t time.Time) (id int64, err error) {
-	err = pool.QueryRow(ctx, firstAt, Planned, pgx.StrictNamedArgs{"time": t}).Scan(&id)
+func FirstAt(ctx context.Context, conn Conn, t time.Time) (id int64, err error) {
+	err = conn.QueryRow(ctx, firstAt, Planned, pgx.StrictNamedArgs{"time": t}).Scan(&id)
 	return id, err
 }
 

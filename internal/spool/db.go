@@ -37,7 +37,8 @@ const probeTimeout = 2 * time.Second
 const (
 	announce  = `UPDATE spool SET used_at = now() WHERE id IN (SELECT id FROM spool ORDER BY id FOR UPDATE)`
 	readInUse = `
-SELECT EXISTS (SELECT FROM spool WHERE used_at BETWEEN now() - interval '5 s' AND now() + interval '5 s'),
+SELECT ` + pg.TryCommit + `,
+       EXISTS (SELECT FROM spool WHERE used_at BETWEEN now() - interval '5 s' AND now() + interval '5 s'),
        EXISTS (SELECT FROM spool WHERE id = $1 AND NOT in_use)`
 	// An instance that leaves a spool doesn't know of the others. They correct its report.
 	stillInUse = `UPDATE spool SET in_use = true WHERE id = $1`
@@ -61,21 +62,21 @@ func (db *DB) Probe(ctx context.Context, used bool) (inUse bool, err error) {
 func (db *DB) probe(ctx context.Context, pool Pool, used bool) (inUse bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	if err := pool.Ready(ctx); err != nil {
-		return false, err
-	}
 	if used {
 		_, err = pool.Pool().Exec(ctx, announce)
 	}
-	id, left := db.reported.Load(), false
+	id, commits, left := db.reported.Load(), false, false
 	if err == nil {
-		err = pool.Pool().QueryRow(ctx, readInUse, id).Scan(&inUse, &left)
+		err = pool.Pool().QueryRow(ctx, readInUse, id).Scan(&commits, &inUse, &left)
 	}
-	if left {
+	if commits && left {
 		_, err = pool.Pool().Exec(ctx, stillInUse, id)
 	}
 	if err != nil {
 		return false, fmt.Errorf("ask whether the spool is in use: %w", pg.MapError(err))
+	}
+	if !commits { // Ready explains that, and looks for a new primary
+		return true, pool.Ready(ctx)
 	}
 	return inUse, nil
 }

@@ -53,7 +53,7 @@ deployment:
   autoscaling:
     enabled: false
     minReplicas: 2
-    maxReplicas: 3 # each pod opens up to 27 database connections by default
+    maxReplicas: 3 # each pod opens up to 28 database connections by default
     cpuPercent: 70 # of resources.requests.cpu
   disruptionBudget:
     enabled: true

@@ -72,13 +72,18 @@ func Lead(ctx context.Context, log zerolog.Logger, leading func() bool, reset fu
 	}
 }
 
+type taskKey struct{}
+
+// InTask reports whether ctx belongs to the run of a task.
+func InTask(ctx context.Context) bool { return ctx.Value(taskKey{}) != nil }
+
 func (t *Task) repeat(ctx context.Context, log zerolog.Logger) {
 	results := resultsOf(ctx)
 	results.record(t.Name, ErrSkipped)
 	defer results.forget(t.Name)
-	work := ctx
+	work := context.WithValue(ctx, taskKey{}, true)
 	if t.Flush {
-		work = context.WithoutCancel(ctx)
+		work = context.WithoutCancel(work)
 		defer func() { _, _ = t.once(work) }()
 	}
 	retry, loggedAt, logged := firstRetry, time.Time{}, false

@@ -1,0 +1,118 @@
+// Package poolshare lets several users take their connections from one pool, and keeps that pool small.
+//
+// Each user has a limit, so that one can't take the connections of another. Background tasks also take turns. Their
+// intervals coincide every few seconds, and each would otherwise open a connection for a statement of a millisecond.
+package poolshare
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+)
+
+// longestTurn is how long a task's statement or transaction keeps the next task waiting.
+const longestTurn = 50 * time.Millisecond
+
+// Share is a user's part of a pool. Its methods are those of the pool.
+type Share struct {
+	pool  *pgxpool.Pool
+	turn  chan struct{} // full while a task has the turn; common to all shares of the pool
+	slots chan struct{} // has an element for each connection in use; nil without a limit
+}
+
+// New returns a Share that may use the whole pool.
+func New(pool *pgxpool.Pool) *Share { return &Share{pool: pool, turn: make(chan struct{}, 1)} }
+
+// Limited returns another Share of the same pool, which uses at most n connections at a time.
+func (s *Share) Limited(n int) *Share {
+	return &Share{pool: s.pool, turn: s.turn, slots: make(chan struct{}, n)}
+}
+
+// Pool returns the whole pool.
+func (s *Share) Pool() *pgxpool.Pool { return s.pool }
+
+// enter waits until the caller may take a connection, and returns the function to call after its use. It also returns
+// when ctx is done; the pool then refuses the caller.
+func (s *Share) enter(ctx context.Context) (leave func()) {
+	hasSlot := s.slots != nil && take(ctx, s.slots)
+	endTurn := func() {}
+	if periodic.InTask(ctx) && take(ctx, s.turn) {
+		free := func() { <-s.turn }
+		timer := time.AfterFunc(longestTurn, free)
+		endTurn = func() {
+			if timer.Stop() {
+				free()
+			}
+		}
+	}
+	return sync.OnceFunc(func() {
+		if endTurn(); hasSlot {
+			<-s.slots
+		}
+	})
+}
+
+func take(ctx context.Context, semaphore chan<- struct{}) bool {
+	select {
+	case semaphore <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// Acquire returns a connection, and the function that releases it.
+func (s *Share) Acquire(ctx context.Context) (conn *pgx.Conn, release func(), err error) {
+	leave := s.enter(ctx)
+	held, err := s.pool.Acquire(ctx)
+	if err != nil {
+		leave()
+		return nil, nil, err
+	}
+	return held.Conn(), func() { held.Release(); leave() }, nil
+}
+
+// Exec runs a statement.
+func (s *Share) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
+	defer s.enter(ctx)()
+	return s.pool.Exec(ctx, sql, args...)
+}
+
+// Query uses a connection until the rows are read or closed.
+func (s *Share) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
+	leave := s.enter(ctx)
+	found, err := s.pool.Query(ctx, sql, args...)
+	if err != nil {
+		leave()
+	}
+	return rows{found, leave}, err
+}
+
+// QueryRow uses a connection until the row is scanned.
+func (s *Share) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
+	leave := s.enter(ctx)
+	return row{s.pool.QueryRow(ctx, sql, args...), leave}
+}
+
+// SendBatch uses a connection until the results are closed.
+func (s *Share) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResults {
+	leave := s.enter(ctx)
+	return results{s.pool.SendBatch(ctx, batch), leave}
+}
+
+// BeginTx uses a connection until the transaction ends.
+func (s *Share) BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, error) {
+	leave := s.enter(ctx)
+	tx, err := s.pool.BeginTx(ctx, options)
+	if err != nil {
+		leave()
+		return nil, err
+	}
+	return transaction{tx, leave}, nil
+}
