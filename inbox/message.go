@@ -38,6 +38,9 @@ type Message struct {
 
 	// LookupValues are the distinct values of the source's lookup keys. Snapshot.Route sets them, and so does a lookup.
 	LookupValues []LookupValue
+	// Scan returns what verification has read of Body. It may be nil, and only saves reading Body again for those values.
+	// It is a function, so that the spool's encoding skips it.
+	Scan func() any
 
 	OwnMessage bool    // store the message separately if MessageID exists with a different body
 	Routes     []Route // the subscribed handlers; if empty, the message is UNROUTED
@@ -75,7 +78,8 @@ type Route struct {
 	// Hold, if set, stores the delivery as already claimed by the local processor, which has the message in memory. If it
 	// is nil, any instance can claim the delivery later.
 	Hold     *Hold
-	ClaimSeq int64 // the claim's fencing number; 0 until stored, and 0 if the message was a duplicate
+	ClaimSeq int64  // the claim's fencing number; 0 until stored, and 0 if the message was a duplicate
+	LaneKey  string // set with ClaimSeq: the ordering key, with the tenant if that has its own lanes
 }
 
 // Superseded is the reason of a delivery that was discarded for a newer one; see Handler.LatestOnly.

@@ -54,7 +54,7 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 			ContentType: strings.ToValidUTF8(contentType, "\uFFFD"), Headers: headers,
 			Body: item.Body, BodyHash: [16]byte(sum[:16]),
 			Compared: item.Compared, OwnMessage: item.OwnMessage, TypeRule: item.TypeRule,
-			FormerID: item.FormerID, FormerIDIsSecret: item.FormerIDIsSecret,
+			FormerID: item.FormerID, FormerIDIsSecret: item.FormerIDIsSecret, Scan: item.Scan,
 		}
 		s.bytes += len(item.Body)
 	}

@@ -317,6 +317,8 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	// An event that is fetched from the provider's list has no query, and must get the same id as its webhook.
 	sheet, _ := c.sheet(src.Provider)
 	v.query = v.queryRules(src, src.QueryInID && sheet.events == nil)
+	v.wantStoredKeys(src.LookupKeys...)
+	v.wantStoredKeys(src.TenantKey)
 	return v, nil
 }
 

@@ -41,6 +41,7 @@ func (c *Catalog) LookupKeys(src *inbox.Source) (func(*inbox.Message) []inbox.Lo
 	return func(m *inbox.Message) (values []inbox.LookupValue) {
 		state := stored.begin(m)
 		defer stored.end(state)
+		state.adoptScan(&b.wanted, m.Scan)
 		for i, read := range readers {
 			text, _ := read(state)
 			value := inbox.StoredKey(strings.TrimSpace(text))

@@ -63,6 +63,8 @@ type Item struct {
 	// Query is the request's query without its credentials and signatures. QueryHash identifies the parameters that are
 	// compared when two messages have the same id. It is "" if there are none.
 	Query, QueryHash string
+	// Scan is for inbox.Message.Scan.
+	Scan func() any
 }
 
 // Answer is the response that a provider expects for a stored request, a duplicate or a handshake.
@@ -146,6 +148,8 @@ type Verifier struct {
 	whole   *identity
 	each    *identity // for the items of a split request
 	query   queryRules
+
+	keepsScan bool // see keptScan
 }
 
 // Verify returns the messages of a genuine request, one or more. Every refusal is a *RejectError.
@@ -298,7 +302,7 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 			item.BizKey, item.BizScope = key, v.spec.identity.bizKey.scope
 		}
 	}
-	item.Remarks = c.remarks
+	item.Remarks, item.Scan = c.remarks, v.keepScan(c)
 	return item, ""
 }
 
