@@ -38,13 +38,17 @@ SET next = CASE WHEN @again::boolean THEN 0 ELSE l.next END, untried = CASE WHEN
     review_at = CASE WHEN l.review_at > now() THEN now() ELSE l.review_at END
 WHERE @again OR l.review_at > now()`
 
+	// headWasPassed is true if a later delivery has passed the head d of lane l. That takes an earlier failure, which a
+	// replay with an old number may not have had.
+	headWasPassed = `(l.head < l.passed_by AND d.first_failed_at < d.last_failed_at)`
+
 	// laneBlocked is true if the waiting deliveries of lane l must wait for its head. A parked head that has been
 	// passed blocks nothing.
 	laneBlocked = `EXISTS (
     SELECT FROM delivery AS d
     WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.ordering_key = l.ordering_key
       AND (d.status IN ('PENDING', 'FAILED', 'PROCESSING')
-           OR d.status = 'MANUAL_REQUIRED' AND (l.head < l.passed_by) IS NOT TRUE
+           OR d.status = 'MANUAL_REQUIRED' AND ` + headWasPassed + ` IS NOT TRUE
               AND (SELECT h.when_parked FROM handler AS h WHERE h.id = l.handler_id) = 'block'))`
 
 	// waitingInLane uses a range on the key, so that only the index of waiting deliveries provides the order. With an
@@ -297,7 +301,7 @@ WITH blocked AS MATERIALIZED (
     FROM (` + walkLanes + `) AS l
     LEFT JOIN delivery AS d
          ON (d.id, d.handler_id) = (l.head, l.handler_id) AND d.status IN ('FAILED', 'MANUAL_REQUIRED')
-            AND (l.head < l.passed_by) IS NOT TRUE
+            AND (l.head < l.passed_by AND (d.status = 'FAILED' OR ` + headWasPassed + `)) IS NOT TRUE
     WHERE l.handler_id = @handler AND (d.id IS NOT NULL OR l.more)
     ORDER BY l.source_id, l.ordering_key LIMIT @limit
 )

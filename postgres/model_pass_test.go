@@ -19,6 +19,8 @@ type modelPassing struct {
 	early, probe bool
 	resume       int // with early: when its regular retry is due
 	hasFailed    bool
+	failedAgain  bool
+	hasType      bool // the rules have seen it
 }
 
 func byNumber(a, b *modelDelivery) int { return cmp.Compare(a.message.id, b.message.id) }
@@ -51,15 +53,15 @@ WITH later AS (
     UPDATE delivery SET next_retry_time = now() + interval '1 h' WHERE status = 'FAILED' AND next_retry_time > now()
 )
 SELECT d.id, d.handler_id, d.status, d.next_retry_time <= now(), d.resume_at IS NOT NULL, (d.resume_at > now()) IS TRUE,
-       d.probe_until IS NOT NULL, (d.id < l.passed_by) IS TRUE
+       d.probe_until IS NOT NULL, (d.id < l.passed_by) IS TRUE, d.type_hash IS NOT NULL
 FROM delivery AS d JOIN handler AS h ON h.id = d.handler_id AND h.pass_rejected
 LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
 ORDER BY d.id`
 
 type modelChoice struct {
-	Message, Handler                   int64
-	Status                             inbox.Status
-	Due, Early, Later, Probe, IsPassed bool
+	Message, Handler                            int64
+	Status                                      inbox.Status
+	Due, Early, Later, Probe, IsPassed, HasType bool
 }
 
 // followRules is transitions 24 and 25. It follows the steps in which the rules run.
@@ -75,7 +77,7 @@ func (r *modelRun) followRules(t *rapid.T) {
 	var heads []*modelDelivery
 	for _, c := range choices {
 		d := r.delivery(c.Message, c.Handler)
-		if d.passed = c.IsPassed; !d.is(movable...) || !slices.Contains(movable, c.Status) {
+		if d.passed, d.hasType = c.IsPassed, c.HasType; !d.is(movable...) || !slices.Contains(movable, c.Status) {
 			continue // endStep reports a difference
 		}
 		if c.Status != inbox.Waiting && (d.is(inbox.Waiting) || c.Probe && !d.probe) {

@@ -152,7 +152,7 @@ func (m *model) takeKey(message *modelMessage) bool {
 
 // holdsLane reports whether the other deliveries of its lane must wait for this one.
 func (d *modelDelivery) holdsLane() bool {
-	blocks := d.is(inbox.ManualRequired) && d.handler.blocks && !d.passed
+	blocks := d.is(inbox.ManualRequired) && d.handler.blocks && !(d.passed && d.failedAgain)
 	return d.inLane() && (d.is(inbox.Pending, inbox.Failed, inbox.Processing) || blocks)
 }
 
@@ -234,7 +234,7 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 // fail applies a failed attempt, and returns retried or parked.
 func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) string {
 	d.attempts++
-	d.hasFailed, r.Uncounted = true, r.Uncounted || d.early
+	d.hasFailed, d.failedAgain, r.Uncounted = true, d.hasFailed, r.Uncounted || d.early
 	if r.Verdict == inbox.VerdictPermanent || d.retries == modelMaxRetries && !r.Uncounted {
 		d.status = inbox.ManualRequired
 		return parked
@@ -274,8 +274,8 @@ func (m *model) endWaits() {
 
 // retry is transition 14. Like finish and replay, it returns false if a guard refuses it.
 func (m *model) retry(d *modelDelivery, shownFence int64) bool {
-	waitsAfterFailure := d.is(inbox.Waiting) && d.hasFailed && d.handler.passes
-	if !d.is(inbox.ManualRequired, inbox.Failed) && !waitsAfterFailure || d.fence != shownFence {
+	shownAsFailed := d.is(inbox.Waiting, inbox.Pending) && d.inLane() && d.hasFailed && d.hasType
+	if !d.is(inbox.ManualRequired, inbox.Failed) && !shownAsFailed || d.fence != shownFence {
 		return shownFence == 0 && m.endDelay(d)
 	}
 	m.seen["14"]++

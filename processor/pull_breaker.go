@@ -46,8 +46,8 @@ func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed boo
 	claimedSinceFailure := time.Now().Add(-r.Duration).After(b.trialAt.Add(-settings.Pause))
 	counts := !b.open || isTrial || claimedSinceFailure && r.Verdict == inbox.VerdictDone
 	if !counts && b.passRejected.Load() { // it may have gone past the breaker
-		failed, _ := b.blamesHandler(r)
-		r.Uncounted = failed
+		failed, known := b.blamesHandler(r)
+		r.Uncounted, counts = failed, claimedSinceFailure && known && !failed
 	}
 	b.mu.Unlock()
 	return counts && b.finished(generation, r)

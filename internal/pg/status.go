@@ -7,4 +7,5 @@ const IsPassed = `status = 'WAITING' AND first_failed_at IS NOT NULL AND type_ha
 // ShownStatus is a delivery's status for operators and programs. With pass_rejected, a lane moves a failed delivery
 // through WAITING and PENDING, but it stays FAILED to them.
 const ShownStatus = `CASE WHEN status IN ('WAITING', 'PENDING') AND first_failed_at IS NOT NULL
-                               AND type_hash IS NOT NULL THEN 'FAILED' ELSE status END`
+                               AND type_hash IS NOT NULL AND ordering_key IS NOT NULL
+                          THEN 'FAILED' ELSE status END`

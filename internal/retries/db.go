@@ -22,7 +22,7 @@ func NewDB(pool pg.Pool) *DB { return &DB{pool: pool} }
 const rowColumns = `d.id, d.received_at, d.status, d.claim_seq, d.retry_count, d.max_retry_count,
        nullif(d.next_retry_time, 'infinity'), d.resume_at, d.not_before, d.type_hash, d.woken IS TRUE,
        d.first_failed_at, d.last_failed_at, d.last_failure, d.asked_until, d.last_class, d.last_response_status,
-       d.probe_until IS NOT NULL, d.probes_left, d.state_key IS NOT NULL`
+       d.probe_until IS NOT NULL, d.probes_left, d.state_key IS NOT NULL, d.replay_no > 0`
 
 // row is a stored delivery.
 type row struct {
@@ -47,7 +47,7 @@ func (r *row) fields() []any {
 		pg.Nullable(&r.nextAttempt), pg.Nullable(&r.resumeAt), pg.Nullable(&r.notBefore), &r.storedType, &r.Woken,
 		pg.Nullable(&r.FirstFailed), pg.Nullable(&r.LastFailed), (*zeronull.Text)(&r.Failure),
 		pg.Nullable(&r.AskedUntil), (*zeronull.Text)(&r.lastClass), (*zeronull.Int8)(&r.lastStatus), &r.probe,
-		&r.passesLeft, &r.IsState,
+		&r.passesLeft, &r.IsState, &r.IsReplay,
 	}
 }
 
@@ -60,7 +60,7 @@ func (r row) complete() row {
 	if r.Failure == "" && r.lastClass != "" { // an earlier release has recorded the failure
 		result := &inbox.Result{Verdict: inbox.VerdictRetry, Class: r.lastClass, ResponseStatus: int(r.lastStatus)}
 		r.Failure = Classify(result)
-		if _, asked := AskedFor(result, true); asked {
+		if _, asked := AskedFor(result, false); asked {
 			r.AskedUntil = r.Due
 		}
 	}

@@ -20,6 +20,7 @@ type passingApp struct {
 	age     time.Duration
 
 	latestOnly bool
+	eventTime  time.Time
 
 	outage   int // the status of all answers, except to the type that the app ignores; 0 while it works
 	askedFor time.Duration
@@ -61,7 +62,7 @@ func (a *passingApp) store(names ...string) {
 			m = a.NewMessage(name)
 		}
 		m.MessageType = cmp.Or(map[byte]string{'?': "unknown", '~': "ignored"}[name[len(name)-1]], "paid")
-		m.Routes[0].MaxRetryCount, m.Routes[0].LatestOnly = 36, a.latestOnly
+		m.Routes[0].MaxRetryCount, m.Routes[0].LatestOnly, m.EventTime = 36, a.latestOnly, a.eventTime
 		batch = append(batch, m)
 	}
 	for i, stored := range a.MustInsert(a.t, batch...) {

@@ -24,7 +24,7 @@ func Concerns(r *inbox.Result) bool {
 
 // readEnded needs no lock, because only the result of a claim changes these columns.
 const readEnded = `
-SELECT r.no, d.claimed_at, d.replay_no,
+SELECT r.no, d.claimed_at,
        coalesce((SELECT passed_by FROM lane
                  WHERE (handler_id, source_id, ordering_key) = (d.handler_id, d.source_id, d.ordering_key)), 0),
        ` + rowColumns + `
@@ -52,16 +52,16 @@ type Results struct {
 // results, before that happens.
 func (db *DB) Begin(ctx context.Context, tx pgx.Tx, results []inbox.Result) (*Results, error) {
 	var (
-		no, replayNo int
-		claimedAt    time.Time
-		passedBy     int64
-		stored       row
+		no        int
+		claimedAt time.Time
+		passedBy  int64
+		stored    row
 	)
 	all := &Results{db: db}
 	add := func() error {
 		r, result := stored.complete(), &results[no-1]
 		all.ended = append(all.ended, &ended{
-			result: result, typed: r.storedType != nil, wasPassed: r.ID < passedBy && replayNo == 0,
+			result: result, typed: r.storedType != nil, wasPassed: r.ID < passedBy && !r.IsReplay,
 			Attempt: Attempt{
 				Delivery: r.Delivery, Began: claimedAt, Ended: claimedAt.Add(result.Duration), Probe: r.probe,
 				Turn: Turn{Held: r.passesLeft != nil, Passes: pg.OrZero(r.passesLeft)},
@@ -77,7 +77,7 @@ func (db *DB) Begin(ctx context.Context, tx pgx.Tx, results []inbox.Result) (*Re
 				return pgtype.UUID{Bytes: r.Token, Valid: true}
 			}),
 		}).Query(func(rows pgx.Rows) error {
-			_, err := pgx.ForEachRow(rows, append([]any{&no, &claimedAt, &replayNo, &passedBy}, stored.fields()...), add)
+			_, err := pgx.ForEachRow(rows, append([]any{&no, &claimedAt, &passedBy}, stored.fields()...), add)
 			return err
 		})
 	})

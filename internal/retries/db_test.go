@@ -2,6 +2,7 @@ package retries_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,6 +101,47 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		a.want("a3 a2")
 		if n := a.Value(t, `SELECT count(*) FROM order_break WHERE id = 2`); n != 1 {
 			t.Error("the break of order isn't noted")
+		}
+	})
+	t.Run("a replay holds its key like a new message", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base = time.Hour
+		a.send("a1? a2 a3")
+		a.wait(time.Minute)
+		a.names[2] = "a2!"
+		for _, message := range []int64{2, 3} {
+			if _, err := a.Replay(t.Context(), storetest.Operator, message, nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		a.wait(30 * time.Second)
+		a.want("a2 a3")
+	})
+	t.Run("a late state is rejected", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base, a.latestOnly = time.Hour, true
+		a.Exec(t, `UPDATE handler SET latest_only = true, message_types = '{paid,ignored}', late = 'mark'`)
+		a.refresh()
+		a.eventTime = storetest.Hour(2)
+		a.send("a1")
+		a.eventTime = storetest.Hour(1)
+		a.send("a2!")
+		a.send("a3~")
+		if a.wait(2 * time.Minute); !slices.Contains(a.accepted, "a3~") || a.requests > 10 {
+			t.Errorf("after %d requests, the app has accepted %v", a.requests, a.accepted)
+		}
+	})
+	t.Run("a turn doesn't wait behind a backlog", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.backoff.Base = time.Hour
+		a.send("a1! a2")
+		a.store("-1", "-2", "-3")
+		a.Exec(t, ageRows, time.Minute)
+		if _, err := retries.NewDB(a.DB.Pool()).Review(t.Context(), []int64{a.HandlerID}); err != nil {
+			t.Fatal(err)
+		}
+		if first := a.names[a.MustClaim(t, 1)[0].Message]; first != "a1!" {
+			t.Errorf("%s is sent first", first)
 		}
 	})
 	t.Run("passed messages are erased", func(t *testing.T) {

@@ -18,12 +18,13 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @type
             (SELECT @woken::boolean[])) AS g (id, handler_id, type_hash, woken)
 WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 
-	// moveDeliveries and planLanes are transition 25 of docs/design/states.md. A probe goes to the front of its
-	// handler's queue. Behind a backlog, it would expire, and its series would start over for ever.
+	// moveDeliveries and planLanes are transition 25 of docs/design/states.md. A series goes to the front of its
+	// handler's queue. Behind a backlog, it would keep the turn from all other lanes, and its probes would expire.
 	moveDeliveries = `
 UPDATE delivery AS d
 SET status = g.status, resume_at = g.resume_at, probe_until = g.probe_until, probes_left = g.passes,
-    next_retry_time = CASE WHEN g.probe_until IS NULL THEN coalesce(g.at, 'infinity') ELSE least(g.at, (
+    next_retry_time = CASE WHEN g.probe_until IS NULL AND g.passes IS NULL THEN coalesce(g.at, 'infinity')
+                           ELSE least(g.at, (
         SELECT min(next_retry_time) FROM delivery WHERE handler_id = g.handler_id AND status IN ('PENDING', 'FAILED')
     )) END
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @statuses::text[]),

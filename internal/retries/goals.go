@@ -90,15 +90,16 @@ func (l *Lane) passableAt(h *Handler, d *Delivery, since time.Time) (at time.Tim
 
 // passesFreely reports whether d can be sent out of turn with little risk, so that many lanes may do that at a time.
 // The risk is that the handler is down, and recovers between a check and d. That is unlikely if it had accepted d's
-// type before the check, and well after the earlier deliveries began to fail.
+// type before the check, and well after the earlier deliveries began to fail. While it accepts nothing, none is free.
 func (l *Lane) passesFreely(h *Handler, d *Delivery, failingSince, checkedAt time.Time) bool {
 	span := h.Types[d.Type]
 	typeWorks := span.Last.Sub(failingSince) > worksFor && !span.First.After(checkedAt)
 	settled := l.PassedBy != 0 && checkedAt.Sub(failingSince) >= settledAfter
-	return typeWorks || settled
+	return (typeWorks || settled) && h.Works(checkedAt)
 }
 
-func (l *Lane) wasPassed(d *Delivery) bool { return d.ID < l.PassedBy }
+// wasPassed is false for a replay, because its old number says nothing about that.
+func (l *Lane) wasPassed(d *Delivery) bool { return d.ID < l.PassedBy && !d.IsReplay }
 
 func latest(a, b time.Time) time.Time {
 	if b.After(a) {

@@ -21,6 +21,8 @@ type Delivery struct {
 	Woken   bool      // it is to get an attempt before that
 	IsState bool      // with latest_only: after each attempt of an older state, the handler gets the newest again
 
+	IsReplay bool
+
 	// These are zero until it fails.
 	FirstFailed, LastFailed time.Time
 	Failure                 Failure
@@ -121,6 +123,7 @@ func (l *Lane) wakeFirst(after int64) {
 
 // AfterFailure plans the next step of the series that a failed attempt belongs to, or else the next series.
 func (l *Lane) AfterFailure(h *Handler, a *Attempt, now time.Time) Plan {
+	l.noteOutdated(a)
 	goals := l.goals(h, a.Began)
 	failed := slices.IndexFunc(goals, func(g goal) bool { return g.ID == a.ID })
 	if failed < 0 || len(goals[failed].checks) > 0 && !a.Probe { // the earlier deliveries weren't checked
@@ -143,6 +146,15 @@ func (l *Lane) AfterFailure(h *Handler, a *Attempt, now time.Time) Plan {
 		p.Turn.Passes--
 	}
 	return p
+}
+
+// noteOutdated marks a failed state that has an untried delivery before it: its attempt has caused the replay of a newer
+// state, which had arrived earlier. Each check would do so again, and the replay would end each series.
+func (l *Lane) noteOutdated(a *Attempt) {
+	at := slices.IndexFunc(l.Deliveries, func(d Delivery) bool { return d.ID == a.ID })
+	if a.IsState && at > 0 && slices.ContainsFunc(l.Deliveries[:at], func(d Delivery) bool { return !d.failed() }) {
+		l.Deliveries[at].Type = Alone
+	}
 }
 
 // choose returns the goal to send now: one that was never tried, or else the one that was tried longest ago.

@@ -20,14 +20,18 @@ type Limit struct {
 
 // Slots returns how many requests may be in flight. It is no more than the handler answers within its timeout.
 func (l *Limit) Slots(h *inbox.Handler) int {
-	slots := h.Concurrency
-	if l.slots > 0 {
-		slots = min(slots, max(int(l.slots), l.harmless(h)))
-	}
+	slots := l.afterTimeouts(h)
 	if l.gap > 0 {
 		slots = min(slots, max(int(h.Timeout/l.gap), 1))
 	}
 	return slots
+}
+
+func (l *Limit) afterTimeouts(h *inbox.Handler) int {
+	if l.slots == 0 {
+		return h.Concurrency
+	}
+	return min(h.Concurrency, max(int(l.slots), l.harmless(h)))
 }
 
 // harmless returns how many requests even a single worker would answer in a third of the timeout. So timeouts among
@@ -43,7 +47,7 @@ func (l *Limit) harmless(h *inbox.Handler) int {
 // are to the timeout, the more slowly the limit rises again.
 func (l *Limit) Observe(h *inbox.Handler, r *inbox.Result, othersWait bool, now time.Time) {
 	if r.Verdict != inbox.VerdictDone && Classify(r) == TimedOut {
-		l.slots = float64(max(l.Slots(h)/2, 1))
+		l.slots = float64(max(l.afterTimeouts(h)/2, 1))
 		return
 	}
 	l.gap = 0
