@@ -151,6 +151,7 @@ type Result struct {
 	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored
 	AskedFor       time.Duration // the part of Delay that the handler has asked for, as with Retry-After
 	Unreached      bool          // no connection was established, so the handler hasn't seen the message
+	Next           *Hold         // for VerdictDone: the store may claim the lane's next delivery; one token for a batch
 }
 
 // Rejected reports whether the handler's own code has refused the message, without asking for time. A status from 502
@@ -180,6 +181,9 @@ type Recorded struct {
 	Status Status // the delivery's new status; "" if Stale
 	// Stale means that the claim had been lost. The delivery was not changed, and the attempt was recorded as stale.
 	Stale bool
+
+	Next      *Claim // the next delivery of the lane, if it was claimed under the result's Next
+	NoneReady bool   // the result has left nothing to claim in its lane; false if that is unknown
 }
 
 // Backlog summarizes the deliveries that are waiting for one handler.

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -99,9 +100,13 @@ var errKeyReleased = errors.New("the business key was released")
 // join lanes, are paced or must be parked.
 func needsTransaction(batch []inbox.Message) bool {
 	return slices.ContainsFunc(batch, func(m inbox.Message) bool {
-		return m.BizKey != "" || hasPacing(m) ||
-			slices.ContainsFunc(m.Routes, func(r inbox.Route) bool { return r.InOrder || r.Stopped != "" })
+		return m.BizKey != "" || hasPacing(m) || hasStopped(m) ||
+			slices.ContainsFunc(m.Routes, func(r inbox.Route) bool { return r.InOrder })
 	})
+}
+
+func hasStopped(m inbox.Message) bool {
+	return slices.ContainsFunc(m.Routes, func(r inbox.Route) bool { return r.Stopped != "" })
 }
 
 // isPaced reports whether a route has a delay, may be superseded, or counts against a tenant's rate. The insert never
@@ -112,41 +117,32 @@ func hasPacing(m inbox.Message) bool { return m.Tenant != "" || slices.ContainsF
 
 // insertIn stores a batch within a transaction. If the batch joins lanes, call it through inLanes.
 func (db *DB) insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.Message) ([]inbox.Stored, error) {
-	if !needsTransaction(batch) {
-		return insert(ctx, tx.Conn(), p, batch)
+	in := newInsertion(p, batch)
+	if err := in.run(ctx, tx.Conn(), nil, nil); err != nil {
+		return nil, err
 	}
-	var (
-		stored = make([]inbox.Stored, len(batch))
-		losers = make(map[int64]*inbox.Stored)
-		ids    []int64
-	)
-	err := runInsert(ctx, tx.Conn(), p, func(row [][]byte) {
-		s := &stored[readStored(row, batch, stored)]
-		if row[7][0] != 0 {
-			losers[s.ID] = s
-			ids = append(ids, s.ID)
-		}
-	})
-	if err == nil {
-		err = db.parkStopped(ctx, tx, stoppedRoutes(batch, stored))
+	return in.stored, db.parkStopped(ctx, tx, stoppedRoutes(batch, in.stored))
+}
+
+// recordDuplicates runs insertDuplicates, and sets DupOf of the losers.
+func recordDuplicates(ctx context.Context, conn *pgx.Conn, p *params, losers map[int64]*inbox.Stored) error {
+	if len(losers) == 0 {
+		return nil
 	}
-	if err != nil || len(ids) == 0 {
-		return stored, err
-	}
-	args := pgx.StrictNamedArgs{"ids": ids, "oldest": nil}
+	args := pgx.StrictNamedArgs{"ids": slices.Collect(maps.Keys(losers)), "oldest": nil}
 	if times := slices.DeleteFunc(slices.Clone(p.arrivals), time.Time.IsZero); len(times) > 0 {
 		args["oldest"] = slices.MinFunc(times, time.Time.Compare)
 	}
-	rows, _ := tx.Query(ctx, insertDuplicates, pg.Planned, args)
+	rows, _ := conn.Query(ctx, insertDuplicates, pg.Planned, args)
 	var id, dupOf int64
 	tag, err := pgx.ForEachRow(rows, []any{&id, &dupOf}, func() error {
 		losers[id].DupOf = dupOf
 		return nil
 	})
-	if err == nil && int(tag.RowsAffected()) != len(ids) {
+	if err == nil && int(tag.RowsAffected()) != len(losers) {
 		err = errKeyReleased
 	}
-	return stored, err
+	return err
 }
 
 const (

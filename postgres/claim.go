@@ -108,9 +108,30 @@ func uuidOf(token inbox.Token) pgtype.UUID { return pgtype.UUID{Bytes: token, Va
 func (db *DB) runClaim(
 	ctx context.Context, token inbox.Token, queue func(batch *pgx.Batch, read func(pgx.Rows) error),
 ) ([]inbox.Claim, time.Time, error) {
+	found := claimRows{token: token}
+	batch := &pgx.Batch{}
+	batch.Queue(claimSettings)
+	failed := db.failedClaims.take()
+	if len(failed) > 0 {
+		batch.Queue(releaseFailedClaims, pgx.StrictNamedArgs{"tokens": failed})
+	}
+	queue(batch, found.read)
+	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
+		db.failedClaims.add(append(failed, uuidOf(token))...)
+		return nil, time.Time{}, fmt.Errorf("claim deliveries: %w", pg.MapError(err))
+	}
+	return found.claims, found.now, nil
+}
+
+// claimRows collects the rows of statements that end with claimThese.
+type claimRows struct {
+	token  inbox.Token
+	claims []inbox.Claim
+	now    time.Time
+}
+
+func (found *claimRows) read(rows pgx.Rows) error {
 	var (
-		claims                             []inbox.Claim
-		now                                time.Time
 		id, handler, source, seq           *int64
 		received, due, probeUntil          *time.Time
 		retryCount, maxRetryCount, replays *int
@@ -118,39 +139,21 @@ func (db *DB) runClaim(
 		installation                       string
 		early                              bool
 	)
-	claim := func() error {
-		if id == nil {
-			return nil
+	_, err := pgx.ForEachRow(rows, []any{
+		&found.now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
+		&installation, &early, &probeUntil,
+	}, func() error {
+		if id != nil {
+			found.claims = append(found.claims, inbox.Claim{
+				DeliveryID: inbox.DeliveryID{Message: *id, Handler: *handler}, SourceID: *source, Token: found.token,
+				ClaimSeq: *seq, ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount,
+				MaxRetryCount: *maxRetryCount, ReplayNo: *replays, Installation: installation, Early: early,
+				ProbeUntil: pg.OrZero(probeUntil), OrderingKey: pg.OrZero(orderingKey),
+			})
 		}
-		c := inbox.Claim{
-			DeliveryID: inbox.DeliveryID{Message: *id, Handler: *handler}, SourceID: *source, Token: token, ClaimSeq: *seq,
-			ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount, MaxRetryCount: *maxRetryCount,
-			ReplayNo: *replays, Installation: installation, Early: early, ProbeUntil: pg.OrZero(probeUntil),
-		}
-		if orderingKey != nil {
-			c.OrderingKey = *orderingKey
-		}
-		claims = append(claims, c)
 		return nil
-	}
-	batch := &pgx.Batch{}
-	batch.Queue(claimSettings)
-	failed := db.failedClaims.take()
-	if len(failed) > 0 {
-		batch.Queue(releaseFailedClaims, pgx.StrictNamedArgs{"tokens": failed})
-	}
-	queue(batch, func(rows pgx.Rows) error {
-		_, err := pgx.ForEachRow(rows, []any{
-			&now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
-			&installation, &early, &probeUntil,
-		}, claim)
-		return err
 	})
-	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
-		db.failedClaims.add(append(failed, uuidOf(token))...)
-		return nil, time.Time{}, fmt.Errorf("claim deliveries: %w", pg.MapError(err))
-	}
-	return claims, now, nil
+	return err
 }
 
 // firstPerHandler returns a recursive CTE with the given name. It has each handler's first delivery among those that
@@ -179,62 +182,4 @@ func (db *DB) DueHandlers(ctx context.Context) ([]int64, error) {
 		return nil, fmt.Errorf("find handlers with due deliveries: %w", pg.MapError(err))
 	}
 	return due, nil
-}
-
-// readMessages looks up each message by its primary key. LATERAL with LIMIT keeps the planner from scanning a
-// partition that has no statistics yet. The time range limits planning to the partitions of these days.
-const readMessages = `
-SELECT m.*
-FROM unnest(@ids::bigint[], @received::timestamptz[]) AS wanted (id, received_at)
-CROSS JOIN LATERAL (
-    SELECT id, received_at, source_id, message_id, message_type, event_time, biz_key, ordering_key, content_type,
-           headers, body
-    FROM inbox_message
-    WHERE id = wanted.id AND received_at = wanted.received_at AND received_at BETWEEN @first AND @last LIMIT 1
-) AS m`
-
-// Messages reads the claimed messages, keyed by id. Missing and erased messages are omitted.
-func (db *DB) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error) {
-	if len(claims) == 0 {
-		return nil, nil
-	}
-	ids, received := make([]int64, len(claims)), make([]time.Time, len(claims))
-	for i, c := range claims {
-		ids[i], received[i] = c.Message, c.ReceivedAt
-	}
-	rows, _ := db.pool.Query(ctx, readMessages, pg.Planned, pgx.StrictNamedArgs{
-		"ids": ids, "received": received,
-		"first": slices.MinFunc(received, time.Time.Compare), "last": slices.MaxFunc(received, time.Time.Compare),
-	})
-	found, err := pgx.CollectRows(rows, scanMessage)
-	if err != nil {
-		return nil, fmt.Errorf("read messages: %w", pg.MapError(err))
-	}
-	messages := make(map[int64]*inbox.Message, len(found))
-	for _, m := range found {
-		if !m.Headers.IsErased() { // the claim was lost before this read, and the delivery was discarded
-			messages[m.ID] = m
-		}
-	}
-	return messages, nil
-}
-
-func scanMessage(row pgx.CollectableRow) (*inbox.Message, error) {
-	var (
-		m                   inbox.Message
-		eventTime           *time.Time
-		bizKey, orderingKey *string
-	)
-	err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.MessageID, &m.MessageType, &eventTime, &bizKey, &orderingKey,
-		&m.ContentType, (*[]byte)(&m.Headers), &m.Body)
-	if eventTime != nil {
-		m.EventTime = *eventTime
-	}
-	if bizKey != nil {
-		m.BizKey = *bizKey
-	}
-	if orderingKey != nil {
-		m.OrderingKey = *orderingKey
-	}
-	return &m, err
 }

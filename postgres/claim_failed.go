@@ -55,3 +55,10 @@ func (f *failedClaims) addHolds(batch []inbox.Message) {
 		}
 	}
 }
+
+// addNext adds the token with which the deliveries behind some results were to be claimed, if there is one.
+func (f *failedClaims) addNext(results []inbox.Result) {
+	if holders := nextHolders(results); len(holders) > 0 {
+		f.add(uuidOf(holders[0].Next.Token))
+	}
+}

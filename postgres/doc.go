@@ -3,12 +3,14 @@
 // inbox. The helpers that all statements share are in internal/pg.
 //
 // The files on the path of a message:
-//   - insert, insert_params, insert_encoding, write_retry: store a batch in one statement, and retry if that can help
+//   - insert, insert_params, insert_encoding, insert_pipeline: store a batch in one statement, and few round trips
+//   - write_retry: retry a write if that can help
 //   - duplicate, duplicate_type, former_id, bizkey: detect messages with a known id or business key
 //   - stopped: park the deliveries whose expression was stopped
 //   - lane, late_arrival: ordered delivery, and late arrivals
 //   - pass: the calls of internal/retries, for pass_rejected and for retries after a recovery
-//   - wakeup, claim, claim_failed, rate_limit: which instance delivers a message, and when
+//   - wakeup, claim, claim_next, claim_failed, rate_limit: which instance delivers a message, and when
+//   - claim_messages: read the claimed messages
 //   - breaker, breaker_request, claim_pending: open breakers, their trials, and what may go past them
 //   - claim_tenants: the rates of tenants
 //   - supersede_rules, supersede, supersede_record, supersede_stored: latest_only

@@ -2,14 +2,11 @@ package postgres
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
@@ -134,13 +131,13 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 		switch times := spooledTimes(batch); {
 		case times != nil:
 			stored, err = db.insertSpooled(ctx, db.on(conn), params, batch, times)
-		case needsTransaction(batch):
+		case len(params.objects) > 0 || slices.ContainsFunc(batch, hasStopped):
 			err = pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) (err error) {
 				stored, err = db.insertInLanes(ctx, tx, params, batch)
 				return err
 			})
 		default:
-			stored, err = insert(ctx, conn, params, batch)
+			stored, err = db.insertAndCommit(ctx, conn, params, batch)
 		}
 		if err == nil && !slices.ContainsFunc(stored, func(s inbox.Stored) bool { return !s.Duplicate }) {
 			_, err = db.on(conn).Exec(ctx, pg.AwaitStandbys)
@@ -166,98 +163,4 @@ func forgetClaims(batch []inbox.Message) {
 			batch[i].Routes[j].ClaimSeq = 0
 		}
 	}
-}
-
-var binary1 = []int16{pgx.BinaryFormatCode} // a single format code applies to all columns
-
-// insert stores a batch that has no business keys and no lanes.
-func insert(ctx context.Context, conn *pgx.Conn, p *params, batch []inbox.Message) ([]inbox.Stored, error) {
-	stored := make([]inbox.Stored, len(batch))
-	return stored, runInsert(ctx, conn, p, func(row [][]byte) { readStored(row, batch, stored) })
-}
-
-// readStored decodes a result row of insertMessages or insertKeyed, and returns the index of its message.
-func readStored(row [][]byte, batch []inbox.Message, stored []inbox.Stored) (no int) {
-	no = int(binary.BigEndian.Uint64(row[1])) - 1
-	m := &batch[no]
-	stored[no] = inbox.Stored{ID: int64(binary.BigEndian.Uint64(row[2])), Duplicate: row[3][0] != 0}
-	if row[5] == nil {
-		return no
-	}
-	m.ReceivedAt = epoch.Add(time.Duration(binary.BigEndian.Uint64(row[4])) * time.Microsecond)
-	for i := range m.Routes {
-		if m.Routes[i].HandlerID == int64(binary.BigEndian.Uint64(row[5])) {
-			m.Routes[i].ClaimSeq = int64(binary.BigEndian.Uint64(row[6]))
-		}
-	}
-	return no
-}
-
-// runInsert runs the batch's statement, and calls each for every message's row. Unless a transaction is open,
-// the statement is its own transaction, which Sync commits.
-func runInsert(ctx context.Context, conn *pgx.Conn, p *params, each func(row [][]byte)) (err error) {
-	name, sql := p.statement.name, p.statement.sql
-	whole := isUnnamed(conn)
-	if !whole {
-		if _, err := conn.Prepare(ctx, name, sql); err != nil { // sent only once per connection
-			return err
-		}
-	}
-	var settings []string // an open transaction already has them
-	if whole && conn.PgConn().TxStatus() == 'I' {
-		settings = []string{readCommitted, ownSettings.transaction}
-	}
-	pipeline := conn.PgConn().StartPipeline(ctx)
-	defer func() {
-		if closeErr := pipeline.Close(); err == nil {
-			err = closeErr
-		}
-	}()
-	for _, statement := range settings {
-		pipeline.SendQueryParams(statement, nil, nil, nil, nil)
-	}
-	if whole {
-		pipeline.SendQueryParams(sql, p.values(), nil, binary1, binary1)
-	} else {
-		pipeline.SendQueryPrepared(name, p.values(), binary1, binary1)
-	}
-	if err := pipeline.Sync(); err != nil {
-		return err
-	}
-	for range settings {
-		results, err := pipeline.GetResults()
-		if rows, ok := results.(*pgconn.ResultReader); ok && err == nil {
-			_, err = rows.Close()
-		}
-		if err != nil {
-			return err
-		}
-	}
-	results, err := pipeline.GetResults()
-	if err != nil {
-		return err
-	}
-	rows, ok := results.(*pgconn.ResultReader)
-	if !ok {
-		return fmt.Errorf("the insert returned an unexpected %T", results)
-	}
-	versionOK := false
-	for rows.NextRow() {
-		row := rows.Values()
-		versionOK = row[0][0] != 0
-		if binary.BigEndian.Uint64(row[1]) != 0 {
-			each(row)
-		}
-	}
-	if _, err := rows.Close(); err != nil {
-		return err
-	}
-	// The rows are not final until here, because a commit error arrives last.
-	if _, err := pipeline.GetResults(); err != nil {
-		return err
-	}
-	if !versionOK {
-		return inbox.ErrStaleSnapshot
-	}
-	return nil
 }

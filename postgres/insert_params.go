@@ -59,6 +59,12 @@ var insertParameters = map[string]parameter{
 	"lookup_no":    perLookup("bigint[]", func(p *params, v *batchLookup) { p.element8(v.no) }),
 	"lookup_key":   perLookup("text[]", func(p *params, v *batchLookup) { p.text(v.Key) }),
 	"lookup_value": perLookup("text[]", func(p *params, v *batchLookup) { p.text(v.Value) }),
+
+	// These are for lockLanes and stepLanes.
+	"again":    {"boolean", func(p *params) { p.flag(bool(newestID)) }},
+	"handlers": perLane("bigint[]", func(p *params, l *inbox.Lane) { p.element8(l.HandlerID) }),
+	"sources":  perLane("bigint[]", func(p *params, l *inbox.Lane) { p.element8(l.SourceID) }),
+	"keys":     perLane("text[]", func(p *params, l *inbox.Lane) { p.text(l.OrderingKey) }),
 }
 
 type parameter struct {
@@ -70,6 +76,7 @@ var (
 	perMessage = arrayOf(func(p *params) []inbox.Message { return p.messages })
 	perRoute   = arrayOf(func(p *params) []batchRoute { return p.routes })
 	perLookup  = arrayOf(func(p *params) []batchLookup { return p.lookups })
+	perLane    = arrayOf(func(p *params) []inbox.Lane { return p.lanes })
 
 	perReserved = arrayOf(func(p *params) []int64 { return p.reserved })
 	perArrival  = arrayOf(func(p *params) []time.Time { return p.arrivals })
@@ -135,6 +142,7 @@ type params struct {
 	messages []inbox.Message
 	routes   []batchRoute
 	lookups  []batchLookup
+	lanes    []inbox.Lane
 	objects  []objectID // those whose states the batch has
 
 	quarantined bool
@@ -176,12 +184,23 @@ func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *qu
 			p.lookups = append(p.lookups, batchLookup{v, no})
 		}
 	}
-	p.statement = insertStatements[batchKind{keyed: needsTransaction(batch), lookup: len(p.lookups) > 0}]
-	for _, parameter := range p.statement.parameters {
+	p.encodeFor(insertStatements[batchKind{keyed: needsTransaction(batch), lookup: len(p.lookups) > 0}])
+	return p
+}
+
+func (p *params) encodeFor(statement *insertStatement) {
+	p.statement = statement
+	for _, parameter := range statement.parameters {
 		parameter.encode(p)
 		p.end()
 	}
-	return p
+}
+
+// onLanes returns a call of lockStatement or stepStatement.
+func onLanes(statement *insertStatement, lanes []inbox.Lane) call {
+	p := &params{lanes: lanes}
+	p.encodeFor(statement)
+	return call{insertStatement: statement, values: p.values()}
 }
 
 func (p *params) addRoute(m *inbox.Message, r batchRoute) {

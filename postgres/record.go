@@ -139,6 +139,7 @@ func (db *DB) Record(ctx context.Context, owner string, results []inbox.Result) 
 	}
 	rest, err := db.Record(ctx, owner, results[n:])
 	if err != nil {
+		db.failedClaims.addNext(results)
 		return nil, err
 	}
 	return append(recorded, rest...), nil
@@ -159,12 +160,25 @@ func distinctDeliveries(results []inbox.Result) int {
 // recordDistinct is Record for results of different deliveries.
 func (db *DB) recordDistinct(ctx context.Context, owner string, results []inbox.Result) ([]inbox.Recorded, error) {
 	recorded := make([]inbox.Recorded, len(results))
-	var steered *retries.Results
+	var (
+		at        map[inbox.DeliveryID]inbox.Status
+		steered   *retries.Results
+		steps     laneSteps
+		committed bool // a retry for the statements after that must keep the claims in steps
+	)
 	err := db.persist(ctx, func(conn *pgx.Conn) (err error) {
-		var at map[inbox.DeliveryID]inbox.Status
-		if at, steered, err = db.recordAndNotify(ctx, conn, owner, results); err != nil {
+		switch {
+		case committed:
+		case db.needsFollowUp(results):
+			at, steered, err = db.recordAndNotify(ctx, conn, owner, results)
+		default:
+			steps = laneSteps{}
+			at, err = db.record(ctx, db.on(conn), owner, results, &steps)
+		}
+		if err != nil {
 			return err
 		}
+		committed = true
 		var lost []inbox.Result
 		for _, r := range results {
 			// A release that changed no row needs no record, because nothing was sent.
@@ -192,26 +206,29 @@ func (db *DB) recordDistinct(ctx context.Context, owner string, results []inbox.
 		for i, r := range results {
 			status, ok := at[r.DeliveryID]
 			recorded[i] = inbox.Recorded{Status: status, Stale: !ok}
+			steps.report(&r, &recorded[i])
 		}
 		return nil
 	})
 	if err != nil {
+		db.failedClaims.addNext(results)
 		return nil, fmt.Errorf("record %d results: %w", len(results), err)
 	}
 	steered.FollowUp(ctx)
 	return recorded, nil
 }
 
-// recordAndNotify records results. It uses an explicit transaction only for a handler with latest_only, for the
-// rules of pass_rejected, or if a delivery may be parked and a handler subscribes to that notice.
+// needsFollowUp reports whether further statements depend on what recording changes. They do for a handler with
+// latest_only, for the rules of pass_rejected, and if a delivery may be parked and a handler subscribes to that notice.
+func (db *DB) needsFollowUp(results []inbox.Result) bool {
+	notifies := slices.ContainsFunc(results, mayPark) && db.hasSubscriber(inbox.NoticeParked)
+	return notifies || slices.ContainsFunc(results, db.mayBeState) || slices.ContainsFunc(results, db.isSteered)
+}
+
+// recordAndNotify records results in one transaction with those statements.
 func (db *DB) recordAndNotify(
 	ctx context.Context, conn *pgx.Conn, owner string, results []inbox.Result,
 ) (at map[inbox.DeliveryID]inbox.Status, steered *retries.Results, err error) {
-	notifies := slices.ContainsFunc(results, mayPark) && db.hasSubscriber(inbox.NoticeParked)
-	if !notifies && !slices.ContainsFunc(results, db.mayBeState) && !slices.ContainsFunc(results, db.isSteered) {
-		at, err = db.record(ctx, db.on(conn), owner, results)
-		return at, nil, err
-	}
 	err = pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) (err error) {
 		if at, steered, err = db.recordAndSteer(ctx, tx, owner, results); err != nil {
 			return err
@@ -226,8 +243,9 @@ func mayPark(r inbox.Result) bool {
 }
 
 // record runs one statement for each kind of result and advances their lanes, in one transaction and one round trip.
+// Unless steps is nil, it also claims the deliveries that the results ask for.
 func (db *DB) record(
-	ctx context.Context, conn pg.Conn, owner string, results []inbox.Result,
+	ctx context.Context, conn pg.Conn, owner string, results []inbox.Result, steps *laneSteps,
 ) (map[inbox.DeliveryID]inbox.Status, error) {
 	var done, inOrder, failed, released []inbox.Result
 	for _, r := range results {
@@ -254,7 +272,7 @@ func (db *DB) record(
 	err = pg.KeepPlans(ctx, conn, func(batch *pgx.Batch) {
 		if len(lanes) > 0 {
 			batch.Queue(lockLanes, lockArgs(lanes, newestID))
-			defer queueSteps(batch, lanes)
+			defer steps.queue(batch, lanes, nextHolders(results))
 		}
 		for _, part := range []struct {
 			statement string

@@ -75,7 +75,7 @@ func (db *DB) recordAndSettle(
 ) (map[inbox.DeliveryID]inbox.Status, error) {
 	states := slices.DeleteFunc(slices.Clone(results), func(r inbox.Result) bool { return !db.mayBeState(r) })
 	if len(states) == 0 {
-		return db.record(ctx, tx, owner, results)
+		return db.record(ctx, tx, owner, results, nil)
 	}
 	claimed, unkeyed, err := db.claimedStates(ctx, tx, states)
 	if err != nil {
@@ -93,7 +93,7 @@ func (db *DB) recordAndSettle(
 	if err := holdLanes(ctx, tx, lanes); err != nil {
 		return nil, err
 	}
-	at, err := db.record(ctx, tx, owner, results)
+	at, err := db.record(ctx, tx, owner, results, nil)
 	if err == nil && len(unkeyed) > 0 {
 		err = cmp.Or(holdObjects(ctx, tx, objects), db.recallAccepted(ctx, tx, unkeyed), storeStateKeys(ctx, tx, unkeyed))
 	}

@@ -255,9 +255,7 @@ func (p *Processor) finish(b *batch, r inbox.Result) {
 		b.limitAge(b.snapshot.Handler(r.Handler), &r)
 	}
 	p.recorder.put(r)
-	// The next delivery of the key depends on this result. But behind one that was due on arrival, and so has started
-	// its lane, there usually is none.
-	if r.OrderingKey != "" && !r.NextRetryTime.Equal(r.ReceivedAt) {
+	if hasWaitedInLane(&r) {
 		p.recorder.hurry()
 	}
 	switch delay, ok := state.slotQueue.finished(); {

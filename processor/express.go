@@ -1,13 +1,14 @@
 package processor
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// reservation is the capacity that one handler has reserved for a batch of messages that is being stored.
+// reservation is the capacity that one handler has reserved for a batch of messages or results that is being stored.
 type reservation struct {
 	state    *handlerState
 	hold     *inbox.Hold
@@ -42,11 +43,7 @@ func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) 
 		defer p.attempts.Done()
 		b := &batch{snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started}
 		read := b.addStored(messages, stored, reservations, token)
-		for _, e := range reservations {
-			if e.reserved > 0 { // unused: the message was a duplicate, was not stored, or waits in its lane
-				e.state.slotQueue.outstanding.Add(int64(-e.reserved))
-			}
-		}
+		p.returnUnused(reservations)
 		if len(b.claims) > 0 {
 			p.cfg.Metrics.transitions.WithLabelValues(string(inbox.Processing)).Add(float64(len(b.claims)))
 			p.attempts.Go(func() { p.dispatch(workCtx, b, read) })
@@ -63,19 +60,45 @@ func (p *Processor) reserve(
 	for i := range messages {
 		for j := range messages[i].Routes {
 			r := &messages[i].Routes[j]
-			r.Hold, r.ClaimSeq = nil, 0
-			e := reservations[r.HandlerID]
-			if e == nil {
-				e = p.newReservation(snapshot.Handler(r.HandlerID), token)
-				reservations[r.HandlerID] = e
-			}
-			if e.state != nil && e.state.slotQueue.reserve() {
-				r.Hold = e.hold
-				e.reserved++
-			}
+			r.Hold, r.ClaimSeq = p.reserveOne(reservations, snapshot.Handler(r.HandlerID), token), 0
 		}
 	}
 	return reservations
+}
+
+// reserveOne adds a delivery to its handler's reservation. It returns nil if the delivery must not be claimed now.
+func (p *Processor) reserveOne(reservations map[int64]*reservation, h *inbox.Handler, token inbox.Token) *inbox.Hold {
+	e := reservations[h.ID]
+	if e == nil {
+		e = p.newReservation(h, token)
+		reservations[h.ID] = e
+	}
+	if e.state == nil || !e.state.slotQueue.reserve() {
+		return nil
+	}
+	e.reserved++
+	return e.hold
+}
+
+// returnUnused frees the capacity for which nothing was claimed, such as for a duplicate or an empty lane. No result
+// follows for it, so the claim loop is woken if it waits for capacity.
+func (p *Processor) returnUnused(reservations map[int64]*reservation) {
+	for _, e := range reservations {
+		if e.reserved > 0 {
+			if e.state.slotQueue.outstanding.Add(int64(-e.reserved)); e.state.slotQueue.moreReady.Load() {
+				p.Wake()
+			}
+		}
+	}
+}
+
+// addReserved adds a claim that has used its handler's reservation.
+func (b *batch) addReserved(c inbox.Claim, e *reservation) {
+	e.reserved--
+	if b.states[c.Handler] == nil {
+		b.add(c.Handler, e.state)
+	}
+	b.claims = append(b.claims, c)
 }
 
 // addStored adds the claims that the insert created to the batch. It returns their messages by message number.
@@ -90,11 +113,6 @@ func (b *batch) addStored(
 			if r.ClaimSeq == 0 {
 				continue
 			}
-			e := reservations[r.HandlerID]
-			e.reserved--
-			if b.states[r.HandlerID] == nil {
-				b.add(r.HandlerID, e.state)
-			}
 			b.now, claimed[m.ID] = m.ReceivedAt, &m
 			claim := inbox.Claim{
 				DeliveryID: inbox.DeliveryID{Message: m.ID, Handler: r.HandlerID}, SourceID: m.SourceID,
@@ -102,9 +120,9 @@ func (b *batch) addStored(
 				ReceivedAt: m.ReceivedAt, NextRetryTime: m.ReceivedAt, MaxRetryCount: r.MaxRetryCount,
 			}
 			if r.InOrder {
-				claim.OrderingKey = m.OrderingKey
+				claim.OrderingKey = cmp.Or(r.LaneKey, m.OrderingKey)
 			}
-			b.claims = append(b.claims, claim)
+			b.addReserved(claim, reservations[r.HandlerID])
 		}
 	}
 	return claimed

@@ -159,7 +159,7 @@ func New(cfg Config) *Processor {
 		handlers: make(map[int64]*handlerState), grants: make(chan []inbox.Pace, 1),
 		workerCalls: make(chan struct{}, cfg.Recorders), stopped: make(chan struct{}),
 	}
-	p.recorder.lanesAdvanced, p.polls.wake = p.Wake, p.Wake
+	p.recorder.lanesAdvanced, p.recorder.claimNext, p.polls.wake = p.Wake, p.claimNext, p.Wake
 	return p
 }
 

@@ -30,11 +30,14 @@ type recorder struct {
 	urgent        chan struct{}     // signals a result that another delivery waits for; one place per worker
 	lanesAdvanced func()            // called after a result that another delivery may have waited for
 	resultCounter resultCounter
+
+	claimNext func([]inbox.Result) func([]inbox.Recorded) // see Processor.claimNext
 }
 
 func newRecorder(cfg Config) *recorder {
 	return &recorder{
 		cfg: cfg, results: make(chan inbox.Result, maxUnrecorded), urgent: make(chan struct{}, cfg.Recorders),
+		claimNext:     func([]inbox.Result) func([]inbox.Recorded) { return func([]inbox.Recorded) {} },
 		resultCounter: resultCounter{store: cfg.Results, counts: make(map[[2]int64]*inbox.Results)},
 	}
 }
@@ -101,8 +104,10 @@ func (r *recorder) record(ctx context.Context, batch []inbox.Result) {
 	pause := minRecordBackoff
 	for {
 		timeout, cancel := context.WithTimeout(ctx, recordTimeout)
+		start := r.claimNext(batch)
 		recorded, err := r.cfg.Store.Record(timeout, r.cfg.Owner, batch)
 		cancel()
+		start(recorded)
 		if err == nil {
 			r.count(batch, recorded)
 			return
@@ -131,8 +136,8 @@ func (r *recorder) record(ctx context.Context, batch []inbox.Result) {
 
 // mayFreeOthers reports whether another delivery may be due because of a result. A newer state may have waited for it,
 // and the rules of pass_rejected may have started a probe or woken failed deliveries.
-func (r *recorder) mayFreeOthers(result *inbox.Result, status inbox.Status) bool {
-	inLane := result.OrderingKey != ""
+func (r *recorder) mayFreeOthers(result *inbox.Result, recorded inbox.Recorded) bool {
+	status, inLane := recorded.Status, result.OrderingKey != "" && !recorded.NoneReady
 	if inLane && (status == inbox.Done || status == inbox.ManualRequired || status == inbox.Waiting) {
 		return true
 	}
@@ -147,7 +152,7 @@ func (r *recorder) count(batch []inbox.Result, recorded []inbox.Recorded) {
 	r.resultCounter.add(batch, recorded)
 	lanesAdvanced := false
 	for i, rec := range recorded {
-		lanesAdvanced = lanesAdvanced || r.mayFreeOthers(&batch[i], rec.Status)
+		lanesAdvanced = lanesAdvanced || r.mayFreeOthers(&batch[i], rec)
 		if rec.Stale {
 			if batch[i].Verdict != inbox.VerdictRelease {
 				r.cfg.Metrics.stale.Inc()

@@ -97,3 +97,20 @@ func TestTenantKeyForRatesKeepsOrder(t *testing.T) {
 	erp.want(t, "0/57 v1", "7/57 v2", "7/57 v3")
 	s.CheckClean(t)
 }
+
+// TestATenantsLaneFollowsAClaimOnInsert: the result must advance the shop's own lane, which the insert has started.
+func TestATenantsLaneFollowsAClaimOnInsert(t *testing.T) {
+	t.Parallel()
+	s := startSite(t, rig.NewWorld(t))
+	release := make(chan struct{})
+	erp := s.addApp(t, "erp", map[string]any{"ordering": "key"}, func(event string) bool {
+		if event == order(1, 57, 1).name {
+			<-release
+		}
+		return true
+	})
+	s.deliver(t, order(1, 56, 1)) // the processor now knows the handler
+	s.send(t, order(1, 57, 1), order(1, 57, 2))
+	close(release)
+	s.wantInOrder(t, erp, order(1, 56, 1), order(1, 57, 1), order(1, 57, 2))
+}

@@ -10,6 +10,9 @@ import (
 // scan the whole table later.
 const Planned = pgx.QueryExecModeCacheDescribe
 
+// KeepPlansSettings is the statement with which KeepPlans begins.
+const KeepPlansSettings = `SELECT set_config('enable_seqscan', 'off', true), ` + FlushThis
+
 // KeepPlans runs statements with cached plans, because planning takes longer than processing a few rows.
 //
 // PostgreSQL may plan them while the table delivery is empty, so an index lookup must be the only way to reach its
@@ -17,7 +20,7 @@ const Planned = pgx.QueryExecModeCacheDescribe
 // lookup. A plain id = r.id would allow a merge join that reads the whole primary key for each result.
 func KeepPlans(ctx context.Context, conn Conn, queue func(*pgx.Batch)) error {
 	batch := &pgx.Batch{}
-	batch.Queue(`SELECT set_config('enable_seqscan', 'off', true), ` + FlushThis)
+	batch.Queue(KeepPlansSettings)
 	queue(batch)
 	if _, inTx := conn.(pgx.Tx); inTx { // outside a transaction, SET LOCAL logs a warning
 		batch.Queue(`SET LOCAL enable_seqscan TO DEFAULT`)

@@ -1,0 +1,106 @@
+package postgres_test
+
+import (
+	"io"
+	"net"
+	"net/url"
+	"sync/atomic"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/storetest"
+	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/postgres/pgtest"
+)
+
+// wire is a proxy for one connection. It counts the client's writes, and can stop passing them on.
+type wire struct {
+	writes atomic.Int64
+	budget atomic.Int64 // the bytes that it still passes on
+}
+
+func (w *wire) open(t *testing.T, databaseURL string) *postgres.DB {
+	t.Helper()
+	w.budget.Store(1 << 40)
+	cfg, err := pgconn.ParseConfig(databaseURL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server, err := net.Dial(pgconn.NetworkAddress(cfg.Host, cfg.Port))
+	if err != nil {
+		t.Fatal(err)
+	}
+	go func() {
+		client, err := listener.Accept()
+		if _ = listener.Close(); err != nil {
+			return
+		}
+		go func() { _, _ = io.Copy(client, server); _ = client.Close() }()
+		buffer := make([]byte, 1<<20)
+		for n, err := client.Read(buffer); err == nil; n, err = client.Read(buffer) {
+			w.writes.Add(1)
+			_, _ = server.Write(buffer[:max(0, n+int(min(0, w.budget.Add(int64(-n)))))])
+		}
+	}()
+	target := url.URL{
+		Scheme: "postgres", User: url.UserPassword(cfg.User, cfg.Password), Host: listener.Addr().String(),
+		Path: cfg.Database, RawQuery: "sslmode=disable",
+	}
+	db, err := postgres.Open(t.Context(), target.String(), 2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = server.Close(); db.Close() })
+	return db
+}
+
+func TestRoundTripsOfAnOrderedBatch(t *testing.T) {
+	t.Parallel()
+	databaseURL := pgtest.New(t).URL
+	f, w := storetest.Open(t, databaseURL), &wire{}
+	db, ids := w.open(t, databaseURL), 0
+	for bizKey, want := range map[bool]int64{false: 1, true: 2} {
+		fewest := int64(100)
+		for range 5 { // the first prepares statements, and one after a pause begins with a ping
+			ids++
+			m := f.Ordered(string(rune('a'+ids)), "key")
+			if bizKey {
+				m.BizKey = m.MessageID
+			}
+			before := w.writes.Load()
+			if _, err := db.Insert(t.Context(), f.Version, []inbox.Message{m}); err != nil {
+				t.Fatal(err)
+			}
+			fewest = min(fewest, w.writes.Load()-before)
+		}
+		if fewest != want {
+			t.Errorf("with a business key: %t; an insert takes %d round trips, want %d", bizKey, fewest, want)
+		}
+	}
+	f.CheckClean(t)
+}
+
+// TestAnInstanceFreezesWhileItSendsABody: only an idle transaction is ended by the server, which frees its lanes.
+func TestAnInstanceFreezesWhileItSendsABody(t *testing.T) {
+	t.Parallel()
+	databaseURL := pgtest.New(t).URL
+	f, w := storetest.Open(t, databaseURL), &wire{}
+	db := w.open(t, databaseURL)
+	if _, err := db.Insert(t.Context(), f.Version, []inbox.Message{f.Ordered("first", "key")}); err != nil {
+		t.Fatal(err)
+	}
+	large := f.Ordered("frozen", "other key")
+	large.Body = make([]byte, 100_000)
+	w.budget.Store(50_000)
+	if _, err := db.Insert(t.Context(), f.Version, []inbox.Message{large}); err == nil {
+		t.Fatal("half of a body is stored")
+	}
+	f.MustInsert(t, f.Ordered("from another instance", "other key"))
+	f.CheckClean(t)
+}
