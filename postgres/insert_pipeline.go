@@ -39,8 +39,12 @@ var (
 	}
 )
 
+// oneTripRows is the largest batch for which a round trip costs more than advancing lanes that don't need it.
+const oneTripRows = 16
+
 // insertAndCommit is insertInLanes with a transaction of its own, for a batch without states and stopped routes. It
-// takes one round trip. With a business key it takes two, because that key may turn out to be taken.
+// takes one round trip, or two if it must see the insert's result first: a business key may turn out to be taken, and
+// a large batch advances only the lanes whose delivery it hasn't claimed.
 func (db *DB) insertAndCommit(
 	ctx context.Context, conn *pgx.Conn, p *params, batch []inbox.Message,
 ) ([]inbox.Stored, error) {
@@ -63,7 +67,7 @@ func (db *DB) insertAndCommit(
 		}
 		return []call{commitCall}
 	}
-	if !slices.ContainsFunc(batch, func(m inbox.Message) bool { return m.BizKey != "" }) {
+	if len(batch) <= oneTripRows && !slices.ContainsFunc(batch, func(m inbox.Message) bool { return m.BizKey != "" }) {
 		return in.stored, in.run(ctx, conn, begin, end())
 	}
 	if err := in.run(ctx, conn, begin, nil); err != nil {
