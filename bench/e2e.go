@@ -19,7 +19,7 @@ type e2eCommand struct {
 	Size        int    `placeholder:"BYTES" help:"Send bodies of this size that consist of filler. By default, the bodies are generated events like a payment provider's, with 4.5 KB on average."`
 	Concurrency int    `default:"64" help:"Maximum number of concurrent requests to a handler."`
 	Rounds      int    `default:"5" help:"Number of rounds. The median is reported."`
-	Runs        string `default:"connect,slots,remote,low,key,slow,ordered,three,pull,lookup,latency" help:"The runs that follow the one with one unordered handler in each round, or none. With the settings of inboxd connect and a spool: connect, slots (with --concurrency), remote (the database is 1 ms away), low (100 a second), key (one ordering key), slow (an app of 200 ms). Without: ordered, three (handlers), pull, lookup (two keys), latency (at half the rate)."`
+	Runs        string `default:"all" help:"The runs that follow the bare one in each round: all, none, or a list. With connect's settings: connect, slots (with --concurrency), remote (database 1 ms away), low (100 a second), key (one ordering key), slow (200 ms app). Without: ordered, three (handlers), pull, lookup (two keys), latency (at half the rate)."`
 	Against     string `placeholder:"FILE" type:"existingfile" help:"Another build of inboxd to compare with. It runs in turns with this one, on a database of its own."`
 
 	Spool bool `env:"-" help:"Repeat the runs with one unordered and one ordered handler with a spool that isn't needed, in the folder for temporary files."`
@@ -43,15 +43,16 @@ func (cmd *e2eCommand) Validate() error {
 	}
 	known = append(known, "ordered", "three", "pull", "lookup", "latency")
 	for run := range strings.SplitSeq(cmd.Runs, ",") {
-		if run != "none" && !slices.Contains(known, run) {
-			return fmt.Errorf("--runs has %q; use %s or none, separated by commas", run, strings.Join(known, ", "))
+		if run != "all" && run != "none" && !slices.Contains(known, run) {
+			return fmt.Errorf("--runs has %q; use all, none, or some of %s, separated by commas", run, strings.Join(known, ", "))
 		}
 	}
 	return nil
 }
 
 func (cmd *e2eCommand) includes(run string) bool {
-	return slices.Contains(strings.Split(cmd.Runs, ","), run)
+	runs := strings.Split(cmd.Runs, ",")
+	return slices.Contains(runs, run) || slices.Contains(runs, "all")
 }
 
 // Run measures the path from a provider's request to the end of the delivery.
