@@ -295,6 +295,7 @@ linters:
             - "!${base-path}/outbox/**" # writes in the caller's transaction, and reads that service's database
             - "!${base-path}/examples/**" # services, with databases of their own
             - "!${base-path}/internal/lib/devpg/**" # has the rule after this one
+            - "!${base-path}/internal/lib/poolshare/**" # wraps pgx's pool, and has no SQL
             - "!${base-path}/internal/lib/dberr/**" # reads the drivers' errors
             - "!${base-path}/internal/lib/dsn/**" # makes the drivers' configurations
             - "!${base-path}/internal/lib/grants/**" # reads the catalogs, of inboxd's database and of outboxes

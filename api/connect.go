@@ -23,7 +23,9 @@ func (s *server) ConnectProvider(
 	if !inbox.IsWebURL(request.Body.URL) {
 		return nil, invalid("url", "must be an http or https URL")
 	}
-	to := &NewHandler{Name: in.Name, URL: request.Body.URL, Sources: []string{in.Name}, Concurrency: request.Body.Concurrency}
+	to := &NewHandler{
+		Name: in.Name, URL: request.Body.URL, Sources: []string{in.Name}, Concurrency: request.Body.Concurrency,
+	}
 	choices, token, err := s.chooseSettings(in, to)
 	if err != nil {
 		return nil, err

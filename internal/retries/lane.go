@@ -148,8 +148,8 @@ func (l *Lane) AfterFailure(h *Handler, a *Attempt, now time.Time) Plan {
 	return p
 }
 
-// noteOutdated marks a failed state that has an untried delivery before it: its attempt has caused the replay of a newer
-// state, which had arrived earlier. Each check would do so again, and the replay would end each series.
+// noteOutdated marks a failed state that has an untried delivery before it: its attempt has caused the replay of a
+// newer state, which had arrived earlier. Each check would do so again, and the replay would end each series.
 func (l *Lane) noteOutdated(a *Attempt) {
 	at := slices.IndexFunc(l.Deliveries, func(d Delivery) bool { return d.ID == a.ID })
 	if a.IsState && at > 0 && slices.ContainsFunc(l.Deliveries[:at], func(d Delivery) bool { return !d.failed() }) {
