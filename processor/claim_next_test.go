@@ -11,28 +11,36 @@ import (
 
 // TestClaimNext: the store claims a lane's next delivery only if the claim loop could do so too.
 func TestClaimNext(t *testing.T) {
+	openBreaker := func(_ *Processor, state *handlerState) {
+		state.breaker.mu.Lock()
+		defer state.breaker.mu.Unlock()
+		state.breaker.open = true
+	}
 	for name, test := range map[string]struct {
-		change func(*Processor, *inbox.Handler)
-		want   int // of ten results
+		settings inbox.Handler
+		change   func(*Processor, *handlerState)
+		want     int // of ten results
 	}{
-		"up to the slots":      {func(*Processor, *inbox.Handler) {}, 4},
-		"other keys are ready": {func(p *Processor, h *inbox.Handler) { p.handlers[h.ID].slotQueue.claimed(0, true) }, 2},
-		"paused":               {func(_ *Processor, h *inbox.Handler) { h.Paused = true }, 0},
-		"a rate limit":         {func(_ *Processor, h *inbox.Handler) { h.RateLimit = 100 }, 0},
-		"a tenant rate":        {func(_ *Processor, h *inbox.Handler) { h.TenantRate = 100 }, 0},
-		"an open breaker":      {func(p *Processor, h *inbox.Handler) { p.handlers[h.ID].breaker.open = true }, 0},
-		"stopping":             {func(p *Processor, _ *inbox.Handler) { p.openExpress(context.Background(), false) }, 0},
+		"up to the slots":      {want: 4},
+		"other keys are ready": {change: func(_ *Processor, s *handlerState) { s.slotQueue.claimed(0, true) }, want: 2},
+		"paused":               {settings: inbox.Handler{Paused: true}},
+		"a rate limit":         {settings: inbox.Handler{RateLimit: 100}},
+		"a tenant rate":        {settings: inbox.Handler{TenantRate: 100}},
+		"an open breaker":      {change: openBreaker},
+		"stopping":             {change: func(p *Processor, _ *handlerState) { p.openExpress(t.Context(), false) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := books(inbox.Breaker{Failures: 3, Pause: time.Hour})
-				h.Concurrency = 4
+				h.Concurrency, h.Paused = 4, test.settings.Paused
+				h.RateLimit, h.TenantRate = test.settings.RateLimit, test.settings.TenantRate
 				q := newQueue(h.ID, 0)
 				p := process(t, q, func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result {
 					return answer(200, h, c)
 				}, h)
-				synctest.Wait()
-				test.change(p, h)
+				if synctest.Wait(); test.change != nil {
+					test.change(p, p.handlers[h.ID])
+				}
 				waited := inbox.Claim{DeliveryID: inbox.DeliveryID{Handler: h.ID}, OrderingKey: "a", NextRetryTime: time.Now()}
 				results, recorded, holds := make([]inbox.Result, 10), make([]inbox.Recorded, 10), 0
 				for i := range results {
@@ -49,6 +57,7 @@ func TestClaimNext(t *testing.T) {
 				}
 				start(recorded)
 				time.Sleep(time.Minute)
+				synctest.Wait()
 				done, _ := q.finished()
 				if held := p.handlers[h.ID].slotQueue.outstanding.Load(); holds != test.want || done != holds/2 || held != 0 {
 					t.Errorf("%d results ask for a claim, want %d; %d are delivered, and %d slots stay held",
