@@ -32,7 +32,8 @@ func (w *wire) open(t *testing.T, databaseURL string) *postgres.DB {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server, err := net.Dial(pgconn.NetworkAddress(cfg.Host, cfg.Port))
+	network, address := pgconn.NetworkAddress(cfg.Host, cfg.Port)
+	server, err := net.Dial(network, address)
 	if err != nil {
 		t.Fatal(err)
 	}
