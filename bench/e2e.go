@@ -44,7 +44,8 @@ func (cmd *e2eCommand) Validate() error {
 	known = append(known, "ordered", "three", "pull", "lookup", "latency")
 	for run := range strings.SplitSeq(cmd.Runs, ",") {
 		if run != "all" && run != "none" && !slices.Contains(known, run) {
-			return fmt.Errorf("--runs has %q; use all, none, or some of %s, separated by commas", run, strings.Join(known, ", "))
+			return fmt.Errorf("--runs has %q; use all, none, or some of %s, separated by commas",
+				run, strings.Join(known, ", "))
 		}
 	}
 	return nil

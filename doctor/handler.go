@@ -188,7 +188,8 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 		fmt.Sprintf("The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
 		m.waiting()+m.latestFailure())
 	if m.TimesOut && !h.Pull {
-		f.Effect += " Requests time out, so more at a time could overload the handler. Make it faster, or raise --timeout."
+		f.Effect += " Requests time out, so more at a time could overload the handler. " +
+			"Make it faster, or raise --timeout."
 		f.addPing(h)
 		return
 	}

@@ -38,8 +38,8 @@ type Message struct {
 
 	// LookupValues are the distinct values of the source's lookup keys. Snapshot.Route sets them, and so does a lookup.
 	LookupValues []LookupValue
-	// Scan returns what verification has read of Body. It may be nil, and only saves reading Body again for those values.
-	// It is a function, so that the spool's encoding skips it.
+	// Scan returns what verification has read of Body. It may be nil, and only saves reading Body again for those
+	// values. It is a function, so that the spool's encoding skips it.
 	Scan func() any
 
 	OwnMessage bool    // store the message separately if MessageID exists with a different body

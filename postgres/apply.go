@@ -64,7 +64,8 @@ func (db *DB) Apply(ctx context.Context, work func(ApplyTx) error) error {
 
 func (db *DB) applyTx(tx pgx.Tx) ApplyTx {
 	inner := &DB{
-		connections: &connections{server: db.server, settings: db.settings}, secrets: db.secrets, expressions: db.expressions,
+		connections: &connections{server: db.server, settings: db.settings},
+		secrets:     db.secrets, expressions: db.expressions,
 	}
 	inner.sessions.Store(int32(sessionsOwn)) // the transaction has the settings already
 	inner.usePool(configuredPool{configuredConn: configuredConn{inner, savepoints{tx}}})

@@ -39,7 +39,8 @@ func (db *DB) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*in
 	statement := fmt.Sprintf(readMessages, first.Format(time.DateOnly), last.AddDate(0, 0, 1).Format(time.DateOnly))
 	var found []*inbox.Message
 	err := pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
-		batch.Queue(statement, pgx.StrictNamedArgs{"ids": ids, "received": received}).Query(func(rows pgx.Rows) (err error) {
+		args := pgx.StrictNamedArgs{"ids": ids, "received": received}
+		batch.Queue(statement, args).Query(func(rows pgx.Rows) (err error) {
 			found, err = pgx.CollectRows(rows, scanMessage)
 			return err
 		})

@@ -38,10 +38,12 @@ func TestAResultClaimsTheNextDelivery(t *testing.T) {
 		prepare           string
 		claims, noneReady bool
 	}{
-		"it asks":          {hold, ``, true, true},
-		"it doesn't ask":   {nil, ``, false, false},
-		"nothing waits":    {nil, `DELETE FROM delivery WHERE status = 'WAITING'`, false, true},
-		"the next is late": {hold, `UPDATE delivery SET not_before = now() + '1 h' WHERE status = 'WAITING'`, false, false},
+		"it asks":        {hold, ``, true, true},
+		"it doesn't ask": {nil, ``, false, false},
+		"nothing waits":  {nil, `DELETE FROM delivery WHERE status = 'WAITING'`, false, true},
+		"the next is delayed": {
+			hold, `UPDATE delivery SET not_before = now() + '1 h' WHERE status = 'WAITING'`, false, false,
+		},
 		"its claim is lost": {
 			hold, `UPDATE delivery SET claim_token = gen_random_uuid() WHERE status = 'PROCESSING'`, false, false,
 		},

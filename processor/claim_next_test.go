@@ -41,7 +41,9 @@ func TestClaimNext(t *testing.T) {
 				if synctest.Wait(); test.change != nil {
 					test.change(p, p.handlers[h.ID])
 				}
-				waited := inbox.Claim{DeliveryID: inbox.DeliveryID{Handler: h.ID}, OrderingKey: "a", NextRetryTime: time.Now()}
+				waited := inbox.Claim{
+					DeliveryID: inbox.DeliveryID{Handler: h.ID}, OrderingKey: "a", NextRetryTime: time.Now(),
+				}
 				results, recorded, holds := make([]inbox.Result, 10), make([]inbox.Recorded, 10), 0
 				for i := range results {
 					results[i] = answer(200, h, waited)
@@ -59,7 +61,8 @@ func TestClaimNext(t *testing.T) {
 				time.Sleep(time.Minute)
 				synctest.Wait()
 				done, _ := q.finished()
-				if held := p.handlers[h.ID].slotQueue.outstanding.Load(); holds != test.want || done != holds/2 || held != 0 {
+				held := p.handlers[h.ID].slotQueue.outstanding.Load()
+				if holds != test.want || done != holds/2 || held != 0 {
 					t.Errorf("%d results ask for a claim, want %d; %d are delivered, and %d slots stay held",
 						holds, test.want, done, held)
 				}

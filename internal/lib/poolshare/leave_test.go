@@ -35,7 +35,9 @@ func TestEveryUseFreesItsSlot(t *testing.T) {
 			_ = share.SendBatch(ctx, batch).Close()
 		},
 		"BeginTx": func(ctx context.Context, sql string) {
-			_ = pgx.BeginTxFunc(ctx, share, pgx.TxOptions{}, func(tx pgx.Tx) error { return tx.QueryRow(ctx, sql).Scan(&n) })
+			_ = pgx.BeginTxFunc(ctx, share, pgx.TxOptions{}, func(tx pgx.Tx) error {
+				return tx.QueryRow(ctx, sql).Scan(&n)
+			})
 		},
 		"Acquire": func(ctx context.Context, _ string) {
 			if _, release, err := share.Acquire(ctx); err == nil {

@@ -32,7 +32,9 @@ func TestAFullShareLeavesTheOthersAlone(t *testing.T) {
 }
 
 func TestTasksTakeTurns(t *testing.T) {
-	for takes, want := range map[time.Duration]time.Duration{time.Millisecond: time.Millisecond, time.Hour: longestTurn} {
+	for takes, want := range map[time.Duration]time.Duration{
+		time.Millisecond: time.Millisecond, time.Hour: longestTurn,
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			share, began, waits := New(nil), time.Now(), make(chan time.Duration)
 			task := periodic.Task{Every: 24 * time.Hour, Do: func(ctx context.Context) error {
