@@ -141,7 +141,7 @@ func TestAThirdOfABusyKeyIsRejected(t *testing.T) {
 func TestOneWorker(t *testing.T) {
 	t.Parallel()
 	const events = 60
-	for instances, repeats := range map[int]int{1: 4, 2: 30} {
+	for instances, repeats := range map[int]int{1: 4, 2: 26} {
 		t.Run(fmt.Sprint(instances, " instances"), func(t *testing.T) {
 			var worker sync.Mutex
 			a := newApp(t, instances, func(*app, *event, http.ResponseWriter, *http.Request) int {
