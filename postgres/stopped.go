@@ -13,7 +13,7 @@ import (
 // then created as usual, and parked in the same transaction.
 
 // parkNew is transition 5a of docs/design/states.md. Only the head of a lane can block it. So if the handler blocks on
-// parked deliveries, a WAITING delivery only gets the error, and stepLanes parks it when it becomes the head.
+// parked deliveries, a WAITING delivery only gets the error, and is parked when it becomes the head.
 const parkNew = `
 WITH given AS (
     SELECT g.*, h.when_parked = 'block' AND d.status = 'WAITING' AS waits
@@ -33,7 +33,7 @@ INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_to
 SELECT id, handler_id, source_id, now(), claim_seq, gen_random_uuid(), replay_no, 0, '0', last_class, last_error
 FROM parked`
 
-// mustPark is true of a WAITING delivery d that parkNew has left to stepLanes. No other has an error but no claim.
+// mustPark is true of a WAITING delivery d that parkNew could not park yet. No other has an error but no claim.
 const mustPark = `d.claim_seq = 0 AND d.last_class = 'request'`
 
 // parkStopped parks deliveries that the transaction has created. stopped has the reason for each. The caller must

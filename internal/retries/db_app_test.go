@@ -53,7 +53,8 @@ func (a *passingApp) refresh() {
 }
 
 // store stores messages whose key is their first letter; those with "-" have none. The app rejects those that end with
-// "!". It also rejects the type of those that end with "?", and ignores the type of those that end with "~".
+// "!". It also rejects the type of those that end with "?", and ignores the type of those that end with "~". A
+// limit stops the handler's expression on those that end with "#".
 func (a *passingApp) store(names ...string) {
 	var batch []inbox.Message
 	for _, name := range names {
@@ -63,6 +64,9 @@ func (a *passingApp) store(names ...string) {
 		}
 		m.MessageType = cmp.Or(map[byte]string{'?': "unknown", '~': "ignored"}[name[len(name)-1]], "paid")
 		m.Routes[0].MaxRetryCount, m.Routes[0].LatestOnly, m.EventTime = 36, a.latestOnly, a.eventTime
+		if strings.HasSuffix(name, "#") {
+			m.Routes[0].Stopped = "it takes too long"
+		}
 		batch = append(batch, m)
 	}
 	for i, stored := range a.MustInsert(a.t, batch...) {

@@ -193,16 +193,9 @@ func (l *storedLane) row(id int64) *row {
 	return nil
 }
 
-// rules returns the lane as the rules see it. They don't see a delivery that must be parked, or any after it.
+// rules returns the lane as the rules see it.
 func (l *storedLane) rules() *Lane {
-	lane := &Lane{PassedBy: l.passedBy}
-	for _, r := range l.rows {
-		if r.mustPark() {
-			break
-		}
-		lane.Deliveries = append(lane.Deliveries, r.Delivery)
-	}
-	return lane
+	return &Lane{PassedBy: l.passedBy, Deliveries: pg.Column(l.rows, func(r **row) Delivery { return (*r).Delivery })}
 }
 
 // firstHolding returns a number below which all deliveries have failed and may be passed. complete is false if the

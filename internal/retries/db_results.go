@@ -120,7 +120,7 @@ func (c *changes) steer(l *storedLane, h *Handler, now time.Time) {
 	}
 	var p Plan
 	switch {
-	case !l.canPlan(lane):
+	case !l.canPlan():
 	case e.result.Verdict == inbox.VerdictRetry:
 		p = lane.AfterFailure(h, &e.Attempt, now)
 	default:

@@ -104,7 +104,7 @@ func (db *DB) reviewDue(ctx context.Context, handler int64, progress *Progress) 
 		var c changes
 		for _, l := range f.lanes {
 			lane, p := l.rules(), Plan{}
-			if l.canPlan(lane) {
+			if l.canPlan() {
 				p = lane.Plan(f.handlers[handler], f.now)
 			}
 			c.store(l, lane, p, f.now)

@@ -86,6 +86,27 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 			t.Errorf("%d deliveries are parked after all their retries, want 2", n)
 		}
 	})
+	t.Run("a stopped expression parks its delivery behind a passed one", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.Exec(t, `UPDATE handler SET when_parked = 'block'`)
+		a.refresh()
+		a.backoff.Base = time.Hour
+		a.send("a1? a2")
+		a.wait(time.Minute)
+		a.send("a3# a4")
+		a.wait(10 * time.Second)
+		a.want("a2")
+		claimSeq := a.Value(t, `SELECT coalesce(max(claim_seq), 0) FROM delivery WHERE status = 'MANUAL_REQUIRED'`)
+		if claimSeq == 0 {
+			t.Fatal("no delivery is parked, so nothing shows why the key waits")
+		}
+		id := inbox.DeliveryID{Message: 3, Handler: a.HandlerID}
+		if _, err := a.Retry(t.Context(), storetest.Operator, id, claimSeq); err != nil {
+			t.Fatal(err)
+		}
+		a.wait(10 * time.Second)
+		a.want("a2 a3# a4")
+	})
 	t.Run("an operator retries a passed message", func(t *testing.T) {
 		a := newPassingApp(t)
 		a.backoff.Base = time.Hour

@@ -76,7 +76,7 @@ func (db *DB) giveTurn(ctx context.Context, handler int64, page int) (moved int,
 		var c changes
 		for _, l := range f.lanes {
 			lane, p := l.rules(), Plan{}
-			if l.canPlan(lane) {
+			if l.canPlan() {
 				p = lane.Plan(h, now)
 			}
 			if free && p.Place != (Place{}) {

@@ -23,6 +23,7 @@ WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 	moveDeliveries = `
 UPDATE delivery AS d
 SET status = g.status, resume_at = g.resume_at, probe_until = g.probe_until, probes_left = g.passes,
+    claim_seq = CASE WHEN g.status = 'MANUAL_REQUIRED' THEN nextval('claim_fence') ELSE d.claim_seq END,
     next_retry_time = CASE WHEN g.probe_until IS NULL AND g.passes IS NULL THEN coalesce(g.at, 'infinity')
                            ELSE least(g.at, (
         SELECT min(next_retry_time) FROM delivery WHERE handler_id = g.handler_id AND status IN ('PENDING', 'FAILED')
@@ -91,12 +92,11 @@ type laneChange struct {
 }
 
 // canPlan reports whether the rules may choose the lane's head. They may not while a step of a series is under way.
-func (l *storedLane) canPlan(lane *Lane) bool {
+func (l *storedLane) canPlan() bool {
 	head := l.row(l.head)
 	_, complete := l.firstHolding()
 	return complete && l.hasFailures() && head != nil && !head.probe && head.passesLeft == nil &&
-		(head.status == inbox.Pending || head.status == inbox.Failed) &&
-		len(lane.Deliveries) > 0 && lane.Deliveries[len(lane.Deliveries)-1].ID >= head.ID
+		(head.status == inbox.Pending || head.status == inbox.Failed)
 }
 
 // store adds what the rules have made of a lane. p is zero unless they could plan.
@@ -128,9 +128,8 @@ func (c *changes) store(l *storedLane, lane *Lane, p Plan, now time.Time) {
 
 func (c *changes) moveHead(l *storedLane, p Plan, now time.Time) {
 	former, head := l.row(l.head), l.row(p.Head)
-	inSeries := p.Turn.Held || !p.ProbeUntil.IsZero()
 	keepsTime := p.At.Equal(head.nextAttempt) || !p.At.After(now) && !head.nextAttempt.After(now)
-	if former == head && keepsTime && !inSeries {
+	if former == head && keepsTime && !p.inSeries() {
 		return
 	}
 	if former != head {
@@ -140,11 +139,16 @@ func (c *changes) moveHead(l *storedLane, p Plan, now time.Time) {
 		}
 		c.moves = append(c.moves, back)
 	}
-	m := move{
-		DeliveryID: inbox.DeliveryID{Message: head.ID, Handler: l.HandlerID}, status: inbox.Failed, at: p.At,
-		probeUntil: p.ProbeUntil,
+	c.moves = append(c.moves, headMove(inbox.DeliveryID{Message: head.ID, Handler: l.HandlerID}, head, p))
+}
+
+// headMove returns the change that makes a delivery the head of its lane.
+func headMove(id inbox.DeliveryID, head *row, p Plan) move {
+	if head.mustPark() {
+		return move{DeliveryID: id, status: inbox.ManualRequired}
 	}
-	if inSeries || !head.failed() { // an open breaker lets only PENDING deliveries through
+	m := move{DeliveryID: id, status: inbox.Failed, at: p.At, probeUntil: p.ProbeUntil}
+	if p.inSeries() || !head.failed() { // an open breaker lets only PENDING deliveries through
 		m.status = inbox.Pending
 	}
 	if head.Due.After(p.At) {
@@ -153,7 +157,7 @@ func (c *changes) moveHead(l *storedLane, p Plan, now time.Time) {
 	if p.Turn.Held {
 		m.passes = &p.Turn.Passes
 	}
-	c.moves = append(c.moves, m)
+	return m
 }
 
 func (c *changes) write(ctx context.Context, tx pgx.Tx) error {

@@ -76,6 +76,8 @@ type Plan struct {
 	Place    Place
 }
 
+func (p Plan) inSeries() bool { return p.Turn.Held || !p.ProbeUntil.IsZero() }
+
 // Place is a lane's place among those that wait for the turn. It is zero if the lane doesn't wait.
 type Place struct {
 	Urgent bool // it has a delivery that was never tried, and comes first
