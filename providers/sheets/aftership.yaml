@@ -75,7 +75,7 @@ ordering_key: ["{json:msg.id}", "{json:data.id}"]
 object: {types: [tracking_update, edd_revise], from: "{json:msg.id}"}
 biz_key:
   from: "{json:msg.id}/{json:msg.subtag}/{json:msg.updated_at}"
-lookup_keys: ["{json:msg.tracking_number}", "{json:data.rma_number}"]
+lookup_keys: ["{json:msg.tracking_number}", "{json:data.rma_number}", "{json:msg.order_id}", "{json:msg.order_number}"]
 event_time: {from: ["{json:ts}", "{json:date_time}"], unit: [s, date]}
 
 sample:

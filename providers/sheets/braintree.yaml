@@ -85,7 +85,13 @@ object:
   - {types: ["dispute_*"], from: "{payload:notification.subject.dispute.id}"}
   - {types: ["transaction_settle*"], from: "{payload:notification.subject.transaction.id}"}
 biz_key: {from: ["{payload:notification.subject.transaction.id}", "{payload:notification.subject.dispute.id}"]}
-lookup_keys: ["{payload:notification.subject.subscription.id}"]
+lookup_keys:
+  - "{payload:notification.subject.subscription.id}"
+  - "{payload:notification.subject.transaction.order-id}"
+  - "{payload:notification.subject.dispute.transaction.id}"
+  - "{payload:notification.subject.dispute.transaction.order-id}"
+  - "{payload:notification.subject.local-payment.transaction.order-id}"
+  - "{payload:notification.subject.local-payment-funded.transaction.order-id}"
 event_time: {from: "{payload:notification.timestamp}", unit: date}
 
 sample:

@@ -103,7 +103,15 @@ per_tenant: ["json:content.subscription.id", "json:content.customer.id", "json:c
   "json:content.coupon.id"]
 # The order matters, because payment events also contain the invoice.
 biz_key: {from: ["{json:content.transaction.id}", "{json:content.credit_note.id}", "{json:content.invoice.id}"]}
-lookup_keys: ["{json:content.customer.id}", "{json:content.subscription.id}", "{json:content.invoice.id}"]
+lookup_keys:
+  - "{json:content.customer.id}"
+  - "{json:content.subscription.id}"
+  - "{json:content.invoice.id}"
+  - "{json:content.invoice.customer_id}"
+  - "{json:content.credit_note.customer_id}"
+  - "{json:content.credit_note.reference_invoice_id}"
+  - "{json:content.transaction.customer_id}"
+  - "{json:content.order.subscription_id}"
 event_time: {from: "{json:occurred_at}", unit: s}
 duplicate: {without: ["json:webhook_status", "json:webhook_failure_reason", "json:webhooks"]}
 

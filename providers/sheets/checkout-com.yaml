@@ -51,7 +51,7 @@ ordering_key: "{json:data.id}"
 # A payment can have several captures and refunds. Each is an action.
 object: {types: ["payment_*"], from: "{json:data.id}/{json:data.action_id}"}
 biz_key: {from: ["{json:data.action_id}", "{json:data.id}"]}
-lookup_keys: ["{json:data.reference}", "{json:data.id}"]
+lookup_keys: ["{json:data.reference}", "{json:data.id}", "{json:data.payment_id}", "{json:data.payment_reference}"]
 # payment_captured and others have timestamp instead.
 event_time: {from: ["{json:created_on}", "{json:timestamp}"], unit: date}
 

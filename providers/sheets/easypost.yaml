@@ -72,7 +72,7 @@ message_type: "{json:description}"
 ordering_key: "{json:result.id}"
 object: {types: ["tracker.*", "batch.*", "scan_form.*", "insurance.*", "refund.*", "report.*"], from: ordering_key}
 biz_key: {from: "{json:result.id}/{json:result.status}/{json:result.updated_at}"}
-lookup_keys: ["{json:result.tracking_code}"]
+lookup_keys: ["{json:result.tracking_code}", "{json:result.shipment_id}", "{json:result.reference}"]
 event_time: {from: "{json:created_at}", unit: date}
 
 answer: {deadline: 6s}

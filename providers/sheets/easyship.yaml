@@ -69,4 +69,12 @@ sample:
   body: |-
     {"event_type": "$type", "resource_type": "shipment", "resource_id": "$id",
      "label": {"status": "success", "tracking_number": "1Z999AA10123456784", "label_url": "https://example.com/label.pdf"}}
-lookup_keys: ["{json:label.tracking_number}", "{json:resource_id}"]
+lookup_keys:
+  - "{json:label.tracking_number}"
+  - "{json:resource_id}"
+  - "{json:data.tracking_number}"
+  - "{json:data.platform_order_number}"
+  - "{json:label.platform_order_number}"
+  - "{json:tracking_status.tracking_number}"
+  - "{json:tracking_status.platform_order_number}"
+  - "{json:shipment.platform_order_number}"

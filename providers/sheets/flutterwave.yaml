@@ -44,7 +44,7 @@ variants:
         {"event": "$type", "data": {"id": "$id", "tx_ref": "order-1001", "flw_ref": "SAMPLE", "amount": 4200, "currency": "NGN",
          "charged_amount": 4200, "status": "successful", "payment_type": "card", "created_at": "$time",
          "customer": {"id": 1, "email": "buyer@example.com"}}}
-    lookup_keys: ["{json:data.tx_ref}", "{json:data.customer.id}"]
+    lookup_keys: ["{json:data.tx_ref}", "{json:data.customer.id}", "{json:txRef}"]
   v4:
     signature:
       scheme: hmac

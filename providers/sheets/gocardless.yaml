@@ -94,7 +94,12 @@ biz_key:
     - "{json:links.payment}"
     - "{json:links.payout}"
     - {text: "{json:links.mandate}", when: [{value: "{json:resource_type}", equals: mandates}]}
-lookup_keys: ["{json:links.payment}", "{json:links.subscription}", "{json:links.customer}"]
+lookup_keys:
+  - "{json:links.payment}"
+  - "{json:links.subscription}"
+  - "{json:links.customer}"
+  - "{json:links.payment_request_payment}"
+  - "{json:links.mandate_request_mandate}"
 event_time: {from: "{json:created_at}", unit: date}
 
 answer: {deadline: 9s}

@@ -54,6 +54,8 @@ lookup_keys:
   - "{json:data.attributes.order_number}"
   - "{json:data.attributes.order_id}"
   - "{json:data.attributes.subscription_id}"
+  - "{json:data.attributes.customer_id}"
+  - "{json:data.id}"
 event_time: {from: ["{json:data.attributes.updated_at}", "{json:data.attributes.created_at}"], unit: date}
 
 sample:

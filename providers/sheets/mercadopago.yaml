@@ -84,7 +84,7 @@ ordering_key:
   - "{json:type}/{json:id}"
   - "{json:topic}/{json:resource}"
 object: {types: ["payment.*", "order.*", "subscription_preapproval.*", updated], from: "{json:type}/{json:data.id}"}
-lookup_keys: ["{json:data.id}", "{json:data.external_reference}"]
+lookup_keys: ["{json:data.id}", "{json:data.external_reference}", "{json:data.payment_id}", "{json:data.customer_id}"]
 event_time: {from: "{json:date_created}", unit: date}
 
 sample:

@@ -75,7 +75,11 @@ object:
       "report.*", "subscription.*", "transaction.*"]
     from: "{json:data.id}"
 biz_key: {types: [transaction.completed], from: "{json:data.id}"}
-lookup_keys: ["{json:data.customer_id}", "{json:data.subscription_id}", "{json:data.transaction_id}"]
+lookup_keys:
+  - "{json:data.customer_id}"
+  - "{json:data.subscription_id}"
+  - "{json:data.transaction_id}"
+  - "{json:data.invoice_number}"
 event_time: {from: "{json:occurred_at}", unit: date}
 
 answer: {deadline: 4500ms}

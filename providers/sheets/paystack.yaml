@@ -94,7 +94,12 @@ object:
 tenant_key: "{query:merchant}"
 per_tenant: ["json:data.reference", "json:data.transaction.reference", "json:data.transaction_reference"]
 biz_key: {types: [charge.success], from: "{json:data.reference}"}
-lookup_keys: ["{json:data.reference}", "{json:data.customer.customer_code}", "{json:data.subscription_code}"]
+lookup_keys:
+  - "{json:data.reference}"
+  - "{json:data.customer.customer_code}"
+  - "{json:data.subscription_code}"
+  - "{json:data.transaction.reference}"
+  - "{json:data.invoice_code}"
 
 sample:
   message_type: charge.success

@@ -98,7 +98,7 @@ variants:
       headers: {OpenPayu-Signature: "sender=checkout;algorithm=MD5;content=DOCUMENT"}
       body: |-
         {"order": {"status": "$type"}}
-    lookup_keys: ["{json:order.extOrderId}", "{json:order.orderId}"]
+    lookup_keys: ["{json:order.extOrderId}", "{json:order.orderId}", "{json:extOrderId}"]
   europe-sha256:
     signature:
       algorithm: sha256
@@ -108,7 +108,7 @@ variants:
       headers: {OpenPayu-Signature: "sender=checkout;algorithm=SHA-256;content=DOCUMENT"}
       body: |-
         {"order": {"status": "$type"}}
-    lookup_keys: ["{json:order.extOrderId}", "{json:order.orderId}"]
+    lookup_keys: ["{json:order.extOrderId}", "{json:order.orderId}", "{json:extOrderId}"]
 default: india-txnid
 unnamed: india
 

@@ -45,7 +45,12 @@ message_type: "{json:type}"
 ordering_key: "{json:data.id}"
 object: {types: ["*.created", "*.updated", customer.state_changed, order.paid, "subscription.*"], from: ordering_key}
 biz_key: {from: "{json:data.id}"}
-lookup_keys: ["{json:data.customer_id}"]
+lookup_keys:
+  - "{json:data.customer_id}"
+  - "{json:data.customer.external_id}"
+  - "{json:data.subscription_id}"
+  - "{json:data.order_id}"
+  - "{json:data.invoice_number}"
 event_time: {from: "{json:timestamp}", unit: date}
 
 answer: {deadline: 9s}

@@ -88,7 +88,15 @@ object:
   - {types: ["subscription.*"], from: "{json:payload.subscription.entity.id}"}
 # The order matters, because refunds and disputes also contain their payment.
 biz_key: {types: [payment.captured], from: ["{json:payload.refund.entity.id}", "{json:payload.dispute.entity.id}", "{json:payload.payment.entity.id}"]}
-lookup_keys: ["{json:payload.payment.entity.order_id}", "{json:payload.payment.entity.id}"]
+lookup_keys:
+  - "{json:payload.payment.entity.order_id}"
+  - "{json:payload.payment.entity.id}"
+  - "{json:payload.order.entity.receipt}"
+  - "{json:payload.payment_link.entity.reference_id}"
+  - "{json:payload.subscription.entity.customer_id}"
+  - "{json:payload.invoice.entity.customer_id}"
+  - "{json:payload.invoice.entity.invoice_number}"
+  - "{json:payload.payment.entity.invoice_id}"
 event_time: {from: "{json:created_at}", unit: s}
 
 answer: {deadline: 4500ms}

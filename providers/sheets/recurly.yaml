@@ -56,7 +56,7 @@ variants:
     ping:
       headers: {Recurly-Notification-Id: $id}
       body: '{"id":"$id","object_type":"inboxd","event_type":"ping","event_time":"$time"}'
-    lookup_keys: ["{json:account_code}"]
+    lookup_keys: ["{json:account_code}", "{json:uuid}", "{json:invoice_number}", "{json:subscription_uuid}"]
   xml:
     secrets:
       basic_auth: the user and the password of the endpoint, as user:password

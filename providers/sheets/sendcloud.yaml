@@ -81,9 +81,16 @@ variants:
       body: |-
         {"event_type": "$type", "data": {"parcel": {"parcel_id": 1001, "tracking_number": "3S$id"},
          "event": {"event_type": "carrier", "timestamp": "$time", "phase": "delivered"}}}
-    lookup_keys: ["{json:data.parcel.tracking_number}"]
+    lookup_keys:
+      - "{json:data.parcel.tracking_number}"
+      - "{json:data.tracking_numbers[0].tracking_number}"
+      - "{json:data.order.order_number}"
 default: integration
 unnamed: carrier-time
 # With the carrier's time, a parcel's newest status may look older than the previous one.
 object: []
-lookup_keys: ["{json:parcel.order_number}", "{json:parcel.tracking_number}"]
+lookup_keys:
+  - "{json:parcel.order_number}"
+  - "{json:parcel.tracking_number}"
+  - "{json:parcel.external_order_id}"
+  - "{json:data.order_number}"

@@ -55,7 +55,7 @@ ordering_key: "{json:delivery_id}"
 object: {types: [event.delivery_status, event.courier_update], from: "{json:delivery_id}"}
 biz_key:
   from: "{json:delivery_id}/{json:status}"
-lookup_keys: ["{json:data.external_id}", "{json:delivery_id}"]
+lookup_keys: ["{json:data.external_id}", "{json:delivery_id}", "{json:external_id}", "{json:meta.external_order_id}"]
 event_time: {from: ["{json:updated}", "{json:created}", "{json:event_time}"], unit: [date, s]}
 
 sample:

@@ -76,7 +76,13 @@ object:
   - types: [payment.succeeded, payment.failed, "payment_method.*", "refund.*", "recurring.plan.*", "recurring.cycle.*"]
     from: "{json:data.id}"
 biz_key: {from: ["{json:data.data.payment_id}", "{json:data.id}", "{json:id}"]}
-lookup_keys: ["{json:data.reference_id}"]
+lookup_keys:
+  - "{json:data.reference_id}"
+  - "{json:external_id}"
+  - "{json:data.payment_request_id}"
+  - "{json:data.payment_id}"
+  - "{json:data.invoice_id}"
+  - "{json:data.customer_id}"
 event_time: {from: ["{json:created}", "{json:updated}"], unit: date}
 
 sample:
