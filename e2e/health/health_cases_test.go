@@ -230,6 +230,10 @@ func (p *patient) wrongSecret() func(client.Finding) {
 	p.webhooks("another secret of the shop")
 	p.subscribe(http.StatusOK)
 	p.post(2, "paid")
+	rig.Eventually(p.T, "the requests, which are counted first, are in the quarantine", func() bool {
+		return p.w.Count(p.T, `SELECT count(*) FROM quarantine JOIN source AS s ON s.id = source_id WHERE name = $1`,
+			p.name) == 2
+	})
 	return func(f client.Finding) {
 		p.i.Call(p.T, http.MethodPatch, "/sources/"+p.name, map[string]any{"secrets": []string{rig.ShopSecret}}, nil)
 		p.allSay(client.HealthUnknown) // until a request shows whether that has helped
