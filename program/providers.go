@@ -121,6 +121,9 @@ func (cmd *providersShow) Run(c *commandIO) error {
 			for _, object := range v.Objects {
 				fmt.Fprintf(w, "  object, for --latest-only\t%s\n", object)
 			}
+			if v.Decisions != "" {
+				fmt.Fprintf(w, "  warning\t%s\n", v.Decisions)
+			}
 			for _, warning := range v.Warnings {
 				fmt.Fprintf(w, "  warning\t%s\n", warning)
 			}

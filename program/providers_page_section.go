@@ -41,7 +41,7 @@ func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (prov
 		return providerSection{}, fmt.Errorf("connect %s: %w", p.Name, err)
 	}
 	return providerSection{
-		Purpose: "[Connect](#connect-a-provider) " + markdownText(p.Facts.Vendor) + " to get the source's URL",
+		Purpose: "[Connect](#connect-a-provider) " + markdownText(p.Facts.Vendor),
 		Command: connectLine(p, plan, source.Variant != ""),
 		Outage:  outageText(vendor, p), Notes: providerNotes(p, plan.Variant),
 	}, nil
@@ -63,6 +63,9 @@ func connectLine(p *providers.Provider, plan connect.Plan, needsVariant bool) st
 	if needsVariant || slices.ContainsFunc(variantMention.FindAllStringSubmatch(p.About, -1),
 		func(m []string) bool { return m[1] == v.Name }) {
 		line += " --variant " + v.Name
+	}
+	if slices.Contains(v.URLWithout, p.Name) {
+		line += " --name " + p.Facts.Category + "s"
 	}
 	if plan.NeedsSecret() {
 		line += " --secret-file secret.txt"
@@ -121,6 +124,9 @@ func providerNotes(p *providers.Provider, v providers.Variant) (notes []string) 
 			warning = strings.Replace(short, "signature doesn't", link, 1) + "."
 		}
 		notes = append(notes, "**Warning:** "+warning)
+	}
+	if v.Decisions != "" {
+		notes = append(notes, "**Warning:** "+v.Decisions)
 	}
 	if v.Unsigned && !strings.Contains(strings.Join(notes, ""), link+" protect the body") {
 		notes = append(notes, "The body [isn't signed](#unsigned-parts).")

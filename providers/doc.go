@@ -125,6 +125,11 @@
 //	warnings          texts on how messages can be forged or missed, and how to prevent it. Sources show them
 //	path_token        true if inboxd connect should give sources a secret URL. The default is true if a warning has the
 //	                  words "path token". A source with an unsigned body, id, type or key gets one even with false
+//	decisions         about: the requests whose answer the vendor acts on, so that inboxd can't answer for the app.
+//	                  connect and doctor warn of them. With types (globs), doctor does so only after one has arrived
+//	advice            what an unchanged app may need, with the command for it. connect prints these texts, with the
+//	                  names in place of $source and $handler
+//	url_without       words in lower case that the vendor refuses in a URL
 //	timestamp           in           a signed place, or a place in the token
 //	                    unit         s, ms, s-or-ms, date (UTC by default), utc+3, utc+5:30, utc+6, utc+7, utc+8
 //	                    tolerance    a duration that applies in both directions, or off

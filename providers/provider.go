@@ -47,6 +47,15 @@ type Variant struct {
 	AsProvider string `json:"as_provider"`
 	// ReplacedBy is the variant that new sources should use instead. This variant still works.
 	ReplacedBy string `json:"replaced_by,omitempty"`
+
+	// Decisions describes the requests whose answer the vendor acts on. It gets inboxd's answer, not the app's.
+	Decisions string `json:"decisions,omitempty"`
+	// DecisionTypes are the types of those requests, as globs. It is empty if any account may get them.
+	DecisionTypes []string `json:"-"`
+	// Advice is what inboxd connect prints. $source and $handler stand for the names.
+	Advice []string `json:"-"`
+	// URLWithout lists the words that the vendor refuses in a URL.
+	URLWithout []string `json:"url_without,omitempty"`
 }
 
 // Field is a secret or config value that an operator enters.
@@ -110,6 +119,7 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			Answer:   strings.TrimSpace(fmt.Sprintf("%d %s", spec.answer.Status, spec.answer.Body)),
 			Warnings: spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
 			TenantKey: spec.tenantKey, Objects: spec.describeObjects(),
+			Decisions: spec.decisions, DecisionTypes: spec.decisionTypes, Advice: spec.advice, URLWithout: spec.urlWithout,
 		}
 		v.Warnings = append(v.Warnings, s.repeatWarning(&spec)...)
 		if len(spec.lookupKeys) > 0 { // a variant may replace the sheet's list by an empty one

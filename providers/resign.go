@@ -46,6 +46,9 @@ func (s *spec) resignScheme() resign.Scheme {
 		scheme.Kind = resign.Nothing
 	case sig.scheme == "token":
 		scheme.Kind, scheme.HasPing = resign.PlainSecret, sig.in != nil && !sig.in.isOfBody()
+		if sig.in != nil && sig.in.kind == inQuery {
+			scheme.Parameter = sig.in.name
+		}
 	case sig.scheme == "hmac", sig.scheme == "digest", sig.scheme == "paytm",
 		sig.scheme == "jwt-hs256" && s.sample.opened != "": // the claims come from the sample
 		scheme.Kind, scheme.HasPing = resign.SharedSecret, s.ping.body != ""

@@ -403,3 +403,23 @@ func TestSecondKeyFormat(t *testing.T) {
 		}
 	}
 }
+
+func TestShopifyOrdersAParcelsEvents(t *testing.T) {
+	source, err := embedded(t).Mock("shopify", "deliveries-by-parcel")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := configure(t, source)
+	for topic, body := range map[string]string{
+		"fulfillments/update":       `{"id": 7, "order_id": 1001}`,
+		"fulfillment_events/create": `{"id": 8, "fulfillment_id": 7, "happened_at": "2026-01-01T00:00:00Z"}`,
+	} {
+		r, err := v.Sign(providers.Draft{Now: now, MessageType: topic, Body: []byte(body)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if items, err := v.Verify(r); err != nil || items[0].OrderingKey != "7" {
+			t.Errorf("%s: Verify = %+v, %v, want the ordering key 7", topic, items, err)
+		}
+	}
+}

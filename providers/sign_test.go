@@ -186,7 +186,7 @@ func TestMock(t *testing.T) {
 					t.Fatal(err)
 				}
 				for _, item := range items {
-					if item.MessageType == "" && name != "none" {
+					if item.MessageType == "" && name != "none" && name != "token" {
 						t.Errorf("a message without a type: %+v", item)
 					}
 				}

@@ -46,6 +46,12 @@ type spec struct {
 	pathToken      *bool    // whether sources need a secret URL; nil if the sheet doesn't say
 	unsignedPlaces []string // declared unsigned places that ids, types or keys depend on
 	replacedBy     string   // the variant that new sources should use instead
+
+	// Only inboxd connect and doctor need these.
+	decisions     string   // the requests whose answer the vendor acts on
+	decisionTypes []string // their types, if few accounts get them
+	advice        []string
+	urlWithout    []string // words that the vendor refuses in a URL
 }
 
 // named is a name with its description for operators.
@@ -99,6 +105,11 @@ func (s *spec) members(r *reader) map[string]func(node) {
 		s.pathToken = new(bool) // a variant must not change the value that it has inherited
 		r.flag(s.pathToken)(n)
 	}
+	members["decisions"] = func(n node) {
+		r.object(n, map[string]func(node){"about": r.text(&s.decisions), "types": r.texts(&s.decisionTypes)})
+	}
+	members["advice"] = r.texts(&s.advice)
+	members["url_without"] = r.texts(&s.urlWithout)
 	members["unsigned_places"] = r.placeNames(&s.unsignedPlaces, declarablePlaces)
 	maps.Copy(members, s.identity.members(r))
 	return members

@@ -106,6 +106,9 @@ variants:
     message_type: "{json:type}"
     ordering_key: "{json:data.id}"
     object: {types: ["balancePlatform.transfer.*"], from: "{json:data.id}"}
+    decisions:
+      about: Adyen expects a decision in the answer to a relayed authorisation or authentication, and inboxd's has none.
+      types: ["*.relayed"]
     event_time: {from: "{json:timestamp}", unit: date}
     sample:
       message_type: balancePlatform.accountHolder.updated
@@ -163,6 +166,11 @@ signature:
   algorithm: sha256
   key: hex
   encoding: base64
+
+advice:
+  - >-
+    If the webhook has Basic authentication, inboxd drops the password. If your app checks it, run:
+    echo '{"basic": {"username": "USER", "password": "PASSWORD"}}' | inboxd handlers change $handler --credentials-file -
 
 # Older accounts expect this text; newer accounts ignore it.
 answer: {content_type: text/plain, body: "[accepted]", deadline: 9s}

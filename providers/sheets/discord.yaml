@@ -11,8 +11,7 @@ facts:
   pitfalls:
     - Discord sends forged requests as a test, and removes a URL that accepts one.
     - >-
-      inboxd defers its response to an interaction. A handler must follow up with the interaction's token within 15
-      minutes. Until then, the user sees that the app is thinking.
+      inboxd defers its response to an interaction. A handler must follow up with its token within 15 minutes.
     - Autocompletion can't be deferred, so it doesn't work through an inbox.
   sources: [discord/discord-api-docs, discord-interactions for JavaScript]
 
@@ -47,6 +46,10 @@ variants:
     ordering_spans: channel
     # Deferred: the handler's answer follows.
     answer: {content_type: application/json, body: '{"type":5}', deadline: 2500ms}
+    decisions:
+      about: >-
+        Each interaction gets a deferred answer, so the user sees that the app is thinking until a handler follows up
+        with the interaction's token.
     sample:
       message_type: "2"
       body: |-

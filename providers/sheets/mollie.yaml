@@ -58,6 +58,10 @@ variants:
       body: |-
         {"resource": "event", "id": "event_$id", "type": "$type", "entityId": "hook_inboxd", "createdAt": "$time", "_links": {}}
     lookup_keys: ["{json:entityId}"]
+    advice:
+      - >-
+        Requests to a payment's webhookUrl aren't signed, and would get 401. If your app gets those, enter a long random
+        token with: inboxd sources change $source --variant classic-token --lookup-key '{form:id}' --secret-file -
   classic-token:
     secrets:
       url_token: a long random token that you choose and append to each webhookUrl as ?token=…

@@ -14,8 +14,6 @@ facts:
       The token authenticates the sender, but not the body. Check the Transaction Status API before you fulfil an
       order.
     - >-
-      Don't use the source's URL as the ValidationURL: inboxd's response would accept every payment.
-    - >-
       Detail: A confirmation with an empty OrgAccountBalance looks like a validation request, and gets that type.
     - >-
       Detail: Only confirmations and validation requests have an event time.
@@ -82,6 +80,9 @@ biz_key:
     - "{json:TransID}"
 lookup_keys: ["{json:BillRefNumber}", "{json:TransID}", "{json:Body.stkCallback.CheckoutRequestID}"]
 event_time: {from: "{json:TransTime}", unit: utc+3}
+
+decisions: {about: "As the ValidationURL, inboxd would accept every payment."}
+url_without: [mpesa, safaricom]
 
 answer: {content_type: application/json, body: '{"ResultCode": 0, "ResultDesc": "Accepted"}'}
 

@@ -13,6 +13,8 @@ signature:
 
 settings: [items, message_id, message_type, event_time, answer, sample]
 
+advice: ["If the sender has a fixed token in a header, inboxd may drop it. The provider token checks it and passes it on."]
+
 message_id: "body:{sha256:body}"
 
 sample:

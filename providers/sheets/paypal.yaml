@@ -73,7 +73,12 @@ object:
       "CATALOG.PRODUCT.*", BILLING.SUBSCRIPTION.ACTIVATED, BILLING.SUBSCRIPTION.UPDATED, BILLING.SUBSCRIPTION.SUSPENDED]
     from: "{json:resource.id}"
 biz_key: {types: [PAYMENT.CAPTURE.COMPLETED], from: "{json:resource.id}/{json:event_type}"}
-lookup_keys: ["{json:resource.custom_id}"]
+lookup_keys:
+  - "{json:resource.custom_id}"
+  - "{json:resource.invoice_id}"
+  - "{json:resource.purchase_units[0].custom_id}"
+  - "{json:resource.purchase_units[0].invoice_id}"
+  - "{json:resource.supplementary_data.related_ids.order_id}"
 event_time: {from: "{json:create_time}", unit: date}
 
 events:

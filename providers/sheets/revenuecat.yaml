@@ -11,6 +11,7 @@ facts:
   pitfalls:
     - Fetch the subscriber from the API before you grant anything, or use variant signature, which protects the body.
     - Cancellations may come 2 h late.
+    - A TRANSFER has no ordering key, so it may overtake its purchase.
     - >-
       Two projects may have the same user ids. If several send to one source, add ?project=NAME to the URL of each, and
       set the suggested tenant key.
@@ -18,8 +19,8 @@ facts:
       Detail: Without an Authorization value in the dashboard the header is missing, and the variant authorization
       refuses the request.
     - >-
-      Detail: A TRANSFER has no ordering key. Events without an original transaction, such as INVOICE_ISSUANCE and
-      TEMPORARY_ENTITLEMENT_GRANT, have the user as their key, so they aren't ordered with the subscription.
+      Detail: Events without an original transaction, such as INVOICE_ISSUANCE and TEMPORARY_ENTITLEMENT_GRANT,
+      have the user as their key, so they aren't ordered with the subscription.
   sources: [RevenueCat/revenuecat-docs, www.revenuecat.com/docs/integrations/webhooks]
   checked:
     date: 2026-12-26
@@ -55,7 +56,14 @@ object: []
 tenant_key: "{query:project}"
 partly_per_tenant: ["json:event.app_user_id"]
 biz_key: {from: "{json:event.transaction_id}"}
-lookup_keys: ["{json:event.app_user_id}", "{json:event.original_transaction_id}"]
+lookup_keys:
+  - "{json:event.app_user_id}"
+  - "{json:event.original_transaction_id}"
+  # A TRANSFER lists each user's aliases, often an anonymous id and the app's own.
+  - "{json:event.transferred_from[0]}"
+  - "{json:event.transferred_from[1]}"
+  - "{json:event.transferred_to[0]}"
+  - "{json:event.transferred_to[1]}"
 event_time: {from: "{json:event.event_timestamp_ms}", unit: ms}
 
 sample:

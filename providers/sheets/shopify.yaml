@@ -2,8 +2,8 @@ name: shopify
 about: >-
   For a shop, create a JSON webhook with the source's URL for each event in the shop's admin, under Settings,
   Notifications, Webhooks. The secret is the signing secret shown below that list. For an app, subscribe its topics to
-  the source's URL. The secret is the app's client secret. Variant deliveries-by-resource is recommended. If the
-  headers begin with Shopify- instead of X-Shopify-, use variant events-by-resource.
+  the source's URL, as their callbackUrl. The secret is the app's client secret. Variant deliveries-by-parcel is
+  recommended. If the headers begin with Shopify- instead of X-Shopify-, use variant events-by-resource.
 facts:
   vendor: Shopify
   category: platform
@@ -17,7 +17,10 @@ facts:
       During a rotation, Shopify signs with the oldest client secret that isn't revoked, so give the source both
       secrets.
     - Only the body is signed, not the topic. Use a separate source for topics that move money.
-    - Variant deliveries-by-resource delivers an event twice if two subscriptions report it.
+    - Variant deliveries-by-parcel delivers an event twice if two subscriptions report it.
+    - >-
+      Detail: Variant deliveries-by-parcel is deliveries-by-resource, except that it orders fulfillment_events/* with
+      their fulfillment.
     - >-
       Detail: The variants that end in -by-resource take the event time from the header Triggered-At, which isn't
       signed either. The others read the body's id and updated_at, which most topics lack.
@@ -109,6 +112,34 @@ variants:
         X-Shopify-Shop-Domain: sample.myshopify.com
         X-Shopify-Api-Version: 2026-10
         X-Shopify-Triggered-At: $time
+  deliveries-by-parcel:
+    replaces: deliveries-by-resource
+    ordering_key:
+      # A fulfillment event has an id of its own, but reports on the parcel of its fulfillment.
+      - {text: "{json:fulfillment_id}", when: [{value: "{json:happened_at}", present: true}]}
+      - text: "{json:admin_graphql_api_id}"
+        when: [{value: "{json:admin_graphql_api_id}", matches: "gid://shopify/Return/.+"}]
+      - "{json:id}"
+      - "inventory_level/{json:inventory_item_id}/{json:location_id}"
+      - "{json:admin_graphql_api_id}"
+      - "{json:token}"
+      - "{json:fulfillment_order.id}"
+      - "{json:original_fulfillment_order.id}"
+      - "{json:fulfillment_order_merges.fulfillment_order.id}"
+      - "{json:app_subscription.admin_graphql_api_id}"
+      - "{json:app_purchase_one_time.admin_graphql_api_id}"
+      - "{json:company_contact.admin_graphql_api_id}+{json:company_location.admin_graphql_api_id}"
+      - "{json:admin_graphql_api_customer_kept_id}"
+      - "product_listing/{json:product_listing.product_id}"
+      - "scheduled_product_listing/{json:scheduled_product_listing.product_id}"
+      - "collection_listing/{json:collection_listing.collection_id}"
+      - "{json:productFeed.id}+{json:product.id}"
+      - "{json:productFeed.id}"
+      - "subscription_contract/{json:subscription_contract_id}/{json:cycle_index}"
+      - "subscription_contract/{json:subscription_contract_id}"
+      - "order_edit/{json:order_edit.order_id}"
+      - "{header:X-Shopify-Topic}:{json:order_id}"
+      - "{header:X-Shopify-Topic}:{json:customer_id}"
   webhooks:
     signature:
       in: header:X-Shopify-Hmac-Sha256
@@ -192,10 +223,15 @@ object:
     from: "{json:id}"
 biz_key:
   from: "{json:id}/{json:updated_at}"
-lookup_keys: ["{json:id}", "{json:order_id}", "{json:name}"]
+lookup_keys: ["{json:id}", "{json:order_id}", "{json:name}", "{json:order_edit.order_id}"]
 event_time: {from: "{json:updated_at}", unit: date}
 
 answer: {deadline: 4500ms}
+
+advice:
+  - >-
+    If your app calls webhooks.register, make the source's URL the callbackUrl of its handlers. Otherwise that call
+    deletes a subscription that you have edited.
 
 # The topic isn't signed, so the body must mean nothing under any topic. Shopify's libraries demand these headers.
 ping:

@@ -9,9 +9,6 @@ facts:
   timeout: 3s
   retries: immediately, after a minute and after 5 minutes, and disables events if most of them fail (reported)
   pitfalls:
-    - >-
-      inboxd answers slash commands and interactions with an empty response. A handler can write to their response_url
-      for 30 minutes.
     - Bots get their own messages too.
   sources: [slack-go/slack, docs.slack.dev]
 
@@ -51,6 +48,8 @@ biz_key: {from: "{json:team_id}/{json:event.channel}/{json:event.ts}"}
 event_time: {from: "{json:event_time}", unit: s}
 
 answer: {deadline: 2500ms}
+decisions:
+  about: Slash commands and interactions get an empty answer. A handler can write to their response_url for 30 minutes.
 
 tenant_key: "{json:team_id}"
 

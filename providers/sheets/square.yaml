@@ -63,7 +63,15 @@ object:
       payment.updated, refund.updated, subscription.updated, team_member.updated, terminal.checkout.updated]
     from: "{json:data.id}"
 biz_key: {from: "{json:data.id}"}
-lookup_keys: ["{json:data.object.payment.order_id}", "{json:data.object.refund.order_id}"]
+lookup_keys:
+  - "{json:data.object.payment.order_id}"
+  - "{json:data.object.payment.reference_id}"
+  - "{json:data.object.refund.order_id}"
+  - "{json:data.object.refund.payment_id}"
+  - "{json:data.object.invoice.order_id}"
+  - "{json:data.object.invoice.invoice_number}"
+  - "{json:data.object.invoice.subscription_id}"
+  - "{json:data.object.dispute.disputed_payment.payment_id}"
 event_time: {from: "{json:created_at}", unit: date}
 
 answer: {deadline: 9s}

@@ -1,7 +1,7 @@
 name: stripe
 about: >-
-  Add an endpoint with the source's URL, reveal its signing secret (whsec_…), and enter the complete secret. Each
-  endpoint and Stripe's CLI have separate secrets. Variant thin is for a destination with thin events.
+  Edit your app's endpoint to have the source's URL, and enter its signing secret (whsec_…). A new endpoint has a new
+  secret, which your app would need too. Variant thin is for a destination with thin events.
 facts:
   vendor: Stripe
   category: payment
@@ -17,6 +17,11 @@ facts:
     - >-
       A snapshot event's time has whole seconds, so events of the same second are never marked late. Fetch the object
       if you need its latest state.
+    - >-
+      One checkout's events concern several objects, so they reach the app at the same time. To send a customer's events
+      one by one, use the settings {"ordering_key": ["{json:data.object.customer}", "{json:data.object.id}"]}.
+    - >-
+      Detail: Stripe's CLI has a secret of its own.
     - >-
       Detail: A secret that was copied with white space around it would never match, so inboxd trims it.
     - >-
@@ -124,6 +129,12 @@ lookup_keys:
   - "{json:data.object.client_reference_id}"
   - "{json:data.object.customer}"
   - "{json:data.object.payment_intent}"
+  - "{json:data.object.subscription}"
+  # An invoice names its subscription here since API version 2025-03-31.
+  - "{json:data.object.parent.subscription_details.subscription}"
+decisions:
+  about: Stripe Issuing expects a decision in the answer to issuing_authorization.request, and inboxd's has none.
+  types: [issuing_authorization.request]
 # Events of API v2 write a date.
 event_time: {from: "{json:created}", unit: [s, date]}
 # Stripe's test button sends every event under this id.

@@ -11,9 +11,7 @@ facts:
   timeout: as configured for the webhook; about 5s for Auth Hooks (reported)
   retries: none for Database Webhooks, so compare with the table regularly. Auth Hooks get up to 3 attempts (reported)
   pitfalls:
-    - >-
-      The response to an Auth Hook decides whether the login succeeds. inboxd only stores the request, and allows every
-      login.
+    - Behind inboxd, an Auth Hook allows every login.
     - >-
       Each project counts its own rows. If several send to one source, add ?project=NAME to the URL of each, and set the
       suggested tenant key.
@@ -54,6 +52,7 @@ variants:
     message_type: ["{json:type}", "{json:metadata.name}", auth-hook]
     ordering_key: ["{json:user.id}", "{json:user_id}"]
     answer: {content_type: application/json, body: "{}", deadline: 4500ms}
+    decisions: {about: "The answer to an Auth Hook decides whether the login succeeds, and inboxd allows every login."}
     sample:
       message_type: before-user-created
       headers: {webhook-id: $id}

@@ -14,9 +14,6 @@ facts:
   pitfalls:
     - The URL must match exactly what is entered at Twilio, including https, slashes and the query.
     - Twilio sorts the query after signing it. If the URL has more than five parameters, enter them sorted by name.
-    - >-
-      inboxd answers calls and messages with an empty TwiML document. To play something to the caller, use a URL of
-      your own service.
     - Status callbacks arrive in any order.
   sources: [twilio/twilio-go, twilio/twilio-node, twilio.com/docs]
 
@@ -54,6 +51,7 @@ variants:
       - {fields: ["form:MessageSid?", "form:MessageStatus?", "form:SmsStatus?", "form:CallSid?", "form:CallStatus?", "form:SequenceNumber?"], apart: "{sha256:body}"}
     message_type: "{json:type}"
     ordering_key: []
+    decisions: {about: ""}
     event_time: {from: "{json:time}", unit: date}
     sample:
       message_type: com.twilio.messaging.message.delivered
@@ -108,6 +106,7 @@ ordering_key: ["{form:MessageSid}", "{form:CallSid}"]
 object: []
 
 answer: {content_type: text/xml, body: <Response/>, deadline: 14s}
+decisions: {about: "Incoming calls and messages get an empty TwiML document, so a caller hears nothing."}
 
 sample:
   message_type: delivered

@@ -1,9 +1,7 @@
 package vector_test
 
 import (
-	"encoding/base64"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -13,20 +11,6 @@ import (
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
 )
-
-func unsignedJWS(payload string) string {
-	return "e30." + base64.RawURLEncoding.EncodeToString([]byte(payload)) + ".e30"
-}
-
-// furtherBodies have fields that neither the vectors nor the samples have.
-var furtherBodies = map[string]string{
-	// The types Data and JWSTransactionDecodedPayload of Apple's app-store-server-library.
-	"apple-app-store": fmt.Sprintf(`{"signedPayload": %q}`, unsignedJWS(fmt.Sprintf(
-		`{"data": {"signedTransactionInfo": %q}}`,
-		unsignedJWS(`{"originalTransactionId": "1001", "appAccountToken": "0f8fad5b-d9cb-469f-a165-70867728950e"}`)))),
-	// Merchants name the keys of metadata themselves.
-	"stripe": `{"data": {"object": {"metadata": {"order_id": "1001"}}}}`,
-}
 
 // furtherTypes are the types whose samples have other fields than the default one.
 var furtherTypes = map[string][]string{

@@ -27,10 +27,19 @@ type Scheme struct {
 	SignsURL bool
 	Splits   bool // the signature covers a batch, of which each item is a message
 	HasPing  bool
+	// Parameter is the name of the query parameter that has a PlainSecret, or "".
+	Parameter string
 
 	// NeedsPathToken means that the signature doesn't stop every forgery, so the source's URL should be secret. The
 	// scheme of a Signer doesn't set it.
 	NeedsPathToken bool
+}
+
+// CheckFails reports whether an app that checks the provider's signature refuses all events, or those that it gets
+// after an outage of hours.
+func (s Scheme) CheckFails() bool {
+	expiresSoon := s.Lifetime > 0 && s.Lifetime < 24*time.Hour
+	return s.Kind == Token || s.Kind == PrivateKey && (s.Splits || expiresSoon)
 }
 
 // String says what a handler with as_provider gets, and whether the provider's own signature expires.
