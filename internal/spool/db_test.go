@@ -85,3 +85,18 @@ func TestSpoolStaysInUse(t *testing.T) {
 		t.Errorf("the reports are %+v, %v; want a as a finding, and c", list, err)
 	}
 }
+
+func TestOnlyAUsersSuffixJoinsTheAddress(t *testing.T) {
+	t.Parallel()
+	shared := storetest.New(t).DB
+	for user, want := range map[string]string{"postgres.abcd": "abcd", "other.role.abcd": "abcd", "postgres": ""} {
+		db := &spool.DB{Shared: shared, URL: "postgres://" + user + "@pooler.example:5432/postgres?sslmode=disable"}
+		i, err := db.Identify(t.Context(), "spool")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if route := "pooler.example:5432/postgres/public"; i.Routes[0] != route || i.Projects[route] != want {
+			t.Errorf("%s has the routes %v and the projects %v", user, i.Routes, i.Projects)
+		}
+	}
+}

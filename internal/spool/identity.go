@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -22,6 +23,9 @@ type Identity struct {
 	Lineage string `json:"lineage"`
 	// Routes are the addresses at which instances reach it, each with the names of the database and the schema.
 	Routes []string `json:"routes"`
+	// Projects has, by route, the suffix of a user such as postgres.abcd, by which Supabase's pooler chooses the
+	// database. Release 0.4.0 doesn't record it.
+	Projects map[string]string `json:"projects,omitempty"`
 
 	Since      time.Time `json:"-"`           // when inboxd first used it in this run
 	At         time.Time `json:"at"`          // when it was seen working
@@ -38,7 +42,10 @@ var (
 const maxRoutes = 32
 
 func (i *Identity) sharesRoute(other *Identity) bool {
-	return slices.ContainsFunc(i.Routes, func(route string) bool { return slices.Contains(other.Routes, route) })
+	return slices.ContainsFunc(i.Routes, func(route string) bool {
+		own, theirs := i.Projects[route], other.Projects[route]
+		return slices.Contains(other.Routes, route) && (own == theirs || own == "" || theirs == "")
+	})
 }
 
 // continues reports whether i is the owner, perhaps after a restart or a failover.
@@ -62,13 +69,18 @@ func (i *Identity) mayUse(owner *Identity, silence time.Duration) error {
 	return nil
 }
 
-// addRoutes adds the routes of other instances.
-func (i *Identity) addRoutes(routes []string) {
-	for _, route := range routes {
-		if len(i.Routes) < maxRoutes && !slices.Contains(i.Routes, route) {
-			i.Routes = append(i.Routes, route)
-		}
+// addRoute does nothing if the route is known. project may be "".
+func (i *Identity) addRoute(route, project string) {
+	if len(i.Routes) == maxRoutes || slices.Contains(i.Routes, route) {
+		return
 	}
+	if i.Routes = append(i.Routes, route); project == "" {
+		return
+	}
+	if i.Projects == nil {
+		i.Projects = make(map[string]string)
+	}
+	i.Projects[route] = project
 }
 
 // The table's oid tells schemas apart, and changes when a dump is restored. The sequences jump at the first use of a
@@ -96,8 +108,12 @@ func (db *DB) Identify(ctx context.Context, id string) (*Identity, error) {
 	}
 	conn := cfg.ConnConfig
 	name := cmp.Or(conn.Database, conn.User) // as PostgreSQL does
+	project := ""
+	if dot := strings.LastIndex(conn.User, "."); dot >= 0 {
+		project = conn.User[dot+1:]
+	}
 	for _, server := range append([]*pgconn.FallbackConfig{{Host: conn.Host, Port: conn.Port}}, conn.Fallbacks...) {
-		i.addRoutes([]string{fmt.Sprintf("%s:%d/%s/%s", server.Host, server.Port, name, schema)})
+		i.addRoute(fmt.Sprintf("%s:%d/%s/%s", server.Host, server.Port, name, schema), project)
 	}
 	return i, nil
 }

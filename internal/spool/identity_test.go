@@ -91,3 +91,32 @@ func TestOwnerThatCannotBeRead(t *testing.T) {
 		})
 	}
 }
+
+// Supabase's pooler has one address for all projects.
+func TestProjectsBehindOnePooler(t *testing.T) {
+	t.Parallel()
+	identity := func(run, project string) *Identity {
+		i := &Identity{Run: run, Lineage: "same"}
+		i.addRoute("pooler", project)
+		return i
+	}
+	seen := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		owner, project string
+		want           error
+	}{
+		"the owner after a restart": {"production", "production", nil},
+		"a clone":                   {"production", "clone", ErrForeign},
+		"a record of 0.4.0":         {"", "production", nil},
+	} {
+		owner := identity("first", c.owner)
+		owner.At, owner.MeasuredAt = seen, seen
+		v := newVerdict(identity("next", c.project), owner, time.Minute, seen)
+		if !errors.Is(v.err, c.want) || v.identity.Projects["pooler"] != c.project {
+			t.Errorf("%s: got %v and %v, want %v", name, v.err, v.identity.Projects, c.want)
+		}
+	}
+	if newVerdict(identity("first", "production"), identity("first", ""), 0, seen).recorded {
+		t.Error("a record of 0.4.0 isn't given the project")
+	}
+}

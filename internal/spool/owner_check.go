@@ -68,8 +68,11 @@ func newVerdict(identity, owner *Identity, silence time.Duration, now time.Time)
 	}
 	v.err = identity.mayUse(owner, silence)
 	if identity.continues(owner) {
-		identity.addRoutes(owner.Routes)
-		v.recorded = identity.Run == owner.Run && len(identity.Routes) == len(owner.Routes)
+		for _, route := range owner.Routes {
+			identity.addRoute(route, owner.Projects[route])
+		}
+		v.recorded = identity.Run == owner.Run && len(identity.Routes) == len(owner.Routes) &&
+			len(identity.Projects) <= len(owner.Projects)
 	}
 	return v
 }
