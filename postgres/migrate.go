@@ -74,6 +74,12 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 	if sessionKind(db.sessions.kind.Load()) == sessionsShared {
 		return refusePooled(ctx, db.DB, provider)
 	}
+	err = withConn(ctx, db.DB, func(conn *pgx.Conn) error { return objects.CheckNamesFree(ctx, conn) })
+	if _, taken := errors.AsType[*dbobjects.TakenError](err); taken {
+		return err
+	} else if err != nil {
+		return explainFailure(ctx, db.DB, err)
+	}
 	for {
 		// One at a time, because taking the migration lock restores limitWait, which a migration may have lifted.
 		_, err := provider.UpByOne(ctx)
@@ -111,16 +117,20 @@ func explainFailure(ctx context.Context, db *sql.DB, err error) error {
 }
 
 func ownershipAdvice(ctx context.Context, db *sql.DB) (advice string, err error) {
-	conn, err := db.Conn(ctx)
-	if err != nil {
-		return "", err
-	}
-	defer conn.Close()
-	err = conn.Raw(func(driver any) error {
-		advice, err = inventory().OwnershipAdvice(ctx, driver.(*stdlib.Conn).Conn())
+	err = withConn(ctx, db, func(conn *pgx.Conn) error {
+		advice, err = inventory().OwnershipAdvice(ctx, conn)
 		return err
 	})
 	return advice, err
+}
+
+func withConn(ctx context.Context, db *sql.DB, use func(*pgx.Conn) error) error {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	return conn.Raw(func(driver any) error { return use(driver.(*stdlib.Conn).Conn()) })
 }
 
 // lockRefused reports whether a statement didn't get a lock, because of a timeout or a deadlock. Schema changes and

@@ -114,15 +114,14 @@ func TestNewInstallationIsClosed(t *testing.T) {
 	p.checkClosed(t, "anon", "authenticated")
 }
 
-// TestUnfinishedInstallationIsClosed: a migration fails, because the app has a table with one of inboxd's names.
+// TestUnfinishedInstallationIsClosed: a migration fails, because the app has a type with one of inboxd's names.
 func TestUnfinishedInstallationIsClosed(t *testing.T) {
 	t.Parallel()
 	p := newProject(t)
-	withoutSession := p.app
-	p.addToApp(t, `CREATE TABLE session (id serial)`)
+	p.exec(t, `CREATE TYPE session AS ENUM ()`)
 	err := postgres.Migrate(t.Context(), p.urlOf(t, "project"))
-	if err == nil || !strings.Contains(err.Error(), "exists already") {
-		t.Fatalf("Migrate = %v, want that session already exists", err)
+	if err == nil || !strings.Contains(err.Error(), "apply migration") {
+		t.Fatalf("Migrate = %v, want that a migration fails", err)
 	}
 	for _, o := range p.ownObjects(t) {
 		if strings.Contains(o.ACL, "anon=") {
@@ -131,8 +130,7 @@ func TestUnfinishedInstallationIsClosed(t *testing.T) {
 	}
 
 	p.makePartitions(t, "project", 5) // as an instance does that is already running
-	p.exec(t, `DROP TABLE session`)
-	p.app = withoutSession
+	p.exec(t, `DROP TYPE session`)
 	p.migrate(t)
 	p.checkClosed(t, "anon", "authenticated")
 }

@@ -105,11 +105,12 @@ func TestNetwork(t *testing.T) {
 func TestOnlyTheCodeIsKept(t *testing.T) {
 	t.Parallel()
 	for want, err := range map[string]error{
-		"(SQLSTATE 22P02)":   &pgconn.PgError{Code: "22P02", Message: "s3cret", Detail: "s3cret"},
-		"(SQLSTATE P0001)":   &pgconn.PgError{Code: "P0001", Message: "s3cret"},
-		"(SQLSTATE unknown)": &pgconn.PgError{Code: "s3cret"},
-		"(error 1062)":       &mysql.MySQLError{Number: 1062, Message: "s3cret"},
-		"column types":       errors.New("scan s3cret"),
+		"(SQLSTATE 22P02)":    &pgconn.PgError{Code: "22P02", Message: "s3cret", Detail: "s3cret"},
+		"(SQLSTATE P0001)":    &pgconn.PgError{Code: "P0001", Message: "s3cret"},
+		"(SQLSTATE unknown)":  &pgconn.PgError{Code: "s3cret"},
+		"has no session left": &pgconn.PgError{Code: "XX000", Message: "s3cret: max clients reached"},
+		"(error 1062)":        &mysql.MySQLError{Number: 1062, Message: "s3cret"},
+		"column types":        errors.New("scan s3cret"),
 	} {
 		if got := (dberr.Advice{}).Explain(err).Error(); !strings.Contains(got, want) || strings.Contains(got, "s3cret") {
 			t.Errorf("Explain = %q, want %q", got, want)

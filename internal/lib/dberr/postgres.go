@@ -56,6 +56,9 @@ var poolerSentences = [][2]string{
 	{"SSL required", "the pooler requires TLS: add sslmode=require to the URL"},
 	{"unsupported startup parameter", "the pooler refuses a parameter of the URL: remove it, or set it with ALTER ROLE"},
 	{"no more connections allowed", "the pooler has too many clients: raise its max_client_conn"},
+	{"max clients reached", "the pooler has no session left: set --connections to 2, so that an instance needs at " +
+		"most eight, or raise the pooler's pool size"},
+	{"Max client connections reached", "the pooler has too many clients: lower --connections, or raise its limit"},
 	{"query_wait_timeout", poolerFull},
 	{"statement pooling mode", "the pooler allows no transactions: set its pool_mode to transaction or session"},
 	{"is disabled", "the database is disabled at the pooler: run ENABLE there"},
