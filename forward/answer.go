@@ -42,7 +42,7 @@ func (t *httpTarget) judge(
 	now := t.cfg.Clock()
 	judgeFailure(h, resultHeader, resp, now, r)
 	if to := redirectTarget(resp); to != "" {
-		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(mask([]byte(to))))
+		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(mask([]byte(to))) + httpsAdvice(h, to))
 	}
 	at, err := time.Parse(time.RFC3339, resp.Header.Get("Inbox-Retry-At"))
 	if err == nil && r.Verdict == inbox.VerdictRetry && at.After(now) {

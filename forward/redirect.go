@@ -4,7 +4,23 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
 )
+
+// httpsAdvice explains a redirect from http to https, which an app behind a proxy sends unless the proxy's header says
+// that the client has used TLS.
+func httpsAdvice(h *inbox.Handler, target string) string {
+	if !strings.HasPrefix(h.URL, "http://") || !strings.HasPrefix(target, "https://") {
+		return ""
+	}
+	if !h.Credentials.Empty() { // the command would replace them
+		return ". If the app expects the header X-Forwarded-Proto: https of a proxy, add it to the handler's " +
+			"credentials, and enter them again with: inboxd handlers change " + h.Name + " --credentials-file -"
+	}
+	return `. If the app expects the header X-Forwarded-Proto of a proxy, run: echo '{"headers": [{"name": ` +
+		`"X-Forwarded-Proto", "value": "https"}]}' | inboxd handlers change ` + h.Name + ` --credentials-file -`
+}
 
 // redirectTarget returns the Location of a redirect in a form that is safe to show, or "" if there is none. The user,
 // query and fragment become ***. The path can also be a secret, as in a chat service's webhook URL, and a redirect

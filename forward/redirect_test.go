@@ -31,8 +31,11 @@ func TestRedirectLocation(t *testing.T) {
 		}
 		for _, h := range []*inbox.Handler{handlerAt(srv.URL), withToken} {
 			r := forward(t, h)
-			if r.Error == "" || !strings.HasSuffix(r.Error, want) ||
-				strings.Contains(r.Error, "s3cret") {
+			problem, advice, _ := strings.Cut(r.Error, ". If the app expects")
+			if toHTTPS := strings.HasPrefix(location, "https:"); (advice != "") != (toHTTPS && h != withToken) {
+				t.Errorf("%q: the advice is %q", location, advice)
+			}
+			if r.Error == "" || !strings.HasSuffix(problem, want) || strings.Contains(r.Error, "s3cret") {
 				t.Errorf("%q: the error is %q, want %q", location, r.Error, want)
 			}
 		}
