@@ -156,7 +156,7 @@ func (a *alertAttempt) latest(
 	ctx context.Context, own alert.Notice, types []string, subject string,
 ) (*alert.Notice, error) {
 	cfg := &a.target.cfg
-	if cfg.Notices == nil {
+	if cfg.Notices == nil || subject == alert.DatabaseIncident {
 		return nil, nil
 	}
 	// Incidents isn't checked: if it has changed, the notices from before the change must still end in their last state.

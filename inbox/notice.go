@@ -64,6 +64,7 @@ type Notice struct {
 	At         time.Time  `json:"at"`   // set by the database; the sender leaves it zero
 	Text       string     `json:"text"` // a readable sentence; chat services display "text"
 	Handler    string     `json:"handler,omitempty"`
+	Host       string     `json:"host,omitempty"` // of the handler's HTTP URL; the sender leaves it empty
 	Source     string     `json:"source,omitempty"`
 	Deliveries []string   `json:"deliveries,omitempty"` // at most 100 public delivery ids
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -88,9 +89,9 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 		if err != nil {
 			return err
 		}
-		messages := make([]inbox.Message, len(notices))
+		messages, snapshot := make([]inbox.Message, len(notices)), db.snapshots.Load().Current()
 		for i, n := range notices {
-			n.At = notices[0].At.UTC()
+			n.At, n.Host = notices[0].At.UTC(), hostOf(snapshot, n.Handler)
 			body, err := json.Marshal(n)
 			if err != nil {
 				return err
@@ -100,7 +101,6 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 				SourceID: source, MessageID: n.ID, MessageType: string(n.Type), ContentType: "application/json", Headers: []byte{},
 				Body: body, BodyHash: [16]byte(sum[:]),
 			}
-			snapshot := db.snapshots.Load().Current()
 			snapshot.Route(&inbox.Source{ID: source, Name: inbox.OwnSource}, &messages[i])
 			if err := trimAlertRoutes(ctx, tx, snapshot, &n, &messages[i]); err != nil {
 				return err
@@ -121,6 +121,18 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 		}
 	}
 	return inbox.ErrStaleSnapshot
+}
+
+// hostOf returns the host of a handler's HTTP URL, or "". A handler often has its provider's name, but is an app.
+func hostOf(snapshot *inbox.Snapshot, handler string) string {
+	at := slices.IndexFunc(snapshot.Handlers, func(h *inbox.Handler) bool { return h.Name == handler })
+	if at < 0 {
+		return ""
+	}
+	if u, err := url.Parse(snapshot.Handlers[at].URL); err == nil && (u.Scheme == "http" || u.Scheme == "https") {
+		return u.Host
+	}
+	return ""
 }
 
 // shownDeliveries is the maximum number of deliveries that a notice lists.

@@ -32,7 +32,7 @@ func TestPagerIsNotified(t *testing.T) {
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		told = append(told, fmt.Sprint(notice.Type, " ", notice.Handler, " ", len(notice.Deliveries)))
+		told = append(told, fmt.Sprint(notice.Type, " ", notice.Handler, " ", len(notice.Deliveries), " ", notice.Host))
 	})
 	down := rig.NewDownstream(t, func(rw http.ResponseWriter, _ *http.Request, _ []byte) {
 		rw.WriteHeader(http.StatusTeapot)
@@ -44,7 +44,8 @@ func TestPagerIsNotified(t *testing.T) {
 		rig.RegisterHandler(t, i, name, down.URL, map[string]any{"permanent_statuses": []int{http.StatusTeapot}})
 	}
 	i.Post(t, "order 1")
-	want := []string{"delivery.parked books 1", "delivery.parked stock 1"}
+	host := down.Listener.Addr().String()
+	want := []string{"delivery.parked books 1 " + host, "delivery.parked stock 1 " + host}
 	rig.Eventually(t, "the pager was told of both", func() bool {
 		mu.Lock()
 		defer mu.Unlock()

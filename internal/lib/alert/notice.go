@@ -13,6 +13,7 @@ type Notice struct {
 	At      time.Time `json:"at"`
 	Text    string    `json:"text"`
 	Handler string    `json:"handler"`
+	Host    string    `json:"host"` // of the handler
 	Source  string    `json:"source"`
 
 	Severity string `json:"severity"` // only in the notices about an incident
@@ -20,6 +21,15 @@ type Notice struct {
 
 // TypeTest is the type of the notice that a ping sends.
 const TypeTest = "inboxd.ping"
+
+// Instances send their own notices while the database can't store any.
+const (
+	DatabaseIncident = "database" // the subject in their ids
+
+	// These are their types for a handler that doesn't get incidents.
+	DatabaseFailing  = "database.failing"
+	DatabaseRepaired = "database.repaired"
+)
 
 // The types of the notices about an incident.
 const (
@@ -65,6 +75,8 @@ var kinds = map[string]kind{
 	"partition.missing":  {"Partitions were missing", warning, "/system"},
 	"snapshot.held":      {"Dead rows can't be removed", warning, "/system"},
 	"database.recovered": {"The database had a failover, crash or restore", warning, "/system"},
+	DatabaseFailing:      {"The database is failing", critical, "/system"},
+	DatabaseRepaired:     {"The database works again", resolved, "/system"},
 	TypeTest:             {"Test of the handler NAME", info, ""},
 }
 
@@ -114,7 +126,11 @@ func (n *Notice) name() string {
 const maxTitle = 140
 
 func (n *Notice) title() string {
-	return fit("inboxd: "+strings.ReplaceAll(n.kind().title, "NAME", n.name()), maxTitle, nil)
+	name := n.name()
+	if n.Host != "" {
+		name += " (" + n.Host + ")"
+	}
+	return fit("inboxd: "+strings.ReplaceAll(n.kind().title, "NAME", name), maxTitle, nil)
 }
 
 // link returns the URL of the console's page for a notice, or "" if the console's URL is unknown.

@@ -72,6 +72,7 @@ var incidents = []incident{
 	{problems: []string{"breaker.opened"}, recovery: "breaker.closed"},
 	{problems: []string{"source.stalled", "source.refusing", "queue.waiting"}, recovery: "source.recovered"},
 	{problems: []string{"source.unrouted"}, recovery: "source.recovered"},
+	{problems: []string{DatabaseFailing}, recovery: DatabaseRepaired},
 }
 
 func sendPagerDuty(w *Webhook, d *Delivery) error {
