@@ -197,9 +197,10 @@ func randomJudge(r *rand.Rand) *Judge {
 		}}
 	}
 	task := rarely(r, health.TaskClaim, health.HeartbeatUnknown, health.PartitionsEnding, health.PublicURLFailing,
-		health.CertificateExpiring)
+		health.CertificateExpiring, health.SpoolSpaceLow)
 	v.Counts = tally.Counts{
 		OrderBreaks: rarely(r, map[int64]tally.OrderBreaks{1: {Count: 1, At: at()}}),
+		Acceptable:  rarely(r, map[int64]int64{1: 3}),
 		Skipped:     map[int64]tally.Tally{1: counted()}, OldestWaiting: map[int64]time.Time{1: at()},
 		DeletedSources: rarely(r, h.Sources),
 		Instances: []tally.Instance{{

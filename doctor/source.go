@@ -106,7 +106,7 @@ func (j *Judge) sourceFacts(s *inbox.Source, m *sourceVitals) health.SourceFacts
 		return facts
 	}
 	missing, blind := gapFacts(s, j.Vitals.Gaps[s.ID], j.Vitals.At)
-	facts.Leftovers += missing + m.queue.Skipped + m.outbox.Parked.N
+	facts.Leftovers += missing + m.queue.Skipped + m.outbox.Parked.N + j.Vitals.Counts.Acceptable[s.ID]
 	facts.Blind, facts.Uncounted = blind, j.Vitals.UnroutedError != ""
 	if q := &m.queue; s.Kind() == inbox.SourceQueue {
 		facts.Backlog = health.Backlog{Problem: q.Problem, Waiting: inbox.Count{N: q.Lag}, Oldest: q.Oldest, CountedAt: q.At}
@@ -173,7 +173,12 @@ func (v *verdict) silence(s *inbox.Source, t *inbox.SourceStats) {
 func (j *Judge) sourceAdvice(v *verdict, s *inbox.Source, m *sourceVitals) {
 	v.keptWhileDisabled(s, m.traffic.Answers.WhileDisabled)
 	q := m.refused()
-	if v.Cause == health.NoCause && s.TakesRequests() && q.Count.N > 0 && q.Oldest.Before(m.traffic.Changed) {
+	if n := j.Vitals.Counts.Acceptable[s.ID]; n > 0 {
+		v.report(severityWarning, "requests_acceptable", fmt.Sprintf("The source %s would now accept %s", s.Name,
+			formatCount(inbox.Count{N: n}, "request that it has refused", "requests that it has refused")),
+			"Unless the provider has sent them again, they are lost when they expire. Verify them again, or delete them.",
+		).addActions(verifyAgain(s.Name, false))
+	} else if v.Cause == health.NoCause && s.TakesRequests() && q.Count.N > 0 && q.Oldest.Before(m.traffic.Changed) {
 		v.advise(severityNote, "requests_quarantined", fmt.Sprintf("%s in the quarantine of the source %s",
 			formatCount(q.Count, "refused request is", "refused requests are"), s.Name),
 			"The source has been changed since the oldest request was refused, so the requests may be accepted now.",

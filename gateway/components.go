@@ -21,6 +21,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lookup"
 	"github.com/inboxd/inboxd/internal/orderbreak"
+	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/retries"
 	"github.com/inboxd/inboxd/internal/tenants"
 	"github.com/inboxd/inboxd/leader"
@@ -257,8 +258,11 @@ func (g *Gateway) openLeader(context.Context) error {
 		DB: tenants.NewDB(db.Pool()), Snapshot: g.snapshots.Current, Leading: lead.Leading, Ready: g.wakeProcessors,
 		Logger: log,
 	}
+	refused := &quarantine.Reviewer{
+		Pool: g.adminDB.Pool(), Snapshot: g.snapshots.Current, Clock: g.snapshots.Now, Verify: g.recheck().Run,
+	}
 	g.components = append(g.components, upkeep.Run, func(ctx context.Context) error {
-		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task(), orderbreak.Task(g.leaderDB.Pool()),
+		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task(), orderbreak.Task(g.leaderDB.Pool()), refused.Task(),
 			retries.NewDB(g.leaderDB.Pool()).Task(g.snapshots.Current, g.wakeProcessors))
 		return nil
 	})
@@ -296,7 +300,7 @@ func (g *Gateway) openIngest(context.Context) error {
 			Count: settings.QuarantineCount, Bytes: settings.QuarantineBytes, Age: settings.QuarantineAge,
 		},
 		PublicURL: settings.PublicURL, TrustedProxies: proxies, BodyLimit: settings.BodyLimit,
-		IntakeBytes: settings.IntakeBytes, IntakeCount: settings.IntakeCount, Flushers: settings.poolSizes().flushers,
+		IntakeBytes: settings.IntakeBytes, IntakeCount: settings.IntakeCount, Flushers: settings.poolSizes().Flushers,
 		BatchRows: settings.BatchRows, CommitTimeout: settings.CommitTimeout,
 		Tracer: g.tracer, TrustedTraces: settings.TraceTrustedSources, Spool: g.spool,
 	})

@@ -48,6 +48,9 @@ type Config struct {
 	// CreateKeyFile lets the instance start although Settings.SecretKeysFile is missing. It creates that file once the
 	// database has shown that it has no encrypted secrets.
 	CreateKeyFile bool
+
+	// Mistakes says what is probably wrong with the settings. inboxd doctor --production reports it.
+	Mistakes []string
 }
 
 // Gateway is one instance of inboxd. It uses no global state, so a test can run several in one process.
@@ -127,7 +130,7 @@ func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 	ctx, _ = dberr.WithLogins(ctx)
 	// The order matters: each step uses the components of earlier steps.
 	for _, open := range []func(context.Context) error{
-		g.openTracing, g.openCatalog, g.openDatabase, g.openReporter, g.openReadiness, g.openForwarder,
+		g.openTracing, g.openCatalog, g.openDatabase, g.openReporter, g.openReadiness, g.openForwarder, g.openAlarm,
 		g.openProcessor, g.openLeader, g.openSpool, g.openIngest, g.openRelays, g.openGapChecks, g.openPublic,
 		g.openAdmin, g.openKeyFile,
 	} {

@@ -49,14 +49,14 @@ func TestSlowListsLeaveReadinessAlone(t *testing.T) {
 	if _, err := conn.Exec(t.Context(), `BEGIN; LOCK TABLE audit IN ACCESS EXCLUSIVE MODE`); err != nil {
 		t.Fatal(err)
 	}
-	for range adminConnections {
+	for range g.cfg.Settings.poolSizes().Admin {
 		lists.Go(func() {
 			if status := get("/api/v1/audit"); status != http.StatusOK {
 				t.Errorf("a list was answered %d", status)
 			}
 		})
 	}
-	for waiting := 0; waiting < adminConnections; {
+	for waiting := 0; waiting < g.cfg.Settings.poolSizes().Admin; {
 		if err := conn.QueryRow(t.Context(), `
 SELECT count(*) FROM pg_locks JOIN pg_database AS d ON d.oid = database
 WHERE NOT granted AND relation = 'audit'::regclass AND datname = current_database()`).Scan(&waiting); err != nil {

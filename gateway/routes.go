@@ -106,12 +106,15 @@ func (g *Gateway) api(guesses *api.GuessLimit, draining <-chan struct{}) http.Ha
 	return api.New(g.apiConfig(guesses, draining))
 }
 
-func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) api.Config {
-	recheck := &ingest.Recheck{
+func (g *Gateway) recheck() *ingest.Recheck {
+	return &ingest.Recheck{
 		Store: g.adminDB, Snapshots: g.snapshots, Configure: g.catalog.Configure, Committed: g.wakeProcessors,
 		Failures: g.failures, Tally: g.counter,
 		PublicURL: g.cfg.Settings.PublicURL, BodyLimit: g.cfg.Settings.BodyLimit,
 	}
+}
+
+func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) api.Config {
 	var pull *api.PullConfig
 	if g.processor != nil {
 		pull = &api.PullConfig{
@@ -121,7 +124,8 @@ func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) a
 	return api.Config{
 		Store: g.adminDB, Checker: checker{g.catalog, g.adminDB, g.dialer, g.forwarder}, Changed: g.applyChange,
 		Ready: g.wakeProcessors, Ping: g.ping, Request: g.request,
-		AsProvider: g.asProvider, Recheck: recheck.Run, Examine: g.findings, Expressions: g.operatorEvaluator,
+		AsProvider: g.asProvider, Recheck: g.recheck().Run, Examine: g.findings,
+		Expressions:  g.operatorEvaluator,
 		SourceHealth: g.sourceHealth, HandlerHealth: g.handlerHealth, Incidents: health.NewDB(g.adminDB.Pool()).Incidents,
 		Tenants:    tenants.NewDB(g.adminDB.Pool()),
 		Safeguards: &connect.Safeguards{Pool: g.adminDB.Pool(), Installation: g.safeguards},

@@ -22,6 +22,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/internal/lib/network"
+	"github.com/inboxd/inboxd/internal/lib/poolshare"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/lib/webhookid"
 	"github.com/inboxd/inboxd/postgres"
@@ -326,7 +327,7 @@ func (f *Settings) trustedProxies() ([]netip.Prefix, error) {
 
 // MinConnections is the number of connections that an instance needs at full speed, in addition to one per flusher. It
 // needs one each for claiming, reading messages, refreshing the snapshot and LISTEN, and two for recording results.
-const MinConnections = 6
+const MinConnections = poolshare.FullSpeed
 
 // Secrets is like SecretSettings.Secrets, and also resolves the references that CredentialRefs allows.
 func (f *Settings) Secrets() (postgres.Secrets, error) {

@@ -76,6 +76,15 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 	g.sourcesCopy = &sourcesCopy{Snapshots: g.snapshots, gateway: g, files: files}
 	g.tasks = append(g.tasks,
 		periodic.Task{Name: "spool_sources", Every: copyCheckEvery, Timeout: copyTimeout, Do: g.sourcesCopy.update})
+	if folder, ok := store.(blob.Folder); ok {
+		g.tasks = append(g.tasks, periodic.Task{Name: "spool_space", Every: spaceEvery, Do: func(context.Context) error {
+			free, used, err := folder.Space()
+			if err == nil {
+				g.reporter.Note(health.SpoolSpaceLow, time.Now(), health.SpoolSpace(folder.String(), free, used, size))
+			}
+			return err
+		}})
+	}
 	return nil
 }
 
@@ -89,6 +98,7 @@ const (
 	copyCheckEvery = 500 * time.Millisecond
 	copyRenewal    = 10 * time.Minute // an unchanged copy is written again, in case it was deleted
 	spoolsEvery    = 5 * time.Second
+	spaceEvery     = 15 * time.Second
 	copyTimeout    = 30 * time.Second
 )
 

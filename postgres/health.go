@@ -12,6 +12,7 @@ import (
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/orderbreak"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
@@ -37,6 +38,9 @@ func (db *DB) measureGaps(ctx context.Context, within *inbox.Reach, v *inbox.Vit
 
 func (db *DB) measureCounts(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) (err error) {
 	if v.Counts.OrderBreaks, err = orderbreak.Measure(ctx, db.pool, within); err != nil {
+		return err
+	}
+	if v.Counts.Acceptable, err = quarantine.CountPassing(ctx, db.pool); err != nil {
 		return err
 	}
 	return health.Measure(ctx, db.pool, within, v)

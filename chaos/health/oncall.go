@@ -31,6 +31,9 @@ type oncall struct {
 
 type notice struct{ ID, Type, Incident, Severity, Source, Handler, Text string }
 
+// unstoredIncident is what instances report during an outage, besides the stored incident that the judge sees.
+const unstoredIncident = "database"
+
 var (
 	changes = map[string]judge.Change{
 		"incident.opened": judge.Opened, "incident.updated": judge.Updated, "incident.closed": judge.Closed,
@@ -59,7 +62,7 @@ func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.seen[n.ID] || slices.Contains(events, n.Type) {
+	if o.seen[n.ID] || slices.Contains(events, n.Type) || n.Incident == unstoredIncident {
 		return
 	}
 	o.seen[n.ID] = true

@@ -133,8 +133,8 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 // readUndelivered finds a notice that is 90 s old, has failed, and has reached no handler. A parked one doesn't count
 // after its handler has had a success.
 const readUndelivered = `
-SELECT EXISTS (
-    SELECT FROM handler AS h
+SELECT coalesce((
+    SELECT h.name FROM handler AS h
     CROSS JOIN LATERAL (
         (SELECT * FROM delivery WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
          ORDER BY next_retry_time DESC, id DESC LIMIT 1000)
@@ -146,7 +146,14 @@ SELECT EXISTS (
       AND d.last_class IS NOT NULL AND d.received_at < now() - interval '90 s'
       AND NOT EXISTS (SELECT FROM outcome WHERE id = d.id AND finished_at >= d.received_at AND result = 'DONE' OFFSET 0)
       AND NOT EXISTS (SELECT FROM handler_activity
-                      WHERE d.status = 'MANUAL_REQUIRED' AND handler_id = h.id AND done_at > d.received_at))`
+                      WHERE d.status = 'MANUAL_REQUIRED' AND handler_id = h.id AND done_at > d.received_at)
+    LIMIT 1), '')`
+
+// UndeliveredNotice returns the name of a handler whose failed notice stops the heartbeat, or "".
+func UndeliveredNotice(ctx context.Context, conn pg.Conn) (handler string, err error) {
+	err = conn.QueryRow(ctx, readUndelivered, pg.Planned, inbox.OwnSource).Scan(&handler)
+	return handler, err
+}
 
 // CanNotify implements IncidentStore. It takes the locks that storing a message needs, and releases them at once.
 func (db *DB) CanNotify(ctx context.Context) error {
@@ -155,8 +162,8 @@ func (db *DB) CanNotify(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		var undelivered bool
-		if err = tx.QueryRow(ctx, readUndelivered, pg.Planned, inbox.OwnSource).Scan(&undelivered); undelivered {
+		handler, err := UndeliveredNotice(ctx, tx)
+		if handler != "" {
 			return errors.New("a notice has failed at all its handlers")
 		}
 		return err

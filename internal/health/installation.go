@@ -38,6 +38,11 @@ var vitalTasks = map[string]string{
 	TaskSpoolEmpty: "leader",
 }
 
+// tasksBesideDatabase are those whose failure matters besides one of the database.
+var tasksBesideDatabase = []string{
+	TaskRun, TaskHeartbeat, TaskSpoolWrite, TaskSpoolOrder, TaskSpoolEmpty, TaskSpoolHeld,
+}
+
 // The kinds of an instance's problems.
 const (
 	InstanceFailing = "instance_failing"
@@ -51,14 +56,15 @@ const (
 	PartitionsEnding    = "partitions_ending"
 	PublicURLFailing    = "public_url_failing"
 	CertificateExpiring = "certificate_expiring"
+	SpoolSpaceLow       = "spool_space_low"
 )
 
-// checks has the kinds that the leader's checks report in place of a task, and how long each must last to be a finding.
+// checks has the kinds that checks report in place of a task, and how long each must last to be a finding.
 var checks = map[string]struct {
 	severity tally.Severity
 	after    time.Duration
 }{
-	HeartbeatUnknown: {tally.Warning, 0}, CertificateExpiring: {tally.Warning, 0},
+	HeartbeatUnknown: {tally.Warning, 0}, CertificateExpiring: {tally.Warning, 0}, SpoolSpaceLow: {tally.Warning, 0},
 	PartitionsEnding: {tally.Critical, settle}, PublicURLFailing: {tally.Critical, 2 * settle},
 }
 
@@ -72,6 +78,8 @@ type Problem struct {
 	tally.Trouble
 	Over  bool
 	Apart bool // it doesn't explain the trouble of sources and handlers
+
+	NeedsDatabase bool // a failure of the database may explain it
 }
 
 func problem(kind string, severity tally.Severity, since, until time.Time, summary string) Problem {
@@ -135,7 +143,7 @@ func overdueTasks(in *tally.Instance, now time.Time) (problems []Problem) {
 		p := problem(TaskFailing, tally.Warning, t.FailingSince, now,
 			fmt.Sprintf("The task %s of the instance %s has been failing since %s: %s.",
 				name, in.Name, formatTime(t.FailingSince), strings.TrimRight(t.Error, ".")))
-		p.Kinds, p.Apart = TaskFailing+"/"+name, true
+		p.Kinds, p.Apart, p.NeedsDatabase = TaskFailing+"/"+name, true, true
 		problems = append(problems, p)
 	}
 	return problems
@@ -190,6 +198,7 @@ func taskProblem(in *tally.Instance, f tally.Failure, running []tally.Instance) 
 		p.Summary = fmt.Sprintf("The instance %s wasn't able to %s from %s to %s: %s.",
 			in.Name, f.Task, formatTime(f.Since), formatTime(f.Until), f.Error)
 	}
+	p.NeedsDatabase = !slices.Contains(tasksBesideDatabase, f.Task)
 	role, vital := vitalTasks[f.Task]
 	if vital && !slices.ContainsFunc(running, func(other tally.Instance) bool {
 		return (role == "" || slices.Contains(other.Roles, role)) && other.StartedAt.Before(f.Until) &&

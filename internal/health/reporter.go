@@ -152,6 +152,24 @@ func (r *Reporter) Problems(s *inbox.Snapshot) []Problem {
 	return append(MissingRoles(all, s.Sources, s.Handlers, r.self.At), Installation(all, r.self.At)...)
 }
 
+// databaseTasks write to the database every few seconds. A full database may fail only some of them.
+var databaseTasks = []string{TaskDatabase, TaskReport, TaskIncidents}
+
+// DatabaseFailure returns the longest failure by which this instance can't write to the database now. It ignores one
+// that has only just begun.
+func (r *Reporter) DatabaseFailure() (longest tally.Failure, failing bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, task := range databaseTasks {
+		f, known := r.failures[task]
+		lasts := known && !f.Over && r.Clock().Sub(f.Until) < 2*watchEvery && f.Until.Sub(f.Since) >= reportLag
+		if lasts && (!failing || f.Since.Before(longest.Since)) {
+			longest, failing = f, true
+		}
+	}
+	return longest, failing
+}
+
 // LacksProcessor reports whether the latest report has found no running instance with the role processor.
 func (r *Reporter) LacksProcessor() bool {
 	r.mu.Lock()

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
@@ -52,6 +54,15 @@ func SpoolHeld(s *tally.Spool) error {
 	}
 	return fmt.Errorf("%s holds %s with %s for an operator; run inboxd spool status",
 		s.Location, counted(s.HeldFiles, "file"), counted(s.HeldRequests, "request"))
+}
+
+// SpoolSpace returns an error if a folder's disk is over 90 % full, and can't take a spool of the size maxBytes.
+func SpoolSpace(location string, free, used uint64, maxBytes int64) error {
+	if free >= uint64(maxBytes) || free >= used/9 {
+		return nil
+	}
+	return fmt.Errorf("the disk of the spool %s is %d %% full, and has %s free",
+		location, 100*used/(used+free), humanize.IBytes(free))
 }
 
 func counted(n int64, noun string) string {

@@ -2,7 +2,6 @@ package health
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -25,13 +24,9 @@ type named struct {
 func (w *Watcher) troubles(
 	problems []Problem, latest *assessed, open map[inbox.Subject]*Incident,
 ) map[inbox.Subject]named {
-	var parts []tally.Trouble
-	for _, p := range problems {
-		parts = append(parts, p.Trouble)
-	}
 	troubles := make(map[inbox.Subject]named)
 	if latest == nil {
-		troubles[installation] = named{Trouble: w.sum(parts)}
+		troubles[installation] = named{Trouble: w.sum(problems, nil)}
 		return troubles
 	}
 	for subject, i := range open {
@@ -45,18 +40,19 @@ func (w *Watcher) troubles(
 	}
 	explained := explainsSharedTrouble(problems, latest.all)
 	recovering := open[installation] != nil && len(problems) == 0
+	var shared []named
 	for i := range latest.all {
 		a := &latest.all[i]
 		switch attribute(a.Trouble, open[a.Subject], explained, recovering) {
 		case toSubject:
 			troubles[a.Subject] = named{a.Trouble, a.Name}
 		case toInstallation:
-			parts = append(parts, a.Trouble)
+			shared = append(shared, named{a.Trouble, a.Name})
 			delete(troubles, a.Subject) // an incident about something else stays as it is
 		case toNobody:
 		}
 	}
-	troubles[installation] = named{Trouble: w.sum(parts)}
+	troubles[installation] = named{Trouble: w.sum(problems, shared)}
 	return troubles
 }
 
@@ -92,60 +88,6 @@ func attribute(t tally.Trouble, own *Incident, explained, recovering bool) attri
 	default:
 		return toSubject
 	}
-}
-
-// shownParts is the number of parts that the summary of the installation's incident describes. It also has the
-// first part of each kind.
-const shownParts = 4
-
-// sum returns the installation's trouble. It has the highest severity of the parts, and the times of the parts that
-// have that severity.
-func (w *Watcher) sum(parts []tally.Trouble) tally.Trouble {
-	if len(parts) == 0 {
-		return tally.Trouble{}
-	}
-	summary, kinds := summarizeParts(parts)
-	all := tally.Trouble{
-		Severity: highestSeverity(parts),
-		Affected: max(w.outage.stored, w.outage.waiting),
-		Kind:     parts[0].Kind,
-		Kinds:    kinds,
-		Summary:  w.outage.text() + summary,
-	}
-	for _, t := range parts {
-		all.Affected += t.Affected
-		if t.Severity == all.Severity {
-			all.Since = earliest(all.Since, t.Since)
-			all.Until = latest(all.Until, t.Until)
-		}
-	}
-	return all
-}
-
-func highestSeverity(parts []tally.Trouble) (highest tally.Severity) {
-	for _, t := range parts {
-		if moreSevere(t.Severity, highest) {
-			highest = t.Severity
-		}
-	}
-	return highest
-}
-
-// summarizeParts joins the summaries and the kinds of the parts that are shown, and counts the other parts.
-func summarizeParts(parts []tally.Trouble) (summary, kinds string) {
-	var texts []string
-	for _, t := range parts {
-		firstOfItsKind := !strings.Contains(kinds, t.Kinds)
-		if len(texts) < shownParts || firstOfItsKind {
-			texts = append(texts, t.Summary)
-			kinds += " " + t.Kinds
-		}
-	}
-	more := len(parts) - len(texts)
-	if more > 0 {
-		texts = append(texts, count(int64(more), "more problem is", "more problems are")+" part of this incident.")
-	}
-	return strings.Join(texts, " "), kinds
 }
 
 // discarded is trouble that is over as soon as it is known, so its Since lets the incident open at once.

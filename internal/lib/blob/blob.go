@@ -9,6 +9,7 @@ import (
 	"iter"
 	"net/url"
 	"path/filepath"
+	"strings"
 	"time"
 )
 
@@ -35,6 +36,14 @@ type Store interface {
 // credentials come from the environment (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY), the AWS credentials file or the
 // machine's IAM role.
 func Open(text string) (Store, error) {
+	store, err := open(text)
+	if err != nil && strings.Contains(text, "$") {
+		return nil, fmt.Errorf("%w; variables such as ${HOME} aren't expanded", err)
+	}
+	return store, err
+}
+
+func open(text string) (Store, error) {
 	u, err := url.Parse(text)
 	if err != nil {
 		return nil, errors.New("not a valid URL")

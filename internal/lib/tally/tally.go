@@ -67,6 +67,7 @@ type Counts struct {
 	Progress       map[int64]Progress    // by handler id
 	Types          map[int64]Types       // by handler id, while it has several failed deliveries
 	OrderBreaks    map[int64]OrderBreaks // by handler id
+	Acceptable     map[int64]int64       // by source id: its refused requests that would now pass
 	Discards       []Discard             // of the handlers that were deleted recently
 	DeletedSources []string              // sorted; without the names that are in use again
 	Instances      []Instance            // empty for a scoped token

@@ -1,0 +1,94 @@
+package health
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/alert"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+)
+
+// Alarm tells the handlers of notices that the database has failed for a minute. An incident can't do that, because
+// its notices are stored first. Each instance has an Alarm, which sends the notices itself and keeps them in memory.
+type Alarm struct {
+	Instance string
+	Failure  func() (tally.Failure, bool) // see Reporter.DatabaseFailure
+	Fate     func() string                // sentences about the instance's requests, with a space after them, or ""
+	Clock    func() time.Time
+	Handlers func(inbox.Notice) []*inbox.Handler // that subscribe to the notice
+	// Send returns nil if the notice needs no further attempt. number stands in for the number of a stored message.
+	Send func(ctx context.Context, h *inbox.Handler, number int64, n inbox.Notice) error
+
+	notice inbox.Notice   // the latest; zero if none is owed
+	number int64          // of that notice
+	told   map[int64]bool // the handlers that have got it
+	since  time.Time      // the start of its outage
+}
+
+const (
+	alarmRetry   = 15 * time.Second
+	resolveFor   = time.Hour // how long the notice of the repair is retried
+	unstoredBase = 1 << 52   // no stored message has such a number
+)
+
+// Task returns the Alarm's background task.
+func (a *Alarm) Task() periodic.Task {
+	return periodic.Task{Name: "database_alarm", Step: func(ctx context.Context) (time.Duration, error) {
+		a.follow()
+		if err := a.tell(ctx); err != nil {
+			return alarmRetry, err
+		}
+		return reportEvery, nil
+	}}
+}
+
+// follow replaces the notice when an outage has lasted long enough, and when it is over.
+func (a *Alarm) follow() {
+	f, failing := a.Failure()
+	switch open := a.notice.Type == inbox.NoticeIncidentOpened; {
+	case !open && failing && f.Until.Sub(f.Since) >= patience:
+		a.since = f.Since
+		a.replace(inbox.NoticeIncidentOpened, 0, fmt.Sprintf("%sThe instance %s hasn't been able to write to the "+
+			"database since %s: %s.", a.Fate(), a.Instance, formatTime(f.Since), f.Error))
+	case open && !failing:
+		a.replace(inbox.NoticeIncidentClosed, 1, fmt.Sprintf("The instance %s can write to the database again, after a "+
+			"failure that began at %s.", a.Instance, formatTime(a.since)))
+	case !open && a.Clock().Sub(a.notice.At) > resolveFor:
+		a.notice = inbox.Notice{}
+	}
+}
+
+// replace derives the notice's ids from the minute in which the outage began, so that instances usually agree on them.
+func (a *Alarm) replace(t inbox.NoticeType, step int64, text string) {
+	a.number, a.told = unstoredBase+2*(a.since.Unix()/60)+step, make(map[int64]bool)
+	a.notice = inbox.Notice{
+		ID: fmt.Sprintf("%s/%s/%d", t, alert.DatabaseIncident, a.number), Type: t, At: a.Clock().UTC(), Text: text,
+		Incident: alert.DatabaseIncident, Severity: string(tally.Critical),
+	}
+}
+
+// tell sends the notice to the handlers that lack it, all at once, so that none waits for another.
+func (a *Alarm) tell(ctx context.Context) error {
+	if a.notice.ID == "" {
+		return nil
+	}
+	handlers := slices.DeleteFunc(a.Handlers(a.notice), func(h *inbox.Handler) bool {
+		return a.told[h.ID] || h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed
+	})
+	failures := make([]error, len(handlers))
+	var sending sync.WaitGroup
+	for i, h := range handlers {
+		sending.Go(func() { failures[i] = a.Send(ctx, h, a.number, a.notice) })
+	}
+	sending.Wait()
+	for i, h := range handlers {
+		a.told[h.ID] = failures[i] == nil
+	}
+	return errors.Join(failures...)
+}
