@@ -799,6 +799,8 @@ paths:
         more settings. Either both are created or neither is. If one of them exists, the response is 409.
 
         If a required secret is omitted, the source accepts nothing until it is entered.
+
+        With `handler`, only that handler is created, for a source that exists.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ConnectRequest"}}}
@@ -2402,6 +2404,9 @@ components:
         credentials: {$ref: "#/components/schemas/ShownCredentials"}
         settings: {type: object, additionalProperties: true, x-go-type: json.RawMessage}
         mock: {type: boolean, description: All secrets of the source have the form of a mock's.}
+        secret_parameter:
+          type: string
+          description: The query parameter in which the provider must send the source's secret. `url` lacks it.
         signature_lifetime:
           type: string
           description: |
@@ -2723,6 +2728,10 @@ components:
         as_provider:
           type: string
           description: What a handler with `as_provider` gets, and whether the provider's own signature expires.
+        decisions:
+          type: string
+          description: The requests whose answer the provider acts on. It gets inboxd's answer, not the app's.
+        url_without: {type: array, items: {type: string}, description: Words that the provider refuses in a URL.}
         replaced_by:
           type: string
           description: |
@@ -3393,7 +3402,7 @@ components:
         warnings:
           type: array
           items: {type: string}
-          description: After a rotation, that it has ended several of the source's secrets.
+          description: After a rotation, that it has ended several of the source's secrets, or that apps need the new one.
     NewSecret:
       type: object
       examples: [{secret: whsec_…}]
@@ -4583,6 +4592,11 @@ components:
           maximum: 1000
           description: The maximum number of requests in flight to the app, per instance. By default 10.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
+        handler:
+          type: string
+          pattern: "^[a-z0-9][a-z0-9_-]{0,62}$"
+          description: The name of a handler to add to an existing source. `source` has only its name and provider.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,name"}
         dry_run: {type: boolean, description: Run all checks and create nothing.}
     Connected:
       type: object
@@ -4595,7 +4609,7 @@ components:
         warnings:
           type: array
           items: {type: string}
-          description: That the handler gets the source's password or token.
+          description: What may not work behind inboxd, and that the handler gets the source's password or token.
     ChosenSetting:
       type: object
       required: [setting, value, reason]

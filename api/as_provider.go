@@ -5,9 +5,11 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
+	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/lib/typelist"
 )
 
@@ -38,10 +40,7 @@ func (s *server) checkAsProvider(h *inbox.Handler) error {
 func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew bool) HandlerView {
 	shown := s.handlersWithHealth(ctx, h)[0]
 	shown.Warnings = append(typelist.Warnings(h.MessageTypes), s.pacingWarnings(ctx, h)...)
-	if !h.TypeInURL && hasTypeRoute(h) {
-		shown.Warnings = append(shown.Warnings, "{type} in the URL is sent as it is. To replace it by each message's "+
-			"type, run: inboxd handlers change "+h.Name+" --type-in-url")
-	}
+	shown.Warnings = append(shown.Warnings, typeRouteWarnings(h)...)
 	if isNew && h.Format == inbox.FormatPagerDuty {
 		shown.Warnings = append(shown.Warnings, urgencyWarning)
 	}
@@ -64,6 +63,28 @@ func (s *server) visibleSources(ctx context.Context) []*inbox.Source {
 	return slices.DeleteFunc(slices.Clone(s.cfg.AsProvider.Snapshot().Sources), func(source *inbox.Source) bool {
 		return !scope(ctx).Source(source.Name)
 	})
+}
+
+// appsNeedSecret warns after a rotation that the apps behind handlers with as_provider check the source's secret too.
+func (s *server) appsNeedSecret(ctx context.Context, source *inbox.Source, overlap time.Duration) (warnings []string) {
+	if s.cfg.AsProvider == nil {
+		return nil
+	}
+	scheme, _ := s.cfg.AsProvider.Sheets.ResignScheme(source)
+	if scheme.Kind != resign.SharedSecret && scheme.Kind != resign.PlainSecret {
+		return nil
+	}
+	when := "now"
+	if overlap > 0 {
+		when = "within " + formatDuration(overlap)
+	}
+	for _, h := range s.cfg.AsProvider.Snapshot().Handlers {
+		if h.AsProvider && h.SubscribesTo(source.Name) && within(ctx).Handler(h.ID) {
+			warnings = append(warnings, "Give the new secret to the app of the handler "+h.Name+" too, "+when+
+				". Otherwise it refuses all events.")
+		}
+	}
+	return warnings
 }
 
 // signatureLifetime returns how long a source's signature is valid, if as_provider would replace it.

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"reflect"
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -19,24 +20,29 @@ func (s *server) ConnectProvider(
 	if s.cfg.Transact == nil || s.cfg.Catalog == nil {
 		return nil, conflict("This instance can't create a source and a handler together.")
 	}
-	in, dryRun := &request.Body.Source, or(request.Body.DryRun, false)
-	if !inbox.IsWebURL(request.Body.URL) {
+	in, dryRun := request.Body, or(request.Body.DryRun, false)
+	if !inbox.IsWebURL(in.URL) {
 		return nil, invalid("url", "must be an http or https URL")
 	}
-	to := &NewHandler{
-		Name: in.Name, URL: request.Body.URL, Sources: []string{in.Name}, Concurrency: request.Body.Concurrency,
+	c := &connection{handler: NewHandler{
+		Name: or(in.Handler, in.Source.Name), URL: in.URL, Sources: []string{in.Source.Name}, Concurrency: in.Concurrency,
+	}}
+	choose := s.chooseForNewSource
+	if in.Handler != nil {
+		choose = s.chooseForExistingSource
 	}
-	choices, token, err := s.chooseSettings(in, to)
-	if err != nil {
+	if err := choose(ctx, &in.Source, c); err != nil {
 		return nil, err
 	}
-	var source *inbox.Source
-	var h *inbox.Handler
-	var a *applier
+	var (
+		source *inbox.Source
+		h      *inbox.Handler
+		a      *applier
+	)
 	// A dry run is rolled back, because only the database knows whether a name is taken.
-	err = s.transact(ctx, false, func(store ApplyStore) (err error) {
+	err := s.transact(ctx, false, func(store ApplyStore) (err error) {
 		a = newApplier(s.cfg, store, nil, &brokerProbes{})
-		if source, h, err = a.createPair(ctx, in, to); err == nil && dryRun {
+		if source, h, err = a.createConnection(ctx, c); err == nil && dryRun {
 			return errRollBack
 		}
 		return err
@@ -45,57 +51,101 @@ func (s *server) ConnectProvider(
 		return nil, err
 	}
 	s.reload(ctx)
-	choices = append(choices, showChoice(connect.Concurrency(h.Concurrency)))
-	shown := s.showSource(source)
-	if path := inbox.SourcePath(source.Name) + "/" + token; token != "" && !dryRun {
-		shown.URL = new(cmp.Or(source.URL(s.cfg.PublicURL, path, ""), path))
+	made := s.showConnection(c, source, h)
+	if path := inbox.SourcePath(source.Name) + "/" + c.pathToken; c.pathToken != "" && !dryRun {
+		made.Source.URL = new(cmp.Or(source.URL(s.cfg.PublicURL, path, ""), path))
 	}
-	return ConnectProvider200JSONResponse{Source: shown, Choices: choices, Warnings: a.disclosed, Configuration: Exported{
-		Sources:  []json.RawMessage{toJSON(s.sourceEntry(source, maskSecret).without(sourceDefaults()))},
-		Handlers: []json.RawMessage{toJSON(handlerEntry(h, maskSecret).without(handlerDefaults()))},
-		Notes:    []string{},
-	}}, nil
+	made.Warnings = append(a.disclosed, made.Warnings...)
+	return ConnectProvider200JSONResponse(made), nil
 }
 
-// chooseSettings completes both requests. It returns the path token if it has generated one.
-func (s *server) chooseSettings(in *NewSource, to *NewHandler) (choices []ChosenSetting, token string, _ error) {
+// connection is what POST /connect creates.
+type connection struct {
+	source    *NewSource // nil if the source exists
+	handler   NewHandler
+	plan      connect.Plan
+	pathToken string // if one was generated
+}
+
+func (s *server) showConnection(c *connection, source *inbox.Source, h *inbox.Handler) Connected {
+	made := Connected{Source: s.showSource(source), Configuration: Exported{
+		Sources: []json.RawMessage{}, Notes: []string{},
+		Handlers: []json.RawMessage{toJSON(handlerEntry(h, maskSecret).without(handlerDefaults()))},
+	}}
+	if c.source != nil {
+		made.Configuration.Sources = []json.RawMessage{toJSON(s.sourceEntry(source, maskSecret).without(sourceDefaults()))}
+	}
+	for _, choice := range append(slices.Concat(c.plan.Source, c.plan.Handler), connect.Concurrency(h.Concurrency)) {
+		made.Choices = append(made.Choices,
+			ChosenSetting{Setting: choice.Setting, Value: choice.Shown(), Reason: choice.Reason})
+	}
+	made.Warnings = append(c.plan.Warnings(source.Name, h.Name, or(made.Source.URL, "")), typeRouteWarnings(h)...)
+	return made
+}
+
+// chooseForNewSource completes the requests for the source and the handler.
+func (s *server) chooseForNewSource(_ context.Context, in *NewSource, c *connection) (err error) {
 	draft := newSource(in.Name)
 	applySettings(inbox.SourceSettings(draft), in)
 	draft.APIKey = inbox.Secret(or(in.APIKey, ""))
-	plan, err := connect.Choose(s.cfg.Catalog, *draft)
-	if err != nil {
-		return nil, "", orInvalid(err)
+	if c.plan, err = connect.Choose(s.cfg.Catalog, *draft); err != nil {
+		return orInvalid(err)
 	}
-	if plan.NeedsSecret() && len(in.Secrets) == 0 && !or(in.Mock, false) {
+	if c.plan.NeedsSecret() && len(in.Secrets) == 0 && !or(in.Mock, false) {
 		in.Secrets = []string{storedSecret} // as in an applied file, the source accepts nothing until it is entered
 	}
+	needsToken := slices.ContainsFunc(c.plan.Source, func(c connect.Choice) bool { return c.Setting == connect.PathToken })
+	if access := or(in.Access, Access{}); needsToken && or(access.PathToken, "") == "" {
+		c.pathToken = rand.Text()
+		access.PathToken, in.Access = &c.pathToken, &access
+	}
+	c.source = in
+	return errors.Join(setChoices(in, c.plan.Source), setChoices(&c.handler, c.plan.Handler))
+}
+
+// chooseForExistingSource completes the request for the handler. The source stays as it is.
+func (s *server) chooseForExistingSource(ctx context.Context, in *NewSource, c *connection) error {
+	if !reflect.DeepEqual(*in, NewSource{Name: in.Name, Provider: in.Provider}) {
+		return invalid("source", "exists already, so only its name and provider can be given")
+	}
+	source, err := s.cfg.Store.Source(ctx, in.Name)
+	if err == nil && !within(ctx).Source(source.ID) {
+		err = inbox.ErrNotFound
+	}
+	if err != nil {
+		return orNotFound(err, "source", in.Name)
+	}
+	if source.Provider != in.Provider {
+		return invalid("provider", "must be "+source.Provider+", which the source has")
+	}
+	if c.plan, err = connect.Choose(s.cfg.Catalog, *source); err != nil {
+		return orInvalid(err)
+	}
+	c.plan.Source = nil
+	return setChoices(&c.handler, c.plan.Handler)
+}
+
+// setChoices sets the fields of a request that the choices name.
+func setChoices(request any, choices []connect.Choice) error {
 	var values entry
-	for _, c := range slices.Concat(plan.Source, plan.Handler) {
-		choices = append(choices, showChoice(c))
-		if access := or(in.Access, Access{}); c.Setting == connect.PathToken && or(access.PathToken, "") == "" {
-			token = rand.Text()
-			access.PathToken, in.Access = new(token), &access
-		} else if c.Value != nil {
+	for _, c := range choices {
+		if c.Value != nil {
 			values.add(c.Setting, c.Value)
 		}
 	}
-	// Each request takes the fields that it has.
-	return choices, token, errors.Join(json.Unmarshal(toJSON(values), in), json.Unmarshal(toJSON(values), to))
+	return json.Unmarshal(toJSON(values), request)
 }
 
-func showChoice(c connect.Choice) ChosenSetting {
-	return ChosenSetting{Setting: c.Setting, Value: c.Shown(), Reason: c.Reason}
-}
-
-// createPair creates a source and its handler. Unlike an apply, it changes nothing that exists and sets no owner.
-func (a *applier) createPair(
-	ctx context.Context, in *NewSource, to *NewHandler,
-) (*inbox.Source, *inbox.Handler, error) {
-	// Only an apply may store a missing secret.
-	if err := a.createSource(context.WithValue(ctx, applyKey{}, &ApplyRequest{}), in); err != nil {
-		return nil, nil, err
+// createConnection is unlike an apply: it changes nothing that exists, and sets no owner.
+func (a *applier) createConnection(ctx context.Context, c *connection) (*inbox.Source, *inbox.Handler, error) {
+	if c.source != nil {
+		// Only an apply may store a missing secret.
+		if err := a.createSource(context.WithValue(ctx, applyKey{}, &ApplyRequest{}), c.source); err != nil {
+			return nil, nil, err
+		}
 	}
-	source, err := a.store.Source(ctx, in.Name)
+	to := &c.handler
+	source, err := a.store.Source(ctx, to.Sources[0])
 	if err != nil {
 		return nil, nil, err
 	}

@@ -1433,6 +1433,9 @@ type ConnectRequest struct {
 	// DryRun Run all checks and create nothing.
 	DryRun *bool `json:"dry_run,omitempty"`
 
+	// Handler The name of a handler to add to an existing source. `source` has only its name and provider.
+	Handler *string `json:"handler,omitempty" validate:"omitnil,name"`
+
 	// Source Examples: {"name":"shop","provider":"stripe","secrets":["whsec_…"]}
 	Source NewSource `json:"source"`
 
@@ -1446,7 +1449,7 @@ type Connected struct {
 	Configuration Exported        `json:"configuration"`
 	Source        Source          `json:"source"`
 
-	// Warnings That the handler gets the source's password or token.
+	// Warnings What may not work behind inboxd, and that the handler gets the source's password or token.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -3906,6 +3909,9 @@ type ProviderVariant struct {
 	// Config The values that a source sets under `config` in its `settings`.
 	Config []ProviderField `json:"config,omitempty"`
 
+	// Decisions The requests whose answer the provider acts on. It gets inboxd's answer, not the app's.
+	Decisions *string `json:"decisions,omitempty"`
+
 	// Duplicate How a request with a known id but a different body is treated. Absent if it is treated as a duplicate.
 	Duplicate *string `json:"duplicate,omitempty"`
 
@@ -3936,6 +3942,9 @@ type ProviderVariant struct {
 	// Tolerance How far a request's timestamp may differ from the server's clock, such as `5m0s` or `off`. Absent if the
 	// provider signs no timestamp.
 	Tolerance *string `json:"tolerance,omitempty"`
+
+	// URLWithout Words that the provider refuses in a URL.
+	URLWithout []string `json:"url_without,omitempty"`
 
 	// Warnings Ways in which messages can be forged or missed, and how to prevent that.
 	Warnings []string `json:"warnings,omitempty"`
@@ -4350,7 +4359,7 @@ type SecretKind string
 type SecretList struct {
 	Items []Secret `json:"items"`
 
-	// Warnings After a rotation, that it has ended several of the source's secrets.
+	// Warnings After a rotation, that it has ended several of the source's secrets, or that apps need the new one.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -4510,6 +4519,9 @@ type Source struct {
 	// SecretError Why the instance that served this request can't use the source's secrets, such as a missing encryption key
 	// or file. Until this is fixed, the source verifies nothing and responds with 503.
 	SecretError *string `json:"secret_error,omitempty"`
+
+	// SecretParameter The query parameter in which the provider must send the source's secret. `url` lacks it.
+	SecretParameter *string `json:"secret_parameter,omitempty"`
 
 	// SecretWarning Names the secrets or passwords that look wrong, such as a placeholder. They are still used for
 	// verification.

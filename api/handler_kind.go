@@ -41,6 +41,14 @@ func hasTypeRoute(h *inbox.Handler) bool {
 	return handlerkind.Of(h) == handlerkind.HTTP && typeurl.Has(h.URL)
 }
 
+func typeRouteWarnings(h *inbox.Handler) []string {
+	if h.TypeInURL || !hasTypeRoute(h) {
+		return nil
+	}
+	return []string{"{type} in the URL is sent as it is. To replace it by each message's type, run: " +
+		"inboxd handlers change " + h.Name + " --type-in-url"}
+}
+
 // dropDependent resets the settings that a change has left without effect, unless the change names them.
 func dropDependent(h *inbox.Handler, in *HandlerChange) {
 	if !h.SubscribesTo(inbox.OwnSource) && in.Incidents == nil {

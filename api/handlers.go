@@ -266,6 +266,9 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 		(r.ResponseStatus == http.StatusBadRequest || r.ResponseStatus == http.StatusNotFound) {
 		note += " A healthy app may answer an unknown type with 400 or 404, so this shows only that the app is reachable."
 	}
+	if h.AsProvider && r.ResponseStatus == http.StatusBadRequest {
+		note += " Many apps also answer 400 if they have another secret than the source, so check the app's log."
+	}
 	return PingHandler200JSONResponse{
 		OK: r.Verdict == inbox.VerdictDone, ResponseStatus: some(r.ResponseStatus), Duration: r.Duration.String(),
 		Class: string(r.Class), Error: r.Error, ResponseBody: strings.ToValidUTF8(string(r.ResponseBody), "\uFFFD"),

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -29,7 +30,15 @@ func (s *server) ListSafeguards(
 		}}
 		found = append(found, m.Finding)
 	}
-	if !scope(ctx).Everything() {
+	sources, err := s.sourcesInReach(ctx)
+	if err != nil {
+		return nil, err
+	}
+	notes, err := s.cfg.Safeguards.SuggestSilentAfter(ctx, sources)
+	if err != nil {
+		return nil, err
+	}
+	if found = append(found, notes...); !scope(ctx).Everything() {
 		found = append(found, inbox.Finding{
 			Severity: inbox.SeverityNote, Kind: "not_examined", Problem: "The spool, alerts and heartbeat weren't checked.",
 			Effect: "That needs a token for all sources and handlers.",
@@ -59,7 +68,7 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 	if s.cfg.Safeguards == nil || s.cfg.Catalog == nil {
 		return nil, conflict("This instance can't check the safeguards.")
 	}
-	sources, err := s.cfg.Store.Sources(ctx)
+	sources, err := s.sourcesInReach(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -74,10 +83,20 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 		}
 		missing = installation.Review(handlers)
 	}
-	sources = slices.DeleteFunc(sources, func(source *inbox.Source) bool { return !within(ctx).Source(source.ID) })
 	handlers = slices.DeleteFunc(handlers, func(h *inbox.Handler) bool {
 		return !within(ctx).Handler(h.ID) || checkSubscriptions(scope(ctx), h.Sources) != nil
 	})
-	missing = append(missing, connect.Review(s.cfg.Catalog, sources, handlers)...)
-	return missing, s.cfg.Safeguards.MarkAccepted(ctx, missing)
+	var failed error
+	has := func(source int64, glob string) bool {
+		page, err := s.cfg.Store.ListMessages(ctx, inbox.Filter{SourceID: source, MessageType: glob}, inbox.DeliveryID{}, 1)
+		failed = cmp.Or(failed, err)
+		return len(page.Items) > 0
+	}
+	missing = append(missing, connect.Review(s.cfg.Catalog, sources, handlers, has)...)
+	return missing, cmp.Or(failed, s.cfg.Safeguards.MarkAccepted(ctx, missing))
+}
+
+func (s *server) sourcesInReach(ctx context.Context) ([]*inbox.Source, error) {
+	sources, err := s.cfg.Store.Sources(ctx)
+	return slices.DeleteFunc(sources, func(source *inbox.Source) bool { return !within(ctx).Source(source.ID) }), err
 }

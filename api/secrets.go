@@ -73,6 +73,7 @@ func (s *server) RotateSourceSecret(
 	if err != nil {
 		return nil, err
 	}
+	warnings = append(warnings, s.appsNeedSecret(ctx, source, overlap)...)
 	return RotateSourceSecret200JSONResponse{Items: s.showSourceSecrets(source), Warnings: warnings}, nil
 }
 

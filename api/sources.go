@@ -383,6 +383,8 @@ func (s *server) showSource(source *inbox.Source) Source {
 	shown.SignatureLifetime = s.signatureLifetime(source)
 	if s.cfg.Catalog != nil {
 		shown.Warnings = append(s.cfg.Catalog.Warnings(source), s.lossWarnings(source)...)
+		scheme, _ := s.cfg.Catalog.ResignScheme(source)
+		shown.SecretParameter = orNil(scheme.Parameter)
 	}
 	if source.TakesRequests() {
 		path := inbox.SourcePath(source.Name)

@@ -3,12 +3,15 @@ package gateway
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -24,10 +27,56 @@ func (g *Gateway) findings(ctx context.Context, within *inbox.Reach) []inbox.Fin
 		RefusedRatio: settings.RefusedRatio,
 		Secrets:      advisor{g.checker(), g},
 	}, within)
-	if within == nil && settings.keyFileError() != nil {
+	if within != nil {
+		return found
+	}
+	if g.reporter != nil {
+		found = g.explainOutage(append(found, g.stoppedHeartbeat(ctx)...))
+	}
+	if settings.keyFileError() != nil {
 		found = slices.Insert(found, 0, g.keyFileFinding())
 	}
 	return found
+}
+
+// explainOutage corrects the findings while the instance can't write. The database then has only outdated reports, by
+// which no instance runs.
+func (g *Gateway) explainOutage(found []inbox.Finding) []inbox.Finding {
+	f, failing := g.reporter.DatabaseFailure()
+	if !failing {
+		return found
+	}
+	found = slices.DeleteFunc(found, func(f inbox.Finding) bool {
+		return f.Kind == health.NoLeader || f.Kind == health.RoleMissing || f.Kind == health.InstanceSilent
+	})
+	if slices.ContainsFunc(found, func(f inbox.Finding) bool { return strings.HasPrefix(f.Kind, "database_") }) {
+		return found
+	}
+	return slices.Insert(found, 0, inbox.Finding{
+		Severity: inbox.SeverityError, Kind: "database_failing", Problem: "The database can't be written: " + f.Error + ".",
+		Effect: "Requests may not be committed. An instance with a working spool keeps them there. Otherwise providers " +
+			"must retry them.",
+	})
+}
+
+// stoppedHeartbeat explains a heartbeat that stops although inboxd works.
+func (g *Gateway) stoppedHeartbeat(ctx context.Context) []inbox.Finding {
+	if g.cfg.Settings.HeartbeatURL == "" {
+		return nil
+	}
+	handler, _ := health.UndeliveredNotice(ctx, g.adminDB.Pool()) // other findings explain a failing database
+	if handler == "" {
+		return nil
+	}
+	return []inbox.Finding{{
+		Severity: inbox.SeverityWarning, Kind: "heartbeat_stopped", Handler: handler,
+		Problem: "The heartbeat has stopped, because a notice has failed at the handler " + handler + ".",
+		Effect:  "It goes on when that notice is delivered or discarded.",
+		Commands: []string{
+			"inboxd handlers ping " + handler, "inboxd deliveries retry --handler " + handler,
+			"inboxd parked discard --handler " + handler,
+		},
+	}}
 }
 
 // safeguards goes by this instance's settings. For a role that it lacks, it goes by the tasks that others report.
@@ -42,7 +91,12 @@ func (g *Gateway) safeguards(ctx context.Context) (connect.Installation, error) 
 			return runs
 		})
 	}
+	own, _ := blob.Open(g.cfg.Settings.Spool) // nil without the setting
 	return connect.Installation{
+		OwnSpool: own, Mistakes: g.cfg.Mistakes,
+		Spools: slices.DeleteFunc(system.Spools, func(s tally.Spool) bool {
+			return !s.InUse || !health.SpoolInUse(&s, system.At)
+		}),
 		Spool:     has(g.cfg.Settings.Spool, "ingest", "spool_sources"),
 		Heartbeat: has(g.cfg.Settings.HeartbeatURL, "processor", "heartbeat"),
 	}, nil

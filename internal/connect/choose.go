@@ -47,6 +47,8 @@ func (c Choice) Shown() string {
 type Plan struct {
 	Variant         providers.Variant // the one that the source has
 	Source, Handler []Choice
+
+	scheme resign.Scheme
 }
 
 // NeedsSecret reports whether the source can't verify a request without a secret.
@@ -75,6 +77,7 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 	}
 	return Plan{
 		Variant: v,
+		scheme:  scheme,
 		Source:  slices.Concat(variant(p, v), pathToken(&source, scheme), keys(&source, v), gapCheck(p, &source)),
 		Handler: slices.Concat(asProvider(&source, scheme), ordering(catalog.OrderingKey(&source)), recovery()),
 	}, nil

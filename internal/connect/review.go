@@ -10,9 +10,6 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Installation has the safeguards that are settings of the instances.
-type Installation struct{ Spool, Heartbeat bool }
-
 // Missing is a safeguard that the installation, a source or a handler lacks.
 type Missing struct {
 	inbox.Finding
@@ -31,43 +28,26 @@ func (m *Missing) ID() string {
 	return m.Kind
 }
 
-func missing(kind, problem, cost, command string) Missing {
+func missing(kind, problem, cost string, commands ...string) Missing {
 	return Missing{Finding: inbox.Finding{
-		Severity: inbox.SeverityWarning, Kind: kind, Problem: problem, Effect: cost, Commands: []string{command},
+		Severity: inbox.SeverityWarning, Kind: kind, Problem: problem, Effect: cost, Commands: commands,
 	}}
 }
 
-// Review returns the safeguards that the installation lacks. handlers must be all of its handlers.
-func (i Installation) Review(handlers []*inbox.Handler) (found []Missing) {
-	const restart = " Restart inboxd after the command. If you don't use inboxd setup, give inboxd serve "
-	if !i.Spool {
-		found = append(found, missing("no_spool", "inboxd has no spool.",
-			"While the database is down, providers get 503, and events that they don't send again are lost."+restart+
-				"--spool.", "inboxd setup --spool file:///FOLDER"))
-	}
-	alerts := func(h *inbox.Handler) bool { return h.SubscribesTo(inbox.OwnSource) && !h.Paused }
-	if !slices.ContainsFunc(handlers, alerts) {
-		found = append(found, missing("no_alerts", "No active handler gets inboxd's notices.",
-			"Nobody is told when an app is down or a provider's requests are refused.",
-			"inboxd handlers create alerts --source inboxd --incidents --format slack --to-file -"))
-	}
-	if !i.Heartbeat {
-		found = append(found, missing("no_heartbeat", "inboxd has no heartbeat.",
-			"Nobody is told when inboxd itself or its database is down."+restart+"--heartbeat-url.",
-			"inboxd setup --heartbeat-url URL"))
-	}
-	return found
-}
+// HasType reports whether a source has recently got a message whose type matches a glob.
+type HasType func(source int64, glob string) bool
 
 // Review compares the enabled sources and their handlers with what Choose gives them.
-func Review(catalog *providers.Catalog, sources []*inbox.Source, handlers []*inbox.Handler) (found []Missing) {
+func Review(
+	catalog *providers.Catalog, sources []*inbox.Source, handlers []*inbox.Handler, has HasType,
+) (found []Missing) {
 	reported := map[string]bool{} // a handler may lack a setting for several sources
 	for _, s := range sources {
 		plan, err := Choose(catalog, *s)
 		if err != nil || !s.Enabled {
 			continue // it gets no webhooks; if its sheet is the cause, the ordinary findings say so
 		}
-		for _, m := range reviewSource(s, plan) {
+		for _, m := range reviewSource(s, plan, has) {
 			m.Source, m.Subject.Source = s.Name, s.ID
 			found = append(found, m)
 		}
@@ -75,11 +55,10 @@ func Review(catalog *providers.Catalog, sources []*inbox.Source, handlers []*inb
 			if !h.SubscribesTo(s.Name) {
 				continue
 			}
-			for _, c := range plan.Handler {
-				if key := c.Setting + " " + h.Name; c.cost != "" && c.handlerLacks(h) && !reported[key] {
-					m := c.missingAt(inbox.KindHandler, h.Name)
-					m.Handler, m.Subject.Handler = h.Name, h.ID
-					found, reported[key] = append(found, m), true
+			for _, m := range reviewHandler(h, plan) {
+				m.Handler, m.Subject.Handler = h.Name, h.ID
+				if !reported[m.ID()] {
+					found, reported[m.ID()] = append(found, m), true
 				}
 			}
 		}
@@ -87,7 +66,28 @@ func Review(catalog *providers.Catalog, sources []*inbox.Source, handlers []*inb
 	return found
 }
 
-func reviewSource(s *inbox.Source, plan Plan) (found []Missing) {
+func reviewHandler(h *inbox.Handler, plan Plan) (found []Missing) {
+	for _, c := range plan.Handler {
+		if c.cost != "" && c.handlerLacks(h) {
+			found = append(found, c.missingAt(inbox.KindHandler, h.Name))
+		}
+	}
+	if h.AsProvider && plan.scheme.CheckFails() {
+		found = append(found, missing("app_check_fails",
+			"The app of the handler "+h.Name+" may refuse events if it checks the provider's signature.",
+			plan.scheme.String()+" Let the app check inboxd's signature instead; the command prints a new secret for it. "+
+				"Then accept this finding.", newSecret(h.Name)))
+	}
+	return found
+}
+
+func reviewSource(s *inbox.Source, plan Plan, has HasType) (found []Missing) {
+	v, arrived := plan.Variant, func(glob string) bool { return has(s.ID, glob) }
+	if v.Decisions != "" && (len(v.DecisionTypes) == 0 || slices.ContainsFunc(v.DecisionTypes, arrived)) {
+		found = append(found, missing("answer_decides",
+			"The provider of the source "+s.Name+" acts on the answer to some requests.",
+			v.Decisions+" "+keepAtApp+" Then accept this finding.", "inboxd providers show "+s.Provider))
+	}
 	isMock := func(i inbox.SecretInfo) bool { return i.NotAfter.IsZero() && mocksecret.All([]inbox.Secret{i.Secret}) }
 	if slices.ContainsFunc(s.SecretInfo, isMock) {
 		found = append(found, missing("mock_secret", "The source "+s.Name+" has a secret that looks like a mock's.",

@@ -1,0 +1,42 @@
+package connect
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/internal/lib/resign"
+)
+
+// keepAtApp is the remedy for requests whose answer is a decision.
+const keepAtApp = "The provider never sees the app's answer, so leave those requests at the app's own URL."
+
+// Warnings says what may not work for an unchanged app, which no choice can prevent. url is the source's.
+func (p *Plan) Warnings(source, handler, url string) (warnings []string) {
+	if p.Variant.Decisions != "" {
+		warnings = append(warnings, p.Variant.Decisions+" "+keepAtApp)
+	}
+	inURL := func(word string) bool { return strings.Contains(strings.ToLower(url), word) }
+	if at := slices.IndexFunc(p.Variant.URLWithout, inURL); at >= 0 {
+		warnings = append(warnings, "The provider may refuse this URL, because it contains "+p.Variant.URLWithout[at]+
+			". Delete the source "+source+" and its handler, and connect again with another --name.")
+	}
+	if p.scheme.CheckFails() {
+		warnings = append(warnings, p.scheme.String()+" "+checkInboxd(handler))
+	}
+	if p.scheme.Kind == resign.SharedSecret && p.scheme.SignsURL {
+		warnings = append(warnings, "inboxd signs for the handler's URL. If your app checks the signature with a URL "+
+			"from its settings, run: inboxd handlers change "+handler+" --signed-url THAT-URL")
+	}
+	names := strings.NewReplacer("$source", source, "$handler", handler)
+	for _, advice := range p.Variant.Advice {
+		warnings = append(warnings, names.Replace(advice))
+	}
+	return warnings
+}
+
+// checkInboxd is the remedy for an app whose check of the provider's signature fails.
+func checkInboxd(handler string) string {
+	return "Let the app check inboxd's signature instead. This prints a secret for it: " + newSecret(handler)
+}
+
+func newSecret(handler string) string { return "inboxd handlers secrets rotate " + handler }
