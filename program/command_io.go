@@ -18,6 +18,9 @@ type commandIO struct {
 	times     timeFlags
 	login     *storedLogin // nil unless the URL or the token comes from a profile or from inboxd dev
 
+	settings settingsFile
+	mistakes []string // see warnOfMistakes
+
 	keyboard  io.Reader // answers to prompts; nil until a command needs to prompt
 	confirmed bool      // the user has confirmed a warning
 }

@@ -1,12 +1,9 @@
 package program
 
 import (
-	"fmt"
-	"io"
 	"os"
 	"runtime/debug"
 	"slices"
-	"strings"
 
 	"github.com/alecthomas/kong"
 
@@ -34,17 +31,6 @@ func restrictEnvFlags(k *kong.Kong) error {
 		}
 		return next(nil)
 	})
-}
-
-// warnOfComments warns of settings that seem to end in a comment. It doesn't print the value, which may be a secret.
-func warnOfComments(command *kong.Node, stderr io.Writer) {
-	for _, flag := range command.Flags {
-		value := strings.Join(stringValues(flag.Target), ",")
-		if len(flag.Envs) > 0 && (strings.Contains(value, " #") || strings.Contains(value, "\t#")) {
-			fmt.Fprintf(stderr, "warning: --%s (%s) contains \" #\". systemd and Docker keep a comment as part of the "+
-				"value, so put it on its own line\n", flag.Name, flag.Envs[0])
-		}
-	}
 }
 
 // defaultConfig returns a gateway configuration with the default settings from the struct tags.

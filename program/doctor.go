@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -77,10 +78,8 @@ func (cmd *doctorCommand) Run(ctx context.Context, c *commandIO) error {
 	if err := cmd.show(c, found, func(w io.Writer) { printFindings(w, found) }); err != nil {
 		return err
 	}
-	for _, f := range found.Items {
-		if f.Severity != client.SeverityNote {
-			status = max(status, 1)
-		}
+	if slices.ContainsFunc(found.Items, needsAttention) {
+		status = max(status, 1)
 	}
 	if status > 0 {
 		return exitError(status)
@@ -262,17 +261,23 @@ func (s withoutKeys) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 	return list, err
 }
 
+func needsAttention(f client.Finding) bool { return f.Severity != client.SeverityNote }
+
 func printFindings(w io.Writer, found client.FindingList) {
-	if len(found.Items) == 0 {
-		fmt.Fprintf(w, "Nothing needs attention (checked by instance %s, release %s).\n",
-			untrusted(found.Instance), untrusted(found.Version))
-	}
 	for i, f := range found.Items {
 		if i > 0 {
 			fmt.Fprintln(w)
 		}
 		printFinding(w, f)
 	}
+	if slices.ContainsFunc(found.Items, needsAttention) {
+		return
+	}
+	if len(found.Items) > 0 {
+		fmt.Fprintln(w)
+	}
+	fmt.Fprintf(w, "Nothing needs attention (checked by instance %s, release %s).\n",
+		untrusted(found.Instance), untrusted(found.Version))
 }
 
 // oneLine replaces line breaks and control characters, so that text is safe to print to a terminal. It keeps quotes,

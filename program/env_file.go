@@ -18,12 +18,14 @@ type envFileFlag struct {
 // BeforeReset is called before kong reads the environment. The variables of --env-file go into the process's
 // environment, because secret references and the clients of S3, PostgreSQL and OpenTelemetry read them there.
 func (*commands) BeforeReset(k *kong.Context, c *commandIO) error {
+	defer ignoreEmptyVariables(selected(k))
 	given := flagsGiven(selected(k), typedFlags(k))
 	path, _ := given("env-file")
 	if _, help := given("help"); help || path == "" || selected(k).Name == "setup" {
 		return nil
 	}
 	file, err := readEnvFile(path)
+	c.settings = settingsFile{path, file}
 	for name, value := range file.Values() {
 		if set := os.Getenv(name); set != "" && set != value {
 			fmt.Fprintf(c.err, "warning: %s is set in the environment, and takes precedence over %s\n", name, path)

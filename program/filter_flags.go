@@ -22,7 +22,7 @@ var ownFilters = []string{
 // other commands.
 func isFilter(command *kong.Node, flag *kong.Flag) bool {
 	switch strings.TrimPrefix(commandLineOf(command), "inboxd ") {
-	case "handlers create", "handlers change", "sources test", "send":
+	case "connect", "handlers create", "handlers change", "sources test", "send":
 		return false
 	case "spool show", "spool retry", "spool discard":
 		if flag.Name == "reason" {

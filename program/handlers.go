@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
@@ -250,9 +251,22 @@ type handlersDelete struct {
 	Name string `arg:""`
 }
 
-func (cmd *handlersDelete) Run(ctx context.Context, api *client.Client) error {
-	_, err := client.Read[struct{}](api.DeleteHandler(ctx, cmd.Name))
-	return err
+func (cmd *handlersDelete) Run(ctx context.Context, c *commandIO, api *client.Client) error {
+	stats, _ := client.Read[client.Stats](api.GetStats(ctx, nil)) // without a count, the advice is printed anyway
+	if _, err := client.Read[struct{}](api.DeleteHandler(ctx, cmd.Name)); err != nil {
+		return err
+	}
+	discarded := "Any unfinished deliveries are discarded."
+	if at := slices.IndexFunc(stats.Handlers, func(h client.HandlerStats) bool { return h.Handler == cmd.Name }); at >= 0 {
+		unfinished := backlogSum(stats.Handlers[at].Backlog)
+		if unfinished.Count == 0 {
+			return nil
+		}
+		discarded = "Unfinished deliveries that are discarded: " + count(unfinished) + "."
+	}
+	fmt.Fprintf(c.err, "%s To send them to a new handler, don't delete their source. Give the handler another name, "+
+		"and run:\n    inboxd replay --handler %s --status DISCARDED --to-handler NEW\n", discarded, cmd.Name)
+	return nil
 }
 
 type handlersPause struct {
@@ -330,7 +344,7 @@ func (cmd *handlersPing) Run(ctx context.Context, c *commandIO, api *client.Clie
 	err = cmd.show(c, ping, func(w io.Writer) {
 		switch {
 		case !ping.OK:
-			fmt.Fprintf(w, "failed after %s: %s: %s\n", ping.Duration, ping.Class, untrusted(ping.Error))
+			fmt.Fprintf(w, "failed after %s: %s: %s\n", ping.Duration, ping.Class, oneLine(ping.Error))
 		case ping.ResponseStatus != nil:
 			fmt.Fprintf(w, "ok: answered %d in %s\n", *ping.ResponseStatus, ping.Duration)
 		default: // a queue or a function has no status

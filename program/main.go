@@ -125,6 +125,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 	if err := checkEnums(selected(command)); err != nil {
 		return reportUsageError(stderr, selected(command), err)
 	}
+	c.warnOfMistakes(selected(command))
 	if err := checkArguments(command, stderr); err != nil {
 		return reportUsageError(stderr, selected(command), err)
 	}
@@ -159,7 +160,6 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions
 
 // checkArguments refuses or warns of the arguments that would otherwise be ignored.
 func checkArguments(k *kong.Context, stderr io.Writer) error {
-	warnOfComments(selected(k), stderr)
 	return cmp.Or(checkRepeats(k, stderr), checkEmptyValues(k, stderr), checkLists(selected(k), stderr))
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 const retryCommand = "inboxd deliveries retry"
@@ -66,6 +67,28 @@ func hintHandlerBlocked(ctx context.Context, c *commandIO, api *client.Client, n
 	case h.Breaker != nil:
 		fmt.Fprintf(c.err, "The breaker of %s is open, so its messages wait until a trial succeeds: %s\n",
 			name, untrusted(h.Breaker.Reason))
+	}
+}
+
+// hintAcceptable prints how many of a source's refused requests its secrets would now let pass.
+func hintAcceptable(ctx context.Context, c *commandIO, api *client.Client, source string) {
+	request := client.QuarantineVerification{DryRun: new(true), Limit: new(500)}
+	request.Filter.Source = &source
+	passing := 0
+	for {
+		page, err := client.Read[client.VerifiedList](api.VerifyQuarantine(ctx, request))
+		for _, v := range page.Items {
+			if v.Genuine && v.Request.RefusedFor != quarantine.RefusedByDatabase {
+				passing++
+			}
+		}
+		if request.Cursor = page.Next; err != nil || page.Next == nil {
+			break
+		}
+	}
+	if passing > 0 {
+		fmt.Fprintf(c.err, "Refused requests that would now pass: %d. They expire in the quarantine, unless you deliver "+
+			"them:\n    inboxd quarantine verify --source %s\n", passing, source)
 	}
 }
 

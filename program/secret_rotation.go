@@ -115,6 +115,7 @@ func (cmd *sourceSecretsAdd) Run(ctx context.Context, c *commandIO) error {
 		return err
 	}
 	c.warnAboutSecrets(added)
+	defer hintAcceptable(ctx, c, api, cmd.Name)
 	return cmd.show(c, added, func(w io.Writer) { secretTable(w, []client.Secret{added}) })
 }
 
@@ -133,11 +134,19 @@ func (cmd *sourceSecretsRotate) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
-	return cmd.run(c, func(api *client.Client) (*http.Response, error) {
+	err = cmd.run(c, func(api *client.Client) (*http.Response, error) {
 		return api.RotateSourceSecret(ctx, cmd.Name, client.SecretRotation{
 			Secret: secret, Overlap: cmd.Overlap, Reason: cmd.Reason,
 		})
 	})
+	if err != nil {
+		return err
+	}
+	api, err := cmd.connect()
+	if err == nil {
+		hintAcceptable(ctx, c, api, cmd.Name)
+	}
+	return err
 }
 
 // retireSecret is a command that names a secret by its id.

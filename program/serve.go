@@ -31,7 +31,7 @@ func (cmd *serveCommand) Run(ctx context.Context, c *commandIO) error {
 	// New binds the ports. If they are in use, this fails before the database is changed.
 	g, err := gateway.New(ctx, gateway.Config{
 		DatabaseURL: cmd.DatabaseURL, Settings: cmd.Settings, Version: buildVersion(), Log: log,
-		Functions: functionsOf(c.functions), TraceFromEnvironment: true, CreateKeyFile: true,
+		Functions: functionsOf(c.functions), TraceFromEnvironment: true, CreateKeyFile: true, Mistakes: c.mistakes,
 	})
 	if err != nil {
 		return err

@@ -20,9 +20,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/alert"
 	"github.com/inboxd/inboxd/internal/lib/blob"
+	"github.com/inboxd/inboxd/internal/lib/poolshare"
 	"github.com/inboxd/inboxd/internal/lib/profile"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/spool"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -52,12 +54,14 @@ func (cmd *setupCommand) Run(ctx context.Context, c *commandIO) (err error) {
 	}
 	defer s.db.Close()
 	for _, step := range []func(context.Context) error{
-		s.db.Writable, s.migrate, s.makeFolder, s.provideKey, s.checkKey, s.checkSpool, s.save, s.signIn, s.addAlerts,
+		s.db.Writable, s.checkConnections, s.migrate, s.makeFolder, s.provideKey, s.checkKey, s.checkSpool, s.save,
+		s.signIn, s.addAlerts,
 	} {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
+	s.report("Console", cmp.Or(s.server.AdminURL, s.apiURL())+"; for a token, run: inboxd tokens create me --role admin")
 	start := "inboxd serve --env-file " + shell.QuoteIfNeeded(cmd.EnvFile)
 	if cmd.EnvFile == packageFile {
 		start = "systemctl enable inboxd && systemctl restart inboxd"
@@ -75,6 +79,17 @@ Start or restart inboxd. Then, as this user, connect an app and check the result
 }
 
 func (s *setup) report(what, text string) { fmt.Fprintf(s.out, "%-10s%s\n", what, text) }
+
+// checkConnections warns if the database allows fewer connections than an instance may open.
+func (s *setup) checkConnections(ctx context.Context) error {
+	limit, err := pg.ConnectionLimit(ctx, s.db.Pool())
+	if need := poolshare.Plan(s.server.Connections, s.server.Flushers).Total(); err == nil && need > limit.Allowed {
+		s.warn(fmt.Sprintf("an instance needs up to %d connections, but %s allows %d. Raise that limit, or add "+
+			"INBOXD_CONNECTIONS=2 to %s, with which it needs %d", need, limit.Name, limit.Allowed, s.EnvFile,
+			poolshare.Plan(2, s.server.Flushers).Total()))
+	}
+	return err
+}
 
 func (s *setup) migrate(ctx context.Context) error {
 	var result strings.Builder
@@ -155,7 +170,12 @@ func (s *setup) checkSpool(ctx context.Context) error {
 	if err = files.BelongsTo(ctx, &spool.DB{Shared: s.db, URL: s.server.DatabaseURL}); err == nil {
 		err = cmp.Or(files.Store.Put(ctx, probe, []byte("\n")), files.Store.Delete(ctx, probe))
 	}
-	if err != nil {
+	if errors.Is(err, spool.ErrForeign) && s.file != nil {
+		return fmt.Errorf("%w, whose settings are in %s. Give a second installation, such as staging, its own folder "+
+			"and ports:\n    INBOXD_LISTEN=127.0.0.1:8090 INBOXD_ADMIN_LISTEN=127.0.0.1:8091 inboxd setup --env-file "+
+			"FOLDER/env --database-url URL\nIf this database has replaced the other, run inboxd spool adopt first",
+			spool.ErrForeign, s.EnvFile)
+	} else if err != nil {
 		return fmt.Errorf("--spool: %w", err)
 	}
 	former := s.file.Values()["INBOXD_SPOOL"]
@@ -174,17 +194,22 @@ func (s *setup) checkSpool(ctx context.Context) error {
 	return nil
 }
 
-// signIn stores an admin's token in a new default profile, unless the profile of an earlier run is still valid.
-func (s *setup) signIn(ctx context.Context) error {
-	defer s.warnOfLoginVariables()
+// apiURL returns the address at which this machine reaches the operators' listener.
+func (s *setup) apiURL() string {
 	host, port, _ := net.SplitHostPort(s.server.AdminListen)
 	if host == "" || net.ParseIP(host).IsUnspecified() {
 		host = "127.0.0.1"
 	}
-	store, api := profile.UserStore(), "http://"+net.JoinHostPort(host, port)
 	if s.server.AdminTLSCert != "" {
-		api = cmp.Or(s.server.AdminURL, "https://"+net.JoinHostPort(host, port))
+		return cmp.Or(s.server.AdminURL, "https://"+net.JoinHostPort(host, port))
 	}
+	return "http://" + net.JoinHostPort(host, port)
+}
+
+// signIn stores an admin's token in a new default profile, unless the profile of an earlier run is still valid.
+func (s *setup) signIn(ctx context.Context) error {
+	defer s.warnOfLoginVariables()
+	store, api := profile.UserStore(), s.apiURL()
 	for _, p := range profilesAt(store, func(string) bool { return true }) {
 		if !strings.HasPrefix(p.Name, setupTokenPrefix) {
 			continue

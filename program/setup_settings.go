@@ -158,7 +158,8 @@ func (cmd *setupCommand) settings(ctx context.Context, c *commandIO) (context.Co
 	if err != nil {
 		return ctx, nil, err
 	}
-	warnOfComments(selected(parsed), c.err)
+	c.settings = settingsFile{cmd.EnvFile, cmd.file}
+	c.warnOfMistakes(selected(parsed))
 	server := selected(parsed).Target.Addr().Interface().(*serveCommand)
 	settings := server.Settings
 	if settings.SecretKeys == "" { // the key file may not exist yet
@@ -222,6 +223,9 @@ func (s *setup) save(context.Context) error {
 	folder, err := owned.MakeFolder(filepath.Dir(path))
 	if err == nil {
 		defer folder.Close()
+		err = s.keepCopy(folder, path)
+	}
+	if err == nil {
 		err = folder.Write(filepath.Base(path), []byte(text), folder.Rename)
 	}
 	if err != nil {
@@ -229,4 +233,25 @@ func (s *setup) save(context.Context) error {
 	}
 	s.report("Settings", "written to "+s.EnvFile+": "+strings.Join(changed, ", "))
 	return nil
+}
+
+// keepCopy saves the settings under the first free name of path.1, path.2 and so on, if this run replaces one of them.
+func (s *setup) keepCopy(folder owned.Folder, path string) error {
+	replaces := false
+	for name, value := range s.file.Values() {
+		replaces = replaces || value != "" && value != s.values[name]
+	}
+	if !replaces {
+		return nil
+	}
+	text, _ := s.file.With(nil)
+	for n := 1; ; n++ {
+		name := fmt.Sprint(path, ".", n)
+		if err := folder.Write(filepath.Base(name), []byte(text), folder.Link); !errors.Is(err, fs.ErrExist) {
+			if err == nil {
+				s.report("Copy", "the former settings are kept in "+name)
+			}
+			return err
+		}
+	}
 }

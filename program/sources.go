@@ -238,19 +238,28 @@ func (f *sourceFlags) printSource(
 		sourceTable(w, []client.Source{now})
 		printSourceURL(w, shown.Source)
 		if shown.Path != "" {
-			fmt.Fprintf(w, "The path token is shown only once. The URL ends in %s\n", shown.Path)
+			fmt.Fprintf(w, "The path token is shown only once. The URL's path ends in %s\n", shown.Path)
 		}
 		printLookupKeys(ctx, w, api, now)
 		printSheetWarnings(w, now)
 	})
 }
 
-// printSourceURL prints the URL to configure at the provider, with a hint if it is a loopback URL.
-func printSourceURL(w io.Writer, source client.Source) {
+// printSourceURL prints the URL to configure at the provider, with a hint if it is a loopback URL. secrets are those
+// that the user has just entered, because some providers can send theirs only as a part of the URL.
+func printSourceURL(w io.Writer, source client.Source, secrets ...string) {
 	if source.URL == nil {
 		return
 	}
-	fmt.Fprintf(w, "\nEnter this URL at the provider: %s\n", untrusted(*source.URL))
+	const line = "\nEnter this URL at the provider: %s\n"
+	switch name := source.SecretParameter; {
+	case name == nil:
+		fmt.Fprintf(w, line, untrusted(*source.URL))
+	case len(secrets) == 1 && !inbox.Secret(secrets[0]).Reference():
+		fmt.Fprintf(w, line, untrusted(*source.URL+"?"+url.Values{*name: secrets}.Encode()))
+	default:
+		fmt.Fprintf(w, line+"Replace SECRET with the source's secret.\n", untrusted(*source.URL+"?"+*name+"=SECRET"))
+	}
 	called, err := url.Parse(*source.URL)
 	if err != nil {
 		return
@@ -382,7 +391,24 @@ func (cmd *sourcesChange) Run(ctx context.Context, c *commandIO) error {
 	if err != nil {
 		return err
 	}
-	return cmd.printSource(ctx, c, api, &cmd.remoteFlags, now, in.Access)
+	if err := cmd.printSource(ctx, c, api, &cmd.remoteFlags, now, in.Access); err != nil {
+		return err
+	}
+	if cmd.NewPathToken {
+		fmt.Fprintln(c.err, endOfFormerURL(now))
+	}
+	if in.Secrets != nil {
+		hintAcceptable(ctx, c, api, cmd.Name)
+	}
+	return nil
+}
+
+// endOfFormerURL says how long a source's URL works after it has got a new path token.
+func endOfFormerURL(s client.Source) string {
+	if until := s.Access.ReplacedUntil; until != nil && until.After(s.UpdatedAt) {
+		return "The former URL works until " + stamp(*until) + ". Enter the new one at the provider before that."
+	}
+	return "The former URL now gets 404. Enter the new one at the provider immediately."
 }
 
 type sourcesDelete struct {
@@ -390,9 +416,12 @@ type sourcesDelete struct {
 	Name string `arg:""`
 }
 
-func (cmd *sourcesDelete) Run(ctx context.Context, api *client.Client) error {
-	_, err := client.Read[struct{}](api.DeleteSource(ctx, cmd.Name))
-	return err
+func (cmd *sourcesDelete) Run(ctx context.Context, c *commandIO, api *client.Client) error {
+	if _, err := client.Read[struct{}](api.DeleteSource(ctx, cmd.Name)); err != nil {
+		return err
+	}
+	fmt.Fprintln(c.err, "Its messages are kept, but a handler of a new source with this name won't get them.")
+	return nil
 }
 
 // days formats a retention period.

@@ -72,17 +72,23 @@ func (cmd *statsCommand) Run(ctx context.Context, c *commandIO, api *client.Clie
 }
 
 // backlogColumns returns the number of unfinished deliveries by status, and their sum.
-func backlogColumns(b client.Backlog) string {
-	var (
-		columns string
-		sum     client.Count
-	)
-	for _, c := range []client.Count{b.Pending, b.Failed, b.Processing, b.Waiting, b.ManualRequired} {
+func backlogColumns(b client.Backlog) (columns string) {
+	for _, c := range backlogCounts(b) {
 		columns += count(c) + "\t"
+	}
+	return columns + count(backlogSum(b))
+}
+
+func backlogCounts(b client.Backlog) []client.Count {
+	return []client.Count{b.Pending, b.Failed, b.Processing, b.Waiting, b.ManualRequired}
+}
+
+func backlogSum(b client.Backlog) (sum client.Count) {
+	for _, c := range backlogCounts(b) {
 		sum.Count, sum.AtLeast, sum.Estimated = sum.Count+c.Count, cmp.Or(sum.AtLeast, c.AtLeast),
 			cmp.Or(sum.Estimated, c.Estimated)
 	}
-	return columns + count(sum)
+	return sum
 }
 
 // count formats a count: 5000+ is a lower bound, and ~5000 is an estimate.

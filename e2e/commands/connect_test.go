@@ -48,7 +48,8 @@ func TestConnect(t *testing.T) {
 
 	i.Expect(t, 0, "connect stripe"+to, "ordering: key", "concurrency: 10", i.Public+"/in/stripe\n",
 		"sources change stripe --secret-file")
-	i.Expect(t, rig.ExitConflict, "connect stripe"+to+"/other", "Another source")
+	i.Expect(t, rig.ExitConflict, "connect stripe"+to+"/other", "Another source",
+		"inboxd handlers change stripe"+to+"/other --retry\n", "inboxd connect stripe --source stripe --name NAME"+to)
 	event := []byte(`{"id": "evt_1", "type": "invoice.paid"}`)
 	for _, guess := range []string{appSecret, "", "***", inbox.MissingSecret.Reveal()} {
 		if status, _ := rig.PostStripe(t, i, "stripe", guess, event); status != http.StatusServiceUnavailable {
@@ -71,6 +72,7 @@ func TestConnect(t *testing.T) {
 		t.Errorf("a team's doctor finds %v", found)
 	}
 	asTeam(rig.ExitNotFound, "doctor --accept no_spool")
+	asTeam(rig.ExitNotFound, "connect stripe --source stripe --name team"+to)
 }
 
 func TestDoctorProduction(t *testing.T) {
@@ -124,9 +126,13 @@ func TestDoctorProduction(t *testing.T) {
 	want(i, "no_spool no_heartbeat")
 
 	_ = i.Stop() // the end of the test checks the error
-	want(w.Start(t, func(c *gateway.Config) {
-		c.Settings.Spool, c.Settings.HeartbeatURL = "file://"+t.TempDir(), app.URL
-	}), "")
+	safe := func(c *gateway.Config) { c.Settings.Spool, c.Settings.HeartbeatURL = "file://"+t.TempDir(), app.URL }
+	i = w.Start(t, safe)
+	want(i, "spool_temporary")
+	i.Expect(t, 0, "doctor --accept spool_temporary")
+	want(i, "")
 	admin := w.Start(t, rig.OnlyAdmin)
 	rig.Eventually(t, "an instance for the API sees the other's safeguards", func() bool { return len(open(admin)) == 0 })
+	w.Start(t, safe)
+	rig.Eventually(t, "two folders are found", func() bool { return slices.Contains(rig.Kinds(open(i)), "spools_differ") })
 }

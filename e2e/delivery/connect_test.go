@@ -3,6 +3,8 @@ package delivery_test
 import (
 	"cmp"
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -16,8 +18,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// For every sheet, the sample reaches an app behind connect. The app verifies it with the vendor's library if
-// testdata/apps has one, and otherwise with the sheet.
+// For every sheet, the sample reaches an app through exactly the URL that connect prints. The app verifies it with the
+// vendor's library if testdata/apps has one, and otherwise with the sheet.
 func TestConnectForEverySheet(t *testing.T) {
 	t.Parallel()
 	catalog, err := providers.Embedded()
@@ -73,19 +75,23 @@ func TestConnectForEverySheet(t *testing.T) {
 				verifiers.Store("/"+name, verifier)
 			}
 			args := append([]string{
-				"connect", name, "--to", to + "/" + name, "--settings", cmp.Or(string(mock.Settings), "{}"), "--json",
+				"connect", name, "--to", to + "/" + name, "--settings", cmp.Or(string(mock.Settings), "{}"),
 			}, flags[name]...)
 			i.Command(t, 0, append(args, "--dry-run")...) // it also works before there is a secret
 			for _, secret := range mock.Secrets {
 				args = append(args, "--secret-file", rig.TempFile(t, secret.Reveal()))
 			}
-			url := *rig.Read[client.Connected](t, []byte(i.Command(t, 0, args...))).Source.URL
+			printed := regexp.MustCompile(`Enter this URL at the provider: (.+)`).FindStringSubmatch(i.Command(t, 0, args...))
+			url, query, _ := strings.Cut(printed[1], "?")
 			signed, err := verifier.Sign(providers.Draft{
 				Path: strings.TrimPrefix(url, "https://hooks.example"), URL: url, Now: time.Now(),
 				MessageType: map[string]string{"paddle": "customer.created"}[name],
 			})
 			if err != nil {
 				t.Fatal(err)
+			}
+			if scheme, _ := catalog.ResignScheme(mock); query != "" || scheme.Parameter != "" {
+				signed.RawQuery = query // such a provider adds nothing to its URL
 			}
 			if status := i.PostSigned(t, signed); status/100 != 2 {
 				t.Errorf("the sample got %d", status)
@@ -108,7 +114,8 @@ func TestConnectForEverySheet(t *testing.T) {
 	var missing client.FindingList
 	i.Call(t, http.MethodGet, "/safeguards", nil, &missing)
 	for _, f := range missing.Items {
-		if (f.Source != nil || f.Handler != nil) && f.Kind != "mock_secret" {
+		beyondConnect := slices.Contains([]string{"mock_secret", "answer_decides", "app_check_fails"}, f.Kind)
+		if (f.Source != nil || f.Handler != nil) && !beyondConnect {
 			t.Errorf("after connect: %s", f.Problem)
 		}
 	}

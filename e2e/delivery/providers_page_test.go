@@ -39,8 +39,13 @@ func TestCommandsOfTheProvidersPage(t *testing.T) {
 				}
 				args[file] = rig.TempFile(t, mock.Secrets[0].Reveal())
 			}
-			out, url := i.Command(t, 0, args...), "https://hooks.example/in/"+args[1]
-			if !strings.Contains(out, url) || strings.Contains(out, "accepts nothing") {
+			name := args[1]
+			if flag := slices.Index(args, "--name"); flag >= 0 {
+				name = args[flag+1]
+			}
+			out, warnings := i.Say(t, 0, args...)
+			if !strings.Contains(out, "https://hooks.example/in/"+name) || strings.Contains(out, "accepts nothing") ||
+				strings.Contains(warnings, "may refuse this URL") {
 				t.Errorf("the source has no URL, or isn't ready:\n%s", out)
 			}
 		})

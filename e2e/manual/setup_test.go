@@ -1,6 +1,8 @@
 package manual_test
 
 import (
+	"crypto/rand"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -181,4 +183,75 @@ func TestEnvFile(t *testing.T) {
 	d.Expect(t, 0, other+` --database-url "$DB"`)
 	d.Expect(t, 2, "inboxd serve --env-file missing", "no such file")
 	d.Expect(t, 2, "echo hush >env; inboxd serve --env-file env", "env: line 1", "!hush")
+}
+
+func TestSetupForStaging(t *testing.T) {
+	t.Parallel()
+	production, staging := emptied(t, rig.NewWorld(t)), emptied(t, rig.NewWorld(t))
+	d := newMachine(t, production).With("STAGING=" + staging.URL)
+	serveAsPrinted(t, d, d.Expect(t, 0, `$SETUP --database-url "$DB"`, "Console   http://127.0.0.1:", "!Copy"))
+	rig.Eventually(t, "production owns its spool", func() bool {
+		return strings.Contains(d.Expect(t, 0, "grep -r lineage state/spool || true"), "lineage")
+	})
+	before := d.Expect(t, 0, "cat state/env")
+	d.Expect(t, 1, `$SETUP --database-url "$STAGING"`, "another database", "--env-file FOLDER/env")
+	d.Expect(t, 0, `$SETUP --database-url "$STAGING" --spool "file://$PWD/other"`, "kept in "+d.Dir+"/state/env.1")
+	d.Expect(t, 0, `$SETUP --spool "file://$PWD/third"`, "env.2")
+	if kept := d.Expect(t, 0, "cat state/env.1"); kept != before {
+		t.Errorf("the copy has\n%s\nwant\n%s", kept, before)
+	}
+	d.Expect(t, 0, `find state -type f -name 'env*' ! -perm 600`, "!/")
+}
+
+func TestSetupChecksFirst(t *testing.T) {
+	t.Parallel()
+	for name, statement := range map[string]string{
+		"job": `CREATE TABLE job (id bigint)`,
+		"goose_db_version": `CREATE TABLE goose_db_version (id serial, version_id bigint, is_applied boolean, tstamp date);
+			INSERT INTO goose_db_version (version_id, is_applied) VALUES (0, true), (3, true)`,
+	} {
+		w := emptied(t, rig.NewWorld(t))
+		w.Exec(t, statement)
+		d := newMachine(t, w)
+		d.Expect(t, 1, `$SETUP --database-url "$DB"`, "already has "+name, "CREATE SCHEMA inboxd")
+		d.Expect(t, 1, "test -e state")
+		if n := w.Count(t, `SELECT count(*) FROM pg_tables WHERE schemaname = 'public'`); n != 1 {
+			t.Errorf("beside %s, there are %d tables", name, n-1)
+		}
+	}
+
+	w, role := rig.NewWorld(t), "few_"+strings.ToLower(rand.Text())
+	w.Exec(t, `CREATE ROLE `+role+` LOGIN PASSWORD 'few' CONNECTION LIMIT 20; GRANT `+
+		w.Pool.Config().ConnConfig.User+` TO `+role)
+	setup := `$SETUP --database-url "$(echo "$DB" | sed 's|//[^@]*@|//` + role + `:few@|')"`
+	newMachine(t, w).With("INBOXD_SECRET_KEYS="+rig.SecretKeys, "INBOXD_CONNECTIONS=2").Expect(t, 0, setup, "!needs up to")
+	newMachine(t, w).With("INBOXD_SECRET_KEYS="+rig.SecretKeys).Expect(t, 0, setup,
+		"needs up to 28 connections", "of the role allows 20", "INBOXD_CONNECTIONS=2")
+}
+
+func TestMistakesInTheSettings(t *testing.T) {
+	t.Parallel()
+	d := newMachine(t, rig.NewWorld(t))
+	d.Expect(t, 0, `$SETUP --database-url "$DB" && cp state/env good`)
+	d.Expect(t, 1, `echo 'INBOXD_SPOOL=file://${HOME}/spool' >>state/env; inboxd serve --env-file state/env`,
+		"not a valid URL; variables such as ${HOME} aren't expanded")
+	lines := strings.Count(d.Expect(t, 0, "cat good"), "\n")
+	d.Expect(t, 0, `cp good state/env; cat >>state/env <<END
+INBOXD_SPOOL=file://$PWD/\${STAGE}/spool # big disk
+INBOXD_SPOOL_URL=s3://bucket
+INBOXD_LOG_LEVEL=
+INBOXD_CONNECTIONS=
+INBOXD_MIGRATE=
+INBOXD_ROLES=
+INBOXD_TRUSTED_PROXIES=
+INBOXD_TOKEN=
+END`)
+	spool := []string{
+		fmt.Sprintf(`state/env, line %d: --spool (INBOXD_SPOOL) contains " #"`, lines+1), "variables aren't expanded",
+		`is the folder "` + d.Dir + `/${STAGE}/spool "`,
+	}
+	unknown := fmt.Sprintf("line %d: INBOXD_SPOOL_URL is not a setting", lines+2)
+	_, log := serveAsPrinted(t, d, d.Expect(t, 0, "$SETUP", append(spool, unknown)...))
+	rig.WantTexts(t, "the log", log.String(), append(spool, unknown)...)
+	d.Expect(t, 1, "inboxd doctor --production", append(spool, unknown, "!INBOXD_TOKEN is", "--accept spool_temporary")...)
 }

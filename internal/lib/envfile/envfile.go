@@ -65,6 +65,18 @@ func (f File) Values() map[string]string {
 	return values
 }
 
+// Line returns the number of the line that sets a variable to this value, or 0.
+func (f File) Line(name, value string) (found int) {
+	number := 1
+	for _, e := range f {
+		if e.name == name && e.value == value {
+			found = number
+		}
+		number += strings.Count(e.text, "\n")
+	}
+	return found
+}
+
 // With returns the text of the file with these values, and the names that have changed. All other lines stay. systemd
 // and sh read the new lines alike.
 func (f File) With(values map[string]string) (text string, changed []string) {
