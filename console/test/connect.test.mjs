@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 import { handler, look, open, start, until } from './inboxd.mjs'
+import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 
 test('the guide connects an app before the secret exists, and sends it no made-up event', async t => {
@@ -48,4 +49,40 @@ test('the guide connects an app before the secret exists, and sends it no made-u
     items.map(f => `${f.kind} ${f.severity}`),
     ['no_spool note', 'no_alerts warning', 'no_heartbeat warning']
   )
+})
+
+test('the form begins with the app, warns of decisions, and the URL has its parameter', async t => {
+  const inboxd = await start(t)
+  const app = await handler(t)
+  const page = await open(t, inboxd, { token: await inboxd.token('admin') })
+  await page.getByLabel('Find a provider').fill('mpesa')
+  await page.getByRole('button', { name: 'M-Pesa' }).click()
+  await page.getByText('would accept every payment').waitFor()
+  await page.locator('form input').first().fill(app.url)
+  await page.getByRole('button', { name: 'Connect', exact: true }).click()
+  await page.getByText('/in/payments?token=SECRET').waitFor()
+})
+
+test('a handler is shown with the host of its app, and with the whole cause', async t => {
+  const inboxd = await start(t)
+  const cause = 'the database of the shop is down, and this text is too long for one line of the overview'
+  const app = await handler(t, () => [503, '', { 'Inbox-Reason': cause }])
+  const host = new URL(app.url).host
+  await shop(inboxd)
+  const settings = { ordering: 'key', backoff_base: '1h' }
+  await inboxd.call('POST', '/handlers', { name: 'stripe', url: app.url, sources: ['shop'], ...settings })
+  for (let n = 0; n < 12; n++) await post(inboxd, { id: `m${n}`, type: 'paid', key: `k${n % 3}` })
+  await until(async () => (await inboxd.call('GET', '/deliveries?status=FAILED')).items.length === 3)
+
+  const page = await open(t, inboxd, { token: await inboxd.token('operate') })
+  const line = page.locator('.findings').getByRole('listitem', { name: 'stripe' })
+  await line.getByText(host).waitFor()
+  await page.getByRole('list', { name: 'Handlers' }).getByText(host).waitFor()
+  const problem = line.getByText(cause)
+  assert.ok(await problem.evaluate(e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 1))
+  await look(page, 'overview-host')
+  await line.getByRole('button', { name: 'Retry all' }).click()
+  const dialog = page.getByRole('dialog', { name: `Retry all at stripe (${host})?` })
+  await dialog.getByText('This sends 3 deliveries').waitFor()
+  await dialog.getByText('without a retry: 9 more').waitFor()
 })

@@ -47,7 +47,7 @@ test('many incidents, with long names and texts', async t => {
   )
   await page.getByRole('link', { name: 'Overview' }).click()
   await page.getByText('12,345 affected').waitFor()
-  const order = await page.locator('.findings .subject').allTextContents()
+  const order = await page.locator('.findings .subject > a').allTextContents()
   assert.deepEqual(order.slice(0, 4), ['Installation', 'tax', 'books', 'w'.repeat(63)])
   await lookAround(page, 'incidents-many-overview')
   assert.ok(((await page.getByRole('listitem', { name: 'books' }).boundingBox())?.height ?? 99) < 50, 'not one line')

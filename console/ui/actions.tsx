@@ -1,11 +1,12 @@
 // The actions of findings: the API names the request, and a button sends it and shows the result.
 import { type JSX, useState } from 'view'
 import { type ApiError, type Schemas, send } from './api'
+import { useWithHost } from './handler-host'
 import { FollowJob } from './job-progress'
 import { ActionDialog } from './lib/action-dialog'
 import { Command } from './lib/copy'
 import { count, sentence, shortDuration, tallied } from './lib/format'
-import { useLoad } from './lib/load'
+import { useGet, useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { Mark } from './lib/status'
 import { reasonLabel } from './refusal-reasons'
@@ -89,6 +90,7 @@ async function perform(a: Action, reason: string, show: (result: JSX.Element) =>
 export interface Run {
   action: Action
   subject: string
+  atHandler: boolean
   show: (result: JSX.Element) => void
   changed: () => void
 }
@@ -113,7 +115,8 @@ export function ActionButton({ run, confirm }: { run: Run; confirm: (run: Run) =
 
 // Confirm asks before an action that changes a setting or sends many deliveries. It shows the number of deliveries.
 export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
-  const { action: a, subject, show, changed } = run
+  const { action: a, subject, atHandler, show, changed } = run
+  const withHost = useWithHost()
   const job = a.operation === 'CreateJob'
   const plan = useLoad(async () => (job ? await request<Schemas['JobPlan']>(a, { dry_run: true }) : undefined), '')
   const p = plan.data
@@ -121,7 +124,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
     p && `${count({ count: p.deliveries, at_least: p.at_least })} ${p.deliveries === 1 ? 'delivery' : 'deliveries'}`
   return (
     <ActionDialog
-      title={`${a.label} at ${subject}?`}
+      title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
       act={a.label}
       why={job}
       close={close}
@@ -129,7 +132,15 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
     >
       <ErrorBox error={plan.error} />
       {job && plan.error === undefined ? <p>{n ? `This sends ${n} now, oldest first.` : 'Counting…'}</p> : null}
+      {job && atHandler ? <Following handler={subject} /> : null}
       <Command text={a.command} />
     </ActionDialog>
   )
+}
+
+// Following explains why a retry counts fewer deliveries than the handler's incident affects.
+export function Following({ handler }: { handler: string }): JSX.Element | null {
+  const backlog = useGet('/stats', { query: { only_handler: handler, top: 1 } }).data?.handlers[0]?.backlog
+  const n = backlog === undefined ? 0 : backlog.pending.count + backlog.waiting.count
+  return n === 0 ? null : <p>Waiting for their turn, and sent without a retry: {count(n)} more.</p>
 }

@@ -2,6 +2,7 @@
 import { type JSX, useState } from 'view'
 import { ActionButton, allowed, Confirm, type Run } from './actions'
 import type { Schemas } from './api'
+import { Host, hostIn } from './handler-host'
 import { IncidentSeverity, Severity } from './health'
 import { Command } from './lib/copy'
 import { count } from './lib/format'
@@ -27,7 +28,8 @@ const size = (i: Incident): number =>
 function details({ kind, source, handler }: Finding): string | undefined {
   if (kind === 'deliveries_parked') return link('/parked', { handler })
   if (kind === 'messages_unrouted') return link('/messages', { source, status: 'UNROUTED' })
-  if (/^(source_refusing|requests_quarantined|queue_held)$/.test(kind)) return link('/quarantine', { source })
+  if (/^(source_refusing|requests_quarantined|requests_acceptable|queue_held)$/.test(kind))
+    return link('/quarantine', { source })
 }
 
 // withTimes formats the timestamps in a finding's text like all other times in the console.
@@ -47,12 +49,14 @@ interface Props {
   me: Me
   changed: () => void
   incidents?: Incident[] // the open ones; with them, each card is one line that can be expanded
+  handlers?: Array<Schemas['Handler']> | undefined // for their hosts
   own?: boolean // on the subject's own page
   except?: string[] // operations for which that page has its own buttons
   none?: JSX.Element | null
 }
 
-export function Findings({ items, me, changed, incidents, own = false, except = [], none = null }: Props): JSX.Element {
+export function Findings(props: Props): JSX.Element {
+  const { items, me, changed, incidents, handlers, own = false, except = [], none = null } = props
   const [acted, setActed] = useState<Record<string, Acted>>({})
   const [most, setMost] = useState(incidents === undefined ? 10 : 5)
   const [expanded, setExpanded] = useState<Record<string, boolean>>({})
@@ -78,7 +82,13 @@ export function Findings({ items, me, changed, incidents, own = false, except = 
           .map(action => (
             <ActionButton
               key={action.command}
-              run={{ action, subject: name ?? 'inboxd', show: show(action.command), changed }}
+              run={{
+                action,
+                subject: name ?? 'inboxd',
+                atHandler: kind === 'handler',
+                show: show(action.command),
+                changed
+              }}
               confirm={setAsked}
             />
           ))}
@@ -95,9 +105,10 @@ export function Findings({ items, me, changed, incidents, own = false, except = 
         {incidents !== undefined ? (
           <div class="brief">
             {first ? <Severity of={first.severity} /> : incident ? <IncidentSeverity of={incident} /> : <span />}
-            <a class="subject" href={link(name === undefined ? '/system' : key)}>
-              {name ?? 'Installation'}
-            </a>
+            <span class="subject named">
+              <a href={link(name === undefined ? '/system' : key)}>{name ?? 'Installation'}</a>
+              <Host of={kind === 'handler' ? hostIn(handlers, name) : ''} />
+            </span>
             {resolved ? null : (
               <button
                 type="button"

@@ -2,16 +2,17 @@
 import { type JSX, useMemo, useState } from 'view'
 import type { Schemas } from './api'
 import { type Column, type FlowNode, type Line, layout } from './flow-layout'
+import { Host, hostOf } from './handler-host'
 import { backlog, subscribes } from './handlers'
 import { Health } from './health'
 import { capital, count, plural, rate } from './lib/format'
-import { useGet } from './lib/load'
+import { type Loaded, useGet } from './lib/load'
 import { ErrorBox, Loading } from './lib/page'
 import { link } from './lib/router'
 import { Section } from './lib/section'
 
 type Stats = Schemas['Stats']
-type Card = FlowNode & { figures: Array<[text: string, tone?: string] | false | undefined> }
+type Card = FlowNode & { host?: string; figures: Array<[text: string, tone?: string] | false | undefined> }
 
 const firstRows = 6
 const moreRows = 20
@@ -48,6 +49,7 @@ function cardsOf(sources: Array<Schemas['Source']>, handlers: Array<Schemas['Han
     const card: Card = {
       path: '/handlers/' + h.name,
       name: h.name,
+      host: hostOf(h),
       health: h.health,
       backlog: s === undefined ? 0 : backlog(s).count,
       rate: s?.done.per_minute ?? 0,
@@ -67,11 +69,12 @@ function cardsOf(sources: Array<Schemas['Source']>, handlers: Array<Schemas['Han
   return [left, right] as const
 }
 
-export function Flow({ stats }: { stats: Stats }): JSX.Element {
-  // The lists assess the health of every source and handler, so long lists are polled less often.
-  const every = 5000 * Math.ceil((stats.sources.length + stats.handlers.length + 1) / 250)
-  const sources = useGet('/sources', {}, every)
-  const handlers = useGet('/handlers', {}, every)
+// listsEvery is longer for long lists, because a list assesses the health of every source or handler.
+export const listsEvery = (stats: Stats | undefined): number =>
+  5000 * Math.ceil(((stats?.sources.length ?? 0) + (stats?.handlers.length ?? 0) + 1) / 250)
+
+export function Flow({ stats, handlers }: { stats: Stats; handlers: Loaded<Schemas['HandlerList']> }): JSX.Element {
+  const sources = useGet('/sources', {}, listsEvery(stats))
   const [text, setText] = useState('')
   const [traced, setTraced] = useState<string>() // the path of the card whose subscriptions alone are shown
   const [lit, setLit] = useState<string>() // the path of the card under the pointer or in focus
@@ -197,9 +200,12 @@ function Cards({ kind, of: { shown, rest }, total, known, traced, setTraced, set
             onFocusIn={() => setLit(c.path)}
             onFocusOut={() => setLit(undefined)}
           >
-            <a href={c.path ? link(c.path) : link('/messages', { source: c.name })} title={c.name}>
-              {c.name}
-            </a>
+            <span class="named">
+              <a href={c.path ? link(c.path) : link('/messages', { source: c.name })} title={c.name}>
+                {c.name}
+              </a>
+              <Host of={c.host ?? ''} />
+            </span>
             {c.path ? <Health of={known ? c.health : undefined} brief /> : null}
             <p>{c.figures.map(f => f && <span class={f[1]}>{f[0]} </span>)}</p>
             <span class="sr">

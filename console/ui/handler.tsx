@@ -7,6 +7,7 @@ import { DeleteSection } from './delete'
 import { Findings } from './findings'
 import { Failures, LatestAnswer, RecentDeliveries } from './handler-activity'
 import { WaitingTenants } from './handler-bursts'
+import { Host, hostOf } from './handler-host'
 import { HandlerSecrets } from './handler-secrets'
 import { HandlerSettings } from './handler-settings'
 import { Subscribed } from './handler-subscription'
@@ -57,6 +58,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
       <Crumbs list="handlers" />
       <header class="top">
         <h1>{name}</h1>
+        <Host of={hostOf(h)} />
         <Health of={handler.current?.health} />
         <span class="gap" />
         {me.may('operate') ? <Pause handler={h} done={handler.reload} /> : null}
@@ -131,7 +133,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
               : backlog(s).count === 0
                 ? ''
                 : `Its backlog of ${count(backlog(s))} is discarded. `) +
-            'The messages are kept, and you can replay them to another handler.'
+            'The messages are kept, and you can replay them to another handler while their source exists.'
           }
         />
       ) : null}

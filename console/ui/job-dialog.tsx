@@ -1,6 +1,8 @@
 // The dialog that retries, discards or marks many deliveries.
 import { type JSX, useEffect, useState } from 'view'
+import { Following } from './actions'
 import { type ApiError, call, type Schemas } from './api'
+import { useWithHost } from './handler-host'
 import { commandOf } from './job-text'
 import { ActionDialog } from './lib/action-dialog'
 import { Command } from './lib/copy'
@@ -29,6 +31,7 @@ export function JobDialog({
   const [plan, setPlan] = useState<Schemas['JobPlan']>()
   const [error, setError] = useState<ApiError>()
   const [pace, setPace] = useState(0)
+  const withHost = useWithHost()
   useEffect(() => {
     call('post', '/jobs', { body: { action, filter, dry_run: true } }).then(
       p => setPlan(p as Schemas['JobPlan']),
@@ -39,7 +42,7 @@ export function JobDialog({
   const act = { retry: `Retry ${n}`, done: `Mark ${n} as delivered`, discard: `Discard ${n}` }[action]
   return (
     <ActionDialog
-      title={`${act} at ${filter.handler}?`}
+      title={`${act} at ${withHost(filter.handler ?? '')}?`}
       act={act}
       danger={action === 'discard'}
       close={close}
@@ -51,6 +54,7 @@ export function JobDialog({
     >
       <p>{explanations[action]}</p>
       {filter.failed === true ? <p>This includes both failed and parked deliveries.</p> : null}
+      {filter.failed === true && filter.handler ? <Following handler={filter.handler} /> : null}
       <ErrorBox error={error} />
       {plan === undefined ? (
         <p class="empty">{error === undefined ? 'Counting…' : ''}</p>

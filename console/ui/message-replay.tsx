@@ -1,6 +1,7 @@
 // The dialog that replays one message.
 import { type JSX, useState } from 'view'
 import { call } from './api'
+import { useWithHost } from './handler-host'
 import { ActionDialog } from './lib/action-dialog'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
@@ -8,6 +9,7 @@ import { ErrorBox } from './lib/page'
 // ReplayDialog lists the handlers that would receive the message, and lets the user select among them.
 export function ReplayDialog({ id, close, done }: { id: string; close: () => void; done: () => void }): JSX.Element {
   const [to, setTo] = useState<string[]>([])
+  const withHost = useWithHost()
   const plan = useLoad(async () => {
     const { deliveries } = await call('post', '/messages/{id}/replay', { path: { id }, body: { dry_run: true } })
     setTo(deliveries.map(d => d.handler))
@@ -16,7 +18,7 @@ export function ReplayDialog({ id, close, done }: { id: string; close: () => voi
   return (
     <ActionDialog
       title={`Replay message ${id}?`}
-      act={to.length === 1 ? `Replay to ${to[0]}` : `Replay to ${to.length} handlers`}
+      act={to.length === 1 ? `Replay to ${withHost(to[0]!)}` : `Replay to ${to.length} handlers`}
       close={close}
       ready={to.length > 0}
       onAct={async reason => {
@@ -42,7 +44,7 @@ export function ReplayDialog({ id, close, done }: { id: string; close: () => voi
                   checked={to.includes(name)}
                   onChange={() => setTo(to.includes(name) ? to.filter(h => h !== name) : [...to, name])}
                 />{' '}
-                {name}
+                {withHost(name)}
               </label>
             ))}
           </fieldset>

@@ -2,6 +2,7 @@
 import { type JSX, useState } from 'view'
 import { call, root, type Schemas } from './api'
 import { bodyFilter, type Filter } from './filters'
+import { useWithHost } from './handler-host'
 import { createJob, PaceField, PlanTable } from './job-dialog'
 import { FollowJob } from './job-progress'
 import { commandOf, handlersText, verbs } from './job-text'
@@ -137,6 +138,7 @@ function SelectionDialog(p: {
   const [choice, setChoice] = useState(filter.handler === undefined ? undefined : [filter.handler])
   const [pace, setPace] = useState(0)
   const handlers = choice ?? names
+  const withHost = useWithHost()
   const at = (name: string) => plan?.handlers?.[name] ?? 0
   const amount = (n: number) => count({ count: n, at_least: plan?.at_least })
   const n = handlers.reduce((n, name) => n + at(name), 0)
@@ -146,7 +148,11 @@ function SelectionDialog(p: {
   return (
     <ActionDialog
       title={`${verbs[action]} ${filter.messages === undefined ? 'all matches' : 'the selected messages'}?`}
-      act={ready ? `${verbs[action]} ${amount(n)} ${handlersText(action, handlers)}` : verbs[action]}
+      act={
+        ready
+          ? `${verbs[action]} ${amount(n)} ${handlersText(action, handlers.length === 1 ? handlers.map(withHost) : handlers)}`
+          : verbs[action]
+      }
       danger={action === 'discard'}
       close={p.close}
       ready={ready}
@@ -169,7 +175,7 @@ function SelectionDialog(p: {
                   checked={handlers.includes(name)}
                   onChange={() => setChoice(names.filter(h => handlers.includes(h) !== (h === name)))}
                 />{' '}
-                <span>{name}</span> <b>{amount(at(name))}</b>
+                <span>{withHost(name)}</span> <b>{amount(at(name))}</b>
               </label>
             ))}
           </fieldset>

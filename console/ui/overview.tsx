@@ -3,10 +3,10 @@ import type { JSX } from 'view'
 import { call, type Schemas } from './api'
 import { TrafficCharts } from './charts'
 import { Findings } from './findings'
-import { Flow } from './flow'
+import { Flow, listsEvery } from './flow'
 import { count, rate } from './lib/format'
 import { lazy } from './lib/lazy'
-import { type Loaded, useLoad } from './lib/load'
+import { type Loaded, useGet, useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link } from './lib/router'
 import { Section } from './lib/section'
@@ -37,6 +37,7 @@ async function openIncidents(signal: AbortSignal): Promise<Array<Schemas['Incide
 export function Overview({ me, stats, findings }: Props): JSX.Element {
   const s = stats.data
   const incidents = useLoad(openIncidents, '', 5000)
+  const handlers = useGet('/handlers', {}, listsEvery(s))
   // Notes about the installation appear only on the System page.
   const items = findings.data?.items.filter(f => f.severity !== 'note' || (f.handler ?? f.source)) ?? []
   const loading = findings.data === undefined && findings.error === undefined
@@ -74,6 +75,7 @@ export function Overview({ me, stats, findings }: Props): JSX.Element {
         <Findings
           items={items}
           incidents={incidents.data ?? []}
+          handlers={handlers.data?.items}
           me={me}
           changed={changed}
           none={
@@ -87,7 +89,7 @@ export function Overview({ me, stats, findings }: Props): JSX.Element {
       </Section>
       {s === undefined ? null : (
         <>
-          <Flow stats={s} />
+          <Flow stats={s} handlers={handlers} />
           <TrafficCharts />
         </>
       )}

@@ -17,8 +17,16 @@ function unreachable(url: string | undefined): string {
       : ''
 }
 
-// Address shows the URL to enter at the provider, with advice if the provider can't reach it.
-export function Address({ url, provider, vendor }: { url: string; provider: string; vendor: string }): JSX.Element {
+// Address shows the URL to enter at the provider, with advice if the provider can't reach it. parameter is the
+// source's secret_parameter.
+export function Address(p: {
+  url: string
+  provider: string
+  vendor: string
+  parameter?: string | undefined
+}): JSX.Element {
+  const { provider, vendor, parameter } = p
+  const url = parameter === undefined ? p.url : `${p.url}?${parameter}=SECRET`
   const why = unreachable(url)
   const forward = quote(['stripe', 'listen', '--forward-to', url])
   return (
@@ -26,6 +34,7 @@ export function Address({ url, provider, vendor }: { url: string; provider: stri
       <span class="field">
         <code>{url}</code> <Copy text={url} label="Copy the URL" />
       </span>
+      {parameter === undefined ? null : <p class="hint">Replace SECRET with the source’s secret.</p>}
       {why === '' ? null : (
         <div class="notice">
           {capital(vendor)} can’t reach this URL: {why}. Start inboxd with <code>--public-url</code> set to its public

@@ -25,7 +25,8 @@ export function SourceAddress({ source: s, url, vendor, me, done }: Props): JSX.
     const made = fields.has('none') ? '' : random
     const access = { path_token: made, overlap: (fields.get('overlap') as string | null) ?? '0s' }
     const now = await call('patch', '/sources/{name}', { path: { name }, body: { access } })
-    setSecretURL(made && (now.url ?? '').replace(/\*\*\*$/, made))
+    const query = s.secret_parameter === undefined ? '' : `?${s.secret_parameter}=SECRET`
+    setSecretURL(made && (now.url ?? '').replace(/\*\*\*$/, made) + query)
     done()
   }
   const setPassword = (_: string, fields: FormData) => {
@@ -76,7 +77,7 @@ export function SourceAddress({ source: s, url, vendor, me, done }: Props): JSX.
   return (
     <Section title={`URL for ${vendor}`} buttons={me.may('admin') && buttons}>
       {secretURL === '' ? (
-        <Address url={url} provider={s.provider} vendor={vendor} />
+        <Address url={url} provider={s.provider} vendor={vendor} parameter={s.secret_parameter} />
       ) : (
         <OneTimeSecret text={secretURL} label="Copy the URL" />
       )}

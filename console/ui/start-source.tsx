@@ -37,10 +37,11 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
   const [typed, setTyped] = useState<string>()
   const [variant, setVariant] = useState(newest(provider, provider.default ?? provider.variants[0]!.name))
   const [mock, setMock] = useState(false)
-  let free = provider.name
-  for (let n = 2; taken.includes(free); n++) free = `${provider.name}-${n}`
-  const name = typed ?? free
   const v = provider.variants.find(v => v.name === variant)!
+  const usual = v.url_without?.includes(provider.name) ? provider.facts.category + 's' : provider.name
+  let free = usual
+  for (let n = 2; taken.includes(free); n++) free = `${usual}-${n}`
+  const name = typed ?? free
   const secrets = v.secrets ?? []
   const own = fetchedKinds.includes(provider.name)
   const [alone, setAlone] = useState(own)
@@ -75,6 +76,9 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
   return (
     <form onSubmit={submit}>
       <Vendor of={provider} open />
+      {alone ? null : (
+        <TextField label="URL of your app" hint="where it takes these webhooks" name="url" type="url" required />
+      )}
       <label class="wide">
         Name <small>{own ? 'of the source' : 'part of the URL'}</small>
         <input
@@ -113,7 +117,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
           </select>
         </label>
       )}
-      <Warnings items={v.warnings} />
+      <Warnings items={[v.decisions ?? [], v.warnings ?? []].flat()} />
       {provider.name === 'queue' ? (
         <>
           <label class="wide">
@@ -170,9 +174,6 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
           <input type="checkbox" checked={mock} onChange={() => setMock(!mock)} /> Create a mock, with a generated
           secret for test events only.
         </label>
-      )}
-      {alone ? null : (
-        <TextField label="URL of your app" hint="where it takes these webhooks" name="url" type="url" required />
       )}
       {own ? null : (
         <label class="check">

@@ -78,10 +78,10 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
           ) : (
             <>
               <p>
-                Enter this URL at {vendor}.
+                Enter this URL at {vendor}. If your app has an endpoint there, edit it, so that its secret stays.
                 {connected && made.access.path_token ? ' Its secret token is shown only once.' : ''}
               </p>
-              <Address url={made.url} provider={made.provider} vendor={vendor} />
+              <Address url={made.url} provider={made.provider} vendor={vendor} parameter={made.secret_parameter} />
             </>
           )}
         </Step>
