@@ -46,6 +46,9 @@ services:
       INBOXD_DATABASE_URL: postgres://inboxd:${POSTGRES_PASSWORD:-inboxd}@postgres/inboxd?sslmode=disable
       # With file:///var/lib/inboxd/spool, webhooks wait on the volume while PostgreSQL is down; see docs/spool.md.
       INBOXD_SPOOL: ${INBOXD_SPOOL:-}
+      INBOXD_PUBLIC_URL: ${INBOXD_PUBLIC_URL:-}
+      INBOXD_HEARTBEAT_URL: ${INBOXD_HEARTBEAT_URL:-}
+      INBOXD_TRUSTED_PROXIES: ${INBOXD_TRUSTED_PROXIES:-} # a proxy on this machine has an address of Docker's network
     volumes:
       - inboxd:/var/lib/inboxd
       - ./deploy/inboxd:/etc/inboxd:ro # sources and handlers; see docs/configuration.md

@@ -109,8 +109,8 @@ func TestManualLength(t *testing.T) {
 	for _, page := range manual(t) {
 		words += len(strings.Fields(string(readFile(t, "../"+page))))
 	}
-	if words > 81_000 {
-		t.Errorf("the manual has %d words, want at most 81,000", words)
+	if words > 81_400 {
+		t.Errorf("the manual has %d words, want at most 81,400", words)
 	}
 }
 

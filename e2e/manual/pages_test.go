@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -25,12 +26,14 @@ type scenes map[string]func(t *testing.T, r *reader)
 // exampleDatabase stands for the reader's own database.
 const exampleDatabase = "postgres://inboxd@localhost/inboxd"
 
+var startsFromNothing = regexp.MustCompile(`inboxd (setup|dev|secrets key)`)
+
 // TestPages types the sh blocks of each page unchanged, and compares what they print with what the page shows. Each
 // page has its own installation.
 func TestPages(t *testing.T) {
 	t.Parallel()
 	all := scenes{}
-	for _, group := range []scenes{startScenes, buildScenes, operateScenes, queueScenes, adminScenes} {
+	for _, group := range []scenes{startScenes, buildScenes, operateScenes, queueScenes, adminScenes, hostedScenes} {
 		maps.Copy(all, group)
 	}
 	unused := maps.Clone(all)
@@ -52,8 +55,7 @@ func TestPages(t *testing.T) {
 					scene(t, r)
 				}
 			}
-			// The README, the tutorial and the checklist start from nothing.
-			if first := blocks[0].commands; !strings.Contains(first, "inboxd setup") && !strings.Contains(first, "inboxd dev") {
+			if !startsFromNothing.MatchString(blocks[0].commands) {
 				r.install(t, name != "concepts")
 			}
 			play(name)

@@ -30,6 +30,8 @@ type reader struct {
 	databaseURL   string // of the installation; empty with inboxd dev
 	appURL        string // the app, which also gets all requests to other hosts and ports
 
+	world *rig.World // the database, for a scene that needs a superuser; nil on most pages
+
 	app      atomic.Pointer[http.HandlerFunc]
 	servers  sync.Map // the addresses from ownServer
 	typed    []string // pairs of what a page shows and what this machine has

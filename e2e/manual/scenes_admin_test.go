@@ -31,7 +31,16 @@ var adminScenes = scenes{
 
 	"guides/back-up":              mountBackupDisks,
 	"guides/back-up#restore-them": loseDatabaseAndKey,
-	"guides/back-up#end":          checkRestoredSource,
+	"guides/back-up#switch-to-the-restored-database": func(t *testing.T, r *reader) {
+		i := &rig.Instance{}
+		i.Public = "http://" + r.public
+		event := []byte(`{"id": "evt_2", "type": "payment_intent.succeeded"}`)
+		status, header := rig.PostStripe(t, i, "shop", secondShopSecret, event)
+		if status != http.StatusOK || header.Get("Inbox-Spooled") == "" {
+			t.Errorf("during the restore, a webhook got %d and %v", status, header)
+		}
+	},
+	"guides/back-up#end": checkRestoredSource,
 }
 
 // pasteAfter gives the text as standard input to the commands that have these words.
@@ -149,11 +158,16 @@ func mountBackupDisks(t *testing.T, r *reader) {
 	}
 	r.replace("/mnt/vault", t.TempDir())
 	r.replace("/mnt/backups", t.TempDir())
+	r.run(t, "echo "+secondShopSecret+" | inboxd sources secrets add shop --secret-file -")
 }
 
 // loseDatabaseAndKey leaves nothing that could stand in for the backup, and creates the empty database.
 func loseDatabaseAndKey(t *testing.T, r *reader) {
-	r.run(t, "kill $!; wait; rm ~/.local/state/inboxd/secret-keys ~/.local/state/inboxd/env")
+	rig.Eventually(t, "the server owns its spool", func() bool {
+		_, ok := r.try(t, "grep -rq lineage ~/.local/state/inboxd/spool")
+		return ok
+	})
+	r.run(t, "rm ~/.local/state/inboxd/secret-keys ~/.local/state/inboxd/env")
 	restored := pgtest.New(t).URL
 	for _, url := range []string{r.databaseURL, restored} {
 		rig.WorldAt(t, url).Exec(t, `DROP SCHEMA public CASCADE; CREATE SCHEMA public`)
@@ -164,5 +178,5 @@ func loseDatabaseAndKey(t *testing.T, r *reader) {
 // checkRestoredSource: the source verifies an event with its encrypted secret, and the handler gets it.
 func checkRestoredSource(t *testing.T, r *reader) {
 	rig.WantTexts(t, "inboxd send", r.run(t, "inboxd send shop"), "200 OK")
-	r.await(t, "inboxd messages list --source shop | grep -c DONE", "2")
+	r.await(t, "inboxd messages list --source shop | grep -c DONE", "3")
 }

@@ -43,6 +43,9 @@ var startScenes = scenes{
 	},
 
 	"guides/production": productionMachine,
+	"guides/production#5-ask-the-doctor": func(t *testing.T, r *reader) { // the test's home is a temporary folder
+		r.run(t, "inboxd doctor --accept spool_temporary")
+	},
 	"guides/production#7-restart-without-refusing-a-request": restartUnderLoad,
 }
 
@@ -52,7 +55,7 @@ func productionMachine(t *testing.T, r *reader) {
 		// Only outside CI: go test must pass without set-up, and Go ignores SSL_CERT_FILE on macOS.
 		t.Skip("this test needs HAProxy, and Linux for SSL_CERT_FILE")
 	}
-	cluster := pgtest.Cluster(t, map[string]string{"fsync": "on", "full_page_writes": "on", "autovacuum": "on"})
+	cluster := pgtest.Cluster(t, fitForProduction)
 	r.useDatabase(emptied(t, rig.WorldAt(t, cluster.URL(""))).URL)
 
 	blocks := blocksOf(readPage(t, "docs/guides/production.md"))

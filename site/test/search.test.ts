@@ -36,7 +36,12 @@ for (const [query, pages] of Object.entries({
   dedupe: ['sources', 'receiving'],
   'stripe 400': ['guides/fix-refused-webhooks'],
   'dead letter queue': ['guides/recover-from-an-outage', 'operating'],
-  'shopify backoff': ['providers/shopify']
+  'shopify backoff': ['providers/shopify'],
+  heroku: ['guides/hosted-platform'],
+  staging: ['install'],
+  'second app': ['guides/connect-an-app'],
+  'lost webhook url': ['guides/connect-an-app'],
+  timeout: ['handlers']
 })) {
   test(`${query} has ${pages.join(' or ')} among the first three`, () => {
     assert.ok(isAnswered({ query, pages }), `the first pages are ${find(query).slice(0, 3)}`)
@@ -62,7 +67,7 @@ for (const [name, query, page] of [
 
 test("each provider's name finds its page first", () => {
   const names = readdirSync(join(builtFolder, 'docs/providers')).map(file => file.replace('.html', ''))
-  const vendors = names.filter(name => !['index', 'hmac', 'none', 'queue'].includes(name))
+  const vendors = names.filter(name => !['index', 'hmac', 'none', 'queue', 'token'].includes(name))
   assert.ok(vendors.length > 0)
   assert.deepEqual(
     vendors.filter(name => find(name)[0] !== `providers/${name}`),
