@@ -24,7 +24,7 @@ var instanceAdvice = map[string]string{
 	health.PartitionsEnding:    "`inboxd system` shows why the task partitions fails.",
 	health.PublicURLFailing:    "Check the URL's name, its certificate, and the proxy in front of inboxd.",
 	health.CertificateExpiring: "Providers will refuse to connect then. Renew the certificate.",
-	health.SpoolSpaceLow:       "During an outage of the database, requests get 503 once that disk is full. Free some space.",
+	health.SpoolSpaceLow:       "If it fills up in an outage of the database, requests get 503. Free some space.",
 }
 
 // instances reports the problems of all instances, as they have reported them to the database.

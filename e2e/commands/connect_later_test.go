@@ -199,7 +199,8 @@ func TestSilentAfterIsSuggested(t *testing.T) {
 	if postEvents(t, i, appSecret, http.StatusOK, slices.Repeat([]string{"a"}, 12)...); suggested() != "" {
 		t.Errorf("a moment of history leads to: %s", suggested())
 	}
-	w.Exec(t, `SELECT make_partition('inbox_message', (now() AT TIME ZONE 'UTC')::date - d) FROM generate_series(1, 12) AS d`)
+	w.Exec(t, `SELECT make_partition('inbox_message', (now() AT TIME ZONE 'UTC')::date - d)
+FROM generate_series(1, 12) AS d`)
 	w.Exec(t, `UPDATE inbox_message
 SET received_at = now() - interval '20 h' * ((SELECT max(id) FROM inbox_message) - id)`)
 	if got, want := suggested(), "sources change stripe --silent-after 41h"; got != want {

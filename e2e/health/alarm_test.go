@@ -102,7 +102,9 @@ func TestAlarm(t *testing.T) {
 func TestStoppedHeartbeatIsExplained(t *testing.T) {
 	t.Parallel()
 	w, chat := rig.NewWorld(t), alerttest.New(t, "slack")
-	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) { w.WriteHeader(http.StatusTeapot) })
+	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
+		w.WriteHeader(http.StatusTeapot)
+	})
 	i := w.Start(t, func(c *gateway.Config) { c.Settings.HeartbeatURL = rig.NewDownstream(t, nil).URL })
 	rig.RegisterShop(t, i)
 	rig.RegisterHandler(t, i, "books", app.URL, map[string]any{"permanent_statuses": []int{http.StatusTeapot}})

@@ -72,7 +72,8 @@ func restartDuringOutage(t *testing.T, r *reader) {
 		status := rig.Read[struct {
 			CopiedAt time.Time `json:"sources_copied_at"`
 		}](t, []byte(r.run(t, "inboxd spool status --json")))
-		return w.Count(t, `SELECT count(*) FROM hosted.handler WHERE name = 'alerts' AND created_at < $1`, status.CopiedAt) > 0
+		const earlier = `SELECT count(*) FROM hosted.handler WHERE name = 'alerts' AND created_at < $1`
+		return w.Count(t, earlier, status.CopiedAt) > 0
 	})
 	w.Exec(t, `ALTER ROLE hosted CONNECTION LIMIT 0`)
 	w.Exec(t, `SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = 'hosted'`)
