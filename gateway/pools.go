@@ -29,8 +29,9 @@ func (g *Gateway) openShares(ctx context.Context, options []postgres.Option) err
 	if err != nil {
 		return err
 	}
-	g.adminDB, g.leaderDB = work.Share(sizes.Admin, options...), work.Share(sizes.Leader, options...)
-	g.maintenanceDB = work.Share(sizes.Maintenance)
+	g.leaderDB = work.Share(sizes.Leader, options...)
+	slow := work.Share(sizes.Work - 1) // lists and maintenance can take minutes, and must leave the leader a connection
+	g.adminDB, g.maintenanceDB = slow.Share(sizes.Admin, options...), slow.Share(sizes.Maintenance)
 	g.checksDB, err = g.connect(ctx, sizes.Checks)
 	return err
 }

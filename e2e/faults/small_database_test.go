@@ -12,7 +12,8 @@ import (
 	"github.com/inboxd/inboxd/gateway"
 )
 
-// TestEightConnections: with --connections 2 and a spool, messages flow while slow lists take all that they may.
+// TestEightConnections: with --connections 2 and a spool, messages flow and the leader works while slow lists and
+// slow maintenance take all that they may.
 func TestEightConnections(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
@@ -41,6 +42,12 @@ func TestEightConnections(t *testing.T) {
 	var lists sync.WaitGroup
 	unlock := func() { _ = lock.Rollback(t.Context()); lists.Wait() }
 	defer unlock()
+	waiting := func() int {
+		return w.Count(t, `SELECT count(*) FROM pg_locks JOIN pg_stat_activity USING (pid)
+WHERE NOT granted AND usename = $1`, role)
+	}
+	lists.Go(func() { _ = i.RunTask(t, "retention_rows") })
+	rig.Eventually(t, "maintenance waits", func() bool { return waiting() >= 1 })
 	for range 6 {
 		lists.Go(func() {
 			if status, _, stderr := rig.Run(t, "audit", "--url", i.Admin, "--token", i.Token); status != 0 {
@@ -48,10 +55,7 @@ func TestEightConnections(t *testing.T) {
 			}
 		})
 	}
-	rig.Eventually(t, "the lists wait", func() bool {
-		return w.Count(t, `SELECT count(*) FROM pg_locks JOIN pg_stat_activity USING (pid)
-WHERE NOT granted AND usename = $1`, role) >= 2
-	})
+	rig.Eventually(t, "a list waits", func() bool { return waiting() >= 2 })
 	rig.PostMany(t, i, 200)
 	rig.Eventually(t, "all are delivered", func() bool { return books.Distinct() == 200 })
 	rig.Eventually(t, "the instance is ready", func() bool { return i.Probe("/readyz") == http.StatusOK })

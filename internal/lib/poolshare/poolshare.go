@@ -21,17 +21,20 @@ const longestTurn = 50 * time.Millisecond
 
 // Share is a user's part of a pool. Its methods are those of the pool.
 type Share struct {
-	pool  *pgxpool.Pool
-	turn  chan struct{} // full while a task has the turn; common to all shares of the pool
-	slots chan struct{} // has an element for each connection in use; nil without a limit
+	pool *pgxpool.Pool
+	turn chan struct{} // full while a task has the turn; common to all shares of the pool
+	// limits are this share's limit, and then those of the shares that it is a part of. Each has an element for each
+	// connection in use.
+	limits []chan struct{}
 }
 
 // New returns a Share that may use the whole pool.
 func New(pool *pgxpool.Pool) *Share { return &Share{pool: pool, turn: make(chan struct{}, 1)} }
 
-// Limited returns another Share of the same pool, which uses at most n connections at a time.
+// Limited returns a part of s, which uses at most n connections at a time.
 func (s *Share) Limited(n int) *Share {
-	return &Share{pool: s.pool, turn: s.turn, slots: make(chan struct{}, n)}
+	own := []chan struct{}{make(chan struct{}, n)}
+	return &Share{pool: s.pool, turn: s.turn, limits: append(own, s.limits...)}
 }
 
 // Pool returns the whole pool.
@@ -40,7 +43,10 @@ func (s *Share) Pool() *pgxpool.Pool { return s.pool }
 // enter waits until the caller may take a connection, and returns the function to call after its use. It also returns
 // when ctx is done; the pool then refuses the caller.
 func (s *Share) enter(ctx context.Context) (leave func()) {
-	hasSlot := s.slots != nil && take(ctx, s.slots)
+	taken := 0
+	for taken < len(s.limits) && take(ctx, s.limits[taken]) {
+		taken++
+	}
 	endTurn := func() {}
 	if periodic.InTask(ctx) && take(ctx, s.turn) {
 		free := func() { <-s.turn }
@@ -52,8 +58,9 @@ func (s *Share) enter(ctx context.Context) (leave func()) {
 		}
 	}
 	return sync.OnceFunc(func() {
-		if endTurn(); hasSlot {
-			<-s.slots
+		endTurn()
+		for _, limit := range s.limits[:taken] {
+			<-limit
 		}
 	})
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // InUse returns the number of slots that are taken.
-func (s *Share) InUse() int { return len(s.slots) }
+func (s *Share) InUse() int { return len(s.limits[0]) }
 
 func TestAFullShareLeavesTheOthersAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
