@@ -2731,6 +2731,14 @@ components:
         decisions:
           type: string
           description: The requests whose answer the provider acts on. It gets inboxd's answer, not the app's.
+        decision_types:
+          type: array
+          items: {type: string}
+          description: The types of those requests, as globs. It is absent if any account may get them.
+        advice:
+          type: array
+          items: {type: string}
+          description: What `inboxd connect` prints. `$source` and `$handler` stand for the names.
         url_without: {type: array, items: {type: string}, description: Words that the provider refuses in a URL.}
         replaced_by:
           type: string

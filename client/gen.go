@@ -3887,6 +3887,9 @@ type ProviderTarget struct {
 // ProviderVariant One of the ways in which a vendor signs its webhooks. The fields for ids and keys are templates that locate the
 // value in a request, in the syntax of sheets.
 type ProviderVariant struct {
+	// Advice What `inboxd connect` prints. `$source` and `$handler` stand for the names.
+	Advice []string `json:"advice,omitempty"`
+
 	// Answer The status and body of the response to a request that was stored.
 	Answer string `json:"answer"`
 
@@ -3908,6 +3911,9 @@ type ProviderVariant struct {
 
 	// Config The values that a source sets under `config` in its `settings`.
 	Config []ProviderField `json:"config,omitempty"`
+
+	// DecisionTypes The types of those requests, as globs. It is absent if any account may get them.
+	DecisionTypes []string `json:"decision_types,omitempty"`
 
 	// Decisions The requests whose answer the provider acts on. It gets inboxd's answer, not the app's.
 	Decisions *string `json:"decisions,omitempty"`

@@ -51,9 +51,9 @@ type Variant struct {
 	// Decisions describes the requests whose answer the vendor acts on. It gets inboxd's answer, not the app's.
 	Decisions string `json:"decisions,omitempty"`
 	// DecisionTypes are the types of those requests, as globs. It is empty if any account may get them.
-	DecisionTypes []string `json:"-"`
+	DecisionTypes []string `json:"decision_types,omitempty"`
 	// Advice is what inboxd connect prints. $source and $handler stand for the names.
-	Advice []string `json:"-"`
+	Advice []string `json:"advice,omitempty"`
 	// URLWithout lists the words that the vendor refuses in a URL.
 	URLWithout []string `json:"url_without,omitempty"`
 }
