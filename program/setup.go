@@ -171,10 +171,9 @@ func (s *setup) checkSpool(ctx context.Context) error {
 		err = cmp.Or(files.Store.Put(ctx, probe, []byte("\n")), files.Store.Delete(ctx, probe))
 	}
 	if errors.Is(err, spool.ErrForeign) && s.file != nil {
-		return fmt.Errorf("%w, whose settings are in %s. Give a second installation, such as staging, its own folder "+
-			"and ports:\n    INBOXD_LISTEN=127.0.0.1:8090 INBOXD_ADMIN_LISTEN=127.0.0.1:8091 inboxd setup --env-file "+
-			"FOLDER/env --database-url URL\nIf this database has replaced the other, run inboxd spool adopt first",
-			spool.ErrForeign, s.EnvFile)
+		return fmt.Errorf("--spool: %w.\nA second installation, such as staging, would replace %s. Give it its own "+
+			"folder, which also gets its spool, and its own ports:\n    INBOXD_LISTEN=127.0.0.1:8090 "+
+			"INBOXD_ADMIN_LISTEN=127.0.0.1:8091 inboxd setup --env-file FOLDER/env --database-url URL", err, s.EnvFile)
 	} else if err != nil {
 		return fmt.Errorf("--spool: %w", err)
 	}

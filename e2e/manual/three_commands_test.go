@@ -178,5 +178,6 @@ func TestThreeCommandsSatisfyTheDoctor(t *testing.T) {
 		`$SETUP --database-url "$DB" --public-url $PUBLIC --alert-url $MONITOR/alerts --heartbeat-url $MONITOR/beat`))
 	d.Expect(t, 0, `echo $SECRET | inboxd connect stripe --to $MONITOR/app --secret-file -`)
 	rig.Eventually(t, "the leader works", func() bool { return strings.Contains(log.String(), "created partitions") })
-	d.Expect(t, 0, `inboxd doctor --production`)
+	d.Expect(t, 1, `inboxd doctor --production`, "spool_temporary") // as all folders of a test are
+	d.Expect(t, 0, `inboxd doctor --accept spool_temporary && inboxd doctor --production`)
 }
