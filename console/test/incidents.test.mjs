@@ -50,7 +50,7 @@ test('many incidents, with long names and texts', async t => {
   const order = await page.locator('.findings .subject > a').allTextContents()
   assert.deepEqual(order.slice(0, 4), ['Installation', 'tax', 'books', 'w'.repeat(63)])
   await lookAround(page, 'incidents-many-overview')
-  assert.ok(((await page.getByRole('listitem', { name: 'books' }).boundingBox())?.height ?? 99) < 50, 'not one line')
+  assert.ok(((await page.getByRole('listitem', { name: 'books' }).boundingBox())?.height ?? 999) < 100, 'over 4 lines')
   await page.getByRole('link', { name: 'Incidents', exact: true }).click()
   await page.getByRole('link', { name: 'Older' }).waitFor()
   await page.getByRole('row').filter({ hasText: 'Handler past', hasNotText: 'Still open' }).waitFor()

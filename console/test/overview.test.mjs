@@ -158,7 +158,7 @@ test('the flow stays short with 200 handlers, and is shown if the only source is
   await lookAround(page, 'flow-200')
 
   const drawn = async want =>
-    await until(async () => (await page.locator('.flow li > a').allTextContents()).join() === want)
+    await until(async () => (await page.locator('.flow .named > a').allTextContents()).join() === want)
   await handlers.getByRole('link', { name: 'out199' }).focus()
   await page.locator('.wires .failing.lit').waitFor({ state: 'attached' })
   await page.keyboard.press('Tab')

@@ -60,7 +60,7 @@ test('replay exactly what a handler has accepted since a time', async t => {
       await page.evaluate(() => sessionStorage.setItem('clicks', '0'))
       await steps()
       await button('Replay…').click()
-      await button('Replay 85 to books').click()
+      await button(`Replay 85 to books (${new URL(books.url).host})`).click()
       await page.getByText('85 deliveries succeeded.').waitFor()
       await page.getByText('Succeeded', { exact: true }).waitFor()
       assert.equal(await page.evaluate(() => sessionStorage['clicks']), '5')
@@ -114,11 +114,11 @@ test('replay exactly what a handler has accepted since a time', async t => {
     await button('Clear selection').click()
     await page.getByLabel('Select message').first().check()
     await button('Replay…').click()
-    await button('Replay 1 to books').waitFor()
+    await button(`Replay 1 to books (${new URL(books.url).host})`).waitFor()
     await dialog.getByLabel('shipping').check()
     await lookAround(page, 'selection-dialog', twoScreens)
     await dialog.getByLabel('books').uncheck()
-    await button('Replay 1 to shipping').click()
+    await button(`Replay 1 to shipping (${new URL(shipping.url).host})`).click()
     const conditions = 'were routed to books, were picked by number (1 message) and were delivered since'
     await page
       .getByRole('link', { name: `Replay messages to shipping It selected messages that ${conditions}` })

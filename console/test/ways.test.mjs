@@ -145,7 +145,7 @@ test('a delivery that another operator has handled, and its replay', async t => 
       await press(page, 'Replay…')
       await page.getByRole('checkbox', { name: viewer.name }).waitFor()
       await look(page, 'way-replay-' + viewer.name)
-      await press(page, 'Replay to ' + viewer.name)
+      await press(page, new RegExp(`^Replay to ${viewer.name} \\(127`))
       await card.getByText('replay 1').waitFor()
       await until(() => received(viewer).length > 0)
       assert.deepEqual(
