@@ -75,11 +75,11 @@ const insertKeyed = `, taken AS (
                  state_key, event_at, CASE WHEN NOT waits THEN lease END AS lease
           FROM (SELECT *, ordering_key IS NOT NULL AND (id, handler_id) NOT IN (SELECT * FROM started) AS waits
                 FROM route OFFSET 0) AS r) AS r
-    RETURNING id, handler_id, claim_seq
+    RETURNING id, handler_id, claim_seq, status
 ), unrouted AS (` + makeUnrouted + `
 )
 SELECT version.ok, coalesce(i.no, 0), coalesce(i.id, 0), key.id IS NULL, i.received_at,
-       r.handler_id, r.claim_seq, loser.id IS NOT NULL
+       r.handler_id, r.claim_seq, loser.id IS NOT NULL, i.id IN (SELECT id FROM routed WHERE status = 'WAITING')
 FROM version LEFT JOIN incoming AS i ON true LEFT JOIN key USING (id) LEFT JOIN loser USING (id) ` + joinClaims
 
 // insertDuplicates records DUPLICATE outcomes for the messages whose business key was taken. It is a separate

@@ -44,7 +44,7 @@ const oneTripRows = 16
 
 // insertAndCommit is insertInLanes with a transaction of its own, for a batch without states and stopped routes. It
 // takes one round trip, or two if it must see the insert's result first: a business key may turn out to be taken, and
-// a large batch advances only the lanes whose delivery it hasn't claimed.
+// a large batch advances only the lanes that it hasn't started.
 func (db *DB) insertAndCommit(
 	ctx context.Context, conn *pgx.Conn, p *params, batch []inbox.Message,
 ) ([]inbox.Stored, error) {
@@ -61,19 +61,19 @@ func (db *DB) insertAndCommit(
 	if lanes := db.lanesOfMessages(batch); len(lanes) > 0 {
 		begin = append(begin, onLanes(lockStatement, lanes))
 	}
-	end := func() []call {
-		if lanes := db.lanesOfMessages(batch); len(lanes) > 0 {
+	end := func(toAdvance []inbox.Message) []call {
+		if lanes := db.lanesOfMessages(toAdvance); len(lanes) > 0 {
 			return []call{keepPlansCall, onLanes(stepStatement, lanes), commitCall}
 		}
 		return []call{commitCall}
 	}
 	if len(batch) <= oneTripRows && !slices.ContainsFunc(batch, func(m inbox.Message) bool { return m.BizKey != "" }) {
-		return in.stored, in.run(ctx, conn, begin, end())
+		return in.stored, in.run(ctx, conn, begin, end(batch))
 	}
 	if err := in.run(ctx, conn, begin, nil); err != nil {
 		return nil, err
 	}
-	return in.stored, runCalls(ctx, conn, end())
+	return in.stored, runCalls(ctx, conn, end(in.notAtHead))
 }
 
 func rollBackIfOpen(ctx context.Context, conn *pgx.Conn) {
@@ -91,6 +91,7 @@ type insertion struct {
 	batch     []inbox.Message
 	stored    []inbox.Stored
 	losers    map[int64]*inbox.Stored // the messages whose business key is taken
+	notAtHead []inbox.Message         // the messages that wait in a lane, or that have no deliveries and may leave one empty
 	versionOK bool
 }
 
@@ -125,6 +126,9 @@ func (in *insertion) read(row [][]byte) {
 			in.losers = make(map[int64]*inbox.Stored)
 		}
 		in.losers[s.ID] = s
+	}
+	if len(row) > 7 && (s.Duplicate || row[7][0] != 0 || row[8][0] != 0) {
+		in.notAtHead = append(in.notAtHead, *m)
 	}
 	if row[5] == nil {
 		return
