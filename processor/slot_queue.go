@@ -35,7 +35,7 @@ type queuedDelivery struct {
 }
 
 const (
-	prefetchWindow = 50 * time.Millisecond // prefetch as many deliveries as the handler finishes in this time
+	prefetchWindow = 150 * time.Millisecond // prefetch as many deliveries as the handler finishes in this time
 	maxPrefetch    = 500
 )
 
