@@ -25,7 +25,8 @@ func (s *server) ConnectProvider(
 		return nil, invalid("url", "must be an http or https URL")
 	}
 	c := &connection{handler: NewHandler{
-		Name: or(in.Handler, in.Source.Name), URL: in.URL, Sources: []string{in.Source.Name}, Concurrency: in.Concurrency,
+		Name: or(in.Handler, in.Source.Name), URL: in.URL, Sources: []string{in.Source.Name},
+		Concurrency: in.Concurrency,
 	}}
 	choose := s.chooseForNewSource
 	if in.Handler != nil {
@@ -73,7 +74,8 @@ func (s *server) showConnection(c *connection, source *inbox.Source, h *inbox.Ha
 		Handlers: []json.RawMessage{toJSON(handlerEntry(h, maskSecret).without(handlerDefaults()))},
 	}}
 	if c.source != nil {
-		made.Configuration.Sources = []json.RawMessage{toJSON(s.sourceEntry(source, maskSecret).without(sourceDefaults()))}
+		entry := s.sourceEntry(source, maskSecret).without(sourceDefaults())
+		made.Configuration.Sources = []json.RawMessage{toJSON(entry)}
 	}
 	for _, choice := range append(slices.Concat(c.plan.Source, c.plan.Handler), connect.Concurrency(h.Concurrency)) {
 		made.Choices = append(made.Choices,
@@ -94,7 +96,9 @@ func (s *server) chooseForNewSource(_ context.Context, in *NewSource, c *connect
 	if c.plan.NeedsSecret() && len(in.Secrets) == 0 && !or(in.Mock, false) {
 		in.Secrets = []string{storedSecret} // as in an applied file, the source accepts nothing until it is entered
 	}
-	needsToken := slices.ContainsFunc(c.plan.Source, func(c connect.Choice) bool { return c.Setting == connect.PathToken })
+	needsToken := slices.ContainsFunc(c.plan.Source, func(c connect.Choice) bool {
+		return c.Setting == connect.PathToken
+	})
 	if access := or(in.Access, Access{}); needsToken && or(access.PathToken, "") == "" {
 		c.pathToken = rand.Text()
 		access.PathToken, in.Access = &c.pathToken, &access

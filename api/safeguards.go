@@ -88,7 +88,8 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 	})
 	var failed error
 	has := func(source int64, glob string) bool {
-		page, err := s.cfg.Store.ListMessages(ctx, inbox.Filter{SourceID: source, MessageType: glob}, inbox.DeliveryID{}, 1)
+		filter := inbox.Filter{SourceID: source, MessageType: glob}
+		page, err := s.cfg.Store.ListMessages(ctx, filter, inbox.DeliveryID{}, 1)
 		failed = cmp.Or(failed, err)
 		return len(page.Items) > 0
 	}

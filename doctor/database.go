@@ -172,8 +172,8 @@ func (e *examination) system(s *inbox.System) {
 	}
 	if !s.Leader.ExpiresAt.After(s.At) {
 		e.report(severityError, "no_leader", "No inboxd instance with the role processor is running.",
-			"Nothing is delivered, and no partitions are created for future days. If one does run, it can't write to the "+
-				"database, which may be full.", "inboxd serve --roles processor")
+			"Nothing is delivered, and no partitions are created for future days. If one does run, it can't write "+
+				"to the database, which may be full.", "inboxd serve --roles processor")
 	}
 	for _, t := range s.Tables {
 		if len(t.Partitions) > 0 && t.Until.Before(s.At.Add(minPartitionsAhead)) {

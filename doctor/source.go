@@ -176,7 +176,8 @@ func (j *Judge) sourceAdvice(v *verdict, s *inbox.Source, m *sourceVitals) {
 	if n := j.Vitals.Counts.Acceptable[s.ID]; n > 0 {
 		v.report(severityWarning, "requests_acceptable", fmt.Sprintf("The source %s would now accept %s", s.Name,
 			formatCount(inbox.Count{N: n}, "request that it has refused", "requests that it has refused")),
-			"Unless the provider has sent them again, they are lost when they expire. Verify them again, or delete them.",
+			"Unless the provider has sent them again, they are lost when they expire. Verify them again, or "+
+				"delete them.",
 		).addActions(verifyAgain(s.Name, false))
 	} else if v.Cause == health.NoCause && s.TakesRequests() && q.Count.N > 0 && q.Oldest.Before(m.traffic.Changed) {
 		v.advise(severityNote, "requests_quarantined", fmt.Sprintf("%s in the quarantine of the source %s",

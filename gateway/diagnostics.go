@@ -53,9 +53,10 @@ func (g *Gateway) explainOutage(found []inbox.Finding) []inbox.Finding {
 		return found
 	}
 	return slices.Insert(found, 0, inbox.Finding{
-		Severity: inbox.SeverityError, Kind: "database_failing", Problem: "The database can't be written: " + f.Error + ".",
-		Effect: "Requests may not be committed. An instance with a working spool keeps them there. Otherwise providers " +
-			"must retry them.",
+		Severity: inbox.SeverityError, Kind: "database_failing",
+		Problem: "The database can't be written: " + f.Error + ".",
+		Effect: "Requests may not be committed. An instance with a working spool keeps them there. Otherwise " +
+			"providers must retry them.",
 	})
 }
 

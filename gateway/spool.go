@@ -77,13 +77,14 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 	g.tasks = append(g.tasks,
 		periodic.Task{Name: "spool_sources", Every: copyCheckEvery, Timeout: copyTimeout, Do: g.sourcesCopy.update})
 	if folder, ok := store.(blob.Folder); ok {
-		g.tasks = append(g.tasks, periodic.Task{Name: "spool_space", Every: spaceEvery, Do: func(context.Context) error {
+		measure := func(context.Context) error {
 			free, used, err := folder.Space()
 			if err == nil {
 				g.reporter.Note(health.SpoolSpaceLow, time.Now(), health.SpoolSpace(folder.String(), free, used, size))
 			}
 			return err
-		}})
+		}
+		g.tasks = append(g.tasks, periodic.Task{Name: "spool_space", Every: spaceEvery, Do: measure})
 	}
 	return nil
 }

@@ -91,7 +91,7 @@ type insertion struct {
 	batch     []inbox.Message
 	stored    []inbox.Stored
 	losers    map[int64]*inbox.Stored // the messages whose business key is taken
-	notAtHead []inbox.Message         // the messages that wait in a lane, or that have no deliveries and may leave one empty
+	notAtHead []inbox.Message         // those that wait in a lane, or have no deliveries and may leave one empty
 	versionOK bool
 }
 

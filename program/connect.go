@@ -43,7 +43,8 @@ func (cmd *connectCommand) handlerName() string { return cmp.Or(cmd.Name, cmd.So
 func (cmd *connectCommand) request() (client.ConnectRequest, error) {
 	request := client.ConnectRequest{URL: cmd.AppURL, Concurrency: cmd.Concurrency, DryRun: &cmd.DryRun}
 	if cmd.Source != "" {
-		request.Source, request.Handler = client.NewSource{Name: cmd.Source, Provider: cmd.Provider}, new(cmd.handlerName())
+		request.Source = client.NewSource{Name: cmd.Source, Provider: cmd.Provider}
+		request.Handler = new(cmd.handlerName())
 		return request, nil
 	}
 	flags := sourceFlags{
@@ -83,7 +84,8 @@ func (cmd *connectCommand) Run(ctx context.Context, c *commandIO) error {
 		if err := cmd.show(c, nil, func(w io.Writer) { printChoices(w, "# ", made) }); err != nil {
 			return err
 		}
-		return cmd.showExport(c, made.Configuration, "# Replace each *** with env:NAME, or enter it after inboxd apply.\n")
+		return cmd.showExport(c, made.Configuration,
+			"# Replace each *** with env:NAME, or enter it after inboxd apply.\n")
 	case cmd.Source == "" || cmd.DryRun:
 		return cmd.show(c, made, func(w io.Writer) { printConnected(w, made, request.Source.Secrets) })
 	}

@@ -257,7 +257,8 @@ func (cmd *handlersDelete) Run(ctx context.Context, c *commandIO, api *client.Cl
 		return err
 	}
 	discarded := "Any unfinished deliveries are discarded."
-	if at := slices.IndexFunc(stats.Handlers, func(h client.HandlerStats) bool { return h.Handler == cmd.Name }); at >= 0 {
+	at := slices.IndexFunc(stats.Handlers, func(h client.HandlerStats) bool { return h.Handler == cmd.Name })
+	if at >= 0 {
 		unfinished := backlogSum(stats.Handlers[at].Backlog)
 		if unfinished.Count == 0 {
 			return nil

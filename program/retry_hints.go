@@ -87,8 +87,8 @@ func hintAcceptable(ctx context.Context, c *commandIO, api *client.Client, sourc
 		}
 	}
 	if passing > 0 {
-		fmt.Fprintf(c.err, "Refused requests that would now pass: %d. They expire in the quarantine, unless you deliver "+
-			"them:\n    inboxd quarantine verify --source %s\n", passing, source)
+		fmt.Fprintf(c.err, "Refused requests that would now pass: %d. They expire in the quarantine, unless you "+
+			"deliver them:\n    inboxd quarantine verify --source %s\n", passing, source)
 	}
 }
 

@@ -44,8 +44,8 @@ func (c *commandIO) warnOfMistakes(command *kong.Node) {
 		name, value := flag.Envs[0], strings.Join(stringValues(flag.Target), ",")
 		about := fmt.Sprintf("%s--%s (%s) contains ", c.settings.where(name, os.Getenv(name)), flag.Name, name)
 		if comment.MatchString(value) {
-			c.noteMistake(about + `" #". systemd and Docker keep a comment as part of the value, so put it on its own line.` +
-				createdBy(flag.Name, value))
+			c.noteMistake(about + `" #". systemd and Docker keep a comment as part of the value, so put it on its ` +
+				"own line." + createdBy(flag.Name, value))
 		}
 		if shellVariable.MatchString(value) && flag.Name != "database-password-command" {
 			c.noteMistake(about + "a variable, and variables aren't expanded." + createdBy(flag.Name, value))

@@ -61,7 +61,8 @@ func (cmd *setupCommand) Run(ctx context.Context, c *commandIO) (err error) {
 			return err
 		}
 	}
-	s.report("Console", cmp.Or(s.server.AdminURL, s.apiURL())+"; for a token, run: inboxd tokens create me --role admin")
+	s.report("Console", cmp.Or(s.server.AdminURL, s.apiURL())+
+		"; for a token, run: inboxd tokens create me --role admin")
 	start := "inboxd serve --env-file " + shell.QuoteIfNeeded(cmd.EnvFile)
 	if cmd.EnvFile == packageFile {
 		start = "systemctl enable inboxd && systemctl restart inboxd"

@@ -119,7 +119,8 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			Answer:   strings.TrimSpace(fmt.Sprintf("%d %s", spec.answer.Status, spec.answer.Body)),
 			Warnings: spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
 			TenantKey: spec.tenantKey, Objects: spec.describeObjects(),
-			Decisions: spec.decisions, DecisionTypes: spec.decisionTypes, Advice: spec.advice, URLWithout: spec.urlWithout,
+			Decisions: spec.decisions, DecisionTypes: spec.decisionTypes, Advice: spec.advice,
+			URLWithout: spec.urlWithout,
 		}
 		v.Warnings = append(v.Warnings, s.repeatWarning(&spec)...)
 		if len(spec.lookupKeys) > 0 { // a variant may replace the sheet's list by an empty one

@@ -46,7 +46,8 @@ func TestStartOver(t *testing.T) {
 	i.Expect(t, 0, "handlers delete stripe", "discarded: 5.", "don't delete their source", "inboxd "+replay+"NEW\n")
 	app, second := rig.NewDownstream(t, nil), rig.NewDownstream(t, nil)
 	i.Expect(t, rig.ExitConflict, "connect stripe --to "+app.URL, "To add a handler to the source")
-	i.Expect(t, 0, "connect stripe --source stripe --name app --to "+app.URL, "Created the handler app", "ordering: key")
+	i.Expect(t, 0, "connect stripe --source stripe --name app --to "+app.URL,
+		"Created the handler app", "ordering: key")
 	rig.Eventually(t, "the deliveries are discarded", func() bool {
 		return i.RunTask(t, "orphans") == nil && w.Count(t, `SELECT count(*) FROM delivery`) == 0
 	})
@@ -90,7 +91,9 @@ func TestRolledSecret(t *testing.T) {
 	i.Expect(t, 0, "sources secrets add stripe --secret-file "+rig.TempFile(t, rolled),
 		"would now pass: 3.", "inboxd quarantine verify --source stripe")
 	postEvents(t, i, rolled, http.StatusOK, "c")
-	rig.Eventually(t, "the leader reviews the quarantine", func() bool { return i.RunTask(t, "quarantine_review") == nil })
+	rig.Eventually(t, "the leader reviews the quarantine", func() bool {
+		return i.RunTask(t, "quarantine_review") == nil
+	})
 	if f := i.FindingWith(t, "requests_acceptable", "3 requests"); f.Severity != client.SeverityWarning {
 		t.Errorf("the finding is %+v", f)
 	}
@@ -146,7 +149,8 @@ func TestWarningsOfConnect(t *testing.T) {
 	if got := warned(); !slices.Equal(got, want) {
 		t.Errorf("doctor --production warns of %v, want %v", got, want)
 	}
-	if postEvents(t, i, appSecret, http.StatusOK, "issuing_authorization.request"); !slices.Contains(warned(), "stripe") {
+	postEvents(t, i, appSecret, http.StatusOK, "issuing_authorization.request")
+	if !slices.Contains(warned(), "stripe") {
 		t.Error("doctor --production doesn't warn after a request of Stripe Issuing")
 	}
 

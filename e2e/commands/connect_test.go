@@ -134,5 +134,7 @@ func TestDoctorProduction(t *testing.T) {
 	admin := w.Start(t, rig.OnlyAdmin)
 	rig.Eventually(t, "an instance for the API sees the other's safeguards", func() bool { return len(open(admin)) == 0 })
 	w.Start(t, safe)
-	rig.Eventually(t, "two folders are found", func() bool { return slices.Contains(rig.Kinds(open(i)), "spools_differ") })
+	rig.Eventually(t, "two folders are found", func() bool {
+		return slices.Contains(rig.Kinds(open(i)), "spools_differ")
+	})
 }

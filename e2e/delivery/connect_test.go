@@ -81,7 +81,8 @@ func TestConnectForEverySheet(t *testing.T) {
 			for _, secret := range mock.Secrets {
 				args = append(args, "--secret-file", rig.TempFile(t, secret.Reveal()))
 			}
-			printed := regexp.MustCompile(`Enter this URL at the provider: (.+)`).FindStringSubmatch(i.Command(t, 0, args...))
+			output := i.Command(t, 0, args...)
+			printed := regexp.MustCompile(`Enter this URL at the provider: (.+)`).FindStringSubmatch(output)
 			url, query, _ := strings.Cut(printed[1], "?")
 			signed, err := verifier.Sign(providers.Draft{
 				Path: strings.TrimPrefix(url, "https://hooks.example"), URL: url, Now: time.Now(),

@@ -30,9 +30,11 @@ END $$`
 func TestAlarm(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ fail, repair, cause string }{
-		"down":      {`ALTER ROLE $role CONNECTION LIMIT 0`, `ALTER ROLE $role CONNECTION LIMIT -1`, "connections"},
-		"read-only": {`ALTER ROLE $role SET default_transaction_read_only = on`, `ALTER ROLE $role RESET ALL`, "read-only"},
-		"full":      {`CREATE TABLE is_full ()`, `DROP TABLE is_full`, "disk"},
+		"down": {`ALTER ROLE $role CONNECTION LIMIT 0`, `ALTER ROLE $role CONNECTION LIMIT -1`, "connections"},
+		"read-only": {
+			`ALTER ROLE $role SET default_transaction_read_only = on`, `ALTER ROLE $role RESET ALL`, "read-only",
+		},
+		"full": {`CREATE TABLE is_full ()`, `DROP TABLE is_full`, "disk"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -62,20 +64,24 @@ func TestAlarm(t *testing.T) {
 			start()
 			chat.Fail(http.StatusServiceUnavailable)
 			told := func(f *alerttest.Fake, text string) int {
-				return len(slices.DeleteFunc(f.Shown(), func(s alerttest.Shown) bool { return !strings.Contains(s.Text, text) }))
+				lacks := func(s alerttest.Shown) bool { return !strings.Contains(s.Text, text) }
+				return len(slices.DeleteFunc(f.Shown(), lacks))
 			}
 
 			exec(c.fail)
 			w.Exec(t, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = $1`, role)
 			const failing = "hasn't been able to write to the database"
 			rig.Eventually(t, "both instances tell the handlers", func() bool {
-				return told(chat, failing) == 2 && told(pager, failing) == 2 && strings.Count(plain.String(), failing) == 2
+				return told(chat, failing) == 2 && told(pager, failing) == 2 &&
+					strings.Count(plain.String(), failing) == 2
 			})
-			if rig.WantTexts(t, "the notice", plain.String(), `"incident":"database"`, c.cause); pager.OpenIncidents() != 1 {
+			rig.WantTexts(t, "the notice", plain.String(), `"incident":"database"`, c.cause)
+			if pager.OpenIncidents() != 1 {
 				t.Errorf("PagerDuty has %d alerts, want 1", pager.OpenIncidents())
 			}
 			if name == "full" {
-				if found := rig.Kinds(i.Findings(t)); found[0] != "database_failing" || slices.Contains(found, "no_leader") {
+				found := rig.Kinds(i.Findings(t))
+				if found[0] != "database_failing" || slices.Contains(found, "no_leader") {
 					t.Errorf("doctor finds %v", found)
 				}
 			}

@@ -24,7 +24,8 @@ var fitForProduction = map[string]string{"fsync": "on", "full_page_writes": "on"
 // hostedPlatform has a role with 20 connections and a bucket, and gives each start of a service a new, empty folder.
 func hostedPlatform(t *testing.T, r *reader) {
 	w := emptied(t, rig.WorldAt(t, pgtest.Cluster(t, fitForProduction).URL("")))
-	w.Exec(t, `CREATE ROLE hosted LOGIN PASSWORD 'hosted' CONNECTION LIMIT 20; CREATE SCHEMA hosted AUTHORIZATION hosted`)
+	w.Exec(t, `CREATE ROLE hosted LOGIN PASSWORD 'hosted' CONNECTION LIMIT 20;
+		CREATE SCHEMA hosted AUTHORIZATION hosted`)
 	limited, err := url.Parse(w.URL)
 	if err != nil {
 		t.Fatal(err)
@@ -62,7 +63,8 @@ func restartDuringOutage(t *testing.T, r *reader) {
 				return false
 			}
 			var status int
-			status, header = rig.PostStripe(t, public, "stripe", firstShopSecret, []byte(`{"id": "`+id+`", "type": "a"}`))
+			body := []byte(`{"id": "` + id + `", "type": "a"}`)
+			status, header = rig.PostStripe(t, public, "stripe", firstShopSecret, body)
 			return status == http.StatusOK
 		})
 		return header.Get("Inbox-Spooled") != ""

@@ -207,7 +207,8 @@ func TestSetupChecksFirst(t *testing.T) {
 	t.Parallel()
 	for name, statement := range map[string]string{
 		"job": `CREATE TABLE job (id bigint)`,
-		"goose_db_version": `CREATE TABLE goose_db_version (id serial, version_id bigint, is_applied boolean, tstamp date);
+		"goose_db_version": `CREATE TABLE goose_db_version
+			(id serial, version_id bigint, is_applied boolean, tstamp date);
 			INSERT INTO goose_db_version (version_id, is_applied) VALUES (0, true), (3, true)`,
 	} {
 		w := emptied(t, rig.NewWorld(t))
@@ -224,7 +225,8 @@ func TestSetupChecksFirst(t *testing.T) {
 	w.Exec(t, `CREATE ROLE `+role+` LOGIN PASSWORD 'few' CONNECTION LIMIT 20; GRANT `+
 		w.Pool.Config().ConnConfig.User+` TO `+role)
 	setup := `$SETUP --database-url "$(echo "$DB" | sed 's|//[^@]*@|//` + role + `:few@|')"`
-	newMachine(t, w).With("INBOXD_SECRET_KEYS="+rig.SecretKeys, "INBOXD_CONNECTIONS=2").Expect(t, 0, setup, "!needs up to")
+	newMachine(t, w).With("INBOXD_SECRET_KEYS="+rig.SecretKeys, "INBOXD_CONNECTIONS=2").Expect(t, 0, setup,
+		"!needs up to")
 	newMachine(t, w).With("INBOXD_SECRET_KEYS="+rig.SecretKeys).Expect(t, 0, setup,
 		"needs up to 28 connections", "of the role allows 20", "INBOXD_CONNECTIONS=2")
 }
@@ -253,5 +255,6 @@ END`)
 	unknown := fmt.Sprintf("line %d: INBOXD_SPOOL_URL is not a setting", lines+2)
 	_, log := serveAsPrinted(t, d, d.Expect(t, 0, "$SETUP", append(spool, unknown)...))
 	rig.WantTexts(t, "the log", log.String(), append(spool, unknown)...)
-	d.Expect(t, 1, "inboxd doctor --production", append(spool, unknown, "!INBOXD_TOKEN is", "--accept spool_temporary")...)
+	d.Expect(t, 1, "inboxd doctor --production",
+		append(spool, unknown, "!INBOXD_TOKEN is", "--accept spool_temporary")...)
 }

@@ -34,7 +34,8 @@ func (i Installation) Review(handlers []*inbox.Handler) []Missing {
 	}
 	if !i.Heartbeat {
 		found = append(found, missing("no_heartbeat", "inboxd has no heartbeat.",
-			"Nobody is told when inboxd itself is down."+restart+"--heartbeat-url.", "inboxd setup --heartbeat-url URL"))
+			"Nobody is told when inboxd itself is down."+restart+"--heartbeat-url.",
+			"inboxd setup --heartbeat-url URL"))
 	}
 	if len(i.Mistakes) > 0 {
 		found = append(found, missing("setting_doubtful", strings.Join(i.Mistakes, " "),
@@ -46,23 +47,24 @@ func (i Installation) Review(handlers []*inbox.Handler) []Missing {
 func (i Installation) reviewSpool() (found []Missing) {
 	if !i.Spool {
 		return []Missing{missing("no_spool", "inboxd has no spool.",
-			"While the database is down, providers get 503, and events that they don't send again are lost. Use a bucket, "+
-				"or on a single machine a folder. A folder that doesn't survive a restart, as on hosted platforms, loses "+
-				"acknowledged events."+restart+"--spool.", useBucket, useFolder)}
+			"While the database is down, providers get 503, and events that they don't send again are lost. Use a "+
+				"bucket, or on a single machine a folder. A folder that doesn't survive a restart, as on hosted "+
+				"platforms, loses acknowledged events."+restart+"--spool.", useBucket, useFolder)}
 	}
 	if folder, ok := i.OwnSpool.(blob.Folder); ok && folder.WhyTemporary() != "" {
 		found = append(found, missing("spool_temporary", "The spool "+folder.String()+" "+folder.WhyTemporary()+".",
-			"A restart during an outage of the database can erase it, with events that were acknowledged. Use a bucket, or "+
-				"a folder on a disk that lasts."+restart+"--spool.", useBucket, useFolder))
+			"A restart during an outage of the database can erase it, with events that were acknowledged. Use a "+
+				"bucket, or a folder on a disk that lasts."+restart+"--spool.", useBucket, useFolder))
 	}
 	if len(i.Spools) > 1 {
 		var places []string
 		for _, s := range i.Spools {
 			places = append(places, s.Location+" at "+s.Instance)
 		}
-		found = append(found, missing("spools_differ", "The instances use different spools: "+strings.Join(places, ", ")+".",
-			"Order holds only within one spool, and a folder is emptied only by its own machine. Give all instances one "+
-				"bucket."+restart+"--spool.", useBucket))
+		found = append(found, missing("spools_differ",
+			"The instances use different spools: "+strings.Join(places, ", ")+".",
+			"Order holds only within one spool, and a folder is emptied only by its own machine. Give all instances "+
+				"one bucket."+restart+"--spool.", useBucket))
 	}
 	return found
 }

@@ -75,8 +75,8 @@ func reviewHandler(h *inbox.Handler, plan Plan) (found []Missing) {
 	if h.AsProvider && plan.scheme.CheckFails() {
 		found = append(found, missing("app_check_fails",
 			"The app of the handler "+h.Name+" may refuse events if it checks the provider's signature.",
-			plan.scheme.String()+" Let the app check inboxd's signature instead; the command prints a new secret for it. "+
-				"Then accept this finding.", newSecret(h.Name)))
+			plan.scheme.String()+" Let the app check inboxd's signature instead; the command prints a new secret "+
+				"for it. Then accept this finding.", newSecret(h.Name)))
 	}
 	return found
 }

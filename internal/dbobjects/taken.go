@@ -60,6 +60,7 @@ type TakenError struct {
 }
 
 func (e *TakenError) Error() string {
-	return fmt.Sprintf("the schema %s already has %s, and inboxd needs that name too. Nothing was created. Give inboxd "+
-		"its own role and schema, and connect as that role:%s", e.Schema, strings.Join(e.Names, " and "), dedicatedSchema)
+	return fmt.Sprintf("the schema %s already has %s, and inboxd needs that name too. Nothing was created. Give "+
+		"inboxd its own role and schema, and connect as that role:%s",
+		e.Schema, strings.Join(e.Names, " and "), dedicatedSchema)
 }

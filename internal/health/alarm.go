@@ -57,8 +57,8 @@ func (a *Alarm) follow() {
 		a.replace(inbox.NoticeIncidentOpened, 0, fmt.Sprintf("%sThe instance %s hasn't been able to write to the "+
 			"database since %s: %s.", a.Fate(), a.Instance, formatTime(f.Since), f.Error))
 	case open && !failing:
-		a.replace(inbox.NoticeIncidentClosed, 1, fmt.Sprintf("The instance %s can write to the database again, after a "+
-			"failure that began at %s.", a.Instance, formatTime(a.since)))
+		a.replace(inbox.NoticeIncidentClosed, 1, fmt.Sprintf("The instance %s can write to the database again, after "+
+			"a failure that began at %s.", a.Instance, formatTime(a.since)))
 	case !open && a.Clock().Sub(a.notice.At) > resolveFor:
 		a.notice = inbox.Notice{}
 	}

@@ -15,7 +15,8 @@ func TestOutageHasOneCauseAndLossFirst(t *testing.T) {
 	for _, name := range []string{"a", "b"} {
 		in := tally.Instance{Name: name, At: now}
 		for _, task := range []string{TaskClaim, TaskMeasure, TaskReport, TaskDatabase} {
-			in.Failures = append(in.Failures, tally.Failure{Task: task, Since: now.Add(-time.Hour), Until: now, Error: "down"})
+			failure := tally.Failure{Task: task, Since: now.Add(-time.Hour), Until: now, Error: "down"}
+			in.Failures = append(in.Failures, failure)
 		}
 		instances = append(instances, in)
 	}
