@@ -83,8 +83,10 @@ func next(t *testing.T, r queue.Reader, n int) []inbox.QueueMessage {
 		if err == nil {
 			return batch
 		}
-		if ctx.Err() != nil {
+		select {
+		case <-ctx.Done():
 			t.Fatalf("Next: %v", err)
+		case <-time.After(50 * time.Millisecond): // a reader that waits for its turn returns at once
 		}
 	}
 }
