@@ -228,9 +228,9 @@ func (s *Server) start() error {
 // Stop kills the server.
 func (s *Server) Stop(t testing.TB) {
 	t.Helper()
-	// The server saves the location of a quorum queue's files with a delay. If it were killed before that, a single node
-	// would recreate the queue empty.
-	s.Ctl(t, "eval", "[dets:sync(Table) || Table <- dets:all()].")
+	// The server saves a new queue with a delay, so a single node that is killed right after a declaration can lose it.
+	// Mnesia's log has the declaration's commit, and a DETS table has the location of a quorum queue's files.
+	s.Ctl(t, "eval", "mnesia:sync_log(), [dets:sync(Table) || Table <- dets:all()].")
 	if err := syscall.Kill(-s.process.Process.Pid, syscall.SIGKILL); err != nil {
 		t.Fatalf("rabbittest: %v", err)
 	}
