@@ -185,14 +185,16 @@ func (f *fixture) wrongPassword() (*inbox.Credentials, string) {
 // retry calls a function until it succeeds.
 func (f *fixture) retry(what string, try func() error) {
 	f.Helper()
+	var before error // the last error may say only that the time is up
 	for {
 		err := try()
 		if err == nil {
 			return
 		}
 		if f.ctx.Err() != nil {
-			f.Fatalf("%s: %v", what, err)
+			f.Fatalf("%s: %v", what, errors.Join(before, err))
 		}
+		before = err
 	}
 }
 
