@@ -2,11 +2,14 @@ package queues_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/url"
 	"sync"
 	"testing"
+
+	"github.com/go-sql-driver/mysql"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/testing/mysqltest"
@@ -51,9 +54,15 @@ func inMySQL(t *testing.T, test func(t *testing.T, shop mysqlShop)) {
 	}
 }
 
+// run runs a statement, and repeats it if it loses a deadlock with a relay.
 func (s mysqlShop) run(t *testing.T, statement string) {
 	t.Helper()
-	if _, err := s.ExecContext(t.Context(), statement); err != nil {
+	deadlock := &mysql.MySQLError{Number: 1213}
+	_, err := s.ExecContext(t.Context(), statement)
+	for errors.Is(err, deadlock) {
+		_, err = s.ExecContext(t.Context(), statement)
+	}
+	if err != nil {
 		t.Fatalf("%s: %v", statement, err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/testing/long"
+	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
@@ -105,8 +106,6 @@ func (s *stage) expireClaims(t *testing.T) {
 		{"orders", `UPDATE outbox_task SET lease_until = now() - interval '1 s' WHERE status = 'PROCESSING'`},
 		{"orders", `UPDATE outbox_relay SET expires_at = now() - interval '1 s'`},
 	} {
-		if _, err := s.databases[lease.database].Exec(t.Context(), lease.sql); err != nil {
-			t.Fatal(err)
-		}
+		storetest.Exec(t, s.databases[lease.database], lease.sql)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/outbox"
 )
 
@@ -85,12 +86,6 @@ func (s *ShopDatabase) Relayed(t *testing.T) {
 // ExpireClaims expires the leases of a killed relay, so that the test needn't wait.
 func (s *ShopDatabase) ExpireClaims(t *testing.T) {
 	t.Helper()
-	for _, sql := range []string{
-		`UPDATE outbox_task SET lease_until = now() - interval '1 s' WHERE status = 'PROCESSING'`,
-		`UPDATE outbox_relay SET expires_at = now() - interval '1 s'`,
-	} {
-		if _, err := s.Exec(t.Context(), sql); err != nil {
-			t.Fatal(err)
-		}
-	}
+	storetest.Exec(t, s.Pool, `UPDATE outbox_task SET lease_until = now() - interval '1 s' WHERE status = 'PROCESSING'`)
+	storetest.Exec(t, s.Pool, `UPDATE outbox_relay SET expires_at = now() - interval '1 s'`)
 }
