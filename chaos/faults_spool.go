@@ -55,8 +55,7 @@ func killAtRequest(method string, executed bool) procedure {
 		}
 		record.Victims = []string{victim.Name}
 		t.logf("%s: %s", record.Name, victim.Name)
-		back := t.noteAbsence(victim)
-		defer back()
+		defer t.noteAbsence(ctx, victim)()
 		victim.kill()
 		if err := t.admitConnections(ctx, true); err != nil {
 			return err
@@ -142,10 +141,14 @@ func spooling(_ context.Context, t *test, _ []*node, injected time.Duration) err
 	return errors.Join(t.senders.spooledSince(since), t.monitor.readiness(t.instances, since, true))
 }
 
-// noteAbsence records that the test takes the instance out of service, until back is called.
-func (t *test) noteAbsence(n *node) (back func()) {
+// noteAbsence records that the test takes the instance out of service. Call back after the repair. It waits until the
+// instance is ready, because HAProxy may mark it as down until then, and end requests that it had tried there.
+func (t *test) noteAbsence(ctx context.Context, n *node) (back func()) {
 	from := t.clock()
 	return func() {
+		repaired := t.clock()
+		// If the instance stays away, the next wait for the whole cluster reports that.
+		_ = await(ctx, n.Name+" is ready", func() error { return t.monitor.readiness([]*node{n}, repaired, true) })
 		period := checker.Period{From: from, To: t.clock()}
 		t.absences = append(t.absences, checker.Absence{Node: n.Name, Period: period})
 	}

@@ -212,7 +212,7 @@ func (f fault) breakAndRepair(ctx context.Context, t *test, w *whole, record *ch
 	for _, n := range victims {
 		record.Victims = append(record.Victims, n.Name)
 		if isInstance := slices.Contains(t.instances, n); isInstance && !f.action.keepsClients {
-			defer t.noteAbsence(n)()
+			defer t.noteAbsence(ctx, n)()
 		} else if isInstance {
 			defer func() { t.splits = append(t.splits, checker.Period{From: record.Injected, To: t.clock()}) }()
 		}
