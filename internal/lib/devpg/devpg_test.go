@@ -134,11 +134,15 @@ func TestStartAndStop(t *testing.T) {
 
 	for setting, want := range map[string]string{
 		"fsync": "on", "synchronous_commit": "on", "full_page_writes": "on", "max_connections": "200",
-		"shared_buffers": "16MB", "work_mem": "5MB", "server_encoding": "UTF8", "lc_collate": "C", "listen_addresses": "",
+		"shared_buffers": "16MB", "work_mem": "5MB", "server_encoding": "UTF8", "listen_addresses": "",
 	} {
 		if got := mustQuery(t, c.URL(""), "SHOW "+setting); got != want {
 			t.Errorf("%s = %q, want %q", setting, got, want)
 		}
+	}
+	const collation = "SELECT datcollate FROM pg_database WHERE datname = current_database()"
+	if got := mustQuery(t, c.URL(""), collation); got != "C" {
+		t.Errorf("the collation = %q, want C", got)
 	}
 	if got := mustQuery(t, c.URL(""), "SELECT current_database()"); got != `in"box` {
 		t.Errorf(`current_database = %q, want in"box`, got)
