@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/pgstats"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -32,9 +33,9 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 		t.Helper()
 		var explained []struct {
 			Plan struct {
-				Rows int `json:"Actual Rows"`
-				Hit  int `json:"Shared Hit Blocks"`
-				Read int `json:"Shared Read Blocks"`
+				Rows float64 `json:"Actual Rows"` // has decimals since PostgreSQL 18
+				Hit  int     `json:"Shared Hit Blocks"`
+				Read int     `json:"Shared Read Blocks"`
 			}
 		}
 		err := f.Pool.QueryRow(t.Context(), `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) `+postgres.ClaimReady,
@@ -112,10 +113,7 @@ SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 30000) AS n
 func (f *fixture) closeSessions(t *testing.T) {
 	t.Helper()
 	f.Close()
-	const open = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'`
-	for f.Value(t, open) > 0 {
-		time.Sleep(time.Millisecond)
-	}
+	pgstats.Await(t, f.Pool.Config().ConnString(), "inboxd")
 }
 
 // closeAndCount closes the store, and returns how many rows and index entries of delivery were read.

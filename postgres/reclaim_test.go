@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/inboxd/inboxd/internal/testing/pgstats"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -41,11 +42,7 @@ func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 		if err := do(); err != nil {
 			t.Fatal(err)
 		}
-		for f.Value(t,
-			`SELECT count(*) FROM pg_stat_activity `+
-				`WHERE application_name = 'reader' AND datname = current_database()`) > 0 {
-			time.Sleep(10 * time.Millisecond) // poll interval
-		}
+		pgstats.Await(t, f.Pool.Config().ConnString(), "reader")
 		return f.Value(t, blocks) - before
 	}
 	reads(func() error {

@@ -252,17 +252,8 @@ func TestNewTasksAlone(t *testing.T) {
 		r.record(t, claims, inbox.VerdictDone)
 	}
 	r.Close()
-	for sessions, read := 1, 0; sessions > 0; { // a connection reports its statistics on close
-		err := s.QueryRow(t.Context(), `
-SELECT (SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'),
-       (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'outbox_task') + sum(idx_tup_read)
-FROM pg_stat_user_indexes WHERE relname = 'outbox_task'`).Scan(&sessions, &read)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if read > 3*backlog {
-			t.Fatalf("%d claims beside a backlog of %d read %d rows and entries", rounds, backlog, read)
-		}
+	if read := s.rowsRead(t); read < 10*rounds || read > 3*backlog {
+		t.Errorf("%d claims beside a backlog of %d read %d rows and entries", rounds, backlog, read)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/pgstats"
 	"github.com/inboxd/inboxd/outbox"
 	"github.com/inboxd/inboxd/outbox/tasks"
 )
@@ -452,18 +453,22 @@ func TestBacklogAfterVacuumOfNothing(t *testing.T) {
 		r.record(t, claims, verdict)
 	}
 	r.Close()
-	for sessions, read := 1, 0; sessions > 0; { // a connection reports its statistics on close
-		err := s.QueryRow(t.Context(), `
-SELECT (SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'inboxd'),
-       (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'outbox_task') + sum(idx_tup_read)
-FROM pg_stat_user_indexes WHERE relname = 'outbox_task'`).Scan(&sessions, &read)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if read > 1000 {
-			t.Fatalf("30 tasks were claimed and recorded, and %d rows and entries read", read)
-		}
+	if read := s.rowsRead(t); read < 30 || read > 1000 {
+		t.Errorf("30 tasks were claimed and recorded, and %d rows and entries read", read)
 	}
+}
+
+// rowsRead returns how many rows and index entries of the outbox were read. The relays must be closed.
+func (s *service) rowsRead(t *testing.T) (read int) {
+	t.Helper()
+	pgstats.Await(t, s.Config().ConnString(), "inboxd")
+	err := s.QueryRow(t.Context(), `
+SELECT (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'outbox_task') + sum(idx_tup_read)
+FROM pg_stat_user_indexes WHERE relname = 'outbox_task'`).Scan(&read)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return read
 }
 
 // While an old transaction prevents the removal of dead rows, a claim from its lower bound reads none of them.
@@ -485,13 +490,7 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 		r, before := s.relay(t, "one"), total
 		work(r)
 		r.Close()
-		for sessions := 1; sessions > 0; { // a closed session has reported its statistics
-			if err := s.QueryRow(t.Context(), `
-SELECT count(*) FROM pg_stat_activity
-WHERE datname = current_database() AND application_name = 'inboxd'`).Scan(&sessions); err != nil {
-				t.Fatal(err)
-			}
-		}
+		pgstats.Await(t, s.Config().ConnString(), "inboxd")
 		if err := s.QueryRow(t.Context(),
 			`SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'outbox_task_ready'`).Scan(&total); err != nil {
 			t.Fatal(err)
