@@ -25,6 +25,10 @@ var buildsSQL = map[string]bool{
 	"make_partition": true, // only from three fixed names and a date
 }
 
+// constantNull is a call that may return NULL instead of being refused. PostgreSQL 18 plans an SQL function with its
+// arguments, and reduces this call to a constant, so it reads no table. See TestJumpTargetRevealsNothing.
+const constantNull = `SELECT jump_target(NULL::bigint, NULL::timestamp with time zone)`
+
 // listCalls returns calls of a function: with NULLs, a table of inboxd, a table of the app, and a statement.
 const listCalls = `
 SELECT array_agg(DISTINCT format('SELECT %I(%s)', proname, (
@@ -85,7 +89,11 @@ func checkHarmless(t *testing.T, api *pgx.Conn, function object) {
 		return
 	}
 	for _, call := range value[[]string](t, api, listCalls, function.OID) {
-		_, err := api.Exec(t.Context(), call)
+		var result any
+		err := api.QueryRow(t.Context(), call).Scan(&result)
+		if call == constantNull && err == nil && result == nil {
+			continue
+		}
 		if refusal, ok := errors.AsType[*pgconn.PgError](err); !ok || refusal.Code != "42501" {
 			t.Errorf("%s = %v, want permission denied; if the function is harmless, say why in answersAnyone", call, err)
 		}
@@ -112,6 +120,39 @@ func TestNewInstallationIsClosed(t *testing.T) {
 	p.migrate(t)
 	p.makePartitions(t, "project", 5)
 	p.checkClosed(t, "anon", "authenticated")
+}
+
+// TestJumpTargetRevealsNothing: a role without privileges is refused, or gets a result that doesn't depend on the table
+// that the function reads. The arguments reach each of its branches.
+func TestJumpTargetRevealsNothing(t *testing.T) {
+	t.Parallel()
+	p := newProject(t)
+	p.migrate(t)
+	api := connect(t, p.urlOf(t, "authenticator"))
+	execute(t, api, "SET ROLE anon")
+	execute(t, api, "SET plan_cache_mode = force_custom_plan")
+	results := func() map[string]string {
+		all := map[string]string{}
+		for _, latest := range []string{"NULL", "1", "5000000000000000"} {
+			for _, at := range []string{"NULL", "'2000-01-01'", "'2026-01-01'", "'2200-01-01'"} {
+				execute(t, api, "SELECT setseed(0)")
+				call, result := "jump_target("+latest+", "+at+")", "refused"
+				err := api.QueryRow(t.Context(), "SELECT quote_nullable("+call+")").Scan(&result)
+				if refusal, ok := errors.AsType[*pgconn.PgError](err); !ok || refusal.Code != "42501" {
+					must(t, err)
+				}
+				all[call] = result
+			}
+		}
+		return all
+	}
+	before := results()
+	p.exec(t, `INSERT INTO sequence_jump (jumped_from, jumped_to, at) VALUES (1, 6000000000000000, '2026-01-01')`)
+	for call, result := range results() {
+		if result != before[call] {
+			t.Errorf("%s = %s after a jump, and %s before it", call, result, before[call])
+		}
+	}
 }
 
 // TestUnfinishedInstallationIsClosed: a migration fails, because the app has a type with one of inboxd's names.
