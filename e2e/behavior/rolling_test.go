@@ -27,6 +27,7 @@ import (
 const (
 	release030 = "ad41da24a10ef37ff33d83a73baf3e3bd307b00a"
 	release040 = "a4c716102eefc302063b545bc4e25f5e317d7be4"
+	release041 = "4f9ccf96d2d8f5aa652c6619537329e14af0c0cb"
 
 	providerSecret = "whsec_Yx3kQ9mVb7Lr2TnW8cZd5HfJ"
 )
@@ -174,7 +175,9 @@ func (s *shops) wantAllInOrder() {
 // if the old instance stops first.
 func TestRollingUpgrade(t *testing.T) {
 	current := build(t, *newVersion)
-	for release, affected := range map[string][]string{release030: {"shops"}, release040: {"rates", "stripe"}} {
+	for release, affected := range map[string][]string{
+		release030: {"shops"}, release040: {"rates", "stripe"}, release041: nil,
+	} {
 		program := build(t, release)
 		wantNamed := func(t *testing.T, output string) {
 			var named []string

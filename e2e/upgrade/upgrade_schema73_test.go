@@ -53,6 +53,31 @@ func TestUpgradeSchema73(t *testing.T) {
 		// These get rows only from a broker, a message without a handler, retention or a job.
 		"queue_lease", "queue_gap", "unrouted", "partition_expiry", "job_skipped")
 	app, received := newSchema73App(t)
+	w, i, ada := serveSetup(t, "../testdata/upgrade/setup73", url, app)
+	ada.Expect(t, 1, "inboxd doctor --production", "--accept no_ordering:latest", "!--accept no_as_provider:latest")
+
+	postOrderState(t, i, schema73Shops, 2, "north", 57) // a duplicate
+	postOrderState(t, i, schema73Shops, 6, "north", 57)
+	ada.Expect(t, 0, "inboxd sources change chargebee --enabled")
+	ada.Expect(t, 0, "inboxd quarantine verify --refused-for source_disabled")
+	for _, handler := range []string{"shops", "stripe", "chargebee", "latest"} {
+		ada.Expect(t, 0, "inboxd handlers resume "+handler)
+	}
+	rig.Eventually(t, "all deliveries are done", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
+	want := map[string][]int{
+		"/shops north": {2, 4, 5, 6}, "/shops south": {3}, "/stripe": {2, 3, 4}, "/chargebee": {2, 3, 4},
+		"/latest/order.updated north": {6}, "/latest/order.updated south": {3},
+	}
+	if got := received(); !maps.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("the app got %v, want %v", got, want)
+	}
+	w.CheckClean(t)
+}
+
+// serveSetup starts a server from the files of a release's setup and its migrated database, and waits until the spool
+// is taken in. The files must have the home folder and the addresses of setup73.
+func serveSetup(t *testing.T, files, url, app string) (*rig.World, *rig.Instance, rig.Developer) {
+	t.Helper()
 	w := rig.WorldAt(t, url)
 	w.Exec(t, `UPDATE handler SET url = replace(url, $1, $2)`, schema73App, app)
 	w.Exec(t, keepForever)
@@ -61,7 +86,7 @@ func TestUpgradeSchema73(t *testing.T) {
 	addresses := rig.FreeAddresses(t, 2)
 	i := &rig.Instance{Public: "http://" + addresses[0], Admin: "http://" + addresses[1], Token: w.Token}
 	folder := t.TempDir()
-	copySetup(t, "../testdata/upgrade/setup73", folder, strings.NewReplacer(
+	copySetup(t, files, folder, strings.NewReplacer(
 		schema73Home+"/.local/state/inboxd", folder+"/state", schema73Database, url,
 		schema73Public, addresses[0], schema73Admin, addresses[1], schema73App, app))
 	ada := rig.Developer{Dir: folder, Env: rig.InboxdInPath(t, "INBOXD_CONFIG_DIR="+folder+"/config")}
@@ -82,24 +107,7 @@ func TestUpgradeSchema73(t *testing.T) {
 		i.Call(t, http.MethodGet, path, nil, nil)
 	}
 	ada.Expect(t, 0, "inboxd handlers ping alerts")
-	ada.Expect(t, 1, "inboxd doctor --production", "--accept no_ordering:latest", "!--accept no_as_provider:latest")
-
-	postOrderState(t, i, schema73Shops, 2, "north", 57) // a duplicate
-	postOrderState(t, i, schema73Shops, 6, "north", 57)
-	ada.Expect(t, 0, "inboxd sources change chargebee --enabled")
-	ada.Expect(t, 0, "inboxd quarantine verify --refused-for source_disabled")
-	for _, handler := range []string{"shops", "stripe", "chargebee", "latest"} {
-		ada.Expect(t, 0, "inboxd handlers resume "+handler)
-	}
-	rig.Eventually(t, "all deliveries are done", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
-	want := map[string][]int{
-		"/shops north": {2, 4, 5, 6}, "/shops south": {3}, "/stripe": {2, 3, 4}, "/chargebee": {2, 3, 4},
-		"/latest/order.updated north": {6}, "/latest/order.updated south": {3},
-	}
-	if got := received(); !maps.EqualFunc(got, want, slices.Equal) {
-		t.Errorf("the app got %v, want %v", got, want)
-	}
-	w.CheckClean(t)
+	return w, i, ada
 }
 
 // newSchema73App starts the app behind all handlers. received returns the events' numbers, by path and shop.
