@@ -3,6 +3,7 @@ package doctor
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -32,4 +33,32 @@ func (v *verdict) orderBreaks(h *inbox.Handler, b tally.OrderBreaks) {
 		Body:    object{"action": "replay", "filter": object{"handler": h.Name, "status": inbox.Done, "messages": numbers}},
 		Command: "inboxd replay --handler " + h.Name + " --status DONE --messages " + strings.Join(numbers, ","),
 	})
+}
+
+// tenantAdvisor is an optional interface of a SecretAdvisor.
+type tenantAdvisor interface {
+	// SeparatingKey returns the tenant key that would end the shared order of a source's tenants, or "".
+	SeparatingKey(*inbox.Source) string
+}
+
+// sharedOrder reports a source whose tenants wait for each other because of its tenant key. The source may have one
+// shop and a key for rates, so it is a note. It has no action, because the operator must choose the time.
+func (j *Judge) sharedOrder(v *verdict, s *inbox.Source) {
+	advisor, ok := j.Secrets.(tenantAdvisor)
+	if !ok {
+		return
+	}
+	key := advisor.SeparatingKey(s)
+	keepsOrder := func(h *inbox.Handler) bool { return h.Ordering == inbox.OrderingKey && h.SubscribesTo(s.Name) }
+	if key == "" || !slices.ContainsFunc(j.Handlers, keepsOrder) {
+		return
+	}
+	v.advise(severityNote, "tenants_share_order",
+		"The tenants of the source "+s.Name+" share one order, because its tenant key is "+s.TenantKey,
+		"If two shops or accounts use the same id, a failed or parked message of one holds back the other's. "+
+			"The tenant key "+key+" separates them. First make sure that each request has that value, and that it "+
+			"differs between them. Change the key only while the source has no unfinished or parked deliveries, "+
+			"because new messages could overtake those. The first command lists them.",
+	).addCommand("inboxd messages list --source " + s.Name + " --status PENDING,PROCESSING,FAILED,WAITING,parked").
+		addCommand("inboxd sources change " + s.Name + " --tenant-key " + ShellWord(key))
 }

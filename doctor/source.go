@@ -186,6 +186,7 @@ func (j *Judge) sourceAdvice(v *verdict, s *inbox.Source, m *sourceVitals) {
 		).addActions(verifyAgain(s.Name, false))
 	}
 	v.suspiciousSecrets(s, j.Secrets)
+	j.sharedOrder(v, s)
 	if !slices.ContainsFunc(j.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(s.Name) }) {
 		v.advise(severityNote, "source_without_handler", "The source "+s.Name+" has no handler that subscribes to it",
 			"Its messages are stored but not delivered.").addCommand(createHandler(s.Name))

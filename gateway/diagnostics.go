@@ -13,6 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+	"github.com/inboxd/inboxd/internal/tenants"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -131,6 +132,11 @@ func (a advisor) SignatureLifetime(h *inbox.Handler, sourceID int64) time.Durati
 		return 0
 	}
 	return asprovider.Lifetime(a.catalog, source)
+}
+
+// SeparatingKey returns the tenant key that would end the shared order of a source's tenants, or "".
+func (a advisor) SeparatingKey(source *inbox.Source) string {
+	return tenants.SeparatingKey(a.catalog, source)
 }
 
 // Handlers returns the handlers in the snapshot, which the leader also uses. Reading thousands of handlers and
