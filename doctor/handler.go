@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/handlerkind"
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
 const retryLate = 5 * time.Minute
@@ -18,7 +19,8 @@ const retryLate = 5 * time.Minute
 type handlerVitals struct {
 	health.HandlerFacts
 	failed, parked inbox.LatestFailure
-	blocked        int64 // ordering keys that a parked delivery blocks
+	blocked        int64       // ordering keys that a parked delivery blocks
+	limit          tally.Limit // zero unless a limit applies
 }
 
 // handlerIndex looks up the measurements of each handler.
@@ -58,6 +60,9 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 	m.Activity, m.blocked = index.vitals.Activity[h.ID], index.blocked[h.Name]
 	m.OldestWaiting, m.Skipped, m.Progress = counts.OldestWaiting[h.ID], counts.Skipped[h.ID], counts.Progress[h.ID]
 	m.Types, m.OrderBreaks = counts.Types[h.ID], counts.OrderBreaks[h.ID]
+	if limit := counts.Limits[h.ID]; h.PassRejected && limit.Fewest < h.Concurrency { // a report may predate a change
+		m.limit = limit
+	}
 	m.Sourceless = len(h.Sources) > 0 && !slices.ContainsFunc(h.Sources, func(name string) bool {
 		_, deleted := slices.BinarySearch(counts.DeletedSources, name)
 		return !deleted
@@ -102,6 +107,7 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 	}
 	v.failedExpression(h, m.Skipped)
 	v.orderBreaks(h, m.OrderBreaks)
+	v.handlerLimited(h, m.limit)
 	v.doubtfulTypes(h)
 	if m.Sourceless {
 		v.report(severityNote, "handler_without_source",
@@ -188,8 +194,7 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 		fmt.Sprintf("The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
 		m.waiting()+m.latestFailure())
 	if m.TimesOut && !h.Pull {
-		f.Effect += " Requests time out, so more at a time could overload the handler. " +
-			"Make it faster, or raise --timeout."
+		f.Effect += " Requests time out, so more at a time could overload the handler. " + makeFaster
 		f.addPing(h)
 		return
 	}
@@ -197,7 +202,30 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 	if m.Backlog[inbox.Processing].N > 0 {
 		unanswered = min(v.Waited, v.now.Sub(m.Activity.At))
 	}
+	lacksSlots := h.RateLimit == 0 && unanswered <= time.Minute
+	if lacksSlots && m.limit.Instances > 0 {
+		f.Effect += " inboxd sends it fewer requests at a time, so that they don't time out. " + makeFaster
+		return
+	}
 	rulesFor(h).behind(f, h, unanswered)
+}
+
+const makeFaster = "Make it faster, or raise --timeout."
+
+// handlerLimited reports that instances use fewer slots than the handler has. That protects the handler and ends by
+// itself, so it is only a note. If deliveries become late, the handler is behind.
+func (v *verdict) handlerLimited(h *inbox.Handler, l tally.Limit) {
+	if l.Instances == 0 {
+		return
+	}
+	slots := fmt.Sprint(l.Fewest)
+	if most := min(l.Most, h.Concurrency); most > l.Fewest {
+		slots += fmt.Sprint(" to ", most)
+	}
+	v.advise(severityNote, "handler_limited", fmt.Sprintf("The handler %s is limited to %s of its %d slots at %s",
+		h.Name, slots, h.Concurrency, formatCount(inbox.Count{N: l.Instances}, "instance", "instances")),
+		fmt.Sprintf("It has answered too slowly for its timeout of %s, so more slots wouldn't help. ", h.Timeout)+
+			makeFaster+" The limit rises again as requests are answered in time.")
 }
 
 func (v *verdict) tenantsWait(h *inbox.Handler, m *handlerVitals) {

@@ -160,6 +160,9 @@ func New(cfg Config) *Processor {
 		workerCalls: make(chan struct{}, cfg.Recorders), stopped: make(chan struct{}),
 	}
 	p.recorder.lanesAdvanced, p.recorder.claimNext, p.polls.wake = p.Wake, p.claimNext, p.Wake
+	if watcher, ok := cfg.Store.(slotWatcher); ok {
+		watcher.WatchSlots(p.loweredSlots)
+	}
 	return p
 }
 

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -99,12 +100,30 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	}
 	rows, _ = conn.Query(ctx, readDeletedSources)
 	v.Counts.DeletedSources, err = pgx.CollectRows(rows, pgx.RowTo[string])
-	if slices.Sort(v.Counts.DeletedSources); err != nil || within != nil {
+	if slices.Sort(v.Counts.DeletedSources); err != nil {
 		return err
 	}
 	rows, _ = conn.Query(ctx, readInstances)
-	v.Counts.Instances, err = pgx.CollectRows(rows, scanInstance)
+	instances, err := pgx.CollectRows(rows, scanInstance)
+	v.Counts.Limits = limitsOf(live(instances, v.At))
+	if within == nil {
+		v.Counts.Instances = instances
+	}
 	return err
+}
+
+// limitsOf combines the instances' lowered slots, by handler id.
+func limitsOf(instances []tally.Instance) map[int64]tally.Limit {
+	limits := make(map[int64]tally.Limit)
+	for _, in := range instances {
+		for handler, slots := range in.Slots {
+			l := limits[handler]
+			limits[handler] = tally.Limit{
+				Instances: l.Instances + 1, Fewest: min(cmp.Or(l.Fewest, slots), slots), Most: max(l.Most, slots),
+			}
+		}
+	}
+	return limits
 }
 
 func encode(in *tally.Instance) string {

@@ -45,8 +45,16 @@ type Reporter struct {
 	self        tally.Instance
 	faultsSince time.Time // when self.Faults last changed; zero if they are those of the start
 	failures    map[string]tally.Failure
-	instances   []tally.Instance // as of the last report
-	reported    time.Time        // by Go's clock
+	instances   []tally.Instance     // as of the last report
+	reported    time.Time            // by Go's clock
+	slots       func() map[int64]int // nil if the instance has no processor
+}
+
+// WatchSlots makes each report include the result of slots; see tally.Instance.
+func (r *Reporter) WatchSlots(slots func() map[int64]int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.slots = slots
 }
 
 // Note records the result of one try of a task, which began at the time started.
@@ -130,6 +138,9 @@ func (r *Reporter) describe() tally.Instance {
 	}
 	maps.DeleteFunc(r.failures, func(_ string, f tally.Failure) bool { return now.Sub(f.Until) > patience })
 	r.self.At, r.self.Ready, r.self.Faults, r.self.Tasks = now, ready, faults, r.Tasks()
+	if r.slots != nil {
+		r.self.Slots = r.slots()
+	}
 	for name, t := range r.self.Tasks {
 		t.Error = inbox.ErrorText(t.Error)
 		r.self.Tasks[name] = t

@@ -13,6 +13,9 @@ type Instance struct {
 	Faults   Faults          `json:"faults"`
 	Failures []Failure       `json:"failures,omitempty"`
 	Tasks    map[string]Task `json:"tasks,omitempty"` // by name
+
+	// Slots has, by handler id, how many requests the instance sends at a time, if that is below the concurrency.
+	Slots map[int64]int `json:"slots,omitempty"`
 }
 
 // Task has the latest results of a running background task.

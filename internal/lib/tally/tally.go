@@ -67,10 +67,17 @@ type Counts struct {
 	Progress       map[int64]Progress    // by handler id
 	Types          map[int64]Types       // by handler id, while it has several failed deliveries
 	OrderBreaks    map[int64]OrderBreaks // by handler id
+	Limits         map[int64]Limit       // by handler id
 	Acceptable     map[int64]int64       // by source id: its refused requests that would now pass
 	Discards       []Discard             // of the handlers that were deleted recently
 	DeletedSources []string              // sorted; without the names that are in use again
 	Instances      []Instance            // empty for a scoped token
+}
+
+// Limit describes the running instances that send a handler fewer requests at a time than its concurrency allows.
+type Limit struct {
+	Instances    int64
+	Fewest, Most int // the slots of one such instance
 }
 
 // Progress describes a handler's attempts in flight, and what has become of its recent messages.
