@@ -273,7 +273,7 @@ linters:
             - "!${base-path}/gateway/**"
             - "!${base-path}/bench/**"
             - "!${base-path}/program/**" # commands that work on the database
-            - "!${base-path}/internal/testing/{storetest,exampledb,exampleinbox}/**" # helpers of tests
+            - "!${base-path}/internal/testing/{storetest,exampledb,exampleinbox,pgstats}/**" # helpers of tests
             - "!${base-path}/e2e/internal/**"
             - "!${base-path}/postgres/**"
           deny:
@@ -300,7 +300,7 @@ linters:
             - "!${base-path}/internal/lib/dsn/**" # makes the drivers' configurations
             - "!${base-path}/internal/lib/grants/**" # reads the catalogs, of inboxd's database and of outboxes
             - "!${base-path}/internal/testing/mysqltest/**" # makes databases for tests
-            - "!${base-path}/internal/testing/{storetest,exampledb,exampleinbox}/**" # helpers of tests
+            - "!${base-path}/internal/testing/{storetest,exampledb,exampleinbox,pgstats}/**" # helpers of tests
             - "!${base-path}/e2e/internal/**"
             - "!${base-path}/bench/**" # fills and empties tables in ways that the product has no use for
             - "!${base-path}/chaos/health/**" # injects faults into the database
