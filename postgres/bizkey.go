@@ -88,8 +88,10 @@ const insertDuplicates = `
 INSERT INTO outcome (id, source_id, received_at, finished_at, result, dup_of)
 SELECT m.id, m.source_id, m.received_at, now(), 'DUPLICATE', k.id
 FROM inbox_message AS m
-JOIN inbox_biz_key AS k
-  ON (k.scope, k.message_type, k.biz_key) = (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key)
+CROSS JOIN LATERAL (
+    SELECT id FROM inbox_biz_key
+    WHERE (scope, message_type, biz_key) = (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key) LIMIT 1
+) AS k
 WHERE m.id = ANY (@ids) AND m.received_at BETWEEN least(@oldest::timestamptz, now()) AND now()
 RETURNING id, dup_of`
 
@@ -121,11 +123,14 @@ func (db *DB) insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.
 	if err := in.run(ctx, tx.Conn(), nil, nil); err != nil {
 		return nil, err
 	}
+	if err := recordDuplicates(ctx, tx, p, in.losers); err != nil {
+		return nil, err
+	}
 	return in.stored, db.parkStopped(ctx, tx, stoppedRoutes(batch, in.stored))
 }
 
 // recordDuplicates runs insertDuplicates, and sets DupOf of the losers.
-func recordDuplicates(ctx context.Context, conn *pgx.Conn, p *params, losers map[int64]*inbox.Stored) error {
+func recordDuplicates(ctx context.Context, conn pg.Conn, p *params, losers map[int64]*inbox.Stored) error {
 	if len(losers) == 0 {
 		return nil
 	}
@@ -133,7 +138,7 @@ func recordDuplicates(ctx context.Context, conn *pgx.Conn, p *params, losers map
 	if times := slices.DeleteFunc(slices.Clone(p.arrivals), time.Time.IsZero); len(times) > 0 {
 		args["oldest"] = slices.MinFunc(times, time.Time.Compare)
 	}
-	rows, _ := conn.Query(ctx, insertDuplicates, pg.Planned, args)
+	rows, _ := queryKept(ctx, conn, insertDuplicates, args)
 	var id, dupOf int64
 	tag, err := pgx.ForEachRow(rows, []any{&id, &dupOf}, func() error {
 		losers[id].DupOf = dupOf
@@ -155,10 +160,10 @@ SELECT FROM inbox_biz_key WHERE id = ANY (@ids) ORDER BY scope, message_type, bi
 	releaseKeys = `
 DELETE FROM inbox_biz_key AS k
 WHERE id = ANY (@ids)
-  AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = k.id)
+  AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = k.id OFFSET 0)
   AND NOT EXISTS (SELECT FROM outcome AS o
                   WHERE o.id = k.id AND (o.result = 'DONE' OR o.superseded_by IS NOT NULL)
-                    AND o.finished_at >= k.received_at - @slack::interval)`
+                    AND o.finished_at >= k.received_at - @slack::interval OFFSET 0)`
 )
 
 // releaseBizKeys releases the business keys of the messages whose last delivery this transaction has discarded.

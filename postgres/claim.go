@@ -48,7 +48,8 @@ ORDER BY next_retry_time, id`
 
 // claimSettings runs before a claim, in the same transaction. The plan is cached; see pg.KeepPlans. Bitmap scans are
 // disabled because they would fetch and sort the whole backlog for each claim. PostgreSQL prefers them after an
-// ANALYZE that ran during an uncommitted backlog and saw many pages but no rows.
+// ANALYZE that ran during an uncommitted backlog and saw many pages but no rows. Sorts are disabled because
+// those statistics can also make a scan of the whole primary key look cheapest.
 //
 // Without synchronous standbys, the commit doesn't wait for the disk. If a crash loses the claim, the delivery is
 // claimed again with a higher fence.
@@ -58,7 +59,8 @@ ORDER BY next_retry_time, id`
 // commits.
 const claimSettings = `
 SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
-       set_config('plan_cache_mode', 'force_generic_plan', true), guard_sequences(),
+       set_config('enable_sort', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true),
+       guard_sequences(),
        CASE WHEN current_setting('synchronous_standby_names') = '' THEN set_config('synchronous_commit', 'off', true)
             ELSE ` + pg.FlushThis + ` END`
 

@@ -29,7 +29,7 @@ const (
 	// indexOnlySettings are the settings of claimSettings that concern plans.
 	indexOnlySettings = `
 SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
-       set_config('plan_cache_mode', 'force_generic_plan', true)`
+       set_config('enable_sort', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true)`
 
 	readOldestDue = `
 SELECT h.id, count(*), coalesce(array_agg(DISTINCT d.tenant) FILTER (WHERE d.tenant IS NOT NULL), '{}'),

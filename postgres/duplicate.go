@@ -57,7 +57,7 @@ func (f *originalKey) hasOtherQuery(m *inbox.Message) bool {
 // compareDuplicates sets each duplicate's ID to that of the original, and compares their bodies, queries and types.
 // It is a separate statement because the insert's snapshot doesn't include keys that were committed while it waited. If
 // the comparison fails, the messages are still duplicates, but their ID is 0.
-func compareDuplicates(ctx context.Context, conn *pgx.Conn, batch []inbox.Message, stored []inbox.Stored) {
+func compareDuplicates(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) {
 	if compare(ctx, conn, batch, stored) != nil {
 		clearDuplicateIDs(stored)
 	}
@@ -88,7 +88,7 @@ func compare(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []
 		return nil
 	}
 	clearDuplicateIDs(stored)
-	rows, _ := conn.Query(ctx, readKeys, pg.Planned, pgx.StrictNamedArgs{
+	rows, _ := queryKept(ctx, conn, readKeys, pgx.StrictNamedArgs{
 		"nos": nos, "source_ids": sourceIDs, "message_ids": messageIDs,
 	})
 	firsts, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (f originalKey, err error) {
@@ -151,7 +151,7 @@ func compareBodies(
 	if len(toCompare) == 0 {
 		return nil
 	}
-	rows, _ := conn.Query(ctx, readFirstBodies, pg.Planned, pgx.StrictNamedArgs{
+	rows, _ := queryKept(ctx, conn, readFirstBodies, pgx.StrictNamedArgs{
 		"nos":      pg.Column(toCompare, func(f *originalKey) int64 { return f.no }),
 		"ids":      pg.Column(toCompare, func(f *originalKey) int64 { return f.id }),
 		"received": pg.Column(toCompare, func(f *originalKey) time.Time { return f.received }),

@@ -64,19 +64,22 @@ WITH ahead AS (
       AND (d.state_key IS NULL OR d.next_retry_time > now() + ` + stateWaitSQL + ` + ` + pg.ClockSlack + `)
 )
 UPDATE delivery AS d SET next_retry_time = now()
-FROM ahead AS a WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id]) AND d.status = 'PENDING'`
+FROM ahead AS a WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])
+  AND d.status || '' = 'PENDING'`
 
 	// resetFutureFailed restarts the backoff of deliveries whose failure was recorded with a future time. It finds them
 	// in the table attempt, which is never updated, so it skips the failures up to @reset_until.
 	resetFutureFailed = `
 WITH ahead AS MATERIALIZED (
-    SELECT id, handler_id, max(finished_at) AS at FROM attempt
-    WHERE finished_at > now() + ` + pg.ClockSlack + ` AND finished_at > @reset_until GROUP BY id, handler_id
+    SELECT id, handler_id, max(finished_at) AS at
+    FROM (SELECT id, handler_id, finished_at FROM attempt
+          WHERE finished_at > now() + ` + pg.ClockSlack + ` AND finished_at > @reset_until ORDER BY finished_at) AS a
+    GROUP BY id, handler_id
 ), rescheduled AS (
     UPDATE delivery AS d SET next_retry_time = now() + (d.next_retry_time - a.at)
     FROM ahead AS a
     WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])
-      AND d.status = 'FAILED' AND d.next_retry_time >= a.at
+      AND d.status || '' = 'FAILED' AND d.next_retry_time >= a.at
 )
 SELECT coalesce(max(at), @reset_until) FROM ahead`
 

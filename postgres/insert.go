@@ -143,7 +143,7 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 			_, err = db.on(conn).Exec(ctx, pg.AwaitStandbys)
 		}
 		if err == nil {
-			compareDuplicates(ctx, conn, batch, stored)
+			compareDuplicates(ctx, db.on(conn), batch, stored)
 		}
 		return err
 	})

@@ -57,13 +57,13 @@ func (db *DB) insertAndCommit(
 		return in.stored, in.run(ctx, conn, settings, nil)
 	}
 	defer rollBackIfOpen(ctx, conn)
-	begin := append([]call{beginCall}, settings...)
+	begin := slices.Concat([]call{beginCall}, settings, []call{keepPlansCall})
 	if lanes := db.lanesOfMessages(batch); len(lanes) > 0 {
 		begin = append(begin, onLanes(lockStatement, lanes))
 	}
 	end := func(toAdvance []inbox.Message) []call {
 		if lanes := db.lanesOfMessages(toAdvance); len(lanes) > 0 {
-			return []call{keepPlansCall, onLanes(stepStatement, lanes), commitCall}
+			return []call{onLanes(stepStatement, lanes), commitCall}
 		}
 		return []call{commitCall}
 	}
@@ -71,6 +71,9 @@ func (db *DB) insertAndCommit(
 		return in.stored, in.run(ctx, conn, begin, end(batch))
 	}
 	if err := in.run(ctx, conn, begin, nil); err != nil {
+		return nil, err
+	}
+	if err := recordDuplicates(ctx, conn, p, in.losers); err != nil {
 		return nil, err
 	}
 	return in.stored, runCalls(ctx, conn, end(in.notAtHead))
@@ -99,7 +102,8 @@ func newInsertion(p *params, batch []inbox.Message) *insertion {
 	return &insertion{params: p, batch: batch, stored: make([]inbox.Stored, len(batch))}
 }
 
-// run sends the statement between other calls. If a business key may be taken, the transaction must stay open.
+// run sends the statement between other calls. If a business key may be taken, the transaction must stay open for
+// recordDuplicates.
 func (in *insertion) run(ctx context.Context, conn *pgx.Conn, before, after []call) error {
 	insert := call{in.params.statement, in.params.values(), in.read}
 	if err := runCalls(ctx, conn, slices.Concat(before, []call{insert}, after)); err != nil {
@@ -108,7 +112,7 @@ func (in *insertion) run(ctx context.Context, conn *pgx.Conn, before, after []ca
 	if !in.versionOK {
 		return inbox.ErrStaleSnapshot
 	}
-	return recordDuplicates(ctx, conn, in.params, in.losers)
+	return nil
 }
 
 // read decodes a result row of insertMessages or insertKeyed.

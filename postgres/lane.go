@@ -97,10 +97,10 @@ WHERE l.handler_id = ANY (ARRAY [f.handler_id]) AND (l.source_id, l.ordering_key
 UPDATE delivery AS d SET status = 'WAITING', next_retry_time = 'infinity', not_before = d.next_retry_time
 FROM (` + givenLanes + `) AS g
 CROSS JOIN LATERAL (
-    SELECT head FROM lane
+    SELECT head, handler_id FROM lane
     WHERE (handler_id, source_id, ordering_key) = (g.handler_id, g.source_id, g.ordering_key) LIMIT 1
 ) AS l
-WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = g.handler_id AND d.claim_seq = 0
+WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.claim_seq = 0
   AND d.next_retry_time > now() AND d.next_retry_time <= d.not_before`
 
 	// requeueLaterHeads is transition 28. It lets stepLanes choose again if an earlier message waits behind a head that
@@ -113,7 +113,7 @@ CROSS JOIN LATERAL (
     WHERE (handler_id, source_id, ordering_key) = (g.handler_id, g.source_id, g.ordering_key) LIMIT 1
 ) AS l
 CROSS JOIN LATERAL (SELECT id FROM delivery WHERE ` + waitingInLane + ` LIMIT 1) AS w
-WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = g.handler_id AND w.id < l.head
+WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND w.id < l.head
   AND d.status NOT IN ('WAITING', 'PROCESSING', 'MANUAL_REQUIRED')`
 )
 
@@ -218,12 +218,12 @@ func (db *DB) lanesOfResults(results []inbox.Result) (lanes []inbox.Lane) {
 const readLanes = `
 SELECT d.handler_id, d.source_id, d.ordering_key
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[])) AS g (id, handler_id)
-JOIN delivery AS d USING (id, handler_id)
+CROSS JOIN LATERAL (SELECT * FROM delivery WHERE (id, handler_id) = (g.id, g.handler_id) LIMIT 1) AS d
 WHERE d.ordering_key IS NOT NULL`
 
 // lanesOf returns the lanes of existing deliveries.
 func lanesOf(ctx context.Context, tx pgx.Tx, ids, handlers []int64) ([]inbox.Lane, error) {
-	rows, _ := tx.Query(ctx, readLanes, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers})
+	rows, _ := queryKept(ctx, tx, readLanes, pgx.StrictNamedArgs{"ids": ids, "handlers": handlers})
 	return pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Lane])
 }
 
@@ -244,13 +244,16 @@ FROM (SELECT l.*, ` + laneBlocked + ` OR @has_keeper::boolean AND ` + lanes.Head
 WHERE more OR NOT held
 ORDER BY handler_id, source_id, ordering_key`
 
-	// endOrphanLanes deletes the lanes of deleted handlers, whose deliveries can be discarded in any order.
+	// endOrphanLanes deletes the lanes of deleted handlers, whose deliveries can be discarded in any order. It has no
+	// join that PostgreSQL could turn around, which would repeat the search for each lane.
 	endOrphanLanes = `
-DELETE FROM lane AS l
-USING (SELECT l.handler_id, l.source_id, l.ordering_key
-       FROM handler AS h JOIN lane AS l ON l.handler_id = h.id
-       WHERE h.deleted_at IS NOT NULL LIMIT @page FOR UPDATE OF l SKIP LOCKED) AS o
-WHERE (l.handler_id, l.source_id, l.ordering_key) = (o.handler_id, o.source_id, o.ordering_key)`
+DELETE FROM lane WHERE ctid = ANY (ARRAY (
+    SELECT l.ctid FROM handler AS h
+    CROSS JOIN LATERAL (
+        SELECT ctid FROM lane WHERE handler_id = h.id
+        ORDER BY source_id, ordering_key LIMIT @page FOR UPDATE SKIP LOCKED
+    ) AS l
+    WHERE h.deleted_at IS NOT NULL LIMIT @page))`
 )
 
 // SweepLanes checks a page of lanes and advances those that nothing blocks. That happens when a handler is changed to

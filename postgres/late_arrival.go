@@ -71,10 +71,13 @@ SELECT e.id, e.handler_id, l.id,
 FROM unnest(@ids::bigint[], @handlers::bigint[], @sources::bigint[], @keys::text[], @event_times::timestamptz[],
             @tenants::text[]) AS e (id, handler_id, source_id, key, event_time, tenant)
 CROSS JOIN LATERAL (
-    SELECT id, event_time FROM last_delivered AS l
-    WHERE handler_id = e.handler_id AND source_id = e.source_id
-      AND ordering_key = ANY (ARRAY [e.key, e.key || ` + pg.TenantMarkSQL + ` || nullif(e.tenant, '')])
-      AND (NOT @per_tenant::boolean OR e.tenant = '' OR ordering_key <> e.key
+    SELECT id, event_time
+    FROM (VALUES (e.key), (e.key || ` + pg.TenantMarkSQL + ` || nullif(e.tenant, ''))) AS k (key)
+    CROSS JOIN LATERAL (
+        SELECT * FROM last_delivered
+        WHERE (handler_id, source_id, ordering_key) = (e.handler_id, e.source_id, k.key) LIMIT 1
+    ) AS l
+    WHERE (NOT @per_tenant::boolean OR e.tenant = '' OR ordering_key <> e.key
            OR e.tenant = (SELECT tenant FROM inbox_message WHERE id = l.id LIMIT 1))
     ORDER BY event_time DESC LIMIT 1
 ) AS l

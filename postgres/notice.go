@@ -29,7 +29,7 @@ FROM snapshot_version`
 	readParked = `
 SELECT d.id, d.handler_id, h.name, d.claim_seq, coalesce(d.last_error, '')
 FROM unnest(@ids::bigint[], @handlers::bigint[]) AS p (id, handler_id)
-JOIN delivery AS d USING (id, handler_id)
+CROSS JOIN LATERAL (SELECT * FROM delivery WHERE (id, handler_id) = (p.id, p.handler_id) LIMIT 1) AS d
 JOIN handler AS h ON h.id = d.handler_id
 WHERE d.source_id <> coalesce((SELECT id FROM source WHERE name = @name AND deleted_at = 'infinity'), 0)
 ORDER BY d.handler_id, d.id`

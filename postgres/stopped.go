@@ -15,10 +15,11 @@ import (
 // parkNew is transition 5a of docs/design/states.md. Only the head of a lane can block it. So if the handler blocks on
 // parked deliveries, a WAITING delivery only gets the error, and is parked when it becomes the head.
 const parkNew = `
-WITH given AS (
+WITH given AS MATERIALIZED (
     SELECT g.*, h.when_parked = 'block' AND d.status = 'WAITING' AS waits
     FROM unnest(@ids::bigint[], @handlers::bigint[], @errors::text[]) AS g (id, handler_id, error)
-    JOIN delivery AS d USING (id, handler_id) JOIN handler AS h ON h.id = g.handler_id
+    CROSS JOIN LATERAL (SELECT status FROM delivery WHERE (id, handler_id) = (g.id, g.handler_id) LIMIT 1) AS d
+    JOIN handler AS h ON h.id = g.handler_id
 ), parked AS (
     UPDATE delivery AS d
     SET status = CASE WHEN g.waits THEN 'WAITING' ELSE 'MANUAL_REQUIRED' END, next_retry_time = 'infinity',
@@ -51,7 +52,7 @@ func (db *DB) parkStopped(ctx context.Context, tx pgx.Tx, stopped map[inbox.Deli
 			". Retry the delivery to send the message, or discard it"))
 	}
 	args := pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "errors": texts}
-	if _, err := tx.Exec(ctx, parkNew, pg.Planned, args); err != nil {
+	if err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(parkNew, args) }); err != nil {
 		return err
 	}
 	return db.notifyParked(ctx, tx, statuses)

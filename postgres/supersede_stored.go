@@ -128,13 +128,13 @@ func storeStateKeys(ctx context.Context, tx pgx.Tx, states []storedState) error 
 	if len(states) == 0 {
 		return nil
 	}
-	_, err := tx.Exec(ctx, setStateKeys, pg.Planned, pgx.StrictNamedArgs{
+	args := pgx.StrictNamedArgs{
 		"ids":         pg.Column(states, func(s *storedState) int64 { return s.id }),
 		"handlers":    pg.Column(states, func(s *storedState) int64 { return s.handler }),
 		"keys":        pg.Column(states, func(s *storedState) []byte { return []byte(s.key) }),
 		"event_times": timeColumn(states, func(s *storedState) time.Time { return s.eventAt }),
-	})
-	return err
+	}
+	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(setStateKeys, args) })
 }
 
 // recallAccepted searches the ledger for the accepted states of locked objects that have none. The handler may have

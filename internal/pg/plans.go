@@ -11,19 +11,35 @@ import (
 const Planned = pgx.QueryExecModeCacheDescribe
 
 // KeepPlansSettings is the statement with which KeepPlans begins.
-const KeepPlansSettings = `SELECT set_config('enable_seqscan', 'off', true), ` + FlushThis
+const KeepPlansSettings = `
+SELECT set_config('enable_seqscan', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true),` +
+	FlushThis
 
-// KeepPlans runs statements with cached plans, because planning takes longer than processing a few rows.
+// endKeepPlans names the mode that inboxd's sessions have, because the server's default may be another. NULL resets a
+// parameter.
+const endKeepPlans = `SELECT set_config('enable_seqscan', NULL, true), set_config('plan_cache_mode', 'auto', true)`
+
+// KeepPlans runs statements with cached plans, because planning takes longer than processing a few rows. It forces
+// generic plans. PostgreSQL would otherwise plan each execution once the tables are larger than at the first ones.
 //
 // PostgreSQL may plan them while the table delivery is empty, so an index lookup must be the only way to reach its
 // rows. KeepPlans disables sequential scans. The statements also join by id = ANY (ARRAY [r.id]), which forces a
-// lookup. A plain id = r.id would allow a merge join that reads the whole primary key for each result.
+// lookup. A plain id = r.id would allow a merge join that reads the whole primary key for each result. For
+// the same reason, both columns of the key must come from one relation, and no condition may match a partial index.
+// Appending an empty string to the status hides it from those indexes.
 func KeepPlans(ctx context.Context, conn Conn, queue func(*pgx.Batch)) error {
+	return SendKept(ctx, conn, queue).Close()
+}
+
+// SendKept is like KeepPlans, but leaves it to the caller to read and close the results of its statements.
+func SendKept(ctx context.Context, conn Conn, queue func(*pgx.Batch)) pgx.BatchResults {
 	batch := &pgx.Batch{}
 	batch.Queue(KeepPlansSettings)
 	queue(batch)
-	if _, inTx := conn.(pgx.Tx); inTx { // outside a transaction, SET LOCAL logs a warning
-		batch.Queue(`SET LOCAL enable_seqscan TO DEFAULT`)
+	if _, inTx := conn.(pgx.Tx); inTx {
+		batch.Queue(endKeepPlans)
 	}
-	return conn.SendBatch(ctx, batch).Close()
+	results := conn.SendBatch(ctx, batch)
+	_, _ = results.Exec() // results returns any error again on the next read
+	return results
 }
