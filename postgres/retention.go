@@ -89,7 +89,7 @@ CROSS JOIN LATERAL (SELECT * FROM %[1]s WHERE id = d.id OFFSET 0) AS r
 LIMIT %[2]d`
 
 	countRows = `
-SELECT count(*), count(*) FILTER (WHERE EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id))
+SELECT count(*), count(*) FILTER (WHERE EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id OFFSET 0))
 FROM (SELECT id FROM %s LIMIT %d) AS r`
 
 	markExpired = `
@@ -238,9 +238,11 @@ const (
 
 	countExpired = `SELECT count(*) FROM %s WHERE ` + inBlocks + ` AND source_id = ANY (@sources)`
 
+	// OFFSET 0 keeps the subquery a lookup. As a join, it could read all deliveries for each row.
 	sweepDay = `
 DELETE FROM %s AS r
-WHERE ` + inBlocks + ` AND source_id = ANY (@sources) AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id)
+WHERE ` + inBlocks + ` AND source_id = ANY (@sources)
+  AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id OFFSET 0)
   AND id <> ALL (coalesce(@keep::bigint[], '{}'))`
 )
 

@@ -35,7 +35,8 @@ const (
  FROM handler AS h WHERE h.id = d.handler_id AND h.paused AND h.deleted_at IS NULL)
 UNION ALL
 (SELECT 'ordering_key', coalesce(head.last_error, '')
- FROM lane AS l JOIN delivery AS head ON (head.id, head.handler_id) = (l.head, l.handler_id)
+ FROM lane AS l
+ CROSS JOIN LATERAL (SELECT * FROM delivery WHERE (id, handler_id) = (l.head, l.handler_id) LIMIT 1) AS head
  WHERE d.status = 'WAITING' AND head.status IN ('FAILED', 'MANUAL_REQUIRED')
    AND (l.handler_id, l.source_id, l.ordering_key) = (d.handler_id, d.source_id, d.ordering_key))
 UNION ALL

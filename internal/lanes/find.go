@@ -22,23 +22,29 @@ const HeadLost = `(l.head = l.moved_head) IS NOT TRUE AND NOT EXISTS (
     WHERE (head.id, head.handler_id, head.ordering_key) = (l.head, l.handler_id, l.ordering_key)
       AND head.status <> 'WAITING' OFFSET 0)`
 
+// ofLane looks up the lane of a delivery d. A join could read all lanes for each delivery, if the statistics are from a
+// time when there were none.
+const ofLane = ` FROM lane WHERE (handler_id, source_id, ordering_key) = (d.handler_id, d.source_id, d.ordering_key)`
+
 // findStranded finds the waiting deliveries that their lane won't reach, and those that are sent without being the
 // head. A waiting delivery without any key gets the empty one.
 const findStranded = `
-SELECT handler_id, source_id, coalesce(ordering_key, ''), array_agg(loose) FILTER (WHERE loose IS NOT NULL)
-FROM (
-    SELECT handler_id, source_id, ordering_key, CASE WHEN ordering_key IS NULL THEN d.id END AS loose
-    FROM delivery AS d LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
-    WHERE d.status = 'WAITING' AND (l.next <= d.id) IS NOT TRUE
+WITH suspect AS MATERIALIZED (
+    SELECT handler_id, source_id, ordering_key, loose
+    FROM (SELECT handler_id, source_id, ordering_key, CASE WHEN ordering_key IS NULL THEN id END AS loose, min(id) AS id
+          FROM delivery WHERE status = 'WAITING' GROUP BY 1, 2, 3, 4) AS d
+    WHERE ((SELECT next` + ofLane + `) <= d.id) IS NOT TRUE
     UNION ALL
     SELECT handler_id, source_id, ordering_key, NULL FROM lane AS l WHERE ` + HeadLost + `
     UNION ALL
-    SELECT handler_id, source_id, ordering_key, d.id
-    FROM delivery AS d LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
-    WHERE d.handler_id = ANY (ARRAY (SELECT id FROM handler WHERE ordering = 'key'))
-      AND d.status IN ('PENDING', 'FAILED') AND d.ordering_key IS NOT NULL AND l.head IS DISTINCT FROM d.id
-) AS s
-WHERE handler_id IN (SELECT id FROM handler WHERE deleted_at IS NULL)
+    SELECT d.* FROM handler AS h CROSS JOIN LATERAL (
+        SELECT handler_id, source_id, ordering_key, id FROM delivery
+        WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED') ORDER BY next_retry_time, id
+    ) AS d
+    WHERE h.ordering = 'key' AND d.ordering_key IS NOT NULL AND (SELECT head` + ofLane + `) IS DISTINCT FROM d.id
+)
+SELECT handler_id, source_id, coalesce(ordering_key, ''), array_agg(loose) FILTER (WHERE loose IS NOT NULL)
+FROM suspect WHERE (SELECT deleted_at IS NULL FROM handler WHERE id = handler_id)
 GROUP BY 1, 2, 3 ORDER BY 1, 2, 3`
 
 func (k *Keeper) stranded(ctx context.Context) (found []suspect, err error) {

@@ -13,27 +13,29 @@ import (
 )
 
 // shortenDelays gives waiting deliveries their handler's current delay, if it is shorter than theirs. It skips locked
-// rows, but counts them.
+// rows, but counts them. The orders select the partial indexes, and the UPDATE has no join, whatever the statistics.
 const shortenDelays = `
 WITH longer AS MATERIALIZED (
-    SELECT d.id, d.handler_id, greatest(now(), d.received_at + h.delay) AS due
+    SELECT d.id, d.handler_id
     FROM handler AS h
     CROSS JOIN LATERAL (
-        SELECT * FROM delivery WHERE handler_id = h.id AND status = 'PENDING' AND next_retry_time > now()
+        (SELECT * FROM delivery WHERE handler_id = h.id AND status = 'PENDING' AND next_retry_time > now()
+         ORDER BY next_retry_time, id)
         UNION ALL
-        SELECT * FROM delivery WHERE handler_id = h.id AND status = 'WAITING'
+        (SELECT * FROM delivery WHERE handler_id = h.id AND status = 'WAITING' ORDER BY source_id, ordering_key, id)
     ) AS d
     WHERE h.id = ANY (@handlers) AND d.claim_seq = 0 AND d.not_before > greatest(now(), d.received_at + h.delay)
     LIMIT @page
 ), shortened AS (
     UPDATE delivery AS d
-    SET not_before = least(d.not_before, l.due),
-        next_retry_time = CASE WHEN d.status = 'PENDING' THEN least(d.next_retry_time, l.due) ELSE d.next_retry_time END
-    FROM longer AS l
-    CROSS JOIN LATERAL (
-        SELECT id FROM delivery WHERE id = l.id AND handler_id = l.handler_id FOR UPDATE SKIP LOCKED
-    ) AS u
-    WHERE d.id = ANY (ARRAY [u.id]) AND d.handler_id = l.handler_id
+    SET (not_before, next_retry_time) = (
+        SELECT least(d.not_before, due),
+               CASE WHEN d.status = 'PENDING' THEN least(d.next_retry_time, due) ELSE d.next_retry_time END
+        FROM (SELECT greatest(now(), d.received_at + delay) AS due FROM handler WHERE id = d.handler_id) AS h)
+    WHERE ctid = ANY (ARRAY (
+        SELECT u.ctid FROM longer AS l CROSS JOIN LATERAL (
+            SELECT ctid FROM delivery WHERE id = l.id AND handler_id = l.handler_id FOR UPDATE SKIP LOCKED
+        ) AS u))
 )
 SELECT count(*) > 0 FROM longer`
 

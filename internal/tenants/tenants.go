@@ -36,9 +36,10 @@ const Walk = `walk AS (
 const assign = `
 UPDATE delivery AS d
 SET tenant = coalesce((SELECT tenant FROM inbox_message WHERE id = d.id AND received_at = d.received_at LIMIT 1), '')
-FROM (SELECT id FROM delivery WHERE id = ANY (@ids) AND handler_id = @handler AND tenant IS NULL
-      FOR UPDATE SKIP LOCKED) AS u
-WHERE d.id = ANY (ARRAY [u.id]) AND d.handler_id = @handler
+WHERE ctid = ANY (ARRAY (
+    SELECT u.ctid FROM unnest(@ids::bigint[]) AS g (id) CROSS JOIN LATERAL (
+        SELECT ctid FROM delivery WHERE id = g.id AND handler_id = @handler AND tenant IS NULL FOR UPDATE SKIP LOCKED
+    ) AS u))
 RETURNING d.tenant`
 
 // Assign gives deliveries the tenants of their messages, and returns those. The insert does that for a new message. So
