@@ -91,6 +91,7 @@ type Leader struct {
 	// Each of these fields belongs to one task.
 	ahead          int // the number of future days that have partitions
 	reclaimedAt    time.Time
+	early          periodic.Rotation[*inbox.Handler]
 	lane           inbox.Lane          // the cursor of the lane sweep
 	reportedSilent map[string]string   // silent sources that were reported, and when their silence began
 	refused        map[int64]time.Time // refusing sources that were reported, and when each was last changed

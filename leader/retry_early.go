@@ -22,7 +22,7 @@ func (l *Leader) retryEarly(ctx context.Context) (wait time.Duration, failed err
 	if !ok {
 		return wait, nil
 	}
-	for _, h := range l.cfg.Snapshots.Current().Handlers {
+	for h := range l.early.All(ctx, l.cfg.Snapshots.Current().Handlers) {
 		if !h.PassRejected || h.Paused {
 			continue
 		}

@@ -1,6 +1,7 @@
 package quarantine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -46,6 +47,7 @@ type Reviewer struct {
 	) ([]inbox.Verification, error)
 
 	reviewed map[int64]time.Time // by source: the change after which its requests were reviewed
+	rotation periodic.Rotation[int64]
 }
 
 // Task returns the leader's task. It runs no statement unless a source has changed.
@@ -67,10 +69,12 @@ func (r *Reviewer) review(ctx context.Context) error {
 	}
 	rows, _ := r.Pool.Query(ctx, readRefusing, pg.Planned, pgx.StrictNamedArgs{"sources": changed})
 	refusing, err := pgx.CollectRows(rows, pgx.RowTo[int64])
-	for i := 0; i < len(refusing) && err == nil; i++ {
-		err = r.reviewSource(ctx, refusing[i])
+	for source := range r.rotation.All(ctx, refusing) {
+		if err = r.reviewSource(ctx, source); err != nil {
+			break
+		}
 	}
-	if err != nil {
+	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return fmt.Errorf("verify the refused requests again: %w", pg.MapError(err))
 	}
 	for _, id := range changed {

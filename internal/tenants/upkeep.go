@@ -51,6 +51,7 @@ type Upkeep struct {
 	Ready    func() // called after deliveries were changed
 	Logger   zerolog.Logger
 
+	rotation  periodic.Rotation[*inbox.Handler]
 	forgotAt  time.Time
 	seen      map[int64]*seenHandler // by id
 	changedAt time.Time              // the latest seenAt
@@ -79,7 +80,7 @@ func (u *Upkeep) Turn(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	pool, used := u.DB.pool, false
-	for _, h := range u.Snapshot().Handlers {
+	for h := range u.rotation.All(ctx, u.Snapshot().Handlers) {
 		if h.TenantRate == 0 {
 			continue
 		}
