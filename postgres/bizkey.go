@@ -163,7 +163,7 @@ WHERE id = ANY (@ids)
   AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = k.id OFFSET 0)
   AND NOT EXISTS (SELECT FROM outcome AS o
                   WHERE o.id = k.id AND (o.result = 'DONE' OR o.superseded_by IS NOT NULL)
-                    AND o.finished_at >= k.received_at - @slack::interval OFFSET 0)`
+                    AND o.finished_at >= k.received_at - @slack::interval)`
 )
 
 // releaseBizKeys releases the business keys of the messages whose last delivery this transaction has discarded.

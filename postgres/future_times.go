@@ -100,6 +100,7 @@ func (db *DB) resetFutureTimes(ctx context.Context) error {
 	defer db.expiry.mu.Unlock()
 	resetUntil, ahead := db.expiry.resetUntil, false
 	err := pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+		batch.Queue(indexOnlySettings)
 		batch.Queue(resetFutureClaims, pgx.StrictNamedArgs{
 			"longest": longestLease, "margin": (&inbox.Handler{}).Lease(), "page": resetPage,
 		})
@@ -115,7 +116,10 @@ func (db *DB) resetFutureTimes(ctx context.Context) error {
 		batch.Queue(resetFutureTraffic)
 	})
 	if err == nil && ahead {
-		err = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) { batch.Queue(resetAllFuturePending) })
+		err = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+			batch.Queue(indexOnlySettings)
+			batch.Queue(resetAllFuturePending)
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("reset times that are in the future: %w", pg.MapError(err))

@@ -81,18 +81,19 @@ func (s *step) handled() float64 {
 
 var word = regexp.MustCompile(`[\w.]+`)
 
-// markSkips sets skipsColumn. In a condition, only the columns of other tables have a prefix.
-func (s *step) markSkips(indexes map[string][]string) {
+// markSkips sets skipsColumn. In a condition, only the columns of other tables have a prefix. A plan that isn't kept
+// may skip a column while the table is small.
+func (s *step) markSkips(indexes map[string][]string, kept bool) {
 	used, omitted := word.FindAllString(s.Condition, -1), false
 	for _, column := range indexes[s.Index] {
 		if !slices.Contains(used, column) {
 			omitted = omitted || column != "source_id" || s.Searches == 0 // PostgreSQL 18 jumps from source to source
 		} else if omitted {
-			s.skipsColumn = true
+			s.skipsColumn = kept || s.Loops*(s.Rows+s.Filtered) >= events
 		}
 	}
 	for i := range s.Plans {
-		s.Plans[i].markSkips(indexes)
+		s.Plans[i].markSkips(indexes, kept)
 	}
 }
 
@@ -142,7 +143,7 @@ func readExecutions(t *testing.T, world *rig.World, file string) (all []executio
 			t.Fatalf("read a plan: %v\n%.1000s", err, entry)
 		}
 		if !strings.HasPrefix(e.Text, byTest) {
-			e.Plan.markSkips(indexes)
+			e.Plan.markSkips(indexes, e.keepsPlan())
 			all = append(all, e)
 		}
 	}
