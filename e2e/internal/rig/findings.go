@@ -66,8 +66,12 @@ func (i *Instance) Finding(t *testing.T, kind string) (found client.Finding) {
 func (i *Instance) FindingWith(t *testing.T, kind, text string) (found client.Finding) {
 	t.Helper()
 	i.Reported(t, "the finding "+kind+" says "+text, func() bool {
-		found = i.Finding(t, kind)
-		return strings.Contains(found.Problem, text)
+		for _, found = range i.Findings(t) {
+			if found.Kind == kind && strings.Contains(found.Problem, text) {
+				return true
+			}
+		}
+		return false
 	})
 	return found
 }
