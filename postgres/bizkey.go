@@ -138,7 +138,7 @@ func recordDuplicates(ctx context.Context, conn pg.Conn, p *params, losers map[i
 	if times := slices.DeleteFunc(slices.Clone(p.arrivals), time.Time.IsZero); len(times) > 0 {
 		args["oldest"] = slices.MinFunc(times, time.Time.Compare)
 	}
-	rows, _ := queryKept(ctx, conn, insertDuplicates, args)
+	rows, _ := conn.Query(ctx, insertDuplicates, pg.Planned, args)
 	var id, dupOf int64
 	tag, err := pgx.ForEachRow(rows, []any{&id, &dupOf}, func() error {
 		losers[id].DupOf = dupOf

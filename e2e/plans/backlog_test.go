@@ -40,6 +40,7 @@ func TestSuddenBacklog(t *testing.T) {
 				world.URL = rig.StartPooler(t, world.URL)
 			}
 			s := newShop(t, world, world.Start(t))
+			s.run(`sources change stripe --settings {"biz_key":{"types":["payment_intent.succeeded"]}}`)
 			s.run("handlers change stripe --concurrency 200 --backoff-base 1h")
 			for name, flags := range handlers {
 				s.run("handlers create " + name + " --source stripe --concurrency 200 --to " + s.app + " " + flags)
@@ -77,6 +78,8 @@ var (
 		"WITH suspect AS",    // for stranded deliveries
 		"claimed_at > now()", // for claims with a time in the future
 	}
+	// These are planned on every execution, although their transaction has the settings of pg.KeepPlans.
+	planned = []string{"now(), 'DUPLICATE', k.id"}
 	// These still depend on the statistics.
 	notJudged = []string{
 		"INSERT INTO job_delivery", // the page of a job
@@ -97,6 +100,7 @@ func judge(t *testing.T, all []execution) {
 	all = without(all, notJudged)
 	deliveries := float64((1 + len(handlers)) * events)
 	wantAtMost(t, all, 4*deliveries, "rows in one step", (*step).handled)
+	all = without(all, planned)
 	kept := slices.DeleteFunc(without(all, searches), func(e execution) bool { return !e.keepsPlan() })
 	if len(kept) == 0 {
 		t.Fatal("the server has logged no statement with a cached plan")

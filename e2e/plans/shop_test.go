@@ -49,7 +49,6 @@ func newShop(t *testing.T, world *rig.World, i *rig.Instance) *shop {
 		t.Fatal(err)
 	}
 	s.Say(t, 0, "connect", "stripe", "--to", s.app, "--secret-file", file)
-	s.run(`sources change stripe --settings {"biz_key":{"types":["payment_intent.succeeded"]}}`)
 	return s
 }
 
