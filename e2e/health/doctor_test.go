@@ -283,6 +283,7 @@ func TestDoctorOfTheServer(t *testing.T) {
 	w := rig.WorldAt(t, pgtest.Cluster(t, settings).URL(""))
 	w.Exec(t, `CREATE ROLE "a role" LOGIN PASSWORD 'a password'`)
 	w.Exec(t, `GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO "a role"`)
+	w.Exec(t, `REVOKE CREATE ON SCHEMA public FROM PUBLIC`) // the default since PostgreSQL 15
 	w.Exec(t, `SELECT pg_create_physical_replication_slot('gone', true)`)
 	for range 4 {
 		w.Exec(t, `SELECT pg_logical_emit_message(false, '', 'x')`)

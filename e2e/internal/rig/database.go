@@ -94,6 +94,14 @@ func RestoreDump(t *testing.T, url, file string) {
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(t.Context())) }()
 	statements := "DROP SCHEMA public CASCADE; CREATE SCHEMA public; " + string(dump)
+	var hasLZ4 bool
+	const lz4 = `SELECT 'lz4' = ANY (enumvals) FROM pg_settings WHERE name = 'default_toast_compression'`
+	if err := conn.QueryRow(t.Context(), lz4).Scan(&hasLZ4); err != nil {
+		t.Fatal(err)
+	}
+	if !hasLZ4 { // on such a server, the migrations leave the default too
+		statements = strings.ReplaceAll(statements, " SET COMPRESSION lz4;", " SET COMPRESSION default;")
+	}
 	if _, err := conn.PgConn().Exec(t.Context(), statements).ReadAll(); err != nil {
 		t.Fatalf("restore %s: %v", file, err)
 	}
