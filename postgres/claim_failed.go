@@ -13,8 +13,8 @@ import (
 // them, so they must not use up a retry, as an expired lease would.
 const releaseFailedClaims = `
 UPDATE delivery
-SET status = CASE WHEN retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END, next_retry_time = now(),
-    claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
+SET status = CASE WHEN retry_count = 0 OR probe_until IS NOT NULL THEN 'PENDING' ELSE 'FAILED' END,
+    next_retry_time = now(), claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
 WHERE status = 'PROCESSING' AND claim_token = ANY (@tokens::uuid[])`
 
 // maxFailedClaims limits how many failed claims are remembered while the database is unreachable.

@@ -26,10 +26,7 @@ WITH parked AS (
       AND EXISTS (SELECT FROM handler AS h WHERE h.id = d.handler_id AND h.deleted_at IS NULL)
     FOR UPDATE
 ), moved AS (
-    UPDATE delivery AS d
-    SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0, requested = true,
-        next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END,
-        resume_at = NULL, first_failed_at = NULL, last_failed_at = NULL, type_hash = NULL, woken = NULL
+    UPDATE delivery AS d SET ` + pg.StartOver + `
     FROM parked AS p WHERE d.id = p.id AND d.handler_id = p.handler_id
     RETURNING d.id
 ), ` + pg.NoteRetried + pg.AuditParked + `WHERE EXISTS (SELECT FROM moved)`

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -33,9 +34,19 @@ UNION ALL SELECT 'attempts stale', count(*) FROM attempt WHERE stale
 UNION ALL SELECT 'deliveries due for over a minute', count(*) FROM delivery
           WHERE status IN ('PENDING', 'FAILED') AND next_retry_time < now() - interval '1 minute'`
 
-// invariants lists the invariants of docs/design/states.md that can be checked in the data. Each statement returns the
-// public ids of the violations.
-var invariants = []struct{ text, statement string }{
+// invariant has a statement that returns the public ids of the violations.
+type invariant struct{ text, statement string }
+
+// columnInvariants returns invariant (m).
+func columnInvariants() []invariant {
+	return pg.Column(pg.DeliveryRules, func(r *pg.DeliveryRule) invariant {
+		return invariant{"(m) " + r.Text, `
+SELECT id || '.' || handler_id FROM delivery WHERE (` + r.Holds + ` OR ` + r.Tolerated + `) IS NOT TRUE`}
+	})
+}
+
+// invariants lists the other invariants of docs/design/states.md that can be checked in the data.
+var invariants = []invariant{
 	{"(a) a message has a delivery or an outcome", `
 SELECT m.id::text FROM inbox_message AS m
 WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id)
@@ -127,12 +138,11 @@ WHERE o.result = 'DUPLICATE'
 	{"(k) a superseded delivery names another message", `
 SELECT id || '.' || handler_id FROM outcome
 WHERE superseded_by = id OR superseded_by IS NOT NULL AND result <> 'DISCARDED'`},
-	{"(l) a probe is the head of its lane, and the lane can return to it", `
+	{"(l) a probe is the head of its lane", `
 SELECT d.id || '.' || d.handler_id FROM delivery AS d
 JOIN handler AS h ON h.id = d.handler_id AND h.deleted_at IS NULL
 LEFT JOIN lane AS l USING (handler_id, source_id, ordering_key)
-WHERE d.probe_until IS NOT NULL AND d.status IN ('PENDING', 'PROCESSING')
-  AND (l.head = d.id AND l.next <= d.id) IS NOT TRUE`},
+WHERE d.probe_until IS NOT NULL AND d.status IN ('PENDING', 'PROCESSING') AND l.head IS DISTINCT FROM d.id`},
 }
 
 // Check reads the whole database in one snapshot, and returns the row counts and the violated invariants. It can take
@@ -149,7 +159,7 @@ func (db *DB) Check(ctx context.Context) ([]CheckCount, []CheckViolation, error)
 		if counts, err = pgx.CollectRows(rows, pgx.RowToStructByPos[CheckCount]); err != nil {
 			return fmt.Errorf("count: %w", err)
 		}
-		for _, i := range invariants {
+		for _, i := range slices.Concat(invariants, columnInvariants()) {
 			v := CheckViolation{Invariant: i.text}
 			query := `SELECT count(*), coalesce((array_agg(id ORDER BY id))[1:5], '{}') FROM (` +
 				i.statement + `) AS broken (id)`

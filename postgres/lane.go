@@ -52,9 +52,10 @@ WHERE @again OR l.review_at > now()`
               AND (SELECT h.when_parked FROM handler AS h WHERE h.id = l.handler_id) = 'block'))`
 
 	// waitingInLane uses a range on the key, so that only the index of waiting deliveries provides the order. With an
-	// equality, the planner might choose the primary key and scan the deliveries of all other lanes.
+	// equality, the planner might choose the primary key and scan the deliveries of all other lanes. The range
+	// includes the head, so that a head that has gone back to waiting is found again, whatever has sent it back.
 	waitingInLane = `handler_id = l.handler_id AND source_id = l.source_id AND status = 'WAITING'
-          AND (ordering_key, id) >= (l.ordering_key, l.next) AND ordering_key <= l.ordering_key
+          AND (ordering_key, id) >= (l.ordering_key, least(l.next, l.head)) AND ordering_key <= l.ordering_key
         ORDER BY ordering_key, id`
 
 	// stepLanes is transition 16 of docs/design/states.md. In a lane that isn't blocked, the first waiting delivery
@@ -106,7 +107,7 @@ WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.claim_se
 	// requeueLaterHeads is transition 28. It lets stepLanes choose again if an earlier message waits behind a head that
 	// isn't in flight.
 	requeueLaterHeads = `
-UPDATE delivery AS d SET ` + lanes.StepBack + `
+UPDATE delivery AS d SET ` + pg.StepBack + `
 FROM (` + givenLanes + `) AS g
 CROSS JOIN LATERAL (
     SELECT * FROM lane
@@ -115,6 +116,11 @@ CROSS JOIN LATERAL (
 CROSS JOIN LATERAL (SELECT id FROM delivery WHERE ` + waitingInLane + ` LIMIT 1) AS w
 WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND w.id < l.head
   AND d.status NOT IN ('WAITING', 'PROCESSING', 'MANUAL_REQUIRED')`
+
+	// requeueProbes is transition 28 for a probe that would pass a message that an operator has just asked for.
+	requeueProbes = requeueLaterHeads + `
+  AND d.probe_until IS NOT NULL
+  AND d.id > (SELECT id FROM delivery WHERE first_failed_at IS NULL AND ` + waitingInLane + ` LIMIT 1)`
 )
 
 // laneArrival says which ids the deliveries that join a lane can have.
@@ -140,6 +146,7 @@ func inLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, arrival laneArr
 	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		if arrival == anyID {
 			batch.Queue(requeueDelayedHeads, pg.LaneArgs(lanes))
+			batch.Queue(requeueProbes, pg.LaneArgs(lanes))
 		}
 		queueSteps(batch, lanes)
 	})

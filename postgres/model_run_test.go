@@ -175,6 +175,7 @@ func (r *modelRun) describe(d *modelDelivery) string {
 func (r *modelRun) endStep(t *rapid.T) {
 	r.advanceLanes()
 	r.now++
+	r.must(t, r.db.CheckColumns(t.Context()))
 	var want []string
 	for _, m := range r.messages {
 		if len(r.deliveriesOf(m)) == 0 {

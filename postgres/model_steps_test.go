@@ -362,7 +362,7 @@ UPDATE delivery SET not_before = now() WHERE not_before > now()`)
 // act is an operator's action on a delivery. Sometimes the operator's page is outdated.
 func (r *modelRun) act(t *rapid.T) {
 	d := drawMostly(t, "delivery", r.deliveries, func(d *modelDelivery) bool {
-		return d.is(inbox.ManualRequired, inbox.Failed)
+		return d.hasFailed && !d.status.Finished()
 	})
 	shown := d.fence
 	if drawRarely(t, "old fence") {

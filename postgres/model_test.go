@@ -162,6 +162,10 @@ func (m *model) advanceLanes() {
 		if d.inLane() && d.is(inbox.Pending) && d.due > m.now { // a delay doesn't hold back an earlier message
 			d.status = inbox.Waiting
 		}
+		untriedAhead := func(o *modelDelivery) bool { return byNumber(o, d) < 0 && !o.hasFailed }
+		if d.probe && d.is(inbox.Pending) && slices.ContainsFunc(m.waitingWith(d), untriedAhead) {
+			d.status, d.probe = inbox.Waiting, false
+		}
 	}
 	for _, d := range m.filter(func(d *modelDelivery) bool { return d.is(inbox.Waiting) }) {
 		ahead := m.filter(func(o *modelDelivery) bool {

@@ -201,10 +201,7 @@ WITH chosen AS (
 
 	// retryChosen is transition 14 of docs/design/states.md.
 	retryChosen = chosenParked + `, moved AS (
-    UPDATE delivery AS d
-    SET status = CASE WHEN d.ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, retry_count = 0, requested = true,
-        next_retry_time = CASE WHEN d.ordering_key IS NULL THEN now() ELSE 'infinity' END,
-        resume_at = NULL, first_failed_at = NULL, last_failed_at = NULL, type_hash = NULL, woken = NULL
+    UPDATE delivery AS d SET ` + pg.StartOver + `
     FROM parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
     RETURNING d.*
 ), ` + pg.NoteRetried + linkMoved + `, audited AS (` + pg.AuditParked + `)

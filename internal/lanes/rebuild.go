@@ -85,10 +85,6 @@ func (r *rebuild) run(ctx context.Context, tx pgx.Tx) (*plan, error) {
 	return p, r.core.NotifyParked(ctx, tx, parked)
 }
 
-// StepBack makes a PENDING or FAILED delivery d wait in its lane. It keeps its retry time for when its turn comes.
-const StepBack = `status = 'WAITING', next_retry_time = 'infinity', probe_until = NULL, probes_left = NULL,
-    resume_at = coalesce(d.resume_at, CASE WHEN d.status = 'FAILED' THEN d.next_retry_time END)`
-
 const (
 	givenMembers = `
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @keys::text[]),
@@ -96,7 +92,7 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @keys
 WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 
 	moveMembers     = `UPDATE delivery AS d SET ordering_key = g.ordering_key` + givenMembers
-	stepBackMembers = `UPDATE delivery AS d SET ` + StepBack + givenMembers
+	stepBackMembers = `UPDATE delivery AS d SET ` + pg.StepBack + givenMembers
 
 	// parkMembers is transition 29 of docs/design/states.md. They aren't heads, so they block nothing.
 	parkMembers = `
