@@ -52,6 +52,9 @@ type Claim struct {
 	// set, the delivery may be ahead of its turn, and must be released unless it is sent by then, on the database's clock.
 	Early      bool
 	ProbeUntil time.Time
+
+	// FailingFor is the time from the delivery's first failure to this claim. It is 0 if the delivery hasn't failed.
+	FailingFor time.Duration
 }
 
 // Place is a position in a handler's deliveries, which are ordered by due time and then by message id.

@@ -126,7 +126,7 @@ func (r *modelRun) reject(t *rapid.T) {
 UPDATE delivery SET first_failed_at = first_failed_at - interval '9 d',
                     last_failed_at = last_failed_at - interval '9 d';
 UPDATE lane SET review_at = now() WHERE review_at IS NOT NULL;
-UPDATE handler_turn SET given_at = NULL, recovered_at = NULL`)
+UPDATE handler_turn SET recovered_at = NULL`)
 		r.must(t, err)
 		for _, h := range r.handlers {
 			if h.passes {
@@ -143,6 +143,10 @@ UPDATE handler_turn SET given_at = NULL, recovered_at = NULL`)
 			c.result.Delay = modelLease
 		}
 		r.record(t, claims)
+		r.endStep(t)
+	}
+	if drawRarely(t, "an operator comes before the probes") {
+		r.act(t)
 		r.endStep(t)
 	}
 	r.claimUpTo(t, 100)

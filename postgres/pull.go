@@ -24,7 +24,7 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @toke
      AS r (id, handler_id, token)
 CROSS JOIN LATERAL (
     SELECT id, handler_id, claim_token, source_id, claim_seq, replay_no, retry_count, max_retry_count, received_at,
-           claimed_at, coalesce(ordering_key, ''), ` + isEarly + `, probe_until
+           claimed_at, coalesce(ordering_key, ''), ` + isEarly + `, probe_until, coalesce(first_failed_at, claimed_at)
     FROM delivery AS d WHERE id = r.id AND handler_id = r.handler_id LIMIT 1
 ) AS d
 WHERE d.claim_token = r.token`
@@ -60,10 +60,15 @@ func (db *DB) Claims(
 	c.Status = inbox.Processing
 	err = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
 		batch.Queue(readCurrentClaims, refArgs(refs)).Query(func(rows pgx.Rows) error {
+			var failingSince time.Time
 			_, err := pgx.ForEachRow(rows, []any{
 				&now, &c.Message, &c.Handler, &token, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
 				&c.MaxRetryCount, &c.ReceivedAt, &c.ClaimedAt, &c.OrderingKey, &c.Early, pg.Nullable(&c.ProbeUntil),
-			}, add)
+				&failingSince,
+			}, func() error {
+				c.FailingFor = c.ClaimedAt.Sub(failingSince)
+				return add()
+			})
 			return err
 		})
 	})

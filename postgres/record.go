@@ -351,7 +351,9 @@ func (db *DB) failedArgs(owner string, results []inbox.Result) pgx.StrictNamedAr
 	args := attemptArgs(owner, results)
 	args["permanent"] = pg.Column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
 	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted })
-	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration { return r.Delay })
+	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration {
+		return retries.Delay(db.snapshot().Handler(r.Handler), r)
+	})
 	args["failures"] = pg.Column(results, func(r *inbox.Result) string { return string(retries.Classify(r)) })
 	args["asked"] = pg.Column(results, func(r *inbox.Result) *time.Duration {
 		if d, asked := retries.AskedFor(r, db.passesRejected(r.Handler)); asked {

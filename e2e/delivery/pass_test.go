@@ -33,13 +33,17 @@ func awaitDone(t *testing.T, w *rig.World, n int) {
 	})
 }
 
+const ageFailures = `
+UPDATE delivery SET first_failed_at = first_failed_at - interval '1 min',
+                    last_failed_at = last_failed_at - interval '1 min'`
+
 // endHold waits until n deliveries have failed, and makes that a minute ago.
 func endHold(t *testing.T, w *rig.World, i *rig.Instance, n int) {
 	t.Helper()
 	rig.Eventually(t, "the deliveries have failed", func() bool {
 		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'FAILED'`) == n
 	})
-	w.Exec(t, `UPDATE delivery SET first_failed_at = first_failed_at - interval '1 min'`)
+	w.Exec(t, ageFailures)
 	w.Exec(t, `UPDATE lane SET review_at = now()`)
 	if err := i.RunTask(t, "lane_review"); err != nil {
 		t.Fatal(err)
@@ -99,6 +103,7 @@ func TestARejectedMessageIsPassed(t *testing.T) {
 	}
 
 	fixed.Store(true)
+	w.Exec(t, ageFailures) // its pause ends
 	shipped := i.MustPost(t, "shipped", `{"order": "a"}`)
 	awaitDone(t, w, 3)
 	i.Expect(t, 0, "messages timeline "+rejected, "already accepted the newer message "+paid)

@@ -1,59 +1,69 @@
 package retries
 
 import (
-	"context"
-	"hash/fnv"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgtype/zeronull"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/browse"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // DB applies the rules to the database. Its statements wait for no lane and no delivery: they skip what is locked.
-type DB struct{ pool pg.Pool }
+type DB struct {
+	pool    pg.Pool
+	reviews periodic.Rotation[troubled]
+}
 
 // NewDB returns a DB.
 func NewDB(pool pg.Pool) *DB { return &DB{pool: pool} }
 
-// rowColumns are the columns of a delivery d that row.fields scans.
-const rowColumns = `d.id, d.received_at, d.status, d.claim_seq, d.retry_count, d.max_retry_count,
-       nullif(d.next_retry_time, 'infinity'), d.resume_at, d.not_before, d.type_hash, d.woken IS TRUE,
+const (
+	// seen is the type_hash of a delivery that the rules have seen. 0.4.1 stores a hash of the message's type there, and
+	// gives 0 a special meaning. The indexes of failed deliveries begin with the column, so all get the same value.
+	seen = `1`
+
+	// isOutdated compares states as postgres/supersede_rules.go does.
+	isOutdated = `d.state_key IS NOT NULL AND (
+    SELECT s.id > 0 AND coalesce(d.event_at < s.event_at, (d.received_at, d.id) < (s.received_at, s.id))
+           AND (SELECT latest_only FROM handler WHERE id = s.handler_id)
+    FROM latest_state AS s WHERE (s.handler_id, s.state_key) = (d.handler_id, d.state_key)) IS TRUE`
+
+	// rowColumns are the columns of a delivery d that row.fields scans.
+	rowColumns = `d.id, d.status, d.claim_seq, d.retry_count, d.max_retry_count, nullif(d.next_retry_time, 'infinity'),
+       d.resume_at, d.not_before, (d.type_hash = ` + seen + `) IS TRUE, d.woken IS TRUE,
        d.first_failed_at, d.last_failed_at, d.last_failure, d.asked_until, d.last_class, d.last_response_status,
-       d.probe_until IS NOT NULL, d.probes_left, d.state_key IS NOT NULL, d.replay_no > 0`
+       d.probe_until IS NOT NULL, d.replay_no > 0, ` + isOutdated
+)
 
 // row is a stored delivery.
 type row struct {
 	Delivery
-	receivedAt                time.Time
 	status                    inbox.Status
 	claimSeq                  int64
 	retryCount, maxRetryCount int
 	nextAttempt               time.Time // zero unless it is PENDING, FAILED or PROCESSING
 	resumeAt, notBefore       time.Time
-	storedType                *int64
 	lastClass                 inbox.Class
 	lastStatus                int64
-	probe                     bool
-	passesLeft                *int // nil unless its lane has the turn
+	seen, probe               bool
 }
 
 // fields returns the targets for rowColumns. The caller must call complete after the scan.
 func (r *row) fields() []any {
 	return []any{
-		&r.ID, &r.receivedAt, &r.status, &r.claimSeq, &r.retryCount, &r.maxRetryCount,
-		pg.Nullable(&r.nextAttempt), pg.Nullable(&r.resumeAt), pg.Nullable(&r.notBefore), &r.storedType, &r.Woken,
+		&r.ID, &r.status, &r.claimSeq, &r.retryCount, &r.maxRetryCount,
+		pg.Nullable(&r.nextAttempt), pg.Nullable(&r.resumeAt), pg.Nullable(&r.notBefore), &r.seen, &r.Woken,
 		pg.Nullable(&r.FirstFailed), pg.Nullable(&r.LastFailed), (*zeronull.Text)(&r.Failure),
 		pg.Nullable(&r.AskedUntil), (*zeronull.Text)(&r.lastClass), (*zeronull.Int8)(&r.lastStatus), &r.probe,
-		&r.passesLeft, &r.IsState, &r.IsReplay,
+		&r.IsReplay, &r.Outdated,
 	}
 }
 
 // complete returns the row with the fields that follow from its columns.
 func (r row) complete() row {
-	r.Type, r.Due = pg.OrZero(r.storedType), latest(r.resumeAt, r.notBefore)
+	r.Due = latest(r.resumeAt, r.notBefore)
 	if r.resumeAt.IsZero() && r.status != inbox.Waiting {
 		r.Due = r.nextAttempt
 	}
@@ -67,28 +77,5 @@ func (r row) complete() row {
 	return r
 }
 
-// hasType reports whether Type is stored. A delivery that an operator has retried may still have Alone from before.
-func (r *row) hasType() bool { return r.storedType != nil && r.failed() }
-
 // mustPark reports whether the delivery is to be parked when its lane gets to it; see postgres/stopped.go.
 func (r *row) mustPark() bool { return r.claimSeq == 0 && r.lastClass == inbox.ClassRequest }
-
-// readTypes sets the Type of rows from their messages.
-func readTypes(ctx context.Context, conn pg.Conn, rows []*row) error {
-	var messages pg.IDSpan
-	for _, r := range rows {
-		messages.Add(r.ID, r.receivedAt)
-	}
-	types, err := browse.MessageTypes(ctx, conn, messages)
-	for _, r := range rows {
-		r.Type = hashType(types[r.ID])
-	}
-	return err
-}
-
-// hashType never returns Alone. Its results are stored.
-func hashType(messageType string) int64 {
-	hash := fnv.New64a()
-	_, _ = hash.Write([]byte(messageType))
-	return int64(hash.Sum64() | 1)
-}

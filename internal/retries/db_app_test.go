@@ -26,7 +26,10 @@ type passingApp struct {
 	askedFor time.Duration
 	stale    int // the number of further answers that fail anyway
 
+	breakerOpen bool // failures use up no retry
+
 	names            map[int64]string
+	runs             map[string]int
 	accepted         []string
 	requests, probes int
 }
@@ -35,7 +38,7 @@ func newPassingApp(t *testing.T) *passingApp {
 	t.Helper()
 	t.Parallel()
 	a := &passingApp{
-		Fixture: storetest.New(t), t: t, names: map[int64]string{},
+		Fixture: storetest.New(t), t: t, names: map[int64]string{}, runs: map[string]int{},
 		backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour},
 	}
 	a.Exec(t, `UPDATE handler SET pass_rejected = true`)
@@ -79,11 +82,21 @@ func (a *passingApp) send(names string) {
 	a.review()
 }
 
-// review is the leader's review, followed by all attempts that are due.
-func (a *passingApp) review() {
+func (a *passingApp) reviewLanes() {
 	if _, err := retries.NewDB(a.DB.Pool()).Review(a.t.Context(), []int64{a.HandlerID}); err != nil {
 		a.t.Fatal(err)
 	}
+}
+
+func (a *passingApp) sample() {
+	if _, err := a.RetryEarly(a.t.Context(), a.HandlerID, 100); err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+// review is the leader's review, followed by all attempts that are due.
+func (a *passingApp) review() {
+	a.reviewLanes()
 	for claims := a.MustClaim(a.t, 100); len(claims) > 0; claims = a.MustClaim(a.t, 100) {
 		var results []inbox.Result
 		for _, c := range claims {
@@ -96,10 +109,15 @@ func (a *passingApp) review() {
 }
 
 func (a *passingApp) answer(c inbox.Claim) inbox.Result {
+	if !c.ProbeUntil.IsZero() && c.ProbeUntil.Before(c.ReceivedAt) { // see expireProbes
+		return storetest.Release(c)
+	}
 	if a.requests++; !c.ProbeUntil.IsZero() {
 		a.probes++
 	}
 	name, r := a.names[c.Message], storetest.Failed(c)
+	a.runs[name]++
+	r.Uncounted = a.breakerOpen
 	switch r.Delay = max(a.backoff.Delay(c.RetryCount), a.askedFor); {
 	case a.outage < 0:
 		r.Class, r.ResponseStatus, r.Unreached = inbox.ClassConnection, 0, true
@@ -109,25 +127,13 @@ func (a *passingApp) answer(c inbox.Claim) inbox.Result {
 		a.stale--
 	case !strings.ContainsAny(name, "!?"):
 		a.accepted, r = append(a.accepted, name), storetest.Done(c)
-		err := a.CountResults(a.t.Context(), []inbox.Results{{SourceID: c.SourceID, HandlerID: c.Handler, Done: 1}})
-		if err != nil {
-			a.t.Fatal(err)
-		}
 	}
 	return r
 }
 
 const ageRows = `
-WITH activity AS (UPDATE handler_activity SET done_at = done_at - $1::interval),
-outcomes AS (UPDATE outcome SET finished_at = finished_at - $1),
-lanes AS (UPDATE lane SET review_at = review_at - $1, turn_order = turn_order - $1),
-turns AS (
-    UPDATE handler_turn
-    SET given_at = given_at - $1, recovered_at = recovered_at - $1, accepted_types = (
-        SELECT jsonb_object_agg(key, jsonb_build_object('First', (value ->> 'First')::timestamptz - $1,
-                                                        'Last', (value ->> 'Last')::timestamptz - $1))
-        FROM jsonb_each(accepted_types))
-)
+WITH lanes AS (UPDATE lane SET review_at = review_at - $1::interval),
+recoveries AS (UPDATE handler_turn SET recovered_at = recovered_at - $1)
 UPDATE delivery
 SET next_retry_time = next_retry_time - $1, resume_at = resume_at - $1, asked_until = asked_until - $1,
     first_failed_at = first_failed_at - $1, last_failed_at = last_failed_at - $1`
@@ -137,9 +143,7 @@ func (a *passingApp) wait(d time.Duration) {
 	for range d / step {
 		a.Exec(a.t, ageRows, step)
 		if a.age += step; a.age%retries.SampleEvery == 0 {
-			if _, err := a.RetryEarly(a.t.Context(), a.HandlerID, 100); err != nil {
-				a.t.Fatal(err)
-			}
+			a.sample()
 		}
 		a.review()
 	}

@@ -3,7 +3,6 @@ package retries
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -31,8 +30,8 @@ const (
     ) AS d WHERE d.ordering_key = l.ordering_key AND (d.id = l.head OR d.status = 'WAITING')`
 	isGiven = `id = given.id AND handler_id = l.handler_id`
 
-	// firstUntried finds the delivery that holds the lane. It also returns a failed one that has no type yet, and the
-	// last one that it may scan.
+	// firstUntried finds the delivery that holds the lane. It also returns a failed one that the rules haven't seen,
+	// and the last one that it may scan.
 	firstUntried = `
     SELECT * FROM (
         SELECT *, row_number() OVER (ORDER BY ordering_key, id) AS scanned FROM (
@@ -41,19 +40,15 @@ const (
               AND (ordering_key, id) >= (l.ordering_key, greatest(l.next, l.untried))
             ORDER BY ordering_key, id LIMIT (SELECT @scan::integer)
         ) AS d
-    ) AS d WHERE NOT (` + hasFailed + `) OR asked_until IS NOT NULL OR scanned = @scan LIMIT 2`
+    ) AS d
+    WHERE NOT (` + hasFailed + `) OR asked_until IS NOT NULL AND last_failure = ANY (@answers::text[])
+       OR scanned = @scan LIMIT 2`
 
-	oldestOfEachType = `
-    WITH RECURSIVE types AS (
-        (SELECT type_hash FROM delivery WHERE ` + failedInLane + ` ORDER BY type_hash, id LIMIT 1)
-        UNION ALL
-        SELECT next.* FROM types CROSS JOIN LATERAL (
-            SELECT type_hash FROM delivery WHERE ` + failedInLane + ` AND type_hash > types.type_hash
-            ORDER BY type_hash, id LIMIT 1
-        ) AS next
-    )
-    SELECT d.*, 0 FROM (SELECT * FROM types LIMIT 32) AS t CROSS JOIN LATERAL (
-        SELECT * FROM delivery WHERE ` + failedInLane + ` AND type_hash BETWEEN t.type_hash AND t.type_hash
+	// oldestAndNext reads the failed deliveries at the lane's start, and those after the one whose attempt has ended.
+	oldestAndNext = `
+    SELECT d.*, 0 FROM unnest(ARRAY [0, g.ended]) AS after (id) CROSS JOIN LATERAL (
+        SELECT * FROM delivery
+        WHERE ` + failedInLane + ` AND (type_hash, id) > (` + seen + `, after.id) AND type_hash <= ` + seen + `
         ORDER BY type_hash, id LIMIT 2
     ) AS d`
 
@@ -71,7 +66,7 @@ CROSS JOIN LATERAL (
     WHERE (handler_id, source_id, ordering_key) = (g.handler_id, g.source_id, g.ordering_key) LIMIT 1
 ) AS l
 CROSS JOIN LATERAL (
-    (` + headAndEnded + `) UNION ALL (` + firstUntried + `) UNION ALL (` + oldestOfEachType + `)
+    (` + headAndEnded + `) UNION ALL (` + firstUntried + `) UNION ALL (` + oldestAndNext + `)
     UNION ALL (` + dueFirst + `)
 ) AS d`
 
@@ -79,10 +74,8 @@ CROSS JOIN LATERAL (
 const laneScan = 1000
 
 const readHandlers = `
-SELECT now(), h.id, h.rate_limit, h.tenant_rate, a.done_at, t.recovered_at, coalesce(t.accepted_types, '{}')
-FROM handler AS h
-LEFT JOIN handler_activity AS a ON a.handler_id = h.id
-LEFT JOIN handler_turn AS t ON t.handler_id = h.id
+SELECT now(), h.id, h.pass_rejected, h.rate_limit, h.tenant_rate, t.recovered_at
+FROM handler AS h LEFT JOIN handler_turn AS t ON t.handler_id = h.id
 WHERE h.id = ANY (@handlers::bigint[])`
 
 // storedLane is a locked lane, with what has been read of it.
@@ -97,39 +90,35 @@ type storedLane struct {
 	scanIsFull    bool
 }
 
+// storedHandler is a row of readHandlers.
+type storedHandler struct {
+	Handler
+	passRejected bool
+}
+
 // facts is what has been read in one transaction.
 type facts struct {
 	now      time.Time
-	handlers map[int64]*Handler
+	handlers map[int64]*storedHandler
 	lanes    []*storedLane
 }
 
-// readFacts reads locked lanes and their handlers. It drops the lanes that no longer exist.
-func readFacts(ctx context.Context, tx pgx.Tx, lanes []*storedLane) (*facts, error) {
-	f := &facts{handlers: make(map[int64]*Handler), lanes: lanes}
+// readFacts reads handlers, and locked lanes of theirs. It drops the lanes that no longer exist.
+func readFacts(ctx context.Context, tx pgx.Tx, handlers []int64, lanes []*storedLane) (*facts, error) {
+	f := &facts{lanes: lanes}
 	args := pg.LaneArgs(pg.Column(lanes, func(l **storedLane) inbox.Lane { return (*l).Lane }))
-	args["scan"], args["ended"] = laneScan, pg.Column(lanes, func(l **storedLane) int64 {
-		return pg.OrZero((*l).ended).ID
-	})
+	args["scan"], args["answers"] = laneScan, pg.Column(answers, func(f *Failure) string { return string(*f) })
+	args["ended"] = pg.Column(lanes, func(l **storedLane) int64 { return pg.OrZero((*l).ended).ID })
 	err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
-		batch.Queue(readHandlers, pgx.StrictNamedArgs{"handlers": args["handlers"]}).Query(f.scanHandlers)
+		batch.Queue(readHandlers, pgx.StrictNamedArgs{"handlers": handlers}).Query(f.scanHandlers)
 		batch.Queue(readLanes, args).Query(f.scanLanes)
 	})
-	if err != nil {
-		return nil, err
-	}
 	f.lanes = slices.DeleteFunc(f.lanes, func(l *storedLane) bool { return len(l.rows) == 0 })
-	var untyped []*row
 	for _, l := range f.lanes {
 		slices.SortFunc(l.rows, func(a, b *row) int { return cmp.Compare(a.ID, b.ID) })
 		l.rows = slices.CompactFunc(l.rows, func(a, b *row) bool { return a.ID == b.ID })
-		for _, r := range l.rows {
-			if !r.hasType() && l.hasFailures() {
-				untyped = append(untyped, r)
-			}
-		}
 	}
-	return f, readTypes(ctx, tx, untyped)
+	return f, err
 }
 
 func (f *facts) scanLanes(rows pgx.Rows) error {
@@ -151,13 +140,14 @@ func (f *facts) scanLanes(rows pgx.Rows) error {
 }
 
 func (f *facts) scanHandlers(rows pgx.Rows) error {
+	f.handlers = make(map[int64]*storedHandler)
 	for rows.Next() {
 		var (
 			id               int64
-			h                = Handler{Types: make(map[int64]Span)}
+			h                storedHandler
 			rate, tenantRate float64
 		)
-		err := rows.Scan(&f.now, &id, &rate, &tenantRate, pg.Nullable(&h.AcceptedAt), pg.Nullable(&h.RecoveredAt), &h.Types)
+		err := rows.Scan(&f.now, &id, &h.passRejected, &rate, &tenantRate, pg.Nullable(&h.RecoveredAt))
 		if err != nil {
 			return err
 		}
@@ -166,21 +156,12 @@ func (f *facts) scanHandlers(rows pgx.Rows) error {
 				h.RateWait += time.Duration(min(1/rate, 1e6) * float64(time.Second))
 			}
 		}
-		h.forgetFuture(f.now)
+		if h.RecoveredAt.After(f.now.Add(time.Minute)) { // the database's clock was ahead
+			h.RecoveredAt = time.Time{}
+		}
 		f.handlers[id] = &h
 	}
 	return rows.Err()
-}
-
-// forgetFuture drops the times that were stored while the database's clock was ahead.
-func (h *Handler) forgetFuture(now time.Time) {
-	limit := now.Add(time.Minute) // now is the start of the transaction
-	maps.DeleteFunc(h.Types, func(_ int64, span Span) bool { return span.Last.After(limit) })
-	for _, t := range []*time.Time{&h.AcceptedAt, &h.RecoveredAt} {
-		if t.After(limit) {
-			*t = time.Time{}
-		}
-	}
 }
 
 func (l *storedLane) hasFailures() bool { return slices.ContainsFunc(l.rows, (*row).failed) }
@@ -205,7 +186,9 @@ func (l *storedLane) firstHolding() (id int64, complete bool) {
 	if l.scanIsFull || l.found == 2 {
 		id, complete = l.scannedTo+1, false
 	}
-	if at := slices.IndexFunc(l.rows, (*row).holdsLane); at >= 0 && l.rows[at].ID < id {
+	lane := Lane{PassedBy: l.passedBy}
+	at := slices.IndexFunc(l.rows, func(r *row) bool { return lane.isHeldBy(&r.Delivery) })
+	if at >= 0 && l.rows[at].ID < id {
 		return l.rows[at].ID, true
 	}
 	return id, complete

@@ -15,7 +15,7 @@ import (
 // Concerns reports whether the rules must see a result of a handler with pass_rejected. They never see a healthy
 // message.
 func Concerns(r *inbox.Result) bool {
-	failedBefore := r.RetryCount > 0 || r.Early
+	failedBefore := r.RetryCount > 0 || r.Early || r.FailingFor > 0
 	if r.OrderingKey == "" {
 		return r.Verdict == inbox.VerdictDone && failedBefore
 	}
@@ -37,9 +37,7 @@ WHERE d.claim_token = r.token`
 type ended struct {
 	Attempt
 	result    *inbox.Result
-	typed     bool // Type is known
 	wasPassed bool
-	keepsTurn bool // its lane still has the turn afterwards
 }
 
 // Results applies the rules to a batch of results, in three steps: Begin, Steer and, after the commit, FollowUp.
@@ -61,11 +59,8 @@ func (db *DB) Begin(ctx context.Context, tx pgx.Tx, results []inbox.Result) (*Re
 	add := func() error {
 		r, result := stored.complete(), &results[no-1]
 		all.ended = append(all.ended, &ended{
-			result: result, typed: r.storedType != nil, wasPassed: r.ID < passedBy && !r.IsReplay,
-			Attempt: Attempt{
-				Delivery: r.Delivery, Began: claimedAt, Ended: claimedAt.Add(result.Duration), Probe: r.probe,
-				Turn: Turn{Held: r.passesLeft != nil, Passes: pg.OrZero(r.passesLeft)},
-			},
+			result: result, wasPassed: r.ID < passedBy && !r.IsReplay,
+			Attempt: Attempt{Delivery: r.Delivery, Ended: claimedAt.Add(result.Duration), Probe: r.probe},
 		})
 		return nil
 	}
@@ -83,8 +78,8 @@ func (db *DB) Begin(ctx context.Context, tx pgx.Tx, results []inbox.Result) (*Re
 	})
 }
 
-// Steer plans the next step of each result's lane. The results must be recorded, and their lanes locked and advanced.
-// recorded has the deliveries whose claim was still valid.
+// Steer stores recoveries, and plans the next step of each result's lane. The results must be recorded, and their lanes
+// locked and advanced. recorded has the deliveries whose claim was still valid.
 func (all *Results) Steer(ctx context.Context, tx pgx.Tx, recorded map[inbox.DeliveryID]inbox.Status) error {
 	all.ended = slices.DeleteFunc(all.ended, func(e *ended) bool { return recorded[e.result.DeliveryID] == "" })
 	var lanes []*storedLane
@@ -93,30 +88,29 @@ func (all *Results) Steer(ctx context.Context, tx pgx.Tx, recorded map[inbox.Del
 			lanes = append(lanes, &storedLane{Lane: e.result.Lane(), ended: e})
 		}
 	}
-	if len(lanes) == 0 {
-		return nil
-	}
-	f, err := readFacts(ctx, tx, lanes)
+	f, err := readFacts(ctx, tx, pg.Column(all.ended, func(e **ended) int64 { return (*e).result.Handler }), lanes)
 	if err != nil {
 		return err
 	}
 	var c changes
+	for _, e := range all.ended {
+		if e.result.Verdict == inbox.VerdictDone && f.handlers[e.result.Handler].Accepted(&e.Attempt, f.now) {
+			c.recovered = append(c.recovered, e.result.Handler)
+		}
+	}
 	for _, l := range f.lanes {
-		c.steer(l, f.handlers[l.HandlerID], f.now)
+		c.steer(l, &f.handlers[l.HandlerID].Handler, f.now)
 	}
 	slices.Sort(c.recovered)
 	return c.write(ctx, tx)
 }
 
 func (c *changes) steer(l *storedLane, h *Handler, now time.Time) {
-	lane, e, recoveredAt := l.rules(), l.ended, h.RecoveredAt
-	if e.result.Verdict == inbox.VerdictDone && lane.Accepted(h, &e.Attempt, now) {
+	lane, e := l.rules(), l.ended
+	if e.result.Verdict == inbox.VerdictDone && lane.Accepted(&e.Attempt) {
 		c.passes = append(c.passes, pgx.StrictNamedArgs{
 			"actor": pg.SystemActor.Name, "handler": l.HandlerID, "source": l.SourceID, "key": l.OrderingKey, "by": e.ID,
 		})
-	}
-	if !h.RecoveredAt.Equal(recoveredAt) {
-		c.recovered = append(c.recovered, l.HandlerID)
 	}
 	var p Plan
 	switch {
@@ -126,7 +120,6 @@ func (c *changes) steer(l *storedLane, h *Handler, now time.Time) {
 	default:
 		p = lane.Plan(h, now)
 	}
-	e.keepsTurn = p.Turn.Held
 	c.store(l, lane, p, now)
 }
 
@@ -140,22 +133,18 @@ func (all *Results) AcceptedLate() (late []inbox.Claim) {
 	return late
 }
 
-// FollowUp spreads recoveries, and hands on the turns that have ended. It ignores errors: the leader does the same
-// work, only later, and reports them.
+// FollowUp spreads recoveries. It ignores errors: the leader's samples do the same work, only later, and report them.
 func (all *Results) FollowUp(ctx context.Context) {
 	if all == nil {
 		return
 	}
-	recovered := make(map[[2]int64]int) // by handler and type
+	recovered := make(map[int64]int) // by handler
 	for _, e := range all.ended {
-		if e.result.Verdict == inbox.VerdictDone && e.typed && e.IsRecovery() {
-			recovered[[2]int64{e.result.Handler, e.Type}]++
-		}
-		if e.Turn.Held && !e.keepsTurn {
-			_, _ = all.db.giveTurn(ctx, e.result.Handler, handOverPage)
+		if e.result.Verdict == inbox.VerdictDone && e.WakesOthers() {
+			recovered[e.result.Handler]++
 		}
 	}
-	for of, n := range recovered {
-		_ = all.db.wakeType(ctx, of[0], of[1], n*WakeEach)
+	for handler, n := range recovered {
+		_ = all.db.wakeLatest(ctx, handler, min(n*WakeEach, 1000))
 	}
 }

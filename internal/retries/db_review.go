@@ -16,9 +16,7 @@ import (
 const (
 	// findTroubled has a row for each handler that has a lane with a failed delivery.
 	findTroubled = `
-SELECT h.id, first.review_at <= now(),
-       (SELECT true FROM lane WHERE handler_id = h.id AND turn_order IS NOT NULL
-        ORDER BY turn_urgent DESC, turn_order LIMIT 1) IS TRUE
+SELECT h.id, first.review_at <= now()
 FROM unnest(@handlers::bigint[]) AS h (id)
 CROSS JOIN LATERAL (
     SELECT review_at FROM lane WHERE handler_id = h.id AND review_at IS NOT NULL ORDER BY review_at LIMIT 1
@@ -26,7 +24,7 @@ CROSS JOIN LATERAL (
 
 	lockDueLanes = `
 SELECT handler_id, source_id, ordering_key FROM lane WHERE handler_id = @handler AND review_at <= now()
-ORDER BY review_at LIMIT @page FOR UPDATE SKIP LOCKED`
+ORDER BY review_at LIMIT (SELECT @page::integer) FOR UPDATE SKIP LOCKED`
 
 	reviewPage = 300 // lanes
 
@@ -35,6 +33,12 @@ ORDER BY review_at LIMIT @page FOR UPDATE SKIP LOCKED`
 	reviewTroubled = time.Second
 	reviewQuiet    = 10 * time.Second
 )
+
+// troubled is a row of findTroubled.
+type troubled struct {
+	Handler int64
+	Due     bool
+}
 
 // Progress is the result of a review.
 type Progress struct {
@@ -67,26 +71,23 @@ func (db *DB) Task(snapshot func() *inbox.Snapshot, ready func()) periodic.Task 
 	return periodic.Task{Name: "lane_review", Timeout: time.Minute, Step: step}
 }
 
-// Review applies the rules to those lanes of the handlers that have changed, or whose time has come. It also gives each
-// handler's turn to the next lane.
+// Review applies the rules to those lanes of the handlers that have changed, or whose time has come. Its calls must
+// not be concurrent.
 func (db *DB) Review(ctx context.Context, handlers []int64) (p Progress, failed error) {
 	if len(handlers) == 0 {
 		return p, nil
 	}
-	type troubled struct {
-		Handler      int64
-		Due, Waiting bool
-	}
-	rows, _ := db.pool.Query(ctx, findTroubled, pg.Planned, pgx.StrictNamedArgs{"handlers": handlers})
-	found, failed := pgx.CollectRows(rows, pgx.RowToStructByPos[troubled])
-	for _, h := range found {
+	var found []troubled
+	failed = pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
+		batch.Queue(findTroubled, pgx.StrictNamedArgs{"handlers": handlers}).Query(func(rows pgx.Rows) (err error) {
+			found, err = pgx.CollectRows(rows, pgx.RowToStructByPos[troubled])
+			return err
+		})
+	})
+	for h := range db.reviews.All(ctx, found) {
 		p.Troubled = true
 		if h.Due {
 			failed = errors.Join(failed, db.reviewDue(ctx, h.Handler, &p))
-		}
-		if h.Due || h.Waiting {
-			moved, err := db.giveTurn(ctx, h.Handler, waitingPage)
-			p.Moved, failed = p.Moved+moved, errors.Join(failed, err)
 		}
 	}
 	if failed != nil {
@@ -97,7 +98,7 @@ func (db *DB) Review(ctx context.Context, handlers []int64) (p Progress, failed 
 
 func (db *DB) reviewDue(ctx context.Context, handler int64, progress *Progress) error {
 	return pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
-		f, err := lockAndRead(ctx, tx, lockDueLanes, handler, reviewPage)
+		f, err := readDue(ctx, tx, handler)
 		if err != nil {
 			return err
 		}
@@ -105,7 +106,7 @@ func (db *DB) reviewDue(ctx context.Context, handler int64, progress *Progress) 
 		for _, l := range f.lanes {
 			lane, p := l.rules(), Plan{}
 			if l.canPlan() {
-				p = lane.Plan(f.handlers[handler], f.now)
+				p = lane.Plan(&f.handlers[handler].Handler, f.now)
 			}
 			c.store(l, lane, p, f.now)
 		}
@@ -114,15 +115,19 @@ func (db *DB) reviewDue(ctx context.Context, handler int64, progress *Progress) 
 	})
 }
 
-// lockAndRead reads the lanes that a statement locks.
-func lockAndRead(ctx context.Context, tx pgx.Tx, lock string, handler int64, page int) (*facts, error) {
-	rows, _ := tx.Query(ctx, lock, pg.Planned, pgx.StrictNamedArgs{"handler": handler, "page": page})
-	lanes, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*storedLane, error) {
-		l := &storedLane{}
-		return l, row.Scan(&l.HandlerID, &l.SourceID, &l.OrderingKey)
+// readDue locks and reads a page of the lanes whose review is due.
+func readDue(ctx context.Context, tx pgx.Tx, handler int64) (*facts, error) {
+	var lanes []inbox.Lane
+	err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
+		args := pgx.StrictNamedArgs{"handler": handler, "page": reviewPage}
+		batch.Queue(lockDueLanes, args).Query(func(rows pgx.Rows) (err error) {
+			lanes, err = pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Lane])
+			return err
+		})
 	})
 	if err != nil || len(lanes) == 0 {
 		return &facts{}, err
 	}
-	return readFacts(ctx, tx, lanes)
+	stored := pg.Column(lanes, func(l *inbox.Lane) *storedLane { return &storedLane{Lane: *l} })
+	return readFacts(ctx, tx, []int64{handler}, stored)
 }

@@ -58,19 +58,25 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 			t.Errorf("one rejected type got %d early attempts in a minute, want at most 4", a.requests)
 		}
 	})
-	t.Run("only the first of a rejected type holds its key", func(t *testing.T) {
+	t.Run("only the first rejected message holds its key", func(t *testing.T) {
 		a := newPassingApp(t)
 		a.send("a1? a2")
 		a.wait(time.Minute)
 		a.send("a3? a4 a5? a6? a7")
 		a.want("a2 a4 a7")
 	})
-	t.Run("a bad message doesn't shorten the hold of the next", func(t *testing.T) {
+	t.Run("nothing passes during the hold", func(t *testing.T) {
 		a := newPassingApp(t)
 		a.send("a1! a2")
+		a.wait(15 * time.Second)
+		a.want("")
+	})
+	t.Run("a message that gets 503 with Retry-After is passed", func(t *testing.T) {
+		a := newPassingApp(t)
+		a.outage, a.askedFor = 503, 5*time.Second
+		a.send("a1 a2 a3 a4 a5~")
 		a.wait(time.Minute)
-		a.send("a3! a4")
-		a.want("a2")
+		a.want("a5~")
 	})
 	t.Run("passed messages keep their retries", func(t *testing.T) {
 		a := newPassingApp(t)
@@ -129,7 +135,7 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		a.backoff.Base = time.Hour
 		a.send("a1? a2 a3")
 		a.wait(time.Minute)
-		a.names[2] = "a2!"
+		a.names[1], a.names[3], a.outage = "a1?~", "a3~", 429
 		for _, message := range []int64{2, 3} {
 			if _, err := a.Replay(t.Context(), storetest.Operator, message, nil); err != nil {
 				t.Fatal(err)
@@ -152,19 +158,6 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 			t.Errorf("after %d requests, the app has accepted %v", a.requests, a.accepted)
 		}
 	})
-	t.Run("a turn doesn't wait behind a backlog", func(t *testing.T) {
-		a := newPassingApp(t)
-		a.backoff.Base = time.Hour
-		a.send("a1! a2")
-		a.store("-1", "-2", "-3")
-		a.Exec(t, ageRows, time.Minute)
-		if _, err := retries.NewDB(a.DB.Pool()).Review(t.Context(), []int64{a.HandlerID}); err != nil {
-			t.Fatal(err)
-		}
-		if first := a.names[a.MustClaim(t, 1)[0].Message]; first != "a1!" {
-			t.Errorf("%s is sent first", first)
-		}
-	})
 	t.Run("passed messages are erased", func(t *testing.T) {
 		a := newPassingApp(t)
 		a.send("a1? a2? a3? a4")
@@ -175,6 +168,7 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 			}
 		}
 		a.names[3] = "a3"
+		a.Exec(t, ageRows, time.Minute) // its pause ends
 		a.send("a5")
 		a.want("a4 a3 a5")
 	})
@@ -187,7 +181,7 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 			t.Fatal(err)
 		}
 		a.store("-1", "-2", "-3")
-		for range 3 { // two checks, and the pass
+		for range 2 { // the check, and the pass
 			a.MustRecord(t, a.answer(a.MustClaim(t, 1)[0]))
 		}
 		a.want("a2")
@@ -198,15 +192,16 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		a.send("a1! a2")
 		a.wait(time.Minute)
 		a.store("a3")
-		if _, err := a.RetryEarly(t.Context(), a.HandlerID, 100); err != nil {
-			t.Fatal(err)
-		}
+		a.Exec(t, ageRows, time.Minute)
+		a.sample()
 		r := storetest.Failed(a.MustClaim(t, 1)[0])
 		r.Class, r.Delay = inbox.ClassResult, 0
 		a.MustRecord(t, r)
-		if claims := a.MustClaim(t, 1); len(claims) > 0 {
-			t.Errorf("%s is sent again at once, although that uses up no retry", claims[0].DeliveryID)
+		before := a.runs["a1!"]
+		if a.review(); r.Message != 1 || a.runs["a1!"] != before {
+			t.Errorf("%s is sent again at once, although that uses up no retry", r.DeliveryID)
 		}
+		a.want("a2 a3")
 	})
 	t.Run("a rejected old state doesn't keep the newest repeating", func(t *testing.T) {
 		a := newPassingApp(t)
@@ -222,12 +217,15 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 	t.Run("the first attempt after a recovery fails", func(t *testing.T) {
 		a := newPassingApp(t)
 		a.backoff.Base, a.outage = time.Hour, 500
-		a.send("a1 a2")
+		a.send("a1 a2 b1")
 		a.wait(time.Minute)
-		a.outage = 0
-		a.send("b1")
-		a.stale = 1
-		a.wait(40 * time.Second)
+		a.outage, a.names[1] = 0, "a1!"
+		a.Exec(t, ageRows, time.Minute)
+		a.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE id = 3`)
+		a.review()
+		a.want("b1")
+		a.names[1] = "a1"
+		a.wait(10 * time.Second)
 		a.want("a1 a2 b1")
 	})
 	t.Run("the app asks for time", func(t *testing.T) {
@@ -261,19 +259,19 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 // TestPassRejectedThroughAnOutage: order holds, early attempts use up no retry, and the backlog follows the recovery.
 func TestPassRejectedThroughAnOutage(t *testing.T) {
 	t.Parallel()
-	const turns = 18 // one every ten seconds, with two checks and up to three passes
+	const few = 18 // probes: one every ten seconds
 	for name, test := range map[string]struct {
 		status, probes int
 		sent, want     string
 	}{
 		"one message":            {400, 0, "a1", "a1"},
-		"one key":                {400, 3 * turns, "a1 a2 a3 a4 a5 a6", "a1 a2 a3 a4 a5 a6"},
-		"many keys":              {500, turns, "a1 a2 b1 b2 c1 c2 d1 d2 e1 e2 f1", "a1 a2 b1 b2 c1 c2 d1 d2 e1 e2 f1"},
-		"behind a rejected type": {500, 3 * turns, "a1? a2? a3 a4 a5", "a3 a4 a5"},
-		"behind a bad message":   {500, 3 * turns, "a1! a2 a3 a4", "a2 a3 a4"},
-		"a proxy answers":        {502, turns, "a1 a2", "a1 a2"},
+		"one key":                {400, 3 * few, "a1 a2 a3 a4 a5 a6", "a1 a2 a3 a4 a5 a6"},
+		"many keys":              {500, few, "a1 a2 b1 b2 c1 c2 d1 d2 e1 e2 f1", "a1 a2 b1 b2 c1 c2 d1 d2 e1 e2 f1"},
+		"behind a rejected type": {500, 3 * few, "a1? a3 a4 a5", "a3 a4 a5"},
+		"behind a bad message":   {500, 3 * few, "a1! a2 a3 a4", "a2 a3 a4"},
+		"a proxy answers":        {502, few, "a1 a2", "a1 a2"},
 		"no connection":          {-1, 0, "a1 a2", "a1 a2"},
-		"it ignores a type":      {500, 3 * turns, "a1 a2 a3~ a4 b1 b2~ b3", "a3~ a1 a2 a4 b2~ b1 b3"},
+		"it ignores a type":      {500, 3 * few, "a1 a2 a3~ a4 b1 b2~ b3", "a3~ a1 a2 a4 b2~ b1 b3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newPassingApp(t)
@@ -284,7 +282,7 @@ func TestPassRejectedThroughAnOutage(t *testing.T) {
 				t.Errorf("%d retries are used after %d probes, want 1 after at most %d", n, a.probes, test.probes)
 			}
 			a.outage = 0
-			a.wait(time.Minute)
+			a.wait(2 * time.Minute) // a minute, and a third of the outage
 			a.want(test.want)
 		})
 	}
@@ -315,6 +313,7 @@ UPDATE delivery SET status = 'PENDING', next_retry_time = now(), probe_until = n
 WHERE id = 3;
 DELETE FROM lane WHERE ordering_key = 'a';
 UPDATE lane SET head = 3, next = 2`)
+	a.Exec(t, ageRows, 20*time.Minute) // their pause ends
 	a.wait(time.Minute)
 	a.want("a1 b2 b1 b3")
 }
@@ -370,18 +369,106 @@ WHERE relname LIKE 'delivery%'`
 	}
 }
 
-// TestOneLaneHasTheTurn: while a series is in flight, no other lane starts one, however long that takes.
-func TestOneLaneHasTheTurn(t *testing.T) {
+// TestLanesThatWaitForTheTurn: 0.4.1 has queued the lanes, and nothing else would review them before their retry.
+func TestLanesThatWaitForTheTurn(t *testing.T) {
 	a := newPassingApp(t)
-	a.backoff.Base, a.outage = time.Hour, 500
-	a.send("a1 a2 b1 b2 c1 c2")
-	for range 3 {
-		a.Exec(t, ageRows, time.Minute)
-		if _, err := retries.NewDB(a.DB.Pool()).Review(t.Context(), []int64{a.HandlerID}); err != nil {
-			t.Fatal(err)
-		}
+	a.backoff.Base = time.Hour
+	a.send("a1! a2 b1! b2 c1! c2")
+	a.Exec(t, `
+UPDATE delivery SET first_failed_at = now() - interval '2 h', next_retry_time = now() + interval '1 h',
+                    resume_at = NULL, type_hash = (ARRAY [-7, 1, 7])[(id + 1) / 2] WHERE status = 'FAILED';
+UPDATE lane SET review_at = 'infinity', turn_urgent = true, turn_order = now()`)
+	a.wait(retries.SampleEvery)
+	a.want("a2 b2 c2")
+}
+
+// TestPause counts the attempts of a message that fails for five minutes. Its backoff alone gives it 6.
+func TestPause(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		bad             string
+		setUp, every10s func(*passingApp)
+	}{
+		"in a quiet key":   {bad: "a1!"},
+		"without a key":    {bad: "-1!"},
+		"in an active key": {bad: "a1!", every10s: func(a *passingApp) { a.send(fmt.Sprint("a", a.age)) }},
+		"at an open breaker": {
+			bad: "-1", setUp: func(a *passingApp) { a.outage, a.breakerOpen = 502, true },
+			every10s: func(a *passingApp) {
+				if _, err := a.Hasten(a.t.Context(), a.HandlerID, inbox.Place{}, nil, 1); err != nil {
+					a.t.Fatal(err)
+				}
+			},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPassingApp(t)
+			if test.setUp != nil {
+				test.setUp(a)
+			}
+			a.send(test.bad)
+			var early int
+			for a.age < 5*time.Minute {
+				if a.wait(10 * time.Second); test.every10s != nil {
+					test.every10s(a)
+				}
+				if a.age == 2*time.Minute {
+					early = a.runs[test.bad]
+				}
+			}
+			if late := a.runs[test.bad] - early; early > 12 || late < 2 || late > 4 {
+				t.Errorf("%d runs in two minutes and %d in the next three, want at most 12, and 2 to 4", early, late)
+			}
+		})
 	}
-	if claims := a.MustClaim(t, 10); len(claims) != 1 {
-		t.Errorf("%d lanes have started a series, want 1", len(claims))
+}
+
+// TestARecoveryEndsAllPauses: the others would pause for 20 minutes. No failure has used up a retry.
+func TestARecoveryEndsAllPauses(t *testing.T) {
+	t.Parallel()
+	for _, first := range []string{"-1", "a1"} {
+		t.Run(first, func(t *testing.T) {
+			a := newPassingApp(t)
+			a.backoff.Base, a.outage, a.breakerOpen = time.Hour, 502, true
+			a.send(first + " b1 c1 d1")
+			a.Exec(t, `
+UPDATE delivery SET first_failed_at = now() - interval '1 h', last_failed_at = now() - interval '1 min';
+UPDATE delivery SET next_retry_time = now() WHERE id = 1`)
+			a.outage = 0
+			a.review()
+			a.want(first + " b1 c1 d1")
+		})
 	}
+}
+
+// TestAnOutdatedState: each attempt of it makes inboxd repeat the newest state, so it gets only its regular retries.
+func TestAnOutdatedState(t *testing.T) {
+	a := newPassingApp(t)
+	a.backoff.Base, a.latestOnly = time.Hour, true
+	a.Exec(t, `UPDATE handler SET latest_only = true, message_types = '{paid,ignored}', late = 'mark'`)
+	a.refresh()
+	a.eventTime = storetest.Hour(2)
+	a.send("a1")
+	a.eventTime = storetest.Hour(1)
+	a.send("a2!")
+	a.stale = 1
+	a.send("b1")
+	a.wait(time.Minute) // for samples and a recovery
+	a.send("a3~")
+	a.want("a1 a1 a3~ b1")
+	a.Exec(t, ageRows, time.Hour)
+	a.review()
+	a.want("a1 a1 a3~ a1 b1")
+}
+
+// TestANewMessageAtTheEndOfAnOutage: it doesn't pass a message that pauses after a failure at an open breaker.
+func TestANewMessageAtTheEndOfAnOutage(t *testing.T) {
+	a := newPassingApp(t)
+	a.backoff.Base, a.outage, a.breakerOpen = time.Hour, 502, true
+	a.send("a1")
+	a.Exec(t, `UPDATE delivery SET first_failed_at = now() - interval '1 h'`)
+	a.outage = 0
+	a.send("a2")
+	a.wait(2 * time.Minute)
+	a.want("a1 a2")
 }

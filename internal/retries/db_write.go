@@ -13,34 +13,34 @@ import (
 
 const (
 	labelDeliveries = `
-UPDATE delivery AS d SET type_hash = g.type_hash, woken = nullif(g.woken, false)
-FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @types::bigint[]),
-            (SELECT @woken::boolean[])) AS g (id, handler_id, type_hash, woken)
+UPDATE delivery AS d SET type_hash = ` + seen + `, woken = nullif(g.woken, false)
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @woken::boolean[]))
+     AS g (id, handler_id, woken)
 WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 
-	// moveDeliveries and planLanes are transition 25 of docs/design/states.md. A series goes to the front of its
-	// handler's queue. Behind a backlog, it would keep the turn from all other lanes, and its probes would expire.
+	// moveDeliveries and planLanes are transition 25 of docs/design/states.md. A probe goes to the front of its
+	// handler's queue, because it would expire behind a backlog.
 	moveDeliveries = `
 UPDATE delivery AS d
-SET status = g.status, resume_at = g.resume_at, probe_until = g.probe_until, probes_left = g.passes,
+SET status = g.status, resume_at = g.resume_at, probe_until = g.probe_until, probes_left = NULL,
     claim_seq = CASE WHEN g.status = 'MANUAL_REQUIRED' THEN nextval('claim_fence') ELSE d.claim_seq END,
-    next_retry_time = CASE WHEN g.probe_until IS NULL AND g.passes IS NULL THEN coalesce(g.at, 'infinity')
+    next_retry_time = CASE WHEN g.probe_until IS NULL THEN coalesce(g.at, 'infinity')
                            ELSE least(g.at, (
         SELECT min(next_retry_time) FROM delivery WHERE handler_id = g.handler_id AND status IN ('PENDING', 'FAILED')
     )) END
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @statuses::text[]),
-            (SELECT @at::timestamptz[]), (SELECT @resume_at::timestamptz[]), (SELECT @probe_until::timestamptz[]),
-            (SELECT @passes::integer[])) AS g (id, handler_id, status, at, resume_at, probe_until, passes)
+            (SELECT @at::timestamptz[]), (SELECT @resume_at::timestamptz[]), (SELECT @probe_until::timestamptz[]))
+     AS g (id, handler_id, status, at, resume_at, probe_until)
 WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 
 	planLanes = `
 UPDATE lane AS l
 SET head = g.head, next = least(l.next, l.head, g.head), review_at = g.review_at, untried = nullif(g.untried, 0),
-    passed_by = nullif(g.passed_by, 0), turn_urgent = g.urgent, turn_order = g.turn_order
+    passed_by = nullif(g.passed_by, 0), turn_order = NULL
 FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]),
             (SELECT @heads::bigint[]), (SELECT @review_at::timestamptz[]), (SELECT @untried::bigint[]),
-            (SELECT @passed_by::bigint[]), (SELECT @urgent::boolean[]), (SELECT @orders::timestamptz[]))
-     AS g (handler_id, source_id, ordering_key, head, review_at, untried, passed_by, urgent, turn_order)
+            (SELECT @passed_by::bigint[]))
+     AS g (handler_id, source_id, ordering_key, head, review_at, untried, passed_by)
 WHERE l.handler_id = ANY (ARRAY [g.handler_id]) AND (l.source_id, l.ordering_key) = (g.source_id, g.ordering_key)`
 
 	// auditPassed is what the timeline shows of transition 27. The head may be a passed delivery again.
@@ -73,29 +73,26 @@ type changes struct {
 
 type label struct {
 	inbox.DeliveryID
-	messageType int64
-	woken       bool
+	woken bool
 }
 
 type move struct {
 	inbox.DeliveryID
 	status                   inbox.Status
 	at, resumeAt, probeUntil time.Time
-	passes                   *int
 }
 
 type laneChange struct {
 	inbox.Lane
 	head, untried, passedBy int64
 	reviewAt                pgtype.Timestamptz // NULL while no delivery has failed
-	place                   Place
 }
 
 // canPlan reports whether the rules may choose the lane's head. They may not while a step of a series is under way.
 func (l *storedLane) canPlan() bool {
 	head := l.row(l.head)
 	_, complete := l.firstHolding()
-	return complete && l.hasFailures() && head != nil && !head.probe && head.passesLeft == nil &&
+	return complete && l.hasFailures() && head != nil && !head.probe &&
 		(head.status == inbox.Pending || head.status == inbox.Failed)
 }
 
@@ -108,9 +105,8 @@ func (c *changes) store(l *storedLane, lane *Lane, p Plan, now time.Time) {
 	}
 	for i, d := range lane.Deliveries {
 		r := l.rows[i]
-		needsType := d.failed() || d.ID == p.Head
-		if needsType && (r.storedType == nil || *r.storedType != d.Type || r.Woken != d.Woken) {
-			c.labels = append(c.labels, label{inbox.DeliveryID{Message: d.ID, Handler: l.HandlerID}, d.Type, d.Woken})
+		if (d.failed() || d.ID == p.Head) && (!r.seen || r.Woken != d.Woken) {
+			c.labels = append(c.labels, label{inbox.DeliveryID{Message: d.ID, Handler: l.HandlerID}, d.Woken})
 		}
 	}
 	untried, complete := l.firstHolding()
@@ -121,7 +117,7 @@ func (c *changes) store(l *storedLane, lane *Lane, p Plan, now time.Time) {
 		change.head = p.Head
 		c.moveHead(l, p, now)
 	}
-	change.untried, change.passedBy, change.place = untried, lane.PassedBy, p.Place
+	change.untried, change.passedBy = untried, lane.PassedBy
 	change.reviewAt = pg.OrInfinity(p.ReviewAt, pgtype.Infinity)
 	c.lanes = append(c.lanes, change)
 }
@@ -129,7 +125,8 @@ func (c *changes) store(l *storedLane, lane *Lane, p Plan, now time.Time) {
 func (c *changes) moveHead(l *storedLane, p Plan, now time.Time) {
 	former, head := l.row(l.head), l.row(p.Head)
 	keepsTime := p.At.Equal(head.nextAttempt) || !p.At.After(now) && !head.nextAttempt.After(now)
-	if former == head && keepsTime && !p.inSeries() {
+	keepsStatus := !p.PastBreaker || head.status == inbox.Pending
+	if former == head && keepsTime && keepsStatus && !p.isProbe() {
 		return
 	}
 	if former != head {
@@ -148,20 +145,17 @@ func headMove(id inbox.DeliveryID, head *row, p Plan) move {
 		return move{DeliveryID: id, status: inbox.ManualRequired}
 	}
 	m := move{DeliveryID: id, status: inbox.Failed, at: p.At, probeUntil: p.ProbeUntil}
-	if p.inSeries() || !head.failed() { // an open breaker lets only PENDING deliveries through
+	if p.isProbe() || p.PastBreaker || !head.failed() { // an open breaker lets only PENDING deliveries through
 		m.status = inbox.Pending
 	}
 	if head.Due.After(p.At) {
 		m.resumeAt = head.Due
 	}
-	if p.Turn.Held {
-		m.passes = &p.Turn.Passes
-	}
 	return m
 }
 
 func (c *changes) write(ctx context.Context, tx pgx.Tx) error {
-	if len(c.lanes) == 0 {
+	if len(c.lanes)+len(c.recovered) == 0 {
 		return nil
 	}
 	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
@@ -172,7 +166,6 @@ func (c *changes) write(ctx context.Context, tx pgx.Tx) error {
 			batch.Queue(labelDeliveries, pgx.StrictNamedArgs{
 				"ids":      pg.Column(c.labels, func(l *label) int64 { return l.Message }),
 				"handlers": pg.Column(c.labels, func(l *label) int64 { return l.Handler }),
-				"types":    pg.Column(c.labels, func(l *label) int64 { return l.messageType }),
 				"woken":    pg.Column(c.labels, func(l *label) bool { return l.woken }),
 			})
 		}
@@ -194,7 +187,6 @@ func moveArgs(moves []move) pgx.StrictNamedArgs {
 		"at":          pg.Column(moves, func(m *move) *time.Time { return pg.OrNullTime(m.at) }),
 		"resume_at":   pg.Column(moves, func(m *move) *time.Time { return pg.OrNullTime(m.resumeAt) }),
 		"probe_until": pg.Column(moves, func(m *move) *time.Time { return pg.OrNullTime(m.probeUntil) }),
-		"passes":      pg.Column(moves, func(m *move) *int { return m.passes }),
 	}
 }
 
@@ -204,7 +196,5 @@ func laneArgs(lanes []laneChange) pgx.StrictNamedArgs {
 	args["review_at"] = pg.Column(lanes, func(l *laneChange) pgtype.Timestamptz { return l.reviewAt })
 	args["untried"] = pg.Column(lanes, func(l *laneChange) int64 { return l.untried })
 	args["passed_by"] = pg.Column(lanes, func(l *laneChange) int64 { return l.passedBy })
-	args["urgent"] = pg.Column(lanes, func(l *laneChange) bool { return l.place.Urgent })
-	args["orders"] = pg.Column(lanes, func(l *laneChange) *time.Time { return pg.OrNullTime(l.place.Order) })
 	return args
 }
