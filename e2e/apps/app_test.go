@@ -1,7 +1,7 @@
 //go:build apps
 
 // Package apps_test puts failing apps behind real instances with the settings of inboxd connect, in real time. It takes
-// about ten minutes, so it runs only with `.ci/run --long`. internal/retries tests the same apps in simulated time.
+// about 20 minutes, so it runs only with `.ci/run --long`. internal/retries tests the same apps in simulated time.
 package apps_test
 
 import (
@@ -50,14 +50,15 @@ type app struct {
 	sender    *http.Client
 	down      atomic.Bool
 
-	mu       sync.Mutex
-	versions map[string]int // sent, by object
-	newest   map[string]int // of the handled events
-	state    map[string]int
-	sentAt   map[string]time.Time // of the events that it is to handle
-	doneAt   map[string]time.Time
-	calls    map[string]int
-	runs     int
+	mu         sync.Mutex
+	versions   map[string]int // sent, by object
+	newest     map[string]int // of the handled events
+	state      map[string]int
+	sentAt     map[string]time.Time // of the events that it is to handle
+	doneAt     map[string]time.Time
+	calls      map[string][]time.Time
+	runs       int
+	outOfOrder int
 }
 
 // newApp connects an app. answer returns the status for an event, and the app handles the event if that is 200.
@@ -66,13 +67,13 @@ func newApp(t *testing.T, instances int, answer func(*app, *event, http.Response
 	a := &app{
 		t: t, world: rig.NewWorld(t), sender: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}},
 		versions: map[string]int{}, newest: map[string]int{}, state: map[string]int{},
-		sentAt: map[string]time.Time{}, doneAt: map[string]time.Time{}, calls: map[string]int{},
+		sentAt: map[string]time.Time{}, doneAt: map[string]time.Time{}, calls: map[string][]time.Time{},
 	}
 	server := rig.NewDownstream(t, func(w http.ResponseWriter, r *http.Request, body []byte) {
 		var e event
 		_ = json.Unmarshal(body, &e)
 		a.mu.Lock()
-		a.calls[e.ID]++
+		a.calls[e.ID] = append(a.calls[e.ID], time.Now())
 		a.mu.Unlock()
 		status := answer(a, &e, w, r)
 		if status == http.StatusOK && e.Type != ignored {
@@ -96,6 +97,9 @@ func (a *app) handle(e *event) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.runs++
+	if e.Data.Object.Version < a.state[e.Data.Object.ID] {
+		a.outOfOrder++
+	}
 	a.state[e.Data.Object.ID] = e.Data.Object.Version
 	if a.doneAt[e.ID].IsZero() {
 		a.doneAt[e.ID] = time.Now()
@@ -185,8 +189,8 @@ func (a *app) wantStale(most int) {
 			stale++
 		}
 	}
-	for _, n := range a.calls {
-		calls += n
+	for _, times := range a.calls {
+		calls += len(times)
 	}
 	a.t.Logf("%d of %d objects are stale, after %d requests for %d events", stale, len(a.newest), calls, len(a.calls))
 	if stale > most {

@@ -51,7 +51,7 @@ func TestDatabaseIsDown(t *testing.T) {
 			a.processes[0].Kill()
 			<-recovery
 			a.down.Store(false)
-			a.await("", time.Now(), test.catchUp)
+			a.await("", time.Now(), test.catchUp+test.outage/3) // no new event comes, so the pause applies
 			a.wantStale(1)
 		})
 	}
@@ -110,8 +110,8 @@ func TestRetryAfter(t *testing.T) {
 	<-time.After(280 * time.Second)
 	a.mu.Lock()
 	for id, calls := range a.calls {
-		if calls > 1 {
-			t.Errorf("%s was sent %d times before its Retry-After", id, calls)
+		if len(calls) > 1 {
+			t.Errorf("%s was sent %d times before its Retry-After", id, len(calls))
 		}
 	}
 	a.mu.Unlock()
