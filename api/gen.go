@@ -3118,7 +3118,7 @@ type NewHandler struct {
 	Ordering *NewHandlerOrdering `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
 
 	// PassRejected With `ordering: key`, a key's later messages pass one that the handler keeps rejecting, if it accepts them.
-	// With any ordering, failed deliveries are retried within a minute of the handler's recovery, and
+	// With any ordering, failed deliveries are retried early when the handler recovers, and
 	// rejections don't open the breaker. By default false.
 	PassRejected *bool `json:"pass_rejected,omitempty"`
 

@@ -102,7 +102,7 @@ const advanced = (h: Handler): HandlerSetting[] => [
   {
     field: 'pass_rejected',
     label: 'Pass rejected messages',
-    hint: 'a rejected message doesn’t hold up others, and the backlog follows a recovery within a minute',
+    hint: 'a rejected message holds up others for only 45 s, and the backlog is retried early after a recovery',
     choices: { '': 'no', true: 'yes' }
   },
   {

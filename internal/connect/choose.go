@@ -184,7 +184,7 @@ func ordering(hasKey bool, spans string) []Choice {
 	}
 	return []Choice{{
 		Setting: "ordering", Value: inbox.OrderingKey, flags: "--ordering key --when-parked skip --pass-rejected",
-		Reason:       "An object's events keep their order of arrival, also after an outage.",
+		Reason:       "An object's events keep their order of arrival, until one has failed for 45 s.",
 		cost:         "After an outage, retries arrive in any order, so an old event can overwrite a newer state.",
 		handlerLacks: func(h *inbox.Handler) bool { return h.Ordering != inbox.OrderingKey },
 	}, {
@@ -201,12 +201,12 @@ func ordering(hasKey bool, spans string) []Choice {
 func recovery() []Choice {
 	return []Choice{{
 		Setting: "breaker_failures", Value: breakerFailures, flags: fmt.Sprint("--breaker-failures ", breakerFailures),
-		Reason:       "While the app is unreachable, events keep their retries. They flow as soon as it is back.",
+		Reason:       "While the app is unreachable, events keep their retries.",
 		cost:         "An outage uses up retries, and afterwards each event still waits for its own backoff.",
 		handlerLacks: func(h *inbox.Handler) bool { return h.Breaker.Failures == 0 && !h.Pull },
 	}, {
 		Setting: "pass_rejected", Value: true, flags: "--pass-rejected",
-		Reason: "An event that the app rejects doesn't block others, and a quiet app's return is noticed.",
+		Reason: "A failing event doesn't block others. It is sent up to 25 times in 10 minutes, then less often.",
 		cost: "A quiet app's events wait for their backoff after an outage. With ordering, an event that the app " +
 			"rejects blocks its key through all retries.",
 		handlerLacks: func(h *inbox.Handler) bool { return !h.PassRejected && isHTTP(h) },
