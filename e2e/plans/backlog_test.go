@@ -75,16 +75,12 @@ const largestLookup = 3 * objects / 4
 var (
 	// These search a whole index by design, although they run under pg.KeepPlans.
 	searches = []string{
-		"WITH suspect AS",    // for stranded deliveries
-		"claimed_at > now()", // for claims with a time in the future
+		"WITH suspect AS",      // for stranded deliveries
+		"claimed_at > now()",   // for claims with a time in the future
+		"ORDER BY turn_urgent", // for the lanes that 0.4.1 has queued
 	}
 	// These are planned on every execution, although their transaction has the settings of pg.KeepPlans.
 	planned = []string{"now(), 'DUPLICATE', k.id"}
-	// These still depend on the statistics.
-	notJudged = []string{
-		"INSERT INTO job_delivery", // the page of a job
-		"SET woken = nullif(",      // an early attempt
-	}
 )
 
 func without(all []execution, texts []string) []execution {
@@ -97,7 +93,6 @@ func without(all []execution, texts []string) []execution {
 // pg.KeepPlans may run for each message, so it must not read the backlog at all.
 func judge(t *testing.T, all []execution) {
 	t.Helper()
-	all = without(all, notJudged)
 	deliveries := float64((1 + len(handlers)) * events)
 	wantAtMost(t, all, 4*deliveries, "rows in one step", (*step).handled)
 	all = without(all, planned)
@@ -121,6 +116,7 @@ func (s *shop) fillAndDrain() {
 	s.run("handlers resume stripe")
 	s.postPayments(3)
 	s.awaitNone("delivery WHERE status IN ('PENDING', 'PROCESSING') AND next_retry_time <= now()")
+	s.endHold()
 	s.run("handlers change deleted --delay 1h --tenant-rate 10000")
 	s.run("sources index stripe")
 	s.runTasks()
@@ -141,6 +137,15 @@ func (s *shop) fillAndDrain() {
 	s.runTask("retention")
 	s.run("messages erase --source stripe --discard-unfinished --yes --reason test")
 	s.runTasks()
+}
+
+// endHold lets each lane check its failed head, and try the deliveries behind it.
+func (s *shop) endHold() {
+	s.exec(`UPDATE delivery SET first_failed_at = first_failed_at - interval '1 min',
+		last_failed_at = last_failed_at - interval '1 min' WHERE status = 'FAILED'`)
+	s.exec(`UPDATE lane SET review_at = now() WHERE review_at IS NOT NULL`)
+	s.runTasks()
+	s.awaitNone("delivery WHERE first_failed_at IS NULL AND handler_id = (SELECT id FROM handler WHERE name = 'stripe')")
 }
 
 // expireClaims does what the leader does after an instance has crashed with many claims. A new leader would wait first.

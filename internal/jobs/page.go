@@ -186,12 +186,15 @@ const (
 WITH chosen AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @seqs::bigint[]))
                   AS c (id, handler_id, claim_seq)
-), parked AS (
-    SELECT d.* FROM chosen AS c JOIN delivery AS d ON (d.id, d.handler_id) = (c.id, c.handler_id)
-    WHERE ` + pg.ShownStatus + ` IN ('MANUAL_REQUIRED', 'FAILED') AND d.claim_seq = c.claim_seq
-      AND EXISTS (SELECT FROM handler AS h WHERE h.id = d.handler_id AND h.deleted_at IS NULL)
-    ORDER BY d.id, d.handler_id
-    FOR UPDATE OF d
+    ORDER BY id, handler_id
+), parked AS MATERIALIZED (
+    SELECT d.* FROM chosen AS c CROSS JOIN LATERAL (
+        SELECT * FROM delivery
+        WHERE (id, handler_id) = (c.id, c.handler_id) AND claim_seq = c.claim_seq
+          AND ` + pg.ShownStatus + ` IN ('MANUAL_REQUIRED', 'FAILED')
+          AND (SELECT deleted_at IS NULL FROM handler WHERE id = c.handler_id)
+        LIMIT 1 FOR UPDATE
+    ) AS d
 )`
 
 	linkMoved = `, linked AS (
@@ -202,14 +205,14 @@ WITH chosen AS (
 	// retryChosen is transition 14 of docs/design/states.md.
 	retryChosen = chosenParked + `, moved AS (
     UPDATE delivery AS d SET ` + pg.StartOver + `
-    FROM parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
+    FROM parked AS p WHERE d.id = ANY (ARRAY [p.id]) AND d.handler_id = p.handler_id
     RETURNING d.*
 ), ` + pg.NoteRetried + linkMoved + `, audited AS (` + pg.AuditParked + `)
 SELECT count(*) FROM moved`
 
 	// finishChosen is transition 15 of docs/design/states.md.
 	finishChosen = chosenParked + `, moved AS (
-    DELETE FROM delivery AS d USING parked AS p WHERE (d.id, d.handler_id) = (p.id, p.handler_id)
+    DELETE FROM delivery AS d USING parked AS p WHERE d.id = ANY (ARRAY [p.id]) AND d.handler_id = p.handler_id
     RETURNING d.*
 )` + linkMoved + `, audited AS (` + pg.AuditParked + `), ledger AS (
     INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
@@ -249,7 +252,7 @@ WITH chosen AS (
                            ELSE o.replay_no = c.replay_no AND @status IN ('', o.result)
                                 AND o.finished_at <= @created_at END
       AND NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = c.id)
-      AND NOT EXISTS (SELECT FROM delivery AS d WHERE (d.id, d.handler_id) = (c.id, c.handler_id))
+      AND NOT EXISTS (SELECT FROM delivery AS d WHERE (d.id, d.handler_id) = (c.id, c.handler_id) OFFSET 0)
 ), moved AS (
     INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, claim_seq, max_retry_count,
                           replay_no, status, ordering_key, requested, tenant)
@@ -442,7 +445,13 @@ func (db *DB) moveChosen(
 		}
 		args["first"], args["last"], args["keys"], args["never_had"] = all.First, all.Last, keys, inbox.NeverHad
 	}
-	err = tx.QueryRow(ctx, statement, pg.Planned, args).Scan(&moved)
+	if j.Action == inbox.JobReplay { // its plan omits partitions
+		err = tx.QueryRow(ctx, statement, pg.Planned, args).Scan(&moved)
+	} else {
+		err = pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
+			batch.Queue(statement, args).QueryRow(func(row pgx.Row) error { return row.Scan(&moved) })
+		})
+	}
 	if err == nil {
 		err = db.core.ParkStopped(ctx, tx, stopped)
 	}

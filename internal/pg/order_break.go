@@ -6,6 +6,7 @@ const NoteRetried = `noted AS (
     INSERT INTO order_break (id, handler_id, source_id, received_at)
     SELECT id, handler_id, source_id, received_at FROM parked AS p
     WHERE p.type_hash IS NOT NULL
-      AND EXISTS (SELECT FROM audit WHERE message = p.id AND handler_id = p.handler_id AND action = 'delivery.pass')
+      AND EXISTS (SELECT FROM audit
+                  WHERE message = p.id AND handler_id = p.handler_id AND action = 'delivery.pass' OFFSET 0)
     ON CONFLICT DO NOTHING
 )`
