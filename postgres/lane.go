@@ -306,7 +306,7 @@ const (
 // listBlocked also returns the last lane of a full page, even if it isn't blocked, as the cursor.
 const listBlocked = `
 WITH blocked AS MATERIALIZED (
-    SELECT l.handler_id, l.source_id, l.ordering_key, l.next, l.more,
+    SELECT l.handler_id, l.source_id, l.ordering_key, l.head, l.next, l.more,
            d.id, d.claim_seq, d.status, d.received_at, d.next_retry_time, d.last_error
     FROM (` + walkLanes + `) AS l
     LEFT JOIN delivery AS d
