@@ -281,6 +281,9 @@ func TestPassRejectedThroughAnOutage(t *testing.T) {
 			if n := a.Value(t, `SELECT max(retry_count) FROM delivery`); n != 1 || a.probes > test.probes {
 				t.Errorf("%d retries are used after %d probes, want 1 after at most %d", n, a.probes, test.probes)
 			}
+			if len(a.accepted) > 0 { // passed messages keep their order among themselves only while none pauses
+				a.Exec(t, ageRows, 2*time.Minute)
+			}
 			a.outage = 0
 			a.wait(2 * time.Minute) // a minute, and a third of the outage
 			a.want(test.want)
