@@ -145,6 +145,6 @@ func (all *Results) FollowUp(ctx context.Context) {
 		}
 	}
 	for handler, n := range recovered {
-		_ = all.db.wakeLatest(ctx, handler, min(n*WakeEach, 1000))
+		_ = all.db.wakeLatest(ctx, handler, min(n*WakeEach, reviewPage))
 	}
 }
