@@ -110,7 +110,7 @@ type handlerFlags struct {
 	Late              *string  `placeholder:"HOW" enum:"ignore,mark,hold" help:"What to do with a message whose event is older than an already delivered event with the same ordering key: ignore delivers it normally, mark adds the header inbox-late, hold parks it for an operator."`
 	Ordering          *string  `placeholder:"HOW" enum:"none,key" help:"Delivery order: key delivers messages with the same ordering key one at a time, in the order received; none guarantees no order."`
 	WhenParked        *string  `placeholder:"HOW" enum:"block,skip" help:"With --ordering key, what happens to later messages with the same key when a delivery is parked: block makes them wait, skip delivers them anyway."`
-	PassRejected      *bool    `help:"With --ordering key, let later messages pass one that has failed for 45 s. Also retry failed deliveries early when the handler recovers."`
+	PassRejected      *bool    `help:"Let later messages pass one that fails for 45 s. Retry early after a recovery."`
 	BreakerFailures   *int     `placeholder:"N" help:"Open the circuit breaker after this many failures; 0 disables it. While it is open, deliveries wait and only occasional trial attempts are sent."`
 	BreakerAttempts   *int     `placeholder:"N" help:"Number of recent attempts among which --breaker-failures are counted; 0 counts consecutive failures."`
 	BreakerPause      *string  `placeholder:"D" help:"How long an open circuit breaker waits before each trial attempt."`
