@@ -288,5 +288,5 @@ type Holder struct {
 type Horizon struct {
 	Next   int64    // the next transaction id
 	Oldest *Holder  // VACUUM can't remove rows deleted after this holder started; nil if there is none
-	Dirty  []string // frequently updated tables with enough dead rows to justify a VACUUM
+	Dirty  []string // frequently updated tables whose dead or uncounted rows justify a VACUUM
 }

@@ -10,13 +10,16 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// readHorizon returns the next transaction id, and the tables that have enough dead rows for a VACUUM.
+// readHorizon returns the next transaction id, and the tables that need a VACUUM. They have many dead rows, or have
+// filled while the planner takes them for empty. It then prefers the index with the fewest levels, even if it must
+// read all of it. A VACUUM counts the rows, and discards the cached plans.
 const readHorizon = `
 SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint,
-       coalesce((SELECT array_agg(relname::text ORDER BY relname)
-                 FROM pg_stat_user_tables
+       coalesce((SELECT array_agg(c.relname::text ORDER BY c.relname)
+                 FROM pg_stat_user_tables JOIN pg_class AS c ON c.oid = relid
                  WHERE relid = ANY (@tables::text[]::regclass[])
-                   AND n_dead_tup > @least::bigint + n_live_tup / 5), '{}')`
+                   AND (n_dead_tup > @least::bigint + n_live_tup / 5
+                        OR c.reltuples BETWEEN 0 AND 100 AND n_live_tup > 1000)), '{}')`
 
 // hotTables have constant inserts and deletes.
 var hotTables = []string{"delivery", "lane"}
