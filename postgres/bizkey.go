@@ -87,12 +87,13 @@ FROM version LEFT JOIN incoming AS i ON true LEFT JOIN key USING (id) LEFT JOIN 
 const insertDuplicates = `
 INSERT INTO outcome (id, source_id, received_at, finished_at, result, dup_of)
 SELECT m.id, m.source_id, m.received_at, now(), 'DUPLICATE', k.id
-FROM inbox_message AS m
+FROM unnest(@ids::bigint[], @sources::bigint[], @received::timestamptz[], @scopes::text[], @types::text[],
+            @keys::text[]) AS m (id, source_id, received_at, scope, message_type, biz_key)
 CROSS JOIN LATERAL (
     SELECT id FROM inbox_biz_key
-    WHERE (scope, message_type, biz_key) = (coalesce(m.biz_scope, m.source_id::text), m.message_type, m.biz_key) LIMIT 1
+    WHERE (scope, message_type, biz_key) = (coalesce(nullif(m.scope, ''), m.source_id::text), m.message_type, m.biz_key)
+    LIMIT 1
 ) AS k
-WHERE m.id = ANY (@ids) AND m.received_at BETWEEN least(@oldest::timestamptz, now()) AND now()
 RETURNING id, dup_of`
 
 // errKeyReleased means that the owner of a business key was discarded concurrently. The transaction must be retried.
@@ -123,25 +124,36 @@ func (db *DB) insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.
 	if err := in.run(ctx, tx.Conn(), nil, nil); err != nil {
 		return nil, err
 	}
-	if err := recordDuplicates(ctx, tx, p, in.losers); err != nil {
+	if err := recordDuplicates(ctx, tx, in.losers); err != nil {
 		return nil, err
 	}
 	return in.stored, db.parkStopped(ctx, tx, stoppedRoutes(batch, in.stored))
 }
 
+// loser is a stored message whose business key is taken.
+type loser struct {
+	*inbox.Message
+	stored   *inbox.Stored
+	received time.Time
+}
+
 // recordDuplicates runs insertDuplicates, and sets DupOf of the losers.
-func recordDuplicates(ctx context.Context, conn pg.Conn, p *params, losers map[int64]*inbox.Stored) error {
+func recordDuplicates(ctx context.Context, conn pg.Conn, losers map[int64]loser) error {
 	if len(losers) == 0 {
 		return nil
 	}
-	args := pgx.StrictNamedArgs{"ids": slices.Collect(maps.Keys(losers)), "oldest": nil}
-	if times := slices.DeleteFunc(slices.Clone(p.arrivals), time.Time.IsZero); len(times) > 0 {
-		args["oldest"] = slices.MinFunc(times, time.Time.Compare)
-	}
-	rows, _ := conn.Query(ctx, insertDuplicates, pg.Planned, args)
+	all := slices.Collect(maps.Values(losers))
+	rows, _ := queryKept(ctx, conn, insertDuplicates, pgx.StrictNamedArgs{
+		"ids":      pg.Column(all, func(l *loser) int64 { return l.stored.ID }),
+		"sources":  pg.Column(all, func(l *loser) int64 { return l.SourceID }),
+		"received": pg.Column(all, func(l *loser) time.Time { return l.received }),
+		"scopes":   pg.Column(all, func(l *loser) string { return l.BizScope }),
+		"types":    pg.Column(all, func(l *loser) string { return l.MessageType }),
+		"keys":     pg.Column(all, func(l *loser) string { return l.BizKey }),
+	})
 	var id, dupOf int64
 	tag, err := pgx.ForEachRow(rows, []any{&id, &dupOf}, func() error {
-		losers[id].DupOf = dupOf
+		losers[id].stored.DupOf = dupOf
 		return nil
 	})
 	if err == nil && int(tag.RowsAffected()) != len(losers) {

@@ -19,32 +19,32 @@ const readMessages = `
 SELECT m.*
 FROM unnest((SELECT @ids::bigint[]), (SELECT @received::timestamptz[])) AS wanted (id, received_at)
 CROSS JOIN LATERAL (
-    SELECT id, received_at, source_id, message_id, message_type, event_time, biz_key, ordering_key, content_type,
-           headers, body
-    FROM inbox_message
+    SELECT %s FROM inbox_message
     WHERE id = wanted.id AND received_at = wanted.received_at
       AND received_at >= '%s 00:00Z' AND received_at < '%s 00:00Z' LIMIT 1
 ) AS m`
+
+// queryMessages reads columns of the claimed messages. There must be at least one claim.
+func queryMessages(ctx context.Context, conn pg.Conn, columns string, claims []inbox.Claim) (pgx.Rows, error) {
+	ids, received := make([]int64, len(claims)), make([]time.Time, len(claims))
+	for i, c := range claims {
+		ids[i], received[i] = c.Message, c.ReceivedAt
+	}
+	first, last := slices.MinFunc(received, time.Time.Compare).UTC(), slices.MaxFunc(received, time.Time.Compare).UTC()
+	from, to := first.Format(time.DateOnly), last.AddDate(0, 0, 1).Format(time.DateOnly)
+	args := pgx.StrictNamedArgs{"ids": ids, "received": received}
+	return queryKept(ctx, conn, fmt.Sprintf(readMessages, columns, from, to), args)
+}
 
 // Messages reads the claimed messages, keyed by id. Missing and erased messages are omitted.
 func (db *DB) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error) {
 	if len(claims) == 0 {
 		return nil, nil
 	}
-	ids, received := make([]int64, len(claims)), make([]time.Time, len(claims))
-	for i, c := range claims {
-		ids[i], received[i] = c.Message, c.ReceivedAt
-	}
-	first, last := slices.MinFunc(received, time.Time.Compare).UTC(), slices.MaxFunc(received, time.Time.Compare).UTC()
-	statement := fmt.Sprintf(readMessages, first.Format(time.DateOnly), last.AddDate(0, 0, 1).Format(time.DateOnly))
-	var found []*inbox.Message
-	err := pg.KeepPlans(ctx, db.pool, func(batch *pgx.Batch) {
-		args := pgx.StrictNamedArgs{"ids": ids, "received": received}
-		batch.Queue(statement, args).Query(func(rows pgx.Rows) (err error) {
-			found, err = pgx.CollectRows(rows, scanMessage)
-			return err
-		})
-	})
+	const columns = `
+id, received_at, source_id, message_id, message_type, event_time, biz_key, ordering_key, content_type, headers, body`
+	rows, _ := queryMessages(ctx, db.pool, columns, claims)
+	found, err := pgx.CollectRows(rows, scanMessage)
 	if err != nil {
 		return nil, fmt.Errorf("read messages: %w", pg.MapError(err))
 	}

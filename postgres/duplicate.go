@@ -127,8 +127,7 @@ func compareTenants(
 			originals.Add(s.ID, f.received)
 		}
 	}
-	originals.Last = time.Time{} // compareTypes may have found a later original
-	tenants, err := tenantsOf(ctx, conn, originals)
+	tenants, err := tenantsSince(ctx, conn, originals.IDs, originals.First) // compareTypes may have found later ones
 	for _, no := range suspects {
 		if tenant := tenants[stored[no].ID]; tenant != "" && tenant != batch[no].Tenant {
 			stored[no].DifferentBody, stored[no].OtherType = true, typerule.Quarantine

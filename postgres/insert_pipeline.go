@@ -73,7 +73,7 @@ func (db *DB) insertAndCommit(
 	if err := in.run(ctx, conn, begin, nil); err != nil {
 		return nil, err
 	}
-	if err := recordDuplicates(ctx, conn, p, in.losers); err != nil {
+	if err := recordDuplicates(ctx, conn, in.losers); err != nil {
 		return nil, err
 	}
 	return in.stored, runCalls(ctx, conn, end(in.notAtHead))
@@ -93,8 +93,8 @@ type insertion struct {
 	params    *params
 	batch     []inbox.Message
 	stored    []inbox.Stored
-	losers    map[int64]*inbox.Stored // the messages whose business key is taken
-	notAtHead []inbox.Message         // those that wait in a lane, or have no deliveries and may leave one empty
+	losers    map[int64]loser // by id
+	notAtHead []inbox.Message // those that wait in a lane, or have no deliveries and may leave one empty
 	versionOK bool
 }
 
@@ -124,12 +124,13 @@ func (in *insertion) read(row [][]byte) {
 		return
 	}
 	m, s := &in.batch[no], &in.stored[no]
+	received := epoch.Add(time.Duration(number(4)) * time.Microsecond)
 	*s = inbox.Stored{ID: number(2), Duplicate: row[3][0] != 0}
 	if len(row) > 7 && row[7][0] != 0 {
 		if in.losers == nil {
-			in.losers = make(map[int64]*inbox.Stored)
+			in.losers = make(map[int64]loser)
 		}
-		in.losers[s.ID] = s
+		in.losers[s.ID] = loser{m, s, received}
 	}
 	if len(row) > 7 && (s.Duplicate || row[7][0] != 0 || row[8][0] != 0) {
 		in.notAtHead = append(in.notAtHead, *m)
@@ -137,7 +138,7 @@ func (in *insertion) read(row [][]byte) {
 	if row[5] == nil {
 		return
 	}
-	m.ReceivedAt = epoch.Add(time.Duration(number(4)) * time.Microsecond)
+	m.ReceivedAt = received
 	for i := range m.Routes {
 		if r := &m.Routes[i]; r.HandlerID == number(5) {
 			r.ClaimSeq, r.LaneKey = number(6), in.params.db.laneKey(m)

@@ -61,22 +61,34 @@ func doneInOrderArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	return args
 }
 
-// readOvertaken looks up each key by the primary key, as readMessages does. A late delivery is parked only once,
-// because an operator who retries it wants it to be sent.
+const (
+	claimedEvents = `
+unnest(@ids::bigint[], @handlers::bigint[], @sources::bigint[], @keys::text[], @event_times::timestamptz[],
+       @tenants::text[]) AS e (id, handler_id, source_id, key, event_time, tenant)`
+
+	// lastDelivered looks up an event's key, with and without its tenant, by the primary key.
+	lastDelivered = `
+LATERAL (VALUES (e.key), (e.key || ` + pg.TenantMarkSQL + ` || nullif(e.tenant, ''))) AS k (key)
+CROSS JOIN LATERAL (
+    SELECT * FROM last_delivered
+    WHERE (handler_id, source_id, ordering_key) = (e.handler_id, e.source_id, k.key) LIMIT 1
+) AS l`
+
+	// mayBeOvertaken reads no partitioned table, so its plan can be cached. It spares most messages readOvertaken.
+	mayBeOvertaken = `
+SELECT EXISTS (SELECT FROM ` + claimedEvents + `, ` + lastDelivered + ` WHERE l.event_time > e.event_time)`
+)
+
+// readOvertaken also reports whether a late delivery has been parked. That happens only once, because an operator who
+// retries it wants it to be sent.
 const readOvertaken = `
 SELECT e.id, e.handler_id, l.id,
        EXISTS (SELECT FROM attempt AS a
                WHERE (a.id, a.handler_id) = (e.id, e.handler_id)
                  AND a.class = 'late' AND NOT a.stale AND a.finished_at >= @since)
-FROM unnest(@ids::bigint[], @handlers::bigint[], @sources::bigint[], @keys::text[], @event_times::timestamptz[],
-            @tenants::text[]) AS e (id, handler_id, source_id, key, event_time, tenant)
+FROM ` + claimedEvents + `
 CROSS JOIN LATERAL (
-    SELECT id, event_time
-    FROM (VALUES (e.key), (e.key || ` + pg.TenantMarkSQL + ` || nullif(e.tenant, ''))) AS k (key)
-    CROSS JOIN LATERAL (
-        SELECT * FROM last_delivered
-        WHERE (handler_id, source_id, ordering_key) = (e.handler_id, e.source_id, k.key) LIMIT 1
-    ) AS l
+    SELECT id, event_time FROM ` + lastDelivered + `
     WHERE (NOT @per_tenant::boolean OR e.tenant = '' OR ordering_key <> e.key
            OR e.tenant = (SELECT tenant FROM inbox_message WHERE id = l.id LIMIT 1))
     ORDER BY event_time DESC LIMIT 1
@@ -93,10 +105,7 @@ func (db *DB) Overtaken(
 	if err != nil {
 		return nil, fmt.Errorf("check for late arrivals: %w", pg.MapError(err))
 	}
-	args := pgx.StrictNamedArgs{
-		"per_tenant": len(tenants) > 0,
-		"tenants":    pg.Column(claims, func(c *inbox.Claim) string { return tenants[c.Message] }),
-	}
+	args := pgx.StrictNamedArgs{"tenants": pg.Column(claims, func(c *inbox.Claim) string { return tenants[c.Message] })}
 	ids, handlers, sources := make([]int64, len(claims)), make([]int64, len(claims)), make([]int64, len(claims))
 	keys, times := make([]string, len(claims)), make([]time.Time, len(claims))
 	for i, c := range claims {
@@ -107,9 +116,17 @@ func (db *DB) Overtaken(
 		}
 	}
 	args["ids"], args["handlers"], args["sources"], args["keys"], args["event_times"] = ids, handlers, sources, keys, times
-	args["since"] = since.Add(-pg.LedgerSlack)
-	rows, _ := db.pool.Query(ctx, readOvertaken, pg.Planned, args)
+	rows, _ := queryKept(ctx, db.pool, mayBeOvertaken, args)
+	suspect, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[bool])
+	if err != nil {
+		return nil, fmt.Errorf("check for late arrivals: %w", pg.MapError(err))
+	}
 	late := make(map[inbox.DeliveryID]inbox.Overtaken)
+	if !suspect {
+		return late, nil
+	}
+	args["since"], args["per_tenant"] = since.Add(-pg.LedgerSlack), len(tenants) > 0
+	rows, _ = db.pool.Query(ctx, readOvertaken, pg.Planned, args)
 	var (
 		id inbox.DeliveryID
 		by inbox.Overtaken

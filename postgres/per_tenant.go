@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"strconv"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,36 +15,46 @@ import (
 // tenant. Rows from an earlier release, or from before the source had a tenant key, don't. They are shared by all
 // tenants, and still count for the tenant of their own message. Lanes have their own rule, which is lanes.Rule.
 
-const readTenants = `
-SELECT id, tenant FROM inbox_message
-WHERE id = ANY (@ids) AND received_at BETWEEN @first AND coalesce(@last::timestamptz, 'infinity')
-  AND tenant IS NOT NULL`
-
 // orderTenants returns the tenants of the claimed messages whose ordering keys are counted for each tenant.
 func (db *DB) orderTenants(ctx context.Context, conn pg.Conn, claims []inbox.Claim) (map[int64]string, error) {
-	var span pg.IDSpan
+	var wanted []inbox.Claim
 	for i := range claims {
 		if db.keysOf(claims[i].SourceID).orderPerTenant {
-			span.Add(claims[i].Message, claims[i].ReceivedAt)
+			wanted = append(wanted, claims[i])
 		}
 	}
-	return tenantsOf(ctx, conn, span)
-}
-
-// tenantsOf omits messages without a tenant. If span.Last is zero, the span has no end.
-func tenantsOf(ctx context.Context, conn pg.Conn, span pg.IDSpan) (map[int64]string, error) {
-	if len(span.IDs) == 0 {
+	if len(wanted) == 0 {
 		return nil, nil
 	}
+	rows, _ := queryMessages(ctx, conn, tenantColumns, wanted)
+	return collectTenants(rows)
+}
+
+const (
+	tenantColumns = `id, coalesce(tenant, '') AS tenant`
+	readTenants   = `SELECT ` + tenantColumns + ` FROM inbox_message WHERE id = ANY (@ids) AND received_at >= @first`
+)
+
+// tenantsSince returns the tenants of messages that were received at an unknown time since first.
+func tenantsSince(ctx context.Context, conn pg.Conn, ids []int64, first time.Time) (map[int64]string, error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	rows, _ := conn.Query(ctx, readTenants, pg.Planned, pgx.StrictNamedArgs{"ids": ids, "first": first})
+	return collectTenants(rows)
+}
+
+// collectTenants omits messages without a tenant.
+func collectTenants(rows pgx.Rows) (map[int64]string, error) {
 	var (
 		tenants = make(map[int64]string)
 		id      int64
 		tenant  string
 	)
-	args := pgx.StrictNamedArgs{"ids": span.IDs, "first": span.First, "last": nullTime(span.Last)}
-	rows, _ := conn.Query(ctx, readTenants, pg.Planned, args)
 	_, err := pgx.ForEachRow(rows, []any{&id, &tenant}, func() error {
-		tenants[id] = tenant
+		if tenant != "" {
+			tenants[id] = tenant
+		}
 		return nil
 	})
 	return tenants, err
