@@ -14,7 +14,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/lib/configfile"
 )
@@ -267,15 +266,4 @@ func (f *printFlags) showExport(c *commandIO, export client.Exported, header str
 	text = bytes.Replace(text, []byte("\nhandlers:"), []byte("\n\nhandlers:"), 1)
 	_, err = io.WriteString(c.out, header+string(text))
 	return err
-}
-
-type schemaCommand struct{}
-
-func (schemaCommand) Run(c *commandIO) error {
-	schema, err := configfile.Schema(inboxd.OpenAPI, "ApplyRequest", fileFields...)
-	if err != nil {
-		return err
-	}
-	schema["title"] = "Sources and handlers for inboxd apply"
-	return (&printFlags{JSON: true}).show(c, schema, nil)
 }

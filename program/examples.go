@@ -61,7 +61,7 @@ var examples = map[string][]string{
 
 	"apply":  {"inboxd apply inboxd.yaml --dry-run", "inboxd apply -f config/ --prune --reason 'commit 8f14e45'"},
 	"export": {"inboxd export"},
-	"schema": {"inboxd schema"},
+	"schema": {"inboxd schema", "inboxd schema outbox", "inboxd schema receiver --mysql"},
 
 	"gaps list":    {"inboxd gaps list"},
 	"gaps get":     {"inboxd gaps get shop"},

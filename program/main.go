@@ -66,7 +66,7 @@ type commands struct {
 
 	Apply  applyCommand  `cmd:"" everyday:"" group:"Configure from files" help:"Make sources and handlers match a YAML file."`
 	Export exportCommand `cmd:"" group:"Configure from files" help:"Print all sources and handlers as YAML."`
-	Schema schemaCommand `cmd:"" group:"Configure from files" help:"Print the JSON Schema of these files."`
+	Schema schemaCommand `cmd:"" group:"Configure from files" help:"Print these files' JSON Schema, or a service's SQL."`
 
 	Messages   messagesCommand   `cmd:"" everyday:"" group:"See what happened" help:"List, show and erase received messages."`
 	Deliveries deliveriesCommand `cmd:"" everyday:"" group:"See what happened" help:"List, show and retry deliveries. A delivery is one message sent to one handler."`
