@@ -228,6 +228,14 @@ func (s *mysqlStore) Yield(ctx context.Context, owner string) error {
 	})
 }
 
+// ReadLease returns the leader lease's last owner, its end and the database's time. A missing row counts as released.
+func (s *mysqlStore) ReadLease(ctx context.Context) (owner string, expires, now time.Time, err error) {
+	var end, at sql.Null[int64]
+	err = s.query(ctx, s.db, func(row *sql.Rows) error { return row.Scan(&owner, &end, &at) }, `
+SELECT coalesce(max(owner), ''), `+micros(`max(expires_at)`)+`, `+micros(`utc_timestamp(6)`)+` FROM outbox_relay AS r`)
+	return owner, timeOf(end), timeOf(at), s.fail("read the leader lease", err)
+}
+
 // Sweep implements Store.
 func (s *mysqlStore) Sweep(ctx context.Context, keep time.Duration, page int) (int, error) {
 	ids, err := s.ids(ctx, `

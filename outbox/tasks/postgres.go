@@ -151,6 +151,20 @@ func (s *pgStore) Yield(ctx context.Context, owner string) error {
 	return nil
 }
 
+// ReadLease returns the leader lease's last owner, its end and the database's time. A missing row counts as released.
+func (s *pgStore) ReadLease(ctx context.Context) (owner string, expires, now time.Time, err error) {
+	const read = `
+SELECT coalesce(max(owner), ''), ` + clampTime + `coalesce(max(expires_at), 'epoch'))), now() FROM outbox_relay`
+	owner, err = one(ctx, s, read, nil, func(row pgx.CollectableRow) (owner string, err error) {
+		err = row.Scan(&owner, &expires, &now)
+		return owner, err
+	})
+	if err != nil {
+		err = s.fail("read the leader lease", err)
+	}
+	return owner, expires, now, err
+}
+
 // OrderedClaimed implements Store.
 func (s *pgStore) OrderedClaimed(ctx context.Context) (bool, error) {
 	claimed, err := one(ctx, s, `
@@ -166,11 +180,12 @@ SELECT EXISTS (
 	return claimed, nil
 }
 
+// deleteFinished uses an array, because PostgreSQL may run a subquery again for each row of the table.
 const deleteFinished = `
-DELETE FROM outbox_task WHERE id IN (
+DELETE FROM outbox_task WHERE id = ANY (ARRAY (
     SELECT id FROM outbox_task WHERE status = 'SUCCESS' AND coalesce(lease_until, finished_at) < now() - @keep::interval
     ORDER BY coalesce(lease_until, finished_at) LIMIT @page
-    FOR UPDATE SKIP LOCKED)
+    FOR UPDATE SKIP LOCKED))
 RETURNING id`
 
 // Sweep implements Store.

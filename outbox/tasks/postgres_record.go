@@ -16,8 +16,11 @@ import (
 // id = ANY (ARRAY [r.id]) means id = r.id, but forces an index lookup. A plain equality allows a merge join, which
 // would read the whole backlog if VACUUM recently found the table empty.
 const (
+	forbidScans = `SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
+
 	// recordDone deletes finished tasks. A task with a business key is kept for a while, so that the key stays reserved.
-	// Its payload is cleared, because the inbox now has the message.
+	// Its payload is cleared, because the inbox now has the message. IS NOT NULL would let PostgreSQL read the whole
+	// index of business keys.
 	recordDone = `
 WITH result AS (
     SELECT * FROM unnest((SELECT @ids::bigint[]), (SELECT @tokens::uuid[])) AS r (id, token)
@@ -29,7 +32,7 @@ WITH result AS (
     UPDATE outbox_task AS t
     SET status = 'SUCCESS', finished_at = now(), headers = '{}', body = '',
         claim_token = NULL, claimed_at = NULL, lease_until = NULL
-    FROM result AS r WHERE t.id = ANY (ARRAY [r.id]) AND t.claim_token = r.token AND t.biz_key IS NOT NULL
+    FROM result AS r WHERE t.id = ANY (ARRAY [r.id]) AND t.claim_token = r.token AND num_nulls(t.biz_key) = 0
     RETURNING t.id
 )
 SELECT id, 'SUCCESS' FROM deleted UNION ALL SELECT id, 'SUCCESS' FROM kept`
@@ -112,6 +115,7 @@ func (s *pgStore) record(ctx context.Context, conn querier, results []inbox.Resu
 	}
 	at := make(map[int64]inbox.Status, len(results))
 	batch := newBatch()
+	batch.Queue(forbidScans)
 	for statement, part := range parts {
 		args := pgx.StrictNamedArgs{
 			"ids":    taskIDs(part, func(r *inbox.Result) int64 { return r.Message }),
