@@ -2,13 +2,16 @@ package plans_test
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/eventstest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -39,7 +42,10 @@ func TestSuddenBacklog(t *testing.T) {
 			if test.pooler {
 				world.URL = rig.StartPooler(t, world.URL)
 			}
-			s := newShop(t, world, world.Start(t))
+			vendor := eventstest.New(t, "stripe")
+			s := newShop(t, world, world.Start(t, rig.WithSheets(vendor), func(cfg *gateway.Config) {
+				cfg.Settings.Spool, cfg.Settings.Archive = "file://"+t.TempDir(), "file://"+t.TempDir()
+			}))
 			s.run(`sources change stripe --settings {"biz_key":{"types":["payment_intent.succeeded"]}}`)
 			s.run("handlers change stripe --concurrency 200 --backoff-base 1h")
 			for name, flags := range handlers {
@@ -53,13 +59,14 @@ func TestSuddenBacklog(t *testing.T) {
 			if test.pages {
 				s.postPayments(2)
 				s.awaitNone("delivery")
+				s.raisePrimaryKeys()
 			}
 			s.exec(`VACUUM (ANALYZE, TRUNCATE false)`)
 			for range 6 { // PostgreSQL may keep a statement's sixth plan
 				s.postPayments(1)
 				s.runTasks()
 			}
-			s.fillAndDrain()
+			s.fillAndDrain(vendor)
 			if err := s.Stop(); err != nil {
 				t.Fatal(err)
 			}
@@ -71,22 +78,12 @@ func TestSuddenBacklog(t *testing.T) {
 // largestLookup is above the handlers' concurrency, which limits a claim, and below the lanes of one handler.
 const largestLookup = 3 * objects / 4
 
-// Each of these texts identifies statements.
-var (
-	// These search a whole index by design, although they run under pg.KeepPlans.
-	searches = []string{
-		"WITH suspect AS",      // for stranded deliveries
-		"claimed_at > now()",   // for claims with a time in the future
-		"ORDER BY turn_urgent", // for the lanes that 0.4.1 has queued
-	}
-	// These are planned on every execution, although their transaction has the settings of pg.KeepPlans.
-	planned = []string{"now(), 'DUPLICATE', k.id"}
-)
-
-func without(all []execution, texts []string) []execution {
-	return slices.DeleteFunc(all, func(e execution) bool {
-		return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(e.Text, text) })
-	})
+// searches identify the statements that search an index by design, although they run under pg.KeepPlans.
+var searches = []string{
+	"WITH suspect AS",           // for stranded deliveries
+	"claimed_at > now()",        // for claims with a time in the future
+	"ORDER BY turn_urgent",      // for the lanes that 0.4.1 has queued
+	"$1 AND review_at <= now()", // for a page of due lanes, past the locked ones
 }
 
 // judge lets a statement read the backlog a few times, but not once for each row or handler. A statement under
@@ -95,20 +92,54 @@ func judge(t *testing.T, all []execution) {
 	t.Helper()
 	deliveries := float64((1 + len(handlers)) * events)
 	wantAtMost(t, all, 4*deliveries, "rows in one step", (*step).handled)
-	all = without(all, planned)
-	kept := slices.DeleteFunc(without(all, searches), func(e execution) bool { return !e.keepsPlan() })
+	kept := slices.DeleteFunc(all, func(e execution) bool {
+		isIn := func(text string) bool { return strings.Contains(e.Text, text) }
+		return !e.keepsPlan() || slices.ContainsFunc(searches, isIn)
+	})
 	if len(kept) == 0 {
 		t.Fatal("the server has logged no statement with a cached plan")
 	}
 	wantAtMost(t, kept, largestLookup, "rows in one lookup of a cached plan", (*step).scanned)
 }
 
+// raisePrimaryKeys makes the primary keys cost one level more. A planner that expects one row chooses the index with the
+// fewest levels, and each connection remembers the levels that it last saw. So the plans would depend on which
+// connection has used which index. A partial index with more levels is left to the leader's VACUUM, which is off here.
+func (s *shop) raisePrimaryKeys() {
+	s.exec(`CREATE TABLESPACE higher LOCATION '' WITH (random_page_cost = 4.13)`)
+	s.exec(`ALTER INDEX delivery_pkey SET TABLESPACE higher`)
+	s.exec(`ALTER INDEX lane_pkey SET TABLESPACE higher`)
+}
+
+// fetchEvents gives work to a gap check and a relay.
+func (s *shop) fetchEvents(vendor *eventstest.Fake) {
+	source := rig.ListedSource(vendor, "listed")
+	source["gap_types"] = []string{"*"}
+	s.Call(s.t, http.MethodPost, "/sources", source, nil)
+	vendor.Add(events, time.Now().Add(-2*time.Hour), time.Second, "")
+	check := map[string]any{"since": time.Now().Add(-3 * time.Hour)}
+	s.Call(s.t, http.MethodPost, "/sources/listed/gaps/checks", check, nil)
+	s.awaitNone("gap_check WHERE finished_at IS NULL")
+
+	service := rig.OpenShop(s.t, s.world.Pool.Config().ConnString())
+	const write = `INSERT INTO outbox_task (ordering_key, biz_key, body)
+		SELECT nullif(n %% 3, 0), n, '{}' FROM generate_series(1, %d) AS n`
+	s.exec(fmt.Sprintf(write, 1) + `; DELETE FROM outbox_task`)
+	s.exec(`VACUUM (ANALYZE, TRUNCATE false) outbox_task`)
+	s.exec(fmt.Sprintf(write, events))
+	rig.RegisterOutbox(s.t, s.Instance, "orders", service.URL)
+	s.awaitNone("outbox_task WHERE status <> 'SUCCESS'")
+	s.run(`sources change orders --settings {"keep":"0s"}`)
+	s.awaitNone("outbox_task")
+}
+
 // fillAndDrain runs the background tasks at each stage of a backlog, and gives them work.
-func (s *shop) fillAndDrain() {
+func (s *shop) fillAndDrain(vendor *eventstest.Fake) {
 	s.rejects.Store(true)
 	s.run("handlers change deleted --delay 2h")
 	s.run("handlers pause stripe")
 	s.postBacklog()
+	s.fetchEvents(vendor)
 	s.runTasks()
 	s.exec(`UPDATE lane SET next = 1e18 WHERE handler_id = (SELECT id FROM handler WHERE name = 'stripe')`)
 	s.runTask("lane_repair")

@@ -17,7 +17,8 @@ import (
 var explainAll = map[string]string{
 	"autovacuum": "off", "shared_preload_libraries": "auto_explain", "auto_explain.log_min_duration": "0",
 	"auto_explain.log_analyze": "on", "auto_explain.log_timing": "off",
-	"auto_explain.log_settings": "on", "auto_explain.log_format": "json",
+	"auto_explain.log_settings": "on", "auto_explain.log_format": "json", "allow_in_place_tablespaces": "on",
+	"track_counts": "off", // or the leader's VACUUM would correct the statistics
 }
 
 // byTest marks the test's own statements, which aren't judged.
