@@ -161,7 +161,7 @@ func (a *applier) changeSource(ctx context.Context, path string, stored *inbox.S
 		change.Credentials = repeatedCredentials(in.Credentials, stored.Credentials)
 	}
 	send := func(change SourceChange) error {
-		_, err := a.api.ChangeSource(ctx, ChangeSourceRequestObject{Name: in.Name, Body: &change})
+		_, err := a.api.changeSource(ctx, ChangeSourceRequestObject{Name: in.Name, Body: &change})
 		return err
 	}
 

@@ -150,6 +150,18 @@ func (s *server) refusals(ctx context.Context, of *inbox.Reach) (map[int64]*Refu
 func (s *server) ChangeSource(
 	ctx context.Context, request ChangeSourceRequestObject,
 ) (ChangeSourceResponseObject, error) {
+	response, err := s.changeSource(ctx, request)
+	if err == nil && or(request.Body.Enabled, false) {
+		err = s.enableOutbox(ctx, request.Name)
+	}
+	return response, err
+}
+
+// changeSource is the part of ChangeSource that apply shares. A copy applies production's files, so a file's
+// "enabled: true" must not let it read production's outbox.
+func (s *server) changeSource(
+	ctx context.Context, request ChangeSourceRequestObject,
+) (ChangeSourceResponseObject, error) {
 	in := request.Body
 	if err := checkNewSecrets(ctx, in.Secrets); err != nil {
 		return nil, err

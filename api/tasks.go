@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
 // Tasks gives access to the tasks in a service's outbox.
@@ -101,4 +103,17 @@ func (s *server) changeTask(
 		return err
 	}
 	return orNotFound(change(tasks, ctx, id), "parked task", number)
+}
+
+// enableOutbox lets a source read an outbox although it has seen another installation there.
+func (s *server) enableOutbox(ctx context.Context, name string) error {
+	db, ok := s.cfg.Store.(interface{ Pool() pg.Pool })
+	if !ok {
+		return nil
+	}
+	source, err := s.cfg.Store.Source(ctx, name)
+	if err != nil || source.Kind() != inbox.SourceOutbox {
+		return err
+	}
+	return relaystate.EnableOutbox(ctx, db.Pool(), source.ID)
 }

@@ -15,6 +15,9 @@ func (v *verdict) backlog(s *inbox.Source, b *health.Backlog, countError string)
 	waits := formatCount(b.Waiting, "message waits", "messages wait") + " there."
 	switch v.Cause {
 	case health.Away:
+		if v.secondReader(s, b.Problem) {
+			return
+		}
 		v.report(severityError, kinds.away, about+kinds.awayProblem+b.Problem, kinds.awayEffect).
 			addCommand("inboxd sources change " + s.Name + " " + kinds.awayFlag)
 	case health.Unmeasured:
@@ -89,7 +92,8 @@ func (v *verdict) leftInBacklog(s *inbox.Source, m *sourceVitals) {
 	if parked := m.outbox.Parked; parked.N > 0 {
 		v.report(severityError, "outbox_parked",
 			formatCount(parked, "task is", "tasks are")+" parked in the outbox of the source "+s.Name,
-			"The events of parked tasks aren't sent until you retry the tasks.",
+			"The events of parked tasks aren't sent until you retry the tasks. Later events with the same ordering "+
+				"key have passed them, so a retry delivers them out of order.",
 		).addCommand("inboxd sources tasks retry " + s.Name + " --all")
 	}
 }

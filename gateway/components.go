@@ -21,11 +21,11 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lookup"
 	"github.com/inboxd/inboxd/internal/orderbreak"
+	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/retries"
 	"github.com/inboxd/inboxd/internal/tenants"
 	"github.com/inboxd/inboxd/leader"
-	"github.com/inboxd/inboxd/outbox/tasks"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/processor"
 	"github.com/inboxd/inboxd/providers/keys"
@@ -317,7 +317,7 @@ func (g *Gateway) openRelays(context.Context) error {
 		Open: func(ctx context.Context, s *inbox.Source) (relay.Store, error) {
 			limited := *s
 			limited.BodyLimit = cmp.Or(s.BodyLimit, g.cfg.Settings.BodyLimit)
-			return tasks.Open(ctx, &limited)
+			return outboxreader.Open(ctx, &limited, g.db.Pool(), g.owner)
 		},
 		OpenQueue: func(s *inbox.Source) (queue.Reader, error) {
 			reader, err := openQueue(s, g.forwarder, queue.Config{

@@ -13,6 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/leader"
 	"github.com/inboxd/inboxd/processor"
 )
@@ -67,6 +68,7 @@ const (
 // were written, and the claim query doesn't need to examine ordering keys.
 type relay struct {
 	Store
+	reader    *outboxreader.Store // the same Store, if it watches for other readers; otherwise nil
 	source    *inbox.Source
 	settings  inbox.OutboxSettings
 	inbox     Inbox
@@ -101,6 +103,8 @@ type group struct {
 func newRelay(source *inbox.Source, settings inbox.OutboxSettings, store Store, cfg Config, m *relayMetrics) *relay {
 	log := cfg.Logger.With().Str("source", source.Name).Logger()
 	r := &relay{Store: store, source: source, settings: settings, inbox: cfg.Inbox, log: log}
+	r.reader, _ = store.(*outboxreader.Store)
+	r.unavailable.Store(r.reader != nil) // until the first turn has admitted it
 	r.lease = leader.Lease{Store: store, Owner: cfg.Owner, Length: relayLease, Logger: log}
 	r.reclaimer = leader.Reclaimer{Store: store, Snapshots: r, Owner: cfg.Owner, Reclaimed: m.reclaimed, Logger: log}
 	r.processor = processor.New(processor.Config{
@@ -301,6 +305,13 @@ func (r *relay) setProblem(err error) {
 // turn takes or renews the leader's lease, which also shows whether the outbox is usable again. On the leader it then
 // reclaims expired claims, enables ordered claims and deletes finished tasks.
 func (r *relay) turn(ctx context.Context) error {
+	if r.reader != nil {
+		if err := r.reader.Admit(ctx, relayLease); errors.Is(err, outboxreader.ErrWait) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
 	if r.unavailable.Load() {
 		r.lease.Renew() // force a write, so that a read-only server doesn't appear healthy
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -43,15 +42,8 @@ func (w *spoolWorld) at(t *testing.T, url string) *rig.World {
 // dumpTo restores a dump into a new database on the same server.
 func (w *spoolWorld) dumpTo(t *testing.T, name string) *rig.World {
 	t.Helper()
-	if _, err := exec.LookPath("pg_dump"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("pg_dump isn't installed") // only outside CI, where a developer may lack the client programs
-	}
 	w.Exec(t, `CREATE DATABASE `+name)
-	const script = `pg_dump --format=custom --dbname="$0" | pg_restore --dbname="$1"`
-	out, err := exec.CommandContext(t.Context(), "sh", "-c", script, w.URL, w.server.URL(name)).CombinedOutput()
-	if err != nil {
-		t.Fatalf("copy the database: %v: %s", err, out)
-	}
+	w.CopyTo(t, w.server.URL(name))
 	return w.at(t, w.server.URL(name))
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -78,6 +79,18 @@ func (w *World) Dump(t *testing.T) string {
 		fmt.Fprintln(&text, table, strings.Join(lines, "\n"))
 	}
 	return text.String()
+}
+
+// CopyTo restores a dump of the world's database into the empty database at url.
+func (w *World) CopyTo(t *testing.T, url string) {
+	t.Helper()
+	if _, err := exec.LookPath("pg_dump"); err != nil && os.Getenv("CI") == "" {
+		t.Skip("pg_dump isn't installed") // only outside CI, where a developer may lack the client programs
+	}
+	const script = `pg_dump --format=custom --dbname="$0" | pg_restore --dbname="$1"`
+	if out, err := exec.CommandContext(t.Context(), "sh", "-c", script, w.URL, url).CombinedOutput(); err != nil {
+		t.Fatalf("copy the database: %v: %s", err, out)
+	}
 }
 
 // RestoreDump makes the database at url be the one that was dumped.
