@@ -26,6 +26,7 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 		sum := sha256.Sum256(m.Body)
 		m.SourceID, m.BodyHash, m.Headers = source.ID, [16]byte(sum[:16]), keptHeaders(m.Headers)
 		m.TypeRule = typerule.Unknown
+		scopeBizKey(source, m)
 		submitted.bytes += len(m.Body)
 	}
 	traced := s.traceEvents(source, messages)

@@ -3,6 +3,7 @@ package ingest
 import (
 	"crypto/sha256"
 	"encoding/json"
+	"strconv"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -39,9 +40,19 @@ func readEvent(source *inbox.Source, q *inbox.Quarantined) (*submission, error) 
 		return nil, err
 	}
 	sum := sha256.Sum256(q.Body)
-	return &submission{source: source, bytes: len(q.Body), messages: []inbox.Message{{
+	submitted := &submission{source: source, bytes: len(q.Body), messages: []inbox.Message{{
 		SourceID: source.ID, MessageID: kept.MessageID, MessageType: kept.MessageType, EventTime: kept.EventTime,
 		BizKey: kept.BizKey, OrderingKey: kept.OrderingKey, ContentType: kept.ContentType, Headers: kept.Headers,
 		Body: q.Body, BodyHash: [16]byte(sum[:16]), TypeRule: typerule.Unknown,
-	}}}, nil
+	}}}
+	scopeBizKey(source, &submitted.messages[0])
+	return submitted, nil
+}
+
+// scopeBizKey gives an outbox event's business key a scope of its own. The outbox has let the key commit, so the event
+// must be delivered even if the inbox still knows the key. The relay's repeats are recognized by their id.
+func scopeBizKey(source *inbox.Source, m *inbox.Message) {
+	if m.BizKey != "" && m.BizScope == "" && source.Kind() == inbox.SourceOutbox {
+		m.BizScope = strconv.FormatInt(source.ID, 10) + "/" + m.MessageID
+	}
 }

@@ -97,20 +97,28 @@ type tasksRetry struct {
 	waitFlags
 }
 
-func (cmd *tasksRetry) Run(ctx context.Context, c *commandIO, api *client.Client) (err error) {
-	var before list[client.Task] // only a parked task shows its message_id
-	if cmd.Wait {
-		if before, err = parkedTasks(ctx, c, api, cmd.Source, pageFlags{Limit: maxPage, All: true}); err != nil {
-			return err
-		}
+func (cmd *tasksRetry) Run(ctx context.Context, c *commandIO, api *client.Client) error {
+	// Only a parked task shows its message_id and its ordering key.
+	before, err := parkedTasks(ctx, c, api, cmd.Source, pageFlags{Limit: maxPage, All: true})
+	if err != nil && cmd.Wait {
+		return err
 	}
 	err = cmd.each(ctx, c, func(api *client.Client, id string, why client.Reason) (*http.Response, error) {
 		return api.RetryTask(ctx, cmd.Source, id, why)
 	})
-	if err != nil || !cmd.Wait {
+	if err != nil {
 		return err
 	}
 	retried := slices.DeleteFunc(before.Items, func(t client.Task) bool { return !slices.Contains(cmd.IDs, t.ID) })
+	for _, t := range retried {
+		if t.OrderingKey != nil {
+			fmt.Fprintf(c.err, "Task %s may arrive out of order: later events with the key %s have passed it.\n",
+				t.ID, orDash(t.OrderingKey))
+		}
+	}
+	if !cmd.Wait {
+		return nil
+	}
 	return cmd.awaitTasks(ctx, c, api, retried)
 }
 
