@@ -129,6 +129,14 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 		}
 		return
 	}
+	judge := Judge{Sources: sources, Handlers: handlers, Vitals: vitals}
+	if e.instance != nil {
+		judge.RefusedRatio, judge.Secrets = e.instance.RefusedRatio, e.instance.Secrets
+	}
+	if vitals.Counts.HeldBy != "" {
+		e.heldCopy(vitals.Counts.HeldBy, judge.Assess(within))
+		return
+	}
 	if within == nil {
 		if system != nil {
 			e.growth(system, sources)
@@ -139,10 +147,6 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 		e.exposures(ctx, store)
 		e.listener(sources, &vitals.Stats)
 		e.unregisteredPaths(ctx, store, sources, vitals.At)
-	}
-	judge := Judge{Sources: sources, Handlers: handlers, Vitals: vitals}
-	if e.instance != nil {
-		judge.RefusedRatio, judge.Secrets = e.instance.RefusedRatio, e.instance.Secrets
 	}
 	for _, a := range judge.Assess(within) {
 		e.found = append(e.found, a.Findings...)

@@ -54,6 +54,9 @@ func alarmMessage(h *inbox.Handler, n inbox.Notice) *inbox.Message {
 
 // alarmHandlers returns the handlers that get the notice over HTTP.
 func (g *Gateway) alarmHandlers(n inbox.Notice) []*inbox.Handler {
+	if !g.active.Load() {
+		return nil
+	}
 	snapshot := g.snapshots.Current()
 	return slices.DeleteFunc(slices.Clone(snapshot.Handlers), func(h *inbox.Handler) bool {
 		kind := handlerkind.Of(h)

@@ -243,15 +243,15 @@ func (g *Gateway) openLeader(context.Context) error {
 		archiver = &archive.Exporter{Store: db, Archive: store}
 	}
 	retention := leader.NewRetention(leader.RetentionConfig{
-		Store: db, Archiver: archiver, Leading: lead.Leading, Registerer: g.registry, Logger: log,
+		Store: db, Archiver: archiver, Leading: g.whileActive(lead.Leading), Registerer: g.registry, Logger: log,
 		AuditDays: settings.AuditDays, JobDays: settings.JobDays,
 	})
 	vacuum := leader.NewVacuum(leader.VacuumConfig{
 		Store: db, Teller: g.db, Leading: lead.Leading, Registerer: g.registry, Logger: log,
 	})
 	monitor := leader.NewMonitor(leader.MonitorConfig{
-		Store: watched, Snapshots: g.snapshots, Assess: g.openWatcher(), Leading: lead.Leading, Registerer: g.registry,
-		Logger: log,
+		Store: watched, Snapshots: g.snapshots, Assess: g.openWatcher(), Leading: g.whileActive(lead.Leading),
+		Registerer: g.registry, Logger: log,
 	})
 	g.components = append(g.components, lead.Run, monitor.Run, runner.Run, erasures.Run, retention.Run, vacuum.Run)
 	upkeep := &tenants.Upkeep{
@@ -329,7 +329,8 @@ func (g *Gateway) openRelays(context.Context) error {
 			return reader, setOwner(reader, s, g.db)
 		},
 		Inbox: g.ingest, States: g.db, Queues: g.db, Teller: g.db, Snapshots: g.snapshots, Owner: g.owner,
-		Registerer: g.registry, Logger: g.cfg.Log, Drain: g.cfg.Settings.Drain, Leaves: g.leavesSource,
+		Registerer: g.registry, Logger: g.cfg.Log, Drain: g.cfg.Settings.Drain,
+		Leaves: func(s *inbox.Source) bool { return !g.active.Load() || g.leavesSource(s) },
 	})
 	g.senders = append(g.senders, g.relays.Run)
 	return nil

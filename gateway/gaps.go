@@ -29,7 +29,7 @@ func (g *Gateway) openGapChecks(context.Context) error {
 		Spooled: g.hasOldSpooled,
 		Store:   g.adminDB, Snapshot: g.snapshots.Current, Now: g.snapshots.Now, Catalog: g.catalog, Transport: transport,
 		Inbox: &ingest.Fetched{Store: g.adminDB, Snapshots: g.snapshots, Committed: g.wakeProcessors, Failures: g.failures},
-		Tell:  g.leaderDB.Tell, Leading: g.leading, Registerer: g.registry, Logger: g.cfg.Log,
+		Tell:  g.leaderDB.Tell, Leading: g.whileActive(g.leading), Registerer: g.registry, Logger: g.cfg.Log,
 	})
 	g.components = append(g.components, runner.Run)
 	return nil

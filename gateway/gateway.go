@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -73,6 +74,7 @@ type Gateway struct {
 	snapshots *postgres.Snapshots
 	hints     *postgres.Hints
 	readiness *readiness
+	active    atomic.Bool // the database is known not to be a held copy; it is never reset
 
 	scrapeTokens *scrapeTokens
 	keyFile      missingKeyFile
@@ -165,6 +167,8 @@ func (g *Gateway) Run(ctx context.Context) error {
 		return err
 	} else if err != nil {
 		g.cfg.Log.Warn().Err(err).Msg("the database can't be read yet")
+	} else {
+		_, _ = g.checkHold(ctx) // awaitActive tries again
 	}
 	g.logFolderWarnings()
 	g.logSecretWarnings(ctx)
@@ -174,6 +178,9 @@ func (g *Gateway) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	context.AfterFunc(ctx, g.readiness.drain)
 	defer periodic.Start(ctx, g.cfg.Log, g.tasks...)()
+	if !g.cfg.Settings.ReadOnly {
+		group.Go(func() error { g.awaitActive(ctx); return nil })
+	}
 	for _, run := range g.components {
 		group.Go(func() error { return run(ctx) })
 	}

@@ -57,7 +57,7 @@ func (g *Gateway) report(ctx context.Context) (stop func()) {
 
 func (g *Gateway) watcherConfig(leading func() bool) health.WatcherConfig {
 	return health.WatcherConfig{
-		Store: g.incidents, Tell: g.leaderDB.Tell, Snapshot: g.snapshots.Current, Leading: leading,
+		Store: g.incidents, Tell: g.leaderDB.Tell, Snapshot: g.snapshots.Current, Leading: g.whileActive(leading),
 		Clock: g.snapshots.Now, Note: g.reporter.Note, Logger: g.cfg.Log,
 		Problems: func() []health.Problem { return g.reporter.Problems(g.snapshots.Current()) },
 	}
@@ -86,7 +86,7 @@ func (g *Gateway) openWatcher() func(*inbox.Snapshot, *inbox.Vitals) []inbox.Ass
 // serves reports whether this instance may claim a handler's deliveries. Without the secrets that they need, each
 // attempt would fail and use up a retry.
 func (g *Gateway) serves(h *inbox.Handler) bool {
-	if h.SecretFault != "" || !g.forwarder.Serves(h) {
+	if !g.active.Load() || h.SecretFault != "" || !g.forwarder.Serves(h) {
 		return false
 	}
 	needsSources := h.AsProvider || h.BuildsBody() // to sign as the provider, or to decrypt an event

@@ -118,7 +118,8 @@ func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) a
 	var pull *api.PullConfig
 	if g.processor != nil {
 		pull = &api.PullConfig{
-			Puller: g.processor, Snapshot: g.snapshots.Current, CheckReach: g.adminDB.CheckDeliveriesInReach,
+			Puller: heldPuller{g.processor, g.active.Load}, Snapshot: g.snapshots.Current,
+			CheckReach: g.adminDB.CheckDeliveriesInReach,
 		}
 	}
 	return api.Config{

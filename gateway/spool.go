@@ -68,6 +68,10 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 		// Without its key, the instance would set all files aside as unreadable, and they would lose their order.
 		Unable: func() error { return errors.Join(settings.keyFileError(), g.reporter.Unable()) },
 		Owner:  g.owner, Registerer: g.registry, Logger: g.cfg.Log,
+		IsHeldCopy: func(ctx context.Context) (bool, error) {
+			mark, err := g.checkHold(ctx)
+			return mark.HeldBy != "", err
+		},
 		Checked: func(began time.Time, err, unfit error) {
 			g.reporter.Note(health.TaskSpoolWrite, began, err)
 			g.reporter.Note(health.TaskSpoolOrder, began, unfit)

@@ -14,6 +14,8 @@ var examples = map[string][]string{
 	"serve":          {"inboxd serve --migrate --public-url https://hooks.example.com"},
 	"migrate up":     {"inboxd migrate up"},
 	"migrate status": {"inboxd migrate status"},
+	"copy hold":      {"inboxd copy hold --database-url postgres://db2/drill"},
+	"copy lift":      {"inboxd copy lift --database-url postgres://db2/staging"},
 	"check":          {"inboxd check"},
 
 	"connect": {"inboxd connect stripe --to https://shop.example/webhooks/stripe --secret-file -"},

@@ -51,6 +51,7 @@ type commands struct {
 	Serve   serveCommand   `cmd:"" everyday:"" group:"Run inboxd" help:"Run the server that receives and delivers webhooks."`
 	Migrate migrateCommand `cmd:"" group:"Run inboxd" help:"Apply or list migrations of the database schema."`
 	Check   checkCommand   `cmd:"" group:"Run inboxd" help:"Check the stored data for inconsistencies. Exits with status 1 if it finds any."`
+	Copy    copyCommand    `cmd:"" group:"Run inboxd" help:"Hold a copy of the database, for a drill or staging."`
 
 	Login    loginCommand    `cmd:"" everyday:"" group:"Sign in" help:"Store the URL of an installation and a token as a profile, which other commands then use."`
 	Logout   logoutCommand   `cmd:"" group:"Sign in" help:"Delete a stored profile."`

@@ -17,6 +17,8 @@ const verbLabels: Record<string, string> = {
   dry_run: 'compared secrets in a dry run',
   erase: 'erased',
   expire: 'expired',
+  hold: 'held',
+  lift: 'no longer held',
   pass: 'passed',
   rekey: 're-encrypted with a new key',
   release: 'tenant released',

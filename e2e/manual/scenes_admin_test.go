@@ -41,6 +41,8 @@ var adminScenes = scenes{
 		}
 	},
 	"guides/back-up#end": checkRestoredSource,
+
+	"guides/run-a-drill": prepareDrill,
 }
 
 // pasteAfter gives the text as standard input to the commands that have these words.
@@ -179,4 +181,17 @@ func loseDatabaseAndKey(t *testing.T, r *reader) {
 func checkRestoredSource(t *testing.T, r *reader) {
 	rig.WantTexts(t, "inboxd send", r.run(t, "inboxd send shop"), "200 OK")
 	r.await(t, "inboxd messages list --source shop | grep -c DONE", "3")
+}
+
+// prepareDrill creates the empty database, and finds ports for the copy.
+func prepareDrill(t *testing.T, r *reader) {
+	mountBackupDisks(t, r)
+	empty, ports := rig.NewWorld(t), rig.FreeAddresses(t, 2)
+	empty.Exec(t, `DROP SCHEMA public CASCADE; CREATE SCHEMA public`)
+	empty.Pool.Close()
+	r.replace("postgres://inboxd@localhost/drill", "'"+empty.URL+"'")
+	r.replace("127.0.0.1:8090", ports[0])
+	r.replace("127.0.0.1:8091", ports[1])
+	r.servers.Store(ports[1], true)
+	r.replace("$TOKEN", rig.WorldAt(t, r.databaseURL).Token)
 }

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/copyhold"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -101,6 +103,10 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	rows, _ = conn.Query(ctx, readDeletedSources)
 	v.Counts.DeletedSources, err = pgx.CollectRows(rows, pgx.RowTo[string])
 	if slices.Sort(v.Counts.DeletedSources); err != nil {
+		return err
+	}
+	mark, err := copyhold.Read(ctx, conn)
+	if v.Counts.HeldBy = mark.HeldBy; err != nil && !errors.Is(err, copyhold.ErrOldSchema) {
 		return err
 	}
 	rows, _ = conn.Query(ctx, readInstances)

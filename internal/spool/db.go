@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/copyhold"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -127,7 +128,7 @@ func (db *DB) Report(ctx context.Context, s *tally.Spool, began time.Time) error
 	if err != nil {
 		return fmt.Errorf("report the spool's size: %w", pg.MapError(err))
 	}
-	return nil
+	return copyhold.Decide(ctx, db.Shared.Pool(), "") // only the owner reports, so this database is no copy
 }
 
 const readReports = `
@@ -156,11 +157,20 @@ const (
 	actionDismiss inbox.Action = "spool.dismiss"
 )
 
-// Adopt makes a spool belong to this database.
+// Adopt makes a spool belong to this database, unless another one is seen at work on it.
 func (db *DB) Adopt(ctx context.Context, f Files, by inbox.Actor) error {
+	if other, err := f.otherAtWork(ctx, db); other != "" {
+		return fmt.Errorf("the database at %q is still using the spool, and would refuse requests in an outage without "+
+			"it; stop its instances first, or give this one its own --spool", other)
+	} else if err != nil && !errors.Is(err, errDamagedOwner) {
+		return err
+	}
 	identity, err := f.identify(ctx, db)
 	if err == nil {
 		err = f.setOwner(ctx, identity)
+	}
+	if err == nil {
+		err = copyhold.Adopted(ctx, db.Shared.Pool(), by)
 	}
 	if err != nil {
 		return err

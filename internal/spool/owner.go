@@ -15,6 +15,8 @@ const (
 	renewalSlack  = 10 * time.Second
 )
 
+var errDamagedOwner = fmt.Errorf("the spool's file %q is damaged; inboxd spool adopt replaces it", ownerName)
+
 // renewal returns how often instances renew the record while its database works.
 func (f Files) renewal() time.Duration {
 	if f.isFolder() {
@@ -39,7 +41,7 @@ func (f Files) owner(ctx context.Context) (*Identity, error) {
 	var owner Identity
 	err = json.Unmarshal(content, &owner)
 	if err != nil || len(owner.Routes) == 0 {
-		return nil, fmt.Errorf("the spool's file %q is damaged; inboxd spool adopt replaces it", ownerName)
+		return nil, errDamagedOwner
 	}
 	return &owner, nil
 }

@@ -3,6 +3,7 @@ package spool
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 )
 
@@ -51,6 +52,13 @@ func (s *Spool) CheckOwner(ctx context.Context, maxAge time.Duration) error {
 		silence = 0 // this instance's URL led to the owner, so it doesn't lead to a copy
 	}
 	v := newVerdict(identity, owner, silence, time.Now())
+	if s.cfg.IsHeldCopy != nil {
+		if held, err := s.cfg.IsHeldCopy(ctx); err != nil {
+			return err
+		} else if held {
+			v.err = fmt.Errorf("%w, and this one is held as a copy", ErrForeign)
+		}
+	}
 	becameForeign := errors.Is(v.err, ErrForeign) && !errors.Is(last.err, ErrForeign)
 	if becameForeign {
 		s.cfg.Logger.Error().Err(v.err).Msg("this instance doesn't use the spool")

@@ -51,6 +51,9 @@ type Config struct {
 
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
+
+	// IsHeldCopy reports whether the database is held as a copy, which uses no spool. It may be nil.
+	IsHeldCopy func(context.Context) (bool, error)
 }
 
 // Spool is one instance's use of a spool.

@@ -72,6 +72,7 @@ type Counts struct {
 	Discards       []Discard             // of the handlers that were deleted recently
 	DeletedSources []string              // sorted; without the names that are in use again
 	Instances      []Instance            // empty for a scoped token
+	HeldBy         string                // see copyhold.Mark
 }
 
 // Limit describes the running instances that send a handler fewer requests at a time than its concurrency allows.

@@ -1,0 +1,28 @@
+package doctor
+
+import (
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/copyhold"
+)
+
+// heldCopy reports the hold in place of the findings that follow from it. It keeps those of secrets, because a drill
+// must show whether the key works. Only a person knows whether the hold may end, so the finding has no command.
+func (e *examination) heldCopy(heldBy string, assessments []inbox.Assessment) {
+	problem := "This database is held as a copy."
+	effect := "Nothing is delivered, read from queues or outboxes, fetched, archived or deleted by retention. No alerts " +
+		"or heartbeats are sent. To use it for staging, redirect its handlers and sources, and then run `inboxd copy lift`."
+	if heldBy == copyhold.BySpool {
+		problem = "This database is held as a copy, because another database was at work on its spool after the restore."
+		effect += " If it replaces that database, stop the old instances and run `inboxd spool adopt` instead."
+	}
+	e.report(severityError, "copy_held", problem, effect)
+	for _, a := range assessments {
+		for _, f := range a.Findings {
+			if strings.HasSuffix(f.Kind, "_secret") {
+				e.found = append(e.found, f)
+			}
+		}
+	}
+}
