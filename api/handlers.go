@@ -269,6 +269,9 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 	if h.AsProvider && r.ResponseStatus == http.StatusBadRequest {
 		note += " Many apps also answer 400 if they have another secret than the source, so check the app's log."
 	}
+	if h.AsProvider {
+		note += hostAdvice(h, r.ResponseStatus)
+	}
 	return PingHandler200JSONResponse{
 		OK: r.Verdict == inbox.VerdictDone, ResponseStatus: some(r.ResponseStatus), Duration: r.Duration.String(),
 		Class: string(r.Class), Error: r.Error, ResponseBody: strings.ToValidUTF8(string(r.ResponseBody), "\uFFFD"),
