@@ -249,8 +249,11 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		effect = fmt.Sprintf("Only %d of %d recent messages got through at the first attempt. %s",
 			m.Through, m.Through+m.Missed, effect)
 	}
+	if m.Types.Throttled {
+		effect += " It answers 429, so set the handler's --rate-limit to what it can take."
+	}
 	if v.Extent != health.NoneGetsThrough {
-		effect += failingTypes(h, m.Types.Failing)
+		effect += failingTypes(m.Types.Failing) + filterAdvice(h, m.Types.Unwanted)
 	}
 	f := v.report(severityError, "handler_failing",
 		"The handler "+h.Name+" is failing: "+cmp.Or(m.lastError(), "its latest attempts have failed"), effect)

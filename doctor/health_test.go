@@ -240,19 +240,32 @@ func TestExtentOfAFailure(t *testing.T) {
 		{"only the rejected type has arrived lately", "handler_failing most_fail", named, 100, true},
 		{"a type that worked fails too", "handler_failing none_gets_through", "No message has got through since", 100, false},
 	} {
-		backlog := map[inbox.Status]inbox.Count{inbox.Failed: {N: 70}}
+		backlog, rejected := map[inbox.Status]inbox.Count{inbox.Failed: {N: 70}}, []string{"charge.updated"}
 		judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app"}}, Vitals: &inbox.Vitals{
 			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{{HandlerID: 1, Backlog: backlog}}},
 			Activity: map[int64]inbox.Activity{1: {DoneAt: ago(test.doneAgo), FailedAt: ago(1), Recent: "-+--"}},
 			Counts: tally.Counts{
 				Progress: map[int64]tally.Progress{1: {Through: 30, Missed: 70, Stuck: 70}},
-				Types:    map[int64]tally.Types{1: {Failing: []string{"charge.updated"}, OnlyUsual: test.onlyUsual}},
+				Types:    map[int64]tally.Types{1: {Failing: rejected, Unwanted: rejected, OnlyUsual: test.onlyUsual}},
 			},
 		}}
 		got := judge.Assess(nil)[0].Trouble
 		if strings.TrimSpace(got.Kinds) != test.kinds || !strings.Contains(got.Summary, test.says) {
 			t.Errorf("%s: the trouble is %q: %s\nwant %q: %s", test.name, got.Kinds, got.Summary, test.kinds, test.says)
 		}
+	}
+}
+
+func TestFilterAdviceIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	const filter = `message_type != "a" && message_type != "b"`
+	h, unwanted := &inbox.Handler{Name: "app"}, []string{"a", "b"}
+	if got := filterAdvice(h, unwanted); !strings.HasSuffix(got, "'"+filter+"'") {
+		t.Errorf("the advice is %q, want the filter %s", got, filter)
+	}
+	h.Expression = filter
+	if got := filterAdvice(h, unwanted); got != "" {
+		t.Errorf("after its command, the advice is %q", got)
 	}
 }
 

@@ -26,8 +26,8 @@ func (v *verdict) doubtfulTypes(h *inbox.Handler) {
 	}
 }
 
-// failingTypes returns sentences that name the types on which a handler fails, with a space before them, or "".
-func failingTypes(h *inbox.Handler, types []string) string {
+// failingTypes returns a sentence that names the types on which a handler fails, with a space before it, or "".
+func failingTypes(types []string) string {
 	const shown = 5
 	if len(types) == 0 || types[0] == "" {
 		return ""
@@ -36,13 +36,28 @@ func failingTypes(h *inbox.Handler, types []string) string {
 	for _, messageType := range types[:min(len(types), shown)] {
 		names = append(names, strconv.Quote(messageType))
 	}
-	filter := "message_type != " + names[0]
-	if h.Expression != "" {
-		filter = "(" + h.Expression + ") && " + filter
-	}
 	if len(types) > shown {
 		names = append(names, "and others")
 	}
-	return fmt.Sprintf(" These types fail: %s. If the handler doesn't need a type, filter it out: "+
-		"inboxd handlers change %s --expression %s", strings.Join(names, ", "), h.Name, ShellWord(filter))
+	return " These types fail: " + strings.Join(names, ", ") + "."
+}
+
+// filterAdvice is like failingTypes, for the command that filters out the unwanted types which the handler still gets.
+func filterAdvice(h *inbox.Handler, unwanted []string) string {
+	var conditions []string
+	for _, messageType := range unwanted {
+		condition := "message_type != " + strconv.Quote(messageType)
+		if messageType != "" && !strings.Contains(h.Expression, condition) {
+			conditions = append(conditions, condition)
+		}
+	}
+	if len(conditions) == 0 {
+		return ""
+	}
+	filter := strings.Join(conditions, " && ")
+	if h.Expression != "" {
+		filter = "(" + h.Expression + ") && " + filter
+	}
+	return " If the handler doesn't need a type, filter it out: inboxd handlers change " + h.Name + " --expression " +
+		ShellWord(filter)
 }

@@ -36,7 +36,7 @@ WHERE NOT active AND wal_status <> 'reserved' AND NOT pg_is_in_recovery()
 ORDER BY slot_name`
 
 	// readLatestFailures checks a few deliveries of each handler. Those that are due last have usually failed most
-	// recently.
+	// recently. Of those, it takes one with the most frequent answer, because a single Retry-After can be due last.
 	readLatestFailures = `
 SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_id,
        coalesce((SELECT min(a.finished_at) - f.received_at FROM attempt AS a
@@ -44,14 +44,16 @@ SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_i
                    AND a.response_status = ANY (@refusals) AND strpos(f.last_error, a.error) > 0), '0')
 FROM handler AS h
 CROSS JOIN LATERAL (
-    (SELECT *
-     FROM ((SELECT id, ` + pg.ShownStatus + ` AS status, last_error, next_retry_time, source_id, received_at
+    (SELECT id, status, last_error, max(next_retry_time) OVER () AS next_retry_time, source_id, received_at
+     FROM ((SELECT id, ` + pg.ShownStatus + ` AS status, last_error, next_retry_time, source_id, received_at,
+                   last_response_status
             FROM delivery WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
             ORDER BY next_retry_time DESC, id DESC LIMIT @look)
            UNION ALL
-           (SELECT id, 'FAILED', last_error, coalesce(resume_at, now()), source_id, received_at
+           (SELECT id, 'FAILED', last_error, coalesce(resume_at, now()), source_id, received_at, last_response_status
             FROM delivery WHERE handler_id = h.id AND ` + pg.IsPassed + ` LIMIT @look)) AS d
-     WHERE status = 'FAILED' AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources)) LIMIT 1)
+     WHERE status = 'FAILED' AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
+     ORDER BY count(*) OVER (PARTITION BY last_response_status) DESC, d.next_retry_time DESC, id DESC LIMIT 1)
     UNION ALL
     (SELECT *
      FROM (SELECT id, status, last_error, next_retry_time, source_id, received_at FROM delivery

@@ -81,7 +81,7 @@ func (cmd *handlerCommand) run(c *commandIO, call func(api *client.Client) (*htt
 // printWarnings prints the warnings in a response of the API.
 func printWarnings(c *commandIO, warnings []string) {
 	for _, warning := range warnings {
-		fmt.Fprintf(c.err, "Warning: %s\n", untrusted(warning))
+		fmt.Fprintf(c.err, "Warning: %s\n", oneLine(warning))
 	}
 }
 
@@ -355,7 +355,7 @@ func (cmd *handlersPing) Run(ctx context.Context, c *commandIO, api *client.Clie
 			fmt.Fprintf(w, "%s\n", untrusted(ping.ResponseBody))
 		}
 		if ping.Note != nil {
-			fmt.Fprintf(w, "%s\n", untrusted(*ping.Note))
+			fmt.Fprintf(w, "%s\n", oneLine(*ping.Note))
 		}
 	})
 	if err == nil && !ping.OK {

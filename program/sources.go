@@ -123,7 +123,7 @@ func (cmd *sourcesTest) Run(ctx context.Context, c *commandIO, api *client.Clien
 				orDash(tested.RefusedFor), orDash(tested.Advice), tested.ResponseStatus, untrusted(tested.ResponseBody))
 		}
 		for _, remark := range tested.Remarks {
-			fmt.Fprintln(w, untrusted(remark))
+			fmt.Fprintln(w, oneLine(remark))
 		}
 	})
 	if err == nil && tested.Result == client.TestRefused {
@@ -257,6 +257,7 @@ func printSourceURL(w io.Writer, source client.Source, secrets ...string) {
 		fmt.Fprintf(w, line, untrusted(*source.URL))
 	case len(secrets) == 1 && !inbox.Secret(secrets[0]).Reference():
 		fmt.Fprintf(w, line, untrusted(*source.URL+"?"+url.Values{*name: secrets}.Encode()))
+		fmt.Fprintln(w, "Warning: This URL contains the secret. Keep this output out of logs, such as those of a script.")
 	default:
 		fmt.Fprintf(w, line+"Replace SECRET with the source's secret.\n", untrusted(*source.URL+"?"+*name+"=SECRET"))
 	}

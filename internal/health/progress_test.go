@@ -82,11 +82,12 @@ func TestFailingTypes(t *testing.T) {
 		result      func(inbox.Claim) inbox.Result
 		want        string
 	}{
-		{"unknown", storetest.Failed, "{[] false}"},
-		{"paid", storetest.Done, "{[] false}"},
-		{"unknown", storetest.Failed, "{[unknown] true}"},
-		{"paid", storetest.Failed, "{[unknown paid] false}"},
-		{"shipped", storetest.Done, "{[unknown paid] true}"},
+		{"unknown", answers(400), "{[] false [] false}"},
+		{"paid", storetest.Done, "{[] false [] false}"},
+		{"unknown", answers(400), "{[unknown] true [unknown] false}"},
+		{"paid", answers(400), "{[unknown paid] false [unknown] false}"},
+		{"shipped", storetest.Done, "{[unknown paid] true [unknown] false}"},
+		{"unknown", answers(500), "{[unknown paid] true [] false}"}, // the app's database may be down
 	} {
 		m := f.NewMessage(fmt.Sprint(n))
 		m.MessageType = step.messageType
@@ -100,6 +101,34 @@ func TestFailingTypes(t *testing.T) {
 		}
 		if got := fmt.Sprint(v.Counts.Types[f.HandlerID]); got != step.want {
 			t.Errorf("after message %d, the types are %s, want %s", n, got, step.want)
+		}
+	}
+}
+
+// answers returns a failure with the status.
+func answers(status int) func(inbox.Claim) inbox.Result {
+	return func(c inbox.Claim) inbox.Result {
+		r := storetest.Failed(c)
+		r.ResponseStatus, r.Error, r.Delay = status, fmt.Sprint("answered ", status), time.Hour
+		return r
+	}
+}
+
+func TestTheUsualAnswerIsNamed(t *testing.T) {
+	t.Parallel()
+	for usual, statuses := range map[int][]int{500: {500, 500, 429}, 429: {429, 429, 500}} {
+		f := storetest.New(t)
+		for n, status := range statuses {
+			f.MustInsert(t, f.NewMessage(fmt.Sprint(n)))
+			f.MustRecord(t, answers(status)(f.MustClaim(t, 1)[0]))
+		}
+		v, err := f.Vitals(t.Context(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		named, throttled := v.Failures[0].Error, v.Counts.Types[f.HandlerID].Throttled
+		if named != fmt.Sprint("answered ", usual) || throttled != (usual == 429) {
+			t.Errorf("after %v, the failure is %q, and Throttled is %t", statuses, named, throttled)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"net/http"
 	"slices"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 // readFailed samples a handler's failed deliveries. It takes those that are due first, and the newest, which may wait
 // in a lane.
 const readFailed = `
-SELECT id, received_at, first_failed_at
+SELECT id, received_at, first_failed_at, coalesce(last_response_status, 0)
 FROM ((SELECT * FROM delivery WHERE handler_id = @handler AND status IN ('PENDING', 'FAILED')
        ORDER BY next_retry_time, id LIMIT 100)
       UNION ALL
@@ -32,13 +33,14 @@ func measureTypes(
 	var (
 		id                   int64
 		receivedAt, failedAt time.Time
+		status               int
 		messages             pg.IDSpan
 	)
-	firstFailed := make(map[int64]time.Time)
+	firstFailed, statuses := make(map[int64]time.Time), make(map[int64]int)
 	rows, _ := conn.Query(ctx, readFailed, pg.Planned, pgx.StrictNamedArgs{"handler": handler, "sources": sources})
-	if _, err := pgx.ForEachRow(rows, []any{&id, &receivedAt, &failedAt}, func() error {
+	if _, err := pgx.ForEachRow(rows, []any{&id, &receivedAt, &failedAt, &status}, func() error {
 		messages.Add(id, receivedAt)
-		firstFailed[id] = failedAt
+		firstFailed[id], statuses[id] = failedAt, status
 		return nil
 	}); err != nil || len(firstFailed) == 0 {
 		return tally.Types{}, err
@@ -49,13 +51,25 @@ func measureTypes(
 	}
 	accepted, err := browse.LatestAccepted(ctx, conn, handler, sources, now.Add(-24*time.Hour))
 	failures, usual := make(map[string]int), len(accepted) > 0
+	inDoubt, outlasted, throttled := make(map[string]bool), make(map[string]bool), 0
 	for id, messageType := range types {
 		failures[messageType]++
 		worked := slices.ContainsFunc(accepted, func(a browse.Accepted) bool { return a.Type == messageType })
 		if worked && firstFailed[id].After(accepted[0].At) {
 			usual = false
 		}
+		if worked || statuses[id] != http.StatusBadRequest && statuses[id] != http.StatusUnprocessableEntity {
+			inDoubt[messageType] = true
+		}
+		if len(accepted) > 0 && accepted[0].At.After(firstFailed[id]) {
+			outlasted[messageType] = true
+		}
+		if statuses[id] == http.StatusTooManyRequests {
+			throttled++
+		}
 	}
 	mostFirst := func(a, b string) int { return cmp.Or(cmp.Compare(failures[b], failures[a]), cmp.Compare(a, b)) }
-	return tally.Types{Failing: slices.SortedFunc(maps.Keys(failures), mostFirst), OnlyUsual: usual}, err
+	failing := slices.SortedFunc(maps.Keys(failures), mostFirst)
+	unwanted := slices.DeleteFunc(slices.Clone(failing), func(t string) bool { return inDoubt[t] || !outlasted[t] })
+	return tally.Types{Failing: failing, OnlyUsual: usual, Unwanted: unwanted, Throttled: 2*throttled > len(types)}, err
 }

@@ -98,6 +98,10 @@ type Types struct {
 	Failing []string // the most frequent first
 	// OnlyUsual is true if the handler has accepted messages, and none of their types has begun to fail since the last.
 	OnlyUsual bool
+	// Unwanted are the failing types that the handler hasn't accepted lately, and has only rejected with 400 or 422 while
+	// it accepted others.
+	Unwanted  []string
+	Throttled bool // most of the failures are answers of 429
 }
 
 // OrderBreaks are the messages that a handler has accepted after newer ones, because they were passed or quarantined.
