@@ -339,7 +339,11 @@ linters:
               desc: each system has its driver below queue
         only-kafka-imports-franz-go:
           list-mode: lax
-          files: ["$all", "!${base-path}/queue/kafka/**", "!${base-path}/e2e/**"]
+          files:
+            - "$all"
+            - "!${base-path}/queue/kafka/**"
+            - "!${base-path}/e2e/**"
+            - "!${base-path}/internal/testing/kafkatest/**" # creates topics and users for tests
           deny:
             - pkg: github.com/twmb/franz-go
               desc: each system has its driver below queue

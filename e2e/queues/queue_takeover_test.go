@@ -14,9 +14,7 @@ import (
 // freezes. With -v it logs how long the next messages took.
 func TestQueueTakeover(t *testing.T) {
 	t.Parallel()
-	for name, start := range map[string]func(*testing.T) *rig.Broker{
-		"rabbit": newRabbit, "kafka": newKafka, "nats": rig.NewNATS,
-	} {
+	for name, start := range brokers() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			takeovers(t, start(t))

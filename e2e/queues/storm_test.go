@@ -18,6 +18,8 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/kafkatest"
+	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/queue"
 	"github.com/inboxd/inboxd/queue/kafka"
@@ -65,6 +67,23 @@ func newKafka(t *testing.T) *rig.Broker {
 	}
 	b.Run(t, "kafka")
 	return b
+}
+
+func newApacheKafka(t *testing.T) *rig.Broker {
+	b := kafkatest.New(t)
+	b.CreateTopic(t, "in", 4)
+	b.CreateTopic(t, "out", 1, "max.message.bytes="+strconv.Itoa(rig.OutLimit))
+	return &rig.Broker{
+		Driver: kafka.Driver{}, Address: "kafka://" + b.Addr, Kill: b.Kill, Start: b.Start,
+		ToIn: "topic=in", FromIn: "topic=in", ToOut: "topic={message_type}", FromOut: "topic=out&group=test",
+	}
+}
+
+// brokers returns the function that starts each system. Only the long run has the time to start Apache Kafka for it.
+func brokers() map[string]func(*testing.T) *rig.Broker {
+	return map[string]func(*testing.T) *rig.Broker{
+		"rabbit": newRabbit, "kafka": long.Or(newKafka, newApacheKafka), "nats": rig.NewNATS,
+	}
 }
 
 // stormKeys is how many ordering keys there are. The messages of a key are sent one after the other.
@@ -116,8 +135,7 @@ func (f *flood) send(ctx context.Context, from, to int) {
 // TestStorm: inboxd, PostgreSQL and the broker are killed in turn while messages come by a queue and go out to another.
 func TestStorm(t *testing.T) {
 	t.Parallel()
-	systems := map[string]func(*testing.T) *rig.Broker{"rabbit": newRabbit, "kafka": newKafka, "nats": rig.NewNATS}
-	for name, start := range systems {
+	for name, start := range brokers() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			storm(t, start(t), *stormMessages)

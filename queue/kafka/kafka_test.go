@@ -137,8 +137,7 @@ func TestContract(t *testing.T) {
 	t.Parallel()
 	b := start(t, kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-256", user, password))
 	login := kgo.SASL(scram.Auth{User: user, Pass: password}.AsSha256Mechanism())
-	queuetest.Run(t, queuetest.Broker{
-		Driver:      kafka.Driver{},
+	runContract(t, queuetest.Broker{
 		Source:      b.url("topic=QUEUE&group=QUEUE&sasl=scram-sha-256"),
 		Handler:     b.url("topic=QUEUE&sasl=scram-sha-256"),
 		Credentials: &inbox.Credentials{Basic: &inbox.BasicCredential{Username: user, Password: password}},
@@ -147,23 +146,26 @@ func TestContract(t *testing.T) {
 				t.Fatal(err)
 			}
 		},
-		Put: func(t testing.TB, name string, messages ...queue.Outgoing) {
-			put(t, b.client(t, login), name, messages...)
-		},
-		Take: func(t testing.TB, name, last string) []queue.Outgoing {
-			return take(t, b.client(t, login, kgo.ConsumeTopics(name)), last)
-		},
-		PutUnusual: func(t testing.TB, name string) (int, func(string)) {
-			records := unusual()
-			produce(t, b.client(t, login), name, records...)
-			return len(records), func(copied string) {
-				sameRecords(t, consume(t, b.client(t, login, kgo.ConsumeTopics(copied)), len(records)), records)
-			}
-		},
-		Stop:     func(testing.TB) { b.Close() },
-		Start:    b.start,
-		TooLarge: 1 << 20,
-	})
+		Stop:  func(testing.TB) { b.Close() },
+		Start: b.start,
+	}, func(t testing.TB, options ...kgo.Opt) *kgo.Client { return b.client(t, append(options, login)...) })
+}
+
+// runContract completes b with what is the same for all brokers, and runs the contract's tests.
+func runContract(t *testing.T, b queuetest.Broker, client func(testing.TB, ...kgo.Opt) *kgo.Client) {
+	b.Driver, b.TooLarge = kafka.Driver{}, 1<<20
+	b.Put = func(t testing.TB, name string, messages ...queue.Outgoing) { put(t, client(t), name, messages...) }
+	b.Take = func(t testing.TB, name, last string) []queue.Outgoing {
+		return take(t, client(t, kgo.ConsumeTopics(name)), last)
+	}
+	b.PutUnusual = func(t testing.TB, name string) (int, func(string)) {
+		records := unusual()
+		produce(t, client(t), name, records...)
+		return len(records), func(copied string) {
+			sameRecords(t, consume(t, client(t, kgo.ConsumeTopics(copied)), len(records)), records)
+		}
+	}
+	queuetest.Run(t, b)
 }
 
 func config(t testing.TB, address string, credentials *inbox.Credentials) queue.Config {
@@ -645,13 +647,17 @@ func TestTransactions(t *testing.T) {
 // Readers that come and go share the partitions. Everything is stored, and each key in its order.
 func TestShared(t *testing.T) {
 	t.Parallel()
-	const keys, each = 20, 200
 	b := start(t, kfake.SeedTopics(6, "orders"))
+	sharePartitions(t, b.client(t), "orders", b.url("topic=orders"))
+}
+
+func sharePartitions(t *testing.T, client *kgo.Client, topic, address string) {
+	const keys, each = 20, 200
 	var messages []queue.Outgoing
 	for i := range keys * each {
 		messages = append(messages, queue.Outgoing{Key: strconv.Itoa(i % keys), Body: []byte(strconv.Itoa(i / keys))})
 	}
-	put(t, b.client(t), "orders", messages...)
+	put(t, client, topic, messages...)
 
 	var mu sync.Mutex
 	stored, seen := 0, map[string]int{} // by key, how many of it
@@ -660,7 +666,7 @@ func TestShared(t *testing.T) {
 	var readers sync.WaitGroup
 	var read func(generation int)
 	read = func(generation int) {
-		r := open(t, config(t, b.url("topic=orders"), nil))
+		r := open(t, config(t, address, nil))
 		defer r.Close()
 		for batches := 0; ctx.Err() == nil; batches++ {
 			if batches == 10 && generation < 3 {
