@@ -166,6 +166,10 @@ func (c *client) explain(err error, topic string) error {
 	switch {
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
 		return fmt.Errorf("the broker refuses %s: %w", c.who, kerr.SaslAuthenticationFailed)
+	case errors.Is(err, kerr.UnsupportedSaslMechanism):
+		return fmt.Errorf("the broker wants another kind of login. Change sasl= in the URL, or the credentials: %w", err)
+	case errors.Is(err, kerr.IllegalSaslState):
+		return fmt.Errorf("the broker expects no login on this port. Change the port, or remove the credentials: %w", err)
 	case errors.Is(err, io.EOF):
 		const why = "the broker closes the connection. It may want TLS, as in kafka+tls://, or other credentials"
 		return fmt.Errorf(why+": %w", err)
@@ -173,6 +177,8 @@ func (c *client) explain(err error, topic string) error {
 		return fmt.Errorf("there is no topic %q. Create it, because inboxd doesn't create topics: %w", topic, err)
 	case errors.Is(err, kerr.TopicAuthorizationFailed):
 		return fmt.Errorf("%s don't allow access to the topic %q: %w", c.who, topic, err)
+	case errors.Is(err, kerr.GroupAuthorizationFailed):
+		return fmt.Errorf("%s need the permission Read on the group %q: %w", c.who, c.OptValue(kgo.ConsumerGroup), err)
 	}
 	return err
 }

@@ -37,7 +37,7 @@ type writer struct {
 	turns   *semaphore.Weighted // each call acquires 1; a call that needs exclusive use acquires everyone
 	sent    atomic.Int64        // messages that the client is still sending, even after Write has returned
 	denied  atomic.Bool         // a write was denied, and the permission hasn't been seen since
-	stale   atomic.Bool         // a topic was deleted, and the client wouldn't write to a recreated one
+	stale   atomic.Bool         // the client can't recover from a deleted topic or a refused producer id
 
 	mu     sync.Mutex
 	closed bool
@@ -269,7 +269,11 @@ func (w *writer) failed(err error, topic string) error {
 		w.denied.Store(true)
 		return fmt.Errorf("%w: %w", queue.ErrNotSent, w.explain(err, topic))
 	case errors.Is(err, kerr.ClusterAuthorizationFailed):
-		return fmt.Errorf("%w: %s lack the right IdempotentWrite on the cluster: %w", queue.ErrNotSent, w.who, err)
+		// The broker has refused a producer id, as it does if the user may write to no topic. The client never asks again.
+		w.stale.Store(true)
+		w.denied.Store(true)
+		return fmt.Errorf("%w: %s need the permission Write on the topic %q, and before Kafka 3.0 IdempotentWrite on the "+
+			"cluster: %w", queue.ErrNotSent, w.who, topic, err)
 	case errors.Is(err, kerr.UnsupportedCompressionType):
 		return fmt.Errorf("the broker doesn't support this compression; remove compression= from the URL: %w", err)
 	}
