@@ -314,10 +314,20 @@ func closeEndsNext(f *fixture) {
 	r.Close()
 }
 
+// answerToNext returns the error of the first Next that the server answers. On a busy machine, a driver may give up
+// before that.
+func (f *fixture) answerToNext(r queue.Reader) error {
+	for {
+		_, err := r.Next(f.ctx, 1)
+		if err == nil || f.ctx.Err() != nil || !strings.Contains(err.Error(), "doesn't answer") {
+			return err
+		}
+	}
+}
+
 func findsQueue(f *fixture) {
 	r := f.reader()
-	_, err := r.Next(f.ctx, 1)
-	f.refusal(err, f.name, "")
+	f.refusal(f.answerToNext(r), f.name, "")
 	f.Make(f, f.name)
 	put := messages(0, 1)
 	f.Put(f, f.name, put...)
@@ -333,8 +343,7 @@ func readerPassword(f *fixture) {
 		f.Fatal(err)
 	}
 	defer r.Close()
-	_, err = r.Next(f.ctx, 1)
-	f.refusal(err, "credentials", password)
+	f.refusal(f.answerToNext(r), "credentials", password)
 }
 
 func counts(f *fixture) {
