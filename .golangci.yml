@@ -159,7 +159,7 @@ linters:
 
         tables: # below the parts and the features, which all may use them
           list-mode: strict
-          files: ["${base-path}/internal/{filters,handlerkind}/**", "!$test"]
+          files: ["${base-path}/internal/{filters,handlerkind,kafkagroup}/**", "!$test"]
           allow:
             - $gostd
             - github.com/inboxd/inboxd/inbox$
@@ -316,6 +316,7 @@ linters:
           files: ["${base-path}/queue/**"]
           allow:
             - github.com/inboxd/inboxd/inbox$
+            - github.com/inboxd/inboxd/internal/kafkagroup$ # has the default group
             - github.com/inboxd/inboxd/internal/lib/loopback$ # tests start servers
             - github.com/inboxd/inboxd/internal/lib/memo$
             - github.com/inboxd/inboxd/queue

@@ -222,6 +222,9 @@ func (a *applier) run(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := a.checkKafkaGroups(ctx); err != nil {
+		return err
+	}
 	return a.refusal()
 }
 

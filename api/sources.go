@@ -100,6 +100,9 @@ func (s *server) CreateSource(
 	if err := s.checkStrictSecrets(ctx, source, in.Secrets, in.Access); err != nil {
 		return nil, err
 	}
+	if err := s.checkKafkaGroup(ctx, source); err != nil {
+		return nil, err
+	}
 	if err := s.cfg.Store.CreateSource(ctx, actor(ctx), source); err != nil {
 		return nil, orNameTaken(err, "source", in.Name)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/kafkagroup"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
@@ -31,10 +32,12 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 	all := make([]inbox.Assessment, 0, len(j.Sources)+len(j.Handlers))
 	v, measured := new(verdict), new(handlerVitals)
 	sources, handlers := sourceVitalsOf(j.Vitals), handlerVitalsOf(j.Vitals)
+	conflicts := kafkagroup.Conflicts(j.Sources)
 	for _, s := range j.Sources {
 		if within.Source(s.ID) {
 			*v = j.begin(inbox.Subject{SourceID: s.ID}, s.Name)
 			j.source(v, s, sources.of(s))
+			j.sharedGroup(v, s, conflicts[s.Name])
 			all = append(all, v.end())
 		}
 	}

@@ -182,6 +182,9 @@ func (g *Gateway) sourceHealth(ctx context.Context, sources []*inbox.Source) ([]
 	if err != nil {
 		return nil, err
 	}
+	if sources, err = g.withGroupMembers(ctx, sources, reach); err != nil {
+		return nil, err
+	}
 	return g.judge(sources, g.snapshots.Current().Handlers, vitals).Assess(reach), nil
 }
 

@@ -13,11 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/kafkagroup"
 	"github.com/inboxd/inboxd/queue"
 )
 
 const (
-	defaultGroup = "inboxd"
 	// sessionTime is how long until a killed instance's partitions are reassigned. Kafka's default is 45 s, to avoid
 	// reading messages twice, but the inbox detects duplicates. Brokers allow 6 s or more.
 	sessionTime = 10 * time.Second
@@ -73,7 +73,7 @@ func (Driver) Reader(cfg queue.Config) (queue.Reader, error) {
 		return nil, errTopic
 	}
 	if r.group == "" {
-		r.group = defaultGroup
+		r.group = kafkagroup.Default
 	}
 	var err error
 	r.client, err = configure(cfg,

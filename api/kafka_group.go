@@ -1,0 +1,63 @@
+package api
+
+import (
+	"context"
+	"slices"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/kafkagroup"
+)
+
+// checkKafkaGroup refuses a new source that would disturb another in its consumer group. The error names the other
+// source, so checkSourceKind must have refused limited tokens before.
+func (s *server) checkKafkaGroup(ctx context.Context, source *inbox.Source) error {
+	if applying(ctx) != nil || !kafkagroup.IsMember(source) {
+		return nil
+	}
+	stored, err := s.cfg.Store.Sources(ctx)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(stored, func(other *inbox.Source) bool { return other.Name == source.Name }) {
+		return nil // a script that creates a stored source again must still learn that the name is taken
+	}
+	return sharedGroupError(source.Name, kafkagroup.Conflicts(append(stored, source))[source.Name])
+}
+
+// checkKafkaGroups is checkKafkaGroup for the sources that an apply has created. It runs last, because the apply may
+// also change, disable or prune the other source.
+func (a *applier) checkKafkaGroups(ctx context.Context) error {
+	var created []string
+	for _, change := range a.result.Changes {
+		isNew := change.Kind == inbox.KindSource && change.Action == AppliedCreate
+		if isNew && kafkagroup.IsMember(a.entry.byName[change.Name]) {
+			created = append(created, change.Name)
+		}
+	}
+	if len(created) == 0 || len(a.refusals) > 0 { // after a refusal, the changes are incomplete
+		return nil
+	}
+	sources, err := a.store.Sources(ctx)
+	if err != nil {
+		return err
+	}
+	conflicts := kafkagroup.Conflicts(sources)
+	for _, name := range created {
+		path := a.declared[inbox.Object{Kind: inbox.KindSource, Name: name}]
+		_ = a.refuse(path, sharedGroupError(name, conflicts[name])) // a 422 is only recorded
+	}
+	return nil
+}
+
+func sharedGroupError(source string, c kafkagroup.Conflict) error {
+	fix := ". Name a group for this source in its URL, as in &group=" + kafkagroup.Default + "-" + source
+	switch {
+	case len(c.SameTopic) > 0:
+		return invalid("queue", "has the topic and the consumer group of the source "+c.SameTopic[0]+
+			", so each would get only a part of the messages"+fix)
+	case len(c.OtherLogin) > 0:
+		return invalid("queue", "has the consumer group of the source "+c.OtherLogin[0]+
+			", which has another login, so one of them may get no messages"+fix)
+	}
+	return nil
+}

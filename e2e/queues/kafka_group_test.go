@@ -1,0 +1,139 @@
+//go:build !nokafka
+
+package queues_test
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/kafkatest"
+)
+
+// unread is the start of a source's URL, for an instance that has only the role admin and so connects to no broker.
+const unread = "kafka://127.0.0.1:1?topic="
+
+func kafkaSource(name, url, user string) map[string]any {
+	return map[string]any{
+		"name": name, "provider": "queue", "queue": url,
+		"credentials": map[string]any{"basic": map[string]string{"username": user, "password": kafkatest.Password}},
+	}
+}
+
+// storeUnchecked stores a source that only an earlier release would create.
+func storeUnchecked(t *testing.T, i *rig.Instance, source map[string]any) {
+	t.Helper()
+	source["enabled"] = false
+	i.Call(t, http.MethodPost, "/sources", source, nil)
+	i.Call(t, http.MethodPatch, fmt.Sprint("/sources/", source["name"]), map[string]any{"enabled": true}, nil)
+}
+
+// groupFindings returns the source and severity of each finding about a shared group.
+func groupFindings(found []client.Finding) string {
+	var list []string
+	for _, f := range found {
+		if f.Kind == "queue_group_shared" {
+			list = append(list, rig.OrEmpty(f.Source)+" "+string(f.Severity))
+		}
+	}
+	slices.Sort(list)
+	return strings.Join(list, ", ")
+}
+
+func wantGroupFindings(t *testing.T, i *rig.Instance, want string) {
+	t.Helper()
+	if got := groupFindings(i.Findings(t)); got != want {
+		t.Errorf("the findings about shared groups are %q, want %q", got, want)
+	}
+}
+
+func TestSharedGroupIsRefused(t *testing.T) {
+	t.Parallel()
+	i := rig.NewWorld(t).Start(t, rig.OnlyAdmin)
+	for _, tt := range []struct {
+		name, topic, user string
+		status            int
+		says              string
+	}{
+		{"erp", "orders", "shop", http.StatusCreated, ""},
+		{"same-topic", "orders", "shop", http.StatusUnprocessableEntity, "source erp, so each would get only a part"},
+		{"other-login", "refunds", "bank", http.StatusUnprocessableEntity, "source erp, which has another login"},
+		{"same-login", "returns", "shop", http.StatusCreated, ""},
+		{"own-group", "orders&group=own", "bank", http.StatusCreated, ""},
+		{"same-named-group", "orders&group=own", "bank", http.StatusUnprocessableEntity, "source own-group"},
+		{"erp", "returns", "shop", http.StatusConflict, ""},
+	} {
+		status, err := rig.Operators{URL: i.Admin, Token: i.Token}.
+			Call(t.Context(), http.MethodPost, "/sources", kafkaSource(tt.name, unread+tt.topic, tt.user), nil)
+		if status != tt.status || !strings.Contains(fmt.Sprint(err), tt.says) {
+			t.Errorf("%s gets %d, %v; want %d with %q", tt.name, status, err, tt.status, tt.says)
+		}
+	}
+	i.Expect(t, 2, "sources create crm --provider queue --queue "+unread+"orders", "&group=inboxd-crm")
+	wantGroupFindings(t, i, "")
+}
+
+func TestSharedGroupInApply(t *testing.T) {
+	t.Parallel()
+	i := rig.NewWorld(t).Start(t, rig.OnlyAdmin)
+	entry := func(name, topic string, fields ...string) string {
+		return fmt.Sprintf("- {name: %s, provider: queue, queue: %q, %s}\n", name, unread+topic, strings.Join(fields, ", "))
+	}
+	apply := func(status int, says string, entries ...string) {
+		t.Helper()
+		line := "apply --prune " + rig.YAMLFile(t, "inboxd.yaml", "sources:\n"+strings.Join(entries, ""))
+		if status != 0 {
+			i.Expect(t, status, line+" --dry-run", says)
+		}
+		i.Expect(t, status, line, says)
+	}
+	const login = "credentials: {basic: {username: bank, password: made-up}}"
+	apply(2, "&group=inboxd-crm", entry("erp", "orders"), entry("crm", "orders"))
+	apply(0, "", entry("erp", "orders"))
+	apply(2, "only a part", entry("crm", "orders"), entry("erp", "orders"))
+	apply(2, "another login", entry("erp", "orders"), entry("crm", "refunds", login))
+
+	// Only the result counts: the other source is pruned, or a later entry moves it.
+	apply(0, "", entry("crm", "orders"))
+	apply(0, "", entry("erp", "orders"), entry("crm", "orders&group=crm"))
+
+	// Stored sources are never refused, and don't block a new one.
+	apply(0, "", entry("erp", "orders"), entry("crm", "orders"))
+	apply(0, "", entry("erp", "orders"), entry("crm", "orders"))
+	apply(0, "", entry("erp", "orders", "silent_after: 1h"), entry("crm", "orders"), entry("tax", "refunds"))
+	wantGroupFindings(t, i, "crm note, erp note")
+}
+
+func TestSharedGroupFinding(t *testing.T) {
+	t.Parallel()
+	i := rig.NewWorld(t).Start(t, rig.OnlyAdmin)
+	storeUnchecked(t, i, kafkaSource("payroll", unread+"orders", "shop"))
+	storeUnchecked(t, i, kafkaSource("crm", unread+"orders", "shop"))
+	storeUnchecked(t, i, kafkaSource("tax", unread+"refunds", "bank"))
+	rig.RegisterHandler(t, i, "all", "http://127.0.0.1:1", map[string]any{"sources": []string{"payroll", "crm", "tax"}})
+	wantGroupFindings(t, i, "crm note, payroll note, tax note") // this installation may work
+	rig.RegisterHandler(t, i, "crm", "http://127.0.0.1:1", map[string]any{"sources": []string{"crm"}})
+	wantGroupFindings(t, i, "crm warning, payroll note, tax note")
+
+	team := &rig.Instance{Admin: i.Admin, Token: rig.CreateToken(t, i, map[string]any{
+		"name": "team", "role": "admin", "sources": []string{"crm*"}, "handlers": []string{"crm*"},
+	})}
+	for _, tt := range []struct {
+		line   string
+		status int
+		says   string
+	}{
+		{"doctor", 1, "--queue 'URL&group=inboxd-crm' --credentials-file -"},
+		{"sources get crm --json", 0, "Copy the offsets to that group first"},
+		{"sources create crm2 --provider queue --queue " + unread + "orders", 5, "needs a token for all"},
+	} {
+		out, beside := team.Say(t, tt.status, strings.Fields(tt.line)...)
+		if out += beside; !strings.Contains(out, tt.says) || strings.Contains(out, "payroll") {
+			t.Errorf("inboxd %s must show a team %q, and no other team's source:\n%s", tt.line, tt.says, out)
+		}
+	}
+}
